@@ -50,7 +50,7 @@ module.exports = grammar({
   word: ($) => $.identifier,
 
   // The scanner never makes a `uses`. It only asks whether one can follow.
-  externals: ($) => [$._newline, $._ghost, $._keeps, $._await, $._until, $._choose, $._answer, $._spawn, $._loop, $._while, 'uses'],
+  externals: ($) => [$._newline, $._ghost, $._keeps, $._requires, $._ensures, $._await, $._until, $._choose, $._answer, $._spawn, $._loop, $._while, 'uses'],
 
   extras: ($) => [/\s/, $.comment, $.doc_comment],
 
@@ -332,7 +332,7 @@ module.exports = grammar({
 
     annotation: ($) =>
       seq(
-        choice('before', 'after', 'for'),
+        choice('before', 'after', 'for', 'proc'),
         field('statement', $.string),
         optional(seq('in', field('within', $.string))),
         field('body', $.block),
@@ -538,13 +538,19 @@ module.exports = grammar({
 
     // Statements
 
-    block: ($) => lines($, choice($._plain_statement, $.ghost_statement, $.keeps_statement)),
+    block: ($) => lines($, choice($._plain_statement, $.ghost_statement, $.keeps_statement, $.contract_statement)),
 
     // The statements of proofs are not among `_statement`, because they cannot be the body of an arm.
     _plain_statement: ($) => choice($._statement, alias($._assert_with_uses, $.assert_statement)),
     _assert_with_uses: ($) => seq('assert', field('condition', $._expression), $.uses_list),
     ghost_statement: ($) => seq(alias($._ghost, 'ghost'), $._plain_statement),
     keeps_statement: ($) => seq(alias($._keeps, 'keeps'), field('condition', $._expression), optional($.uses_list)),
+    contract_statement: ($) =>
+      seq(
+        choice(alias($._requires, 'requires'), alias($._ensures, 'ensures')),
+        field('condition', $._expression),
+        optional($.uses_list),
+      ),
 
     _statement: ($) =>
       choice(

@@ -532,6 +532,9 @@ impl Env for Scene<'_> {
     fn trace(&self) -> Value {
         Value::list(self.world.trace.clone())
     }
+    fn monitor(&self, observer: verdi_core::ObserverId) -> Value {
+        Value::list(self.world.watch[observer.as_u32() as usize].iter().cloned().collect())
+    }
     fn add_packet(&mut self, packet: Value) {
         let Some(packet) = self.current(packet) else { return };
         match self.may_pick(&packet).then(|| self.copy_of(&packet)).flatten() {

@@ -237,6 +237,8 @@ pub enum Ambient {
     Heads,
     /// The history of clients' inputs and outputs, as a list of the program's event type.
     Trace,
+    /// The state of a monitor, as a list of one element. It is empty once the monitor has failed.
+    Monitor(crate::ObserverId),
 }
 
 impl StmtKind {
@@ -249,7 +251,7 @@ impl StmtKind {
             Self::Rule(_) => context == Context::Rule,
             Self::Assign(_, Rvalue::Read(ambient)) => match ambient {
                 Ambient::SelfNode | Ambient::Field(_) => at_node,
-                Ambient::NodeField(..) | Ambient::Trace => context == Context::World,
+                Ambient::NodeField(..) | Ambient::Trace | Ambient::Monitor(_) => context == Context::World,
                 Ambient::Timers(_) | Ambient::Inputs(_) | Ambient::Var(_) => sees_network,
                 Ambient::Packets | Ambient::DistinctPackets | Ambient::Heads => sees_network,
             },
@@ -292,7 +294,7 @@ impl Ambient {
     pub fn operands(&self) -> Vec<Operand> {
         match self {
             Self::NodeField(node, ..) | Self::Timers(node) | Self::Inputs(node) => vec![*node],
-            Self::SelfNode | Self::Field(_) | Self::Var(_) => Vec::new(),
+            Self::SelfNode | Self::Field(_) | Self::Var(_) | Self::Monitor(_) => Vec::new(),
             Self::Packets | Self::DistinctPackets | Self::Heads | Self::Trace => Vec::new(),
         }
     }

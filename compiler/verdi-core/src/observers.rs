@@ -71,6 +71,14 @@ impl Observer {
         functions.into_iter().flatten()
     }
 
+    /// Its monitor, if it is one.
+    pub fn monitor(&self) -> Option<&Monitor> {
+        match &self.kind {
+            ObserverKind::Monitor(monitor) => Some(monitor),
+            ObserverKind::Linearizable(_) => None,
+        }
+    }
+
     /// What the operations must look like, if it checks that.
     pub fn specification(&self) -> Option<&Specification> {
         match &self.kind {
@@ -81,6 +89,14 @@ impl Observer {
 }
 
 impl Program {
+    /// The names and types of the fields of a monitor.
+    pub fn monitor_fields(&self, observer: ObserverId) -> impl Iterator<Item = (&SmolStr, TyId)> {
+        self.observers[observer].monitor().into_iter().flat_map(|monitor| {
+            let types = self.types.as_data(monitor.state).into_iter().flat_map(|it| &it.1.ctors[0].fields);
+            monitor.fields.iter().zip(types.map(|it| it.1))
+        })
+    }
+
     /// Whether worlds record something of clients' events: the history, or the states of observers.
     pub fn notes_events(&self) -> bool {
         self.keeps_trace || !self.observers.is_empty()

@@ -337,7 +337,7 @@ fn prove_directly(
     report.properties.extend(target.refused_rows());
     match proof {
         Err(refusal) => {
-            let names = system.members.properties.iter().map(|property| &property.name);
+            let names = system.members.safety_properties().map(|it| it.0);
             report.refuse(names.filter(|name| wanted(name)).cloned(), refusal);
         }
         Ok(proof) => {

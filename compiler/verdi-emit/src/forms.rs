@@ -48,6 +48,7 @@ impl<'a> Form<'a> {
             | ExprKind::Timers(_)
             | ExprKind::Inputs(_)
             | ExprKind::Trace
+            | ExprKind::Monitor(..)
             | ExprKind::Choose(_)
             | ExprKind::Wait(..)
             | ExprKind::Waiting(_)

@@ -37,7 +37,7 @@ pub use ids::{FnId, LocalId, NetworkId, ProcId, SystemId, TransformerId, TyParam
 pub use mappings::{Hole, LineRule, MappedKind, Mapping, Piece, Protocol, Role, Template};
 pub use networks::{NetVar, Network, Rule};
 pub use patterns::{Pattern, PatternKind};
-pub use proofs::{Annotations, Keeps, Proof, ProofClaim};
+pub use proofs::{Annotations, Contract, Keeps, Proof, ProofClaim};
 pub use properties::{Binders, Monitor, MonitorEvent, MonitorHandler, Property, PropertyKind};
 pub use statements::{
     Countdown, Effect, FiredEvent, Place, PlaceRoot, PlaceStep, PlaceStepKind, Stmt, StmtKind,

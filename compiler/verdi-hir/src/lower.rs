@@ -247,6 +247,8 @@ struct Lowering<'a> {
     consts: FxHashMap<(TyId, Value), ConstId>,
     fns: FxHashMap<(hir::FnId, Vec<TyId>), FuncId>,
     procs: FxHashMap<(KindId, hir::ProcId), FuncId>,
+    /// The observers of monitors, by the positions of these.
+    monitors: std::collections::BTreeMap<u32, core::ObserverId>,
     /// How many functions have each name.
     names: FxHashMap<SmolStr, u32>,
     /// Whether the check has a liveness property.
@@ -306,6 +308,7 @@ impl<'a> Lowering<'a> {
             consts: FxHashMap::default(),
             fns: FxHashMap::default(),
             procs: FxHashMap::default(),
+            monitors: Default::default(),
             names: FxHashMap::default(),
             has_liveness: false,
             keeps_requests: false,
@@ -317,6 +320,7 @@ impl<'a> Lowering<'a> {
     }
 
     fn finish(mut self) -> Result<core::Program, Vec<Diagnostic>> {
+        self.claim_monitors_that_are_read();
         self.core.transformed = self.wrapped_layers();
         let timeless = self.missing_clocks();
         self.diagnostics.extend(timeless);

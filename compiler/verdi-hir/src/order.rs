@@ -192,6 +192,7 @@ impl Footprint {
             | ExprKind::Timers(_)
             | ExprKind::Inputs(_)
             | ExprKind::Trace
+            | ExprKind::Monitor(..)
             | ExprKind::Waiting(_) => _ = self.reads.insert(Resource::Surroundings),
             ExprKind::Op(op, _) => self.may_fault |= !op.info().faults.is_empty(),
             ExprKind::Call(..) | ExprKind::Machine(..) | ExprKind::Fold(..) => self.may_fault = true,

@@ -87,6 +87,7 @@ macro_rules! visitor {
                     | ExprKind::DistinctPackets
                     | ExprKind::Heads
                     | ExprKind::Trace
+                    | ExprKind::Monitor(..)
                     | ExprKind::InnerState(None)
                     | ExprKind::Error => {}
                     ExprKind::Local(local) => self.visit_local(local),

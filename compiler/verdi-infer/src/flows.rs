@@ -6,8 +6,9 @@ use rustc_hash::FxHashMap;
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::{Op, Value};
 use verdi_hir::hir::{
-    Clauses, Code, Condition, CtorRef, Event, Expr, ExprKind, FoldKind, KindId, LocalId, Pattern,
-    PatternKind, Place, PlaceRoot, PlaceStepKind, Program, PropertyKind, Stmt, StmtKind, System, Ty,
+    Clauses, Code, Condition, CtorRef, Event, Expr, ExprKind, FieldId, FoldKind, KindId, LocalId,
+    MonitorEvent, Pattern, PatternKind, Place, PlaceRoot, PlaceStepKind, Program, PropertyKind, Stmt,
+    StmtKind, System, Ty,
 };
 
 /// Values that belong together.
@@ -29,6 +30,9 @@ pub(crate) enum Part {
     Index(KindId),
     Message,
     Input,
+    Output,
+    /// By its position among [those of the monitors](verdi_hir::hir::Members::monitor_variables).
+    OfMonitor(usize),
     /// The clocks of all nodes.
     Clock,
 }
@@ -65,6 +69,8 @@ pub(crate) struct Flows<'p> {
     system: &'p System,
     nodes: Vec<Node>,
     kind: Option<KindId>,
+    /// The monitor of the current code, by position.
+    monitor: Option<u32>,
     /// The variables of the current code, and its result.
     locals: FxHashMap<LocalId, Class>,
     result: Class,
@@ -88,6 +94,7 @@ impl<'p> Flows<'p> {
             system,
             nodes: vec![Node::default()],
             kind: None,
+            monitor: None,
             locals: FxHashMap::default(),
             result: SYSTEM,
             constants: BTreeSet::new(),
@@ -114,6 +121,7 @@ impl<'p> Flows<'p> {
                 handler.guard.iter().chain([&handler.code.body]).for_each(|it| _ = this.expr(it));
             }
         }
+        this.add_monitors();
         system.members.requires.iter().for_each(|code| _ = this.call(code, Vec::new()));
         for property in &system.members.properties {
             if let PropertyKind::Invariant { code, .. } = &property.kind {
@@ -121,6 +129,25 @@ impl<'p> Flows<'p> {
             }
         }
         this
+    }
+
+    fn add_monitors(&mut self) {
+        let members = &self.system.members;
+        for (at, variable) in members.monitor_variables().iter().enumerate() {
+            self.initialize(&[Part::OfMonitor(at)], &variable.init);
+        }
+        for (at, handler) in
+            (0..).zip(&members.monitors).flat_map(|(at, it)| it.handlers.iter().map(move |it| (at, it)))
+        {
+            (self.monitor, self.locals, self.result) = (Some(at), FxHashMap::default(), self.fresh());
+            match &handler.event {
+                MonitorEvent::Input(pattern, _) => self.bind_part(pattern, SYSTEM, Part::Input),
+                MonitorEvent::Output(pattern, _) => self.bind_part(pattern, SYSTEM, Part::Output),
+                MonitorEvent::Step => {}
+            }
+            handler.guard.iter().chain([&handler.code.body]).for_each(|it| _ = self.expr(it));
+        }
+        self.monitor = None;
     }
 
     fn initialize(&mut self, path: &[Part], code: &Code) {
@@ -283,7 +310,10 @@ impl<'p> Flows<'p> {
             }
             ExprKind::Local(local) => self.local(*local),
             ExprKind::Param(at) => self.part(SYSTEM, Part::Param(*at as usize)),
-            ExprKind::Field(field) => self.state(self.kind, field.as_u32()),
+            ExprKind::Field(field) => self.own_state(*field),
+            ExprKind::Monitor(at, field) => {
+                self.part(SYSTEM, Part::OfMonitor(system.members.monitor_variable(*at, *field)))
+            }
             ExprKind::NodeField(node, kind, field) => {
                 self.expr(node);
                 self.state(Some(*kind), field.as_u32())
@@ -323,6 +353,15 @@ impl<'p> Flows<'p> {
         };
         self.uses(class).is_used = true;
         class
+    }
+
+    fn own_state(&mut self, field: FieldId) -> Class {
+        match self.monitor {
+            Some(at) => {
+                self.part(SYSTEM, Part::OfMonitor(self.system.members.monitor_variable(at, Some(field))))
+            }
+            None => self.state(self.kind, field.as_u32()),
+        }
     }
 
     fn state(&mut self, kind: Option<KindId>, field: u32) -> Class {
@@ -437,6 +476,10 @@ impl<'p> Flows<'p> {
                 self.expr(body);
             }
             StmtKind::Return(Some(value)) => self.flow(value, self.result),
+            // Only a monitor relates one output to another.
+            StmtKind::Output(output, _) if !self.system.members.monitors.is_empty() => {
+                self.flow_into(output, SYSTEM, &[Part::Output]);
+            }
             StmtKind::Expr(expr) | StmtKind::Assert(expr, _) | StmtKind::Output(expr, _) => {
                 _ = self.expr(expr)
             }
@@ -447,7 +490,7 @@ impl<'p> Flows<'p> {
     fn place(&mut self, place: &Place) -> Class {
         let root = match place.root {
             PlaceRoot::Local(local) => self.local(local),
-            PlaceRoot::Field(field) => self.state(self.kind, field.as_u32()),
+            PlaceRoot::Field(field) => self.own_state(field),
             PlaceRoot::NetVar(_) => self.fresh(),
         };
         place.path.iter().fold(root, |class, step| match &step.kind {

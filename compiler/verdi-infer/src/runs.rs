@@ -50,7 +50,7 @@ fn is_large(world: &verdi_machine::World) -> bool {
 
 /// A system with fixed arguments.
 pub struct Instance {
-    /// Its steps. Its properties are the invariants of the system.
+    /// Its steps. Its properties are the monitors and the invariants of the system.
     pub machine: Machine,
     /// The values of its parameters, as far as they are known.
     pub params: Vec<Option<Value>>,
@@ -125,6 +125,7 @@ impl<'i> Runs<'i> {
                 if after.packets() == world.packets()
                     && (0..world.node_count()).all(|it| after.node(it) == world.node(it))
                     && machine.program().network.vars.keys().all(|it| after.var(it) == world.var(it))
+                    && machine.monitor_values(&after) == machine.monitor_values(&world)
                 {
                     continue;
                 }
@@ -210,11 +211,18 @@ impl<'i> Runs<'i> {
             fields.chain([Value::Bool(!state.armed().is_empty())]).chain(clock).collect()
         };
         let packets = reached.packets().iter().map(|it| plain(program.special.packet, it)).collect();
+        let mut vars =
+            Vec::from_iter(program.network.vars.iter().map(|(id, var)| plain(var.ty, reached.var(id))));
+        let of_monitors = machine.monitor_types().into_iter().zip(machine.monitor_values(reached));
+        vars.splice(
+            self.shapes.of_network..self.shapes.of_network,
+            of_monitors.map(|(ty, it)| plain(ty, &it)),
+        );
         let world = self.shapes.seen_world(World {
             params: Rc::from(params.as_slice()),
             kinds: program.kinds.values().map(|it| range(&it.nodes)).collect(),
             states: program.nodes.iter().map(state).collect(),
-            vars: program.network.vars.iter().map(|(id, var)| plain(var.ty, reached.var(id))).collect(),
+            vars,
             packets,
         });
         if !self.seen.insert(FxBuildHasher.hash_one(&world)) {

@@ -94,7 +94,10 @@ impl Shape {
 /// The shapes of all parts of a world.
 pub(crate) struct Shapes {
     pub(crate) params: Vec<Rc<Shape>>,
+    /// See [`Problem::variables`].
     pub(crate) vars: Vec<Rc<Shape>>,
+    /// So many of them are of the network.
+    pub(crate) of_network: usize,
     pub(crate) kinds: Vec<KindShape>,
     pub(crate) messages: Vec<Rc<Constructor>>,
     /// What clauses see in their place: the declared ones, requests, and [threads](crate::threads).
@@ -136,7 +139,9 @@ impl Shapes {
             builder.shape(ty, class, 0)
         };
         let params = system.params.iter().enumerate().map(|(i, it)| at(&it.ty, &[Part::Param(i)])).collect();
-        let vars = network.vars.iter().map(|it| at(&it.ty, &[])).collect();
+        let mut vars = Vec::from_iter(network.vars.iter().map(|it| at(&it.ty, &[])));
+        let of_monitors = system.members.monitor_variables();
+        vars.extend(of_monitors.iter().enumerate().map(|(i, it)| at(&it.ty, &[Part::OfMonitor(i)])));
         let clock = time.clocks.map(|_| at(&Ty::Time, &[Part::Clock]));
         let mut kinds = Vec::new();
         for (id, kind) in &system.members.kinds {
@@ -163,6 +168,7 @@ impl Shapes {
         Self {
             params,
             vars,
+            of_network: network.vars.len(),
             kinds,
             messages,
             seen,

@@ -308,7 +308,7 @@ impl<'p> Writer<'p> {
             Term::Constant(number) => number.as_int().to_string(),
             Term::Duration(us) => Micros::exact(*us).to_string(),
             Term::Param(at) => self.problem.system.params[*at].name.to_string(),
-            Term::NetVar(at) => self.problem.network.vars[*at].name.to_string(),
+            Term::NetVar(at) => self.problem.variables()[*at].name.to_string(),
             Term::Single(kind) => self.kind(*kind).name.to_string(),
             Term::Count(kind) => format!("{}.len()", self.kind(*kind).name),
             Term::State(node, kind, at) => match self.kind(*kind).fields.values().nth(*at) {

@@ -193,7 +193,10 @@ impl<'p> Vocabulary<'p> {
             .iter()
             .filter(|at| !is_count(**at))
             .for_each(|at| add(Term::Param(*at), &self.shapes.params[*at], 0));
-        self.shapes.vars.iter().enumerate().for_each(|(at, shape)| add(Term::NetVar(at), shape, 2));
+        let (vars, of_network) = (self.shapes.vars.iter().enumerate(), self.shapes.of_network);
+        vars.clone().take(of_network).for_each(|(at, shape)| add(Term::NetVar(at), shape, 2));
+        let fields_of_monitors = vars.skip(of_network + self.problem.system.members.monitors.len());
+        fields_of_monitors.for_each(|(at, shape)| add(Term::NetVar(at), shape, 0));
         context
     }
 
@@ -231,8 +234,11 @@ impl<'p> Vocabulary<'p> {
             }
         }
         let collections = |terms: &[Typed], items: u8| -> Vec<Typed> {
-            let is_own =
-                |it: &&Typed| it.items == items && !it.is_remote && !matches!(*it.term, Term::NetVar(_));
+            let is_own = |it: &&Typed| {
+                it.items == items
+                    && !it.is_remote
+                    && !matches!(*it.term, Term::NetVar(at) if at < self.shapes.of_network)
+            };
             terms.iter().filter(is_own).filter(|it| it.shape.collection().is_some()).cloned().collect()
         };
         let mut last =

@@ -291,6 +291,7 @@ impl<'a, F: Tracer> Run<'a, F> {
                 Ambient::DistinctPackets => self.env.distinct_packets(),
                 Ambient::Heads => self.env.heads(),
                 Ambient::Trace => self.env.trace(),
+                Ambient::Monitor(observer) => self.env.monitor(*observer),
             },
             Rvalue::Choose(list) => {
                 let (ty, list) = (self.ty(Operand::Local(dest)), self.read(*list));

@@ -26,6 +26,8 @@ pub(crate) struct Context {
     pub(crate) nodes: *const *const u64,
     pub(crate) timers: *const u64,
     pub(crate) inputs: *const u64,
+    /// World: for each observer, the state of its monitor as a list.
+    pub(crate) monitors: *const u64,
     /// Rule, World: lists.
     pub(crate) packets: u64,
     pub(crate) distinct: u64,
@@ -54,6 +56,7 @@ pub(crate) mod at {
     pub(crate) const NODES: i32 = offset_of!(Context, nodes) as i32;
     pub(crate) const TIMERS: i32 = offset_of!(Context, timers) as i32;
     pub(crate) const INPUTS: i32 = offset_of!(Context, inputs) as i32;
+    pub(crate) const MONITORS: i32 = offset_of!(Context, monitors) as i32;
     pub(crate) const PACKETS: i32 = offset_of!(Context, packets) as i32;
     pub(crate) const DISTINCT: i32 = offset_of!(Context, distinct) as i32;
     pub(crate) const HEADS: i32 = offset_of!(Context, heads) as i32;
@@ -106,6 +109,7 @@ impl Context {
             nodes: ptr::null(),
             timers: ptr::null(),
             inputs: ptr::null(),
+            monitors: ptr::null(),
             packets: 0,
             distinct: 0,
             heads: 0,

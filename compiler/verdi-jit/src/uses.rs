@@ -24,6 +24,7 @@ pub(crate) struct Uses {
     pub(crate) distinct: bool,
     pub(crate) heads: bool,
     pub(crate) trace: bool,
+    pub(crate) monitors: bool,
     /// The functions that it calls itself.
     pub(crate) callees: BTreeSet<FuncId>,
     /// The number of its own statements.
@@ -55,6 +56,7 @@ impl Uses {
         self.distinct |= inner.distinct;
         self.heads |= inner.heads;
         self.trace |= inner.trace;
+        self.monitors |= inner.monitors;
     }
 
     fn of_body(function: &Function) -> Self {
@@ -94,6 +96,7 @@ impl Uses {
             Ambient::DistinctPackets => self.distinct = true,
             Ambient::Heads => self.heads = true,
             Ambient::Trace => self.trace = true,
+            Ambient::Monitor(_) => self.monitors = true,
         }
     }
 }

@@ -380,7 +380,18 @@ impl<'c> Checker<'c> {
     fn by_hint(&self, case: Case<'_>, part: Term) -> Option<BTreeSet<usize>> {
         let key = case.key(part);
         self.options.hints.of(key).find_map(|hint| {
-            let Hint::Core(core) = hint else { return None };
+            let core = match hint {
+                Hint::Split => return None,
+                Hint::Core(core) => core,
+                Hint::BuiltIn => {
+                    let is_proved =
+                        Way::BuiltIn.refutes(&self.formulas(case.goal, case.listed, part), self.problem);
+                    return is_proved.then(|| {
+                        self.hints.borrow_mut().insert(key, Hint::BuiltIn);
+                        case.listed.clone()
+                    });
+                }
+            };
             let named = case.left.iter().filter(|at| core.claims.contains(&self.proof.claims[**at].name));
             let claims: BTreeSet<usize> = case.listed.iter().chain(named).copied().collect();
             if claims != *case.listed
@@ -435,7 +446,9 @@ impl<'c> Checker<'c> {
         if let Some(core) = self.options.with_hints.then(core).flatten() {
             let claims =
                 claims.difference(case.listed).map(|at| self.proof.claims[*at].name.clone()).collect();
-            self.hints.borrow_mut().settle(case.key(part), Core { claims, ..core });
+            self.hints.borrow_mut().settle(case.key(part), Hint::Core(Core { claims, ..core }));
+        } else if matches!(way, Way::BuiltIn) && claims == case.listed {
+            self.hints.borrow_mut().settle(case.key(part), Hint::BuiltIn);
         }
     }
 }

@@ -11,7 +11,7 @@ use crate::translate::{Step, Translator, World};
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
-use verdi_hir::hir::{Code, Network, Program, System};
+use verdi_hir::hir::{Code, NetVar, Network, Program, System};
 
 /// The most work of the built-in procedure for one condition. It takes about a second.
 pub(crate) const WORK_OF_CONDITION: u64 = 6_000_000;
@@ -36,6 +36,13 @@ pub struct Problem<'p> {
     pub work: &'p Work<'p>,
     /// Who is asked about what the built-in procedure leaves undecided.
     pub external: &'p ExternalSolvers,
+}
+
+impl Problem<'_> {
+    /// The variables of the network, and then [those of the monitors](verdi_hir::hir::Members::monitor_variables).
+    pub fn variables(&self) -> Vec<NetVar> {
+        [self.network.vars.clone(), self.system.members.monitor_variables()].concat()
+    }
 }
 
 /// What is to be proved.

@@ -4,11 +4,13 @@
 //! not followed exactly becomes an *unknown*: a function of which less is known than is true. That costs proofs, and never soundness.
 
 mod clocks;
+mod contracts;
 mod errors;
 mod expression;
 mod ghost;
 mod loops;
 mod machine;
+mod monitors;
 mod operation;
 mod operations;
 mod pattern;
@@ -42,7 +44,7 @@ use std::rc::Rc;
 use step::Cases;
 use verdi_core::{Op, Span};
 use verdi_hir::hir::{
-    Code, Expr, ExprKind, FieldId, KindId, Label, Pattern, PatternKind, ProofClaim, Ty, TyParamId,
+    Code, Expr, ExprKind, FieldId, KindId, Label, NetVar, Pattern, PatternKind, ProofClaim, Ty, TyParamId,
 };
 
 pub(crate) struct Translator<'p> {
@@ -54,7 +56,11 @@ pub(crate) struct Translator<'p> {
     has_nodes: Vec<Term>,
     /// What is known of the parameters.
     pub(crate) requirements: Vec<Term>,
+    /// The variables of a world: those of the [problem](Problem::variables), and then the ghost state of the proof.
+    variables: Rc<[NetVar]>,
     world: World,
+    /// The monitor that runs a handler, by position.
+    monitor: Option<u32>,
     /// The node that runs a handler.
     node: Option<Running>,
     frame: Frame,
@@ -164,13 +170,20 @@ impl<'p> Translator<'p> {
     }
 
     fn blank(problem: Problem<'p>) -> Self {
+        let proof = &problem.system.members.proof;
         Self {
             problem,
             params: Vec::new(),
             counts: Vec::new(),
             has_nodes: Vec::new(),
             requirements: Vec::new(),
+            variables: problem
+                .variables()
+                .into_iter()
+                .chain(proof.iter().flat_map(|it| it.state.clone()))
+                .collect(),
             world: World::empty(),
+            monitor: None,
             node: None,
             frame: Frame::new(0, Vec::new()),
             path: Term::TRUE,
@@ -317,12 +330,12 @@ impl<'p> Translator<'p> {
         result
     }
 
-    /// Runs code for each element of a part, whose variables are fresh. Its faults and the packets that it sends are those of all elements. What
+    /// Runs code for each element of a part, whose variables are fresh. Its faults, packets and outputs are those of all elements. What
     /// else it changes is left to the caller.
     fn for_all<T>(&mut self, part: &Part, run: impl FnOnce(&mut Self) -> T) -> T {
         let (path, depth, sent) = (self.path, self.scope.len(), self.world.packets.len());
         let faults = std::mem::replace(&mut self.faults, Faults::NONE);
-        let facts = self.known.facts.len();
+        let (facts, events) = (self.known.facts.len(), self.known.events.unordered.len());
         self.path = path & part.guard;
         self.scope.extend(&part.variables);
         let result = run(self);
@@ -331,8 +344,9 @@ impl<'p> Translator<'p> {
         self.faults =
             Faults { possible: faults.possible | exists(&part.variables, self.faults.possible), ..faults };
         self.known.facts.iter_mut().skip(facts).for_each(|fact| *fact = forall(&part.variables, *fact));
-        for packets in self.world.packets.iter_mut().skip(sent) {
-            packets.variables.extend(&part.variables);
+        let events = self.known.events.unordered.iter_mut().skip(events);
+        for more in self.world.packets.iter_mut().skip(sent).chain(events) {
+            more.variables.extend(&part.variables);
         }
         result
     }

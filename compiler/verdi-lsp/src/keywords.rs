@@ -59,6 +59,7 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
         "In a proof: adds ghost code to the statement that begins with this text.",
     ),
     ("keeps", "keeps condition", "For a proof: states what holds before and after each round of a loop."),
+    ("ensures", "ensures condition", "For a proof: states what holds after each call of a proc."),
     ("inner", "inner", "The wrapped node, in the handlers of a transformer."),
     (
         "requires",

@@ -162,6 +162,10 @@ pub trait Env {
     fn trace(&self) -> Value {
         Value::List(Vec::new().into())
     }
+    /// World: the state of a monitor; see `Ambient::Monitor`.
+    fn monitor(&self, _observer: verdi_core::ObserverId) -> Value {
+        Value::List(Vec::new().into())
+    }
     /// Rule: writes a variable of the network.
     fn store_var(&mut self, _var: VarId, _value: Value) {}
     /// Rule: puts a packet in flight.

@@ -6,7 +6,7 @@ mod recorder;
 use crate::{Fault, Machine, World, env::WorldEnv};
 use recorder::Recorder;
 use smol_str::SmolStr;
-use verdi_core::{FieldId, KindId, PropertyId, Span, TyId, Value, VarId};
+use verdi_core::{FieldId, KindId, ObserverId, Program, PropertyId, Span, TyId, Value, VarId, show};
 
 /// The reason why a property does not hold in a world.
 #[derive(Clone, Debug)]
@@ -45,7 +45,7 @@ pub struct Read {
     pub value: Value,
 }
 
-/// A part of a world that properties can read. [`Machine::source_ty`] gives the type of its value.
+/// A part of a world that properties can read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Source {
     /// A field of a node of a kind.
@@ -58,6 +58,8 @@ pub enum Source {
     Packets,
     /// The history.
     Trace,
+    /// The state of a monitor, as a list that is empty once it has failed.
+    Monitor(ObserverId),
 }
 
 impl Machine {
@@ -78,24 +80,29 @@ impl Machine {
         }
         None
     }
+}
 
-    /// The type of the value; `None` for the lists of [`Self::source_item_ty`].
-    pub fn source_ty(&self, source: Source) -> Option<TyId> {
-        match source {
-            Source::Field(_, kind, field) => Some(self.program().kinds[kind].fields[field].ty),
-            Source::Var(var) => Some(self.program().network.vars[var].ty),
-            Source::Timers(_) | Source::Packets | Source::Trace => None,
-        }
-    }
-
-    /// The type of the elements, for lists that the machine creates: timers, packets and the history.
-    pub fn source_item_ty(&self, source: Source) -> Option<TyId> {
-        let special = &self.program().special;
-        match source {
-            Source::Timers(_) => Some(special.timer),
-            Source::Packets => Some(special.packet),
-            Source::Trace => Some(special.event),
-            Source::Field(..) | Source::Var(_) => None,
+impl Source {
+    /// The text of a value that it has.
+    pub fn show(self, program: &Program, value: &Value) -> String {
+        let list = |item: TyId| {
+            format!(
+                "[{}]",
+                Vec::from_iter(value.as_list().iter().map(|it| show(program, item, it))).join(", ")
+            )
+        };
+        match self {
+            Self::Field(_, kind, field) => show(program, program.kinds[kind].fields[field].ty, value),
+            Self::Var(var) => show(program, program.network.vars[var].ty, value),
+            Self::Timers(_) => list(program.special.timer),
+            Self::Packets => list(program.special.packet),
+            Self::Trace => list(program.special.event),
+            Self::Monitor(observer) => {
+                let Some(state) = value.as_list().first() else { return "failed".to_owned() };
+                let fields = program.monitor_fields(observer).zip(state.fields());
+                let fields = fields.map(|((name, ty), it)| format!("{name}: {}", show(program, ty, it)));
+                format!("({})", Vec::from_iter(fields).join(", "))
+            }
         }
     }
 }

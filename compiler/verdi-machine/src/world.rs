@@ -115,6 +115,11 @@ impl World {
         &self.vars.value[var.as_u32() as usize]
     }
 
+    /// The state of a monitor, unless it has failed.
+    pub fn monitor(&self, observer: verdi_core::ObserverId) -> Option<&Value> {
+        self.observers.value[observer.as_u32() as usize].as_ref().ok()
+    }
+
     /// The history of client input and output, oldest first, as values of the program's event type. Empty if
     /// the program does not keep it.
     pub fn trace(&self) -> &[Value] {

@@ -5,11 +5,11 @@ use crate::exact::{Effort, Query};
 use crate::instance::{add_texts, argument, next, set_numbers, unbounded};
 use crate::options::SearchOptions;
 use crate::outcome::SearchEnd;
-use crate::structure::invariants;
+use crate::structure::{claims_of, invariants};
 use crate::subject::Subject;
 use crate::timing::lower_timed;
 use verdi_core::Value;
-use verdi_hir::hir::{Check, Claim, ClaimKind, Expr, ExprKind, PropertyKind, PropertyRef};
+use verdi_hir::hir::{Check, Expr, ExprKind};
 use verdi_hir::lower;
 use verdi_infer::{Ended, Instance, Proposal, Task, all_threads, propose};
 use verdi_interp::Interp;
@@ -195,12 +195,7 @@ fn instance(
     numbers: &[i64],
 ) -> Option<Instance> {
     let Subject { program, system, .. } = subject;
-    let properties = (0..)
-        .zip(&system.members.properties)
-        .filter(|it| matches!(it.1.kind, PropertyKind::Invariant { .. }));
-    check.claims = properties
-        .map(|it| Claim { span: check.span, kind: ClaimKind::Holds(PropertyRef::Property(it.0)) })
-        .collect();
+    check.claims = claims_of(&system.members, check.span, |_, _| true);
     set_numbers(system, &mut check, numbers);
     add_texts(&mut check);
     let options = lower::Options {

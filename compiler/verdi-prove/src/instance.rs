@@ -129,6 +129,11 @@ pub(crate) fn unbounded(check: &hir::Check) -> hir::Check {
     }
 }
 
+/// Whether a fault is none in a proof, where ints, collections and calls have no limits.
+pub(crate) fn is_of_limit(fault: &verdi_machine::Fault) -> bool {
+    matches!(fault.kind, FaultKind::Overflow | FaultKind::TooLarge | FaultKind::OutOfFuel)
+}
+
 /// A number below `below`, the same in every run.
 pub(crate) fn next(state: &mut u64, below: usize) -> usize {
     *state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);

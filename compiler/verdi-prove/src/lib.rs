@@ -23,6 +23,7 @@ pub use options::{Extend, SearchOptions};
 pub use outcome::{Obstacle, Outcome, Proof, PropertyProof, SearchEnd};
 pub use proof::{Certify, prove};
 pub use self_test::{Claimed, Limits, Refutation, Tested, self_test};
+pub use structure::claims_of;
 pub use subject::Subject;
 pub use timing::{Assumed, Timing};
 pub use transformer::{TransformerProof, prove_transformer};

@@ -3,11 +3,12 @@
 //! It uses nothing of the translation to formulas. Its amount is fixed and its choices are seeded, so it always has the same result.
 
 use crate::arguments::{Arguments, constant, set_argument, sizes};
-use crate::instance::{argument, int, next, set_numbers, unbounded};
+use crate::instance::{argument, int, is_of_limit, next, set_numbers, unbounded};
+use crate::structure::claims_of;
 use crate::timing::lower_timed;
 use smol_str::SmolStr;
-use verdi_core::{FaultKind, PropertyId, PropertyKind};
-use verdi_hir::hir::{self, Check, Claim, ClaimKind, NetworkId, PropertyRef};
+use verdi_core::{PropertyId, PropertyKind};
+use verdi_hir::hir::{self, Check, NetworkId};
 use verdi_hir::lower;
 use verdi_interp::Interp;
 use verdi_logic::Time;
@@ -145,10 +146,7 @@ impl Claimed<'_> {
 
     /// The instance of a check, with these numbers in its inputs. `None` if there is none, or if it lacks a kind of nodes.
     fn instance(&self, system: &hir::System, mut check: Check, numbers: &[i64]) -> Option<(Check, Machine)> {
-        let properties = (0..).zip(&system.members.properties);
-        let claims = properties.filter(|(_, property)| self.invariants.contains(&property.name.as_str()));
-        let claim = |(at, _)| Claim { span: check.span, kind: ClaimKind::Holds(PropertyRef::Property(at)) };
-        check.claims = claims.map(claim).collect();
+        check.claims = claims_of(&system.members, check.span, |name, _| self.invariants.contains(&name));
         check.clients = Some(constant(int(system, 2)));
         set_numbers(system, &mut check, numbers);
         let options = lower::Options {
@@ -212,9 +210,9 @@ fn violated(machine: &Machine, world: &World) -> Option<Violated> {
     let mut invariants = properties.filter(|(_, property)| property.kind == PropertyKind::Invariant);
     invariants.find_map(|(id, _)| match machine.holds(id, world) {
         Ok(true) => None,
+        Ok(false) if machine.failure(world, id).is_some_and(|it| is_of_limit(&it)) => None,
         Ok(false) => Some((id, None)),
-        // In a proof, ints, collections and calls have no limits.
-        Err(Fault { kind: FaultKind::Overflow | FaultKind::TooLarge | FaultKind::OutOfFuel, .. }) => None,
+        Err(fault) if is_of_limit(&fault) => None,
         Err(fault) => Some((id, Some(fault))),
     })
 }

@@ -2,7 +2,7 @@
 
 use smol_str::SmolStr;
 use verdi_core::{KindId, Op, Span};
-use verdi_hir::hir::{self, Code, Expr, ExprKind, PropertyKind};
+use verdi_hir::hir::{self, Code, Expr, ExprKind, PropertyKind, PropertyRef};
 
 /// The kind that has as many nodes as a parameter has elements.
 pub(crate) fn listed_kind(members: &hir::Members, param: u32) -> Option<KindId> {
@@ -25,14 +25,22 @@ pub(crate) struct Declared<'s> {
     pub(crate) inductive: bool,
 }
 
-/// The invariants of a system or transformer.
+/// The monitors of a system or transformer, each as the invariant that it has not failed, and then its invariants.
 pub(crate) fn invariants(members: &hir::Members) -> Vec<Declared<'_>> {
-    let declared = members.properties.iter();
-    let invariants = declared.filter_map(|property| match &property.kind {
-        PropertyKind::Invariant { code, inductive } => {
-            Some(Declared { name: &property.name, span: property.span, code, inductive: *inductive })
-        }
-        PropertyKind::LeadsTo(..) | PropertyKind::Eventually(..) => None,
+    let invariants = members.safety_properties().filter_map(|(name, property, code)| {
+        let inductive = matches!(property, PropertyRef::Property(at)
+            if matches!(members.properties[at as usize].kind, PropertyKind::Invariant { inductive: true, .. }));
+        Some(Declared { name, span: members.property_span(&property)?, code, inductive })
     });
     invariants.collect()
+}
+
+/// The claims that those monitors and invariants hold which are `wanted`.
+pub fn claims_of(
+    members: &hir::Members,
+    span: Span,
+    wanted: impl Fn(&str, &PropertyRef) -> bool,
+) -> Vec<hir::Claim> {
+    let wanted = members.safety_properties().filter(|it| wanted(it.0, &it.1));
+    wanted.map(|it| hir::Claim { span, kind: hir::ClaimKind::Holds(it.1) }).collect()
 }

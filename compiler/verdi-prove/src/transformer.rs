@@ -58,6 +58,11 @@ pub fn prove_transformer(
     }
 }
 
+/// Its monitors are not among them: they see events of the subject.
+fn own_invariants(transformer: &Transformer) -> impl Iterator<Item = Declared<'_>> {
+    invariants(&transformer.members).into_iter().skip(transformer.members.monitors.len())
+}
+
 fn around_machine(
     program: &Program,
     transformer: &Transformer,
@@ -69,7 +74,7 @@ fn around_machine(
         Ok(()) => Outcome::Proved,
         Err(refusal) => Outcome::Refused(refusal),
     };
-    let invariants = invariants(&transformer.members).into_iter().map(|Declared { name, span, .. }| {
+    let invariants = own_invariants(transformer).map(|Declared { name, span, .. }| {
         let what = format!("without `proof {} {{ … }}`, an invariant for any machine", transformer.name);
         (name.clone(), Outcome::Refused(Refusal { span, what }))
     });
@@ -108,8 +113,7 @@ fn around_system(
         Some((name, verdict)) => (name.into(), outcome(name, verdict)),
         None => (SmolStr::clone(name), Outcome::Refused(Refusal { span, what: OF_SUBJECT.to_owned() })),
     };
-    let invariants =
-        invariants(&program.transformers[transformer].members).into_iter().map(of_invariant).collect();
+    let invariants = own_invariants(&program.transformers[transformer]).map(of_invariant).collect();
     let (refines, carries) = (outcome("", &proof.refines), proof.refines.is_proved());
     Ok(TransformerProof { from, to, invariants, refines, carries, timers: any.allows_timers() })
 }

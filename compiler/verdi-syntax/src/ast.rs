@@ -33,7 +33,7 @@ pub use nodes::{
 pub use operators::{BinaryOp, UnaryOp};
 pub use patterns::{Pattern, PatternArg, PatternKind};
 pub use programs::{Correspondence, MappedNode, MappingRule, MappingRuleKind, NodeRole, ProgramDecl, Text};
-pub use proofs::{Annotation, ClaimDecl, Position, ProofDecl, ProofItem, ProofStmt};
+pub use proofs::{Annotation, ClaimDecl, Position, ProofClause, ProofDecl, ProofItem, ProofStmt};
 pub use properties::{Eventuality, MonitorDecl, MonitorEvent, MonitorHandler, PropertyDecl, PropertyKind};
 pub use statements::{Block, Stmt, StmtKind};
 pub use systems::{LiftDecl, SystemBody, SystemDecl, SystemItem, TransformerDecl};

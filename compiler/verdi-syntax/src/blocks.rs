@@ -143,6 +143,7 @@ impl BlockKind {
                 Tok::KwLemma,
                 Tok::KwBefore,
                 Tok::KwAfter,
+                Tok::KwProc,
             ],
             Self::Check => &[
                 Tok::KwUnder,

@@ -202,6 +202,8 @@ const GROUPS: &[Group] = &[
             "return",
             "ghost",
             "keeps",
+            "requires",
+            "ensures",
             "input",
             "deliver",
             "timeout",

@@ -603,6 +603,7 @@ impl<'a> Layout<'a> {
     fn can_have_uses(&self) -> bool {
         self.frames.last().is_some_and(|f| match f.head {
             Some(Tok::KwProof | Tok::KwLemma | Tok::KwKeeps | Tok::KwAssert | Tok::KwGhost) => true,
+            Some(Tok::KwRequires | Tok::KwEnsures) => f.kind == BracketKind::Block(BlockKind::Statements),
             head => head == Some(Tok::KwInvariant) && f.kind == BracketKind::Block(BlockKind::Proof),
         })
     }
@@ -649,7 +650,7 @@ pub(crate) fn statement_starter(word: Tok) -> Option<Starter> {
     match word {
         Tok::KwSend | Tok::KwBroadcast | Tok::KwAssert | Tok::KwOutput => Some(Starter::Certain),
         Tok::KwStart | Tok::KwStop | Tok::KwSleep | Tok::KwChoose => Some(Starter::Possible),
-        Tok::KwGhost | Tok::KwKeeps => Some(Starter::OfProofs),
+        Tok::KwGhost | Tok::KwKeeps | Tok::KwRequires | Tok::KwEnsures => Some(Starter::OfProofs),
         Tok::KwInput | Tok::KwDeliver | Tok::KwTimeout | Tok::KwCrash | Tok::KwReboot => {
             Some(Starter::OfRules)
         }

@@ -107,6 +107,7 @@ tokens! {
         KwLiveness "liveness", KwEventually "eventually", KwAlways "always", KwMonitor "monitor", KwLift "lift",
         KwRequires "requires",
         KwProof "proof", KwLemma "lemma", KwUses "uses", KwWithout "without", KwBefore "before", KwKeeps "keeps",
+        KwEnsures "ensures",
         KwInput "input", KwOutput "output", KwState "state", KwDurable "durable", KwGhost "ghost",
         KwTimer "timer", KwEvery "every", KwAfter "after", KwOn "on", KwProc "proc",
         KwStart "start", KwStop "stop", KwTimeout "timeout", KwReboot "reboot", KwStep "step", KwInner "inner",

@@ -19,7 +19,7 @@
   "use" "type" "extern" "system" "machine" "network" "extends" "transformer" "check" "test"
   "message" "node" "input" "output" "durable" "ghost" "state" "timer" "every" "after"
   "inductive" "invariant" "liveness" "eventually" "always" "monitor" "step" "lift" "requires"
-  "proof" "lemma" "uses" "without" "before" "keeps"
+  "proof" "lemma" "uses" "without" "before" "keeps" "ensures"
   "packets" "var" "fair" "strong" "unfair" "rule" "restrict"
   "under" "bound" "only" "ordered" "quiet" "clocks" "per" "domain" "clients" "constraint" "symmetric" "holds" "proves" "violates" "reaches"
   "deadlock" "free" "refines" "linearizable" "as" "expect"

@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-enum Token { NEWLINE, GHOST, KEEPS, AWAIT, UNTIL, CHOOSE, ANSWER, SPAWN, LOOP, WHILE, USES };
+enum Token { NEWLINE, GHOST, KEEPS, REQUIRES, ENSURES, AWAIT, UNTIL, CHOOSE, ANSWER, SPAWN, LOOP, WHILE, USES };
 
 void *tree_sitter_verdi_external_scanner_create(void) { return NULL; }
 void tree_sitter_verdi_external_scanner_destroy(void *payload) { (void)payload; }
@@ -31,7 +31,7 @@ static bool is_word(int32_t c) {
 static bool is_blank(int32_t c) { return c == ' ' || c == '\t' || c == '\r'; }
 
 // Longer than any word that the scanner looks for.
-#define WORD_MAX 8
+#define WORD_MAX 9
 
 static bool is_one_of(const char *word, const char *const *words) {
   for (; *words; words++) {
@@ -122,7 +122,7 @@ static bool line_continues(TSLexer *lexer, bool can_have_uses) {
 }
 
 // Whether an operand follows in the same line. A bracket or a sign needs a space before it: `keeps[i]` and `keeps - 1` are about a
-// variable. For `ghost` and `keeps`, the compiler also asks for a `proof` around those, which is not known here.
+// variable. For the words of proofs, the compiler also asks for a `proof` around those, which is not known here.
 static bool is_before_operand(TSLexer *lexer, bool apart) {
   switch (lexer->lookahead) {
     case '"':
@@ -180,8 +180,8 @@ static bool is_keyword(TSLexer *lexer, enum Token token) {
 
 static bool scan_keyword(TSLexer *lexer, const bool *valid_symbols) {
   static const char *const spellings[] = {
-    [GHOST] = "ghost", [KEEPS] = "keeps", [AWAIT] = "await", [UNTIL] = "until", [CHOOSE] = "choose", [ANSWER] = "answer",
-    [SPAWN] = "spawn", [LOOP] = "loop", [WHILE] = "while",
+    [GHOST] = "ghost", [KEEPS] = "keeps", [REQUIRES] = "requires", [ENSURES] = "ensures", [AWAIT] = "await", [UNTIL] = "until",
+    [CHOOSE] = "choose", [ANSWER] = "answer", [SPAWN] = "spawn", [LOOP] = "loop", [WHILE] = "while",
   };
 
   char word[WORD_MAX];

@@ -111,8 +111,9 @@ fn violated<'s>(path: &'s Path, session: &'s Session) -> Vec<Violated<'s>> {
     let mut all = Vec::new();
     for check in session.checks() {
         let Some(network) = check.network else { continue };
-        let is_invariant =
-            |claim: &&Claim| matches!(claim.kind, ClaimKind::Violates(PropertyRef::Property(_)));
+        let is_invariant = |claim: &&Claim| {
+            matches!(claim.kind, ClaimKind::Violates(PropertyRef::Property(_) | PropertyRef::Monitor(_)))
+        };
         for claim in check.claims.iter().filter(is_invariant) {
             let name = session.files.slice(claim.span).trim_start_matches("violates").trim();
             let system = session.program.system_of(&check.subject);

@@ -4,7 +4,7 @@ use verdi_core::{TyId, Value};
 use verdi_driver::Session;
 use verdi_driver::fs::{Disk, Memory};
 use verdi_hir::Tickets;
-use verdi_hir::hir::{Check, Code, PropertyKind};
+use verdi_hir::hir::{Check, Code};
 use verdi_interp::Interp;
 use verdi_logic::agreement::{Claim, Sample, excludes};
 use verdi_logic::{Problem, Request, time_to_ints};
@@ -43,11 +43,7 @@ fn with_problem<T>(
 }
 
 fn invariants<'p>(problem: Problem<'p>) -> Vec<(&'p str, &'p Code)> {
-    let invariant = |property: &'p verdi_hir::hir::Property| match &property.kind {
-        PropertyKind::Invariant { code, .. } => Some((property.name.as_str(), code)),
-        _ => None,
-    };
-    problem.system.members.properties.iter().filter_map(invariant).collect()
+    problem.system.members.safety_properties().map(|(name, _, code)| (name.as_str(), code)).collect()
 }
 
 fn sample(machine: &Machine, world: &World) -> Sample {
@@ -142,7 +138,9 @@ fn walk(
         if step == 0 && !firsts.contains(&reached) {
             ask(Claim::Start(&reached), false)?;
         }
-        for (name, code) in invariants(problem).into_iter().filter(|_| step % 3 == 2) {
+        // A sample leaves out the monitors, which the validation compares.
+        let monitors = problem.system.members.monitors.len();
+        for (name, code) in invariants(problem).into_iter().skip(monitors).filter(|_| step % 3 == 2) {
             let Some(property) = program.properties.values().find(|it| it.name == name) else { continue };
             let parts = property.parts.iter().map(|part| machine.evaluate(&after, part.func, &[]));
             // A fault may be an overflow, which proofs do not consider.
@@ -289,12 +287,13 @@ fn proved(path: &std::path::Path) -> Vec<String> {
     proved.unwrap()
 }
 
-/// In these programs, the invariants whose names begin with `false_` are violated, and the others are inductive.
+/// In these programs, the invariants and monitors whose names begin with `false_` are violated, and the others are inductive.
 #[test]
 fn what_is_inductive_is_proved_and_nothing_that_is_false() {
     for path in programs("tests/exact") {
         let text = std::fs::read_to_string(root().join(&path)).unwrap();
-        let names = text.split("invariant ").skip(1).filter_map(|rest| Some(rest.split_once(':')?.0));
+        let after = |keyword| text.split(keyword).skip(1).filter_map(|rest| rest.split([':', ' ']).next());
+        let names = after("  monitor ").chain(after("invariant "));
         let (wrong, right): (Vec<&str>, Vec<&str>) = names.partition(|name| name.starts_with("false_"));
         assert_eq!(proved(&path), right, "{}", shown(&path));
         assert!(wrong.iter().all(|name| text.contains(&format!("violates {name}"))), "{}", shown(&path));

@@ -4,7 +4,7 @@
 use super::{load_text, prove_text, with_verdict};
 use verdi_driver::Session;
 use verdi_driver::fs::Memory;
-use verdi_hir::hir::{Check, Members, PropertyKind};
+use verdi_hir::hir::{Check, Members};
 use verdi_prove::{Arguments, Branches, Claimed, Invalid, Limits, Timing, Translation, validate};
 use verdi_tests::{effort, on_all_cores, programs, provable, shard, shown, systems};
 
@@ -16,9 +16,8 @@ fn validated(
     limits: &Limits,
 ) -> Option<Result<Branches, Invalid>> {
     let (program, network) = (&session.program, check.network?);
-    let properties = program.systems[program.system_of(&check.subject)?].members.properties.iter();
-    let invariants = properties.filter(|it| matches!(it.kind, PropertyKind::Invariant { .. }));
-    let invariants = &Vec::from_iter(invariants.map(|it| it.name.as_str()));
+    let members = &program.systems[program.system_of(&check.subject)?].members;
+    let invariants = &Vec::from_iter(members.safety_properties().map(|it| it.0.as_str()));
     let time = match translation {
         Translation::AroundAnySystem => Timing::default().time,
         Translation::System | Translation::ByHand { .. } => Timing::of(program, check, network)?.time,

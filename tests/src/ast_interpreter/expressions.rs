@@ -241,6 +241,14 @@ impl<'a> Evaluator<'a> {
         {
             return self.construct(Some(&qualifier.text), name, &[], &[]);
         }
+        if let ExprKind::Name(monitor) = &a.kind
+            && let Some(at) = self.system.monitors.iter().position(|it| it.1.name.text == monitor.text)
+            && let Some(state) = self.world.monitors.get(at)
+            && self.locals.iter().all(|(known, _)| *known != monitor.text)
+        {
+            let value = state.as_ref().and_then(|fields| fields.get(name));
+            return value.cloned().map_or_else(|| fault("the monitor has failed"), Ok);
+        }
         let value = self.value(a)?;
         if let Value::Node(node) = value {
             if name == "index" {

@@ -166,6 +166,7 @@ impl DisplayFunction<'_> {
                 Ambient::DistinctPackets => "packets.distinct()".into(),
                 Ambient::Heads => "packets.heads()".into(),
                 Ambient::Trace => "trace".into(),
+                Ambient::Monitor(id) => self.program.observers.get(*id).map_or("?", |it| &it.name).into(),
             },
         }
     }

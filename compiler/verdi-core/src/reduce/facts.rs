@@ -60,7 +60,8 @@ impl Facts {
             Rvalue::Use(_) | Rvalue::List(_) | Rvalue::Make(..) | Rvalue::Call(..) => {}
             Rvalue::Is(..) | Rvalue::Get(..) | Rvalue::NodeIs(..) => {}
             Rvalue::Read(Ambient::SelfNode | Ambient::Field(_) | Ambient::Inputs(_)) => {}
-            Rvalue::Read(Ambient::NodeField(..) | Ambient::Timers(_) | Ambient::Var(_) | Ambient::Trace) => {}
+            Rvalue::Read(Ambient::NodeField(..) | Ambient::Timers(_)) => {}
+            Rvalue::Read(Ambient::Var(_) | Ambient::Trace | Ambient::Monitor(_)) => {}
         }
     }
 }

@@ -102,7 +102,7 @@ fn result(locals: &BTreeMap<LocalId, Origin>, stmt: &Stmt) -> Option<Origin> {
         // Handlers do not read these.
         Rvalue::Read(Ambient::NodeField(..) | Ambient::Timers(_) | Ambient::Inputs(_)) => Some(Origin::Other),
         Rvalue::Read(Ambient::Packets | Ambient::DistinctPackets | Ambient::Heads) => Some(Origin::Other),
-        Rvalue::Read(Ambient::Var(_) | Ambient::Trace) => Some(Origin::Other),
+        Rvalue::Read(Ambient::Var(_) | Ambient::Trace | Ambient::Monitor(_)) => Some(Origin::Other),
     }
 }
 

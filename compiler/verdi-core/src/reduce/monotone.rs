@@ -347,7 +347,8 @@ impl<'a> Walk<'_, 'a> {
             Rvalue::Op(..) | Rvalue::List(_) | Rvalue::Make(..) | Rvalue::Is(..) | Rvalue::Get(..) => equal,
             Rvalue::Call(..) | Rvalue::NodeIs(..) => equal,
             Rvalue::Read(Ambient::SelfNode | Ambient::Field(_) | Ambient::NodeField(..)) => equal,
-            Rvalue::Read(Ambient::Timers(_) | Ambient::Inputs(_) | Ambient::Var(_) | Ambient::Trace) => equal,
+            Rvalue::Read(Ambient::Timers(_) | Ambient::Inputs(_)) => equal,
+            Rvalue::Read(Ambient::Var(_) | Ambient::Trace | Ambient::Monitor(_)) => equal,
         };
         AbstractValue { change, value: None }
     }

@@ -62,6 +62,13 @@ impl<'a> Body<'_, 'a> {
                 self.list_of(special.packet, dest)
             }
             Ambient::Trace => self.list_of(special.event, dest),
+            Ambient::Monitor(id) => {
+                let monitor = self.program().observers.get(*id).and_then(crate::Observer::monitor);
+                self.verifier.check(monitor.is_some(), || format!("{id} is no monitor"));
+                if let Some(monitor) = monitor {
+                    self.list_of(monitor.state, dest);
+                }
+            }
         }
     }
 

@@ -80,7 +80,7 @@ are the model of your code.
 A system of several nodes is deployed as it was checked. Declare the machine inside it as extern instead, such
 as `KV` in `raft(KV)`."#;
     V0522 "no invariant to prove" r#"`proves p` asks for a proof that `p` holds for any number of nodes. Only
-invariants can be proved. Write `holds p` to search for a run that violates a liveness property, a monitor,
+invariants and monitors can be proved. Write `holds p` to search for a run that violates a liveness property,
 `deadlock_free`, `linearizable` or `no_fault`."#;
     V0523 "nothing for a bound to count" r#"A name after the rule of a bound says which of its firings count. It is a
 message if the rule draws a packet, an input if it draws one, a timer if it draws one, or a kind of node:

@@ -53,7 +53,8 @@ if log.len() > 3 { send Stop to n }      // error
 ```"#;
     V0410 "the world cannot be read here" r#"Only properties can read the whole world: `packets`, `trace` and
 the state of every node. A node knows its own state and what messages tell it. A network knows the packets and
-its own variables. A function that reads the world can be called only from a property."#;
+its own variables. A function that reads the world can be called only from a property. Only invariants and the
+claims of a proof can read the state of a monitor."#;
     V0412 "unused value" r#"The statement computes a value and discards it, so it has no effect. To change a
 field, write `x := e` or `xs.push(e)`. To send a message, write `send Lock to n`. If this is a comparison, use
 its result."#;
@@ -81,18 +82,20 @@ system Ring(ids: List<int>) {
 Write an `invariant` for what must hold in every world."#;
     V0418 "a part of a proof does not fit" r#"A `proof` is about a system or transformer, and refers to it in
 several ways. `uses` names invariants and lemmas, and a lemma can only use the lemmas before it. `without` names
-invariants and inputs of the system. `before`, `after` and `for` give the beginning of the text of exactly one
-statement:
+invariants and inputs of the system. `before`, `after`, `for` and `proc` give the beginning of the text of
+exactly one statement or proc:
 
 ```verdi
 proof Election {
   ghost state ballots: Map<Voter, int> = map[]
   after "voted := true" in "on message Ask" { ballots[self] := term }
   for "v in votes" { keeps total == rounds }
+  proc "lead" { keeps invariants }
 }
 ```
 
-`ghost` statements stand in handlers and procs, and `keeps` directly in the body of a loop."#;
+`ghost` statements stand in handlers and procs, and `keeps` directly in the body of a loop. `requires`, `ensures`
+and `keeps invariants` stand directly in the body of a proc that does not wait."#;
     V0419 "this cannot wait in this way" r#"A handler or proc of a system waits for the answer to a call, for a proc that waits, or for
 a condition. Each such place has `await`, since other events can happen there:
 

@@ -4,7 +4,7 @@
 pub(super) mod observers;
 
 use crate::trace::{Ending, Layer, Trace, fault_text, trace_of, waiters};
-use verdi_core::{Program, PropertyId, PropertyKind, Span, Ty, show};
+use verdi_core::{Program, PropertyId, PropertyKind, Span, show};
 use verdi_diagnostics::Files;
 use verdi_explore::{FaultSite, Run};
 use verdi_machine::{Explanation, Machine, Model, Source, World};
@@ -131,7 +131,9 @@ pub(crate) fn facts(
     let reads: Vec<String> = shown
         .iter()
         .take(READS_MAX)
-        .map(|read| format!("{} = {}", source_name(program, read.source), read_value(machine, read)))
+        .map(|read| {
+            format!("{} = {}", source_name(program, read.source), read.source.show(program, &read.value))
+        })
         .collect();
     if !reads.is_empty() {
         let more = shown.len().saturating_sub(READS_MAX);
@@ -154,18 +156,8 @@ fn source_name(program: &Program, source: Source) -> String {
         Source::Var(var) => program.network.vars[var].name.to_string(),
         Source::Packets => "packets".into(),
         Source::Trace => "trace".into(),
+        Source::Monitor(observer) => program.observers[observer].name.to_string(),
     }
-}
-
-fn read_value(machine: &Machine, read: &verdi_machine::Read) -> String {
-    let program = machine.program();
-    if let Some(ty) = machine.source_ty(read.source) {
-        return show(program, ty, &read.value);
-    }
-    let Some(item) = machine.source_item_ty(read.source) else { return String::new() };
-    debug_assert!(!matches!(program.types.get(item), Ty::List(_)), "the items' type, not the list's");
-    let items: Vec<String> = read.value.as_list().iter().map(|value| show(program, item, value)).collect();
-    format!("[{}]", items.join(", "))
 }
 
 /// `at file:line:column`.

@@ -239,7 +239,12 @@ impl Attempt<'_, '_> {
             };
             Some(ProofRow { name: it.name.clone(), verdict })
         });
-        rows.collect()
+        let monitors = self.system.members.monitors.iter().filter(|it| wanted(&it.name)).map(|it| {
+            let verdict =
+                if is_proved(&it.name) { ProofVerdict::Proved } else { ProofVerdict::Inconclusive(None) };
+            ProofRow { name: it.name.clone(), verdict }
+        });
+        rows.chain(monitors).collect()
     }
 
     /// The proof is checked if an invariant of it is wanted, or if it `is_needed` anyway.

@@ -13,10 +13,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 use verdi_explore::{FaultSite, Run};
-use verdi_hir::hir::{Check, Claim, ClaimKind, PropertyRef};
+use verdi_hir::hir::Check;
 use verdi_hir::lower;
 use verdi_prove::{
-    Arguments, Claimed, Refutation, Tested, Timing, self_test, small_check, with_other_switches,
+    Arguments, Claimed, Refutation, Tested, Timing, claims_of, self_test, small_check, with_other_switches,
 };
 
 /// How far a small instance is searched.
@@ -65,6 +65,8 @@ pub(super) fn find_violations(
             if is_fault { &mut faults } else { &mut violations }.push(counterexample(session, check, row));
         }
     }
+    // A monitor that an invariant reads is searched, too.
+    violations.retain(|it| target.wants(&it.row.property));
     let violated = violations.iter().map(|it| SmolStr::from(it.row.property.as_str())).collect();
     report.faults |= !faults.is_empty();
     if let Some(first) = violations.into_iter().chain(faults).next() {
@@ -81,7 +83,8 @@ pub(super) fn find_violations(
 /// arguments, and a search for one could take minutes.
 pub(super) fn is_violated_if_switched(session: &Session, target: &Target<'_>, watch: &Watch<'_>) -> bool {
     let (program, system) = (&session.program, &session.program.systems[target.system]);
-    let wanted = system.members.properties.iter().filter(|it| target.wants(&it.name));
+    let wanted =
+        Vec::from_iter(system.members.safety_properties().map(|it| it.0).filter(|it| target.wants(it)));
     with_other_switches(program, &small_check(program, system, target.check, 2)).into_iter().any(|check| {
         let task = format!("searching a small {} for a violation", system.name);
         let rows =
@@ -89,7 +92,7 @@ pub(super) fn is_violated_if_switched(session: &Session, target: &Target<'_>, wa
         let is_violated = |name: &str| {
             rows.iter().flatten().any(|it| it.property == name && it.verdict == Verdict::Violated)
         };
-        rows.is_some() && wanted.clone().all(|it| is_violated(&it.name))
+        rows.is_some() && wanted.iter().all(|it| is_violated(it))
     })
 }
 
@@ -115,10 +118,8 @@ fn search_instance(
     effort: &Effort,
     mut watch: &Watch<'_>,
 ) -> Option<CheckReport> {
-    let properties = (0..).zip(&session.program.systems[target.system].members.properties);
-    let invariants = properties.filter(|(_, property)| target.wants(&property.name));
-    let claim = |(at, _)| Claim { span: check.span, kind: ClaimKind::Holds(PropertyRef::Property(at)) };
-    check.claims = invariants.map(claim).collect();
+    check.claims =
+        claims_of(&session.program.systems[target.system].members, check.span, |name, _| target.wants(name));
     // A check without claims would claim all properties.
     check.claims.first()?;
     check.network = Some(target.network);

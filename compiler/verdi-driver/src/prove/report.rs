@@ -170,9 +170,12 @@ impl ProofReport {
         self.refused = Some((refusal.span, refusal.what));
     }
 
-    /// Puts the rows in source order. Those of undeclared properties come last.
+    /// Puts the rows in source order, with monitors after the others. Those of undeclared properties come last.
     pub(super) fn sort_rows(&mut self, members: &Members) {
-        let position = |row: &ProofRow| members.properties.iter().position(|it| it.name == row.name);
+        let position = |row: &ProofRow| {
+            let monitors = members.monitors.iter().map(|it| &it.name);
+            members.properties.iter().map(|it| &it.name).chain(monitors).position(|it| *it == row.name)
+        };
         self.properties.sort_by_key(|row| position(row).unwrap_or(usize::MAX));
     }
 

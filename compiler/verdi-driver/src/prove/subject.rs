@@ -47,7 +47,7 @@ pub(super) struct Target<'a> {
 /// Whether there are proofs for a property.
 #[derive(Clone, Debug)]
 enum Provable {
-    /// It is an invariant.
+    /// It is an invariant or a monitor.
     Yes,
     /// It is something else, which is declared here.
     No(Span, &'static str),
@@ -105,8 +105,8 @@ impl<'a> Target<'a> {
 
     /// Whether a check of its system and network expects a violation of one of its invariants.
     fn is_violated_by(&self, program: &hir::Program, check: &Check) -> bool {
-        let properties = &program.systems[self.system].members.properties;
-        let is_wanted = |kind: &ClaimKind| matches!(kind, ClaimKind::Violates(PropertyRef::Property(at)) if self.wants(&properties[*at as usize].name));
+        let properties = || program.systems[self.system].members.safety_properties();
+        let is_wanted = |kind: &ClaimKind| matches!(kind, ClaimKind::Violates(violated) if properties().any(|it| it.1 == *violated && self.wants(it.0)));
         (program.system_of(&check.subject), check.network) == (Some(self.system), Some(self.network))
             && check.claims.iter().any(|claim| is_wanted(&claim.kind))
     }
@@ -260,9 +260,9 @@ fn properties(members: &hir::Members) -> impl Iterator<Item = (&SmolStr, Propert
         };
         (&property.name, PropertyRef::Property(position), provable)
     });
-    let monitors = (0..).zip(&members.monitors).map(|(position, monitor)| {
-        (&monitor.name, PropertyRef::Monitor(position), Provable::No(monitor.span, "a monitor"))
-    });
+    let monitors = (0..)
+        .zip(&members.monitors)
+        .map(|(position, monitor)| (&monitor.name, PropertyRef::Monitor(position), Provable::Yes));
     declared.chain(monitors)
 }
 

@@ -73,13 +73,16 @@ pub(super) fn prove_transformed(prover: Prover<'_, '_>, target: &Target<'_>) -> 
     let own: Vec<&Property> = own.iter().filter(|property| target.wants(&property.name)).collect();
     let lifted: Vec<(&Property, &Property)> =
         lifted.iter().zip(&inner.members.properties).filter(|(outer, _)| target.wants(&outer.name)).collect();
+    if own.is_empty() && lifted.is_empty() && monitor_rows(system, target).next().is_some() {
+        return Ok(Carried::Nothing(None));
+    }
     let of_transformer = match (declared.machine, own.is_empty()) {
         (true, false) => Some(prove_own(prover, target, &own)?),
         _ => None,
     };
     if declared.machine && lifted.is_empty() {
         let Some(mut own) = of_transformer else { return Ok(Carried::Nothing(None)) };
-        own.properties.extend(target.refused_rows());
+        own.properties.extend(monitor_rows(system, target).chain(target.refused_rows()));
         return Ok(Carried::Proofs(Box::new(own)));
     }
     let check = small_check(program, inner, &inner_check(program, target.check, subject), 2);
@@ -120,7 +123,8 @@ pub(super) fn prove_transformed(prover: Prover<'_, '_>, target: &Target<'_>) -> 
         name: property.name.clone(),
         verdict: own_verdict(&proof, of_transformer.as_ref(), &property.name),
     });
-    let properties = own.chain(lifted).chain(target.refused_rows()).collect();
+    let properties =
+        own.chain(lifted).chain(monitor_rows(system, target)).chain(target.refused_rows()).collect();
     let note = note(declared, &inner.name, &program.networks[proof.from].name);
     let report = of_subject.unwrap_or_else(|| ProofReport {
         search: SearchEnd::NotTried,
@@ -154,6 +158,17 @@ pub(super) fn prove_transformed(prover: Prover<'_, '_>, target: &Target<'_>) -> 
     }
     report.notes.extend(report.mistranslated.is_none().then_some(note));
     Ok(Carried::Proofs(Box::new(report)))
+}
+
+/// A transformer may drop, delay or add inputs and outputs, so the proof of a monitor does not carry over.
+fn monitor_rows(system: &System, target: &Target<'_>) -> impl Iterator<Item = ProofRow> {
+    system.members.monitors.iter().filter(|it| target.wants(&it.name)).map(|it| ProofRow {
+        name: it.name.clone(),
+        verdict: ProofVerdict::Refused(
+            it.span,
+            "without `--only`, a monitor of a transformed system".to_owned(),
+        ),
+    })
 }
 
 /// The report for `--claim` of a system without a proof by hand: that of its transformer, or else of its subject.
@@ -216,9 +231,10 @@ fn lifted_verdict(program: &Program, report: Option<&ProofReport>, property: &Pr
             ProofVerdict::Refused(property.span, what.to_owned())
         }
         // A transformer may drop, delay or add inputs and outputs.
-        Some(ProofVerdict::Proved) if reads_history(program, property) => {
-            ProofVerdict::Refused(property.span, "an invariant of the subject that reads `trace`".to_owned())
-        }
+        Some(ProofVerdict::Proved) if reads_history(program, property) => ProofVerdict::Refused(
+            property.span,
+            "an invariant of the subject that reads `trace` or a monitor".to_owned(),
+        ),
         verdict => verdict.unwrap_or(ProofVerdict::Inconclusive(None)),
     }
 }
@@ -248,7 +264,7 @@ fn reads_history(program: &Program, property: &Property) -> bool {
     let PropertyKind::Invariant { code, .. } = &property.kind else { return false };
     let mut found = false;
     preorder_with_calls(program, [&code.body], |it| {
-        found |= matches!(it, TreeNode::Expr(Expr { kind: ExprKind::Trace, .. }))
+        found |= matches!(it, TreeNode::Expr(Expr { kind: ExprKind::Trace | ExprKind::Monitor(..), .. }))
     });
     found
 }

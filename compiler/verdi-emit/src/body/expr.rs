@@ -106,6 +106,7 @@ impl<'a> Body<'_, 'a> {
             | ExprKind::Heads
             | ExprKind::Timers(_)
             | ExprKind::Inputs(_)
+            | ExprKind::Monitor(..)
             | ExprKind::Trace => self.unsupported(e.span, "an expression that reads the world"),
             // Waits and the expressions of transformers are rewritten before, and programs with errors are never emitted.
             ExprKind::Wait(..)

@@ -11,8 +11,8 @@ use super::types::{TypeScope, size};
 use super::usefulness;
 use crate::editor::KnownLocal;
 use crate::hir::{
-    Annotations, Code, Condition, Expr, ExprKind, Keeps, KindId, Local, LocalId, NetworkId, Pattern, ProcId,
-    Stmt, StmtKind, Ty, TyParamId,
+    Code, Condition, Expr, ExprKind, KindId, Local, LocalId, NetworkId, Pattern, ProcId, Stmt, StmtKind, Ty,
+    TyParamId,
 };
 use crate::order::WrittenOrder;
 use crate::visit::{Visitor, VisitorMut};
@@ -60,6 +60,8 @@ pub(super) struct Env {
     pub(super) network: Option<NetworkId>,
     /// The state of the monitor that it belongs to.
     pub(super) monitor: Vec<(SmolStr, Span, Ty)>,
+    /// Whether it can read the state of all monitors.
+    pub(super) reads_monitors: bool,
     /// The type arguments of the owner, in a check or test of a generic system.
     pub(super) ty_args: Vec<(TyParamId, Ty)>,
     /// The number of value parameters that it can read. A default can read those before it.
@@ -76,6 +78,7 @@ impl Env {
             ty_params: Vec::new(),
             network: None,
             monitor: Vec::new(),
+            reads_monitors: false,
             ty_args: Vec::new(),
             params_seen: usize::MAX,
         }
@@ -366,11 +369,9 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
         }
         exprs.iter_mut().for_each(|expr| resolver.visit_expr(expr));
         pattern.into_iter().for_each(|pattern| resolver.visit_pattern(pattern));
-        let Annotations { statements, loops } = &mut self.ghost.annotations;
-        statements.values_mut().flatten().for_each(|(_, stmt)| resolver.visit_stmt(stmt));
-        for Keeps { conditions, olds, .. } in loops.values_mut() {
-            olds.iter_mut().map(|it| &mut it.1).chain(conditions).for_each(|it| resolver.visit_expr(it));
-        }
+        let annotations = &mut self.ghost.annotations;
+        annotations.statements.values_mut().flatten().for_each(|(_, stmt)| resolver.visit_stmt(stmt));
+        annotations.clauses_mut().for_each(|it| resolver.visit_expr(it));
         if let Some(span) = resolver.too_large {
             return self.error(codes::V0318, span, "the type of this expression is too large");
         }
@@ -378,9 +379,9 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
         self.checker.pattern_owner = self.env.owner;
         let mut matches = PatternChecker { checker: self.checker };
         exprs.iter().for_each(|expr| matches.visit_expr(expr));
-        let Annotations { statements, loops } = &self.ghost.annotations;
-        statements.values().flatten().for_each(|(_, stmt)| matches.visit_stmt(stmt));
-        loops.values().flat_map(|it| &it.conditions).for_each(|it| matches.visit_expr(it));
+        let annotations = &mut self.ghost.annotations;
+        annotations.statements.values().flatten().for_each(|(_, stmt)| matches.visit_stmt(stmt));
+        annotations.clauses_mut().for_each(|it| matches.visit_expr(it));
     }
 
     fn check_deferred(&mut self) {

@@ -9,7 +9,7 @@ use super::suggest::{did_you_mean, listed};
 use super::table::Table;
 use crate::hir::{
     Beginning, Bound, Check, Claim, ClaimKind, Clocks, Code, Domain, Expect, ExprKind, NetworkId,
-    PropertyKind, PropertyRef, Rule, Subject, SystemId, Ty, TyParamId, declared_name,
+    PropertyRef, Rule, Subject, SystemId, Ty, TyParamId, declared_name,
 };
 use indexmap::IndexMap;
 use rustc_hash::FxHashMap;
@@ -304,21 +304,14 @@ impl<'a> Checker<'a> {
     /// `proves p`: the check claims that `p` holds, and that there is a proof for any number of nodes.
     fn proves(&mut self, scope: &CheckScope, check: &mut Check, name: &ast::Name) {
         for property in self.property_refs(scope, name) {
-            let declared = scope.system.map(|system| &self.program.systems[system].members.properties);
-            let invariant = match &property {
-                PropertyRef::Property(at) => declared
-                    .and_then(|declared| declared.get(*at as usize))
-                    .filter(|it| matches!(it.kind, PropertyKind::Invariant { .. }))
-                    .map(|it| it.name.clone()),
-                PropertyRef::Monitor(_)
-                | PropertyRef::NoFault
-                | PropertyRef::DeadlockFree
-                | PropertyRef::Linearizable => None,
-            };
+            let declared =
+                scope.system.into_iter().flat_map(|it| self.program.systems[it].members.safety_properties());
+            let invariant = { declared }.find(|it| it.1 == property).map(|it| it.0.clone());
             match invariant {
                 Some(name) => check.proves.push(name),
                 None => {
-                    let message = format!("`{}` is not an invariant, so it cannot be proved", name.text);
+                    let message =
+                        format!("`{}` is not an invariant or a monitor, so it cannot be proved", name.text);
                     let report = Diagnostic::error(codes::V0522, name.span, message);
                     self.report(report.note("to search for a violation, write `holds` instead of `proves`"));
                 }

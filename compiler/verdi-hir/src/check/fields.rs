@@ -32,6 +32,9 @@ impl BodyChecker<'_, '_> {
                     None => error(span),
                 };
             }
+            if let Some(expr) = self.monitor_field(span, qualifier, name) {
+                return expr;
+            }
             if self.is_self(qualifier) && self.env.kind.is_some() && name.text != "index" {
                 return self.field_of_self(span, qualifier, name);
             }

@@ -1,12 +1,14 @@
-//! The statements of proofs: ghost code and `keeps`, whether they stand in a handler or in an annotation.
+//! The statements of proofs: ghost code, `keeps` and contracts, whether they stand in a handler or in an annotation.
 
 use super::body::{BodyChecker, Context, Scope};
 use super::build::make;
 use super::proof::{contains, on_one_line};
-use crate::hir::{Annotations, Expr, ExprKind, FieldId, Keeps, KindId, LocalId, Stmt, StmtKind, Ty};
+use crate::hir::{
+    Annotations, Contract, Expr, ExprKind, FieldId, Keeps, KindId, LocalId, Stmt, StmtKind, Ty,
+};
 use rustc_hash::FxHashSet;
 use verdi_diagnostics::{Diagnostic, Span, codes};
-use verdi_syntax::ast::{self, Position, ProofStmt};
+use verdi_syntax::ast::{self, Position, ProofClause, ProofStmt};
 
 pub(super) const GHOST_NOTE: &str = "ghost code can only change its own variables and the `ghost state` of a proof, so that the system does the same without it";
 
@@ -16,12 +18,27 @@ pub(super) struct GhostCode {
     /// Whether the current code is ghost code.
     pub(super) is_current: bool,
     pub(super) annotations: Annotations,
-    /// The `keeps` that a loop has taken.
+    /// The clauses that a loop or a proc has taken.
     taken: FxHashSet<Span>,
     /// Within what is to be proved: the number of locals before it. It is evaluated more than once, so it changes nothing but its own.
     pub(super) claim_from: Option<usize>,
-    /// Within `keeps`: the number of scopes around the loop, and the values of `old(…)` so far.
+    /// Within `keeps` or `ensures`: the number of scopes around it, and the values of `old(…)` so far.
     olds: Option<(usize, Vec<(LocalId, Expr)>)>,
+}
+
+/// A `keeps`, `requires` or `ensures`, with the module whose names it has.
+struct Clause {
+    module: usize,
+    span: Span,
+    kind: ProofClause,
+    condition: ast::Expr,
+    uses: Vec<ast::Name>,
+}
+
+impl Clause {
+    fn is_of_invariants(&self) -> bool {
+        matches!(&self.condition.kind, ast::ExprKind::Name(name) if name.text == "invariants")
+    }
 }
 
 /// The ghost statements of a block, each with the number of other statements before it.
@@ -39,7 +56,7 @@ impl<'a> BodyChecker<'_, 'a> {
                     into.push((at, self.as_ghost(self.env.module, |this| this.stmt(inner))));
                 }
             }
-            ProofStmt::Ghost(_) | ProofStmt::Assert(..) | ProofStmt::Keeps(..) => return false,
+            ProofStmt::Ghost(_) | ProofStmt::Assert(..) | ProofStmt::Clause(..) => return false,
         }
         true
     }
@@ -52,7 +69,10 @@ impl<'a> BodyChecker<'_, 'a> {
                 return StmtKind::Assert(self.obligation(e, uses), self.checker.text_of(e.span));
             }
             ProofStmt::Assert(..) => "only a `ghost assert` is proved, and can say what its proof uses",
-            ProofStmt::Keeps(..) => "`keeps` can only stand directly in the body of a `for`",
+            ProofStmt::Clause(ProofClause::Keeps, ..) => {
+                "`keeps` can only stand directly in the body of a `for` or a proc"
+            }
+            ProofStmt::Clause(..) => "`requires` and `ensures` can only stand directly in the body of a proc",
         };
         self.error(codes::V0418, span, message);
         super::place::error_stmt(span)
@@ -102,7 +122,11 @@ impl<'a> BodyChecker<'_, 'a> {
             return Vec::new();
         }
         let text = self.checker.text_of(statement);
-        let text = if position == Position::Loop { text.trim_start_matches("for ") } else { &text };
+        let text = match position {
+            Position::Loop => text.trim_start_matches("for "),
+            Position::Proc => text.trim_start_matches("proc "),
+            Position::Before | Position::After => &text,
+        };
         let fitting = self.checker.proofs.anchors.iter_mut().filter(|it| {
             it.decl.position == position
                 && it.bodies.iter().any(|body| contains(*body, statement))
@@ -130,25 +154,80 @@ impl<'a> BodyChecker<'_, 'a> {
         }
     }
 
-    /// Checks what a loop keeps. This does not see the variables of a round.
-    pub(super) fn keeps(&mut self, span: Span, source: &Expr, body: &ast::Block) {
-        let is_keeps = |stmt: &&ast::Stmt| matches!(stmt.kind, ast::StmtKind::Proof(ProofStmt::Keeps(..)));
-        let mut clauses: Vec<_> =
-            body.stmts.iter().filter(is_keeps).map(|it| (self.env.module, it)).collect();
-        for (module, code) in self.annotations_of(span, Position::Loop) {
-            clauses.extend(code.stmts.iter().filter(is_keeps).map(|it| (module, it)));
-            let other = code.stmts.iter().find(|it| !is_keeps(it)).map(|it| it.span);
+    /// The clauses of a loop or a proc, in its body and in its annotations. There are none in the run that checks no proofs.
+    fn clauses_of(&mut self, span: Span, position: Position, body: &ast::Block) -> Vec<Clause> {
+        let clause = |module: usize, stmt: &ast::Stmt| match &stmt.kind {
+            ast::StmtKind::Proof(ProofStmt::Clause(kind, e, uses))
+                if position == Position::Proc || *kind == ProofClause::Keeps =>
+            {
+                Some(Clause {
+                    module,
+                    span: stmt.span,
+                    kind: *kind,
+                    condition: e.clone(),
+                    uses: uses.clone(),
+                })
+            }
+            _ => None,
+        };
+        let mut clauses = Vec::from_iter(body.stmts.iter().filter_map(|it| clause(self.env.module, it)));
+        for (module, code) in self.annotations_of(span, position) {
+            clauses.extend(code.stmts.iter().filter_map(|it| clause(module, it)));
+            let other = code.stmts.iter().find(|it| clause(module, it).is_none()).map(|it| it.span);
             if let Some(other) = other.or(code.result.as_ref().map(|it| it.span)) {
-                let report =
-                    Diagnostic::error(codes::V0418, other, "the annotation of a loop only has `keeps`");
+                let message = match position {
+                    Position::Proc => {
+                        "the annotation of a proc only has `requires`, `ensures` and `keeps invariants`"
+                    }
+                    _ => "the annotation of a loop only has `keeps`",
+                };
+                let report = Diagnostic::error(codes::V0418, other, message);
                 self.report(report.note("other ghost code stands `before` or `after` a statement"));
             }
         }
-        self.ghost.taken.extend(clauses.iter().map(|it| it.1.span));
-        if !self.checker.proofs.are_checked
-            || clauses.is_empty()
-            || !self.allows_ghost_code(clauses[0].1.span)
-        {
+        self.ghost.taken.extend(clauses.iter().map(|it| it.span));
+        let is_checked = self.checker.proofs.are_checked
+            && clauses.first().is_some_and(|it| self.allows_ghost_code(it.span));
+        if is_checked { clauses } else { Vec::new() }
+    }
+
+    fn condition_of(&mut self, clause: &Clause) -> Expr {
+        self.as_ghost(clause.module, |this| this.obligation(&clause.condition, &clause.uses))
+    }
+
+    /// Checks the contract of a proc, whose parameters are declared. Returns its place, if it has one.
+    pub(super) fn contract(&mut self, decl: &ast::ProcDecl, result: Option<&Ty>) -> Option<Span> {
+        let clauses = self.clauses_of(decl.span, Position::Proc, &decl.body);
+        let (place, of_kind) =
+            (clauses.first()?.span, |kind| clauses.iter().filter(move |it| it.kind == kind));
+        let requires = of_kind(ProofClause::Requires).map(|it| self.condition_of(it)).collect();
+        let result = result.map(|ty| self.new_local("result", Span::default(), ty.clone(), false));
+        result.iter().for_each(|it| self.info[*it].exempt = true);
+        self.ghost.olds = Some((self.scopes.len(), Vec::new()));
+        self.scopes.push(Scope::from_iter(result.map(|it| ("result".into(), it))));
+        let ensures = of_kind(ProofClause::Ensures).map(|it| self.condition_of(it)).collect();
+        self.scopes.pop();
+        let olds = self.ghost.olds.take().map(|it| it.1).unwrap_or_default();
+        for other in of_kind(ProofClause::Keeps).filter(|it| !it.is_of_invariants() || !it.uses.is_empty()) {
+            let report = Diagnostic::error(
+                codes::V0418,
+                other.span,
+                "a proc can only say `keeps invariants`, without `uses`",
+            );
+            self.report(
+                report.note("write another condition after `requires`, after `ensures`, or after both"),
+            );
+        }
+        let keeps_invariants = of_kind(ProofClause::Keeps).next().is_some();
+        let contract = Contract { requires, ensures, keeps_invariants, olds, result };
+        self.ghost.annotations.contracts.insert(decl.name.span, contract);
+        Some(place)
+    }
+
+    /// Checks what a loop keeps. This does not see the variables of a round.
+    pub(super) fn keeps(&mut self, span: Span, source: &Expr, body: &ast::Block) {
+        let clauses = self.clauses_of(span, Position::Loop, body);
+        if clauses.is_empty() {
             return;
         }
         let (name, ty) = match self.infer.shallow(&source.ty) {
@@ -160,13 +239,12 @@ impl<'a> BodyChecker<'_, 'a> {
         self.ghost.olds = Some((self.scopes.len(), Vec::new()));
         self.scopes.push(Scope::from_iter([(name.into(), progress)]));
         let mut conditions = Vec::new();
-        for (module, stmt) in &clauses {
-            let ast::StmtKind::Proof(ProofStmt::Keeps(e, uses)) = &stmt.kind else { continue };
-            if !matches!(&e.kind, ast::ExprKind::Name(name) if name.text == "invariants") {
-                conditions.push(self.as_ghost(*module, |this| this.obligation(e, uses)));
-            } else if clauses.len() > 1 || !uses.is_empty() || self.ghost.is_current {
+        for clause in &clauses {
+            if !clause.is_of_invariants() {
+                conditions.push(self.condition_of(clause));
+            } else if clauses.len() > 1 || !clause.uses.is_empty() || self.ghost.is_current {
                 let message = "`keeps invariants` stands alone in a loop of the system, and has no `uses`";
-                self.error(codes::V0418, stmt.span, message);
+                self.error(codes::V0418, clause.span, message);
             }
         }
         self.scopes.pop();
@@ -206,12 +284,13 @@ impl<'a> BodyChecker<'_, 'a> {
 
     /// Gives the ghost code of this body to the proof, once it has its final types.
     pub(super) fn hand_over_ghost_code(&mut self) {
-        let Annotations { statements, loops } = std::mem::take(&mut self.ghost.annotations);
-        if !(statements.is_empty() && loops.is_empty())
+        let Annotations { statements, loops, contracts } = std::mem::take(&mut self.ghost.annotations);
+        if !(statements.is_empty() && loops.is_empty() && contracts.is_empty())
             && let Some(proof) = self.checker.proof_mut(self.env.owner)
         {
             proof.annotations.statements.extend(statements);
             proof.annotations.loops.extend(loops);
+            proof.annotations.contracts.extend(contracts);
         }
     }
 }

@@ -30,6 +30,19 @@ impl BodyChecker<'_, '_> {
         }
     }
 
+    /// Whether a name is that of a value that the program declares.
+    pub(super) fn names_value(&mut self, name: &ast::Name) -> bool {
+        if is_capital(&name.text) {
+            return self.missing_ctor_or_kind(name, None).is_none();
+        }
+        self.find_local(&name.text).is_some()
+            || self.ghost_state(name).is_some()
+            || self.checker.row_value(name).is_some()
+            || [Self::own_field, Self::value_param, Self::constant, Self::net_var]
+                .iter()
+                .any(|find| find(self, name).is_some())
+    }
+
     fn capitalised_name(&mut self, name: &ast::Name, hint: Option<&Ty>) -> Expr {
         if name.text == "Node" && self.checker.members(self.env.owner).is_some() {
             return make(name.span, Ty::List(Box::new(Ty::Node)), ExprKind::Nodes(None));

@@ -13,7 +13,7 @@ use cranelift_entity::EntityRef;
 use indexmap::IndexMap;
 use rustc_hash::FxHashSet;
 use smol_str::SmolStr;
-use verdi_diagnostics::Span;
+use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast::{self, NodeHead, NodeItem, SystemBody};
 
 impl<'a> Checker<'a> {
@@ -217,11 +217,17 @@ impl<'a> Checker<'a> {
         let (params, result): (_, Option<Ty>) = (param_tys(&proc.code), proc.result.clone());
         let mut body = BodyChecker::new(self, Env::new(module, owner, Context::Proc(id)).at_kind(kind));
         let ids = body.parameters(&params, &decl.params);
-        let what = format!("the proc `{}`", decl.name.text);
+        let (what, contract) =
+            (format!("the proc `{}`", decl.name.text), body.contract(decl, result.as_ref()));
         let expr = match &result {
             Some(result) => body.body_of(&decl.body, result, decl.name.span, &what),
             None => body.block(&decl.body, ValueUse::Discarded),
         };
+        if let Some((contract, wait)) = contract.zip(body.effects.waits) {
+            let report =
+                Diagnostic::error(codes::V0418, contract, "a proc that waits cannot have a contract");
+            body.report(report.also(wait, "it waits here").note("invariants can speak of its `threads`"));
+        }
         body.effects.always_waits = body.always_waits(&expr);
         body.checker.effects.procs.insert((owner, kind, id), body.effects.clone());
         let code = body.finish(BodyId::Proc(owner, kind, id), ids, expr);

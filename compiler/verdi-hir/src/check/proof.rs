@@ -7,7 +7,7 @@ use super::owner::Owner;
 use super::suggest::did_you_mean;
 use super::summaries::BodyId;
 use crate::editor::Names;
-use crate::hir::{Code, NetVar, Proof, ProofClaim, PropertyKind, Ty};
+use crate::hir::{Code, NetVar, Proof, ProofClaim, PropertyRef, Ty};
 use smol_str::{SmolStr, format_smolstr};
 use std::collections::BTreeSet;
 use verdi_diagnostics::{Diagnostic, Span, codes};
@@ -214,12 +214,16 @@ impl<'a> Checker<'a> {
     }
 
     fn invariants_of(&self, owner: Owner) -> Vec<ProofClaim> {
-        let properties = self.members(owner).into_iter().flat_map(|members| &members.properties);
-        let claims = properties.filter_map(|it| {
-            let PropertyKind::Invariant { code, .. } = &it.kind else { return None };
-            let (name, code) = (it.name.clone(), code.clone());
-            Some(ProofClaim { name, span: it.span, is_lemma: false, is_of_system: true, code })
-        });
+        let Some(members) = self.members(owner) else { return Vec::new() };
+        // The monitors of a transformer see events of its subject.
+        let is_provable =
+            |it: &PropertyRef| matches!(owner, Owner::System(_)) || !matches!(it, PropertyRef::Monitor(_));
+        let claims = members.safety_properties().filter(|it| is_provable(&it.1)).filter_map(
+            |(name, property, code)| {
+                let (name, span, code) = (name.clone(), members.property_span(&property)?, code.clone());
+                Some(ProofClaim { name, span, is_lemma: false, is_of_system: true, code })
+            },
+        );
         claims.collect()
     }
 
@@ -241,8 +245,10 @@ impl<'a> Checker<'a> {
 
     fn proof_claim(&mut self, module: usize, owner: Owner, decl: &'a ast::ClaimDecl) {
         let (name, declared) = (&decl.name, self.invariants_of(owner));
-        self.capital(name, "property", false);
         let of_system = declared.iter().find(|it| it.name == name.text);
+        if of_system.is_none() {
+            self.capital(name, "property", false);
+        }
         let code = match (&decl.body, of_system) {
             (Some(body), _) => {
                 self.is_new(of_system.map(|it| it.span), name, "property");
@@ -279,7 +285,8 @@ impl<'a> Checker<'a> {
     }
 
     fn claim_code(&mut self, module: usize, owner: Owner, decl: &ast::ClaimDecl, e: &ast::Expr) -> Code {
-        let mut body = BodyChecker::new(self, Env::new(module, owner, Context::World));
+        let env = Env { reads_monitors: true, ..Env::new(module, owner, Context::World) };
+        let mut body = BodyChecker::new(self, env);
         let mut params = Vec::new();
         for param in &decl.params {
             let ty =
@@ -339,8 +346,17 @@ impl<'a> Checker<'a> {
                 (_, 1) => continue,
                 (Some((_, span)), _) if bodies.is_empty() => error(*span, "no handler or proc begins like this")
                     .note("write the beginning of its text, such as \"on message Vote\" or \"proc lead\""),
+                (_, 0) if decl.position == ast::Position::Proc => error(decl.statement.1, "no proc begins like this")
+                    .note("write the beginning of its text after `proc`, such as \"lead\" or \"answer(\""),
                 (_, 0) => error(decl.statement.1, "no statement begins like this")
                     .note("write the beginning of its text, as it stands in a handler or proc"),
+                _ if decl.position == ast::Position::Proc => found
+                    .iter()
+                    .take(2)
+                    .fold(error(decl.statement.1, "several procs begin like this"), |report, span| {
+                        report.also(*span, "this is one")
+                    })
+                    .note("write more of its text, such as the `(` after its name"),
                 _ => found
                     .iter()
                     .take(2)

@@ -2,12 +2,14 @@
 
 use super::Checker;
 use super::body::{BodyChecker, Context, Env};
+use super::build::{error, make};
 use super::owner::Owner;
 use super::signatures::index_of;
+use super::suggest::did_you_mean;
 use super::summaries::BodyId;
 use crate::hir::{
-    Binders, Code, Eventuality, Field, FieldId, KindId, Monitor, MonitorEvent, MonitorHandler, Pattern,
-    Property, PropertyKind, Ty,
+    Binders, Code, Eventuality, Expr, ExprKind, Field, FieldId, KindId, Monitor, MonitorEvent,
+    MonitorHandler, Pattern, Property, PropertyKind, Ty,
 };
 use cranelift_entity::PrimaryMap;
 use indexmap::IndexMap;
@@ -22,6 +24,8 @@ const BUILTIN_PROPERTIES: &[&str] =
 impl<'a> Checker<'a> {
     pub(super) fn properties(&mut self, module: usize, owner: Owner, items: &'a [SystemItem]) {
         let mut known: IndexMap<SmolStr, Span> = IndexMap::new();
+        // They come after the monitors, which they can read.
+        let mut properties = Vec::new();
         for item in items {
             match item {
                 SystemItem::Property(decl) => {
@@ -32,7 +36,7 @@ impl<'a> Checker<'a> {
                     }
                     if self.is_new(known.get(&decl.name.text).copied(), &decl.name, "property") {
                         known.insert(decl.name.text.clone(), decl.name.span);
-                        self.property(module, owner, decl);
+                        properties.push(decl);
                     }
                 }
                 SystemItem::Requires(e) => {
@@ -61,12 +65,15 @@ impl<'a> Checker<'a> {
                 | SystemItem::Error(_) => {}
             }
         }
+        properties.into_iter().for_each(|decl| self.property(module, owner, decl));
     }
 
     fn property(&mut self, module: usize, owner: Owner, decl: &'a ast::PropertyDecl) {
         let at = self.members(owner).map_or(0, |members| members.properties.len()) as u32;
         let (draws, binders) = self.draws(module, owner, at, decl);
-        let mut claim = |e: &ast::Expr| self.claim(module, owner, at, e, (&decl.name.text, &binders));
+        let reads_monitors = matches!(decl.kind, ast::PropertyKind::Invariant { .. });
+        let env = Env { reads_monitors, ..Env::new(module, owner, Context::World) };
+        let mut claim = |e: &ast::Expr| self.claim(env.clone(), at, e, (&decl.name.text, &binders));
         let kind = match &decl.kind {
             ast::PropertyKind::Invariant { inductive, body } => {
                 PropertyKind::Invariant { inductive: *inductive, code: claim(body) }
@@ -116,13 +123,12 @@ impl<'a> Checker<'a> {
 
     fn claim(
         &mut self,
-        module: usize,
-        owner: Owner,
+        env: Env,
         at: u32,
         e: &ast::Expr,
         (name, binders): (&str, &[(SmolStr, Span, Ty)]),
     ) -> Code {
-        let mut body = BodyChecker::new(self, Env::new(module, owner, Context::World));
+        let (owner, mut body) = (env.owner, BodyChecker::new(self, env));
         let params = body.binders(binders);
         let expr = body.check_cond(e, format_args!("the property `{name}`"));
         body.finish(BodyId::Property(owner, at), params, expr)
@@ -154,9 +160,11 @@ impl<'a> Checker<'a> {
             .iter()
             .map(|handler| self.monitor_handler(module, owner, &state, handler))
             .collect();
-        let monitor = Monitor { name: decl.name.text.clone(), span: decl.name.span, fields, handlers };
         if let Some(members) = self.members_mut(owner) {
-            members.monitors.push(monitor);
+            let (name, span) = (decl.name.text.clone(), decl.name.span);
+            let body = make(span, Ty::Bool, ExprKind::Monitor(members.monitors.len() as u32, None));
+            let holds = Code { params: Vec::new(), locals: PrimaryMap::new(), body };
+            members.monitors.push(Monitor { name, span, fields, handlers, holds });
         }
     }
 
@@ -191,6 +199,39 @@ impl<'a> Checker<'a> {
 }
 
 impl BodyChecker<'_, '_> {
+    /// `Monitor.field`, if the qualifier names a monitor and nothing else.
+    pub(super) fn monitor_field(
+        &mut self,
+        span: Span,
+        qualifier: &ast::Name,
+        name: &ast::Name,
+    ) -> Option<Expr> {
+        let monitors = &self.checker.members(self.env.owner)?.monitors;
+        let position = monitors.iter().position(|it| it.name == qualifier.text)?;
+        let (declaration, fields) = (monitors[position].span, monitors[position].fields.clone());
+        if self.names_value(qualifier) {
+            return None;
+        }
+        self.checker.refer(qualifier.span, declaration);
+        let Some((id, field)) = fields.iter().find(|it| it.1.name == name.text) else {
+            let message = format!("the monitor `{}` has no field `{}`", qualifier.text, name.text);
+            let report = Diagnostic::error(codes::V0207, name.span, message);
+            self.report(did_you_mean(
+                report,
+                name.span,
+                &name.text,
+                fields.values().map(|it| it.name.as_str()),
+            ));
+            return Some(error(span));
+        };
+        self.checker.refer(name.span, field.span);
+        if !self.env.reads_monitors {
+            self.error(codes::V0410, span, "only an invariant can read the state of a monitor");
+            return Some(error(span));
+        }
+        Some(make(span, field.ty.clone(), ExprKind::Monitor(position as u32, Some(id))))
+    }
+
     /// The pattern of a monitor's event, and the kind that its node must have.
     fn watched(
         &mut self,

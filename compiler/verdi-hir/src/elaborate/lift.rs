@@ -69,6 +69,7 @@ impl Elaboration<'_> {
             field.ty = self.ty(origin, &field.ty);
             self.code(origin, Context::World, &mut field.init);
         }
+        self.world_code(origin, &mut monitor.holds);
         for handler in &mut monitor.handlers {
             let MonitorHandler { event, guard, code, .. } = &mut *handler;
             self.guarded_code(origin, Context::Monitor, event.pattern_mut(), guard.as_mut(), code);

@@ -280,6 +280,9 @@ impl Mapper<'_, '_> {
                 self.elaboration.call(GeneratedFn::LiftedPackets, Vec::new())
             }
             (ExprKind::Trace, Origin::Subject) => self.subject_trace(span),
+            (ExprKind::Monitor(at, field), Origin::Subject) => {
+                ExprKind::Monitor(at + self.elaboration.transformer.members.monitors.len() as u32, field)
+            }
             (ExprKind::Timers(node), Origin::Subject) => self.subject_timers(span, &node),
             (ExprKind::Call(id, tys, args), origin) => {
                 ExprKind::Call(self.elaboration.function(origin, id), tys, args)
@@ -308,6 +311,7 @@ impl Mapper<'_, '_> {
                 | ExprKind::Now(_)
                 | ExprKind::Packets
                 | ExprKind::Trace
+                | ExprKind::Monitor(..)
                 | ExprKind::Timers(_)
                 | ExprKind::CallProc(..)),
                 Origin::Transformer,

@@ -48,6 +48,8 @@ pub enum ExprKind {
     SingleNode(KindId),
     /// In properties and rules: a variable of the network, by name.
     NetVar(SmolStr),
+    /// In invariants: a field of the monitor at this position, which faults once that has failed. Without a field: that it has not failed.
+    Monitor(u32, Option<FieldId>),
     /// In properties and rules: all packets, with duplicates.
     Packets,
     /// In the domains of rules: the packets without duplicates.

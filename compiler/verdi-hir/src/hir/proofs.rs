@@ -45,9 +45,22 @@ pub struct Annotations {
     pub statements: BTreeMap<Span, Vec<(usize, Stmt)>>,
     /// By the place of a loop's body.
     pub loops: BTreeMap<Span, Keeps>,
+    /// By the place of a proc's name.
+    pub contracts: BTreeMap<Span, Contract>,
 }
 
 impl Annotations {
+    /// The expressions of all `keeps`, `requires` and `ensures`.
+    pub(crate) fn clauses_mut(&mut self) -> impl Iterator<Item = &mut Expr> {
+        let of_loops = self
+            .loops
+            .values_mut()
+            .flat_map(|it| it.olds.iter_mut().map(|old| &mut old.1).chain(&mut it.conditions));
+        of_loops.chain(self.contracts.values_mut().flat_map(|it| {
+            it.olds.iter_mut().map(|old| &mut old.1).chain(&mut it.requires).chain(&mut it.ensures)
+        }))
+    }
+
     /// The ghost statements of all blocks in some code.
     pub fn statements_in(&self, code: &Expr) -> Vec<&Stmt> {
         let mut found = Vec::new();
@@ -69,4 +82,19 @@ pub struct Keeps {
     pub olds: Vec<(LocalId, Expr)>,
     /// Of a loop over a list: `rounds`, their number so far. Otherwise `visited`, the set of their elements or keys.
     pub progress: LocalId,
+}
+
+/// What a proc needs and what it does. It is proved once, and is all that is known of a call.
+#[derive(Clone, Debug)]
+pub struct Contract {
+    /// The `bool`s that hold before each call.
+    pub requires: Vec<Expr>,
+    /// Those that hold after it.
+    pub ensures: Vec<Expr>,
+    /// Whether all invariants hold before and after it.
+    pub keeps_invariants: bool,
+    /// The variables for `old(e)`, with their values before the call.
+    pub olds: Vec<(LocalId, Expr)>,
+    /// `result`, if the proc has one.
+    pub result: Option<LocalId>,
 }

@@ -55,6 +55,8 @@ pub struct Monitor {
     pub fields: PrimaryMap<FieldId, Field>,
     /// Its handlers, in order.
     pub handlers: Vec<MonitorHandler>,
+    /// The invariant that it has not failed.
+    pub holds: Code,
 }
 
 /// A handler of a monitor. The parameters of its code are `(node, body)` for an input or output, and none for `on

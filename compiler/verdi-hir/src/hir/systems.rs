@@ -190,8 +190,49 @@ impl Members {
         self.timers.iter().position(|timer| timer.name.ends_with(crate::waits::RESUME)).map(|at| at as u32)
     }
 
+    /// Its monitors and then its invariants: the name of each, how a claim refers to it, and the code that says whether it holds.
+    pub fn safety_properties(&self) -> impl Iterator<Item = (&SmolStr, PropertyRef, &Code)> {
+        let monitors =
+            (0..).zip(&self.monitors).map(|(at, it)| (&it.name, PropertyRef::Monitor(at), &it.holds));
+        monitors.chain((0..).zip(&self.properties).filter_map(|(at, it)| match &it.kind {
+            super::PropertyKind::Invariant { code, .. } => Some((&it.name, PropertyRef::Property(at), code)),
+            super::PropertyKind::LeadsTo(..) | super::PropertyKind::Eventually(..) => None,
+        }))
+    }
+
+    /// What the monitors add to a world: for each whether it holds, and then the fields of each, named as an invariant reads them.
+    pub fn monitor_variables(&self) -> Vec<super::NetVar> {
+        let holds = self.monitors.iter().map(|Monitor { name, span, holds, .. }| {
+            let init = Code {
+                body: Expr { kind: super::ExprKind::Bool(true), ..holds.body.clone() },
+                ..holds.clone()
+            };
+            super::NetVar {
+                name: format!("{name}{}", verdi_core::HIDDEN).into(),
+                span: *span,
+                ty: Ty::Bool,
+                init,
+            }
+        });
+        let fields = self.monitors.iter().flat_map(|monitor| {
+            monitor.fields.values().map(|Field { name, span, ty, init, .. }| super::NetVar {
+                name: format!("{}.{name}", monitor.name).into(),
+                span: *span,
+                ty: ty.clone(),
+                init: init.clone(),
+            })
+        });
+        holds.chain(fields).collect()
+    }
+
+    /// The position among these of what [`ExprKind::Monitor`](super::ExprKind::Monitor) reads.
+    pub fn monitor_variable(&self, monitor: u32, field: Option<FieldId>) -> usize {
+        let earlier: usize = self.monitors.iter().take(monitor as usize).map(|it| it.fields.len()).sum();
+        field.map_or(monitor as usize, |it| self.monitors.len() + earlier + it.as_u32() as usize)
+    }
+
     /// The name in the declaration of a property or monitor. Built-in properties have none.
-    pub(crate) fn property_span(&self, property: &PropertyRef) -> Option<Span> {
+    pub fn property_span(&self, property: &PropertyRef) -> Option<Span> {
         match property {
             PropertyRef::Property(at) => self.properties.get(*at as usize).map(|property| property.span),
             PropertyRef::Monitor(at) => self.monitors.get(*at as usize).map(|monitor| monitor.span),

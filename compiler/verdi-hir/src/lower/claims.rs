@@ -117,7 +117,7 @@ impl<'a> Lowering<'a> {
             PropertyRef::NoFault => self.built_in_property(PropertyKind::NoFault, expect, span),
             PropertyRef::DeadlockFree => self.built_in_property(PropertyKind::NoDeadlock, expect, span),
             PropertyRef::Linearizable => {}
-            PropertyRef::Monitor(index) => self.monitor(&self.members().monitors[*index as usize], expect),
+            PropertyRef::Monitor(index) => self.claim_monitor(*index, expect),
             PropertyRef::Property(index) => {
                 let property = &self.members().properties[*index as usize];
                 match &property.kind {

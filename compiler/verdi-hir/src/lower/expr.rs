@@ -49,6 +49,7 @@ impl<'a> FunctionBuilder<'_, 'a> {
             ExprKind::Heads => self.read_world(expr, |_| Ambient::Heads),
             ExprKind::Timers(node) => self.read_world(expr, |builder| Ambient::Timers(builder.expr(node))),
             ExprKind::Inputs(node) => self.read_world(expr, |builder| Ambient::Inputs(builder.expr(node))),
+            ExprKind::Monitor(position, field) => self.read_monitor(span, *position, *field),
             ExprKind::Trace => self.read_world(expr, |_| Ambient::Trace),
             ExprKind::Tuple(elements) => self.tuple(expr, elements),
             ExprKind::List(elements) => self.list(expr, elements),

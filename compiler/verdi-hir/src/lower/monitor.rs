@@ -4,9 +4,10 @@
 use super::Lowering;
 use super::function::{FunctionBuilder, MonitorState};
 use crate::hir::{self, MonitorEvent, MonitorHandler};
+use cranelift_entity::packed_option::ReservedValue;
 use verdi_core::{
-    self as core, Context, Expect, FuncId, LocalId, ObserverKind, Operand, PropertyKind, Rvalue, Span,
-    StmtKind, TyId,
+    self as core, Ambient, Context, Expect, FuncId, LocalId, ObserverId, ObserverKind, Op, Operand,
+    PropertyKind, Rvalue, Span, StmtKind, TyId,
 };
 
 /// The constructors of the event type.
@@ -14,8 +15,28 @@ const INPUT: u32 = 0;
 const OUTPUT: u32 = 1;
 
 impl<'a> Lowering<'a> {
-    /// Adds a monitor, and the property that it does not fail.
-    pub(super) fn monitor(&mut self, monitor: &'a hir::Monitor, expect: Expect) {
+    /// Adds the monitor at a position, and the property that it does not fail.
+    pub(super) fn claim_monitor(&mut self, position: u32, expect: Expect) {
+        let (observer, monitor) = (self.monitor(position), &self.members().monitors[position as usize]);
+        self.core.observers[observer].property =
+            self.add_property(&monitor.name, monitor.span, PropertyKind::Invariant, expect, Vec::new());
+    }
+
+    /// A monitor that an invariant reads is checked, too. Its property follows those of the claims.
+    pub(super) fn claim_monitors_that_are_read(&mut self) {
+        for (position, observer) in self.monitors.clone() {
+            if self.core.observers[observer].property.is_reserved_value() {
+                self.claim_monitor(position, Expect::Holds);
+            }
+        }
+    }
+
+    /// The observer of the monitor at a position. A new one has no property yet.
+    fn monitor(&mut self, position: u32) -> ObserverId {
+        if let Some(known) = self.monitors.get(&position) {
+            return *known;
+        }
+        let monitor = &self.members().monitors[position as usize];
         let tys: Vec<TyId> = monitor.fields.values().map(|field| self.ty(&field.ty)).collect();
         let state = self.tuple(tys.clone());
         let is_event = |handler: &&MonitorHandler| !matches!(handler.event, MonitorEvent::Step);
@@ -27,14 +48,14 @@ impl<'a> Lowering<'a> {
             on_event: (!on_event.is_empty()).then(|| self.monitor_function(monitor, &tys, &on_event, true)),
             on_step: (!on_step.is_empty()).then(|| self.monitor_function(monitor, &tys, &on_step, false)),
         };
-        let property =
-            self.add_property(&monitor.name, monitor.span, PropertyKind::Invariant, expect, Vec::new());
-        self.core.observers.push(core::Observer {
+        let observer = self.core.observers.push(core::Observer {
             name: monitor.name.clone(),
             span: monitor.span,
-            property,
+            property: ReservedValue::reserved_value(),
             kind: ObserverKind::Monitor(lowered),
         });
+        self.monitors.insert(position, observer);
+        observer
     }
 
     fn monitor_init(&mut self, monitor: &'a hir::Monitor, state: TyId) -> FuncId {
@@ -82,6 +103,23 @@ impl<'a> Lowering<'a> {
 }
 
 impl<'a> FunctionBuilder<'_, 'a> {
+    /// See [`hir::ExprKind::Monitor`].
+    pub(super) fn read_monitor(&mut self, span: Span, position: u32, field: Option<hir::FieldId>) -> Operand {
+        let observer = self.lowering.monitor(position);
+        let Some(state) = self.lowering.core.observers[observer].monitor().map(|it| it.state) else {
+            unreachable!("the observer of a monitor is one")
+        };
+        let list = self.lowering.list_of(state);
+        let states = self.assign(span, list, Rvalue::Read(Ambient::Monitor(observer)));
+        let has_failed = self.test(span, Op::ListIsEmpty, vec![states]);
+        let holds = self.test(span, Op::Not, vec![has_failed]);
+        let Some(field) = field else { return holds };
+        self.emit(span, StmtKind::Assert(holds, "the monitor that it reads has failed".into()));
+        let first = self.int(0);
+        let state = self.assign(span, state, Rvalue::Op(Op::ListIndex, vec![states, first]));
+        self.get(span, state, 0, field.as_u32())
+    }
+
     fn monitor_handler(&mut self, handler: &'a MonitorHandler, event: Option<Operand>) {
         let span = handler.code.body.span;
         self.enter(&handler.code);

@@ -55,7 +55,9 @@ pub(super) fn scratchy(shared: &Shared, function: &Function) -> EntitySet<LocalI
                 Rvalue::Use(Operand::Local(from)) => found.contains(*from),
                 Rvalue::Op(..) | Rvalue::List(_) | Rvalue::Call(..) => true,
                 Rvalue::Read(Ambient::Timers(_) | Ambient::Packets | Ambient::DistinctPackets) => true,
-                Rvalue::Read(Ambient::Inputs(_) | Ambient::Heads | Ambient::Trace) => true,
+                Rvalue::Read(Ambient::Inputs(_) | Ambient::Heads | Ambient::Trace | Ambient::Monitor(_)) => {
+                    true
+                }
                 // Constants and parts of values are interned.
                 Rvalue::Use(Operand::Const(_)) | Rvalue::Get(..) | Rvalue::Choose(_) => false,
                 Rvalue::Read(Ambient::Field(_) | Ambient::NodeField(..) | Ambient::Var(_)) => false,

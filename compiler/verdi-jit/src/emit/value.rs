@@ -39,6 +39,10 @@ impl Emit<'_, '_> {
                 Ambient::DistinctPackets => vec![self.packets(at::DISTINCT)],
                 Ambient::Heads => vec![self.packets(at::HEADS)],
                 Ambient::Trace => vec![self.load(self.ctx, at::TRACE)],
+                Ambient::Monitor(observer) => {
+                    let monitors = self.load(self.ctx, at::MONITORS);
+                    self.load_words(monitors, observer.as_u32() as usize, 1)
+                }
             },
         };
         self.write(dest, &words);

@@ -18,6 +18,7 @@ pub(super) struct Surroundings {
     node_table: Vec<*const u64>,
     timers: Vec<u64>,
     inputs: Vec<u64>,
+    monitors: Vec<u64>,
 }
 
 impl Surroundings {
@@ -40,6 +41,10 @@ impl Surroundings {
             world.vars[from..from + words].copy_from_slice(&value);
         }
         world.read_nodes(jit, uses, env);
+        for (id, observer) in program.observers.iter().filter(|_| uses.monitors) {
+            let state = observer.monitor().map(|it| list(shared, it.state, &env.monitor(id)));
+            world.monitors.push(state.unwrap_or(shared.heap.empty().word()));
+        }
         world
     }
 
@@ -79,6 +84,7 @@ impl Surroundings {
         context.nodes = self.node_table.as_ptr();
         context.timers = self.timers.as_ptr();
         context.inputs = self.inputs.as_ptr();
+        context.monitors = self.monitors.as_ptr();
         let empty = shared.heap.empty().word();
         let of = |used: bool, ty: TyId, read: &dyn Fn() -> Value| {
             if used { list(shared, ty, &read()) } else { empty }

@@ -30,9 +30,11 @@ impl CompiledPredicate {
     pub(super) fn new(jit: &Jit, machine: &IndexedMachine<'_>, predicate: u32) -> Self {
         let shared = &jit.shared;
         let reads_inputs = |func: &FuncId| jit.uses[*func].inputs;
-        // With open operations, the available inputs of a node depend on the history.
+        // With open operations, the available inputs of a node depend on the history. Such predicates, and those that read a
+        // monitor, run through the engine.
         let func = machine.predicate_function(predicate);
         let func = func.filter(|func| !(reads_inputs(func) && shared.program.limits_operations()));
+        let func = func.filter(|func| !jit.uses[*func].monitors);
         let mut inputs = Vec::new();
         if func.as_ref().is_some_and(reads_inputs) {
             for (node, info) in &shared.program.nodes {

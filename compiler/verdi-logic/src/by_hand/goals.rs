@@ -43,6 +43,7 @@ impl<'g> Goals<'g> {
         translator.errors = Some(BTreeSet::new());
         let mut steps: Vec<Step> =
             [translator.start()].into_iter().chain(translator.steps(&before)).collect();
+        translator.demand_contracts(&before);
         let errors = translator.errors.take().unwrap_or_default();
         let Obligations { assertions, parts, worlds } = std::mem::take(&mut translator.obligations);
         steps.extend(parts);

@@ -8,7 +8,8 @@ use smol_str::SmolStr;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The letters for what a solver is told of totals.
-const TOTALS: [(char, Totals); 3] = [('n', Totals::None), ('g', Totals::OfGoal), ('a', Totals::All)];
+const TOTALS: [(char, Totals); 4] =
+    [('n', Totals::None), ('g', Totals::OfGoal), ('a', Totals::All), ('m', Totals::Majorities)];
 
 /// The hints for the conditions of a proof.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -26,6 +27,8 @@ pub(super) enum Hint {
     /// It is easier in parts.
     Split,
     Core(Core),
+    /// Only the built-in solver has proved it, with the claims that are listed.
+    BuiltIn,
 }
 
 /// An unsatisfiable core.
@@ -52,6 +55,7 @@ impl Hints {
         let all = self.0.iter().flat_map(|(key, hints)| hints.iter().map(move |hint| (key, hint)));
         all.map(|(key, hint)| match hint {
             Hint::Split => format!("{key:08x} split"),
+            Hint::BuiltIn => format!("{key:08x} builtin"),
             Hint::Core(Core { attempt, totals, facts, claims }) => {
                 let letter = TOTALS.iter().find(|it| it.1 == *totals).map_or('a', |it| it.0);
                 let facts: String = facts.iter().map(|fact| format!("{fact:04x}")).collect();
@@ -76,11 +80,11 @@ impl Hints {
         self.0.entry(key).or_default().insert(hint);
     }
 
-    /// Adds a core for a condition that had seemed to need splitting.
-    pub(super) fn settle(&mut self, key: Key, core: Core) {
+    /// Adds how a condition was proved that had seemed to need splitting.
+    pub(super) fn settle(&mut self, key: Key, hint: Hint) {
         let hints = self.0.entry(key).or_default();
         hints.remove(&Hint::Split);
-        hints.insert(Hint::Core(core));
+        hints.insert(hint);
     }
 
     pub(super) fn of(&self, key: Key) -> impl Iterator<Item = &Hint> {
@@ -91,8 +95,10 @@ impl Hints {
 fn parse_line(line: &str) -> Option<(Key, Hint)> {
     let mut words = line.split_whitespace();
     let (key, way) = (Key::from_str_radix(words.next()?, 16).ok()?, words.next()?);
-    if way == "split" {
-        return Some((key, Hint::Split));
+    match way {
+        "split" => return Some((key, Hint::Split)),
+        "builtin" => return Some((key, Hint::BuiltIn)),
+        _ => {}
     }
     let (attempt, totals) =
         TOTALS.iter().find_map(|it| Some((way.strip_prefix(it.0)?.parse().ok()?, it.1)))?;
@@ -165,7 +171,8 @@ mod tests {
 
     #[test]
     fn lines_are_read_as_they_were_written_and_others_are_ignored() {
-        let lines = ["0000002a split", "0000002a g3 0001beef sent taken", "ffffffff n0 00ff"];
+        let lines =
+            ["0000002a split", "0000002a g3 0001beef sent taken", "0000002b builtin", "ffffffff n0 00ff"];
         let others = ["", "2a", "2a n0", "2a x0 0001", "2a n0 001", "2a n0 00é1", "<<<<<<< HEAD"];
         assert_eq!(Hints::parse(others.into_iter().chain(lines.into_iter().rev())).lines(), lines);
     }

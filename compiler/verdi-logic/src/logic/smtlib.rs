@@ -24,6 +24,8 @@ pub(crate) enum Totals {
     /// Those of the last formula, each alone and with any other.
     OfGoal,
     All,
+    /// All, but only that majorities meet.
+    Majorities,
 }
 
 /// The symbols of the totals in a formula.
@@ -71,6 +73,13 @@ impl Script {
                     assertions.push(Assertion { formula: all(total.lemmas()), patterns: vec![any] });
                 }
                 totals.push(symbol);
+                if known == Totals::Majorities {
+                    for other in totals.iter().copied().map(any_application) {
+                        let lemmas =
+                            Total::of(other).map(|other| total.of_majorities(&other)).unwrap_or_default();
+                        assertions.push(Assertion { formula: all(lemmas), patterns: vec![any, other] });
+                    }
+                }
                 for other in
                     totals.iter().copied().filter(|it| is_known(symbol) || is_known(*it)).map(any_application)
                 {

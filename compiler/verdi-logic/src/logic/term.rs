@@ -152,7 +152,7 @@ impl Term {
     }
 
     /// A variable that is the same for the same number, and never one that [`Term::variable`] returns.
-    pub(super) fn numbered_variable(number: u32, sort: Sort) -> Self {
+    pub(crate) fn numbered_variable(number: u32, sort: Sort) -> Self {
         Self::new(Head::Variable(u32::MAX - number), sort, Vec::new())
     }
 

@@ -223,11 +223,15 @@ impl Total {
         larger
             .into_iter()
             .chain(overlap.map(|it| it.has_positive_weight(1)))
-            .chain(self.of_majorities(other))
+            .chain(
+                self.of_majorities(other)
+                    .into_iter()
+                    .filter(|_| self.wholes().len() == 2 && other.wholes().len() == 2),
+            )
             .collect()
     }
 
-    /// If it is the size of the intersection of two sets of nodes: the size of each of these.
+    /// If it is the size of the intersection of some sets of nodes: the size of each of these that is not computed, unless they are many.
     fn wholes(&self) -> Vec<Self> {
         let node = self.weight.node();
         let sets = match node.head {
@@ -236,18 +240,19 @@ impl Total {
             }
             _ => Vec::new(),
         };
-        let is_intersection =
-            sets.len() == 2 && sets.iter().all(|it| matches!(it.node().head, Head::Apply(_)));
+        let plain =
+            Vec::from_iter(sets.iter().copied().filter(|it| matches!(it.node().head, Head::Apply(_))));
+        let is_intersection = sets.len() == 2 || sets.len() > 2 && plain.len() == 1;
         let whole = |set: Term| {
             let (variables, weight) = (self.variables.clone(), set.select(Term::ONE, Term::ZERO));
             Self { value: total(&variables, weight), variables, weight }
         };
-        sets.into_iter().filter(|_| is_intersection).map(whole).collect()
+        plain.into_iter().filter(|_| is_intersection).map(whole).collect()
     }
 
     /// A majority of some nodes has one in common with a majority of the same nodes, also with one more or less: each exceeds the rest of
     /// its set, and only a common node adds to both excesses together more than that one can.
-    fn of_majorities(&self, other: &Self) -> Vec<Term> {
+    pub(crate) fn of_majorities(&self, other: &Self) -> Vec<Term> {
         let excesses =
             |part: &Self| Vec::from_iter(part.wholes().iter().map(|whole| part.plus(2, whole, -1)));
         let (own, others) = (excesses(self), excesses(other));

@@ -93,6 +93,12 @@ fn expressions<'p>(translator: &Translator<'p>) -> Vec<&'p Expr> {
         PropertyKind::LeadsTo(..) | PropertyKind::Eventually(..) => None,
     }));
     let mut guards = Vec::new();
+    for monitor in &system.members.monitors {
+        codes.extend(
+            monitor.fields.values().map(|it| &it.init).chain(monitor.handlers.iter().map(|it| &it.code)),
+        );
+        guards.extend(monitor.handlers.iter().flat_map(|it| &it.guard));
+    }
     for kind in system.members.kinds.values() {
         codes.extend(kind.fields.values().map(|it| &it.init).chain(kind.procs.values().map(|it| &it.code)));
         codes.extend(kind.handlers.iter().map(|it| &it.code));
@@ -124,7 +130,7 @@ impl Reader<'_, '_, '_> {
                 states.push(state.collect::<Option<_>>()?);
             }
         }
-        let vars = world.vars.iter().zip(&problem.network.vars);
+        let vars = world.vars.iter().zip(problem.variables());
         let vars = vars.map(|(value, var)| self.value(value, &var.ty)).collect::<Option<_>>()?;
         Some(Sample { states, vars, packets: self.elements(&world.packets, &Ty::Packet)? })
     }

@@ -62,7 +62,7 @@ impl Attempt {
             attempt(500_000, 1, Totals::None),
             attempt(1_000_000, 2, totals),
             Self::WITH_TOTALS,
-            attempt(2_000_000, 3, totals),
+            attempt(2_000_000, 3, Totals::Majorities),
             attempt(2_000_000, 4, totals),
             attempt(8_000_000, 5, totals),
         ]

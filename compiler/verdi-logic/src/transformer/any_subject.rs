@@ -87,6 +87,7 @@ impl AnySubject {
         params.iter_mut().for_each(|param| erase.param(param));
         let inputs = add_handlers(&mut members, &erase.kind(VALUE))?;
         let span = transformer.span;
+        members.monitors.clear();
         members.properties.retain(
             |it| matches!(&it.kind, PropertyKind::Invariant { code, .. } if !reads_subject(&program, code)),
         );
@@ -163,6 +164,7 @@ fn reads_subject(program: &Program, code: &Code) -> bool {
             expr.kind,
             ExprKind::InnerState(_)
                 | ExprKind::Trace
+                | ExprKind::Monitor(..)
                 | ExprKind::Timers(_)
                 | ExprKind::Inputs(_)
                 | ExprKind::Waiting(_)

@@ -4,7 +4,7 @@ use super::Translator;
 use super::loops::Writes;
 use super::types::{first_caller, string};
 use crate::logic::total::total;
-use crate::logic::{Term, all, any, exists, forall, give_up, solved, take_work};
+use crate::logic::{Family, Term, all, any, exists, forall, give_up, solved, take_work};
 use crate::value::{List, Part, Table, Type, Value, contains, size};
 use verdi_hir::hir::{
     Arm, Clauses, Condition, Expr, ExprKind, FoldKind, KindId, MachineOp, PACKETS_OF_THREAD, Pattern, Ty,
@@ -54,6 +54,10 @@ impl<'p> Translator<'p> {
             ExprKind::Local(local) => Self::known(self.frame.locals[local.as_u32() as usize].clone()),
             ExprKind::Param(at) => Self::known(self.params.get(*at as usize).cloned()),
             ExprKind::SelfNode => Self::known(self.node.as_ref().map(|it| it.node.clone())),
+            ExprKind::Field(field) if let Some(monitor) = self.monitor => {
+                self.monitor_value(monitor, Some(*field))
+            }
+            ExprKind::Monitor(monitor, field) => self.read_monitor(*monitor, *field),
             ExprKind::Field(field) => {
                 self.use_node();
                 let state = self.node.as_ref().and_then(|it| it.state.get(field.as_u32() as usize));
@@ -188,10 +192,8 @@ impl<'p> Translator<'p> {
             }
             ExprKind::CallProc(id, args) => {
                 let args = self.exprs(args);
-                let code =
-                    self.node.as_ref().map(|it| &problem.system.members.kinds[it.kind].procs[*id].code);
-                let result = code.map(|code| self.invoke(code, args, Vec::new()));
-                Self::known(result)
+                let called = self.node.as_ref().map(|it| &problem.system.members.kinds[it.kind].procs[*id]);
+                Self::known(called.map(|called| self.call_proc(called, args, expr.span)))
             }
             ExprKind::Quantifier(..)
             | ExprKind::Count(_)
@@ -392,14 +394,34 @@ impl<'p> Translator<'p> {
 
     /// The greatest or the least of some values.
     pub(super) fn extreme(&mut self, ty: &Type, parts: &[Part], is_greatest: bool) -> Value {
+        self.fault_if(!any(parts.iter().map(|it| exists(&it.variables, it.guard))));
+        // It is a function of the variables around it, and the same one wherever the values are the same.
+        let parts = Vec::from_iter(parts.iter().map(Part::opened));
+        let own = Vec::from_iter(parts.iter().flat_map(|it| it.variables.iter().copied()));
+        let all =
+            Value::tuple(Vec::from_iter(parts.iter().flat_map(|it| [it.guard.into(), it.element.clone()])));
+        let args = Vec::from_iter(all.free_variables().into_iter().filter(|it| !own.contains(it)));
+        let numbered = Vec::from_iter(
+            args.iter().chain(&own).zip(0..).map(|(it, at)| (*it, Term::numbered_variable(at, it.sort()))),
+        );
+        let parameters = Vec::from_iter(numbered[..args.len()].iter().map(|it| it.1));
+        let counts = Vec::from_iter(parts.iter().map(|it| it.variables.len()));
+        let name =
+            format!("extreme {is_greatest} {ty:?} {parameters:?} {counts:?} {:?}", all.replace(&numbered));
+        let (family, is_new) = Family::named(&name, &parameters);
+        if is_new {
+            let parts = Vec::from_iter(parts.iter().map(|it| it.replace(&numbered[..args.len()])));
+            Self::define_extreme(family, &ty.arbitrary(family, "", &parameters), &parts, is_greatest);
+        }
+        ty.arbitrary(family, "", &args)
+    }
+
+    fn define_extreme(family: Family, result: &Value, parts: &[Part], is_greatest: bool) {
         let has_any = any(parts.iter().map(|it| exists(&it.variables, it.guard)));
-        self.fault_if(!has_any);
-        let (result, family) = ty.unknown("extreme", &self.scope);
-        family.add_fact(has_any.implies(contains(parts, &result)));
+        family.add_fact(has_any.implies(contains(parts, result)));
         for Part { variables, guard, element } in parts.iter().map(Part::opened) {
-            let (low, high) = if is_greatest { (&element, &result) } else { (&result, &element) };
+            let (low, high) = if is_greatest { (&element, result) } else { (result, &element) };
             family.add_fact(forall(&variables, guard.implies(!super::operation::precedes(high, low))));
         }
-        result
     }
 }

@@ -1,9 +1,11 @@
 //! What a proof by hand adds to handlers.
 //!
 //! An `assert` of ghost code and a `keeps` are proved where they stand, and are *facts* for what runs later. A loop that keeps the invariants
-//! is a *cut*: they are proved before it and after any round, and then the handler goes on in any world in which they hold.
+//! is a *cut*: they are proved before it and after any round, and then the handler goes on in any world in which they hold, and in which
+//! only that has changed which the text of the loop may change.
 
 use super::loops::{ASSIGNED, Writes};
+use super::monitors::Events;
 use super::operations::Operations;
 use super::statement::Slot;
 use super::{Step, Translator, World};
@@ -11,7 +13,7 @@ use crate::logic::{Head, Sort, Substitution, Term, all, exists, give_up, scratch
 use crate::solver::refutes;
 use crate::value::{Part, Table, Type, Value};
 use verdi_core::{Op, Span};
-use verdi_hir::hir::{Expr, ExprKind, Keeps, Pattern, PlaceRoot, Proof, StmtKind};
+use verdi_hir::hir::{Expr, ExprKind, Pattern, PlaceRoot, Proof, StmtKind};
 use verdi_hir::visit::{TreeNode, preorder};
 
 /// The most work for finding that a branch never runs, or that a value is well-formed.
@@ -42,9 +44,14 @@ pub(crate) struct Obligations {
 #[derive(Clone, Default)]
 pub(super) struct Known {
     pub(super) facts: Vec<Term>,
-    /// For each cut: a constant that says whether it was reached, the position of its world, and the number of facts before it.
-    cuts: Vec<(Term, usize, usize)>,
+    /// For each cut: a constant that says whether it was reached, and the position of its world.
+    cuts: Vec<(Term, usize)>,
+    /// Whether the code began in a world of which the invariants are not known.
+    pub(super) assumes_nothing: bool,
+    /// Whether the code only runs to find what it changes, and is then taken back.
+    pub(super) is_trial: bool,
     pub(super) operations: Operations,
+    pub(super) events: Events,
 }
 
 impl<'p> Translator<'p> {
@@ -65,7 +72,7 @@ impl<'p> Translator<'p> {
     }
 
     /// That an expression is true here, without a fault.
-    fn is_true(&mut self, claim: &Expr) -> Term {
+    pub(super) fn is_true(&mut self, claim: &Expr) -> Term {
         let (holds, faults) = self.apart(|this| this.test(claim));
         holds & !faults.possible
     }
@@ -125,16 +132,13 @@ impl<'p> Translator<'p> {
 
     /// The cases of the last cut so far: its world, what is given then, and the values of the constants of cuts.
     fn since_last_cut(&self) -> Vec<(Option<usize>, Term, Substitution)> {
-        let Known { facts, cuts, .. } = &self.known;
+        let Known { facts, cuts, assumes_nothing, .. } = &self.known;
+        let given = self.given() & all(facts.iter().copied()).replace(&self.choices());
         let case = |passed: usize| {
             let last = cuts[..passed].last();
-            // What is said with quantifiers about an earlier world would only distract a solver.
-            let (earlier, recent) = facts.split_at(last.map_or(0, |it| it.2));
-            let facts = all(earlier.iter().filter(|it| !it.has_quantifier()).chain(recent).copied());
-            let given = self.given() & facts.replace(&self.choices());
             let later = cuts[passed..].iter().map(|it| (it.0, Term::FALSE));
             let values: Substitution = last.map(|it| (it.0, Term::TRUE)).into_iter().chain(later).collect();
-            let since = last.map(|it| it.1).or((!self.is_start).then_some(0));
+            let since = last.map(|it| it.1).or((!assumes_nothing).then_some(0));
             (since, given.replace(&values) & all(values.iter().map(|it| it.0.equals(it.1))), values)
         };
         (0..=cuts.len()).map(case).filter(|it| it.1 != Term::FALSE).collect()
@@ -196,9 +200,9 @@ impl<'p> Translator<'p> {
         self.problem.work.with_at_most(WORK_OF_BRANCH, |work| refutes(&formulas(), work))
     }
 
-    /// Takes for granted what a loop keeps. `x == e` becomes the value of what the loop assigns.
-    pub(super) fn assume_kept(&mut self, keeps: &Keeps, assigned: &[Slot]) {
-        for claim in &keeps.conditions {
+    /// Takes for granted what a loop keeps or a proc ensures. `x == e` becomes the value of what that assigns.
+    pub(super) fn assume_conditions(&mut self, conditions: &[Expr], assigned: &[Slot]) {
+        for claim in conditions {
             for (slot, value) in self.defined_by(claim) {
                 if assigned.contains(&slot) && self.path != Term::FALSE {
                     let value = self.without_faults(value);
@@ -226,25 +230,54 @@ impl<'p> Translator<'p> {
         [visited.clone().into(), visited.with(&own, Some(&Value::unit())).into()]
     }
 
-    /// Runs a loop that keeps the invariants.
-    pub(super) fn cut(&mut self, pattern: &Pattern, parts: &[Part], body: &Expr, writes: &Writes) {
-        if !self.scope.is_empty() || self.changing.is_some() || self.is_start || writes.jumps() {
-            give_up("`keeps invariants` at the start, within another loop, or with `return` or `break`");
-        }
+    /// Whether the current code runs at most once in a step, and the world is complete.
+    pub(super) fn may_cut(&self) -> bool {
+        self.scope.is_empty() && self.changing.is_none() && !self.is_start
+    }
+
+    /// Adds the obligation that the invariants hold here, and goes on in a world of which only they are known, as far as some code may have
+    /// changed it. Returns a constant that says whether the code comes here.
+    pub(super) fn pass_cut(&mut self, writes: &Writes, when: &str) -> Term {
         self.store_node();
-        self.obligations.parts.extend(self.steps_so_far(", up to a loop"));
-        let (is_reached, mut later) = (self.unknown(&Type::Atom(Sort::Bool), "cut").term(), self.any_world());
-        let of_network = self.problem.network.vars.len();
-        later.vars[..of_network].clone_from_slice(&self.world.vars[..of_network]);
-        self.known.cuts.push((is_reached, self.obligations.worlds.len(), self.known.facts.len()));
-        self.known.facts.push(is_reached.equals(self.path));
-        self.obligations.worlds.push(later.clone());
-        self.world = World::select(is_reached, &later, &self.world);
-        for (at, (before, after)) in self.load_node().into_iter().enumerate() {
-            if !writes.slots.contains_key(&Slot::State(at)) && !before.ty().has_collection() {
-                self.known.facts.push(is_reached.implies(before.equals(&after)));
+        self.obligations.parts.extend(self.steps_so_far(when));
+        let (mut later, any) = (self.world.clone(), self.unknown_world());
+        let kind = self.node.as_ref().map_or(0, |it| it.kind.as_u32() as usize);
+        for slot in writes.slots.keys() {
+            match *slot {
+                Slot::State(at) => {
+                    let (own, any) = (&mut later.nodes[kind], &any.nodes[kind]);
+                    let nodes: Substitution =
+                        any.variables.iter().copied().zip(own.variables.iter().copied()).collect();
+                    own.state[at] = any.state[at].replace(&nodes);
+                }
+                Slot::NetVar(at) => later.vars[at].clone_from(&any.vars[at]),
+                Slot::Local(_) => {}
             }
         }
+        if writes.sends {
+            later.packets = any.packets;
+        }
+        if writes.outputs {
+            later.trace = any.trace;
+        }
+        let (is_reached, later) =
+            (self.unknown(&Type::Atom(Sort::Bool), "cut").term(), self.define_fields(later));
+        self.known.cuts.push((is_reached, self.obligations.worlds.len()));
+        self.known.facts.push(is_reached.equals(self.path));
+        self.obligations.worlds.push(later.clone());
+        self.world =
+            if self.path == Term::TRUE { later } else { World::select(is_reached, &later, &self.world) };
+        self.load_node();
+        self.note_any_events(writes);
+        is_reached
+    }
+
+    /// Runs a loop that keeps the invariants.
+    pub(super) fn cut(&mut self, pattern: &Pattern, parts: &[Part], body: &Expr, writes: &Writes) {
+        if !self.may_cut() || writes.jumps() {
+            give_up("`keeps invariants` at the start, within another loop, or with `return` or `break`");
+        }
+        let is_reached = self.pass_cut(writes, ", up to a loop");
         for (slot, (ty, _)) in writes.slots.iter().filter(|it| matches!(it.0, Slot::Local(_))) {
             self.assign(*slot, &self.unknown(ty, ASSIGNED));
         }

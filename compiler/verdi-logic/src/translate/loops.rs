@@ -24,11 +24,11 @@ pub(crate) const ASSIGNED: &str = "assigned";
 pub(super) struct Writes {
     /// Each with its type, and the variable that is the only key at which it changes, if there is one.
     pub(super) slots: BTreeMap<Slot, (Type, Option<LocalId>)>,
-    sends: bool,
+    pub(super) sends: bool,
     pub(super) outputs: bool,
     /// Whether a rule adds or removes packets.
     packets: bool,
-    fires: bool,
+    pub(super) fires: bool,
     pub(super) returns: bool,
     /// The scopes around it that it leaves. For the body of a loop, that is at most the one of its `break`.
     leaves: BTreeSet<Label>,
@@ -215,7 +215,9 @@ impl Translator<'_> {
         }
         // A loop that only sends needs no cut.
         let (before, assertions) = (self.saved(), self.obligations.assertions.len());
-        let is_steady = !self.run_loop(&this_loop);
+        self.known.is_trial = true;
+        let (changes, _) = self.apart(|this| this.run_loop(&this_loop));
+        let is_steady = !changes;
         self.restore(before);
         self.obligations.assertions.truncate(assertions);
         match is_steady {
@@ -278,7 +280,7 @@ impl Translator<'_> {
         if let Some((keeps, collection, _)) = kept {
             self.frame.locals[keeps.progress.as_u32() as usize] = Some(whole_progress(collection));
             let slots: Vec<Slot> = changed.iter().map(|it| it.0.slot).collect();
-            self.when(!stops, |this| this.assume_kept(keeps, &slots));
+            self.when(!stops, |this| this.assume_conditions(&keeps.conditions, &slots));
         }
         for (it, after) in &changed {
             let (path, stored) = (self.path, self.stored(it.slot));
@@ -348,7 +350,7 @@ impl Translator<'_> {
                 kept.map(|(keeps, collection, is_map)| (keeps, this.progress(collection, part, is_map)));
             if let Some((keeps, [before, _])) = &kept {
                 this.frame.locals[keeps.progress.as_u32() as usize] = Some(before.clone());
-                this.assume_kept(keeps, &Vec::from_iter(assigned.iter().map(|it| it.slot)));
+                this.assume_conditions(&keeps.conditions, &Vec::from_iter(assigned.iter().map(|it| it.slot)));
             }
             let values = |this: &mut Self| {
                 Vec::from_iter(
@@ -394,6 +396,7 @@ impl Translator<'_> {
             self.world.packets.extend(self.any_packets().iter().map(|it| it.only_if(self.path)));
         }
         self.forget_world(writes);
+        self.note_any_events(writes);
         if writes.jumps() {
             give_up("`return` in a quantifier, or in a loop with events");
         }

@@ -3,7 +3,7 @@
 use super::Translator;
 use crate::logic::{Family, Sort, Term};
 use crate::value::{Type, Value};
-use verdi_hir::hir::{Event, Kind, MachineOp, SubjectTy, System, Transformer, Ty};
+use verdi_hir::hir::{Event, Kind, MachineOp, Members, SubjectTy, System, Transformer, Ty};
 
 /// A transformer of machines as a system. What is proved of it holds around every machine without time.
 pub fn around_any_machine(transformer: &Transformer) -> Option<System> {
@@ -21,7 +21,8 @@ pub fn around_any_machine(transformer: &Transformer) -> Option<System> {
         written: None,
         is_node: false,
         resume: None,
-        members: transformer.members.clone(),
+        // Its monitors see events of the machine.
+        members: Members { monitors: Vec::new(), ..transformer.members.clone() },
     })
 }
 

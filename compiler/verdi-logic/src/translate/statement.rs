@@ -137,12 +137,15 @@ impl Translator<'_> {
     }
 
     pub(super) fn net_var(&self, name: &str) -> Option<usize> {
-        self.vars().position(|var| var.name == name)
+        self.variables.iter().position(|var| var.name == name)
     }
 
     pub(super) fn slot(&self, root: &PlaceRoot) -> Slot {
         match root {
             PlaceRoot::Local(local) => Slot::Local(local.as_u32() as usize),
+            PlaceRoot::Field(field) if let Some(monitor) = self.monitor => {
+                self.monitor_slot(monitor, Some(*field))
+            }
             PlaceRoot::Field(field) => Slot::State(field.as_u32() as usize),
             PlaceRoot::NetVar(name) => Slot::NetVar(self.net_var(name).unwrap_or(usize::MAX)),
         }

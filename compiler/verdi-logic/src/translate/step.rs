@@ -36,6 +36,11 @@ pub(super) struct Cases {
 }
 
 impl Cases {
+    /// The only case of something that is called so.
+    pub(super) fn titled(title: String) -> Self {
+        Self { words: vec![title], ..Self::default() }
+    }
+
     fn choose(&mut self, alternatives: usize) -> usize {
         if self.reached == self.chosen.len() {
             self.chosen.push((0, alternatives));
@@ -66,9 +71,9 @@ impl Cases {
 impl<'p> Translator<'p> {
     pub(crate) fn start(&mut self) -> Step {
         self.begin(&World { trace: self.trace_type().filler(), ..World::empty() });
-        (self.is_start, self.cases) =
-            (true, Cases { words: vec!["at the start".to_owned()], ..Cases::default() });
-        self.world.vars = self.vars().map(|var| self.initial(&var.init)).collect();
+        (self.is_start, self.cases) = (true, Cases::titled("at the start".to_owned()));
+        self.known.assumes_nothing = true;
+        self.world.vars = self.variables.clone().iter().map(|var| self.initial(&var.init)).collect();
         for (id, kind) in &self.problem.system.members.kinds {
             let (nodes, World { trace, vars, .. }) = (self.any_node(id), self.world.clone());
             let state = self.for_all(&nodes, |this| {
@@ -100,6 +105,7 @@ impl<'p> Translator<'p> {
             self.world.nodes.push(States { variables: nodes.variables, state });
         }
         self.is_start = false;
+        self.start_monitors();
         let (cases, given) = (std::mem::take(&mut self.cases), all(self.known.facts.iter().copied()));
         Step { title: cases.title(), since: None, given, after: self.world.clone(), notes: cases.notes }
     }
@@ -130,22 +136,21 @@ impl<'p> Translator<'p> {
                 self.run_rule(at, rule);
                 self.is_in_rule = false;
                 self.path = Term::TRUE;
+                self.notify_monitors();
                 steps.extend(self.steps_so_far(""));
                 next = std::mem::take(&mut self.cases).next();
             }
         }
-        steps.extend(self.later(before).map(|after| Step {
-            title: "after time passes".to_owned(),
-            since: Some(0),
-            given: Term::TRUE,
-            after,
-            notes: Notes::default(),
-        }));
+        if let Some(later) = self.later(before) {
+            self.begin(&later);
+            self.notify_monitors();
+            steps.extend(self.steps_so_far("after time passes"));
+        }
         steps
     }
 
     /// Leaves the cases in which a formula is false to another run. The path is true, unless this case is impossible.
-    fn assume(&mut self, formula: Term) {
+    pub(super) fn assume(&mut self, formula: Term) {
         self.cases.given.extend(formula.conjuncts());
         if formula == Term::FALSE {
             self.path = Term::FALSE;

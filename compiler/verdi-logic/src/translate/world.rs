@@ -6,7 +6,7 @@ use crate::logic::{Family, Sort, Term, all, any, exists, give_up};
 use crate::value::{Case, List, Part, Table, Type, Value};
 use std::cell::OnceCell;
 use verdi_core::PacketStore;
-use verdi_hir::hir::{ExprKind, KindId, NetVar, SubjectTy, Ty};
+use verdi_hir::hir::{ExprKind, KindId, SubjectTy, Ty};
 
 #[derive(Clone)]
 pub(crate) struct World {
@@ -83,12 +83,7 @@ impl World {
     }
 }
 
-impl<'p> Translator<'p> {
-    /// The variables of the network, and then the ghost state of the proof.
-    pub(super) fn vars(&self) -> impl Iterator<Item = &'p NetVar> + use<'p> {
-        self.problem.network.vars.iter().chain(self.proof().into_iter().flat_map(|proof| &proof.state))
-    }
-
+impl Translator<'_> {
     pub(crate) fn any_world(&mut self) -> World {
         self.define_fields(self.unknown_world())
     }
@@ -112,7 +107,7 @@ impl<'p> Translator<'p> {
         };
         World {
             nodes: members.kinds.iter().map(states).collect(),
-            vars: self.vars().map(|var| any(&var.ty, &var.name, &[])).collect(),
+            vars: self.variables.iter().map(|var| any(&var.ty, &var.name, &[])).collect(),
             packets: self.any_packets(),
             trace: self.unknown(&self.trace_type(), "trace"),
         }
@@ -159,6 +154,7 @@ impl<'p> Translator<'p> {
         if self.has_subject() {
             return;
         }
+        self.note_for_monitors(&event);
         let longer = self.world.trace.list().concat(&List::of(&event.ty(), &[event]));
         self.world.trace = Value::select(self.path, &longer.into(), &self.world.trace);
     }

@@ -208,7 +208,9 @@ impl<'e> Encoding<'e> {
             values.extend((0..problem.system.members.timers.len()).map(|at| timers.get(at)));
             values.extend(problem.time.clocks.map(|_| state.last()));
         }
-        values.extend((0..any.vars.len()).map(|at| sample.vars.get(at)));
+        // The ghost state of a proof follows, or around a subject the monitors of that.
+        let known = &sample.vars[..problem.variables().len().min(sample.vars.len())];
+        values.extend((0..any.vars.len()).map(|at| known.get(at)));
         values.push(trace.as_ref().filter(|_| self.inner().is_none()));
         let slots = values.into_iter().zip(self.slots(any)).map(|(known, (_, value))| match known {
             Some(known) => self.value(known, &value.ty()).map(Some),

@@ -45,14 +45,6 @@ impl Type {
         }
     }
 
-    pub(crate) fn has_collection(&self) -> bool {
-        match self {
-            Self::Atom(_) => false,
-            Self::List(_) | Self::Table(..) => true,
-            Self::Data(constructors) => constructors.values().flatten().any(Self::has_collection),
-        }
-    }
-
     /// About how many terms one of its values has.
     pub(crate) fn size(&self) -> usize {
         match self {

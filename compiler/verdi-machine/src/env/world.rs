@@ -1,5 +1,5 @@
 use crate::{Env, World, machine::Tables};
-use verdi_core::{FieldId, KindId, Value, VarId};
+use verdi_core::{FieldId, KindId, ObserverId, Value, VarId};
 
 /// The environment of properties, guards and domains, which read a world.
 pub(crate) struct WorldEnv<'a> {
@@ -38,5 +38,9 @@ impl Env for WorldEnv<'_> {
 
     fn trace(&self) -> Value {
         Value::List(self.world.trace.value.clone())
+    }
+
+    fn monitor(&self, observer: ObserverId) -> Value {
+        Value::list(self.world.monitor(observer).into_iter().cloned().collect())
     }
 }

@@ -2,7 +2,7 @@ use super::{Read, Source};
 use crate::Env;
 use crate::env::WorldEnv;
 use std::cell::{Cell, RefCell};
-use verdi_core::{FieldId, FuncId, KindId, LocalId, Value, VarId};
+use verdi_core::{FieldId, FuncId, KindId, LocalId, ObserverId, Value, VarId};
 
 /// An element that a loop took: the function, the loop's local, and the element.
 type Element = (FuncId, LocalId, Value);
@@ -95,6 +95,10 @@ impl Env for Recorder<'_> {
 
     fn trace(&self) -> Value {
         self.read(Source::Trace, self.env.trace())
+    }
+
+    fn monitor(&self, observer: ObserverId) -> Value {
+        self.read(Source::Monitor(observer), self.env.monitor(observer))
     }
 
     fn observes_loops(&self) -> bool {

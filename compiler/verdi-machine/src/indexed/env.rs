@@ -169,4 +169,9 @@ impl Env for IndexedWorldEnv<'_> {
     fn trace(&self) -> Value {
         Value::list(self.indexed.events_of(self.world.trace))
     }
+
+    fn monitor(&self, observer: verdi_core::ObserverId) -> Value {
+        let states = self.indexed.observers_of(self.world.trace);
+        Value::list(states[observer.as_u32() as usize].iter().cloned().collect())
+    }
 }

@@ -267,7 +267,7 @@ impl FunctionPass<'_, '_> {
             Rvalue::Read(Ambient::Packets | Ambient::DistinctPackets | Ambient::Heads) => {
                 self.walk.found.reads_packets = true
             }
-            Rvalue::Read(Ambient::Trace) => self.walk.found.reads_trace = true,
+            Rvalue::Read(Ambient::Trace | Ambient::Monitor(_)) => self.walk.found.reads_trace = true,
             // The history determines which callers have an open operation and cannot start another one.
             Rvalue::Read(Ambient::Inputs(_)) => {
                 self.walk.found.reads_trace |= self.walk.program.limits_operations()

@@ -12,7 +12,7 @@ use crate::env::{PureEnv, WorldEnv};
 use crate::world::ObserverState;
 use crate::{Engine, Env, Fault, Machine, NodeEvent, World};
 use linear::LinearizableObserver;
-use verdi_core::{FuncId, Observer, ObserverId, ObserverKind, PropertyId, Value};
+use verdi_core::{FaultKind, FuncId, Monitor, Observer, ObserverId, ObserverKind, PropertyId, TyId, Value};
 use verdi_values::List;
 
 /// The checker of each observer that is a specification; `None` for monitors.
@@ -121,6 +121,47 @@ impl Machine {
     /// The fault that ended the observer.
     pub fn observer_state(&self, world: &World, observer: ObserverId) -> Result<Value, Fault> {
         world.observers.value[observer.as_u32() as usize].clone()
+    }
+
+    /// For each monitor whether it holds, and then the fields of each. One that has failed has its first values. If it has none, the list
+    /// ends there.
+    pub fn monitor_values(&self, world: &World) -> Vec<Value> {
+        let states = self.monitors().map(|(at, monitor)| {
+            let state = world.observers.value[at].clone();
+            (Value::Bool(state.is_ok()), state.or_else(|_| pure(self.engine(), monitor.init)).ok())
+        });
+        let (holds, states): (Vec<_>, Vec<_>) = states.unzip();
+        holds
+            .into_iter()
+            .chain(states.iter().map_while(Option::as_ref).flat_map(Value::fields).cloned())
+            .collect()
+    }
+
+    /// The types of these values.
+    pub fn monitor_types(&self) -> Vec<TyId> {
+        let program = self.program();
+        let fields = program.observers.keys().flat_map(|id| program.monitor_fields(id)).map(|it| it.1);
+        self.monitors().map(|_| program.special.bool).chain(fields).collect()
+    }
+
+    /// A world in which the monitors have such values.
+    pub fn with_monitor_values(&self, mut world: World, values: &[Value]) -> World {
+        let (holds, fields) = values.split_at(self.monitors().count().min(values.len()));
+        let (mut fields, mut states) = (fields.iter().cloned(), world.observers.value.to_vec());
+        for ((at, monitor), holds) in self.monitors().zip(holds) {
+            let state = Vec::from_iter(fields.by_ref().take(monitor.fields.len()));
+            let span = self.program().observers[ObserverId::from_u32(at as u32)].span;
+            states[at] = match holds.as_bool() && state.len() == monitor.fields.len() {
+                true => Ok(Value::tuple(state)),
+                false => Err(Fault { kind: FaultKind::Assert, span, detail: Default::default() }),
+            };
+        }
+        world.observers = self.tables.interner.observers(states);
+        world
+    }
+
+    fn monitors(&self) -> impl Iterator<Item = (usize, &Monitor)> {
+        self.observers().filter_map(|(at, observer)| Some((at, observer.monitor()?)))
     }
 
     /// The fault of the observer that a property belongs to, if it has failed.

@@ -2,15 +2,16 @@
 
 use super::instance::{argument_text, conjuncts, lowered};
 use super::shown::Shown;
+use crate::instance::is_of_limit;
 use crate::structure::Declared;
 use crate::subject::Subject;
 use crate::violation::{Failure, Violation};
-use verdi_core::{FaultKind, NOW, PacketStore, Program, PropertyId, TyId, Value, show};
+use verdi_core::{FaultKind, NOW, ObserverId, PacketStore, Program, PropertyId, TyId, Value, VarId, show};
 use verdi_hir::hir::Code;
 use verdi_interp::Interp;
 use verdi_logic::scope::Example;
 use verdi_logic::{time_from_ints, time_to_ints};
-use verdi_machine::{Fault, Fired, Machine, Model, NodeState, World};
+use verdi_machine::{Fired, Machine, Model, NodeState, World};
 
 /// So many simpler worlds are tried.
 const TRIES_MAX: usize = 2_000;
@@ -27,7 +28,7 @@ pub(super) struct Claim<'c> {
 /// A world that can be changed. Its instants and durations are numbers of units.
 #[derive(Clone)]
 struct Draft {
-    /// For each node its fields and timers, and last the variables of the network.
+    /// For each node its fields and timers, and last the variables of the network and the monitors.
     states: Vec<Vec<Value>>,
     /// The packets and the history.
     lists: [Vec<Value>; 2],
@@ -67,15 +68,21 @@ impl Claim<'_> {
         let arguments = params.filter(|(at, _)| self.subject.arguments.get(*at).is_none());
         let bindings = explanation.bindings.iter().filter(|it| !it.name.is_empty());
         let excluding = (0..first_part).filter(|at| step.is_some() && is_broken(&machine, *at, &before));
+        // The monitors come first among the declared invariants, and among the observers.
+        let of_monitor =
+            (self.goal < program.observers.len()).then(|| ObserverId::from_u32(self.goal as u32));
+        let of_monitor = of_monitor.and_then(|it| machine.observer_state(after, it).err());
+        let fault =
+            explanation.fault.as_ref().or(of_monitor.as_ref().filter(|it| it.kind != FaultKind::Assert));
         let failure = Failure {
             arguments: arguments
                 .filter_map(|(_, (it, value))| {
                     Some((it.name.clone(), argument_text(program, &it.ty, value, unit_us)?))
                 })
                 .collect(),
-            span: explanation.span,
+            span: of_monitor.as_ref().map_or(explanation.span, |it| it.span),
             bindings: bindings.map(|it| (it.name.clone(), show(program, it.ty, &it.value))).collect(),
-            fault: explanation.fault.as_ref().map(|fault| fault.kind.to_string()),
+            fault: fault.map(|fault| fault.kind.to_string()),
             excluded_by: excluding.map(|at| self.declared[at].name.clone()).collect(),
             is_partial: false,
         };
@@ -141,11 +148,14 @@ fn property(position: usize) -> PropertyId {
 fn is_broken(machine: &Machine, invariant: usize, world: &World) -> bool {
     match machine.holds(property(invariant), world) {
         Ok(holds) => !holds,
-        // In a proof, ints, collections and calls have no limits.
-        Err(Fault { kind, .. }) => {
-            !matches!(kind, FaultKind::Overflow | FaultKind::TooLarge | FaultKind::OutOfFuel)
-        }
+        Err(fault) => !is_of_limit(&fault),
     }
+}
+
+/// The variables of the network with their types, without the last one that may say whether the nodes have started.
+fn declared_vars(program: &Program) -> impl Iterator<Item = (VarId, TyId)> {
+    let vars = &program.network.vars;
+    vars.iter().take(vars.len() - usize::from(program.start.is_some())).map(|(id, it)| (id, it.ty))
 }
 
 /// See [`Draft::states`].
@@ -159,7 +169,9 @@ fn states_of(machine: &Machine, world: &World, unit_us: i64) -> Vec<Vec<Value>> 
             (0..program.timers.len() as u32).map(|it| Value::Bool(world.node(node).armed().contains(&it)));
         fields.chain(timers).collect()
     };
-    let vars = program.network.vars.iter().map(|(id, it)| plain(it.ty, world.var(id))).collect();
+    let vars = declared_vars(program).map(|(id, ty)| plain(ty, world.var(id)));
+    let of_monitors = machine.monitor_types().into_iter().zip(machine.monitor_values(world));
+    let vars = vars.chain(of_monitors.map(|(ty, it)| plain(ty, &it))).collect();
     (0..world.node_count()).map(state).chain([vars]).collect()
 }
 
@@ -177,12 +189,15 @@ impl Draft {
             let fields = fields.iter().zip(kind.fields.values().map(|it| it.ty)).map(timed);
             NodeState::new(fields.collect(), armed.map(|it| it.0).collect())
         };
-        // A last variable may say that the nodes have started.
-        let vars = vars.iter().zip(program.network.vars.values().map(|it| it.ty)).map(timed);
+        let (vars, of_monitors) = vars.split_at_checked(declared_vars(program).count())?;
+        let of_monitors = Vec::from_iter(of_monitors.iter().zip(machine.monitor_types()).map(timed));
+        let vars = vars.iter().zip(declared_vars(program).map(|it| it.1)).map(timed);
         let vars: Vec<Value> = vars.chain(program.start.map(|_| Value::Bool(true))).collect();
         let [packets, trace] = [(0, program.special.packet), (1, program.special.event)]
             .map(|(at, ty)| Vec::from_iter(self.lists[at].iter().map(|it| timed((it, ty)))));
-        machine.any_world((0..).zip(states).map(state).collect(), &packets, &vars, &trace).ok()
+        let world =
+            machine.any_world((0..).zip(states).map(state).collect(), &packets, &vars, &trace).ok()?;
+        Some(machine.with_monitor_values(world, &of_monitors))
     }
 
     /// The drafts with one thing less, or with one value that is simpler or as at the start. Clocks stay: others may be too far apart.
@@ -203,7 +218,9 @@ impl Draft {
         let slots = || {
             let all =
                 self.states.iter().enumerate().flat_map(|(row, it)| (0..it.len()).map(move |at| (row, at)));
-            all.filter(|(row, at)| self.states[*row][*at] != initial[*row][*at] && !is_clock(*row, *at))
+            all.filter(|(row, at)| {
+                initial[*row].get(*at).is_some_and(|it| self.states[*row][*at] != *it) && !is_clock(*row, *at)
+            })
         };
         for (row, at) in slots() {
             add(&|draft| draft.states[row][at] = initial[row][at].clone());

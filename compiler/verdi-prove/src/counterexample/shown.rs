@@ -2,7 +2,7 @@
 
 use crate::violation::{Failure, ShownEvent, ShownPacket, ShownWorld, Violation};
 use smol_str::SmolStr;
-use verdi_core::{Program, TyId, Value, show};
+use verdi_core::{Program, Value, show};
 use verdi_machine::{Event, Explanation, Source, Step, World};
 
 /// Of a node with at most so many fields, all are shown.
@@ -64,34 +64,33 @@ impl<'s> Shown<'s> {
     /// The name of a part of a world, and its value.
     fn named(&self, world: &World, source: Source) -> (SmolStr, String) {
         let program = self.program;
-        let list = |ty: TyId, items: &[Value]| {
-            format!("[{}]", items.iter().map(|it| show(program, ty, it)).collect::<Vec<_>>().join(", "))
-        };
-        match source {
+        let (name, value) = match source {
             Source::Field(node, kind, id) => {
-                let field = &program.kinds[kind].fields[id];
-                (
-                    verdi_core::shown_field(&field.name).unwrap_or_default().into(),
-                    show(program, field.ty, world.node(node).field(id)),
-                )
+                let name = verdi_core::shown_field(&program.kinds[kind].fields[id].name).unwrap_or_default();
+                (name, world.node(node).field(id).clone())
             }
             Source::Timers(node) => {
-                let armed: Vec<Value> = world.node(node).armed().iter().copied().map(Value::unit).collect();
-                ("timers".into(), list(program.special.timer, &armed))
+                ("timers", Value::list(world.node(node).armed().iter().copied().map(Value::unit).collect()))
             }
-            Source::Var(id) => {
-                let var = &program.network.vars[id];
-                (var.name.clone(), show(program, var.ty, world.var(id)))
-            }
-            Source::Packets => ("packets".into(), list(program.special.packet, &world.packets())),
-            Source::Trace => ("trace".into(), list(program.special.event, world.trace())),
-        }
+            Source::Var(id) => (program.network.vars[id].name.as_str(), world.var(id).clone()),
+            Source::Packets => ("packets", Value::List(world.packets())),
+            Source::Trace => ("trace", Value::list(world.trace().to_vec())),
+            Source::Monitor(id) => (
+                program.observers[id].name.as_str(),
+                Value::list(world.monitor(id).into_iter().cloned().collect()),
+            ),
+        };
+        (name.into(), source.show(program, &value))
     }
 
     fn globals(&self) -> Vec<Source> {
         let trace = self.program.keeps_trace.then_some(Source::Trace);
         let shown = self.program.network.vars.iter().filter(|(_, var)| !verdi_core::is_hidden(&var.name));
-        shown.map(|(id, _)| Source::Var(id)).chain(trace).collect()
+        shown
+            .map(|(id, _)| Source::Var(id))
+            .chain(self.program.observers.keys().map(Source::Monitor))
+            .chain(trace)
+            .collect()
     }
 
     pub(super) fn violation(&self, failure: Failure) -> Violation {

@@ -3,9 +3,9 @@
 use super::recorder::{Recorder, Site};
 use super::worlds::Generator;
 use crate::arguments::constant;
-use crate::instance::int;
+use crate::instance::{int, is_of_limit};
 use crate::self_test::Claimed;
-use crate::structure::invariants;
+use crate::structure::{claims_of, invariants};
 use crate::timing::lower_timed;
 use std::sync::Arc;
 use verdi_core::{FuncId, NOW, Operand, Program, StmtKind, TyId, Value};
@@ -53,9 +53,12 @@ impl<'s> SmallInstance<'s> {
         let probes = params.chain(codes).chain(lift).collect();
         // Without clients, no input needs a domain. A check that names no property has all those of the
         // system.
+        let mut claims =
+            claims_of(&system.members, check.span, |_, it| matches!(it, PropertyRef::Monitor(_)));
+        claims.push(Claim { span: check.span, kind: ClaimKind::Holds(PropertyRef::NoFault) });
         let check = Check {
             clients: Some(constant(int(system, 0))),
-            claims: vec![Claim { span: check.span, kind: ClaimKind::Holds(PropertyRef::NoFault) }],
+            claims,
             clocks: check.clocks.filter(|_| claimed.time.clocks.is_some()),
             ..check
         };
@@ -110,6 +113,8 @@ impl<'s> SmallInstance<'s> {
         for rule in self.program().network.rules.values() {
             roots.extend(rule.binders.iter().map(|it| it.domain).chain(rule.guard).chain([rule.body]));
         }
+        roots.extend(self.program().observers.values().flat_map(verdi_core::Observer::functions));
+        roots.extend(self.program().observers.values().filter_map(|it| Some(it.monitor()?.init)));
         self.recorder.sites(roots)
     }
 
@@ -131,11 +136,28 @@ impl<'s> SmallInstance<'s> {
         let vars = program.network.vars.iter().take(self.generator.network.vars.len());
         let sample = Sample {
             states: (0..world.node_count()).map(state).collect(),
-            vars: vars.map(|(id, var)| plain(program, var.ty, world.var(id))).collect(),
+            vars: vars
+                .map(|(id, var)| plain(program, var.ty, world.var(id)))
+                .chain(self.of_monitors(world))
+                .collect(),
             packets: world.packets().iter().map(|it| plain(program, program.special.packet, it)).collect(),
         };
         let events = world.trace().iter().map(|it| plain(program, program.special.event, it));
         Observed { sample, trace: program.keeps_trace.then(|| Value::list(events.collect())) }
+    }
+
+    /// The first [values of the monitors](Machine::monitor_values), as far as a translation has to agree with them.
+    fn of_monitors(&self, world: &World) -> impl Iterator<Item = Value> {
+        let observers = &self.program().observers;
+        let failures =
+            Vec::from_iter(observers.keys().filter_map(|it| self.machine.observer_state(world, it).err()));
+        let count = match failures.as_slice() {
+            [] => usize::MAX,
+            some if some.iter().any(is_of_limit) => 0,
+            _ => observers.len(),
+        };
+        let values = self.machine.monitor_types().into_iter().zip(self.machine.monitor_values(world));
+        values.take(count).map(|(ty, it)| plain(self.program(), ty, &it))
     }
 
     /// `effects` has the results of the subject's handlers in this step.

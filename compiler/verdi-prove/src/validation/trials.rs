@@ -9,9 +9,9 @@ use super::recorder::{Log, Site};
 use super::worlds::Draft;
 use super::{Branches, Invalid};
 use crate::Work;
-use crate::instance::next;
+use crate::instance::{is_of_limit, next};
 use std::collections::BTreeSet;
-use verdi_core::{FaultKind, NodeId, Value, show};
+use verdi_core::{NodeId, Value, show};
 use verdi_logic::validation::{Answer, Comparison, Translated};
 use verdi_machine::{Choice, Event, Model, Step, World};
 
@@ -173,7 +173,7 @@ impl<'t> Trials<'t> {
                 let answer = self.comparison.start(&self.instance.observed(&world));
                 self.note(&log.edges, answer, || "the first world".to_owned(), &world)?;
             }
-            self.corpus.push(Draft::of(machine.program(), &world));
+            self.corpus.push(Draft::of(machine, &world));
         }
         Ok(())
     }
@@ -225,15 +225,7 @@ impl<'t> Trials<'t> {
             self.take_log();
             let value = match self.instance.machine.evaluate(world, *func, &[]) {
                 Ok(value) => Some(value.as_bool()),
-                // In a proof, ints, collections and calls have no limits.
-                Err(it)
-                    if matches!(
-                        it.kind,
-                        FaultKind::Overflow | FaultKind::TooLarge | FaultKind::OutOfFuel
-                    ) =>
-                {
-                    continue;
-                }
+                Err(it) if is_of_limit(&it) => continue,
                 Err(_) => None,
             };
             let mut edges = self.take_log().edges;
@@ -333,7 +325,7 @@ impl<'t> Trials<'t> {
     fn keep_if_new(&mut self, edges: &[usize], worlds: &[&World]) {
         if edges.iter().any(|it| !self.taken[*it]) {
             edges.iter().for_each(|it| self.taken[*it] = true);
-            self.corpus.extend(worlds.iter().map(|it| Draft::of(self.instance.program(), it)));
+            self.corpus.extend(worlds.iter().map(|it| Draft::of(&self.instance.machine, it)));
             self.idle = 0;
         }
     }

@@ -28,13 +28,16 @@ pub(super) struct Draft {
     /// For each node its fields, and its armed timers.
     states: Vec<(Vec<Value>, Vec<u32>)>,
     vars: Vec<Value>,
+    /// See [`Machine::monitor_values`].
+    monitors: Vec<Value>,
     packets: Value,
     trace: Value,
 }
 
 impl Draft {
     /// Its timers and waits are due, as in a proof, and it has only some first packets and events.
-    pub(super) fn of(program: &Program, world: &World) -> Self {
+    pub(super) fn of(machine: &Machine, world: &World) -> Self {
+        let program = machine.program();
         let state = |node: u32| {
             let (kind, state) = (program.kind_of(node), world.node(node));
             let is_countdown = |id: FieldId| kind.field_named(NOW).is_some_and(|now| id > now);
@@ -44,6 +47,7 @@ impl Draft {
         Self {
             states: (0..world.node_count()).map(state).collect(),
             vars: program.network.vars.keys().map(|id| world.var(id).clone()).collect(),
+            monitors: machine.monitor_values(world),
             packets: Value::list(world.packets().iter().take(2 * ELEMENTS_MAX).cloned().collect()),
             trace: Value::list(world.trace().iter().take(ELEMENTS_MAX).cloned().collect()),
         }
@@ -51,13 +55,15 @@ impl Draft {
 
     pub(super) fn world(&self, machine: &Machine) -> Option<World> {
         let states = self.states.iter().map(|(fields, armed)| NodeState::new(fields.clone(), armed.clone()));
-        machine.any_world(states.collect(), self.packets.as_list(), &self.vars, self.trace.as_list()).ok()
+        let world =
+            machine.any_world(states.collect(), self.packets.as_list(), &self.vars, self.trace.as_list());
+        Some(machine.with_monitor_values(world.ok()?, &self.monitors))
     }
 
     /// The ints and microseconds in it. Code often compares one with another.
     pub(super) fn numbers(&self) -> Vec<i64> {
         let mut numbers = BTreeSet::new();
-        for value in self.states.iter().flat_map(|it| &it.0).chain([&self.packets]) {
+        for value in self.states.iter().flat_map(|it| &it.0).chain(&self.monitors).chain([&self.packets]) {
             for_atoms(value, &mut |it| {
                 numbers.extend(if let Value::Int(number) = it { Some(*number) } else { None })
             });
@@ -173,6 +179,10 @@ impl<'g> Generator<'g> {
                 return;
             }
             2 if self.keeps_trace => (&mut draft.trace, list(Ty::Event)),
+            3 | 9 if !draft.monitors.is_empty() => {
+                let at = source.below(draft.monitors.len());
+                (&mut draft.monitors[at], self.system.members.monitor_variables()[at].ty.clone())
+            }
             0..7 if !kind.fields.is_empty() => {
                 let at = source.below(kind.fields.len());
                 (&mut fields[at], kind.fields[FieldId::from_u32(at as u32)].ty.clone())

@@ -118,6 +118,10 @@ impl Env for RecordingEnv<'_> {
         self.read(self.env.inputs(node))
     }
 
+    fn monitor(&self, observer: verdi_core::ObserverId) -> Value {
+        self.read(self.env.monitor(observer))
+    }
+
     fn var(&self, var: VarId) -> Value {
         self.read(self.env.var(var))
     }

@@ -36,7 +36,7 @@ pub enum ProofItem {
     Without(Vec<Name>),
     /// `invariant` or `lemma`.
     Claim(ClaimDecl),
-    /// `before "…" { … }`, `after "…" { … }` or `for "…" { … }`.
+    /// `before "…" { … }`, `after "…" { … }`, `for "…" { … }` or `proc "…" { … }`.
     Annotation(Annotation),
     /// Could not be parsed.
     Error(Span),
@@ -83,6 +83,8 @@ pub enum Position {
     After,
     /// `for`: what a loop keeps.
     Loop,
+    /// `proc`: the contract of a proc.
+    Proc,
 }
 
 /// A statement for a proof.
@@ -92,6 +94,17 @@ pub enum ProofStmt {
     Ghost(Box<Stmt>),
     /// In ghost code: `assert e uses a, b`.
     Assert(Expr, Vec<Name>),
-    /// In a loop: `keeps e uses a, b`.
-    Keeps(Expr, Vec<Name>),
+    /// In a loop or a proc: a clause such as `keeps e uses a, b`.
+    Clause(ProofClause, Expr, Vec<Name>),
+}
+
+/// What a clause says of a loop or a proc.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ProofClause {
+    /// `keeps`.
+    Keeps,
+    /// `requires`.
+    Requires,
+    /// `ensures`.
+    Ensures,
 }

@@ -259,12 +259,12 @@ fn a_proof_begins_with_what_the_last_one_found() {
 }
 
 #[test]
-fn what_is_no_invariant_is_refused_and_not_left_out() {
+fn a_monitor_is_proved_and_liveness_is_refused_and_not_left_out() {
     let properties = "invariant positive: Server.n >= 0
   liveness grows: Server.n == 0 ~> Server.n > 0
   monitor Seen { on input Up at _ {} }";
     let ended = prove("", properties);
-    assert_eq!(verdicts(&ended.json()), ["positive proved", "grows refused", "Seen refused"]);
+    assert_eq!(verdicts(&ended.json()), ["Seen proved", "positive proved", "grows refused"]);
     assert_eq!(ended.code, 3);
 }
 

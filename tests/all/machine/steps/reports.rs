@@ -58,7 +58,7 @@ fn a_failed_property_is_explained_by_what_was_drawn_and_read() {
     let held = |node| Source::Field(node, KindId::from_u32(1), FieldId::from_u32(0));
     let read: Vec<_> = why.reads.iter().map(|read| (read.source, read.value.clone())).collect();
     assert_eq!(read, [(held(1), Value::Bool(true)), (held(2), Value::Bool(true))]);
-    assert_eq!(machine.source_ty(held(1)), Some(machine.program().special.bool));
+    assert_eq!(held(1).show(machine.program(), &read[0].1), "true");
     assert!(why.part == 0 && why.fault.is_none());
 }
 

@@ -76,6 +76,8 @@ impl<'a> Analysis<'a> {
             Rvalue::Read(Ambient::DistinctPackets | Ambient::Heads) => {
                 self.packets(span, Distinct::Elements, state)
             }
+            // The functions of the monitor are analysed themselves.
+            Rvalue::Read(Ambient::Monitor(_)) => Ok(self.renamed(ty)),
             Rvalue::Read(Ambient::Trace) => {
                 self.refuse(span, "this reads the history, in which nodes are not renamed")
             }

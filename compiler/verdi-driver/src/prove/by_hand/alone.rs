@@ -20,7 +20,7 @@ pub(in crate::prove) fn with_claim(
     if reports.is_empty() {
         bail!(
             "no proof by hand has {} `{claim}`: give the name of an invariant or a lemma, or the line on which the condition of \
-             an `assert` or a `keeps` begins. For `keeps invariants`, name the invariants",
+             an `assert`, a `keeps`, a `requires` or an `ensures` begins. For `keeps invariants`, name the invariants",
             if claim.contains(',') { "all the claims" } else { "a claim" }
         );
     }

@@ -85,8 +85,8 @@ impl Seen {
                     Ambient::Timers(_) => {
                         return Err(refusal(stmt.span, who, "reads which timers are armed"));
                     }
-                    // A quiet step changes neither the variables nor the history.
-                    Ambient::Var(_) | Ambient::Trace | Ambient::Inputs(_) => {}
+                    // A quiet step changes neither the variables nor the history, and no monitor is told of it.
+                    Ambient::Var(_) | Ambient::Trace | Ambient::Monitor(_) | Ambient::Inputs(_) => {}
                     Ambient::SelfNode | Ambient::Field(_) => {}
                 }
             }
