@@ -66,6 +66,8 @@ pub const MODULES: &[LibraryModule] = &[
 /// The proofs of the library's transformers. No program can import them.
 pub const PROOFS: &[LibraryModule] = &[
     module!("std.proofs.raft", "proofs/raft.verdi", Visibility::Named(&["raft"])),
+    module!("std.proofs.raft_members", "proofs/raft_members.verdi", Visibility::Named(&["raft"])),
+    module!("std.proofs.raft_safety", "proofs/raft_safety.verdi", Visibility::Named(&["raft"])),
     module!("std.proofs.raft_answers", "proofs/raft_answers.verdi", Visibility::Named(&["raft"])),
     module!("std.proofs.raft_reads", "proofs/raft_reads.verdi", Visibility::Named(&["raft"])),
     module!("std.proofs.raft_properties", "proofs/raft_properties.verdi", Visibility::Named(&["raft"])),
