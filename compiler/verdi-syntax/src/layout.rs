@@ -474,6 +474,14 @@ impl<'a> Layout<'a> {
         if from { Tok::PacketRule } else { Tok::RuleName }
     }
 
+    /// Whether the file has a word where no clause can begin: within a statement, or before what follows a parameter or an import.
+    fn is_used_as_name(&self, word: &str) -> bool {
+        self.tokens.windows(3).filter(|it| self.slice(it[1]) == word).any(|it| {
+            let begins = it[1].starts_line || matches!(self.slice(it[0]), "{" | ";");
+            !begins || matches!(self.slice(it[2]), ":" | "," | ")" | "}")
+        })
+    }
+
     /// Rule 4: whether the first word of a statement is a keyword.
     fn starts_statement(&self, word: Tok, block: BlockKind, lexeme: Lexeme, next: Option<Lexeme>) -> bool {
         let Some(next) = next.filter(|n| !n.starts_line) else { return false };
@@ -487,8 +495,12 @@ impl<'a> Layout<'a> {
         let apart = next.start > lexeme.end;
         let after = self.tokens.get(self.at + 2);
         let is_in_proof = self.frames.iter().any(|f| f.kind == BracketKind::Block(BlockKind::Proof));
+        let is_clause = || match word {
+            Tok::KwRequires | Tok::KwEnsures => !self.is_used_as_name(self.slice(lexeme)),
+            _ => is_in_proof,
+        };
         match next.tok {
-            Tok::LParen | Tok::LSquare | Tok::Minus if starter == Starter::OfProofs => apart && is_in_proof,
+            Tok::LParen | Tok::LSquare | Tok::Minus if starter == Starter::OfProofs => apart && is_clause(),
             Tok::Let | Tok::Var | Tok::For => word == Tok::KwGhost,
             Tok::LParen if word == Tok::KwChoose => self.after_brackets().is_some_and(|it| it.tok == Tok::In),
             Tok::LParen if word == Tok::KwSleep => !self.declares("sleep"),

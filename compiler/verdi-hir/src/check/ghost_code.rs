@@ -6,6 +6,7 @@ use super::proof::{contains, on_one_line};
 use crate::hir::{
     Annotations, Contract, Expr, ExprKind, FieldId, Keeps, KindId, LocalId, Stmt, StmtKind, Ty,
 };
+use crate::visit::{TreeNode, preorder};
 use rustc_hash::FxHashSet;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast::{self, Position, ProofClause, ProofStmt};
@@ -200,6 +201,11 @@ impl<'a> BodyChecker<'_, 'a> {
         let clauses = self.clauses_of(decl.span, Position::Proc, &decl.body);
         let (place, of_kind) =
             (clauses.first()?.span, |kind| clauses.iter().filter(move |it| it.kind == kind));
+        if self.env.owner.system().is_some_and(|it| self.checker.is_library_node(it)) {
+            let report =
+                Diagnostic::error(codes::V0418, place, "a proc of a library node cannot have a contract");
+            self.report(report.note("a proof follows its code at each call"));
+        }
         let requires = of_kind(ProofClause::Requires).map(|it| self.condition_of(it)).collect();
         let result = result.map(|ty| self.new_local("result", Span::default(), ty.clone(), false));
         result.iter().for_each(|it| self.info[*it].exempt = true);
@@ -220,7 +226,7 @@ impl<'a> BodyChecker<'_, 'a> {
         }
         let keeps_invariants = of_kind(ProofClause::Keeps).next().is_some();
         let contract = Contract { requires, ensures, keeps_invariants, olds, result };
-        self.ghost.annotations.contracts.insert(decl.name.span, contract);
+        self.ghost.annotations.contracts.insert(decl.body.span, contract);
         Some(place)
     }
 
@@ -256,9 +262,18 @@ impl<'a> BodyChecker<'_, 'a> {
     pub(super) fn old(&mut self, span: Span, name: &ast::Name, args: &[ast::Arg]) -> Option<Expr> {
         let ("old", [arg]) = (name.text.as_str(), args) else { return None };
         let (depth, mut olds) = self.ghost.olds.take()?;
-        let inner = self.scopes.split_off(depth);
+        // The scope at `depth` has `result` or the progress of the loop. Later ones have the variables of quantifiers and patterns.
+        let (own, bound) = (self.scopes.remove(depth), self.scopes[depth..].to_vec());
         let value = self.positional(arg, None);
-        self.scopes.extend(inner);
+        self.scopes.insert(depth, own);
+        preorder(&value, |it| {
+            if let TreeNode::Expr(Expr { kind: ExprKind::Local(local), span, .. }) = it
+                && let Some((name, _)) = bound.iter().flatten().find(|it| it.1 == local)
+            {
+                let report = Diagnostic::error(codes::V0418, *span, format!("`{name}` has no old value"));
+                self.report(report.note("write `old` around the field alone, as in `old(items)[i]`"));
+            }
+        });
         let (local, ty) = (self.new_local("", span, value.ty.clone(), false), value.ty.clone());
         olds.push((local, value));
         self.ghost.olds = Some((depth, olds));

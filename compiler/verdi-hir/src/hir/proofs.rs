@@ -45,7 +45,7 @@ pub struct Annotations {
     pub statements: BTreeMap<Span, Vec<(usize, Stmt)>>,
     /// By the place of a loop's body.
     pub loops: BTreeMap<Span, Keeps>,
-    /// By the place of a proc's name.
+    /// By the place of a proc's body.
     pub contracts: BTreeMap<Span, Contract>,
 }
 

@@ -18,7 +18,7 @@ use verdi_hir::hir::{Contract, KindId, Proc, Ty};
 
 impl<'p> Translator<'p> {
     fn contract_of(&self, called: &Proc) -> Option<&'p Contract> {
-        self.proof()?.annotations.contracts.get(&called.span)
+        self.proof()?.annotations.contracts.get(&called.code.body.span)
     }
 
     /// The call of a proc at a place.
@@ -31,18 +31,23 @@ impl<'p> Translator<'p> {
         };
         let writes = Writes::of(self, &called.code.body);
         let slots = Vec::from_iter(writes.slots.keys().copied().filter(|it| !matches!(it, Slot::Local(_))));
+        let result_type = self.ty(called.result.as_ref().unwrap_or(&Ty::Tuple(Vec::new())));
+        // The run after a trial may follow the code without a proof of `requires`, so the trial cannot rely on `ensures`.
+        if contract.keeps_invariants && self.known.is_trial {
+            self.forget_writes(&writes, &slots);
+            return self.unknown(&result_type, ASSIGNED);
+        }
         let result = self.in_frame(&called.code, args, Vec::new(), |this| {
             for required in &contract.requires {
                 let holds = this.demand(required, &format!(", at a call of `{}`", called.name));
                 this.known.facts.push(this.path.implies(holds));
             }
             this.note_olds(contract);
-            match contract.keeps_invariants && !this.known.is_trial {
+            match contract.keeps_invariants {
                 true => _ = this.pass_cut(&writes, &format!(", up to `{}`", called.name)),
                 false => this.forget_writes(&writes, &slots),
             }
-            let result =
-                this.unknown(&this.ty(called.result.as_ref().unwrap_or(&Ty::Tuple(Vec::new()))), ASSIGNED);
+            let result = this.unknown(&result_type, ASSIGNED);
             this.note_result(contract, &result);
             let before = Vec::from_iter(slots.iter().map(|slot| this.stored(*slot).cloned()));
             this.assume_conditions(&contract.ensures, &slots);

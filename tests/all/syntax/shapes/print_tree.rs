@@ -126,7 +126,9 @@ pub(crate) fn stmt(s: &Stmt) -> String {
         }
         StmtKind::Proof(ProofStmt::Ghost(inner)) => format!("<ghost> {}", stmt(inner)),
         StmtKind::Proof(ProofStmt::Assert(e, uses)) => format!("<assert> {} <uses> {}", expr(e), uses.len()),
-        StmtKind::Proof(ProofStmt::Keeps(e, uses)) => format!("<keeps> {} <uses> {}", expr(e), uses.len()),
+        StmtKind::Proof(ProofStmt::Clause(kind, e, uses)) => {
+            format!("<{}> {} <uses> {}", format!("{kind:?}").to_lowercase(), expr(e), uses.len())
+        }
         StmtKind::Return(e) => {
             format!("return{}", e.as_ref().map(|e| format!(" {}", expr(e))).unwrap_or_default())
         }
