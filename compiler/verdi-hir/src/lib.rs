@@ -19,4 +19,4 @@ pub use elaborate::{is_timed, reads_caller};
 
 pub use reads::{may_answer, only_reads, reads_clock};
 pub use replicated::{Replicated, innermost};
-pub use waits::{Tickets, waits};
+pub use waits::{Tickets, Unmade, waits};

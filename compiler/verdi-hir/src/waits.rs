@@ -25,6 +25,7 @@ mod reach;
 mod rest;
 mod split;
 mod threads;
+mod unmade;
 mod views;
 
 use crate::build::{self};
@@ -45,6 +46,7 @@ use verdi_core::{ANSWER, Fairness, HIDDEN, Op, REPLIES, TICKET, WAITS};
 pub(crate) use reach::reached;
 pub use rest::waits;
 pub(crate) use rest::{operands, stmt_operands};
+pub use unmade::Unmade;
 pub(crate) use views::define_view;
 
 /// The most places at which one handler can wait. One in a proc counts once for each way to reach it. The code that follows a wait is

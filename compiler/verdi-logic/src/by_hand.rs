@@ -409,8 +409,10 @@ impl<'c> Checker<'c> {
     /// The same with all the work that a part may take: with the claims that are listed, or else with few more.
     fn by_search(&self, case: Case<'_>, part: Term) -> Option<BTreeSet<usize>> {
         let with = |claims: &BTreeSet<usize>| self.formulas(case.goal, claims, part);
-        let proved =
-            |claims: BTreeSet<usize>| Way::find(&with(&claims), self.problem).map(|way| (claims, way));
+        let has_more = !case.left.is_subset(case.listed);
+        let proved = |claims: BTreeSet<usize>| {
+            Way::find(&with(&claims), has_more, self.problem).map(|way| (claims, way))
+        };
         let with_more = || {
             let (all, way) = proved(case.left.clone())?;
             let likely = way.core(&with(&all), self.problem).map(|core| self.claims_in(case, &core));
@@ -423,7 +425,6 @@ impl<'c> Checker<'c> {
             }
             Some((claims, way))
         };
-        let has_more = !case.left.is_subset(case.listed);
         let (claims, way) = proved(case.listed.clone()).or_else(|| has_more.then(with_more)?)?;
         self.record(case, part, &claims, way);
         Some(claims)

@@ -58,6 +58,9 @@ pub(crate) struct Translator<'p> {
     pub(crate) requirements: Vec<Term>,
     /// The variables of a world: those of the [problem](Problem::variables), and then the ghost state of the proof.
     variables: Rc<[NetVar]>,
+    /// The types lack these constructors, so the code behind them is never translated. No network or client can make one, and the
+    /// translation gives up if it comes to code that does. So by induction, no world has one.
+    unmade: verdi_hir::Unmade,
     world: World,
     /// The monitor that runs a handler, by position.
     monitor: Option<u32>,
@@ -182,6 +185,7 @@ impl<'p> Translator<'p> {
                 .into_iter()
                 .chain(proof.iter().flat_map(|it| it.state.clone()))
                 .collect(),
+            unmade: verdi_hir::Unmade::of(problem.system),
             world: World::empty(),
             monitor: None,
             node: None,

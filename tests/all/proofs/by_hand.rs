@@ -243,6 +243,17 @@ fn majorities_intersect_after_a_change_of_one_member() {
     assert_eq!(proved(&prove_all(&session, &super::builtin(), &mut SilentReporter).unwrap()), ["adjacent"]);
 }
 
+#[test]
+#[ignore = "takes a minute: tests/long runs it"]
+fn systems_with_a_database_are_proved_unless_they_have_a_bug() {
+    let text = std::fs::read_to_string(root().join("tests/by_hand/database.verdi")).unwrap();
+    let options = ProveOptions { skips_search: true, ..super::builtin() };
+    let reports = |text: &str| prove_all(&super::load_text(text), &options, &mut SilentReporter).unwrap();
+    assert_eq!(proved(&reports(&text)), ["never_oversold", "no_debts"]);
+    let with_bug = text.replace("left >= 1", "left >= 0").replace("balance >= 1", "balance >= 0");
+    assert_eq!(proved(&reports(&with_bug)), [""; 0]);
+}
+
 fn raft() -> Session {
     let session = generic::load(&[], "raft").unwrap();
     assert!(!session.has_errors(), "{:?}", session.diagnostics);

@@ -59,7 +59,7 @@ fn accept(texts: &[(String, String)]) -> usize {
     compared.into_iter().flatten().count()
 }
 
-/// The formulas of `Database` are too large for a proof.
+/// The formulas of `Database` take many seconds.
 fn is_small((_, text): &(String, String)) -> bool {
     !text.contains("Database<")
 }

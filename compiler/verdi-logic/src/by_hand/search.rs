@@ -24,8 +24,9 @@ pub(super) enum Way {
 impl Way {
     pub(super) const QUICK: Self = Self::Focused(Attempt::QUICK);
 
-    /// The first that refutes some formulas, of which the last denies a goal.
-    pub(super) fn find(formulas: &[Term], problem: Problem<'_>) -> Option<Self> {
+    /// The first that refutes some formulas, of which the last denies a goal. Other solvers are best when `uses` has selected the
+    /// formulas. Otherwise they can take minutes for what the built-in one does in a second.
+    pub(super) fn find(formulas: &[Term], are_selected: bool, problem: Problem<'_>) -> Option<Self> {
         let mut ways = Vec::from_iter(Attempt::thorough(*formulas.last()?).into_iter().map(Self::Whole));
         if focused(formulas).len() < formulas.len() {
             ways.insert(2, Self::Focused(Attempt::FOCUSED_AGAIN));
@@ -34,7 +35,8 @@ impl Way {
         // The same formulas would make it overrun again.
         let overruns = problem.external.overruns();
         let ways = ways.into_iter().take_while(|_| problem.external.overruns() == overruns);
-        ways.chain([Self::BuiltIn]).find(|way| way.refutes(formulas, problem))
+        let [first, last] = [!are_selected, are_selected].map(|it| it.then_some(Self::BuiltIn));
+        first.into_iter().chain(ways).chain(last).find(|way| way.refutes(formulas, problem))
     }
 
     pub(super) fn refutes(self, formulas: &[Term], Problem { work, external, .. }: Problem<'_>) -> bool {

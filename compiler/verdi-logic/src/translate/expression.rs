@@ -121,6 +121,9 @@ impl<'p> Translator<'p> {
             ExprKind::Trace if self.has_subject() => give_up("the history of any system"),
             ExprKind::Trace => self.world.trace.clone(),
             ExprKind::Tuple(fields) => Value::tuple(self.exprs(fields)),
+            ExprKind::Make(ctor, _) if self.unmade.contains(*ctor) => {
+                give_up("a call that seemed never to be made")
+            }
             ExprKind::Make(ctor, fields) => Value::data(ctor.tag(), self.exprs(fields)),
             ExprKind::List(elements) => List::of(&self.element_type(&expr.ty), &self.exprs(elements)).into(),
             ExprKind::Set(elements) => {

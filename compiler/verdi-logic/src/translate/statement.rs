@@ -43,6 +43,10 @@ impl Translator<'_> {
                 let (accesses, args) = (self.accesses(place), self.exprs(args));
                 self.change(statement.span, place, &accesses, Some(*op), &args);
             }
+            StmtKind::Expr(choice) if statement.is_not_enabled() => {
+                self.expr(choice);
+                self.path = Term::FALSE;
+            }
             StmtKind::Expr(expr) => _ = self.expr(expr),
             StmtKind::Send(message, to) => {
                 let (message, to) = (self.expr(message), self.expr(to));

@@ -4,7 +4,7 @@ use super::Translator;
 use super::machine::{OF_MACHINE, machine_type};
 use crate::logic::{Family, Sort, Term, any, forall, give_up};
 use crate::value::{List, Part, Type, Value};
-use verdi_hir::hir::{KindId, SubjectTy, Ty, TyParamId, Variant};
+use verdi_hir::hir::{CtorRef, KindId, SubjectTy, Ty, TyParamId, Variant};
 
 /// The greatest [size](Type::size) of a type.
 const SIZE_MAX: usize = 5_000;
@@ -63,9 +63,13 @@ impl Translator<'_> {
             Ty::Data(id, args) => {
                 let params: Vec<_> =
                     program.types[*id].params.iter().copied().zip(args.iter().map(of)).collect();
-                self.variants((0..).zip(&program.types[*id].ctors), &params)
+                let ctors = (0..).zip(&program.types[*id].ctors);
+                self.variants(ctors.filter(|it| !self.unmade.contains(CtorRef::Data(*id, it.0))), &params)
             }
-            Ty::Message => self.variants((0..).zip(&members.messages), &[]),
+            Ty::Message => {
+                let messages = (0..).zip(&members.messages);
+                self.variants(messages.filter(|it| !self.unmade.contains(CtorRef::Message(it.0))), &[])
+            }
             Ty::Input => {
                 self.variants_or((0..).zip(&members.inputs), self.has_machine().then_some(SubjectTy::Input))
             }

@@ -99,6 +99,8 @@ pub(super) struct Generator<'g> {
     /// The kind of each node.
     nodes: Vec<KindId>,
     type_arguments: Vec<Ty>,
+    /// No world of a proof has these.
+    unmade: verdi_hir::Unmade,
     left_out: &'g [smol_str::SmolStr],
     unit_us: i64,
     keeps_trace: bool,
@@ -133,6 +135,7 @@ impl<'g> Generator<'g> {
         Self {
             program: claimed.program,
             system,
+            unmade: verdi_hir::Unmade::of(system),
             network: &claimed.program.networks[claimed.network],
             constants: atoms.iter().filter_map(number).collect(),
             texts: atoms.into_iter().filter(|it| matches!(it, Value::Str(_))).collect(),
@@ -262,8 +265,13 @@ impl<'g> Generator<'g> {
                 Value::tuple(vec![src, dst, self.value(&Ty::Message, source)?])
             }
             _ => {
-                let constructors = (0..).take_while(|tag| self.fields(ty, *tag).is_some()).count();
-                self.data(ty, source.below(constructors) as u32, source)?
+                let is_unmade = |tag: u32| match ty {
+                    Ty::Data(id, _) => self.unmade.contains(hir::CtorRef::Data(*id, tag)),
+                    _ => *ty == Ty::Message && self.unmade.contains(hir::CtorRef::Message(tag)),
+                };
+                let tags = (0..).take_while(|tag| self.fields(ty, *tag).is_some());
+                let tags = Vec::from_iter(tags.filter(|tag| !is_unmade(*tag)));
+                self.data(ty, *pick(&tags, source.random)?, source)?
             }
         })
     }
