@@ -193,7 +193,7 @@ fn prove(session: &Session, system: &str, reporter: &mut dyn Reporter) -> anyhow
     let all = rows().count();
     let summary = match rows().find(|row| matches!(row.verdict, ProofVerdict::Violated)) {
         Some(row) => format!("✗ {} is violated", row.name),
-        None if proved == all => format!("✓ {all} proved for any number of nodes from 1 on"),
+        None if proved == all => format!("✓ {all} proved for any number of nodes"),
         None => format!("? {proved} of {all} proved"),
     };
     let text = |report: &ProofReport| proof_text(&session.files, report, &Style::PLAIN);

@@ -232,6 +232,6 @@ const DECLARATIONS: &[Row] = &[
     (
         &["receive", "handle", "defer", "ignore"],
         None,
-        "a message is handled by `on message Name { … }`; a message that no handler accepts is ignored",
+        "a message is handled by `on message Name { … }`; a message that no handler takes is ignored",
     ),
 ];

@@ -81,7 +81,7 @@ impl CheckOptions {
         line.flag("memory", *memory);
         line.flag("disk", disk.as_ref().map(|folder| quote(&folder.to_string_lossy())));
         line.flag("time", time.map(|time| time.as_secs_f64()));
-        line.flag("seed", Some(seed));
+        line.flag("seed", search.is_seeded().then_some(seed));
         line.changed("layer", *layer);
         line.0
     }

@@ -23,6 +23,11 @@ impl SearchOrder {
     /// Random runs in which all rules have the same chance.
     pub const RANDOM: Self = Self::Random(Strategy::Uniform);
 
+    /// Whether the seed decides what it finds.
+    pub fn is_seeded(self) -> bool {
+        matches!(self, Self::Random(_) | Self::Swarm(_))
+    }
+
     /// The name in reports.
     pub fn name(self) -> &'static str {
         match self {

@@ -116,11 +116,7 @@ impl ProofReport {
 
     /// The instances that its proofs cover.
     pub fn scope(&self) -> &'static str {
-        if self.has_any_size {
-            "for any number of nodes from 1 on"
-        } else {
-            "for any number of packets and steps"
-        }
+        if self.has_any_size { "for any number of nodes" } else { "for any number of packets and steps" }
     }
 
     /// What its proofs cover and rest on, as the rest of a sentence about them. `None` if nothing is proved.

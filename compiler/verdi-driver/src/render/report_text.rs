@@ -118,7 +118,7 @@ fn meaning(row: &Row, report: &CheckReport) -> Option<String> {
         (Verdict::Inconclusive, ..) | (Verdict::Reached, _, true) => return None,
         (Verdict::Confirmed | Verdict::Agrees | Verdict::Differs, ..) => return None,
         (_, _, _) if row.kind.is_none() => return None,
-        (Verdict::Proved, ..) => "holds for any number of nodes from 1 on".into(),
+        (Verdict::Proved, ..) => "holds for any number of nodes".into(),
         (Verdict::Violated, _, true) => "as expected".into(),
         (Verdict::Violated, _, false) => "but the check claims that it holds".into(),
         (Verdict::Reached, _, false) => "but the check claims that it is never reached".into(),
@@ -128,6 +128,12 @@ fn meaning(row: &Row, report: &CheckReport) -> Option<String> {
         }
         (Verdict::Bounded, Expect::Holds, _) if row.kind.is_some_and(PropertyKind::is_live) => {
             format!("holds on every fair run{}", within())
+        }
+        (Verdict::Bounded, Expect::Holds, _) if row.kind == Some(PropertyKind::NoFault) => {
+            format!("no runtime error{}", within())
+        }
+        (Verdict::Exhaustive, Expect::Holds, _) if row.kind == Some(PropertyKind::NoFault) => {
+            "no runtime error in any reachable world".into()
         }
         (Verdict::Bounded, Expect::Holds, _) => format!("holds{}", within()),
         (Verdict::Exhaustive, Expect::Holds, _) => "holds in every reachable world".into(),
@@ -161,7 +167,9 @@ fn work_text(report: &CheckReport, timed: bool) -> String {
     if timed {
         parts.push(seconds(elapsed));
     }
-    parts.push(format!("seed {}", report.seed));
+    if report.options.search.is_seeded() {
+        parts.push(format!("seed {}", report.seed));
+    }
     parts.join(" · ")
 }
 

@@ -180,7 +180,8 @@ impl Trace {
             Fate::Waits => format!("{subject} waits{place}"),
             Fate::Ends if is_named => format!("{subject} ends"),
             Fate::Lost if is_named => format!("{subject} is lost{place}"),
-            Fate::Ends | Fate::Lost => format!("{subject} no longer waits{place}"),
+            Fate::Ends => format!("{subject} finishes"),
+            Fate::Lost => format!("{subject} no longer waits{place}"),
         }
     }
 

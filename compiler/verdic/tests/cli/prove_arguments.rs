@@ -41,7 +41,7 @@ fn a_proof_is_for_the_arguments_of_the_checks_that_hold() {
         }
     }
     let ended = run("prove", "check \"fix\" S(true, step: 2) { under async; holds zero }", &[]);
-    let title = "S(fixed: true, step: 2) under async, for any number of nodes from 1 on\n";
+    let title = "S(fixed: true, step: 2) under async, for any number of nodes\n";
     assert!(ended.out.starts_with(title), "{}", ended.out);
 }
 
@@ -88,7 +88,7 @@ fn a_proof_does_not_speak_for_a_check_without_nodes() {
     assert!(ended.code == 1 && ended.out.contains("`some` in a small instance with n: 0"), "{}", ended.out);
     let ended = prove(1);
     assert!(
-        ended.code == 0 && ended.out.contains("from 1 on") && ended.out.contains("overflow"),
+        ended.code == 0 && ended.out.contains("any number of nodes") && ended.out.contains("overflow"),
         "{}",
         ended.out
     );

@@ -52,7 +52,7 @@ export function labels(step: Step, pending: Packet[], withChanges: boolean): Lab
     const lost = step.acts.flatMap(({ act, packet }) => (act === 'lose' && packet ? [packet] : []));
     found.push(...byMessage('note', 'send', pending), ...byMessage('bad', 'drop', lost));
   }
-  if (step.ignored) add('note', 'no handler accepts it');
+  if (step.ignored) add('note', 'no handler takes it');
   if (step.unsent) add('bad', 'no such message was in flight');
   if (step.fault) add('bad', step.fault);
   return found;
