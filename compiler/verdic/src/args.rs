@@ -22,7 +22,7 @@ use crate::commands::worker::WorkerArgs;
 use crate::console::{CANNOT_WRITE, flushed};
 use crate::options::{EXIT_CODES, OUTPUT, OutputArgs};
 use clap::error::{ContextKind, ContextValue, ErrorKind};
-use clap::{Arg, ArgAction, Parser, Subcommand};
+use clap::{Arg, ArgAction, CommandFactory, FromArgMatches, Parser, Subcommand};
 use std::path::Path;
 
 /// Check distributed systems written in the Verdi language
@@ -48,13 +48,37 @@ pub(crate) struct Args {
 impl Args {
     /// The arguments of this process. It ends if they are wrong, or ask for help.
     pub(crate) fn of_process() -> Self {
-        Self::try_parse().unwrap_or_else(|error| {
+        let matches = with_groups(Self::command()).try_get_matches();
+        matches.and_then(|matches| Self::from_arg_matches(&matches)).unwrap_or_else(|error| {
             if !error.use_stderr() {
                 exit_with_help(&error);
             }
             with_tip(error).exit()
         })
     }
+}
+
+/// The commands, by what people do with them.
+const GROUPS: [(&str, &[&str]); 4] = [
+    ("Write a model", &["new", "guide", "fmt", "explain", "stdlib"]),
+    ("Find bugs, or show that there are none", &["check", "watch", "explore", "run", "drive", "prove"]),
+    ("Deploy", &["emit", "simulate", "torture", "replay", "trace"]),
+    ("Set up", &["lsp", "worker", "completions", "man"]),
+];
+
+/// Makes the help list the commands in their [groups](GROUPS). Clap has only one heading for them.
+fn with_groups(command: clap::Command) -> clap::Command {
+    let (header, literal) = (*command.get_styles().get_header(), *command.get_styles().get_literal());
+    let mut template = "{about-with-newline}\n{usage-heading} {usage}\n\n".to_owned();
+    for (heading, names) in GROUPS {
+        template += &format!("{header}{heading}:{header:#}\n");
+        for name in names {
+            let about = command.find_subcommand(name).and_then(clap::Command::get_about).cloned();
+            template += &format!("  {literal}{name:11}{literal:#}  {}\n", about.unwrap_or_default());
+        }
+        template += "\n";
+    }
+    command.help_template(format!("{template}{header}{OUTPUT}:{header:#}\n{{options}}{{after-help}}"))
 }
 
 /// Prints the help or the version. Clap's own way to exit ignores errors of standard output.
@@ -121,7 +145,8 @@ pub(crate) enum Command {
     Emit(EmitArgs),
     /// Test an emitted crate in virtual time, with all kinds of faults
     ///
-    /// Whole clusters are simulated, and the histories that their clients see are checked against a state machine.
+    /// Whole clusters are simulated, and the histories that their clients see are checked against a state machine. For random runs
+    /// of the model itself, use `verdic check --simulate`.
     Simulate(SimulateArgs),
     /// Test an emitted crate for real, with nodes killed and cut off
     ///
@@ -129,7 +154,8 @@ pub(crate) enum Command {
     Torture(TortureArgs),
     /// Compare an emitted program with a run of the model
     ///
-    /// The program repeats the run, and the first event at which the two differ is shown.
+    /// The program repeats the run, and the first event at which the two differ is shown. To see a saved run in the model alone, use
+    /// `verdic check --replay`.
     Replay(ReplayArgs),
     /// Check the logs of a deployed system against its model
     #[command(subcommand)]
@@ -159,7 +185,16 @@ pub(crate) enum Command {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use clap::CommandFactory;
+
+    #[test]
+    fn each_command_is_in_one_group() {
+        let command = Args::command();
+        let mut declared = Vec::from_iter(command.get_subcommands().map(clap::Command::get_name));
+        let mut grouped = GROUPS.map(|(_, names)| names).concat();
+        declared.sort_unstable();
+        grouped.sort_unstable();
+        assert_eq!(grouped, declared);
+    }
 
     #[test]
     fn the_command_line_is_consistent() {

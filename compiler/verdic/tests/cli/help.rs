@@ -28,7 +28,8 @@ fn summaries_fit_a_screen() {
     let commands = ["", "check", "run", "emit", "simulate", "torture", "replay", "trace check", "fmt"];
     for command in commands.into_iter().chain(["explain", "stdlib", "new"]) {
         let text = help(command, "-h", 80);
-        assert!(text.lines().count() <= 30, "{command}:\n{text}");
+        let headings = if command.is_empty() { 5 } else { 0 };
+        assert!(text.lines().count() <= 30 + headings, "{command}:\n{text}");
         assert!(text.lines().all(|line| line.chars().count() <= 80), "{command}:\n{text}");
         assert!(
             text.trim_end().lines().last().is_some_and(|line| line.contains("--help")),
