@@ -8,7 +8,7 @@ use std::net::TcpStream;
 use std::path::Path;
 use std::time::Duration;
 use verdi_core::{Program, PropertyId};
-use verdi_explore::{LevelFiles, Options, SavedLevel, SearchIdentity, digest};
+use verdi_explore::{LevelFiles, OLDEST_VERSION, Options, SavedLevel, SearchIdentity, digest};
 
 /// The maximum size of a message in bytes. The largest part is the program.
 const SIZE_MAX: u64 = 1 << 30;
@@ -73,13 +73,8 @@ impl Job {
     pub(crate) fn identity(&self) -> SearchIdentity {
         let is_symmetric = !self.options.symmetric.is_empty() || !self.options.interchangeable.is_empty();
         let revision = if is_symmetric { CLASS_REVISION } else { FINGERPRINT_REVISION };
-        let text = format!(
-            "{} {revision} {:?} {:?} {}",
-            env!("CARGO_PKG_VERSION"),
-            self.options,
-            self.anchors,
-            self.program
-        );
+        let text =
+            format!("{OLDEST_VERSION} {revision} {:?} {:?} {}", self.options, self.anchors, self.program);
         let of = format!("{} of {}", self.index, self.workers.len() + 1);
         vec![("search".to_owned(), digest(&text)), ("process".to_owned(), of)]
     }

@@ -58,7 +58,9 @@ pub use reorder::reorder;
 pub use replay::{ReplayError, ReplayFailure, replay, step};
 pub use shrink::{CachedModel, shrink, shrink_within};
 pub use standstill::{Among, find_standstill};
-pub use storage::checkpoint::{CheckpointError, Checkpoints, LevelFiles, SavedLevel, SearchIdentity, digest};
+pub use storage::checkpoint::{
+    CheckpointError, Checkpoints, LevelFiles, OLDEST_VERSION, SavedLevel, SearchIdentity, digest,
+};
 pub use storage::disk::{DiskFolder, FolderError};
 pub use storage::hosts::{explore_if_small, explore_with_peers};
 pub use storage::peers::{PeerLost, Peers, Received};

@@ -27,6 +27,9 @@ const COST: u32 = 10;
 /// A search can be resumed only with the same identity.
 pub type SearchIdentity = Vec<(String, String)>;
 
+/// The version of `verdic` in an identity: the first one whose checkpoints this one can resume.
+pub const OLDEST_VERSION: &str = "0.1.0";
+
 /// A short text that distinguishes a text from every other.
 pub fn digest(text: &str) -> String {
     let sum = |seed: u64| {

@@ -4,7 +4,7 @@ use crate::check::request::{Request, Storage};
 use crate::notes::Note;
 use anyhow::{anyhow, bail};
 use verdi_core::Program;
-use verdi_explore::{CheckpointError, Checkpoints, Options, digest};
+use verdi_explore::{CheckpointError, Checkpoints, OLDEST_VERSION, Options, digest};
 
 /// Checks that a command which saves or resumes a search has only one.
 ///
@@ -50,7 +50,7 @@ pub(super) fn open(
     let bounds: Vec<String> = bounds.iter().map(ToString::to_string).collect();
     let depth = depth.map_or_else(|| "as the check says".to_owned(), |most| most.to_string());
     let marks = [
-        ("version of verdic", env!("CARGO_PKG_VERSION").to_owned()),
+        ("version of verdic", OLDEST_VERSION.to_owned()),
         ("check", format!("\"{check}\"")),
         ("network", network.to_owned()),
         ("list of bounds", if bounds.is_empty() { "as the check says".to_owned() } else { bounds.join(" ") }),
