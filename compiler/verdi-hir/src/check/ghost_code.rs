@@ -2,6 +2,7 @@
 
 use super::body::{BodyChecker, Context, Scope};
 use super::build::make;
+use super::owner::Owner;
 use super::proof::{contains, on_one_line};
 use crate::hir::{
     Annotations, Contract, Expr, ExprKind, FieldId, Keeps, KindId, LocalId, Stmt, StmtKind, Ty,
@@ -201,9 +202,16 @@ impl<'a> BodyChecker<'_, 'a> {
         let clauses = self.clauses_of(decl.span, Position::Proc, &decl.body);
         let (place, of_kind) =
             (clauses.first()?.span, |kind| clauses.iter().filter(move |it| it.kind == kind));
-        if self.env.owner.system().is_some_and(|it| self.checker.is_library_node(it)) {
+        let has_no_proof = match self.env.owner {
+            Owner::System(id) => self.checker.is_library_node(id).then_some("a library node"),
+            Owner::Transformer(id) if !self.checker.program.transformers[id].machine => {
+                Some("a transformer of systems")
+            }
+            Owner::Transformer(_) | Owner::Module | Owner::Network(_) => None,
+        };
+        if let Some(owner) = has_no_proof {
             let report =
-                Diagnostic::error(codes::V0418, place, "a proc of a library node cannot have a contract");
+                Diagnostic::error(codes::V0418, place, format!("a proc of {owner} cannot have a contract"));
             self.report(report.note("a proof follows its code at each call"));
         }
         let requires = of_kind(ProofClause::Requires).map(|it| self.condition_of(it)).collect();
