@@ -264,7 +264,7 @@ fn a_monitor_is_proved_and_liveness_is_refused_and_not_left_out() {
   liveness grows: Server.n == 0 ~> Server.n > 0
   monitor Seen { on input Up at _ {} }";
     let ended = prove("", properties);
-    assert_eq!(verdicts(&ended.json()), ["Seen proved", "positive proved", "grows refused"]);
+    assert_eq!(verdicts(&ended.json()), ["positive proved", "grows refused", "Seen proved"]);
     assert_eq!(ended.code, 3);
 }
 
