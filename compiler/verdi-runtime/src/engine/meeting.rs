@@ -52,6 +52,8 @@ pub(super) struct Peer {
     pub(super) has_other_time: bool,
     /// The mark of a start after which it was in doubt, and the term and the time in which this node first saw that as a leader.
     pub(super) repair: Option<(Option<u64>, Option<i64>, Duration)>,
+    /// The mark of its last restart, and a term that already had a leader when this node learnt of that.
+    restart: Option<(u64, i64)>,
     /// When the last visit began.
     visited_at: Duration,
     /// `None` during a visit.
@@ -72,6 +74,7 @@ impl Peer {
             is_silent: false,
             has_other_time: false,
             repair: None,
+            restart: None,
             visited_at: Duration::ZERO,
             next_visit: (!trusted).then_some(Duration::ZERO),
             pause: PAUSE.0,
@@ -123,21 +126,28 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         field(&self.node.process().summary(), "term")?.parse().ok()
     }
 
-    /// Whether a node leads the term of the last entry here, though this node has not met it since it started. No leader keeps its term through a
-    /// restart, so the term has had two, and entries with the same index and term may differ.
-    fn leads_again(&self, other: &Standing) -> bool {
+    /// The current term, if the last entry here is of it. Such a term has had a leader.
+    fn led_term(&self) -> Option<i64> {
+        let term = self.node.process().replicated_log()?.term;
+        (self.term() == Some(term)).then_some(term)
+    }
+
+    /// The mark of a node that has started again since this one last met it.
+    fn new_mark(&self, other: &Standing) -> Option<u64> {
         let Meeting { node, marks, .. } = &other.folder;
-        other.leads
-            && self.folders.is_of_same_cluster(other)
-            && self
-                .node
-                .process()
-                .replicated_log()
-                .is_some_and(|end| [self.term(), other.term] == [Some(end.term); 2])
-            && self
-                .folders
-                .mark_of(node)
-                .is_some_and(|seen| marks.last.contains(&seen) && marks.last.last() != Some(&seen))
+        let (seen, (last, earlier)) = (self.folders.mark_of(node)?, marks.last.split_last()?);
+        (self.folders.is_of_same_cluster(other) && earlier.contains(&seen)).then_some(*last)
+    }
+
+    /// Whether a node leads a term that had a leader before the node restarted. No leader keeps its term through a restart, so the term
+    /// has had two, and entries with the same index and term may differ.
+    fn leads_again(&self, node: P::Node, other: &Standing) -> bool {
+        // A visit from before the restart may come late. It lacks the mark.
+        self.peers[node.index()].restart.is_some_and(|(mark, term)| {
+            other.leads
+                && other.folder.marks.last.contains(&mark)
+                && [self.led_term(), other.term] == [Some(term); 2]
+        })
     }
 
     /// Whether its log has a change of members that it does not know to be committed.
@@ -243,7 +253,10 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
 
     /// Decides whether to talk to a node.
     fn judge(&mut self, node: P::Node, other: Standing) -> Result<(), String> {
-        if !self.folders.is_witness() && self.leads_again(&other) {
+        if let Some(mark) = self.new_mark(&other) {
+            self.peers[node.index()].restart = self.led_term().map(|term| (mark, term));
+        }
+        if !self.folders.is_witness() && self.leads_again(node, &other) {
             self.stop = Some(Stop::Fault(self.witness_loss()));
         }
         if self.folders.is_witness() {

@@ -3,7 +3,8 @@ use crate::disk::Simulated;
 use crate::process::{Effects, Handled, LogEnd};
 use crate::testing::{Resend, Server};
 
-/// What a replica knows of its log. A message replaces it. The program counts all nodes as members at first.
+/// What a replica knows of its log. A message replaces it, or fails as in a leader of `raft` if its commit is negative. The
+/// program counts all nodes as members at first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 struct Replica {
     /// The index of an entry that makes it a member.
@@ -46,6 +47,9 @@ impl Process for Replica {
     }
 
     fn message(&mut self, new: Self, _: Server, fx: &mut Effects<Self>) -> Handled {
+        if new.commit < 0 {
+            return Err(FaultKind::Assert("a term has one leader").here());
+        }
         *self = new;
         fx.timers.push((Resend, true));
         Ok(true)
@@ -211,15 +215,43 @@ fn a_node_that_has_missed_its_addition_forgets_a_leader_that_is_gone() {
     assert!(follows_at(0, false) && follows_at(5, false) && follows_at(6, true) && !follows_at(8, true));
 }
 
+/// What the first node shows after its second start.
+fn restarted() -> Standing {
+    let mut standing =
+        Folders::open(Simulated::new(0), 7, false).unwrap().standing(Server(0).name(), false, &[]);
+    standing.folder.marks.last.push(8);
+    standing
+}
+
+/// A suspended node finds old visits in its queue, so it may meet the other before its election.
+#[test]
+fn a_second_leader_is_noticed_if_it_was_met_before_it_led() {
+    for is_told_by_raft in [false, true] {
+        let disk = Simulated::new(0);
+        let Joiner(mut engine) = Joiner::on(disk.clone());
+        let candidate = Standing { term: Some(1), ..restarted() };
+        engine.receive(candidate.clone(), NOW);
+        let mut late = Standing { leads: true, ..candidate.clone() };
+        late.folder.marks.last.pop();
+        engine.receive(late, NOW);
+        engine.receive(candidate.clone(), NOW);
+        engine.turn(NOW, &mut Vec::new()).expect("it may have led the term before its restart");
+        if is_told_by_raft {
+            engine.packet(Server(0), Packet::Message(Replica { commit: -1, ..Replica::default() }), NOW);
+        } else {
+            engine.receive(Standing { leads: true, ..candidate }, NOW);
+        }
+        assert!(engine.turn(NOW, &mut Vec::new()).is_err(), "{is_told_by_raft}");
+        assert!(start(disk, false).folders.is_witness(), "{is_told_by_raft}");
+    }
+}
+
 #[test]
 fn a_node_stops_if_its_term_has_a_second_leader_and_then_talks_to_nobody() {
     for (term, stops) in [(2, false), (1, true)] {
         let disk = Simulated::new(0);
         let Joiner(mut engine) = Joiner::on(disk.clone());
-        let mut leader =
-            Folders::open(Simulated::new(0), 7, false).unwrap().standing(Server(0).name(), false, &[]);
-        leader.folder.marks.last.push(8);
-        let leader = Standing { leads: true, term: Some(term), ..leader };
+        let leader = Standing { leads: true, term: Some(term), ..restarted() };
         engine.receive(leader.clone(), NOW);
         assert_eq!(engine.turn(NOW, &mut Vec::new()).is_err(), stops, "term {term}");
 
