@@ -14,7 +14,7 @@ use verdi_driver::commands::{check_all, test_all};
 use verdi_driver::numbers::amount;
 use verdi_driver::options::{CheckOptions, Layer};
 use verdi_driver::prove::{ProofReport, ProofVerdict, ProveOptions, prove_all};
-use verdi_driver::render::{check_text, progress_text, proof_text, svg, test_text};
+use verdi_driver::render::{check_text, progress_text, proofs_text, svg, test_text};
 use verdi_driver::report::{CheckReport, Row, TestOutcome, Verdict};
 use verdi_driver::walk::path_of_row;
 use verdi_driver::{Reporter, Session};
@@ -196,11 +196,10 @@ fn prove(session: &Session, system: &str, reporter: &mut dyn Reporter) -> anyhow
         None if proved == all => format!("✓ {all} proved for any number of nodes"),
         None => format!("? {proved} of {all} proved"),
     };
-    let text = |report: &ProofReport| proof_text(&session.files, report, &Style::PLAIN);
     Ok(Ok(RunResult {
         expected: proved == all,
         summary,
-        text: reports.iter().map(text).collect::<Vec<_>>().join("\n"),
+        text: proofs_text(&session.files, &reports, &Style::PLAIN),
         chart: None,
         path: Vec::new(),
         version: 0,

@@ -181,7 +181,7 @@ mod tests {
     use super::super::{ProveOptions, proofs_exit};
     use super::*;
     use crate::fs::Memory;
-    use crate::render::{proof_text, proofs_json};
+    use crate::render::{proofs_json, proofs_text};
     use crate::{SilentReporter, report::Exit};
     use verdi_diagnostics::render::Style;
 
@@ -202,7 +202,7 @@ mod tests {
         test_proofs(&session, &target, &Watch::of(&options, &mut reporter), &mut report);
         let verdicts: Vec<&str> = report.properties.iter().map(|row| row.verdict.name()).collect();
         assert_eq!(verdicts, ["violated", "inconclusive"]);
-        let text = proof_text(&session.files, &report, &Style::PLAIN);
+        let text = proofs_text(&session.files, std::slice::from_ref(&report), &Style::PLAIN);
         assert!(text.contains("Please report") && text.contains("with n: 8"), "{text}");
         let reports = [report];
         assert_eq!(proofs_exit(&reports), Exit::Failed);

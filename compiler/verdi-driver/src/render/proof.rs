@@ -20,8 +20,21 @@ use verdi_syntax::one_line;
 /// The most invariants that were found which the text lists.
 const FOUND_MAX: usize = 12;
 
+/// The results for several systems. If all their proofs rest on the same assumptions, these are stated once, at the end.
+pub fn proofs_text(files: &Files, reports: &[ProofReport], style: &Style) -> String {
+    let bases: Vec<String> = reports.iter().filter_map(ProofReport::basis).collect();
+    let is_shared = bases.len() > 1 && bases.iter().all(|basis| *basis == bases[0]);
+    let text = |report: &ProofReport| proof_text(files, report, report.basis().filter(|_| !is_shared), style);
+    let mut out = reports.iter().map(text).collect::<Vec<_>>().join("\n");
+    if is_shared {
+        out.push('\n');
+        lines(&mut out, &format!("Proofs {}.", bases[0]), "", style);
+    }
+    ascii_symbols(out, style)
+}
+
 /// The results for a system, with what the proofs need and what is in their way.
-pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String {
+fn proof_text(files: &Files, report: &ProofReport, basis: Option<String>, style: &Style) -> String {
     let mut out = String::new();
     let title = format!("{} under {}", report.subject(), report.surroundings());
     out.push_str(&format!("{}, {}\n", style.paint(Paint::Strong, &title), report.scope()));
@@ -60,9 +73,11 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
     report.notes.iter().for_each(|note| lines(&mut out, note, "  ", style));
     if !report.found.is_empty() {
         let count = report.found.len();
-        let what = if count == 1 { "an invariant that was found" } else { "invariants that were found" };
-        let what = if count == 1 { what.to_owned() } else { format!("{count} {what}") };
-        lines(&mut out, &format!("with {what} (add to the file with `--write`):"), "  ", style);
+        let (what, them) = match count {
+            1 => ("an invariant that was found".to_owned(), "it"),
+            _ => (format!("{count} invariants that were found"), "them"),
+        };
+        lines(&mut out, &format!("with {what} (`--write` adds {them} to the file):"), "  ", style);
         for invariant in report.found.iter().take(FOUND_MAX) {
             lines(&mut out, invariant, "    ", style);
         }
@@ -70,7 +85,7 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
             out.push_str(&format!("    and {} more\n", count - FOUND_MAX));
         }
     }
-    if let Some(basis) = report.basis() {
+    if let Some(basis) = basis {
         lines(&mut out, &format!("Proofs {basis}."), "  ", style);
     }
     if let Some(places) = report.unvalidated_lines(files) {
@@ -122,7 +137,7 @@ pub fn proof_text(files: &Files, report: &ProofReport, style: &Style) -> String 
         out.push('\n');
         out.push_str(&chart(trace, style));
     }
-    ascii_symbols(out, style)
+    out
 }
 
 /// A step that would violate an invariant, the part of it that fails, and what would help.
