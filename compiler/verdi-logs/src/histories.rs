@@ -1,4 +1,4 @@
-//! `verdic check --history`: checks recorded histories of clients against a machine.
+//! `verdic history`: checks recorded histories of clients against a machine.
 //!
 //! A file is read into `entry`s, which become `calls` of the machine. `linearize` searches for an order of the calls,
 //! for each of the `readings` that the history allows. All of this runs on a thread of its own, so that

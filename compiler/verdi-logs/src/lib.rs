@@ -2,7 +2,7 @@
 //!
 //! | module | job |
 //! | --- | --- |
-//! | [`histories`] | `verdic check --history`: recorded histories of clients against a machine |
+//! | [`histories`] | `verdic history`: recorded histories of clients against a machine |
 //! | [`linearize`] | the search for an order of calls, which knows no machine and no format |
 //! | [`conformance`] | `verdic trace check`: the event logs of nodes against their model |
 //! | [`decoded`] | logs in other encodings than UTF-8 |

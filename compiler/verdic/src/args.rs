@@ -7,6 +7,7 @@ use crate::commands::emit::EmitArgs;
 use crate::commands::explain::ExplainArgs;
 use crate::commands::explore::ExploreArgs;
 use crate::commands::fmt::FmtArgs;
+use crate::commands::history::HistoryArgs;
 use crate::commands::lsp::LspArgs;
 use crate::commands::man::ManArgs;
 use crate::commands::new::NewArgs;
@@ -62,7 +63,7 @@ impl Args {
 const GROUPS: [(&str, &[&str]); 4] = [
     ("Write a model", &["new", "guide", "fmt", "explain", "stdlib"]),
     ("Find bugs, or show that there are none", &["check", "watch", "explore", "run", "drive", "prove"]),
-    ("Deploy", &["emit", "simulate", "torture", "replay", "trace"]),
+    ("Deploy", &["emit", "simulate", "torture", "replay", "trace", "history"]),
     ("Set up", &["lsp", "worker", "completions", "man"]),
 ];
 
@@ -160,6 +161,8 @@ pub(crate) enum Command {
     /// Check the logs of a deployed system against its model
     #[command(subcommand)]
     Trace(TraceCommand),
+    /// Check that recorded histories are linearizable
+    History(HistoryArgs),
     /// Format files
     Fmt(FmtArgs),
     /// Print a cheat sheet of the language, and how to work with it
@@ -185,6 +188,7 @@ pub(crate) enum Command {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::collections::BTreeSet;
 
     #[test]
     fn each_command_is_in_one_group() {
@@ -238,8 +242,8 @@ mod tests {
             let options =
                 check.get_arguments().filter(|arg| !arg.is_positional() && arg.get_id() != mode.get_id());
             let options = options.filter(|arg| !refuses(arg, mode) && !refuses(mode, arg));
-            let names: Vec<&str> = options.filter_map(Arg::get_long).collect();
-            assert_eq!(names.join(" "), accepted, "--{}", mode.get_id());
+            let names: BTreeSet<&str> = options.filter_map(Arg::get_long).collect();
+            assert_eq!(names, accepted.split(' ').collect(), "--{}", mode.get_id());
         }
     }
 }

@@ -8,6 +8,7 @@ pub(crate) mod explain;
 pub(crate) mod explore;
 pub(crate) mod fmt;
 pub(crate) mod guide;
+pub(crate) mod history;
 pub(crate) mod lsp;
 pub(crate) mod man;
 pub(crate) mod new;

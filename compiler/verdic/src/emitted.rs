@@ -34,7 +34,7 @@ pub(crate) struct EmittedArgs {
     folder: PathBuf,
     /// Machine that clients should see, such as `examples/kv_raft.verdi:KV`
     ///
-    /// It is written as for `verdic check --history`.
+    /// It is written as for `verdic history`.
     #[arg(long = "as", id = "machine", value_name = "MACHINE")]
     machine: String,
     /// Check the events at the nodes against the model, too

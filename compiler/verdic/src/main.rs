@@ -12,8 +12,8 @@ mod reporter;
 
 use args::{Args, Command};
 use commands::{
-    check, completions, drive, emit, explain, explore, fmt, guide, lsp, man, new, prove, replay, run,
-    simulate, stdlib, torture, trace_check, watch, worker,
+    check, completions, drive, emit, explain, explore, fmt, guide, history, lsp, man, new, prove, replay,
+    run, simulate, stdlib, torture, trace_check, watch, worker,
 };
 use console::Console;
 use std::process::ExitCode;
@@ -49,6 +49,7 @@ fn run_command(args: &Args) -> Exit {
         Command::Torture(args) => torture::run(args, &console),
         Command::Replay(args) => replay::run(args, &console),
         Command::Trace(trace_check::TraceCommand::Check(args)) => trace_check::run(args, &console),
+        Command::History(args) => history::run(args, &console),
         Command::Fmt(args) => fmt::run(args, &console),
         Command::Guide => Ok(guide::run(&console)),
         Command::Explain(args) => explain::run(args, &console),

@@ -26,7 +26,7 @@ at start: its answers would depend on more than its state and the input. Name th
 what your system is meant to do.
 "#;
     V0741 "unreadable history" r#"
-`verdic check --history` reads JSON, EDN and logs of Jepsen, and detects which of them a file is
+`verdic history` reads JSON, EDN and logs of Jepsen, and detects which of them a file is
 (`--history-format` sets it):
 
 ```text

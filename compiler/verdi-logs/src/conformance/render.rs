@@ -69,7 +69,7 @@ pub fn deployed_text(report: &ConformanceReport, style: &Style) -> String {
             Paint::Faint,
             "left out",
             &what,
-            &["`verdic check --history` compares what clients saw with a machine".to_owned()],
+            &["`verdic history` compares what clients saw with a machine".to_owned()],
         );
     }
     let mut work =

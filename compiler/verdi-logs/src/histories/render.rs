@@ -1,4 +1,4 @@
-//! `verdic check --history`: the results as text and JSON.
+//! `verdic history`: the results as text and JSON.
 
 use super::{Counterexample, HistoryReport, HistoryVerdict, Lane};
 use serde_json::{Value as Json, json};

@@ -75,7 +75,7 @@ impl Restored {
     }
 }
 
-/// Writes a history in the form that `verdic check --history` reads. Each line is a JSON object; `at` is the time in microseconds.
+/// Writes a history in the form that `verdic history` reads. Each line is a JSON object; `at` is the time in microseconds.
 ///
 /// # Errors
 /// Those of the writer.

@@ -10,7 +10,7 @@ use crate::options::{EXIT_CODES, OUTPUT, TraceArgs};
 use crate::reporter::ConsoleReporter;
 use files::{Format, TraceFiles};
 use forms::Form;
-use history::HistoryArgs;
+use history::HistoryFlags;
 use std::path::PathBuf;
 use std::sync::Arc;
 use verdi_diagnostics::render::sarif;
@@ -23,7 +23,13 @@ use verdi_driver::report::{Exit, Report};
 use verdi_driver::{CommandResult, Session, generic};
 
 #[derive(Debug, clap::Args)]
-#[command(after_long_help = EXIT_CODES)]
+#[command(
+    after_long_help = EXIT_CODES,
+    mut_arg("engine", advanced),
+    mut_arg("count_all", advanced),
+    mut_arg("symbolic", advanced),
+    mut_arg("print", advanced)
+)]
 pub(crate) struct CheckArgs {
     /// Files to check, or folders with them
     #[arg(required_unless_present_any = ["history", "generic"], value_name = "FILE")]
@@ -32,12 +38,17 @@ pub(crate) struct CheckArgs {
     options: CheckOptions,
     #[command(flatten, next_help_heading = headings::SUBJECT)]
     subject: SubjectArgs,
-    #[command(flatten, next_help_heading = "Recorded histories")]
-    histories: HistoryArgs,
+    #[command(flatten)]
+    histories: HistoryFlags,
     #[command(flatten)]
     trace: TraceArgs,
     #[command(flatten, next_help_heading = OUTPUT)]
     reports: ReportArgs,
+}
+
+/// Lists an option under the last heading of the help. Clap puts a changed option, and so its heading, after all others.
+fn advanced(option: clap::Arg) -> clap::Arg {
+    option.help_heading("Advanced")
 }
 
 /// What is checked, besides the checks as they are written.
@@ -162,8 +173,8 @@ pub(super) fn with_json_error(
 }
 
 fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
-    if !args.histories.history.is_empty() {
-        return history::run(args, console);
+    if let Some(histories) = args.as_history() {
+        return super::history::check(&histories, &args.files, console);
     }
     let files = programs(&args.files)?;
     let ReportArgs { coverage, junit, sarif, json, .. } = &args.reports;

@@ -1,88 +1,81 @@
-//! `--history`: recorded histories of clients, instead of worlds.
+//! `verdic history`, which `verdic check --history` also runs.
 
-use super::{CheckArgs, ReportArgs};
+use super::check::with_json_error;
 use crate::console::Console;
+use crate::options::{EXIT_CODES, OUTPUT};
 use crate::reporter::ConsoleReporter;
 use std::path::PathBuf;
-use verdi_diagnostics::Diagnostic;
-use verdi_driver::Session;
+use std::time::Duration;
 use verdi_driver::fs::Disk;
+use verdi_driver::numbers::parse_size;
+use verdi_driver::options::{headings, seconds};
 use verdi_driver::report::Exit;
 use verdi_logs::histories::{
-    Fail, HistoryFormat, HistoryOptions, HistoryReport, check_histories, histories_exit, histories_json,
-    histories_summary, history_text, load_machine,
+    Fail, HistoryFormat, HistoryOptions, check_histories, histories_exit, histories_json, histories_summary,
+    history_text, load_machine,
 };
 
 #[derive(Debug, clap::Args)]
-pub(super) struct HistoryArgs {
-    /// Check whether a recorded history is linearizable as the machine that `--as` names
+#[command(after_long_help = EXIT_CODES)]
+pub(crate) struct HistoryArgs {
+    /// Files with what clients asked and were answered
+    #[arg(required = true, value_name = "LOG")]
+    pub(super) logs: Vec<PathBuf>,
+    /// Machine that the histories are checked against
     ///
-    /// This flag can be given several times.
-    #[arg(
-        long,
-        value_name = "LOG",
-        requires = "machine",
-        conflicts_with_all = [
-            "check", "under", "bounds", "clocks", "depth", "worlds_max", "simulate", "swarm", "hosts", "disk", "checkpoint", "resume",
-            "ladder", "replay", "print", "coverage", "chart", "out", "junit", "sarif"
-        ],
-        hide_short_help = true
-    )]
-    pub(super) history: Vec<PathBuf>,
-    /// Machine that the history is checked against
-    ///
-    /// This is `Register`, `KV`, `Queue` or `Lock` of the standard library, a machine of FILE, `M.verdi`, or
-    /// `M.verdi:NAME(args)`.
-    #[arg(long = "as", id = "machine", value_name = "MACHINE", requires = "history", hide_short_help = true)]
-    machine: Option<String>,
+    /// This is `Register`, `KV`, `Queue` or `Lock` of the standard library, `M.verdi`, or `M.verdi:NAME(args)`.
+    #[arg(long = "as", value_name = "MACHINE")]
+    pub(super) machine: String,
     /// Format of the histories [default: detected from the text]
-    #[arg(long, value_enum, requires = "history", value_name = "FORMAT", hide_short_help = true)]
-    history_format: Option<HistoryFormat>,
+    #[arg(long, value_enum, value_name = "FORMAT")]
+    pub(super) history_format: Option<HistoryFormat>,
     /// Meaning of a `fail` without a reason [default: `nothing`, but `answer` for a `cas` in logs like Porcupine's]
-    #[arg(long, value_enum, requires = "history", value_name = "MEANING", hide_short_help = true)]
-    history_fail: Option<Fail>,
+    #[arg(long, value_enum, value_name = "MEANING", hide_short_help = true)]
+    pub(super) history_fail: Option<Fail>,
+    /// Maximum memory [default: 70 % of what is available]
+    ///
+    /// SIZE is written as `512M`, `4G` or a number of bytes.
+    #[arg(long, value_name = "SIZE", value_parser = parse_size, help_heading = headings::LIMITS)]
+    pub(super) memory: Option<u64>,
+    /// Maximum number of seconds for each history
+    #[arg(long, value_name = "SECONDS", value_parser = seconds, help_heading = headings::LIMITS)]
+    pub(super) time: Option<Duration>,
+    /// Print one JSON object instead of text
+    #[arg(long, help_heading = OUTPUT)]
+    pub(super) json: bool,
 }
 
-pub(super) fn run(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
-    // `--history` conflicts with all others.
-    let ReportArgs { json, out: _, format: _, coverage: _, junit: _, sarif: _, print: _, no_progress: _ } =
-        &args.reports;
+pub(crate) fn run(args: &HistoryArgs, console: &Console) -> anyhow::Result<Exit> {
+    with_json_error(args.json, console, check(args, &[], console))
+}
+
+/// Checks the histories. A machine that names no file is one of the first of `programs`, or else of the library.
+pub(super) fn check(args: &HistoryArgs, programs: &[PathBuf], console: &Console) -> anyhow::Result<Exit> {
     let options = HistoryOptions {
-        files: args.histories.history.clone(),
-        format: args.histories.history_format,
-        fail: args.histories.history_fail,
-        memory: args.options.memory,
-        time: args.options.time,
+        files: args.logs.clone(),
+        format: args.history_format,
+        fail: args.history_fail,
+        memory: args.memory,
+        time: args.time,
     };
-    let name = args.histories.machine.as_deref().unwrap_or_default();
-    let (mut session, program) = load_machine(&Disk, &args.files, name);
-    let program = match program {
-        Ok(program) => program,
-        Err(diagnostics) => return Ok(finish(args, console, &session, &diagnostics, &[])),
+    let (mut session, machine) = load_machine(&Disk, programs, &args.machine);
+    let (results, diagnostics) = match machine {
+        Ok(machine) => {
+            check_histories(&mut session, machine, &options, &ConsoleReporter::new(console, false))?
+        }
+        Err(diagnostics) => (Vec::new(), diagnostics),
     };
-    let (results, diagnostics) =
-        check_histories(&mut session, program, &options, &ConsoleReporter::new(console, false))?;
-    for result in results.iter().filter(|_| !json) {
+    let exit = histories_exit(&results, diagnostics.iter().any(verdi_diagnostics::Diagnostic::is_error));
+    if args.json {
+        console.out(&format!("{}\n", histories_json(&session.files, &diagnostics, &results, exit)));
+        return Ok(exit);
+    }
+    for result in &results {
         console.out(&history_text(result, &console.style));
     }
-    Ok(finish(args, console, &session, &diagnostics, &results))
-}
-
-fn finish(
-    args: &CheckArgs,
-    console: &Console,
-    session: &Session,
-    diagnostics: &[Diagnostic],
-    results: &[HistoryReport],
-) -> Exit {
-    let exit = histories_exit(results, diagnostics.iter().any(Diagnostic::is_error));
-    if args.reports.json {
-        console.out(&format!("{}\n", histories_json(&session.files, diagnostics, results, exit)));
-        return exit;
-    }
-    console.diagnostics(&session.files, diagnostics);
+    console.diagnostics(&session.files, &diagnostics);
     if !results.is_empty() {
-        console.out(&format!("{}\n", histories_summary(results)));
+        console.out(&format!("{}\n", histories_summary(&results)));
     }
-    exit
+    Ok(exit)
 }

@@ -9,7 +9,7 @@ use verdi_driver::fs::Disk;
 use verdi_driver::numbers::parse_size;
 use verdi_driver::options::seconds;
 use verdi_driver::prove::{ProveOptions, SolverChoice, proofs_exit, prove_all, prove_generic, with_found};
-use verdi_driver::render::{proof_text, proofs_json};
+use verdi_driver::render::{proofs_json, proofs_text};
 use verdi_driver::report::Exit;
 use verdi_driver::{Session, generic};
 
@@ -96,9 +96,7 @@ pub(crate) fn run(args: &ProveArgs, console: &Console) -> anyhow::Result<Exit> {
     if args.json {
         console.out(&format!("{}\n", proofs_json(&session.files, &reports, exit)));
     } else {
-        let texts: Vec<String> =
-            reports.iter().map(|report| proof_text(&session.files, report, &console.style)).collect();
-        console.out(&texts.join("\n"));
+        console.out(&proofs_text(&session.files, &reports, &console.style));
     }
     if args.write {
         for (path, text) in with_found(&session, &reports)? {

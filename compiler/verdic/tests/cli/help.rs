@@ -26,9 +26,10 @@ fn flag_at(text: &str) -> Option<&str> {
 #[test]
 fn summaries_fit_a_screen() {
     let commands = ["", "check", "run", "emit", "simulate", "torture", "replay", "trace check", "fmt"];
-    for command in commands.into_iter().chain(["explain", "stdlib", "new"]) {
+    for command in commands.into_iter().chain(["explain", "stdlib", "new", "history"]) {
         let text = help(command, "-h", 80);
-        let headings = if command.is_empty() { 5 } else { 0 };
+        // The commands have three more headings, each after an empty line.
+        let headings = if command.is_empty() { 6 } else { 0 };
         assert!(text.lines().count() <= 30 + headings, "{command}:\n{text}");
         assert!(text.lines().all(|line| line.chars().count() <= 80), "{command}:\n{text}");
         assert!(

@@ -1,4 +1,4 @@
-//! `check --history`.
+//! `verdic history`, and `check --history`.
 
 mod doubts;
 mod generated;
@@ -26,6 +26,24 @@ fn recorded_histories_have_the_published_verdicts() {
         let ended = verdic(&["check", "--history", &path, "--as", machine]);
         let code = if linearizable { 0 } else { 1 };
         assert_eq!(ended.code, code, "{file}\n{}{}", ended.out, ended.err);
+    }
+}
+
+#[test]
+fn the_command_and_the_flag_print_the_same() {
+    let [good, bad] = ["tests/histories/etcd_002.log", "tests/histories/etcd_022.log"];
+    let cases: [(&[&str], i32); 5] = [
+        (&["--as", "Register"], 1),
+        (&["--as", "Register", "--history-fail", "nothing", "--time", "5m", "--memory", "8G"], 1),
+        (&["--as", "Register", "--history-format", "json"], 2),
+        (&["--as", "Regster", "--json"], 2),
+        (&["--as", "missing.verdi:KV"], 2),
+    ];
+    for (options, code) in cases {
+        let command = verdic(&[&["history", good, bad], options].concat());
+        let flag = verdic(&[&["check", "--history", good, "--history", bad], options].concat());
+        assert_eq!((command.code, flag.code), (code, code), "{options:?}: {}", command.err);
+        assert_eq!(command.out, flag.out, "{options:?}");
     }
 }
 
