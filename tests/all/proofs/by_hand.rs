@@ -251,7 +251,12 @@ fn systems_with_a_database_are_proved_unless_they_have_a_bug() {
     let reports = |text: &str| prove_all(&super::load_text(text), &options, &mut SilentReporter).unwrap();
     assert_eq!(proved(&reports(&text)), ["never_oversold", "no_debts"]);
     let with_bug = text.replace("left >= 1", "left >= 0").replace("balance >= 1", "balance >= 0");
-    assert_eq!(proved(&reports(&with_bug)), [""; 0]);
+    let with_bug = reports(&with_bug);
+    assert_eq!(proved(&with_bug), [""; 0]);
+    for (report, step) in with_bug.iter().zip(["`Api`, `line 12`", "`Teller`, `line 35`"]) {
+        let note = format!("`asked` is not proved after `deliver` at {step}");
+        assert!(report.notes.iter().any(|it| it.contains(&note)), "{:?}", report.notes);
+    }
 }
 
 fn raft() -> Session {

@@ -1,37 +1,52 @@
-//! The outputs in the book are those of the tool.
+//! The outputs in the book and the README are those of the tool.
 //!
 //! A block `text,printed` has the output of the `sh` block before it. The test runs the commands in a folder with the programs
-//! of the repository and of the page, where a block `verdi,name=X` is the file `X.verdi`. A line `…` stands for omitted lines.
+//! of the repository, the tutorial and the page, where a block `verdi,name=X` is the file `X.verdi`. A line `…` stands for omitted lines.
 //! The charts that commands write to `charts/` must be those of the book.
 
+mod links;
+
 use std::fs;
+use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::Folder;
 
-/// The blocks of a page that the test uses.
-enum Block {
-    Program { name: String, text: String },
-    Commands(String),
-    Printed(String),
+/// A fenced block of a page.
+struct Block {
+    /// What follows the backticks, such as `text,printed`.
+    opening: String,
+    text: String,
 }
 
-fn blocks(page: &str) -> Vec<Block> {
+impl Block {
+    /// Writes a block `verdi,name=X` to `X.verdi`.
+    fn save(&self, folder: &Path) {
+        let words = self.opening.strip_prefix("verdi,").unwrap_or_default();
+        if let Some(name) = words.split(',').find_map(|word| word.strip_prefix("name=")) {
+            fs::write(folder.join(format!("{name}.verdi")), &self.text)
+                .expect("the folder can be written to");
+        }
+    }
+}
+
+fn blocks(page: &Path) -> Vec<Block> {
+    let page = fs::read_to_string(page).expect("a page is readable text");
     let mut found = Vec::new();
     let mut lines = page.lines();
     while let Some(line) = lines.next() {
         let Some(opening) = line.strip_prefix("```") else { continue };
-        let body = lines.by_ref().take_while(|line| *line != "```").map(|line| format!("{line}\n")).collect();
-        let mut words = opening.split(',');
-        match (words.next(), words.find_map(|word| word.strip_prefix("name="))) {
-            (Some("verdi"), Some(name)) => found.push(Block::Program { name: name.to_owned(), text: body }),
-            (Some("sh"), _) => found.push(Block::Commands(body)),
-            (Some("text"), _) if opening == "text,printed" => found.push(Block::Printed(body)),
-            _ => {}
-        }
+        let text = lines.by_ref().take_while(|line| *line != "```").map(|line| format!("{line}\n")).collect();
+        found.push(Block { opening: opening.to_owned(), text });
     }
     found
+}
+
+/// The texts of the blocks with this opening, in a page of the repository.
+pub(crate) fn texts(page: &str, opening: &str) -> Vec<String> {
+    let such = blocks(&root().join(page)).into_iter().filter(|block| block.opening == opening);
+    such.map(|block| block.text).collect()
 }
 
 fn root() -> PathBuf {
@@ -68,7 +83,7 @@ fn printed_by(commands: &str, folder: &Path) -> String {
 }
 
 /// Whether the output contains the parts between the lines `…` in this order.
-fn shows(output: &str, block: &str) -> bool {
+pub(crate) fn shows(output: &str, block: &str) -> bool {
     let lines: Vec<&str> = output.lines().map(str::trim_end).collect();
     let shown: Vec<&str> = block.lines().map(str::trim_end).collect();
     let mut from = 0;
@@ -92,25 +107,31 @@ fn pictures(folder: &Path) -> Vec<(String, String)> {
     found
 }
 
-/// Runs the commands of a page. Returns the number of outputs, and a description of each that differs.
-fn differences(page: &Path, folder: &Path) -> (usize, Vec<String>) {
-    let text = fs::read_to_string(page).expect("a page is readable text");
+/// Runs the commands of a page in a new folder. Returns the number of outputs, and a description of each that differs.
+fn differences(page: &Path, charts: &Path) -> (usize, Vec<String>) {
+    let folder = Folder::new();
+    let folder = folder.0.path();
+    for name in ["examples", "stdlib", "tests"] {
+        symlink(root().join(name), folder.join(name)).expect("links can be made");
+    }
+    symlink(charts, folder.join("charts")).expect("links can be made");
+    blocks(&root().join("spec/src/tutorial.md")).iter().for_each(|block| block.save(folder));
+
     let (mut count, mut wrong) = (0, Vec::new());
     let (mut commands, mut output) = (String::new(), None);
-    for block in blocks(&text) {
-        match block {
-            Block::Program { name, text } => {
-                fs::write(folder.join(format!("{name}.verdi")), text).expect("the folder can be written to");
-            }
-            Block::Commands(text) => (commands, output) = (text, None),
-            Block::Printed(shown) => {
+    for block in blocks(page) {
+        match block.opening.as_str() {
+            "sh" => (commands, output) = (block.text, None),
+            "text,printed" => {
                 count += 1;
-                let output = output.get_or_insert_with(|| printed_by(&commands, folder));
+                let (output, shown) =
+                    (output.get_or_insert_with(|| printed_by(&commands, folder)), block.text);
                 if !shows(output, &shown) {
                     wrong
                         .push(format!("{}:\n{commands}\nprints\n\n{output}\nnot\n\n{shown}", page.display()));
                 }
             }
+            _ => block.save(folder),
         }
     }
     (count, wrong)
@@ -118,21 +139,17 @@ fn differences(page: &Path, folder: &Path) -> (usize, Vec<String>) {
 
 #[test]
 fn outputs_in_the_book_are_those_of_the_tool() {
-    let folder = Folder::new();
-    let folder = folder.0.path();
-    for name in ["examples", "stdlib", "tests"] {
-        std::os::unix::fs::symlink(root().join(name), folder.join(name)).expect("links can be made");
-    }
-    fs::create_dir(folder.join("charts")).expect("the folder can be written to");
+    let charts = Folder::new();
+    let charts = charts.0.path();
     let (mut count, mut wrong) = (0, Vec::new());
-    for page in pages(&root().join("spec/src")) {
-        let (printed, differing) = differences(&page, folder);
+    for page in pages(&root().join("spec/src")).into_iter().chain([root().join("README.md")]) {
+        let (printed, differing) = differences(&page, charts);
         count += printed;
         wrong.extend(differing);
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
     assert!(count >= 15, "the book shows {count} outputs that are compared");
-    let (drawn, shown) = (pictures(&folder.join("charts")), pictures(&root().join("spec/src/charts")));
+    let (drawn, shown) = (pictures(charts), pictures(&root().join("spec/src/charts")));
     let names = |pictures: &[(String, String)]| -> Vec<String> {
         pictures.iter().map(|(name, _)| name.clone()).collect()
     };
@@ -140,6 +157,29 @@ fn outputs_in_the_book_are_those_of_the_tool() {
     for ((name, drawn), (_, shown)) in drawn.iter().zip(&shown) {
         assert!(drawn == shown, "charts/{name} has changed:\n{drawn}");
     }
+}
+
+/// Most of these need a server, a crate or a file of the reader. With `--help` at the end, only their options are read.
+#[test]
+fn commands_have_only_options_that_exist() {
+    let mut count = 0;
+    for page in pages(&root().join("spec/src")).into_iter().chain([root().join("README.md")]) {
+        let scripts = blocks(&page).into_iter().filter(|block| block.opening == "sh");
+        for script in scripts.map(|block| block.text.replace("\\\n", " ")) {
+            for (_, rest) in script.lines().filter_map(|line| line.rsplit_once("verdic ")) {
+                let ends = [" #", " >", " |", " &", " -- "].into_iter().filter_map(|end| rest.find(end));
+                let arguments = &rest[..ends.min().unwrap_or(rest.len())];
+                // `install -D …/verdic ~/…` copies the program.
+                if arguments.starts_with('~') {
+                    continue;
+                }
+                let help = printed_by(&format!("verdic {arguments} --help 2>&1 && echo accepted"), &root());
+                assert!(help.ends_with("accepted\n"), "{}: verdic {arguments}\n{help}", page.display());
+                count += 1;
+            }
+        }
+    }
+    assert!(count >= 50, "the book has {count} commands");
 }
 
 #[test]

@@ -42,7 +42,6 @@ mod prove;
 mod prove_arguments;
 #[cfg(unix)]
 mod prove_limits;
-mod readme;
 mod requirements;
 mod run;
 #[cfg(unix)]
