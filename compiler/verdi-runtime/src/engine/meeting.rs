@@ -52,8 +52,10 @@ pub(super) struct Peer {
     pub(super) has_other_time: bool,
     /// The mark of a start after which it was in doubt, and the term and the time in which this node first saw that as a leader.
     pub(super) repair: Option<(Option<u64>, Option<i64>, Duration)>,
-    /// The mark of its last restart, and a term that already had a leader when this node learnt of that.
-    restart: Option<(u64, i64)>,
+    /// The marks of the newest start in which this node has met it.
+    marks: Vec<u64>,
+    /// A term that already had a leader when this node learnt of that start. No leader keeps its term through a restart.
+    barred_term: Option<i64>,
     /// When the last visit began.
     visited_at: Duration,
     /// `None` during a visit.
@@ -74,7 +76,8 @@ impl Peer {
             is_silent: false,
             has_other_time: false,
             repair: None,
-            restart: None,
+            marks: Vec::new(),
+            barred_term: None,
             visited_at: Duration::ZERO,
             next_visit: (!trusted).then_some(Duration::ZERO),
             pause: PAUSE.0,
@@ -132,22 +135,32 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         (self.term() == Some(term)).then_some(term)
     }
 
-    /// The mark of a node that has started again since this one last met it.
-    fn new_mark(&self, other: &Standing) -> Option<u64> {
-        let Meeting { node, marks, .. } = &other.folder;
-        let (seen, (last, earlier)) = (self.folders.mark_of(node)?, marks.last.split_last()?);
-        (self.folders.is_of_same_cluster(other) && earlier.contains(&seen)).then_some(*last)
+    /// Notes a start of another node that is new to this one.
+    fn note_start(&mut self, node: P::Node, other: &Standing) {
+        let Meeting { node: name, marks, .. } = &other.folder;
+        let Some((last, earlier)) = marks.last.split_last() else { return };
+        // A visit from an earlier start may come late.
+        if self.peers[node.index()].marks.contains(last) {
+            return;
+        }
+        let is_restart = self.folders.is_of_same_cluster(other)
+            && self.folders.mark_of(name).is_some_and(|seen| earlier.contains(&seen));
+        let barred_term = self.led_term().filter(|_| is_restart);
+        let peer = &mut self.peers[node.index()];
+        (peer.marks, peer.barred_term) = (marks.last.clone(), barred_term);
+        if barred_term.is_some() {
+            // Its visit may be old, if this node was suspended. Only an answer shows whether it leads by now.
+            peer.welcomed = None;
+        }
     }
 
-    /// Whether a node leads a term that had a leader before the node restarted. No leader keeps its term through a restart, so the term
-    /// has had two, and entries with the same index and term may differ.
+    /// Whether a node is the second leader of the current term. Entries with the same index and term may then differ.
     fn leads_again(&self, node: P::Node, other: &Standing) -> bool {
-        // A visit from before the restart may come late. It lacks the mark.
-        self.peers[node.index()].restart.is_some_and(|(mark, term)| {
-            other.leads
-                && other.folder.marks.last.contains(&mark)
-                && [self.led_term(), other.term] == [Some(term); 2]
-        })
+        let Peer { marks, barred_term, .. } = &self.peers[node.index()];
+        other.leads
+            && barred_term.is_some()
+            && other.folder.marks.last == *marks
+            && [self.led_term(), other.term] == [*barred_term; 2]
     }
 
     /// Whether its log has a change of members that it does not know to be committed.
@@ -204,11 +217,12 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     pub(crate) fn receive(&mut self, visitor: Standing, now: Duration) -> Welcome {
         let refusal = match named::<P::Node>(&visitor.folder.node) {
             Ok(node) => {
-                let peer = &self.peers[node.index()];
-                if peer.absence.is_some() || peer.welcomed.is_none() {
+                let was_absent = self.peers[node.index()].absence.is_some();
+                let refusal = self.judge(node, visitor).err();
+                if was_absent || self.peers[node.index()].welcomed.is_none() {
                     self.hurry([node].into_iter(), now);
                 }
-                self.judge(node, visitor).err()
+                refusal
             }
             Err(error) => Some(error.to_string()),
         };
@@ -237,9 +251,9 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             }
             Visit::Answered(welcome, _) => {
                 let is_welcome = welcome.refusal.is_none();
-                peer.welcomed = Some(welcome.refusal.map_or(Ok(()), Err));
                 // The verdict is kept for later.
                 let _ = self.judge(node, welcome.own);
+                self.peers[node.index()].welcomed = Some(welcome.refusal.map_or(Ok(()), Err));
                 if is_welcome {
                     let written = self.folders.shown();
                     self.check(written);
@@ -253,9 +267,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
 
     /// Decides whether to talk to a node.
     fn judge(&mut self, node: P::Node, other: Standing) -> Result<(), String> {
-        if let Some(mark) = self.new_mark(&other) {
-            self.peers[node.index()].restart = self.led_term().map(|term| (mark, term));
-        }
+        self.note_start(node, &other);
         if !self.folders.is_witness() && self.leads_again(node, &other) {
             self.stop = Some(Stop::Fault(self.witness_loss()));
         }

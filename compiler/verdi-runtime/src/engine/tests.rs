@@ -3,8 +3,7 @@ use crate::disk::Simulated;
 use crate::process::{Effects, Handled, LogEnd};
 use crate::testing::{Resend, Server};
 
-/// What a replica knows of its log. A message replaces it, or fails as in a leader of `raft` if its commit is negative. The
-/// program counts all nodes as members at first.
+/// What a replica knows of its log. A message replaces it. The program counts all nodes as members at first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 struct Replica {
     /// The index of an entry that makes it a member.
@@ -47,9 +46,6 @@ impl Process for Replica {
     }
 
     fn message(&mut self, new: Self, _: Server, fx: &mut Effects<Self>) -> Handled {
-        if new.commit < 0 {
-            return Err(FaultKind::Assert("a term has one leader").here());
-        }
         *self = new;
         fx.timers.push((Resend, true));
         Ok(true)
@@ -225,24 +221,24 @@ fn restarted() -> Standing {
 
 /// A suspended node finds old visits in its queue, so it may meet the other before its election.
 #[test]
-fn a_second_leader_is_noticed_if_it_was_met_before_it_led() {
-    for is_told_by_raft in [false, true] {
+fn a_restarted_node_is_not_heard_before_it_has_answered_whether_it_leads() {
+    for leads in [false, true] {
         let disk = Simulated::new(0);
         let Joiner(mut engine) = Joiner::on(disk.clone());
         let candidate = Standing { term: Some(1), ..restarted() };
-        engine.receive(candidate.clone(), NOW);
         let mut late = Standing { leads: true, ..candidate.clone() };
         late.folder.marks.last.pop();
-        engine.receive(late, NOW);
-        engine.receive(candidate.clone(), NOW);
-        engine.turn(NOW, &mut Vec::new()).expect("it may have led the term before its restart");
-        if is_told_by_raft {
-            engine.packet(Server(0), Packet::Message(Replica { commit: -1, ..Replica::default() }), NOW);
-        } else {
-            engine.receive(Standing { leads: true, ..candidate }, NOW);
+        for visitor in [candidate.clone(), late, candidate.clone()] {
+            engine.receive(visitor, NOW);
         }
-        assert!(engine.turn(NOW, &mut Vec::new()).is_err(), "{is_told_by_raft}");
-        assert!(start(disk, false).folders.is_witness(), "{is_told_by_raft}");
+        engine.turn(NOW, &mut Vec::new()).expect("it may have led the term before its restart");
+        assert!(!engine.talks_to(Server(0)));
+
+        let answer = Welcome { own: Standing { leads, ..candidate }, refusal: None };
+        engine.visited(Server(0), Visit::Answered(Box::new(answer), None), NOW);
+        assert_eq!(engine.turn(NOW, &mut Vec::new()).is_err(), leads);
+        assert_eq!(engine.talks_to(Server(0)), !leads);
+        assert_eq!(start(disk, false).folders.is_witness(), leads);
     }
 }
 
