@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 use verdi_core::Program;
-use verdi_diagnostics::Diagnostic;
+use verdi_diagnostics::{Diagnostic, codes};
 use verdi_driver::internal::assert_verified;
 use verdi_driver::session::Session;
 use verdi_driver::session::appended::Appended;
@@ -59,7 +59,14 @@ fn first_of(fs: &dyn FileSystem, path: &Path) -> Session {
 fn of_library(system: &str) -> Session {
     let bare = system.split(['(', '<']).next().unwrap_or_default().trim();
     let text = format!("use std.machines.{{{bare}}}\n{}", subject_text(system));
-    Session::load(&Memory::new().with(PLACE, text), &[PathBuf::from(PLACE)])
+    let mut session = Session::load(&Memory::new().with(PLACE, text), &[PathBuf::from(PLACE)]);
+    if let Some(unknown) = session.diagnostics.iter().find(|it| it.code == codes::V0209) {
+        let mut unknown =
+            unknown.clone().note(format!("for a machine of your own, write `--as FILE.verdi:{bare}`"));
+        unknown.message = format!("the library has no machine `{bare}`");
+        session.diagnostics = vec![unknown];
+    }
+    session
 }
 
 fn lower(session: &Session) -> Result<Program, Vec<Diagnostic>> {

@@ -6,7 +6,7 @@ mod history;
 
 use crate::console::Console;
 use crate::files::{programs, read_trace};
-use crate::options::{EXIT_CODES, OUTPUT, TraceArgs};
+use crate::options::{EXIT_CODES, OUTPUT, TraceArgs, advanced};
 use crate::reporter::ConsoleReporter;
 use files::{Format, TraceFiles};
 use forms::Form;
@@ -44,11 +44,6 @@ pub(crate) struct CheckArgs {
     trace: TraceArgs,
     #[command(flatten, next_help_heading = OUTPUT)]
     reports: ReportArgs,
-}
-
-/// Lists an option under the last heading of the help. Clap puts a changed option, and so its heading, after all others.
-fn advanced(option: clap::Arg) -> clap::Arg {
-    option.help_heading("Advanced")
 }
 
 /// What is checked, besides the checks as they are written.

@@ -2,7 +2,7 @@
 
 use crate::console::Console;
 use crate::files::{folders, programs};
-use crate::options::EXIT_CODES;
+use crate::options::{EXIT_CODES, advanced};
 use crate::reporter::{ConsoleReporter, is_interrupted};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -24,7 +24,12 @@ use verdi_explore::Stats;
 const INTERVAL: Duration = Duration::from_millis(100);
 
 #[derive(Debug, clap::Args)]
-#[command(after_long_help = EXIT_CODES)]
+#[command(
+    after_long_help = EXIT_CODES,
+    mut_arg("engine", advanced),
+    mut_arg("count_all", advanced),
+    mut_arg("symbolic", advanced)
+)]
 pub(crate) struct WatchArgs {
     /// Files to check, or folders with them
     #[arg(required = true, value_name = "FILE")]

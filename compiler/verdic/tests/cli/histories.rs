@@ -48,6 +48,17 @@ fn the_command_and_the_flag_print_the_same() {
 }
 
 #[test]
+fn an_unknown_machine_is_one_error_that_says_how_to_name_a_file() {
+    let ended = verdic(&["history", "tests/histories/etcd_002.log", "--as", "Mine"]);
+    assert!(
+        ended.err.contains("the library has no machine `Mine`") && ended.err.contains("--as FILE.verdi:Mine"),
+        "{}",
+        ended.err
+    );
+    assert_eq!((ended.code, ended.err.matches("error[").count()), (2, 1), "{}", ended.err);
+}
+
+#[test]
 fn files_that_only_a_search_writes_are_refused() {
     let help = verdic(&["check", "--help"]).out;
     let flags = help.lines().map(str::trim).filter(|line| line.starts_with("--") && line.contains("<FILE"));
