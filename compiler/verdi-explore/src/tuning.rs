@@ -1,6 +1,6 @@
 //! Every threshold that selects a search or a reduction. None of them changes a verdict, a count with `--no-reduce`, or the length of a run.
 //!
-//! `compiler/bench/README.md` has what each mechanism gains, and how that is measured.
+//! To measure what a mechanism gains, switch it off, and compare the two builds with `verdi-bench slow --against`.
 
 // ---- symmetry ----
 
