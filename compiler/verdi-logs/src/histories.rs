@@ -27,7 +27,7 @@ use crate::decoded::Decoded;
 use anyhow::{Context, anyhow};
 use readings::Readings;
 use std::fs::File;
-use std::io::BufRead;
+use std::io::{BufRead, Read};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -42,7 +42,7 @@ use verdi_machine::{Exhausted, Meter, Sequential};
 /// Options for checking histories.
 #[derive(Clone, Debug)]
 pub struct HistoryOptions {
-    /// The files.
+    /// The files. `-` is standard input.
     pub files: Vec<PathBuf>,
     /// Their format. By default, it is detected for each file.
     pub format: Option<HistoryFormat>,
@@ -191,8 +191,12 @@ fn read(path: &Path, meter: &Meter) -> Result<String, Failure> {
         anyhow!("line {line} of `{name}` is not text in the encoding of the file: save all of it as UTF-8")
     };
     let too_large = || anyhow!("`{name}` is larger than {BYTES_MAX} bytes").into();
-    let file = File::open(path).with_context(cannot)?;
-    let size = file.metadata().with_context(cannot)?.len() as usize;
+    let (size, file): (usize, Box<dyn Read>) = if path == Path::new("-") {
+        (0, Box::new(std::io::stdin()))
+    } else {
+        let file = File::open(path).with_context(cannot)?;
+        (file.metadata().with_context(cannot)?.len() as usize, Box::new(file))
+    };
     if size > BYTES_MAX {
         return Err(too_large());
     }

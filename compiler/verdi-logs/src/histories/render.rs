@@ -2,7 +2,7 @@
 
 use super::{Counterexample, HistoryReport, HistoryVerdict, Lane};
 use serde_json::{Value as Json, json};
-use verdi_diagnostics::render::{Paint, Style, clip, json as diagnostics_json};
+use verdi_diagnostics::render::{Paint, Style, clip, json as diagnostics_json, width, wrap};
 use verdi_diagnostics::{Diagnostic, Files};
 use verdi_driver::numbers::amount;
 use verdi_driver::report::Exit;
@@ -13,91 +13,137 @@ const MOMENT: usize = 2;
 /// The most columns for a value or a state. JSON has all of it.
 const COLUMNS_MAX: usize = 400;
 
-/// One line for a history. If it is not linearizable, also a diagram that shows why.
+/// The verdict of a history. If it is not linearizable, also a diagram that shows why.
 pub fn history_text(report: &HistoryReport, style: &Style) -> String {
     let (paint, verdict) = match &report.verdict {
         HistoryVerdict::Linearizable => (Paint::Good, "linearizable"),
         HistoryVerdict::NotLinearizable(_) => (Paint::Bad, "not linearizable"),
         HistoryVerdict::Inconclusive(_) => (Paint::Doubt, "inconclusive"),
     };
-    let mut text = format!(
-        "{} {} as {}",
-        style.paint(paint, verdict),
-        style.paint(Paint::Name, &report.file),
-        report.machine
-    );
+    let HistoryReport { file, machine, open, failed, passed_over, .. } = report;
+    let mut page = Page { style, text: String::new() };
+    page.text = format!("{} {} as {machine}", style.paint(paint, verdict), style.paint(Paint::Name, file));
     // A history that is not read to its end has no parts.
     if report.parts > 0 {
         let (operations, parts) =
             (amount(report.calls as u64, "operation"), amount(report.parts as u64, "part"));
-        let HistoryReport { open, failed, passed_over, .. } = report;
-        text += &format!("  {operations}, {open} open, {failed} failed, {passed_over} skipped, {parts}");
+        let counts = format!("{operations}, {open} open, {failed} failed, {passed_over} skipped, {parts}");
+        page.end_line(width(&format!("{verdict} {file} as {machine}")), 2, None, &counts);
+    } else {
+        page.text += "\n";
     }
-    text += "\n";
     if report.not_compared > 0 {
         let answers = amount(report.not_compared as u64, "answer");
-        text += &style.paint(
-            Paint::Doubt,
-            &format!("  {answers} not compared: the history does not record their values\n"),
-        );
+        let doubt = format!("{answers} not compared: the history does not record their values");
+        page.paragraph(2, Some(Paint::Doubt), &doubt);
     }
     for note in &report.notes {
-        text += &format!("  {}\n", style.paint(Paint::Doubt, note));
+        page.paragraph(2, Some(Paint::Doubt), note);
     }
     match &report.verdict {
         HistoryVerdict::Linearizable => {}
-        HistoryVerdict::NotLinearizable(counterexample) => {
-            text += &counterexample_text(&report.file, counterexample, style)
-        }
-        HistoryVerdict::Inconclusive(reason) => text += &format!("  {reason}\n"),
+        HistoryVerdict::NotLinearizable(found) => page.counterexample(file, &printable(found, style)),
+        HistoryVerdict::Inconclusive(reason) => page.paragraph(2, None, reason),
     }
-    text
+    page.text
 }
 
-fn counterexample_text(file: &str, counterexample: &Counterexample, style: &Style) -> String {
-    let counterexample = &printable(counterexample, style);
-    let place = format!("{file}:{}", counterexample.line);
-    let mut text = format!(
-        "\n  no order explains the history up to the return of {} ({place})\n\n",
-        counterexample.blocked
-    );
-    if counterexample.left_out > 0 {
-        text += &format!("  {} before these\n", amount(counterexample.left_out as u64, "operation"));
+/// Text that is laid out for the width of a terminal.
+struct Page<'a> {
+    style: &'a Style,
+    text: String,
+}
+
+impl Page<'_> {
+    fn painted(&mut self, paint: Option<Paint>, text: &str) {
+        self.text += &paint.map_or_else(|| text.into(), |paint| self.style.paint(paint, text));
     }
-    let named = counterexample.lanes.iter().map(|lane| lane.process.len()).max().unwrap_or(0);
-    let last =
-        counterexample.lanes.iter().flat_map(|lane| [Some(lane.from), lane.to]).flatten().max().unwrap_or(0);
-    let mut lanes: Vec<&Lane> = counterexample.lanes.iter().collect();
-    lanes.sort_by(|a, b| a.process.cmp(&b.process).then(a.from.cmp(&b.from)));
-    for lane in lanes {
-        let place = lane.place.map_or("  ".into(), |place| format!("{place:>2}"));
-        let bar = bar(lane, last, style.ascii);
-        let paint = if lane.blocked { Paint::Bad } else { Paint::Strong };
-        let bar = style.paint(paint, &bar);
-        text += &format!("  process {:>named$}  {bar}  {place}  {}\n", lane.process, lane.text);
+
+    /// Begins a text at column `indent`. Returns the column at which its last line ends.
+    fn begin_line(&mut self, indent: usize, paint: Option<Paint>, text: &str) -> usize {
+        let mut column = 0;
+        for (at, line) in wrap(text, self.style.width.saturating_sub(indent)).iter().enumerate() {
+            self.text += &format!("{}{:indent$}", if at > 0 { "\n" } else { "" }, "");
+            self.painted(paint, line);
+            column = indent + width(line);
+        }
+        column
     }
-    text += &format!(
-        "\n  the longest possible order has {}",
-        amount(counterexample.order_length as u64, "operation")
-    );
-    text += if counterexample.order.len() < counterexample.order_length {
-        "; the last of them:\n"
-    } else {
-        ":\n"
-    };
-    for placed in &counterexample.order {
-        text += &format!("  {:>4}  process {}: {}", placed.place, placed.process, placed.text);
-        text += &format!("  {}\n", style.paint(Paint::Faint, &placed.state));
+
+    /// Adds a text to the line that ends at `column`. If it does not fit there, it goes below, at column `indent`.
+    fn continue_line(&mut self, column: usize, indent: usize, paint: Option<Paint>, text: &str) -> usize {
+        let end = column + 2 + width(text);
+        if end > self.style.width {
+            self.text += "\n";
+            return self.begin_line(indent, paint, text);
+        }
+        self.text += "  ";
+        self.painted(paint, text);
+        end
     }
-    text += &format!("\n  the state after it: {}\n  the next operation could be\n", counterexample.state);
-    for next in &counterexample.next {
-        let why = match next.agrees {
-            true => "which agrees, but leads to nothing new".into(),
-            false => format!("was answered {}, but the machine answers {}", next.recorded, next.machine),
-        };
-        text += &format!("    process {}: {}  {}\n", next.process, next.text, style.paint(Paint::Bad, &why));
+
+    fn end_line(&mut self, column: usize, indent: usize, paint: Option<Paint>, text: &str) {
+        self.continue_line(column, indent, paint, text);
+        self.text += "\n";
     }
-    text + "\n"
+
+    fn paragraph(&mut self, indent: usize, paint: Option<Paint>, text: &str) {
+        self.begin_line(indent, paint, text);
+        self.text += "\n";
+    }
+
+    fn counterexample(&mut self, file: &str, counterexample: &Counterexample) {
+        let Counterexample { blocked, line, left_out, order, order_length, state, .. } = counterexample;
+        self.text += "\n";
+        let finding = format!("no order explains the history up to the return of {blocked} ({file}:{line})");
+        self.paragraph(2, None, &finding);
+        self.text += "\n";
+        if *left_out > 0 {
+            self.paragraph(2, None, &format!("{} before these", amount(*left_out as u64, "operation")));
+        }
+        self.lanes(&counterexample.lanes);
+
+        let length = amount(*order_length as u64, "operation");
+        let shown = if order.len() < *order_length { "; the last of them" } else { "" };
+        self.text += "\n";
+        self.paragraph(2, None, &format!("the longest possible order has {length}{shown}:"));
+        for placed in order {
+            let place = format!("  {:>4}", placed.place);
+            self.text += &place;
+            let operation = format!("process {}: {}", placed.process, placed.text);
+            let column = self.continue_line(place.len(), 8, None, &operation);
+            self.end_line(column, 10, Some(Paint::Faint), &placed.state);
+        }
+
+        self.text += "\n";
+        self.paragraph(2, None, &format!("the state after it: {state}"));
+        self.paragraph(2, None, "the next operation could be");
+        for next in &counterexample.next {
+            let why = match next.agrees {
+                true => "which agrees, but leads to nothing new".into(),
+                false => format!("was answered {}, but the machine answers {}", next.recorded, next.machine),
+            };
+            let column = self.begin_line(4, None, &format!("process {}: {}", next.process, next.text));
+            self.end_line(column, 6, Some(Paint::Bad), &why);
+        }
+        self.text += "\n";
+    }
+
+    fn lanes(&mut self, lanes: &[Lane]) {
+        let named = lanes.iter().map(|lane| lane.process.len()).max().unwrap_or(0);
+        let last = lanes.iter().flat_map(|lane| [Some(lane.from), lane.to]).flatten().max().unwrap_or(0);
+        let mut lanes: Vec<&Lane> = lanes.iter().collect();
+        lanes.sort_by(|a, b| a.process.cmp(&b.process).then(a.from.cmp(&b.from)));
+        for lane in lanes {
+            let process = format!("  process {:>named$}  ", lane.process);
+            let bar = bar(lane, last, self.style.ascii);
+            let place = lane.place.map_or("    ".into(), |place| format!("  {place:>2}"));
+            self.text += &process;
+            self.painted(Some(if lane.blocked { Paint::Bad } else { Paint::Strong }), &bar);
+            self.text += &place;
+            self.end_line(width(&process) + width(&bar) + place.len(), 4, None, &lane.text);
+        }
+    }
 }
 
 /// A counterexample whose texts from the history are short, and cannot control the terminal.

@@ -18,7 +18,7 @@ use verdi_logs::histories::{
 #[derive(Debug, clap::Args)]
 #[command(after_long_help = EXIT_CODES)]
 pub(crate) struct HistoryArgs {
-    /// Files with what clients asked and were answered
+    /// Files with what clients asked and were answered; `-` is standard input
     #[arg(required = true, value_name = "LOG")]
     pub(super) logs: Vec<PathBuf>,
     /// Machine that the histories are checked against

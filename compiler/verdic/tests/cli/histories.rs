@@ -5,7 +5,7 @@ mod generated;
 #[cfg(target_os = "linux")]
 mod limits;
 
-use crate::{Folder, verdic};
+use crate::{Folder, verdic, verdic_with};
 use std::collections::BTreeMap;
 
 fn json(args: &[&str]) -> serde_json::Value {
@@ -44,6 +44,28 @@ fn the_command_and_the_flag_print_the_same() {
         let flag = verdic(&[&["check", "--history", good, "--history", bad], options].concat());
         assert_eq!((command.code, flag.code), (code, code), "{options:?}: {}", command.err);
         assert_eq!(command.out, flag.out, "{options:?}");
+    }
+}
+
+#[test]
+fn a_history_is_read_from_standard_input() {
+    for (read, code) in [(1, 0), (2, 1)] {
+        let log = format!("0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :read nil\n0 :ok :read {read}\n");
+        let ended = verdic_with(&["history", "-", "--as", "Register"], log.as_bytes());
+        assert_eq!(ended.code, code, "{}{}", ended.out, ended.err);
+    }
+}
+
+#[test]
+fn a_narrow_terminal_gets_the_same_words_in_shorter_lines() {
+    for (file, machine) in [("etcd_022.log", "Register"), ("kv-c01-bad.txt", "KV")] {
+        let path = format!("tests/histories/{file}");
+        let [narrow, wide] =
+            ["70", "2000"].map(|width| verdic(&["history", &path, "--as", machine, "--width", width]).out);
+        assert!(narrow.lines().all(|line| line.chars().count() <= 70), "{narrow}");
+        assert!(narrow.lines().count() > wide.lines().count(), "{wide}");
+        let [narrow, wide] = [narrow, wide].map(|text| text.replace(char::is_whitespace, ""));
+        assert_eq!(narrow, wide);
     }
 }
 
