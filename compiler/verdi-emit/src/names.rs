@@ -202,6 +202,14 @@ pub(crate) fn variants(all: &[Variant]) -> Vec<String> {
     distinct(all.iter().map(|variant| variant.name.as_str()), camel)
 }
 
+/// For each input, the pattern that matches it with any fields.
+pub(crate) fn input_patterns(all: &[Variant]) -> Vec<String> {
+    let pattern = |(input, name): (&Variant, String)| {
+        format!("Input::{name}{}", if input.fields.is_empty() { "" } else { " { .. }" })
+    };
+    all.iter().zip(variants(all)).map(pattern).collect()
+}
+
 /// The names of a constructor's fields.
 pub(crate) fn labels(fields: &[(impl AsRef<str>, Ty)]) -> Vec<String> {
     distinct(fields.iter().map(|(label, _)| label.as_ref()), snake)

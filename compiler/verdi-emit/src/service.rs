@@ -1,7 +1,7 @@
 //! The module with the interface for clients: the available commands, and the input for each command.
 
 use crate::Emitter;
-use crate::names::variants;
+use crate::names::{input_patterns, variants};
 use std::fmt::Write;
 use verdi_hir::hir::{SystemId, Ty, Variant};
 
@@ -71,11 +71,10 @@ impl Emitter<'_> {
         let Some(request) = (own..inputs.len()).find(|at| inputs[*at].name == "Request") else {
             return String::new();
         };
-        let others: Vec<String> = names[own..].iter().map(|name| format!("Input::{name} {{ .. }}")).collect();
         format!(
             "\nfn is_misplaced(input: &Input) -> bool {{ matches!(input, Input::{} {{ input, .. }} if matches!(**input, {})) }}\n",
             names[request],
-            others.join(" | ")
+            input_patterns(inputs)[own..].join(" | ")
         )
     }
 
@@ -84,13 +83,14 @@ impl Emitter<'_> {
         let machine = &self.program.systems[verdi_hir::innermost(self.program, self.applied.system)];
         let kinds = || machine.members.kinds.values();
         let names = variants(&self.system.members.inputs);
-        let changes: Vec<String> = machine
+        let patterns = input_patterns(&self.system.members.inputs);
+        let changes: Vec<&str> = machine
             .members
             .inputs
             .iter()
             .enumerate()
             .filter(|(at, _)| !kinds().any(|kind| verdi_hir::only_reads(kind, *at as u32)))
-            .map(|(at, _)| format!("Input::{} {{ .. }}", names[at]))
+            .map(|(at, _)| &*patterns[at])
             .collect();
         let (command, changes) = match changes.is_empty() {
             true => ("_command", "false".to_owned()),

@@ -3,7 +3,7 @@
 use crate::Emitter;
 use crate::data::renamed;
 use crate::members::{field_names, fields};
-use crate::names::variants;
+use crate::names::input_patterns;
 use std::fmt::Write;
 use verdi_core::Durability;
 use verdi_hir::hir::{Kind, Ty};
@@ -202,11 +202,10 @@ impl Emitter<'_> {
     /// The function that says which inputs never have an output.
     fn may_answer(&self) -> String {
         let members = &self.system.members;
-        let names = variants(&members.inputs);
+        let patterns = input_patterns(&members.inputs);
         let silent = (0..members.inputs.len() as u32)
             .filter(|input| !members.kinds.values().any(|kind| verdi_hir::may_answer(kind, *input)));
-        let silent: Vec<String> =
-            silent.map(|input| format!("Input::{} {{ .. }}", names[input as usize])).collect();
+        let silent: Vec<&str> = silent.map(|input| &*patterns[input as usize]).collect();
         if silent.is_empty() {
             return String::new();
         }
