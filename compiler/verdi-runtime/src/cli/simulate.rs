@@ -185,6 +185,8 @@ fn failures<P: Process>(list: &str, has_members: bool, with_events: bool) -> Res
     match list {
         "all" => Ok(Failure::SURVIVABLE
             .iter()
+            // Nor do they forget a write that they have acknowledged.
+            .filter(|failure| !with_events || **failure != Failure::Damage)
             .chain(Failure::OF_CLOCKS.iter().filter(|_| P::READS_CLOCK))
             .copied()
             .chain((P::READS_CLOCK && has_members).then_some(Failure::WrongDate))
@@ -276,5 +278,22 @@ impl Tally {
             writeln!(out, "{number:>4} {step}")?;
         }
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Failure, failures};
+    use crate::testing::Numbers;
+
+    #[test]
+    fn runs_with_events_lose_no_synced_data_unless_that_is_asked_for() {
+        let has = |list, with_events, failure| {
+            failures::<Numbers<true>>(list, true, with_events).is_ok_and(|all| all.contains(&failure))
+        };
+        for failure in [Failure::Damage, Failure::LostDisk, Failure::OldCopy, Failure::Restore] {
+            assert!(has("all", false, failure) && !has("all", true, failure), "{failure:?}");
+        }
+        assert!(has("all", true, Failure::PowerCut) && has("damage", true, Failure::Damage));
     }
 }
