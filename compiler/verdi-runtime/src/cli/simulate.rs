@@ -185,7 +185,7 @@ fn failures<P: Process>(list: &str, has_members: bool, with_events: bool) -> Res
     match list {
         "all" => Ok(Failure::SURVIVABLE
             .iter()
-            // Nor do they forget a write that they have acknowledged.
+            // Damage can take an acknowledged write, which the nodes of the model never forget.
             .filter(|failure| !with_events || **failure != Failure::Damage)
             .chain(Failure::OF_CLOCKS.iter().filter(|_| P::READS_CLOCK))
             .copied()
