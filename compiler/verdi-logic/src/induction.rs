@@ -1,10 +1,9 @@
 //! Proofs by induction: some invariants hold at the start, and no step from a world with all of them makes one false.
 
-use crate::logic::smtlib::script;
 use crate::logic::{Family, Head, Term, all, forall, give_up, with_store};
 use crate::solver::external::{Attempt, ExternalSolvers};
 use crate::solver::work::Work;
-use crate::solver::{refutation, refutes};
+use crate::solver::{Refutation, refutation, refutes};
 use crate::time::Time;
 use crate::transformer::Refusal;
 use crate::translate::{Step, Translator, World};
@@ -156,9 +155,13 @@ pub(crate) fn prove_with(
             Ok(refuted) => {
                 let conditions =
                     steps.iter().zip(refuted).filter(|_| with_conditions).flat_map(|(step, refuted)| {
-                        refuted
-                            .into_iter()
-                            .map(|it| Condition { title: step.title.clone(), script: script(&it) })
+                        refuted.into_iter().map(|it| Condition {
+                            title: step.title.clone(),
+                            script: problem
+                                .work
+                                .afresh()
+                                .with_at_most(WORK_OF_CONDITION, |work| it.script(work)),
+                        })
                     });
                 Verdict::Proved(conditions.collect())
             }
@@ -216,8 +219,8 @@ struct Induction<'i> {
     retries: bool,
 }
 
-/// The conditions of an invariant in a step. The formulas of each contradict each other.
-type Refuted = Vec<Vec<Term>>;
+/// The conditions of an invariant in a step.
+type Refuted = Vec<Refutation>;
 
 /// Those of each step, or else the step in which a condition has failed.
 type Checked = Result<Vec<Refuted>, Option<usize>>;
@@ -329,7 +332,7 @@ impl Induction<'_> {
     }
 
     /// Formulas that are found to contradict each other, and so show that a goal follows from the given ones.
-    fn refuted(&self, given: &[Term], goal: Term, is_retry: bool) -> Option<Vec<Term>> {
+    fn refuted(&self, given: &[Term], goal: Term, is_retry: bool) -> Option<Refutation> {
         let Problem { work, external, .. } = self.problem;
         let least = if is_retry { least_counterexamples(goal) } else { Vec::new() };
         let denials = if least.is_empty() { vec![!goal] } else { least };
@@ -337,10 +340,8 @@ impl Induction<'_> {
             let formulas = [given, &[denial]].concat();
             let is_refuted_by_others =
                 || !work.is_exhausted() && external.refutes_with(&formulas, Attempt::WITH_TOTALS, work);
-            match work.with_at_most(WORK_OF_CONDITION, |work| refutation(&formulas, is_retry, work)) {
-                Some(lemmas) => Some([formulas, lemmas].concat()),
-                None => is_refuted_by_others().then_some(formulas),
-            }
+            work.with_at_most(WORK_OF_CONDITION, |work| refutation(&formulas, is_retry, work))
+                .or_else(|| is_refuted_by_others().then(|| Refutation::external(formulas.clone())))
         })
     }
 }

@@ -7,6 +7,8 @@ pub mod external;
 mod ground;
 mod instances;
 mod model;
+mod refutation;
 pub mod work;
 
 pub(crate) use instances::{refutation, refutes};
+pub(crate) use refutation::Refutation;

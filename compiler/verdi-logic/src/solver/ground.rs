@@ -55,6 +55,14 @@ impl<'w> Ground<'w> {
         self.require(premise.implies(formula), generation);
     }
 
+    /// The variable of a formula without free variables, which is not required.
+    pub(super) fn assumption(&mut self, formula: Term) -> Bit {
+        self.add(formula);
+        // This also requires what holds of its new terms.
+        self.require(Term::TRUE, 0);
+        self.bits[&formula]
+    }
+
     fn bit(&mut self, formula: Term) -> Bit {
         self.add(formula);
         self.bits[&formula]

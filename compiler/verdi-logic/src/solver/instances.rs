@@ -4,6 +4,7 @@
 use super::circuit::Answer;
 use super::ground::Ground;
 use super::model::{Element, Model};
+use super::refutation::{Derivation, Refutation};
 use super::work::Work;
 use crate::logic::total::Total;
 use crate::logic::{Family, Head, Sort, Substitution, Symbol, Term, take_work};
@@ -25,6 +26,9 @@ const TRIES_MAX: usize = 5_000;
 /// So many nodes of a kind are counted one by one.
 const NAMED_MAX: usize = 5;
 
+/// The name of the constants that [`counterexample`] makes.
+const WITNESS: &str = "witness";
+
 /// A formula that holds if a term is relevant and, if it is a quantifier, has this truth value.
 struct Consequence {
     of: (Term, bool),
@@ -39,16 +43,18 @@ pub(crate) fn refutes(formulas: &[Term], work: &Work<'_>) -> bool {
     refutation(formulas, false, work).is_some()
 }
 
-/// If they are: the lemmas about single nodes that it has added, which another solver cannot derive. A deep attempt has longer chains of
-/// instances, and takes longer if it fails.
-pub(crate) fn refutation(formulas: &[Term], is_deep: bool, work: &Work<'_>) -> Option<Vec<Term>> {
+/// How they are. A deep attempt has longer chains of instances, and takes longer if it fails.
+pub(crate) fn refutation(formulas: &[Term], is_deep: bool, work: &Work<'_>) -> Option<Refutation> {
     let last = if is_deep { DEEP_GENERATION_MAX } else { GENERATION_MAX };
     let (mut ground, mut chooser) = (Ground::new(work), Chooser { last, ..Chooser::default() });
     let mut consequences: FxHashMap<(Term, bool), Vec<Term>> = FxHashMap::default();
+    let mut derivation = Derivation::default();
     formulas.iter().for_each(|formula| ground.require_if(Term::TRUE, *formula, 0));
     for _ in 0..ROUNDS_MAX {
         let solution = match ground.circuit.solve(&[]) {
-            Answer::Unsatisfiable => return Some(chooser.counted),
+            Answer::Unsatisfiable => {
+                return Some(Refutation { formulas: formulas.to_vec(), derivation: Some(derivation) });
+            }
             Answer::Satisfiable(solution) if ground.generations.len() < TERMS_MAX => solution,
             Answer::Satisfiable(_) | Answer::Unknown => return None,
         };
@@ -60,10 +66,16 @@ pub(crate) fn refutation(formulas: &[Term], is_deep: bool, work: &Work<'_>) -> O
         if laws.is_empty() && new.is_empty() && !std::mem::take(&mut ground.circuit.accepts_fractions) {
             return None;
         }
+        derivation.inferences.extend(laws.iter().map(|law| (Term::TRUE, *law)));
         laws.into_iter().for_each(|law| ground.require(law, 0));
         for Consequence { of: (term, holds), formula, generation, .. } in new {
-            let premise =
-                if term.node().head == Head::Forall { term.equals(Term::bool(holds)) } else { Term::TRUE };
+            let is_lemma = term.node().head != Head::Forall;
+            let premise = if is_lemma { Term::TRUE } else { term.equals(Term::bool(holds)) };
+            if is_lemma {
+                derivation.lemmas.push(formula)
+            } else {
+                derivation.inferences.push((premise, formula))
+            }
             ground.require_if(premise, formula, generation);
             consequences.entry((term, holds)).or_default().push(formula);
         }
@@ -94,8 +106,6 @@ struct Chooser {
     counterexamples: FxHashMap<Term, Term>,
     /// The nodes that are counted one by one.
     named: FxHashMap<Sort, Vec<Term>>,
-    /// The lemmas that count them.
-    counted: Vec<Term>,
 }
 
 impl Chooser {
@@ -110,7 +120,6 @@ impl Chooser {
             if found.is_empty() {
                 found = self.counting(model);
                 found.retain(|it| self.added.insert((it.of, it.formula)));
-                self.counted.extend(found.iter().map(|it| it.formula));
             }
             if !found.is_empty() || self.generation == self.last {
                 return found;
@@ -287,9 +296,14 @@ fn counterexample(quantifier: Term) -> Term {
     !body.replace(
         &variables
             .iter()
-            .map(|it| (*it, Family::fresh("witness", &[]).apply("", &[], it.sort())))
+            .map(|it| (*it, Family::fresh(WITNESS, &[]).apply("", &[], it.sort())))
             .collect::<Vec<_>>(),
     )
+}
+
+/// Whether a term is one of those constants.
+pub(super) fn is_witness(term: Term) -> bool {
+    matches!(term.node().head, Head::Apply(symbol) if symbol.data().family.is_called(WITNESS))
 }
 
 /// The places at which a formula has a variable, and the terms that it compares it with.

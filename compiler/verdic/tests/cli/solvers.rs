@@ -92,6 +92,15 @@ fn z3_decides_what_is_left_and_confirms_certificates() {
     }
 }
 
+/// With all invariants and all that is known of counting, z3 does not end on these.
+#[test]
+fn certificates_have_only_what_their_condition_needs() {
+    if has_z3() {
+        assert_confirmed_by_z3(&["tests/proofs/consistent_broadcast.verdi"]);
+        assert_confirmed_by_z3(&["tests/proofs/consensus_wo_decide.verdi"]);
+    }
+}
+
 #[test]
 #[ignore = "takes a while: tests/long runs it"]
 fn z3_confirms_the_certificates_of_a_transformer_and_of_majorities() {
