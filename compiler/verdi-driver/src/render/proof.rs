@@ -5,6 +5,7 @@ use super::lines::indented;
 use super::report_json::add_run;
 use super::trace_text::{ascii_symbols, trace_text};
 use crate::check::evidence::place;
+use crate::numbers::amount;
 use crate::options::Layer;
 use crate::prove::{Counterexample, NamedArguments, ProofReport, ProofRow, ProofVerdict, listed};
 use crate::report::Exit;
@@ -95,11 +96,10 @@ fn proof_text(files: &Files, report: &ProofReport, basis: Option<String>, style:
         lines(&mut out, &text, "  ", style);
     }
     if let Some(certified) = &report.certified {
+        let conditions = amount(certified.files as u64, "condition");
         let note = match &certified.solver {
-            Some(solver) => {
-                format!("`{solver}` agrees with the certificates of all {} conditions.", certified.files)
-            }
-            None => format!("The certificates of {} conditions were written.", certified.files),
+            Some(solver) => format!("`{solver}` agrees with all certificates: {conditions}."),
+            None => format!("The certificates were written: {conditions}."),
         };
         lines(&mut out, &note, "  ", style);
     }

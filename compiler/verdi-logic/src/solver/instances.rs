@@ -26,9 +26,6 @@ const TRIES_MAX: usize = 5_000;
 /// So many nodes of a kind are counted one by one.
 const NAMED_MAX: usize = 5;
 
-/// The name of the constants that [`counterexample`] makes.
-const WITNESS: &str = "witness";
-
 /// A formula that holds if a term is relevant and, if it is a quantifier, has this truth value.
 struct Consequence {
     of: (Term, bool),
@@ -53,6 +50,7 @@ pub(crate) fn refutation(formulas: &[Term], is_deep: bool, work: &Work<'_>) -> O
     for _ in 0..ROUNDS_MAX {
         let solution = match ground.circuit.solve(&[]) {
             Answer::Unsatisfiable => {
+                derivation.witnesses = chooser.witnesses;
                 return Some(Refutation { formulas: formulas.to_vec(), derivation: Some(derivation) });
             }
             Answer::Satisfiable(solution) if ground.generations.len() < TERMS_MAX => solution,
@@ -104,6 +102,8 @@ struct Chooser {
     /// What is known of an application, or of two totals together, if so many of the `named` nodes are counted one by one.
     facts: FxHashMap<(Term, Option<Term>, Option<usize>), Vec<Term>>,
     counterexamples: FxHashMap<Term, Term>,
+    /// The constants that these have introduced.
+    witnesses: Vec<Term>,
     /// The nodes that are counted one by one.
     named: FxHashMap<Sort, Vec<Term>>,
 }
@@ -212,8 +212,10 @@ impl Chooser {
             if model.is_true(quantifier) {
                 self.add_instances(quantifier, (model, &applications), work, &mut found);
             } else {
-                let formula =
-                    *self.counterexamples.entry(quantifier).or_insert_with(|| counterexample(quantifier));
+                let formula = *self
+                    .counterexamples
+                    .entry(quantifier)
+                    .or_insert_with(|| counterexample(quantifier, &mut self.witnesses));
                 found.push(Consequence {
                     of: (quantifier, false),
                     formula,
@@ -289,21 +291,14 @@ fn facts((term, other): (Term, Option<Term>)) -> Vec<Term> {
     facts.into_iter().flat_map(Term::conjuncts).collect()
 }
 
-/// That the body of a quantifier is false for some new constants.
-fn counterexample(quantifier: Term) -> Term {
+/// That the body of a quantifier is false for some new constants, which are added to the `witnesses`.
+fn counterexample(quantifier: Term, witnesses: &mut Vec<Term>) -> Term {
     let node = quantifier.node();
     let Some((body, variables)) = node.args.split_last() else { return Term::TRUE };
-    !body.replace(
-        &variables
-            .iter()
-            .map(|it| (*it, Family::fresh(WITNESS, &[]).apply("", &[], it.sort())))
-            .collect::<Vec<_>>(),
-    )
-}
-
-/// Whether a term is one of those constants.
-pub(super) fn is_witness(term: Term) -> bool {
-    matches!(term.node().head, Head::Apply(symbol) if symbol.data().family.is_called(WITNESS))
+    let pairs: Substitution =
+        variables.iter().map(|it| (*it, Family::fresh("witness", &[]).apply("", &[], it.sort()))).collect();
+    witnesses.extend(pairs.iter().map(|it| it.1));
+    !body.replace(&pairs)
 }
 
 /// The places at which a formula has a variable, and the terms that it compares it with.

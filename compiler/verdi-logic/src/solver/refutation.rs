@@ -5,10 +5,9 @@
 
 use super::circuit::Answer;
 use super::ground::Ground;
-use super::instances::is_witness;
 use super::work::Work;
-use crate::logic::Term;
-use crate::logic::smtlib::{Script, Totals, script};
+use crate::logic::smtlib::{Script, Totals, script, totals_in};
+use crate::logic::{Symbol, Term};
 
 /// Formulas that contradict each other.
 #[derive(Clone)]
@@ -25,6 +24,8 @@ pub(super) struct Derivation {
     pub(super) lemmas: Vec<Term>,
     /// Instances of quantifiers and laws of equality, each after its premise. Another solver has to find these itself.
     pub(super) inferences: Vec<(Term, Term)>,
+    /// The constants for which quantifiers are false.
+    pub(super) witnesses: Vec<Term>,
 }
 
 impl Refutation {
@@ -35,10 +36,27 @@ impl Refutation {
 
     /// A script in SMT-LIB. A solver that agrees answers `unsat`.
     pub(crate) fn script(&self, work: &Work<'_>) -> String {
-        let Some(Derivation { lemmas, inferences }) = &self.derivation else { return script(&self.formulas) };
+        let Some(Derivation { lemmas, inferences, witnesses }) = &self.derivation else {
+            return script(&self.formulas);
+        };
         let core = core([&lemmas[..], &self.formulas].concat(), inferences, work);
-        Script::new(&Vec::from_iter(core.into_iter().map(generalized)), Totals::None).text()
+        // Another solver has witnesses of its own, so a lemma about ours is stated for all values. Only lemmas have any.
+        let variables = Vec::from_iter(witnesses.iter().map(|it| (*it, Term::variable(it.sort()))));
+        let general = Vec::from_iter(core.iter().map(|it| it.replace(&variables)));
+        // One that the symbol of a total stands for cannot be replaced.
+        if general.iter().any(|it| depends_on(*it, witnesses)) {
+            return script(&core);
+        }
+        Script::new(&general, Totals::None).text()
     }
+}
+
+/// Whether a term has one of some constants, also in the weight of a total.
+fn depends_on(term: Term, constants: &[Term]) -> bool {
+    let is_in_weight =
+        |total: Symbol| total.data().family.summand().is_some_and(|it| depends_on(it.1, constants));
+    term.subterms(|_| true).iter().any(|it| constants.contains(it))
+        || totals_in(term).into_iter().any(is_in_weight)
 }
 
 /// Those of some formulas that the inferences need for a contradiction. Ever shorter runs of them are left out in turn (A. Zeller and
@@ -60,10 +78,4 @@ fn core(mut formulas: Vec<Term>, inferences: &[(Term, Term)], work: &Work<'_>) -
         }
     }
     formulas
-}
-
-/// Another solver has witnesses of its own, so a lemma about ours is stated for all values.
-fn generalized(formula: Term) -> Term {
-    let witnesses = formula.subterms(|_| true).into_iter().filter(|it| is_witness(*it));
-    formula.replace(&Vec::from_iter(witnesses.map(|it| (it, Term::variable(it.sort())))))
 }

@@ -92,6 +92,65 @@ fn z3_decides_what_is_left_and_confirms_certificates() {
     }
 }
 
+/// The certificate of a system with one condition.
+fn certificate(text: &str, name: &str) -> String {
+    let folder = Folder::new();
+    let (file, out) = (folder.file("a.verdi", text), folder.path("certificates"));
+    let ended = verdic(&["prove", &file, "--solver", "builtin", "--certificates", &out]);
+    assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
+    std::fs::read_to_string(format!("{out}/{name}.00.smt2")).expect("it was written")
+}
+
+#[test]
+fn a_certificate_does_not_take_a_parameter_for_a_witness() {
+    let text = r#"
+system W(witness: int = 2) {
+  requires witness > 0
+  node S {
+    input Go
+    state x: int = 1
+    on input Go { x += witness }
+  }
+  inductive invariant positive: S.x > 0
+}
+check "c" W { under async; bound input <= 2 }
+"#;
+    let certificate = certificate(text, "W.async/positive");
+    assert!(certificate.contains("_witness ()") && !certificate.contains("forall"), "{certificate}");
+}
+
+/// The number of members of the term for which the invariant fails is a constant. What holds of it does not hold for all terms.
+#[test]
+fn a_certificate_does_not_generalize_a_lemma_whose_witness_is_in_a_total() {
+    let text = r#"
+system Maj(nodes: int = 2) {
+  node N[nodes] {
+    state member: Set<int> = set[]
+    state a: Set<int> = set[]
+    state b: Set<int> = set[]
+  }
+  node S {
+    input Open(t: int)
+    state terms: Set<int> = set[]
+    on input Open(t) { terms.insert(t) }
+  }
+  inductive invariant meet: forall t in S.terms:
+    2 * count(n in N if t in n.member && t in n.a) > count(n in N if t in n.member) &&
+    2 * count(n in N if t in n.member && t in n.b) > count(n in N if t in n.member) ==>
+      exists n in N: t in n.a && t in n.b
+}
+check "c" Maj {
+  under async
+  bound input <= 2
+  domain Open.t = [1]
+}
+"#;
+    let certificate = certificate(text, "Maj.async/meet");
+    let mut general = certificate.lines().filter(|line| line.starts_with("(assert (forall"));
+    // Only the axioms of totals have patterns.
+    assert!(certificate.contains("_total ()") && general.all(|it| it.contains(":pattern")), "{certificate}");
+}
+
 /// With all invariants and all that is known of counting, z3 does not end on these.
 #[test]
 fn certificates_have_only_what_their_condition_needs() {
