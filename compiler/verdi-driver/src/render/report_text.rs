@@ -19,6 +19,11 @@ pub fn check_text(report: &CheckReport, timed: bool, style: &Style) -> String {
     for row in &report.rows {
         row_text(&mut out, report, row, longest, style);
     }
+    let rests_on_them = |row: &Row| !matches!(row.verdict, Verdict::Inconclusive | Verdict::Proved);
+    if !report.assumptions.is_empty() && report.rows.iter().any(rests_on_them) {
+        let time = format!("time: {}", report.assumptions.join(", "));
+        out.push_str(&indented(&wrap(&time, style.width.saturating_sub(9)), 2, 6));
+    }
     let was_run = report.rows.iter().any(|row| row.kind.is_some()) || report.work.transitions > 0;
     let work = if was_run { shown_line(&work_text(report, timed), style) } else { String::new() };
     for line in wrap(&work, style.width.saturating_sub(2)) {
@@ -82,9 +87,6 @@ fn row_text(out: &mut String, report: &CheckReport, row: &Row, longest: usize, s
         });
     }
     tail.extend(meaning(row, report));
-    if !matches!(row.verdict, Verdict::Inconclusive | Verdict::Proved) {
-        tail.extend(report.assumptions.iter().cloned());
-    }
     tail.extend(row.reason.clone());
     let tail = tail.join(", ");
     let head = format!(

@@ -48,11 +48,12 @@ fn file(folder: &Folder, system: &str, subject: &str, clauses: &str) -> String {
 #[test]
 fn a_counterexample_shows_the_time_and_names_the_assumptions() {
     let folder = Folder::new();
-    let path = file(&folder, PING, "Ping", "clocks(delay: 2s); bound input <= 1; holds trusts");
+    let path = file(&folder, PING, "Ping", "clocks(delay: 2s); bound input <= 1; holds trusts, no_fault");
     let ended = verdic(&["check", &path, "--width", "200"]);
     assert_eq!(ended.code, 1, "{}", ended.err);
+    let assumptions = "\n  time: in steps of 1s, clocks that agree, packets delayed by at most 2s";
     assert!(
-        ended.out.contains("in steps of 1s, clocks that agree, packets delayed by at most 2s"),
+        ended.out.contains(assumptions) && ended.out.matches("in steps of").count() == 1,
         "{}",
         ended.out
     );
