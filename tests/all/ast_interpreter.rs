@@ -8,7 +8,7 @@ use verdi_tests::{agree, effort, models, on_all_cores, root, shard, shown, syste
 
 /// The findings for the checks of programs that are easy to get wrong: the result for each property, the lengths of runs to
 /// faults, and the limits that took effect.
-const FINDINGS: [(&str, &[&str]); 8] = [
+const FINDINGS: [(&str, &[&str]); 9] = [
     ("carried_set", &["one_in_flight violated in 2 steps; held back: duplicate, input"; 2]),
     ("carried_order", &["pings_first violated in 2 steps; held back: duplicate, input"; 2]),
     ("bound_of_zero", &["zero bounded; held back: input"]),
@@ -24,16 +24,21 @@ const FINDINGS: [(&str, &[&str]); 8] = [
     ),
     ("no_first_world", &["never inconclusive; faults after 0"]),
     ("full_at_first", &["zero violated in 0 steps"]),
+    (
+        "added_after_wait",
+        &["never_added_to_old violated in 3 steps, never_added_to_new violated in 4 steps; held back: input"],
+    ),
     ("remainder", &["even exhaustive"]),
 ];
 
 /// What the second implementation does not have.
-const UNSUPPORTED: [&str; 5] = [
+const UNSUPPORTED: [&str; 6] = [
     "`ordered` and `from`",
     "a transformer of a system that waits",
     "a transformer of machines",
     "all values of int",
     "all values of string",
+    "the function threads",
 ];
 
 #[test]

@@ -147,6 +147,8 @@ impl<'a> Evaluator<'a> {
                 let op = if self.system.program.text(*sign) == "+=" { BinaryOp::Add } else { BinaryOp::Sub };
                 let place = self.place(place)?;
                 let before = self.resolve(&place.root, &place.steps)?.clone();
+                // The other operand may wait.
+                self.run.iter_mut().for_each(|run| run.context.push(before.clone()));
                 let value = super::expressions::operate(op, before, self.value(e)?)?;
                 *self.resolve(&place.root, &place.steps)? = value;
             }
