@@ -133,7 +133,8 @@ impl Page<'_> {
         let named = lanes.iter().map(|lane| lane.process.len()).max().unwrap_or(0);
         let last = lanes.iter().flat_map(|lane| [Some(lane.from), lane.to]).flatten().max().unwrap_or(0);
         let mut lanes: Vec<&Lane> = lanes.iter().collect();
-        lanes.sort_by(|a, b| a.process.cmp(&b.process).then(a.from.cmp(&b.from)));
+        // Process 2 comes before process 10.
+        lanes.sort_by_key(|lane| (lane.process.len(), &lane.process, lane.from));
         for lane in lanes {
             let process = format!("  process {:>named$}  ", lane.process);
             let bar = bar(lane, last, self.style.ascii);
