@@ -264,7 +264,14 @@ impl<'a> Emitter<'a> {
     fn data_type(&mut self, text: &mut String, id: TypeId) {
         let def = &self.program.types[id];
         let name = self.data_name(id);
-        text.push_str(&self.doc(def.span, &format!("`{}`.", def.name)));
+        // A type that the compiler has made has the span of its system, whose comment is not about it.
+        let is_made = def.system.is_some_and(|system| self.program.systems[system].span == def.span);
+        let doc = if is_made {
+            format!("/// `{name}`.\n")
+        } else {
+            self.doc(def.span, &format!("`{}`.", def.name))
+        };
+        text.push_str(&doc);
         if self.has_default(&Ty::Data(id, Vec::new())) && !self.is_external(id) {
             text.push_str("#[derive(Default)]\n");
         }

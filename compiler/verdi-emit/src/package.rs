@@ -307,8 +307,8 @@ pub(crate) fn format(text: &str) -> String {
         // Only attributes of the module are followed by these.
         let after_attributes =
             last.ends_with(")]") && (start.starts_with("use ") || start.starts_with("///"));
-        if after_head || after_uses || after_attributes || ends && begins && !same && !last.starts_with("//!")
-        {
+        let after_code = !last.starts_with("//") && (after_attributes || ends && begins && !same);
+        if after_head || after_uses || after_code {
             spaced.push('\n');
         }
         // Literals are escaped already. This is for comments, in which rustc refuses a change of direction.
@@ -322,6 +322,12 @@ pub(crate) fn format(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_comment_that_ends_like_code_stays_in_one_piece() {
+        let text = "/// one;\n/// two (see [three(four)]\n/// five\npub struct A;\n";
+        assert_eq!(format(text), text);
+    }
 
     #[test]
     fn a_method_needs_no_import() {

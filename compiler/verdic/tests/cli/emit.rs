@@ -53,6 +53,15 @@ fn a_variant_that_the_file_calls_broken_is_warned_of() {
 }
 
 #[test]
+fn the_types_of_waits_do_not_have_the_comment_of_their_system() {
+    let folder = Folder::new();
+    let (file, out) = ("examples/damaged_log.verdi", folder.path("log"));
+    assert_eq!(verdic(&["emit", file, "--out", &out, "--runtime", "."]).code, 0);
+    let types = folder.read("log/src/types.rs");
+    assert!(types.contains("/// `Ticket`.\n") && !types.contains("the first replica leads"), "{types}");
+}
+
+#[test]
 fn a_folder_without_a_crate_is_rejected() {
     let folder = Folder::new();
     let path = folder.path("nothing");
