@@ -17,7 +17,7 @@ mod render;
 mod report;
 mod term;
 
-pub use calls::Fail;
+pub use calls::{Fail, is_foreign_output};
 pub use entry::HistoryFormat;
 pub use load::{file_of, load_machine};
 pub use render::{histories_exit, histories_json, histories_summary, history_text};

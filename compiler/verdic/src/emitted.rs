@@ -18,7 +18,7 @@ use verdi_driver::report::Exit;
 use verdi_driver::{Session, SilentReporter};
 use verdi_logs::conformance::{ConformanceOptions, check_logs, deployed_text};
 use verdi_logs::histories::{
-    HistoryOptions, check_histories, file_of, histories_exit, history_text, load_machine,
+    HistoryOptions, check_histories, file_of, histories_exit, history_text, is_foreign_output, load_machine,
 };
 
 /// The most seconds that the search for one history takes.
@@ -147,18 +147,28 @@ impl<'a> Judge<'a> {
         let program = program.map_err(|diagnostics| {
             self.error(&format!("`{}` is not a machine", self.machine), &session, &diagnostics)
         })?;
-        let files = runs.iter().map(|run| run.history.clone()).collect();
-        let options =
-            HistoryOptions { files, format: None, fail: None, memory: Some(BYTES_MAX), time: Some(TIME_MAX) };
-        let (results, diagnostics) = check_histories(&mut session, program, &options, &SilentReporter)?;
-        if !diagnostics.is_empty() {
-            return Err(self.error("the history does not fit the machine", &session, &diagnostics));
+        let mut verdicts = Vec::new();
+        for run in runs {
+            let (files, memory, time) = (vec![run.history.clone()], Some(BYTES_MAX), Some(TIME_MAX));
+            let options = HistoryOptions { files, format: None, fail: None, memory, time };
+            let (results, errors) =
+                check_histories(&mut session, program.clone(), &options, &SilentReporter)?;
+            // Other inputs mean that `--as` names another machine. Other answers are the fault of the cluster.
+            if !errors.iter().all(is_foreign_output) {
+                return Err(self.error("the history does not fit the machine", &session, &errors));
+            }
+            verdicts.push(match results.first() {
+                Some(result) => {
+                    Verdict { exit: histories_exit(&results, false), text: history_text(result, self.style) }
+                }
+                None => {
+                    let error =
+                        self.error("a client got an answer that the machine never gives", &session, &errors);
+                    Verdict { exit: Exit::Failed, text: error.to_string() }
+                }
+            });
         }
-        let verdict = |result| Verdict {
-            exit: histories_exit(std::slice::from_ref(result), false),
-            text: history_text(result, self.style),
-        };
-        Ok(results.iter().map(verdict).collect())
+        Ok(verdicts)
     }
 
     /// Decides whether the events at the nodes are a behaviour of the model. Runs whose history is wrong are skipped.
@@ -232,4 +242,41 @@ pub(crate) fn ask(program: &Path, script: Option<&Path>) -> anyhow::Result<Json>
     answer.filter(|answer| answer["system"].is_string()).with_context(|| {
         format!("`{name}` is not a program that `verdic emit` wrote, or is from another version")
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The verdicts of runs in which a client of `KV` gives one input and gets one output.
+    fn judged(calls: &[(&str, &str)]) -> anyhow::Result<Vec<Verdict>> {
+        let folder = tempfile::tempdir()?;
+        let mut runs = Vec::new();
+        for (seed, (input, output)) in calls.iter().enumerate() {
+            let history = folder.path().join(format!("{seed}.jsonl"));
+            let invoke = format!(r#"{{"process":0,"type":"invoke","input":{input}}}"#);
+            let answer = format!(r#"{{"process":0,"type":"ok","output":{output}}}"#);
+            std::fs::write(&history, format!("{invoke}\n{answer}\n"))?;
+            runs.push(Run { history, events: Vec::new() });
+        }
+        let machine = concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples/kv_raft.verdi:KV");
+        Judge { program: PathBuf::new(), machine, model: None, style: &Style::PLAIN }.judge(&runs)
+    }
+
+    const GET: &str = r#"{"Get":{"key":"a"}}"#;
+
+    #[test]
+    fn an_answer_that_the_machine_lacks_fails_its_run() {
+        let foreign = (GET, r#"{"Registered":{"client":3}}"#);
+        let verdicts = judged(&[(GET, r#""Missing""#), foreign, (GET, r#""Missing""#)]).unwrap();
+        let exits = Vec::from_iter(verdicts.iter().map(|verdict| verdict.exit));
+        assert_eq!(exits, [Exit::AsExpected, Exit::Failed, Exit::AsExpected]);
+        assert!(verdicts[1].text.contains("Registered"), "{}", verdicts[1].text);
+    }
+
+    #[test]
+    fn an_input_that_the_machine_lacks_is_an_error_of_the_command() {
+        let error = judged(&[(r#""Acquire""#, r#""Granted""#)]).err().expect("the machine is another one");
+        assert!(error.to_string().starts_with("the history does not fit the machine"), "{error}");
+    }
 }

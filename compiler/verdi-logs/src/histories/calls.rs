@@ -325,6 +325,11 @@ impl<'a> CallBuilder<'a> {
     }
 }
 
+/// Whether an error says that a recorded answer is none of the machine's outputs.
+pub fn is_foreign_output(error: &Diagnostic) -> bool {
+    error.code == codes::V0742 && error.message.ends_with("has no such output")
+}
+
 /// Checks that an entry ends the operation that its process has begun.
 fn same_operation(invoked: &Entry, entry: &Entry) -> CallResult<()> {
     let label = match (&invoked.payload, &entry.payload, &entry.key) {
