@@ -1,7 +1,7 @@
 //! Formulas that were found to contradict each other, and the script with which another solver checks that.
 //!
-//! The script has only an unsatisfiable core, because a solver gets lost among quantifiers that it does not need. A wrong core can only make
-//! the check fail.
+//! The script has only an unsatisfiable core, because a solver gets lost among quantifiers that it does not need. Leaving out too much can only
+//! make the check fail. The lemmas are trusted, also when they are stated for all values.
 
 use super::circuit::Answer;
 use super::ground::Ground;
