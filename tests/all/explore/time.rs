@@ -105,7 +105,9 @@ fn compare_with_absolute_times(seed: u64, text: &str, program: Program) -> End {
             Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_) => None,
         };
         let row = rows.iter().find(|row| row.property == property.name).expect("each property has a row");
-        let found = row.trace.as_ref().map(|trace| trace.steps.len() - 1);
+        // The run of an inconclusive row is one in which time stops.
+        let trace = row.trace.as_ref().filter(|_| row.verdict != Verdict::Inconclusive);
+        let found = trace.map(|trace| trace.steps.len() - 1);
         assert_eq!(found.filter(is_within), expected.filter(is_within), "seed {seed}: {}", property.name);
     }
     if is_complete { End::Complete } else { End::TooManyWorlds }
