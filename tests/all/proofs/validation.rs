@@ -3,10 +3,10 @@
 
 use super::{load_text, prove_text, with_verdict};
 use verdi_driver::Session;
-use verdi_driver::fs::Memory;
+use verdi_driver::fs::{Disk, Memory};
 use verdi_hir::hir::{Check, Members};
 use verdi_prove::{Arguments, Branches, Claimed, Invalid, Limits, Timing, Translation, validate};
-use verdi_tests::{effort, on_all_cores, programs, provable, shard, shown, systems};
+use verdi_tests::{effort, on_all_cores, programs, provable, root, shard, shown, systems};
 
 /// Validates a translation for a check, with all invariants of its system. `None` if the check has an error.
 fn validated(
@@ -74,6 +74,19 @@ fn the_translation_of_deep_bugs_is_accepted() {
     let texts = [files(&["tests/deep"]), shard(files(&["tests/exact"]))].concat();
     // That of `index_in_function` is refused.
     assert_eq!(accept(&texts), texts.len() - 1);
+}
+
+/// A random walk meets only some handlers, whereas the validation looks for a run of each branch.
+#[test]
+fn the_translation_of_every_construct_is_accepted() {
+    let session = Session::load(&Disk, &[root().join("tests/proofs/constructs.verdi")]);
+    let checks = Vec::from_iter(session.checks());
+    assert!(!checks.is_empty() && !session.has_errors());
+    for check in checks {
+        let validated = validated(&session, check, Translation::System, &Limits::default()).unwrap();
+        let branches = validated.unwrap_or_else(|why| panic!("{}: {why:?}", check.title));
+        assert!(branches.unvalidated().is_some(), "nothing of \"{}\" is compared", check.title);
+    }
 }
 
 #[test]
