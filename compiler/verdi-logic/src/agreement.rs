@@ -47,11 +47,10 @@ pub fn excludes(problem: Problem<'_>, counts: &[usize], claim: Claim<'_>) -> Res
         let instance = Instance::new(&translator, counts);
         let cases: Vec<Term> = match claim {
             Claim::Start(world) => vec![instance.is(&translator.start().after, world)],
-            Claim::Invariant(world, code, holds) => {
-                vec![
-                    instance.is_exactly(&before, world)
-                        & translator.holds(code, &before).equals(Term::bool(holds)),
-                ]
+            Claim::Invariant(world, code, is_true) => {
+                // An engine leaves a quantifier at the element that decides it, even if a later one would fault.
+                let (holds, may_fault) = (translator.holds(code, &before), translator.may_fault());
+                vec![instance.is_exactly(&before, world) & if is_true { holds | may_fault } else { !holds }]
             }
             Claim::Step(from, to) => {
                 let (is_before, steps) = (instance.is_exactly(&before, from), translator.steps(&before));
