@@ -72,15 +72,15 @@ fn compare_in_little_memory(name: &str, program: Program, options: &Options, mem
 
 #[test]
 fn counts_are_those_of_the_search_in_memory() {
-    for (file, title, distinct) in shard([
-        ("lock.verdi", "lock(4, 2)", 184_464),
-        ("raft.verdi", "raft(1, 1, 1)", 117_664),
-        ("two_phase.verdi", "2pc(7)", 296_448),
+    for (file, title, distinct, fits_a_word) in shard([
+        ("lock.verdi", "lock(4, 2)", 184_464, true),
+        ("raft.verdi", "raft(1, 1, 1)", 117_664, false),
+        ("two_phase.verdi", "2pc(7)", 296_448, true),
     ]) {
         let options = Options { count_all: true, ..Options::default() };
         let in_memory = compare_in_little_memory(title, peer(file, title), &options, &[1, 2 << 20]);
         assert_eq!(in_memory.stats.distinct, distinct);
-        assert!(!in_memory.stats.fingerprints);
+        assert_eq!(in_memory.stats.fingerprints, !fits_a_word, "{title}");
     }
 }
 
