@@ -16,6 +16,7 @@ const FINDINGS: [(&str, &[&str]); 9] = [
         "same_name",
         &[
             "had_is_given exhaustive, sent_is_given exhaustive, numbers_tell_apart exhaustive, sent_is_given violated in 1 steps",
+            "sent_is_given exhaustive, sent_is_given violated in 1 steps",
         ],
     ),
     (

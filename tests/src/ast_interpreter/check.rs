@@ -164,14 +164,11 @@ impl<'a> CheckModel<'a> {
         }
     }
 
-    /// If several layers have a claim with this name, the outermost one is meant.
+    /// If several layers have a claim with this name, all of them are meant.
     fn add_named(&mut self, name: &Name) {
-        let found = (0..self.system.layers.len()).find_map(|layer| {
-            let claim = self.claims(layer).find(|claim| *claim.name() == name.text)?;
-            Some((layer, claim))
-        });
-        if let Some((layer, claim)) = found {
-            self.add(layer, claim);
+        for layer in 0..self.system.layers.len() {
+            let named = self.claims(layer).filter(|claim| *claim.name() == name.text);
+            named.for_each(|claim| self.add(layer, claim));
         }
     }
 
