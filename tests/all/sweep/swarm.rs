@@ -15,12 +15,15 @@ use verdi_tests::{agree, models, programs, shard, shown};
 
 pub(super) const EVERY_WORLD: &str = "all worlds found with bits";
 
+/// The size of the array of bits: enough for the worlds of any check here, and quickly cleared.
+const BITS_BYTES: u64 = 1 << 20;
+
 fn machine(program: Program) -> Machine {
     Machine::new(Interp::new(program))
 }
 
 fn swarm(machine: &Machine, rounds: u64, options: &Options) -> (Outcome, SwarmCoverage) {
-    let swarm_options = SwarmOptions { rounds, bytes_max: u64::MAX };
+    let swarm_options = SwarmOptions { rounds, bytes_max: BITS_BYTES };
     swarm_indexed(|| IndexedMachine::new(machine), &swarm_options, options, &mut |_| Go::On)
 }
 
@@ -65,12 +68,7 @@ pub(super) fn compare(subject: &Subject, tally: &mut Tally) {
     if machine.program().depth_max.is_some() {
         return;
     }
-    let options = Options {
-        count_all: true,
-        memory_max: Some(32 << 20),
-        seed: reference.stats.visited(),
-        ..Options::default()
-    };
+    let options = Options { count_all: true, seed: reference.stats.visited(), ..Options::default() };
     let (outcome, coverage) = swarm(machine, 1, &options);
     assert_eq!(outcome.coverage, Coverage::Sampled, "{place}");
     let counts = |outcome: &Outcome| (outcome.stats.distinct, outcome.stats.transitions);
@@ -125,8 +123,7 @@ fn bugs_are_found() {
         for (title, program) in models::of(&path) {
             let Some(exact) = agree::reference_search(&program, 20_000, false) else { continue };
             let machine = machine(program);
-            let (outcome, _) =
-                swarm(&machine, 4, &Options { memory_max: Some(64 << 20), ..Options::default() });
+            let (outcome, _) = swarm(&machine, 4, &Options::default());
             assert_eq!(found(&outcome), found(&exact), "{}: {title}", shown(&path));
             bugs += outcome.answers.iter().filter(|answer| matches!(answer, Answer::Found(_))).count();
             assert_replays(&title, &machine, &outcome);
