@@ -24,8 +24,11 @@ const STEPS: usize = 60;
 /// The number of systems that are emitted for a file. Any others only differ in their parameters or transformers.
 const SYSTEMS: usize = 2;
 
-/// The number of crates that the systems are divided among.
+/// The number of crates that are filled with systems at a time, so that they are built side by side.
 const PARTS: usize = 2;
+
+/// The length of code at which a crate is full. For one of 50 MB, rustc needs more than 8 GB.
+const PART_BYTES: usize = 4 << 20;
 
 /// A crate with some of the systems.
 #[derive(Default)]
@@ -39,7 +42,7 @@ struct Part {
 /// The crates, to which systems are added.
 struct Batch {
     folder: PathBuf,
-    parts: [Part; PARTS],
+    parts: Vec<Part>,
     /// The system of each script.
     names: Vec<String>,
     /// The number of events in all scripts, but for those that fault.
@@ -55,7 +58,7 @@ impl Batch {
             }
         }
         std::fs::create_dir_all(folder.join("scripts")).expect("a folder for scripts");
-        Self { folder: folder.to_owned(), parts: Default::default(), names: Vec::new(), events: 0 }
+        Self { folder: folder.to_owned(), parts: Vec::new(), names: Vec::new(), events: 0 }
     }
 
     /// Adds the systems of a file's checks, with random runs.
@@ -105,7 +108,10 @@ impl Batch {
     ) -> usize {
         let modules = modules(session, &check.subject, &check.subject_text, earlier)
             .unwrap_or_else(|errors| panic!("{from}: {errors:?}"));
-        let place = (0..PARTS).min_by_key(|part| self.parts[*part].size).unwrap_or_default();
+        if self.parts.iter().all(|part| part.size >= PART_BYTES) {
+            self.parts.resize_with(self.parts.len() + PARTS, Part::default);
+        }
+        let place = (0..self.parts.len()).min_by_key(|part| self.parts[*part].size).unwrap_or_default();
         let part = &mut self.parts[place];
         let folder = self.folder.join(format!("part{place}/src/s{number}"));
         std::fs::create_dir_all(&folder).expect("a folder for a system");
@@ -156,10 +162,10 @@ impl Batch {
         }
     }
 
-    /// Adds the program about the order of evaluation, whose random runs would end at its first fault.
-    fn add_order(&mut self) {
-        let file = "tests/suite/lang/emitted/order.verdi";
-        self.add_inputs(file, &std::fs::read_to_string(root().join(file)).expect("the program is there"));
+    /// Adds a program of the suite in every shard, with each input. Random runs would end at its first fault.
+    fn add_file(&mut self, name: &str) {
+        let file = format!("tests/suite/lang/emitted/{name}.verdi");
+        self.add_inputs(&file, &std::fs::read_to_string(root().join(&file)).expect("the program is there"));
     }
 
     /// Adds the program with every use of time.
@@ -378,7 +384,8 @@ fn emitted_handlers_do_what_the_interpreter_does() {
     ];
     let mut batch = batch("emitted", &["examples", "tests/suite/lang"], &generated);
     batch.add_operations();
-    batch.add_order();
+    batch.add_file("order");
+    batch.add_file("clashes");
     batch.add_clocks();
     batch.add_successor();
     batch.run();

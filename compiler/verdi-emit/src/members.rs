@@ -25,7 +25,9 @@ pub(crate) fn method(
     code: &str,
     read_only: bool,
 ) -> String {
-    let fx = if crate::tokens::has_word(code, "fx") { "fx" } else { "_fx" };
+    let is_taken = params.iter().any(|param| param.starts_with("_fx:"));
+    let unused = if is_taken { "__fx" } else { "_fx" };
+    let fx = if crate::tokens::has_word(code, "fx") { "fx" } else { unused };
     let mut all = vec![if read_only { "&self".to_owned() } else { "&mut self".to_owned() }];
     all.extend_from_slice(params);
     if !read_only {

@@ -255,24 +255,28 @@ pub(crate) fn imported() -> impl Iterator<Item = &'static str> {
 /// Collects the types and functions that code refers to. `variants` is whether the code is the body of an `enum`, whose own names do not
 /// count.
 fn mentions(code: TokenStream, variants: bool, into: &mut FxHashSet<String>) {
+    let is_type = |name: &str| name.starts_with(|c: char| c.is_ascii_uppercase());
     let (mut before, mut in_enum) = (String::new(), false);
     let mut code = code.into_iter().peekable();
     while let Some(token) = code.next() {
         match token {
             TokenTree::Group(group) => {
                 let braces = group.delimiter() == Delimiter::Brace;
-                mentions(group.stream(), in_enum && braces, into);
+                let mut inside = FxHashSet::default();
+                mentions(group.stream(), in_enum && braces, &mut inside);
+                // An attribute calls no function.
+                let is_attribute = before.ends_with('#') || before.ends_with("#!");
+                into.extend(inside.into_iter().filter(|name| !is_attribute || is_type(name)));
                 in_enum &= !braces;
                 before.clear();
             }
             TokenTree::Ident(name) => {
                 let name = name.to_string();
                 let called = matches!(code.peek(), Some(TokenTree::Group(group)) if group.delimiter() == Delimiter::Parenthesis);
-                let is_type = name.starts_with(|c: char| c.is_ascii_uppercase());
                 let is_member = matches!(before.trim_start_matches('?'), "." | "::" | "fn");
                 in_enum |= name == "enum";
                 before.clone_from(&name);
-                if !is_member && !variants && (is_type || called) {
+                if !is_member && !variants && (is_type(&name) || called) {
                     into.insert(name);
                 }
             }

@@ -237,7 +237,12 @@ impl Emitter<'_> {
         if !has_any {
             return String::new();
         }
-        format!("\nfn summary(&self) -> Vec<(&'static str, String)> {{ match self {{ {arms} }} }}\n")
+        // A kind may hide these types.
+        let [vec, string] =
+            [("Vec", "std::vec::Vec"), ("String", "std::string::String")].map(|(name, path)| {
+                if self.names.kinds.values().any(|kind| kind.ty == name) { path } else { name }
+            });
+        format!("\nfn summary(&self) -> {vec}<(&'static str, {string})> {{ match self {{ {arms} }} }}\n")
     }
 
     /// Whether all values of a type are short and have no parts: numbers, nodes and constructors.

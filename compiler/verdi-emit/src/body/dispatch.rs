@@ -226,6 +226,11 @@ impl<'a> Emitter<'a> {
         }
         let rust_pattern = body.pattern(pattern, scrutinee);
         if let Some(guard) = &handler.guard {
+            // The guard of an arm cannot move what its pattern binds. The arguments of the call are used after it anyway.
+            let mut bound = Vec::new();
+            bound_variables(pattern, &mut bound);
+            body.borrowed_by_patterns
+                .extend(bound.into_iter().filter(|local| !method.params.contains(local)));
             conditions.extend(body.tests(guard).0);
         }
         let mut args: Vec<String> = method.params.iter().map(|param| body.argument(*param)).collect();
