@@ -31,7 +31,7 @@ pub enum Claim<'c> {
     Start(&'c Sample),
     /// A step leads from the first world to the second.
     Step(&'c Sample, &'c Sample),
-    /// In this world, an invariant is true without a fault, or is not.
+    /// In this world, an invariant is true without a fault, or is not. If it is, the translation may still see a fault.
     Invariant(&'c Sample, &'c Code, bool),
 }
 

@@ -144,7 +144,7 @@ fn differences(findings: &Findings, report: &CheckReport) -> Vec<String> {
 }
 
 /// Whether nothing was found for a row, but time stops in some run. The interpreter does not look for such runs.
-fn time_stops(row: &Row) -> bool {
+pub fn time_stops(row: &Row) -> bool {
     row.reason.as_deref() == Some("time stops forever in some runs")
 }
 
