@@ -11,14 +11,16 @@ use verdi_core::Durability;
 use verdi_hir::hir::{EventClass, Field, Kind, KindId, ProcId};
 
 /// The methods that every kind has.
-const METHODS: &[&str] =
-    &["new", "crash", "take_changed", "start", "input", "message", "timeout", "reboot", "clone", "eq", "fmt"];
+const METHODS: &[&str] = &["new", "crash", "take_changed", "start", "input", "message", "timeout", "reboot"];
+
+/// The methods of its traits. Rust may prefer them to a proc of the same name.
+const TRAIT_METHODS: &[&str] = &["clone", "clone_from", "eq", "ne", "fmt", "serialize", "into", "try_into"];
 
 impl<'a> Emitter<'a> {
     /// The module of a kind.
     pub(crate) fn kind(&mut self, id: KindId, kind: &'a Kind) -> String {
         let name = self.names.kinds[&id].ty.clone();
-        let mut methods: NameScope = METHODS.iter().copied().collect();
+        let mut methods: NameScope = METHODS.iter().chain(TRAIT_METHODS).copied().collect();
         self.procs = Procs::new(kind, &mut methods);
         let mut text = self.state(kind, &name);
         let _ = writeln!(text, "impl {name} {{");

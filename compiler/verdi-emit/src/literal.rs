@@ -82,9 +82,9 @@ impl Emitter<'_> {
             Shape::Variant(name, variant) if variant.fields.is_empty() => return name,
             Shape::Struct(name, variant) | Shape::Variant(name, variant) => (name, variant),
         };
-        let mut text = format!("{name} {{");
+        let (mut text, boxed) = (format!("{name} {{"), self.names.prelude("std::boxed::Box"));
         for (((_, ty), label), field) in variant.fields.iter().zip(labels(&variant.fields)).zip(fields) {
-            let field = if is_boxed(ctor, ty) { format!("Box::new({field})") } else { field };
+            let field = if is_boxed(ctor, ty) { format!("{boxed}::new({field})") } else { field };
             let _ =
                 if label == field { write!(text, " {label},") } else { write!(text, " {label}: {field},") };
         }

@@ -155,7 +155,7 @@ impl Names {
             let nodes = constants.unique(bare(&module).to_ascii_uppercase());
             kinds.insert(id, KindNames { ty, module, nodes });
         }
-        // Kinds can have these names, because no module uses both.
+        // Kinds can have these names: see `prelude`.
         types.extend(PRELUDE.iter().map(|name| (*name).to_owned()));
         types.extend(kinds.values().map(|kind| format!("{}Durable", kind.ty)));
         let declared = program.types.values().map(|def| def.name.as_str());
@@ -174,6 +174,12 @@ impl Names {
             types,
             modules,
         }
+    }
+
+    /// The name of a type of Rust's prelude, or its path if a kind hides it.
+    pub(crate) fn prelude(&self, path: &'static str) -> &'static str {
+        let name = path.rsplit("::").next().unwrap_or(path);
+        if self.kinds.values().any(|kind| kind.ty == name) { path } else { name }
     }
 }
 

@@ -255,7 +255,6 @@ pub(crate) fn imported() -> impl Iterator<Item = &'static str> {
 /// Collects the types and functions that code refers to. `variants` is whether the code is the body of an `enum`, whose own names do not
 /// count.
 fn mentions(code: TokenStream, variants: bool, into: &mut FxHashSet<String>) {
-    let is_type = |name: &str| name.starts_with(|c: char| c.is_ascii_uppercase());
     let (mut before, mut in_enum) = (String::new(), false);
     let mut code = code.into_iter().peekable();
     while let Some(token) = code.next() {
@@ -264,19 +263,22 @@ fn mentions(code: TokenStream, variants: bool, into: &mut FxHashSet<String>) {
                 let braces = group.delimiter() == Delimiter::Brace;
                 let mut inside = FxHashSet::default();
                 mentions(group.stream(), in_enum && braces, &mut inside);
-                // An attribute calls no function.
+                // An attribute names nothing that the system declares.
                 let is_attribute = before.ends_with('#') || before.ends_with("#!");
-                into.extend(inside.into_iter().filter(|name| !is_attribute || is_type(name)));
+                inside.retain(|name| !is_attribute || imported().any(|known| known == name));
+                into.extend(inside);
                 in_enum &= !braces;
                 before.clear();
             }
             TokenTree::Ident(name) => {
                 let name = name.to_string();
                 let called = matches!(code.peek(), Some(TokenTree::Group(group)) if group.delimiter() == Delimiter::Parenthesis);
-                let is_member = matches!(before.trim_start_matches('?'), "." | "::" | "fn");
+                let is_type = name.starts_with(|c: char| c.is_ascii_uppercase());
+                let is_member =
+                    matches!(before.trim_start_matches('?'), "." | "::" | "fn" | "type" | "const");
                 in_enum |= name == "enum";
                 before.clone_from(&name);
-                if !is_member && !variants && (is_type(&name) || called) {
+                if !is_member && !variants && (is_type || called) {
                     into.insert(name);
                 }
             }

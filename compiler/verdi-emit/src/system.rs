@@ -106,7 +106,7 @@ impl Emitter<'_> {
                 (true, false) => "EndsWaits",
                 (true, true) => "Resumes",
             };
-            let _ = writeln!(purposes, "Self::{name} => Purpose::{purpose},");
+            let _ = writeln!(purposes, "Self::{name} => verdi_runtime::process::Purpose::{purpose},");
             let _ = writeln!(
                 schedules,
                 "Self::{name} => Schedule {{ every: {}, from: std::time::Duration::from_micros({}), to: std::time::Duration::from_micros({}) }},",
@@ -116,7 +116,7 @@ impl Emitter<'_> {
         let all: Vec<String> = self.names.timers.iter().map(|name| format!("Self::{name}")).collect();
         let purposes = match timers.iter().any(|timer| timer.ends_waits) {
             true => format!(
-                "\nfn purpose(self) -> verdi_runtime::process::Purpose {{ use verdi_runtime::process::Purpose; match self {{ {purposes} }} }}\n"
+                "\nfn purpose(self) -> verdi_runtime::process::Purpose {{ match self {{ {purposes} }} }}\n"
             ),
             false => String::new(),
         };
@@ -237,11 +237,7 @@ impl Emitter<'_> {
         if !has_any {
             return String::new();
         }
-        // A kind may hide these types.
-        let [vec, string] =
-            [("Vec", "std::vec::Vec"), ("String", "std::string::String")].map(|(name, path)| {
-                if self.names.kinds.values().any(|kind| kind.ty == name) { path } else { name }
-            });
+        let [vec, string] = ["std::vec::Vec", "std::string::String"].map(|path| self.names.prelude(path));
         format!("\nfn summary(&self) -> {vec}<(&'static str, {string})> {{ match self {{ {arms} }} }}\n")
     }
 
