@@ -275,6 +275,13 @@ mod tests {
     }
 
     #[test]
+    fn an_answer_is_blamed_although_the_input_fits_only_as_a_cluster_writes_it() {
+        let input = r#"{"CompareAndSet":{"key":"a","expected":null,"value":"b"}}"#;
+        let verdicts = judged(&[(input, r#"{"Registered":{"client":3}}"#)]).unwrap();
+        assert_eq!(verdicts[0].exit, Exit::Failed);
+    }
+
+    #[test]
     fn an_input_that_the_machine_lacks_is_an_error_of_the_command() {
         let error = judged(&[(r#""Acquire""#, r#""Granted""#)]).err().expect("the machine is another one");
         assert!(error.to_string().starts_with("the history does not fit the machine"), "{error}");

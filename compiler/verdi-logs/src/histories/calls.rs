@@ -109,7 +109,8 @@ pub(super) fn calls(
     }
     let rank = |errors: &Vec<Diagnostic>| {
         let last = errors.get(ERRORS_MAX - 1).map(|error| error.primary.span.start);
-        (errors.len(), std::cmp::Reverse(last))
+        // A form in which the inputs fit is more likely the one that was meant.
+        (errors.len(), std::cmp::Reverse(last), !errors.iter().all(is_foreign_output))
     };
     Err(Failure::Wrong(failures.into_iter().min_by_key(rank).unwrap_or_default()))
 }
