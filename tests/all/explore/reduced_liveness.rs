@@ -334,6 +334,19 @@ fn an_answer_that_may_never_arrive_does_not_come_first() {
         ("check", "under net"),
         ("fair", "fair "),
     ]);
+    // The input keeps a run from ending before the answer, and the timeout is owed after it.
+    let only_deliveries_are_unfair = "{
+      packets: bag
+      rule deliver(p in packets) { packets.remove(p); deliver p }
+      fair rule input(n in nodes, i in inputs(n)) { input i at n }
+      fair rule timeout(n in nodes, t in timers(n)) { timeout t at n }
+    }";
+    assert_not_fused(&[
+        ("rules", only_deliveries_are_unfair),
+        ("rest", "sleep 1s; seen := true"),
+        ("claim", "Server.calls > 0 ~> Client.seen"),
+        ("check", "under net"),
+    ]);
 }
 
 #[test]
