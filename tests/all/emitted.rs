@@ -162,17 +162,17 @@ impl Batch {
         }
     }
 
-    /// Adds a program of the suite in every shard, with each input. Random runs would end at its first fault.
-    fn add_file(&mut self, name: &str) {
-        let file = format!("tests/suite/lang/emitted/{name}.verdi");
-        self.add_inputs(&file, &std::fs::read_to_string(root().join(&file)).expect("the program is there"));
+    /// Adds the program about the order of evaluation, whose random runs would end at its first fault.
+    fn add_order(&mut self) {
+        let file = "tests/suite/lang/emitted/order.verdi";
+        self.add_inputs(file, &std::fs::read_to_string(root().join(file)).expect("the program is there"));
     }
 
-    /// Adds the program with every use of time.
-    fn add_clocks(&mut self) {
-        let (file, before) = ("compiler/verdic/tests/cli/deployed/clocks.verdi", self.events);
+    /// Adds a program in every shard. Its random runs must have more events than `least`.
+    fn add_file(&mut self, file: &str, least: usize) {
+        let before = self.events;
         self.add(&Session::load(&Disk, &[root().join(file)]), file, None);
-        assert!(self.events > before + 100, "{file} has only {} events", self.events - before);
+        assert!(self.events > before + least, "{file} has only {} events", self.events - before);
     }
 
     /// Adds a program, with each input that its first check allows in the first world. Returns the inputs that fault, by name.
@@ -384,9 +384,9 @@ fn emitted_handlers_do_what_the_interpreter_does() {
     ];
     let mut batch = batch("emitted", &["examples", "tests/suite/lang"], &generated);
     batch.add_operations();
-    batch.add_file("order");
-    batch.add_file("clashes");
-    batch.add_clocks();
+    batch.add_order();
+    batch.add_file("tests/suite/lang/emitted/clashes.verdi", 8);
+    batch.add_file("compiler/verdic/tests/cli/deployed/clocks.verdi", 100);
     batch.add_successor();
     batch.run();
 }
