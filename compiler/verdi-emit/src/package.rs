@@ -274,11 +274,11 @@ fn mentions(code: TokenStream, variants: bool, into: &mut FxHashSet<String>) {
                 let name = name.to_string();
                 let called = matches!(code.peek(), Some(TokenTree::Group(group)) if group.delimiter() == Delimiter::Parenthesis);
                 let is_type = name.starts_with(|c: char| c.is_ascii_uppercase());
-                let is_member =
+                let is_member_or_declared =
                     matches!(before.trim_start_matches('?'), "." | "::" | "fn" | "type" | "const");
                 in_enum |= name == "enum";
                 before.clone_from(&name);
-                if !is_member && !variants && (is_type || called) {
+                if !is_member_or_declared && !variants && (is_type || called) {
                     into.insert(name);
                 }
             }
