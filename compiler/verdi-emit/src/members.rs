@@ -25,6 +25,7 @@ pub(crate) fn method(
     code: &str,
     read_only: bool,
 ) -> String {
+    // An unused parameter `fx` of the source is `_fx`. No variable begins with two underscores.
     let is_taken = params.iter().any(|param| param.starts_with("_fx:"));
     let unused = if is_taken { "__fx" } else { "_fx" };
     let fx = if crate::tokens::has_word(code, "fx") { "fx" } else { unused };
