@@ -27,7 +27,7 @@ const SYSTEMS: usize = 2;
 /// The number of crates that are filled with systems at a time, so that they are built side by side.
 const PARTS: usize = 2;
 
-/// The length of code at which a crate is full. For one of 50 MB, rustc needs more than 8 GB.
+/// The length of code at which a crate is full. For one of 25 MB, rustc needs more than 8 GB.
 const PART_BYTES: usize = 4 << 20;
 
 /// A crate with some of the systems.
