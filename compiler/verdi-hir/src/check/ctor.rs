@@ -1,6 +1,6 @@
 //! Constructors, messages, inputs and outputs. Names may be ambiguous; the expected type decides.
 
-use super::body::BodyChecker;
+use super::body::{BodyChecker, Context};
 use super::build::{error, make};
 use super::infer::subst;
 use super::owner::Owner;
@@ -343,6 +343,12 @@ impl BodyChecker<'_, '_> {
         if let CtorRef::Event(_) = ctor {
             self.error(codes::V0213, span, "entries of the history can be matched, but not constructed");
             return error(span);
+        }
+        // A property or a monitor only compares with an output. Other code may give it to `output` later.
+        if let CtorRef::Output(at) = ctor
+            && !matches!(self.env.context, Context::World | Context::Monitor)
+        {
+            self.checker.used.outputs.insert((self.env.owner, at));
         }
         let instance = self.instance(ctor);
         let name = self.ctor_name(ctor);

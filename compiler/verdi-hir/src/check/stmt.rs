@@ -338,8 +338,7 @@ impl BodyChecker<'_, '_> {
         if !relayed {
             self.expect(&value, &Ty::Output, format_args!("the output"));
         }
-        if let ExprKind::Make(ctor @ CtorRef::Output(at), _) = value.kind {
-            self.checker.used.outputs.insert((self.env.owner, at));
+        if let ExprKind::Make(ctor @ CtorRef::Output(_), _) = value.kind {
             self.belongs(ctor, e.span);
         }
         let (to, to_ghost) = self.tracking_ghost(|b| {
