@@ -256,10 +256,14 @@ fn smaller(clause: &str, factor: f64, depth: u64) -> String {
 fn bitstate(coverage: &SwarmCoverage, hash_factor: f64) -> String {
     let SwarmCoverage { rounds, bits, set, .. } = *coverage;
     let one_in = 1.0 / coverage.omitted();
+    let searches = match rounds {
+        0 => "unfinished bitstate searches".to_owned(),
+        1 => "1 bitstate search".to_owned(),
+        _ => format!("{rounds} bitstate searches"),
+    };
     format!(
-        "{rounds} bitstate {} with {} each: the fullest array had {:.2} % of its bits set (hash factor \
+        "{searches} with {} each: the fullest array had {:.2} % of its bits set (hash factor \
          {hash_factor:.1}), so about one new world in {} was mistaken for a visited one",
-        if rounds == 1 { "search" } else { "searches" },
         show_size(bits / 8),
         set as f64 / bits.max(1) as f64 * 100.0,
         if one_in < 1e6 { format!("{one_in:.0}") } else { format!("{one_in:.1e}") },

@@ -61,6 +61,7 @@ fn goals_that_are_not_reached_are_inconclusive() {
     for limit in [["--time", "0.2"], ["--memory", "1MB"]] {
         let ended = verdic(&["check", &unbounded, "--swarm", limit[0], limit[1], "--json"]);
         assert_eq!(ended.code, 3, "{limit:?}: {}{}", ended.out, ended.err);
+        assert!(!ended.out.contains("0 bitstate searches"), "{limit:?}: {}", ended.out);
     }
 }
 
