@@ -114,6 +114,10 @@ pub(super) fn detect(text: &str) -> Result<HistoryFormat, Box<Diagnostic>> {
         Ok(HistoryFormat::Jepsen)
     } else if begin.starts_with('#') {
         Ok(HistoryFormat::Edn)
+    } else if text.chars().all(is_space) {
+        let report = Diagnostic::error(codes::V0741, rest_of_line(text, 0), "the history is empty")
+            .note("look at the program that was to record it: it wrote nothing");
+        Err(Box::new(report))
     } else {
         let report = Diagnostic::error(codes::V0741, rest_of_line(text, 0), "this is not a history")
             .label("no known format begins like this")

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 use verdi_core::Program;
-use verdi_diagnostics::{Diagnostic, codes};
+use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_driver::internal::assert_verified;
 use verdi_driver::session::Session;
 use verdi_driver::session::appended::Appended;
@@ -58,8 +58,17 @@ fn first_of(fs: &dyn FileSystem, path: &Path) -> Session {
 
 fn of_library(system: &str) -> Session {
     let bare = system.split(['(', '<']).next().unwrap_or_default().trim();
-    let text = format!("use std.machines.{{{bare}}}\n{}", subject_text(system));
-    let mut session = Session::load(&Memory::new().with(PLACE, text), &[PathBuf::from(PLACE)]);
+    let load = |text: String| Session::load(&Memory::new().with(PLACE, text), &[PathBuf::from(PLACE)]);
+    if !bare.starts_with(char::is_alphabetic) || !bare.chars().all(|c| c.is_alphanumeric() || c == '_') {
+        // Errors in the text around it would speak of code that the user did not write.
+        let mut session = load(system.to_owned());
+        let span = Span::new(session.roots[0], 0, system.len() as u32);
+        let error = Diagnostic::error(codes::V0209, span, "this is not the name of a machine")
+            .note("write `--as NAME` for one of `std.machines`, or `--as FILE.verdi:NAME` for your own");
+        session.diagnostics = vec![error];
+        return session;
+    }
+    let mut session = load(format!("use std.machines.{{{bare}}}\n{}", subject_text(system)));
     if let Some(unknown) = session.diagnostics.iter().find(|it| it.code == codes::V0209) {
         let mut unknown =
             unknown.clone().note(format!("for a machine of your own, write `--as FILE.verdi:{bare}`"));

@@ -6,7 +6,7 @@ use anyhow::{Context, bail};
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use std::fs::{self, File};
 use std::io::{ErrorKind, Write};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use verdi_driver::options::quote;
 use verdi_driver::report::Exit;
 
@@ -69,6 +69,10 @@ pub(crate) fn run(args: &NewArgs, console: &Console) -> anyhow::Result<Exit> {
     }
     if path.extension().is_none_or(|extension| extension != "verdi") {
         path.as_mut_os_string().push(".verdi");
+    }
+    // In the suggested command, such a name would be an option.
+    if path.to_string_lossy().starts_with('-') {
+        path = Path::new(".").join(path);
     }
     let failed = || format!("cannot write `{}`", path.display());
     path.parent().map_or(Ok(()), fs::create_dir_all).with_context(failed)?;

@@ -81,6 +81,24 @@ fn an_unknown_machine_is_one_error_that_says_how_to_name_a_file() {
 }
 
 #[test]
+fn a_machine_that_is_no_name_is_one_error() {
+    for name in ["-", "", "models/kv.json", "two words", "7"] {
+        let ended = verdic(&["history", "tests/histories/etcd_002.log", "--as", name]);
+        assert!(ended.err.contains("this is not the name of a machine"), "{name}: {}", ended.err);
+        assert_eq!((ended.code, ended.err.matches("error[").count()), (2, 1), "{name}: {}", ended.err);
+    }
+}
+
+#[test]
+fn an_empty_history_is_an_error_that_says_so() {
+    let folder = Folder::new();
+    for text in ["", " \r\n\n"] {
+        let ended = verdic(&["history", &folder.file("a.edn", text), "--as", "examples/kv_raft.verdi:KV"]);
+        assert!(ended.code == 2 && ended.err.contains("the history is empty"), "{text:?}: {}", ended.err);
+    }
+}
+
+#[test]
 fn files_that_only_a_search_writes_are_refused() {
     let help = verdic(&["check", "--help"]).out;
     let flags = help.lines().map(str::trim).filter(|line| line.starts_with("--") && line.contains("<FILE"));

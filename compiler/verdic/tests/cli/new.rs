@@ -48,3 +48,14 @@ fn the_suggested_command_quotes_the_file() {
     let written = verdic(&["new", &path]);
     assert!(written.out.contains(&format!("verdic check \"{path}\"")), "{}", written.out);
 }
+
+#[test]
+#[cfg(unix)]
+fn the_suggested_command_does_not_take_the_file_for_an_option() {
+    let folder = Folder::new();
+    let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_verdic"));
+    let written: crate::Ended =
+        command.args(["new", "-"]).current_dir(folder.path("")).output().expect("it runs").into();
+    assert!(written.out.contains("`verdic check ./-.verdi`"), "{}{}", written.out, written.err);
+    assert!(std::fs::exists(folder.path("-.verdi")).expect("the folder can be read"));
+}
