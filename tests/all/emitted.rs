@@ -391,6 +391,44 @@ fn emitted_handlers_do_what_the_interpreter_does() {
     batch.run();
 }
 
+/// The runs that emitted handlers repeat say which timers are armed, but not when they are due.
+#[test]
+fn a_timer_that_is_started_again_keeps_its_deadline_if_that_can_be_noticed() {
+    for (more, keeping) in
+        [("", [false, false]), ("start long after 10s", [true, false]), ("seen := Some(now)", [true, true])]
+    {
+        let text = format!(
+            "system Patient {{
+               node A {{
+                 state seen: Option<Time> = None
+                 timer long after 1s
+                 timer short after 1s
+                 on start {{
+                   {more}
+                   start long
+                   start short
+                 }}
+                 on timeout long {{}}
+                 on timeout short {{}}
+               }}
+             }}
+             check \"c\" Patient {{
+               under flaky
+               clocks
+             }}"
+        );
+        let fs = Memory::new().with("patient.verdi", text.as_str());
+        let session = Session::load(&fs, &[PathBuf::from("patient.verdi")]);
+        assert!(!session.has_errors(), "{:?}", session.diagnostics);
+        let check = &session.program.checks[0];
+        let files = modules(&session, &check.subject, &check.subject_text, None).expect("it can be emitted");
+        let (_, code) = files.iter().find(|(name, _)| name == "a.rs").expect("the module of the node");
+        let calls = |method: &str, timer: &str| code.contains(&format!("fx.{method}(Timer::{timer})"));
+        let keeps = |timer: &str| calls("keep_armed", timer) && !calls("arm", timer);
+        assert_eq!(["Long", "Short"].map(keeps), keeping, "{code}");
+    }
+}
+
 #[test]
 #[ignore = "takes minutes to build: tests/long runs it"]
 fn many_more_emitted_handlers_do() {

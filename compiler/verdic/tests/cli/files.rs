@@ -198,26 +198,3 @@ fn emit_adopts_the_recorded_runs_of_a_crate_without_a_list() {
     let list = folder.read("door/.verdic-emit");
     assert!(list.contains("tests/bug.rs\ntests/bug/door.jsonl\n") && !list.contains("mine"), "{list}");
 }
-
-#[test]
-fn an_emitted_timer_keeps_a_deadline_that_was_computed() {
-    let folder = Folder::new();
-    let file = folder.file(
-        "patient.verdi",
-        "system Patient {
-          node A {
-            timer long after 1s
-            timer short after 1s
-            on start { start long after 10s; start long; start short }
-            on timeout long {}
-            on timeout short {}
-          }
-        }
-        check \"c\" Patient { under flaky }",
-    );
-    let out = folder.0.path().join("out");
-    let emitted = verdic(&["emit", &file, "--out", out.to_str().expect("it is UTF-8")]);
-    assert_eq!(emitted.code, 0, "{}", emitted.err);
-    let code = folder.read("out/src/a.rs");
-    assert_eq!([code.matches("fx.keep_armed(").count(), code.matches("fx.arm(").count()], [2, 1], "{code}");
-}
