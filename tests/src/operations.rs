@@ -21,18 +21,55 @@ const OPERANDS: [&str; 3] = ["a", "b", "c"];
 /// If there is a new operation without a syntax of its own: `internal` needs an expression that is lowered to it.
 pub fn program() -> String {
     let mut writer = Writer::default();
-    for op in Op::ALL {
-        let params = op.info().params;
-        let is_generic = params.iter().any(|param| param.instance(GENERIC[0]) != param.instance(GENERIC[1]));
-        for (types, suffix) in GENERIC.into_iter().zip(["", "Text"]).take(if is_generic { 2 } else { 1 }) {
-            writer.operation(*op, &format!("{op:?}{suffix}"), types);
-        }
+    for (op, name, types) in instances() {
+        writer.operation(op, &name, types);
     }
     let Writer { functions, node, fields, domains } = writer;
     let fields: String = fields.into_iter().collect();
     format!(
         "{REPLACED}system Operations {{\n{functions}node Main {{\n{fields}{node}{LONGEST}}}\nnode Other[2] {{}}\n}}\ncheck \"operations\" Operations {{\nunder async\n{domains}{LENGTHS}}}\n"
     )
+}
+
+/// A small program for each operation, and its name. The only handler keeps the operands and the result in fields, so a world says what
+/// the operation gave for what.
+///
+/// # Panics
+/// As [`program`].
+pub fn small_programs() -> Vec<(String, String)> {
+    let program = |(op, name, types): (Op, String, [SigTy; 2])| {
+        let (mut typed, mut fields, mut body, mut domains) =
+            (Vec::new(), String::new(), String::new(), String::new());
+        for (operand, param) in OPERANDS.iter().zip(op.info().params) {
+            let Type { name: ty, values, .. } = param.instance(types);
+            typed.push(format!("{operand}: {ty}"));
+            let _ = writeln!(fields, "state last_{operand}: {ty} = {}", values[0]);
+            let _ = writeln!(body, "last_{operand} := {operand}");
+            let _ = writeln!(domains, "domain Apply.{operand} = [{}]", values.join(", "));
+        }
+        let operands = &OPERANDS[..typed.len()];
+        let text = format!(
+            "{REPLACED}system Operation {{\nnode Main {{\ninput Apply({})\n{fields}state result: Option<{}> = None\n\
+             on input Apply({}) {{\n{body}result := Some({})\n}}\n}}\nnode Other[2] {{}}\n}}\n\
+             check \"operation\" Operation {{\nunder async\n{domains}}}\n",
+            typed.join(", "),
+            op.info().result.instance(types).name,
+            operands.join(", "),
+            applied(op, operands),
+        );
+        (name, text)
+    };
+    instances().map(program).collect()
+}
+
+/// Each operation with a name and the types that `A` and `B` stand for. A generic one comes twice.
+fn instances() -> impl Iterator<Item = (Op, String, [SigTy; 2])> {
+    Op::ALL.iter().flat_map(|&op| {
+        let params = op.info().params;
+        let is_generic = params.iter().any(|param| param.instance(GENERIC[0]) != param.instance(GENERIC[1]));
+        let kinds = GENERIC.into_iter().zip(["", "Text"]).take(if is_generic { 2 } else { 1 });
+        kinds.map(move |(types, suffix)| (op, format!("{op:?}{suffix}"), types))
+    })
 }
 
 /// `xs[at] := x`, as an expression.

@@ -94,16 +94,20 @@ struct Counts {
     excluded: usize,
 }
 
-/// Walks through the instance of a check at random. Nothing that happens may be excluded. If the walk `restarts`, each step is from the first world.
-fn walk(
-    problem: Problem<'_>,
-    machine: &Machine,
-    (steps, restarts): (usize, bool),
-    counts: &mut Counts,
-) -> Result<(), String> {
+/// The steps of an instance that are compared.
+#[derive(Clone, Copy)]
+enum Walk {
+    /// A random run with this number of steps.
+    Random(usize),
+    /// All steps from the first world.
+    EachFirstStep,
+}
+
+/// Walks through the instance of a check. Nothing that happens may be excluded.
+fn walk(problem: Problem<'_>, machine: &Machine, way: Walk, counts: &mut Counts) -> Result<(), String> {
     let program = machine.program();
     let nodes: Vec<usize> = program.kinds.values().map(|kind| kind.nodes.len()).collect();
-    let (firsts, mut random) = (first_worlds(machine), Random::new(steps as u64));
+    let firsts = first_worlds(machine);
     let Some(mut world) = firsts.last().filter(|_| !nodes.contains(&0)).cloned() else { return Ok(()) };
     let mut ask =
         |claim: Claim<'_>, is_true: bool| match (excludes(problem, &nodes, claim), is_true) {
@@ -124,14 +128,25 @@ fn walk(
         ask(Claim::Start(first), true)?;
     }
     let all_choices = machine.choices(&world).enabled;
+    let steps = match way {
+        Walk::Random(steps) => steps,
+        Walk::EachFirstStep => all_choices.len(),
+    };
+    let mut random = Random::new(steps as u64);
     for step in 0..steps {
         let before = sample(machine, &world);
-        let choices = if restarts { all_choices.clone() } else { machine.choices(&world).enabled };
+        let choices = match way {
+            Walk::Random(_) => machine.choices(&world).enabled,
+            Walk::EachFirstStep => all_choices[step..=step].to_vec(),
+        };
         let drawn = (0..8).filter_map(|_| random.of(&choices));
         let successors = drawn.filter_map(|choice| Some((choice, successor(machine, &world, choice)?)));
         let Some((choice, after)) = successors.max_by_key(|(_, after)| sample(machine, after) != before)
         else {
-            break;
+            match way {
+                Walk::Random(_) => break,
+                Walk::EachFirstStep => continue,
+            }
         };
         let reached = sample(machine, &after);
         ask(Claim::Step(&before, &reached), true).map_err(|error| format!("{choice:?}: {error}"))?;
@@ -150,7 +165,7 @@ fn walk(
                 .map_err(|error| format!("`{name}` is {holds}: {error}"))?;
             ask(Claim::Invariant(&reached, code, !holds), false)?;
         }
-        if !restarts {
+        if let Walk::Random(_) = way {
             world = after;
         }
     }
@@ -158,7 +173,7 @@ fn walk(
 }
 
 /// Compares the first checks of some programs, each with its name and text.
-fn compare(texts: &[(String, String)], walk_of: (usize, bool)) -> Counts {
+fn compare(texts: &[(String, String)], way: Walk) -> Counts {
     let all = on_all_cores(texts, |(name, text)| {
         let session =
             Session::load(&Memory::new().with("program.verdi", text.as_str()), &["program.verdi".into()]);
@@ -171,7 +186,7 @@ fn compare(texts: &[(String, String)], walk_of: (usize, bool)) -> Counts {
         for (check, (_, program)) in session.checks().zip(lowered).take(2) {
             let machine = Machine::new(Interp::new(program));
             let walked =
-                with_problem(&session, check, true, |problem| walk(problem, &machine, walk_of, &mut counts));
+                with_problem(&session, check, true, |problem| walk(problem, &machine, way, &mut counts));
             walked.transpose().unwrap_or_else(|error| panic!("{name}, \"{}\": {error}\n{text}", check.title));
         }
         counts
@@ -199,7 +214,7 @@ fn programs_take_steps_that_the_translation_allows() {
     let texts = ["tests/suite/lang", "tests/suite/net"].into_iter().flat_map(files).chain(protocols);
     // The formulas of `Database` are so large that a question takes many seconds.
     let is_quick = |(_, text): &(String, String)| !text.contains("= Database<");
-    compare(&shard(texts.filter(is_quick)), (6, false));
+    compare(&shard(texts.filter(is_quick)), Walk::Random(6));
 }
 
 #[test]
@@ -208,13 +223,13 @@ fn every_construct_is_translated_as_the_engine_runs_it() {
         |name| (name, std::fs::read_to_string(root().join(format!("tests/proofs/{name}.verdi"))).unwrap());
     let texts =
         ["constructs", "computed_bug", "unconsidered"].map(read).map(|(name, text)| (name.to_owned(), text));
-    compare(&texts, (30, false));
+    compare(&texts, Walk::Random(30));
 }
 
 #[test]
 fn generated_systems_take_steps_that_the_translation_allows() {
-    compare(&generated(provable::write, effort(20, 500)), (6, false));
-    compare(&generated(|seed| systems::write_small(seed).text, effort(20, 500)), (6, false));
+    compare(&generated(provable::write, effort(20, 500)), Walk::Random(6));
+    compare(&generated(|seed| systems::write_small(seed).text, effort(20, 500)), Walk::Random(6));
 }
 
 #[test]
@@ -234,7 +249,7 @@ fn calls_waits_and_choices_are_translated_as_the_engine_runs_them() {
         "written_order",
     ];
     let texts = names.map(|name| read(format!("tests/suite/lang/{name}.verdi")));
-    let counts = compare(&texts, (12, false));
+    let counts = compare(&texts, Walk::Random(12));
     assert!(counts.allowed >= 120, "most steps were not compared: {counts:?}");
 }
 
@@ -243,25 +258,27 @@ fn clocks_are_translated_as_the_engine_runs_them() {
     let read = |path: String| (path.clone(), std::fs::read_to_string(root().join(path)).unwrap());
     let texts =
         ["exact/clocks", "exact/slips", "inferred/leases"].map(|name| read(format!("tests/{name}.verdi")));
-    let counts = compare(&texts, (12, false));
+    let counts = compare(&texts, Walk::Random(12));
     assert!(counts.allowed >= 60, "most steps were not compared: {counts:?}");
 }
 
 #[test]
 fn generated_systems_that_wait_take_steps_that_the_translation_allows() {
-    compare(&generated(|seed| systems::write_with_waits(seed).text, effort(8, 100)), (12, false));
+    compare(&generated(|seed| systems::write_with_waits(seed).text, effort(8, 100)), Walk::Random(12));
 }
 
 #[test]
 fn generated_jumps_and_threads_take_steps_that_the_translation_allows() {
-    compare(&generated(provable::write_with_jumps, effort(16, 400)), (6, false));
-    compare(&generated(|seed| systems::write_with_threads(seed).text, effort(8, 100)), (12, false));
+    compare(&generated(provable::write_with_jumps, effort(16, 400)), Walk::Random(6));
+    compare(&generated(|seed| systems::write_with_threads(seed).text, effort(8, 100)), Walk::Random(12));
 }
 
 #[test]
-#[ignore = "takes minutes: tests/long runs it"]
 fn operations_have_results_that_the_translation_allows() {
-    compare(&[("operations".to_owned(), operations::program())], (effort(30, 100), true));
+    // One by one, so that each must have steps that were compared.
+    for program in operations::small_programs() {
+        compare(&[program], Walk::EachFirstStep);
+    }
 }
 
 /// The invariants that are proved of the first check of a file.
