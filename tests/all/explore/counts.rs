@@ -28,7 +28,7 @@ fn compare_folder(folder: &str, max: u64) -> usize {
 }
 
 #[test]
-#[ignore = "takes minutes: tests/long runs it"]
+#[ignore = "takes hours: tests/long runs it"]
 fn the_oracle_agrees_on_the_large_checks_too() {
     for folder in ["examples", "tests/suite/lang", "tests/suite/net"] {
         compare_folder(folder, 1_000_000);
