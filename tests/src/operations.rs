@@ -1,8 +1,9 @@
-//! A program that uses every operation of the language. It is generated from the table of operations, so it includes new rows.
+//! Programs that use the operations of the language: one for all, and a small one for each. They are generated from the table of
+//! operations, so they include new rows.
 //!
-//! Each operation has an input with its operands as fields. There is a handler for each place that an operation can have in a program,
-//! such as conditions, loops and changes in place. The domains of the fields have empty, small and extreme values, which also lead to the
-//! faults of the operation.
+//! Each operation has an input with its operands as fields. The domains of the fields have empty, small and extreme values, which also
+//! lead to the faults of the operation. The program of all operations has a handler for each place that an operation can have, such as
+//! conditions, loops and changes in place.
 
 use std::collections::BTreeSet;
 use std::fmt::Write;
