@@ -205,7 +205,7 @@ impl<'a> Emitter<'a> {
         let inputs = &self.system.members.inputs[..members.inputs.len()];
         let names = distinct(inputs.iter().map(|input| input.name.as_str()), snake);
         for ((at, input), name) in (0..).zip(inputs).zip(names) {
-            let reads = members.kinds.values().all(|node| only_reads(node, at));
+            let reads = only_reads(self.program, members, at);
             let (mut params, mut args, mut fields) = (String::new(), String::new(), Vec::new());
             for ((_, ty), field) in input.fields.iter().zip(labels(&input.fields)) {
                 let (is_copy, ty) = (self.is_copy(ty), self.ty(ty));

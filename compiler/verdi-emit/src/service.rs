@@ -81,7 +81,6 @@ impl Emitter<'_> {
     /// The methods for a system with sessions. Commands that change the state are sent within the session, and others directly.
     fn sessions(&self, carrier: usize) -> String {
         let machine = &self.program.systems[verdi_hir::innermost(self.program, self.applied.system)];
-        let kinds = || machine.members.kinds.values();
         let names = variants(&self.system.members.inputs);
         let patterns = input_patterns(&self.system.members.inputs);
         let changes: Vec<&str> = machine
@@ -89,7 +88,7 @@ impl Emitter<'_> {
             .inputs
             .iter()
             .enumerate()
-            .filter(|(at, _)| !kinds().any(|kind| verdi_hir::only_reads(kind, *at as u32)))
+            .filter(|(at, _)| !verdi_hir::only_reads(self.program, &machine.members, *at as u32))
             .map(|(at, _)| &*patterns[at])
             .collect();
         let (command, changes) = match changes.is_empty() {

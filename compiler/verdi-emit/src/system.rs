@@ -204,7 +204,7 @@ impl Emitter<'_> {
         let members = &self.system.members;
         let patterns = input_patterns(&members.inputs);
         let silent = (0..members.inputs.len() as u32)
-            .filter(|input| !members.kinds.values().any(|kind| verdi_hir::may_answer(kind, *input)));
+            .filter(|input| !verdi_hir::may_answer(self.program, members, *input));
         let silent: Vec<&str> = silent.map(|input| &*patterns[input as usize]).collect();
         if silent.is_empty() {
             return String::new();

@@ -83,6 +83,7 @@ use owner::Owner;
 use rustc_hash::FxHashMap;
 use scope::{Aliases, ModuleScope, OwnerScope, UsedNames};
 use smol_str::SmolStr;
+pub(crate) use usefulness::cover_input;
 use verdi_diagnostics::{Diagnostic, FileId, Span};
 use verdi_syntax::ast;
 

@@ -370,7 +370,7 @@ impl Elaboration<'_> {
             type_params: Vec::new(),
             result,
             reads_world,
-            machine_op: None,
+            machine_op: None, read_inputs: Vec::new(),
             code,
         })
     }

@@ -29,6 +29,7 @@ mod machine;
 mod monitor;
 mod network;
 mod pattern;
+mod reads;
 mod refine;
 mod requirements;
 mod steps;

@@ -1,41 +1,67 @@
 //! What inputs may do: change the state, or lead to an output.
 
-use crate::hir::{
-    CtorRef, Event, Expr, ExprKind, Handler, Kind, LocalId, MachineOp, Pattern, PatternKind, PlaceRoot,
-    StmtKind,
-};
+mod takers;
+
+pub(crate) use takers::takers;
+
+use crate::hir::{Effect, Expr, ExprKind, Handler, Kind, MachineOp, Members, PlaceRoot, Program, StmtKind};
 use crate::visit::{self, TreeNode};
 use verdi_core::Span;
 
-/// Whether an input cannot change the state of a node of this kind. `input` is its position among the system's inputs.
+/// Whether an input cannot change the state or the timers of any node of a system. `input` is its position among the
+/// system's inputs.
 ///
 /// A body that assigns a field counts as a change, even if the field keeps its value.
-pub fn only_reads(kind: &Kind, input: u32) -> bool {
-    !takers(kind, input).into_iter().any(changes_state)
+pub fn only_reads(program: &Program, members: &Members, input: u32) -> bool {
+    !takers(program, members, input).any(|(_, handler)| changes_state(handler))
 }
 
-/// Whether an input at a node of this kind may lead to an output for its sender.
-pub fn may_answer(kind: &Kind, input: u32) -> bool {
-    takers(kind, input).into_iter().any(|handler| {
-        let caller = handler.code.params.first();
-        let (mut answers, mut next, mut known) = (false, vec![&handler.code.body], Vec::new());
-        while let Some(body) = next.pop() {
-            visit::preorder(body, |node| match node {
-                TreeNode::Expr(Expr { kind: ExprKind::Local(local), .. })
-                    if std::ptr::eq(body, &handler.code.body) =>
-                {
-                    answers |= Some(local) == caller;
-                }
-                TreeNode::Expr(Expr { kind: ExprKind::CallProc(proc, _), .. }) if !known.contains(proc) => {
-                    known.push(*proc);
-                    next.push(&kind.procs[*proc].code.body);
-                }
-                TreeNode::Stmt(stmt) => answers |= matches!(stmt.kind, StmtKind::Output(_, None)),
-                TreeNode::Expr(_) | TreeNode::Place(_) | TreeNode::Pattern(_) => {}
-            });
-        }
-        answers
+/// Whether an input of a system may lead to an output for its sender.
+pub fn may_answer(program: &Program, members: &Members, input: u32) -> bool {
+    takers(program, members, input).any(|(kind, handler)| {
+        uses_caller(handler) || has_plain_output(kind, handler)
     })
+}
+
+/// Whether a handler may answer its caller by name, or keep it for later. A guard can bind the caller to another name.
+fn uses_caller(handler: &Handler) -> bool {
+    let caller = handler.code.params.first();
+    let binding_guard = handler.guard.iter().filter(|guard| binds_names(guard));
+
+    let mut is_used = false;
+    for code in binding_guard.chain([&handler.code.body]) {
+        visit::preorder(code, |node| {
+            is_used |= matches!(node, TreeNode::Expr(Expr { kind: ExprKind::Local(local), .. }) if Some(local) == caller);
+        });
+    }
+    is_used
+}
+
+/// Whether a guard has a pattern whose variables the body of its handler can read.
+fn binds_names(guard: &Expr) -> bool {
+    match &guard.kind {
+        ExprKind::And(left, right) => binds_names(left) || binds_names(right),
+        kind => matches!(kind, ExprKind::Is(..)),
+    }
+}
+
+/// Whether a handler, or a proc that it calls, has an `output` without `to`.
+fn has_plain_output(kind: &Kind, handler: &Handler) -> bool {
+    let mut bodies = vec![&handler.code.body];
+    let mut visited = Vec::new();
+
+    let mut is_found = false;
+    while let Some(body) = bodies.pop() {
+        visit::preorder(body, |node| match node {
+            TreeNode::Expr(Expr { kind: ExprKind::CallProc(proc, _), .. }) if !visited.contains(proc) => {
+                visited.push(*proc);
+                bodies.push(&kind.procs[*proc].code.body);
+            }
+            TreeNode::Stmt(stmt) => is_found |= matches!(stmt.kind, StmtKind::Output(_, None)),
+            TreeNode::Expr(_) | TreeNode::Place(_) | TreeNode::Pattern(_) => {}
+        });
+    }
+    is_found
 }
 
 /// Whether an expression itself, rather than a proc that it calls, reads `now` or `S.now`.
@@ -65,77 +91,15 @@ pub(crate) fn clock_read_by(kind: &Kind) -> Option<Span> {
     fields.chain(handlers).chain(kind.procs.values().map(|it| &it.code.body)).find_map(clock_read_in)
 }
 
-/// The handlers that may take an input, up to the first that certainly does.
-pub(crate) fn takers(kind: &Kind, input: u32) -> Vec<&Handler> {
-    let mut found = Vec::new();
-    for handler in &kind.handlers {
-        let Event::Input(pattern) = &handler.event else { continue };
-        let mut whole: Vec<LocalId> = handler.code.params.get(1).copied().into_iter().collect();
-        if let PatternKind::Bind(local) = pattern.kind {
-            whole.push(local);
-        }
-        let taken = both(
-            matches(pattern, input),
-            handler.guard.as_ref().map_or(Some(true), |g| holds(g, input, &whole)),
-        );
-        if taken != Some(false) {
-            found.push(handler);
-        }
-        if taken == Some(true) {
-            break;
-        }
-    }
-    found
-}
-
-/// Whether a pattern matches an input. `None` if that depends on the fields of the input.
-fn matches(pattern: &Pattern, input: u32) -> Option<bool> {
-    match &pattern.kind {
-        PatternKind::Wildcard | PatternKind::Bind(_) => Some(true),
-        PatternKind::Ctor(CtorRef::Input(at), _) if *at != input => Some(false),
-        PatternKind::Ctor(_, fields) => {
-            fields.iter().map(|field| matches(field, u32::MAX)).fold(Some(true), both)
-        }
-        PatternKind::Or(all) => all.iter().map(|one| matches(one, input)).fold(Some(false), either),
-        PatternKind::Int(_)
-        | PatternKind::Bool(_)
-        | PatternKind::Str(_)
-        | PatternKind::Tuple(_)
-        | PatternKind::List(..)
-        | PatternKind::Error => None,
-    }
-}
-
-/// Whether a guard holds of an input, which is the value of the variables `whole`. `None` if that depends on more
-/// than its constructor.
-fn holds(guard: &Expr, input: u32, whole: &[LocalId]) -> Option<bool> {
-    match &guard.kind {
-        ExprKind::Bool(value) => Some(*value),
-        ExprKind::And(a, b) => both(holds(a, input, whole), holds(b, input, whole)),
-        ExprKind::Is(value, pattern) => match value.kind {
-            ExprKind::Local(local) if whole.contains(&local) => matches(pattern, input),
-            _ => None,
-        },
-        _ => None,
-    }
-}
-
-fn both(a: Option<bool>, b: Option<bool>) -> Option<bool> {
-    if a == Some(false) || b == Some(false) { Some(false) } else { a.and(b) }
-}
-
-fn either(a: Option<bool>, b: Option<bool>) -> Option<bool> {
-    if a == Some(true) || b == Some(true) { Some(true) } else { a.and(b) }
-}
-
-/// Whether the body of a handler may change the state of the node.
+/// Whether the body of a handler may change the state or the timers of the node.
 fn changes_state(handler: &Handler) -> bool {
     let mut changes = false;
     visit::preorder(&handler.code.body, |node| {
         changes |= match node {
             TreeNode::Expr(expr) => matches!(expr.kind, ExprKind::CallProc(..)),
             TreeNode::Place(place) => matches!(place.root, PlaceRoot::Field(_)),
-            TreeNode::Stmt(_) | TreeNode::Pattern(_) => false,
+            TreeNode::Stmt(stmt) => matches!(stmt.kind.effect(), Effect::Timer),
+TreeNode::Pattern(_) => false,
         };
     });
     changes

@@ -162,13 +162,7 @@ impl<'a> Checker<'a> {
 
     /// The declaration of a constructor, message, input or output.
     pub(super) fn variant(&self, owner: Owner, ctor: CtorRef) -> Option<&Variant> {
-        match ctor {
-            CtorRef::Data(id, index) => self.program.types[id].ctors.get(index as usize),
-            CtorRef::Message(index) => self.members(owner)?.messages.get(index as usize),
-            CtorRef::Input(index) => self.members(owner)?.inputs.get(index as usize),
-            CtorRef::Output(index) => self.members(owner)?.outputs.get(index as usize),
-            CtorRef::Event(_) | CtorRef::Timer(_) | CtorRef::Packet | CtorRef::SubjectPacket => None,
-        }
+        self.program.variant(self.members(owner), ctor)
     }
 
     /// The position of a type's constructor.

@@ -8,7 +8,7 @@ pub(super) use earlier::Earlier;
 use super::Checker;
 use super::infer::subst;
 use super::suggest::listed;
-use crate::hir::{CtorRef, Expr, Pattern, PatternKind, Ty};
+use crate::hir::{CtorRef, Expr, Members, Pattern, PatternKind, Program, Ty};
 use rustc_hash::FxHashMap;
 use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, codes};
@@ -36,20 +36,25 @@ enum Con {
 /// The most steps for one question. Beyond it the patterns are accepted.
 const WORK_MAX: u32 = 100_000;
 
-struct Matrix<'m, 'a> {
-    checker: &'m Checker<'a>,
-    owner: super::owner::Owner,
+struct Matrix<'m> {
+    program: &'m Program,
+    /// The declarations of the messages, inputs and outputs that patterns can name.
+    members: Option<&'m Members>,
     work: u32,
 }
 
-impl Matrix<'_, '_> {
+impl<'m> Matrix<'m> {
+    fn of(checker: &'m Checker<'_>) -> Self {
+        Self { program: &checker.program, members: checker.members(checker.pattern_owner), work: WORK_MAX }
+    }
+
     /// The number of constructors of a type; `None` if there are too many to list.
     fn form_count(&self, ty: &Ty) -> Option<usize> {
-        let members = self.checker.members(self.owner);
+        let members = self.members;
         Some(match ty {
             Ty::Tuple(_) => 1,
             Ty::Bool | Ty::List(_) | Ty::Event => 2,
-            Ty::Data(id, _) => self.checker.program.types[*id].ctors.len(),
+            Ty::Data(id, _) => self.program.types[*id].ctors.len(),
             // The requests and answers of calls are messages too, and have no patterns.
             Ty::Message => members.filter(|members| members.calls.is_empty())?.messages.len(),
             Ty::Input => members?.inputs.len(),
@@ -61,7 +66,7 @@ impl Matrix<'_, '_> {
     /// The types of the fields of a constructor of a type.
     fn fields_of(&self, con: &Con, ty: &Ty) -> Vec<Ty> {
         let declared = |ctor: &CtorRef| {
-            let variant = self.checker.variant(self.owner, *ctor);
+            let variant = self.program.variant(self.members, *ctor);
             variant.into_iter().flat_map(|variant| &variant.fields).map(|(_, ty)| ty)
         };
         match (con, ty) {
@@ -70,7 +75,7 @@ impl Matrix<'_, '_> {
             (Con::Ctor(CtorRef::Event(0)), Ty::Event) => vec![Ty::Node, Ty::Caller, Ty::Input],
             (Con::Ctor(CtorRef::Event(_)), Ty::Event) => vec![Ty::Node, Ty::Caller, Ty::Output],
             (Con::Ctor(ctor), Ty::Data(id, args)) => {
-                let params = &self.checker.program.types[*id].params;
+                let params = &self.program.types[*id].params;
                 let map: Vec<_> = params.iter().copied().zip(args.iter().cloned()).collect();
                 declared(ctor).map(|ty| subst(ty, &map)).collect()
             }
@@ -171,8 +176,7 @@ impl Matrix<'_, '_> {
                     CtorRef::Event(0) => "Event.Input".into(),
                     CtorRef::Event(_) => "Event.Output".into(),
                     _ => self
-                        .checker
-                        .variant(self.owner, *ctor)
+                        .program.variant(self.members, *ctor)
                         .map(|v| v.name.to_string())
                         .unwrap_or_default(),
                 };
@@ -325,7 +329,7 @@ struct Missing {
 fn uncovered(checker: &Checker<'_>, ty: &Ty, patterns: &[Pat]) -> Vec<Missing> {
     let mut rows: Vec<Vec<Pat>> = patterns.iter().map(|pat| vec![pat.clone()]).collect();
     let mut found = Vec::new();
-    let mut matrix = Matrix { checker, owner: checker.pattern_owner, work: WORK_MAX };
+    let mut matrix = Matrix::of(checker);
     while found.len() < MISSING_MAX {
         let Some(witness) = matrix.useful(&rows, &[Pat::Any], std::slice::from_ref(ty)) else { break };
         let Some(first) = witness.into_iter().next() else { break };
@@ -335,6 +339,15 @@ fn uncovered(checker: &Checker<'_>, ty: &Ty, patterns: &[Pat]) -> Vec<Missing> {
         rows.push(vec![all]);
     }
     found
+}
+
+/// Whether some patterns together match every value of the input at a position. In doubt, they do not.
+pub(crate) fn cover_input(program: &Program, members: &Members, patterns: &[&Pattern], input: u32) -> bool {
+    let rows: Vec<Vec<Pat>> = patterns.iter().filter_map(|pattern| Some(vec![strip(pattern)?])).collect();
+    let any_value = Pat::Con(Con::Ctor(CtorRef::Input(input)), Vec::new());
+
+    let mut matrix = Matrix { program, members: Some(members), work: WORK_MAX };
+    matrix.useful(&rows, &[any_value], &[Ty::Input]).is_none() && matrix.work > 0
 }
 
 /// Reports missing cases and unreachable arms of a `match`.
@@ -378,7 +391,7 @@ pub(super) fn shadowing(
         let near: Vec<&(usize, Pat)> = earlier.iter().flat_map(|earlier| earlier.near(&pat)).collect();
         let first = near.iter().map(|(at, _)| *at).min()?;
         let rows: Vec<Vec<Pat>> = near.iter().map(|(_, pat)| vec![pat.clone()]).collect();
-        let mut matrix = Matrix { checker, owner: checker.pattern_owner, work: WORK_MAX };
+        let mut matrix = Matrix::of(checker);
         (matrix.useful(&rows, &[pat], std::slice::from_ref(ty)).is_none() && matrix.work > 0).then_some(first)
     };
     let firsts: Option<Vec<usize>> = alternatives(strip(pattern)?).into_iter().map(first_over).collect();

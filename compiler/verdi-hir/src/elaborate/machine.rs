@@ -109,22 +109,31 @@ impl Elaboration<'_> {
         }
         let id = self.machine_fn("S.apply", vec![state, input, caller], locals, stmts, &machine);
         self.program.fns[id].machine_op = Some((MachineOp::Apply, self.subject_id));
+self.program.fns[id].read_inputs = self.read_inputs();
         id
     }
 
-    /// `S.reads(input)`: whether the input is one that cannot change the state, and concerns only its caller. No input of a
-    /// timed machine is: it needs a time, and timers may have to fire first.
-    pub(super) fn machine_reads(&self, span: Span, input: Expr) -> ExprKind {
-        let machine = self.machine();
+    /// The positions of the inputs that cannot change the state, and concern only their callers. A timed machine has none: each
+    /// of its inputs needs a time, and timers may have to fire first.
+    fn read_inputs(&self) -> Vec<u32> {
+        if self.time.is_some() {
+            return Vec::new();
+        }
+
+        let members = &self.subject.members;
         let defers = |input| {
-            self.defers && takers(&machine, input).into_iter().any(|handler| may_defer(&machine, handler))
+            self.defers && takers(self.program, members, input).any(|(kind, handler)| may_defer(kind, handler))
         };
-        let inputs = (0..).zip(&self.subject.members.inputs);
-        let reads: Vec<Pattern> = inputs
-            .filter(|(at, _)| crate::only_reads(&machine, *at) && !defers(*at))
-            .map(|(at, variant)| any_of(span, CtorRef::Input(at), variant.fields.len(), Ty::Input))
-            .collect();
-        if reads.is_empty() || self.time.is_some() {
+        let inputs = 0..members.inputs.len() as u32;
+        inputs.filter(|input| crate::only_reads(self.program, members, *input) && !defers(*input)).collect()
+    }
+
+    /// `S.reads(input)`.
+    pub(super) fn machine_reads(&self, span: Span, input: Expr) -> ExprKind {
+        let inputs = &self.subject.members.inputs;
+        let pattern = |at: u32| any_of(span, CtorRef::Input(at), inputs[at as usize].fields.len(), Ty::Input);
+        let reads: Vec<Pattern> = self.read_inputs().into_iter().map(pattern).collect();
+        if reads.is_empty() {
             return ExprKind::Bool(false);
         }
         ExprKind::Is(Box::new(input), Pattern { span, ty: Ty::Input, kind: PatternKind::Or(reads) })

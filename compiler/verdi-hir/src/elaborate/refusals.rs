@@ -128,7 +128,7 @@ fn machine_caller_use(members: &Members) -> Result<Option<Span>, NotMachine> {
         return refuse("this declares messages".into());
     }
     let mut uses = NodeUses::default();
-    kind.fields.values().filter(|field| field.is_chosen).for_each(|field| uses.visit_expr(&field.init.body));
+    kind.fields.values().for_each(|field| uses.visit_expr(&field.init.body));
     kind.handlers.iter().for_each(|handler| uses.visit_handler(handler));
     kind.procs.values().for_each(|proc| uses.visit_proc(&proc.code));
     match uses.forbidden {
@@ -173,7 +173,7 @@ struct NodeUses {
     caller_param: Option<LocalId>,
     /// Where that variable is first read, other than to address an output.
     caller: Option<Span>,
-    /// Whether a handler is being visited, where addressees of outputs are skipped.
+    /// Whether a handler is being visited, whose outputs may be addressed with its caller.
     in_handler: bool,
 }
 
@@ -221,7 +221,13 @@ impl Visitor for NodeUses {
 
     fn visit_stmt(&mut self, stmt: &Stmt) {
         match &stmt.kind {
-            StmtKind::Output(body, _) if self.in_handler => self.visit_expr(body),
+            StmtKind::Output(body, Some(addressee)) if self.in_handler => {
+self.visit_expr(body);
+
+let caller_param = self.caller_param.take();
+self.visit_expr(addressee);
+self.caller_param = caller_param;
+}
             _ => self.walk_stmt(stmt),
         }
         if let Effect::Send(..) = stmt.kind.effect() {

@@ -63,6 +63,8 @@ pub struct FnDef {
     pub reads_world: bool,
     /// In a transformed system: the machine operation that this function implements, and the machine.
     pub machine_op: Option<(MachineOp, SystemId)>,
+    /// Of `S.apply`: the positions of the inputs of which `S.reads` is true.
+    pub read_inputs: Vec<u32>,
     /// Its body.
     pub code: Code,
 }

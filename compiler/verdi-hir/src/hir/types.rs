@@ -216,3 +216,16 @@ impl CtorRef {
         }
     }
 }
+
+impl super::Program {
+    /// The declaration of a constructor. `members` declare the messages, inputs and outputs.
+    pub(crate) fn variant<'p>(&'p self, members: Option<&'p super::Members>, ctor: CtorRef) -> Option<&'p Variant> {
+        match ctor {
+            CtorRef::Data(id, index) => self.types[id].ctors.get(index as usize),
+            CtorRef::Message(index) => members?.messages.get(index as usize),
+            CtorRef::Input(index) => members?.inputs.get(index as usize),
+            CtorRef::Output(index) => members?.outputs.get(index as usize),
+            CtorRef::Event(_) | CtorRef::Timer(_) | CtorRef::Packet | CtorRef::SubjectPacket => None,
+        }
+    }
+}
