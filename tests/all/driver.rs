@@ -2,6 +2,8 @@
 
 mod charts;
 mod coverage;
+mod reads;
+mod runs;
 mod sessions;
 mod threads;
 mod traces;

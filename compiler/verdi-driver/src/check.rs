@@ -38,7 +38,7 @@ use crate::trace::Layer;
 use decide::decide_properties;
 use evidence::trace_for;
 use lasso::trace_of_lasso;
-use prepare::{Prepared, prepare};
+use prepare::Prepared;
 use reductions::Reductions;
 use request::Request;
 use search::{Search, SearchResult, implicit_no_fault};
@@ -47,7 +47,7 @@ use unbounded::endless_rules;
 use verdi_core::{Expect, Program, PropertyId, RuleId, Span};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::{Answer, Coverage, StopReason};
-use verdi_hir::{hir, lower};
+use verdi_hir::hir;
 use verdi_interp::Interp;
 use verdi_machine::{Budget, Machine, MemoryLimit, Meter, TooManyFirstWorlds};
 use verdict::{PropertyVerdict, limits, verdict_of};
@@ -59,12 +59,12 @@ use verdict::{PropertyVerdict, limits, verdict_of};
 pub(crate) fn run(
     session: &Session,
     check: &hir::Check,
-    lowering: &lower::Options,
+    prepared: Prepared,
     request: &Request,
     options: &CheckOptions,
     reporter: &mut dyn Reporter,
 ) -> Result<(CheckReport, Arc<Program>), Error> {
-    let Prepared { lowered, network, notes } = prepare(session, check, lowering)?;
+    let Prepared { lowered, network, notes } = prepared;
     let mut report = CheckReport::new(check, session.file_of(check.span), &network, options);
     report.assumptions = time::assumptions(&lowered.program);
     report.notes = [notes, request.notes.clone()].concat();
@@ -145,15 +145,19 @@ fn unbounded_warning(program: &Program, rule: RuleId, check: &hir::Check) -> Dia
     let name = &program.network.rules[rule].name;
     let clause = format!("bound {name} <= 1");
     let message = format!("`{name}` has no bound, so this check has infinitely many worlds");
+    let warning = Diagnostic::warning(codes::V0702, check.span, message)
+        .label(format!("each `{name}` puts one more packet in flight"));
+    if check.origin != hir::CheckOrigin::Written {
+        return warning.note(format!("add `--bound {name}=1`"));
+    }
+
     // The fix is inserted before the closing brace.
     let end = check.span.end.saturating_sub(1);
-    Diagnostic::warning(codes::V0702, check.span, message)
-        .label(format!("each `{name}` puts one more packet in flight"))
-        .fix(
-            format!("add `{clause}` to the check"),
-            Span { start: end, end, ..check.span },
-            format!("  {clause}\n"),
-        )
+    warning.fix(
+        format!("add `{clause}` to the check"),
+        Span { start: end, end, ..check.span },
+        format!("  {clause}\n"),
+    )
 }
 
 /// Adds the results of a search to a report. `implicit` is the `no_fault` that the check does not name.

@@ -1,6 +1,6 @@
 //! The commands: one function for each thing that `verdic check` and `verdic run --tests` do with a session.
 
-use crate::check::prepare::{lowering_options, prepare};
+use crate::check::prepare::{abandoned, bound_options, lowering_options, prepare};
 use crate::check::replay::{TracedCheck, find_traced_check, replay};
 use crate::check::request::Request;
 use crate::check::{self, search, unclaimed};
@@ -38,6 +38,7 @@ pub fn check_all(
     let lowering = lowering_options(session, options)?;
     let mut result = CommandResult::default();
     let mut runs = Vec::new();
+    let mut reported = Vec::new();
     let checks = select_checks(session, options.check.as_deref())?;
     let general = Request::new(options, reporter);
     search::validate(&general, checks.len())?;
@@ -45,7 +46,17 @@ pub fn check_all(
         let mut ended = Vec::new();
         for check in rows {
             let request = Request::new(options, reporter).for_check(check);
-            match check::run(session, check, &lowering, &request, options, reporter) {
+            let prepared = match request.base.budget.spend(|| prepare(session, check, &lowering)) {
+                Ok(prepared) => prepared.map_err(Error::from),
+                Err(limit) => {
+                    ended.push((*check, abandoned(session, check, options, limit)));
+                    continue;
+                }
+            };
+
+            match prepared
+                .and_then(|prepared| check::run(session, check, prepared, &request, options, reporter))
+            {
                 Ok((mut report, program)) => {
                     let budget = &request.base.budget;
                     prove_claims(session, check, lowering.network, &program, budget, &mut report, reporter)?;
@@ -65,9 +76,10 @@ pub fn check_all(
                 .into_iter()
                 .for_each(|warning| reporter.warn(&session.files, warning));
             result.report.checks.push(report);
+            reported.push(check);
         }
     }
-    let reports = runs.iter().map(|(check, ..)| *check).zip(&result.report.checks);
+    let reports = reported.into_iter().zip(&result.report.checks);
     if let Some(warning) = unclaimed::warning(session, reports) {
         reporter.warn(&session.files, warning);
     }
@@ -146,7 +158,19 @@ pub fn ladder_all(
     let checks = select_checks(session, options.check.as_deref())?;
     search::validate(&Request::new(options, reporter), checks.len())?;
     for check in checks {
-        match ladder::climb(session, check, options, faults, reporter) {
+        // All rungs share the time of the check.
+        let request = Request::new(options, reporter).for_check(check);
+        let own = match request.base.budget.spend(|| prepare(session, check, &bound_options(options))) {
+            Ok(own) => own.map_err(Error::from),
+            Err(limit) => {
+                let report = abandoned(session, check, options, limit);
+                reporter.checked(&report);
+                result.report.checks.push(report);
+                continue;
+            }
+        };
+
+        match own.and_then(|own| ladder::climb(session, (check, &own), options, request, faults, reporter)) {
             Ok(ladder) => result.report.ladders.push(ladder),
             Err(error) => result.diagnostics.extend(error.into_diagnostics()?),
         }

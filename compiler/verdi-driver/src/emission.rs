@@ -1,8 +1,10 @@
 //! `verdic emit`: a system as a Rust crate.
 
+mod faults;
 mod regressions;
 pub mod script;
 
+pub use faults::{check_with_faults, unchecked_faults};
 pub use regressions::{Regression, regressions};
 
 use crate::options::quote;

@@ -1,17 +1,19 @@
 //! The fault ladder: a check under networks with more and more kinds of faults.
 //!
 //! `faults` says which bounds the ladder sets, `rung` searches one network, and `tolerance` varies the
-//! assumptions about time.
+//! assumptions about time. `repair` tries the library's transformers on what is broken.
 
 mod faults;
+mod repair;
 mod rung;
 mod tolerance;
 
+pub use repair::Repair;
 pub use tolerance::{Breach, Strain, Tolerance};
 
 use crate::Error;
 use crate::check::decide::decide_properties;
-use crate::check::prepare::{Prepared, bound_options, find_network, lowering_options, prepare};
+use crate::check::prepare::{Prepared, find_network, lowering_options, prepare};
 use crate::check::reductions::Reductions;
 use crate::check::request::Request;
 use crate::check::search::{Search, SearchResult};
@@ -63,6 +65,8 @@ pub struct Ladder {
     pub has_refinement: bool,
     /// With `clocks`: how much each property tolerates, under the check's own network.
     pub tolerances: Vec<Tolerance>,
+    /// The transformers that make broken properties hold.
+    pub repairs: Vec<Repair>,
     /// Notes for the reader of the verdicts.
     pub notes: Vec<Note>,
 }
@@ -97,7 +101,7 @@ impl Ladder {
         if !networks.contains(&own.network) {
             networks.push(own.network.clone());
         }
-        let mut notes = request.notes.clone();
+        let mut notes = [own.notes.clone(), request.notes.clone()].concat();
         notes.extend(never::lone_caller(check, &own.lowered.program));
         Self {
             check: check.title.to_string(),
@@ -112,6 +116,7 @@ impl Ladder {
             faults,
             has_refinement: !own.lowered.refinements.is_empty(),
             tolerances: Vec::new(),
+            repairs: Vec::new(),
             notes,
         }
     }
@@ -190,29 +195,27 @@ impl Cell<'_> {
     }
 }
 
-/// Searches a check under every network of the ladder.
+/// Searches a check under every network of the ladder. `own` is the check as it is written.
 ///
 /// # Errors
 /// See [`Error`].
 pub(crate) fn climb(
     session: &Session,
-    check: &hir::Check,
+    (check, own): (&hir::Check, &Prepared),
     options: &CheckOptions,
+    mut request: Request,
     faults: u64,
     reporter: &mut dyn Reporter,
 ) -> Result<Ladder, Error> {
-    // All rungs share the time of the check.
-    let mut request = Request::new(options, reporter).for_check(check);
     request.base.worlds_max.get_or_insert(WORLDS_MAX);
     let climb = Climb { session, check, options, request: &request };
-    let own = prepare(session, check, &bound_options(options))?;
-    let mut ladder = Ladder::new(climb, &own, faults);
+    let mut ladder = Ladder::new(climb, own, faults);
     for at in 0..ladder.networks.len() {
         if request.base.budget.is_interrupted() {
             break;
         }
         if at < RUNGS.len() {
-            Rung::new(climb, at, &own, faults)?.search(&mut ladder, reporter)?;
+            Rung::new(climb, at, own, faults)?.search(&mut ladder, reporter)?;
         } else {
             let (mut run, program) = climb.run(options, reporter)?;
             climb.prove(&mut run, &program, reporter)?;
@@ -221,6 +224,7 @@ pub(crate) fn climb(
     }
     ladder.drop_implicit(check.span);
     ladder.tolerances = tolerance::measure(climb, reporter)?;
+    ladder.repairs = repair::find(climb, &ladder, reporter);
     Ok(ladder)
 }
 

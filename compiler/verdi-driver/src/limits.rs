@@ -4,7 +4,7 @@ use crate::internal::STACK_BYTES;
 use crate::reporter::Reporter;
 use std::sync::OnceLock;
 use std::time::{Duration, Instant};
-use verdi_machine::{Budget, Exhausted, MemoryLimit, resident_bytes};
+use verdi_machine::{Budget, Exhausted, MemoryLimit, Meter, resident_bytes};
 
 /// The process needs about so much before it searches, and so much more for each thread. A smaller limit applies only to the tables of a search.
 const PROCESS_BYTES: u64 = 64 << 20;
@@ -30,6 +30,15 @@ pub fn budget(
 ) -> Budget {
     let until = time.map(|time| Instant::now() + time);
     Budget { until, memory: resident_limit(memory, threads), interrupt: reporter.interrupt() }
+}
+
+/// The time that compiling may take in any case. With a shorter limit, a command still reports on each of its checks.
+const COMPILATION_TIME_MIN: Duration = Duration::from_secs(1);
+
+/// The limits of a compilation that begins now. Small limits are meant for searches, so it gets what any process needs.
+pub fn compilation_meter(time: Option<Duration>, memory: Option<u64>, reporter: &dyn Reporter) -> Meter {
+    let time = time.map(|time| time.max(COMPILATION_TIME_MIN));
+    Meter::new(budget(time, memory.map(|bytes| bytes.max(PROCESS_BYTES)), 1, reporter))
 }
 
 /// The limit on the resident size: the `memory` that the user has given, or the default. Until its work has stopped, the process may take a

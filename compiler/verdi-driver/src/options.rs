@@ -19,7 +19,7 @@ use verdi_explore::StopReason;
 
 pub use crate::trace::Layer;
 pub use clocks::ClocksFlag;
-pub use command::quote;
+pub use command::{flag_text, quote};
 pub use search_order::SearchOrder;
 pub use verdi_explore::Strategy;
 pub use verdi_search::EngineKind;
@@ -160,6 +160,11 @@ pub struct CheckOptions {
     /// The transformer that is checked around the most general system, and the files that may declare it.
     #[arg(skip)]
     pub generic: Option<(String, Vec<PathBuf>)>,
+    /// Use this system instead of the checks' own, as in `seq_num(LockServ(clients: 2))`
+    ///
+    /// The checks keep their networks, domains, bounds and claims.
+    #[arg(long, value_name = "EXPR", help_heading = SUBJECT)]
+    pub system: Option<String>,
     /// Use this network instead of the checks' own
     #[arg(long, value_name = "NETWORK", help_heading = SUBJECT)]
     pub under: Option<String>,
@@ -239,7 +244,7 @@ pub struct CheckOptions {
     /// Do not explore drops and duplicates if nothing depends on them
     #[arg(long, value_enum, default_value_t, value_name = "FAULTS", help_heading = REDUCTIONS, hide_short_help = true)]
     pub collapse: CollapseUse,
-    /// No effect: there is no partial-order reduction; use `--reduce`
+    /// Deprecated: use `--reduce`
     #[arg(long, value_enum, default_value_t, value_name = "WHEN", help_heading = REDUCTIONS, hide_short_help = true)]
     pub por: PorUse,
     /// Explore worlds that differ only in their packets together

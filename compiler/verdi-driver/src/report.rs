@@ -2,7 +2,7 @@
 
 use crate::coverage::CoverageReport;
 
-pub use crate::ladder::{Breach, Cell, Ladder, LadderRow, Strain, Tolerance};
+pub use crate::ladder::{Breach, Cell, Ladder, LadderRow, Repair, Strain, Tolerance};
 pub use crate::results::{CheckReport, Exit, Limit, Row, TestOutcome, TestReport, Verdict, Work};
 
 /// The results of a command.

@@ -9,7 +9,7 @@ use std::time::Duration;
 use verdi_core::{Expect, Property, PropertyKind};
 use verdi_diagnostics::Span;
 use verdi_explore::Stats;
-use verdi_hir::hir::Check;
+use verdi_hir::hir::{Check, CheckOrigin};
 
 /// What a check found about a property. A search that a limit stopped early never reports that a property holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -67,7 +67,7 @@ impl Verdict {
 pub struct Row {
     /// The property's name.
     pub property: String,
-    /// The property's kind; `None` in a row that is about a whole replay or drive.
+    /// The property's kind; `None` in a row that is about a whole check, run, replay or drive.
     pub kind: Option<PropertyKind>,
     /// What the check claims about the property.
     pub expect: Expect,
@@ -84,6 +84,20 @@ pub struct Row {
 }
 
 impl Row {
+    /// A row that is about a whole check or run, and not about one property.
+    pub(crate) fn of_whole(name: &str, check: &Check, verdict: Verdict) -> Self {
+        Self {
+            property: name.to_owned(),
+            kind: None,
+            expect: Expect::Holds,
+            verdict,
+            expected: verdict.is_pass(),
+            reason: None,
+            trace: None,
+            span: check.span,
+        }
+    }
+
     /// A row without a reason and without a trace.
     pub(crate) fn new(property: &Property, verdict: Verdict, expected: bool) -> Self {
         Self {
@@ -181,6 +195,8 @@ pub struct CheckReport {
     pub file: String,
     /// The check's declaration.
     pub span: Span,
+    /// Whether the command line has changed or made the check.
+    pub origin: CheckOrigin,
     /// The check's title.
     pub name: String,
     /// The system with its arguments, as written.
@@ -208,9 +224,15 @@ pub struct CheckReport {
 impl CheckReport {
     /// The report of a check in a file under a network, before anything is known.
     pub(crate) fn new(check: &Check, file: &str, network: &str, options: &CheckOptions) -> Self {
+        let mut options = options.clone();
+        if check.origin != CheckOrigin::Written {
+            options.system.get_or_insert_with(|| check.declared_subject().to_owned());
+        }
+
         Self {
             file: file.to_owned(),
             span: check.span,
+            origin: check.origin,
             name: check.title.to_string(),
             system: check.subject_text.to_string(),
             network: network.to_owned(),
@@ -221,7 +243,7 @@ impl CheckReport {
             seed: options.seed,
             notes: Vec::new(),
             again: options.command(file, &check.title),
-            options: options.clone(),
+            options,
         }
     }
 }

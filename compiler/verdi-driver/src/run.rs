@@ -8,7 +8,7 @@ use crate::Error;
 use crate::check::prepare::lowering_options;
 use crate::options::CheckOptions;
 use crate::player::play;
-use crate::results::{TestOutcome, TestReport};
+use crate::results::{CheckReport, Row, TestOutcome, TestReport, Verdict};
 use crate::session::Session;
 use crate::session::constants::evaluate;
 use crate::trace::{Layer, Trace};
@@ -16,48 +16,10 @@ use std::time::Instant;
 use verdi_diagnostics::Diagnostic;
 use verdi_hir::{hir, lower};
 
-/// The result of a random run or a script.
-#[derive(Clone, Debug)]
-pub struct RunReport {
-    /// The title of the check whose system was run.
-    pub check: String,
-    /// The system with its arguments, as written.
-    pub system: String,
-    /// The network's name.
-    pub network: String,
-    /// The steps that were taken.
-    pub trace: Trace,
-    /// The names of the properties that the last world violates.
-    pub violated: Vec<String>,
-    /// The names of the `reaches` claims that were satisfied, each with the first step that did.
-    pub reached: Vec<(String, usize)>,
-    /// Why a random run stopped.
-    pub stop_reason: String,
-    /// Whether that was the limit on time or memory, or an interruption.
-    pub is_cut_short: bool,
-    /// Whether a script passed.
-    pub script: Option<TestOutcome>,
+/// The row for a run as a whole. It comes first in the report of a run, has its trace, and gives the reason for its end.
+fn run_row(check: &hir::Check, verdict: Verdict, reason: Option<String>, trace: Option<Trace>) -> Row {
+    Row { reason, trace, ..Row::of_whole("run", check, verdict) }
 }
-
-impl RunReport {
-    /// The report of a run of a check's system, before its first step.
-    fn new(check: &hir::Check, network: String) -> Self {
-        Self {
-            check: check.title.to_string(),
-            system: check.subject_text.to_string(),
-            network,
-            trace: Trace::default(),
-            violated: Vec::new(),
-            reached: Vec::new(),
-            stop_reason: String::new(),
-            is_cut_short: false,
-            script: None,
-        }
-    }
-}
-
-/// Called after the first world and after each step of a random run.
-pub type OnStep<'a> = &'a mut dyn FnMut(&RunReport, &Trace);
 
 /// Runs a test.
 ///
@@ -93,7 +55,7 @@ pub fn run_script(
     options: &CheckOptions,
     name: &str,
     script: impl AsRef<[u8]>,
-) -> Result<RunReport, Error> {
+) -> Result<CheckReport, Error> {
     let other_network = lowering_options(session, options)?.network;
     let network = other_network.or(check.network);
     let file = session.add_text(name, script.as_ref()).map_err(|error| *error)?;
@@ -106,7 +68,20 @@ pub fn run_script(
     }
     let lowered = lower::lower_script(&session.program, check, other_network, &steps, &evaluate)?;
     let (outcome, trace) = play(session, lowered, options.layer);
-    Ok(RunReport { trace, script: Some(outcome), ..RunReport::new(check, network_name(session, network)) })
+
+    let mut report =
+        CheckReport::new(check, session.file_of(check.span), &network_name(session, network), options);
+    report.work.transitions = trace.len() as u128;
+    report.rows.push(match outcome {
+        TestOutcome::Passed => run_row(check, Verdict::Sampled, None, Some(trace)),
+        TestOutcome::Failed { span, message, details } => {
+            let (line, _) = session.files.position(span.file, span.start);
+            let failure = format!("{}:{line}: {message}", session.file_of(span));
+            let lines: Vec<String> = std::iter::once(failure).chain(details).collect();
+            run_row(check, Verdict::Violated, Some(lines.join("\n")), Some(trace))
+        }
+    });
+    Ok(report)
 }
 
 fn network_name(session: &Session, network: Option<hir::NetworkId>) -> String {

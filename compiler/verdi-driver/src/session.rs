@@ -4,10 +4,13 @@ pub mod appended;
 pub mod constants;
 pub mod formatting;
 pub mod fs;
+mod overrides;
+pub(crate) mod reload;
 mod select;
 pub mod stamps;
 pub mod stdlib;
 
+pub use overrides::{Overrides, Purpose};
 pub use select::select_checks;
 
 use constants::evaluate;
@@ -40,12 +43,19 @@ pub struct Session {
     /// The files that the command names. Others are used by them.
     pub roots: Vec<FileId>,
     units: Vec<Unit>,
+    /// What the command line has changed.
+    overrides: Overrides,
+    /// The texts of the flags that name a system or a network. They declare nothing.
+    flags: Vec<FileId>,
+    /// The position of [`Self::main_check`], if `--check` does not select it.
+    main_position: usize,
     /// The proofs of the library's modules that are loaded. They are read when the first proof begins.
     library_proofs: Vec<FileId>,
     with_proofs: OnceLock<Option<hir::Program>>,
 }
 
 /// A loaded file.
+#[derive(Clone)]
 struct Unit {
     file: FileId,
     /// The canonical path, which identifies the file; `None` for a file of the library.
@@ -63,9 +73,7 @@ impl Session {
 
     /// Like [`Self::load`], and also loads the modules of the library that declare the names in `needed`.
     pub fn load_with(fs: &dyn FileSystem, paths: &[PathBuf], needed: &[&str]) -> Self {
-        let mut session = Self::open_all(fs, paths, needed);
-        session.analyse();
-        session
+        Self::open_all(fs, paths, needed).analysed()
     }
 
     fn open_all(fs: &dyn FileSystem, paths: &[PathBuf], needed: &[&str]) -> Self {
@@ -76,6 +84,9 @@ impl Session {
             names: Names::default(),
             roots: Vec::new(),
             units: Vec::new(),
+            overrides: Overrides::default(),
+            flags: Vec::new(),
+            main_position: 0,
             library_proofs: Vec::new(),
             with_proofs: OnceLock::new(),
         };
@@ -280,6 +291,16 @@ impl Session {
     }
 
     fn sources(&self) -> Vec<Source<'_>> {
+        static EMPTY: Module = Module { items: Vec::new() };
+        let flags = self.flags.iter().map(|&file| Source {
+            file,
+            module: &EMPTY,
+            text: self.files.text(file),
+            imports: Vec::new(),
+            role: Role::User,
+            root: false,
+        });
+
         self.units
             .iter()
             .map(|unit| Source {
@@ -294,6 +315,7 @@ impl Session {
                 },
                 root: unit.root,
             })
+            .chain(flags)
             .collect()
     }
 
@@ -321,7 +343,7 @@ impl Session {
         verdi_hir::check_proofs(&sources, &evaluate, without_proofs)
     }
 
-    fn analyse(&mut self) {
+    fn analysed(mut self) -> Self {
         let Checked { program, mut diagnostics, mut names, has_proofs } =
             verdi_hir::check(&self.sources(), self.evaluator());
         if has_proofs && !self.has_errors() && !diagnostics.iter().any(Diagnostic::is_error) {
@@ -335,6 +357,7 @@ impl Session {
         let parsed = !self.has_errors();
         self.diagnostics.extend(diagnostics.into_iter().filter(|diagnostic| parsed || diagnostic.is_error()));
         verdi_diagnostics::sort(&mut self.diagnostics);
+        self
     }
 }
 

@@ -78,9 +78,15 @@ impl Emitter<'_> {
         )
     }
 
-    /// The methods for a system with sessions. Commands that change the state are sent within the session, and others directly.
+    /// The methods for a system with sessions. Reads are sent directly, and other commands within the session.
     fn sessions(&self, carrier: usize) -> String {
-        let machine = &self.program.systems[verdi_hir::innermost(self.program, self.applied.system)];
+        // The machine is the subject of the layer that declares the carrier. The inputs of a subject come first.
+        let mut machine = &self.program.systems[self.applied.system];
+        while let Some((_, subject)) = machine.transformed.filter(|_| carrier < machine.members.inputs.len())
+        {
+            machine = &self.program.systems[subject];
+        }
+
         let names = variants(&self.system.members.inputs);
         let patterns = input_patterns(&self.system.members.inputs);
         let changes: Vec<&str> = machine
@@ -88,7 +94,7 @@ impl Emitter<'_> {
             .inputs
             .iter()
             .enumerate()
-            .filter(|(at, _)| !verdi_hir::only_reads(self.program, &machine.members, *at as u32))
+            .filter(|(at, _)| !verdi_hir::is_read(self.program, machine, *at as u32))
             .map(|(at, _)| &*patterns[at])
             .collect();
         let (command, changes) = match changes.is_empty() {

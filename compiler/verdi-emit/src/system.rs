@@ -201,8 +201,17 @@ impl Emitter<'_> {
 
     /// The function that says which inputs never have an output.
     fn may_answer(&self) -> String {
-        let members = &self.system.members;
-        let patterns = input_patterns(&members.inputs);
+        // These transformers pass each input to their subject, and output only what it does.
+        let mut members = &self.system.members;
+        let mut layer = self.applied.system;
+        while let Some(("seq_num" | "reliable" | "reliable_durable", subject)) =
+            self.library_transformer(layer)
+        {
+            members = &self.program.systems[subject].members;
+            layer = subject;
+        }
+
+        let patterns = input_patterns(&self.system.members.inputs);
         let silent = (0..members.inputs.len() as u32)
             .filter(|input| !verdi_hir::may_answer(self.program, members, *input));
         let silent: Vec<&str> = silent.map(|input| &*patterns[input as usize]).collect();

@@ -19,6 +19,7 @@ mod collections;
 mod cond;
 mod constants;
 mod ctor;
+mod domains;
 mod effects;
 mod enumerable;
 mod explains;
@@ -196,6 +197,7 @@ fn up_to_waits(mut checker: Checker<'_>) -> Checker<'_> {
     checker.networks();
     checker.proof_state();
     checker.bodies();
+    checker.reject_alias_cycles();
     checker.delay_bodies();
     checker.proof_claims();
     checker.instance_bodies();

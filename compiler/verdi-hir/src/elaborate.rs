@@ -32,7 +32,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use smol_str::format_smolstr;
 use verdi_core::{Span, TransformedSystem};
 
-pub(crate) use deferred::defers;
+pub(crate) use deferred::{defers, may_defer};
 pub use refusals::reads_caller;
 pub(crate) use refusals::{not_extern, refusal};
 pub use timed::is_timed;
@@ -370,7 +370,8 @@ impl Elaboration<'_> {
             type_params: Vec::new(),
             result,
             reads_world,
-            machine_op: None, read_inputs: Vec::new(),
+            machine_op: None,
+            read_inputs: Vec::new(),
             code,
         })
     }

@@ -17,6 +17,6 @@ pub use check::diverges;
 pub use check::{Checked, Role, Source, check, check_expression, check_proofs, check_steps, complete};
 pub use elaborate::{is_timed, reads_caller};
 
-pub use reads::{may_answer, only_reads, reads_clock};
+pub use reads::{is_read, may_answer, only_reads, reads_clock};
 pub use replicated::{Replicated, innermost};
 pub use waits::{Tickets, Unmade, waits};

@@ -77,6 +77,8 @@ pub struct Options {
     /// A request whose guard is false is delivered, and waits in its node. The logs of deployed nodes have
     /// such events: of all without a transformer, and of those that earlier releases emitted.
     pub keeps_requests: bool,
+    /// Is called before each function is lowered. It may abandon the work by unwinding the stack.
+    pub poll: Option<fn()>,
 }
 
 /// Some arguments of `clocks`, in microseconds; see [`core::Clocks`].
@@ -132,7 +134,8 @@ pub fn lower_check(
 ) -> Result<LoweredCheck, Vec<Diagnostic>> {
     let network = declared(options.network.or(check.network));
     let program = &*crate::waits::with_tickets(program, &check.subject, network, options.tickets);
-    let mut lowering = Lowering::new(program, &check.subject, &check.subject_text, evaluate)?;
+    let empty = Lowering { poll: options.poll, ..Lowering::empty(program, &check.subject_text, evaluate) };
+    let mut lowering = empty.with_nodes(&check.subject)?;
     let slips = clocks::may_slip(program, check, options);
     lowering.define_clocks(check.clocks.as_ref(), options.clocks, slips);
     (lowering.time.is_real, lowering.time.is_recorded) = (options.recorded_clocks, options.recorded_clocks);
@@ -256,6 +259,8 @@ struct Lowering<'a> {
     has_liveness: bool,
     /// See [`Options::keeps_requests`].
     keeps_requests: bool,
+    /// See [`Options::poll`].
+    poll: Option<fn()>,
     /// See [`Options::without`].
     without: Vec<SmolStr>,
     /// The bounds of [`Options::bounds`].
@@ -282,19 +287,22 @@ impl<'a> Lowering<'a> {
         name: &SmolStr,
         evaluate: Evaluate<'a>,
     ) -> Result<Self, Vec<Diagnostic>> {
-        let mut lowering = Self::empty(hir, name, evaluate);
-        if !lowering.apply_subject(subject) {
-            assert!(!lowering.diagnostics.is_empty(), "`{name}` has an error and cannot be lowered");
-            return Err(lowering.diagnostics);
-        }
-        lowering.define_special_types();
-        lowering.define_timers();
-        lowering.define_nodes();
-        lowering.check_requirements();
-        if lowering.diagnostics.is_empty() { Ok(lowering) } else { Err(lowering.diagnostics) }
+        Self::empty(hir, name, evaluate).with_nodes(subject)
     }
 
-    /// The same without a system.
+    fn with_nodes(mut self, subject: &'a Subject) -> Result<Self, Vec<Diagnostic>> {
+        if !self.apply_subject(subject) {
+            assert!(!self.diagnostics.is_empty(), "`{}` has an error and cannot be lowered", self.core.name);
+            return Err(self.diagnostics);
+        }
+        self.define_special_types();
+        self.define_timers();
+        self.define_nodes();
+        self.check_requirements();
+        if self.diagnostics.is_empty() { Ok(self) } else { Err(self.diagnostics) }
+    }
+
+    /// Begins a program without a system.
     fn empty(hir: &'a hir::Program, name: &str, evaluate: Evaluate<'a>) -> Self {
         Self {
             hir,
@@ -313,6 +321,7 @@ impl<'a> Lowering<'a> {
             names: FxHashMap::default(),
             has_liveness: false,
             keeps_requests: false,
+            poll: None,
             without: Vec::new(),
             replaced_bounds: Vec::new(),
             time: clocks::TimeInLowering::default(),

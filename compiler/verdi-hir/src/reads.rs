@@ -2,10 +2,12 @@
 
 mod takers;
 
-pub(crate) use takers::takers;
-
-use crate::hir::{Effect, Expr, ExprKind, Handler, Kind, MachineOp, Members, PlaceRoot, Program, StmtKind};
+use crate::elaborate::{defers, may_defer};
+use crate::hir::{
+    Effect, Expr, ExprKind, Handler, Kind, MachineOp, Members, PlaceRoot, Program, StmtKind, System,
+};
 use crate::visit::{self, TreeNode};
+use takers::takers;
 use verdi_core::Span;
 
 /// Whether an input cannot change the state or the timers of any node of a system. `input` is its position among the
@@ -16,11 +18,17 @@ pub fn only_reads(program: &Program, members: &Members, input: u32) -> bool {
     !takers(program, members, input).any(|(_, handler)| changes_state(handler))
 }
 
+/// Whether an input of a machine changes nothing and concerns only its caller, so that it can be repeated or left out of a log.
+pub fn is_read(program: &Program, machine: &System, input: u32) -> bool {
+    let names_others =
+        takers(program, &machine.members, input).any(|(kind, handler)| may_defer(kind, handler));
+    only_reads(program, &machine.members, input) && !(names_others && defers(machine))
+}
+
 /// Whether an input of a system may lead to an output for its sender.
 pub fn may_answer(program: &Program, members: &Members, input: u32) -> bool {
-    takers(program, members, input).any(|(kind, handler)| {
-        uses_caller(handler) || has_plain_output(kind, handler)
-    })
+    takers(program, members, input)
+        .any(|(kind, handler)| uses_caller(handler) || has_plain_output(kind, handler))
 }
 
 /// Whether a handler may answer its caller by name, or keep it for later. A guard can bind the caller to another name.
@@ -99,7 +107,7 @@ fn changes_state(handler: &Handler) -> bool {
             TreeNode::Expr(expr) => matches!(expr.kind, ExprKind::CallProc(..)),
             TreeNode::Place(place) => matches!(place.root, PlaceRoot::Field(_)),
             TreeNode::Stmt(stmt) => matches!(stmt.kind.effect(), Effect::Timer),
-TreeNode::Pattern(_) => false,
+            TreeNode::Pattern(_) => false,
         };
     });
     changes

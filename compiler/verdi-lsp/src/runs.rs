@@ -14,7 +14,7 @@ use verdi_driver::commands::{check_all, test_all};
 use verdi_driver::numbers::amount;
 use verdi_driver::options::{CheckOptions, Layer};
 use verdi_driver::prove::{ProofReport, ProofVerdict, ProveOptions, prove_all};
-use verdi_driver::render::{check_text, progress_text, proofs_text, svg, test_text};
+use verdi_driver::render::{check_text, progress_text, proofs_text, svg, test_text, within};
 use verdi_driver::report::{CheckReport, Row, TestOutcome, Verdict};
 use verdi_driver::walk::path_of_row;
 use verdi_driver::{Reporter, Session};
@@ -167,7 +167,7 @@ fn verdict(report: &CheckReport) -> String {
     }
     match report.rows.iter().find(|row| row.verdict == Verdict::Inconclusive) {
         Some(row) => format!("? {} is undecided after {worlds}", row.property),
-        None => format!("✓ as claimed, {worlds}"),
+        None => format!("✓ as claimed{}, {worlds}", within(report)),
     }
 }
 

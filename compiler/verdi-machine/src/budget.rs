@@ -5,7 +5,7 @@
 //! | work | how |
 //! | --- | --- |
 //! | a search, between two worlds | it reads the budget itself, and leaves room for its tables to grow |
-//! | the steps of one world | [`Budget::spend`] abandons them |
+//! | lowering, and the steps of one world | [`Budget::spend`] abandons them |
 //! | proofs, histories, logs, random runs, and waiting for other hosts | they poll a [`Meter`] |
 
 mod meter;

@@ -5,6 +5,7 @@ use crate::program::{Program, variant_from};
 use anyhow::{Context, bail};
 use serde_json::{Value as Json, json};
 use std::path::PathBuf;
+use verdi_driver::session::Overrides;
 use verdi_driver::walk::{Opening, growth};
 
 /// What all requests share.
@@ -14,8 +15,8 @@ pub(crate) struct Api {
 }
 
 impl Api {
-    pub(crate) fn new(files: Vec<PathBuf>) -> Self {
-        Self { program: Program::new(files), jobs: Jobs::default() }
+    pub(crate) fn new(files: Vec<PathBuf>, overrides: Overrides) -> Self {
+        Self { program: Program::new(files, overrides), jobs: Jobs::default() }
     }
 
     /// The answer to a question; `None` if there is no such question.

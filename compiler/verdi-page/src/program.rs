@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use verdi_diagnostics::render::human;
 use verdi_driver::Session;
 use verdi_driver::fs::Disk;
+use verdi_driver::session::Overrides;
 use verdi_driver::session::stamps::Stamps;
 use verdi_driver::walk::{Opening, Variant, Walkable, opening};
 
@@ -26,12 +27,13 @@ pub(crate) struct Version {
 /// The files of the page, and their last version.
 pub(crate) struct Program {
     files: Vec<PathBuf>,
+    overrides: Overrides,
     version: Mutex<Option<Arc<Version>>>,
 }
 
 impl Program {
-    pub(crate) fn new(files: Vec<PathBuf>) -> Self {
-        Self { files, version: Mutex::new(None) }
+    pub(crate) fn new(files: Vec<PathBuf>, overrides: Overrides) -> Self {
+        Self { files, overrides, version: Mutex::new(None) }
     }
 
     /// The program as its files are now.
@@ -40,7 +42,7 @@ impl Program {
         if let Some(version) = known.as_ref().filter(|version| version.stamps.now() == version.stamps) {
             return Arc::clone(version);
         }
-        let session = Session::load(&Disk, &self.files);
+        let session = Session::load_for(&Disk, &self.files, &self.overrides);
         let version = Arc::new(Version {
             number: known.as_ref().map_or(1, |known| known.number + 1),
             stamps: Stamps::new(&session, &self.files),

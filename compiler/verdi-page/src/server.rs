@@ -13,6 +13,7 @@ use std::sync::Arc;
 use std::thread::JoinHandle;
 use std::time::Duration;
 use tokio::sync::oneshot;
+use verdi_driver::session::Overrides;
 
 /// The port that is tried first, so that addresses stay the same.
 pub const PORT: u16 = 8033;
@@ -35,7 +36,7 @@ impl Page {
     ///
     /// # Errors
     /// The port is taken.
-    pub fn new(files: Vec<PathBuf>, port: Option<u16>) -> anyhow::Result<Self> {
+    pub fn new(files: Vec<PathBuf>, overrides: Overrides, port: Option<u16>) -> anyhow::Result<Self> {
         let listen = |port: u16| TcpListener::bind((Ipv4Addr::LOCALHOST, port));
         let listener = match port {
             Some(port) => listen(port).with_context(|| format!("cannot listen on port {port}"))?,
@@ -49,7 +50,7 @@ impl Page {
             let _entered = runtime.enter();
             tokio::net::TcpListener::from_std(listener)?
         };
-        runtime.spawn(accept(listener, address, Arc::new(Api::new(files))));
+        runtime.spawn(accept(listener, address, Arc::new(Api::new(files, overrides))));
         let (stop, stopped) = oneshot::channel();
         let serve = move || {
             let _ = runtime.block_on(stopped);

@@ -19,7 +19,7 @@ mod statements;
 mod systems;
 mod types;
 
-pub use checks::{CheckDecl, Clause, ClauseKind, TestDecl, TestStep, TestStepKind};
+pub use checks::{CheckDecl, CheckOrigin, Clause, ClauseKind, TestDecl, TestStep, TestStepKind};
 pub use expressions::{
     Arg, Arm, ArmBody, Clauses, CollectionKind, Condition, ElseBranch, Expr, ExprKind, FoldKind,
     QuantifierKind,

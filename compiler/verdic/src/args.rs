@@ -140,7 +140,7 @@ pub(crate) enum Command {
     Drive(Box<DriveArgs>),
     /// Prove invariants for any number of nodes, packets and steps
     Prove(ProveArgs),
-    /// Run a system once, at random or from a script, and draw the run
+    /// Run a system once, at random or from a script, and show the run
     Run(RunArgs),
     /// Generate a Rust crate that runs a system
     Emit(EmitArgs),
@@ -210,13 +210,13 @@ mod tests {
     const ACCEPTED: [(&str, &str); 3] = [
         (
             "ladder",
-            "check bound clocks no-tests engine workers search reduce no-reduce seed runs steps count-all symmetry collapse \
+            "check system bound clocks no-tests engine workers search reduce no-reduce seed runs steps count-all symmetry collapse \
              por symbolic depth max-worlds memory time checkpoint-every faults as history-format history-fail \
              chart layer out format json no-progress junit sarif color ascii width help",
         ),
         (
             "replay",
-            "check under bound clocks no-tests engine workers search simulate swarm no-reduce seed runs steps \
+            "check system under bound clocks no-tests engine workers search simulate swarm no-reduce seed runs steps \
              count-all symmetry symbolic depth max-worlds memory time checkpoint-every faults generic as \
              history-format history-fail chart layer out format json no-progress junit sarif print color ascii \
              width help",

@@ -3,7 +3,6 @@
 //! `verdic simulate` and `verdic torture` run clusters of an emitted program. Two things are judged: the histories of the
 //! clients, against the machine that the system implements, and the events at the nodes, against the model of the system.
 
-use crate::loading::{Purpose, load};
 use anyhow::{Context, anyhow, bail};
 use serde_json::Value as Json;
 use std::fmt;
@@ -15,6 +14,7 @@ use verdi_diagnostics::render::{Style, human_styled};
 use verdi_driver::fs::Disk;
 use verdi_driver::numbers::amount;
 use verdi_driver::report::Exit;
+use verdi_driver::session::Overrides;
 use verdi_driver::{Session, SilentReporter};
 use verdi_logs::conformance::{ConformanceOptions, check_logs, deployed_text};
 use verdi_logs::histories::{
@@ -178,12 +178,12 @@ impl<'a> Judge<'a> {
         runs: &[Run],
         verdicts: &mut [Verdict],
     ) -> anyhow::Result<()> {
-        let session = load(file, Some(system), None, Purpose::GivenRun);
+        let session = Session::load_for(&Disk, &[file.to_path_buf()], &Overrides::deployed(Some(system)));
         let error = |diagnostics: &[Diagnostic]| {
             let what = format!("`{}` has no system `{system}`, which the program runs", file.display());
             self.error(&what, &session, diagnostics)
         };
-        let check = session.checks().next_back().filter(|_| !session.has_errors());
+        let check = session.main_check().ok().filter(|_| !session.has_errors());
         let check = check.ok_or_else(|| error(&session.diagnostics))?;
         let open = runs.iter().zip(verdicts).filter(|(_, verdict)| verdict.exit != Exit::Failed);
         for (run, verdict) in open {

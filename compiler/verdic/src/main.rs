@@ -6,9 +6,9 @@ mod commands;
 mod console;
 mod emitted;
 mod files;
-mod loading;
 mod options;
 mod reporter;
+mod watchdog;
 
 use args::{Args, Command};
 use commands::{

@@ -274,10 +274,7 @@ fn the_ladder_says_which_network_breaks_what() {
     assert_eq!(ladder.rows()[0].weakest(), Some(3));
     assert_eq!(found.report.exit(), Exit::AsExpected);
     let text = ladder_text(ladder, &Style::PLAIN);
-    assert!(
-        text.contains("mutual_exclusion: safe under sync, async, flaky; broken from busy on, in 10 steps"),
-        "{text}"
-    );
+    assert!(text.contains("drop <= 1 under flaky; broken from busy on, in 10 steps"), "{text}");
     insta::assert_snapshot!("ladder", text);
     // The printed command finds the same.
     let rows = ladder.rows();

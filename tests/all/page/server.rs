@@ -5,6 +5,7 @@ use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::path::PathBuf;
 use std::time::Duration;
+use verdi_driver::session::Overrides;
 use verdi_page::Page;
 
 fn example(name: &str) -> PathBuf {
@@ -36,7 +37,7 @@ fn ask(page: &Page, name: &str, question: &Value) -> Result<Value, String> {
 }
 
 fn page(files: Vec<PathBuf>) -> Page {
-    Page::new(files, Some(0)).expect("there is a free port")
+    Page::new(files, Overrides::default(), Some(0)).expect("there is a free port")
 }
 
 /// Runs a job to its end, and returns what it found.

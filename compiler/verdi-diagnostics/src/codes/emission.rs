@@ -28,4 +28,13 @@ check says `violates` about the system that was written.
 
 Name the system that you want to deploy: `verdic emit store.verdi --system 'Store(fixed: true)'`. A system that
 is named in this way gets no warning."#;
+    V0764 "no check covers the faults of a deployment" r#"An emitted program runs on a real network: packets are lost or arrive twice,
+timers fire, and nodes crash. That is the network `crash`. No check of the emitted system allows the faults that the
+warning names, so nothing shows that the system tolerates them. The crate is written all the same.
+
+Run the command below the warning. If it finds a violation, `verdic check --ladder` may suggest a transformer. The warning
+goes away once the file has a check of the system with these faults.
+
+A check counts if it allows inputs, claims no violation, and its system differs from the emitted one only in arguments
+of type `int`. Each invariant of these checks must be claimed with each fault. `verdic emit` does not run the checks."#;
 }

@@ -1,11 +1,14 @@
 //! Lowering: from a check and the options of a run to a program that can be searched.
 
 use crate::internal::assert_verified;
+use crate::limits::stopped_by;
 use crate::notes::Note;
 use crate::options::{BoundFlag, CheckOptions};
+use crate::results::{CheckReport, Row, Verdict};
 use crate::session::{Session, constants::evaluate};
 use verdi_diagnostics::Diagnostic;
 use verdi_hir::{hir, lower};
+use verdi_machine::{Budget, Exhausted};
 
 /// A lowered check.
 #[derive(Debug)]
@@ -18,7 +21,7 @@ pub struct Prepared {
     pub notes: Vec<Note>,
 }
 
-/// Lowers a check.
+/// Lowers a check. Within [`Budget::spend`], it keeps to that budget.
 ///
 /// # Errors
 /// What is wrong with its arguments, bounds and domains.
@@ -28,7 +31,7 @@ pub fn prepare(
     options: &lower::Options,
 ) -> Result<Prepared, Vec<Diagnostic>> {
     let network = options.network.map(|network| network_for(session, check, network));
-    let options = lower::Options { network, ..options.clone() };
+    let options = lower::Options { network, poll: Some(Budget::poll_spending), ..options.clone() };
     let mut lowered = lower::lower_check(&session.program, check, &options, &evaluate)?;
     let mut notes: Vec<Note> = lowered.notes.drain(..).map(Note::Lowering).collect();
     if let Some(from) = &check.from {
@@ -37,6 +40,21 @@ pub fn prepare(
     let network = options.network.or(check.network).map(|id| session.program.networks[id].name.to_string());
     assert_verified(&lowered.program);
     Ok(Prepared { lowered, network: network.unwrap_or_default(), notes })
+}
+
+/// The report of a check whose lowering has reached a limit.
+pub(crate) fn abandoned(
+    session: &Session,
+    check: &hir::Check,
+    options: &CheckOptions,
+    limit: Exhausted,
+) -> CheckReport {
+    let own_network = check.network.map(|id| session.program.networks[id].name.as_str());
+    let network = options.under.as_deref().or(own_network).unwrap_or_default();
+
+    let reason = Some(format!("compiling the check {}", stopped_by(limit)));
+    let row = Row { reason, ..Row::of_whole("check", check, Verdict::Inconclusive) };
+    CheckReport { rows: vec![row], ..CheckReport::new(check, session.file_of(check.span), network, options) }
 }
 
 /// How `--under`, `--bound`, `--clocks` and `--depth` change the lowering of a check.
@@ -76,12 +94,14 @@ pub(crate) fn bound_options(options: &CheckOptions) -> lower::Options {
 
 /// The network of a name.
 pub(crate) fn find_network(session: &Session, name: &str) -> Result<hir::NetworkId, String> {
+    let name = name.split_whitespace().collect::<Vec<_>>().join(" ");
+    let name = name.strip_suffix("()").unwrap_or(&name);
     let networks = &session.program.networks;
     let usable = || networks.iter().filter(|(_, network)| !network.needs_arguments);
     let found = usable().find(|(_, network)| network.name == name).map(|(id, _)| id);
     found.ok_or_else(|| {
         let names: Vec<_> = usable().map(|(_, network)| network.name.as_str()).collect();
-        if name.contains('(') || networks.values().any(|network| network.name == name) {
+        if networks.values().any(|network| network.name == name) {
             return format!(
                 "a network with arguments must be written as in a check; the networks are {}",
                 names.join(", ")

@@ -2,6 +2,7 @@
 
 mod file;
 
+pub(crate) use file::add_overrides;
 pub use file::{TraceFile, test_trace_file, trace_file};
 
 use super::evidence::trace_for;
@@ -45,14 +46,11 @@ pub fn find_traced_check<'a>(
     options: &CheckOptions,
 ) -> anyhow::Result<TracedCheck<'a>> {
     let file = TraceFile::parse(text)?;
-    let mut options = options.clone();
-    options.check = options.check.or_else(|| file.check.clone());
-    options.under = options.under.or_else(|| file.under.clone());
-    options.clocks = options.clocks.or(file.clocks);
-    options.depth = options.depth.or(file.depth);
-    if options.bounds.is_empty() {
-        options.bounds.clone_from(&file.bounds);
+    let options = file.completed(options);
+    if file.is_implicit {
+        return Ok(TracedCheck { file, check: session.main_check()?, options });
     }
+
     let checks = select_checks(session, options.check.as_deref())?;
     match checks.as_slice() {
         [check] => Ok(TracedCheck { file, check, options }),

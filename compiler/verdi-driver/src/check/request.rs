@@ -80,6 +80,7 @@ impl Request {
         let CheckOptions {
             check: _,
             generic: _,
+            system: _,
             under: _,
             clocks: _,
             tests: _,

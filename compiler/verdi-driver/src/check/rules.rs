@@ -1,7 +1,7 @@
-//! What the bounds on the rules of a network are called, and what they do to time.
+//! Which faults the rules of a network are, what their bounds are called, and what these do to time.
 
 use smol_str::{SmolStr, format_smolstr};
-use verdi_core::{Bound, Fire, Program};
+use verdi_core::{Bound, Fire, Program, RuleAction, RuleId, StmtKind};
 
 /// The name by which `--bound` replaces a bound, such as `drop` or `crash Db`.
 pub(crate) fn bound_name(program: &Program, bound: &Bound) -> SmolStr {
@@ -15,4 +15,49 @@ pub(super) fn limit_that_waits_for(program: &Program, bound: &Bound) -> Option<&
     let late = clocks.late.is_some() && program.fires(bound.rule, |it| matches!(it, Fire::Timeout { .. }));
     let delay = clocks.delay.is_some() && program.fires(bound.rule, |it| matches!(it, Fire::Deliver(_)));
     late.then_some("late").or(delay.then_some("delay"))
+}
+
+/// Whether a rule fires timers, and the program has some.
+pub(crate) fn fires_timers(program: &Program, rule: RuleId) -> bool {
+    program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. }))
+        && program.timers.iter().any(|timer| !verdi_core::is_hidden(&timer.name))
+}
+
+/// A fault that a deployed system has to tolerate.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum NetworkFault {
+    Drop,
+    Duplicate,
+    Crash,
+    Timeout,
+}
+
+impl NetworkFault {
+    /// The fault that a rule causes, judged by what it does and not by its name.
+    pub(crate) fn of(program: &Program, rule: RuleId) -> Option<Self> {
+        if program.fires(rule, |fire| matches!(fire, Fire::Crash(_))) {
+            return Some(Self::Crash);
+        }
+        if fires_timers(program, rule) && !program.is_resume(rule) {
+            return Some(Self::Timeout);
+        }
+
+        let body = &program.functions[program.network.rules[rule].body].body;
+        let adds = body.walk().any(|stmt| matches!(stmt.kind, StmtKind::Rule(RuleAction::AddPacket(_))));
+        let removes =
+            body.walk().any(|stmt| matches!(stmt.kind, StmtKind::Rule(RuleAction::RemovePacket(_))));
+        let delivers = program.fires(rule, |fire| matches!(fire, Fire::Deliver(_)));
+        let draws_packet =
+            program.network.rules[rule].binders.iter().any(|it| it.ty == program.special.packet);
+        match (removes, adds || delivers) {
+            (true, false) => Some(Self::Drop),
+            (false, true) if draws_packet => Some(Self::Duplicate),
+            _ => None,
+        }
+    }
+}
+
+/// Whether a rule gives inputs to nodes.
+pub(crate) fn gives_inputs(program: &Program, rule: RuleId) -> bool {
+    program.fires(rule, |fire| matches!(fire, Fire::Input { .. }))
 }

@@ -81,6 +81,7 @@ fn draws(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic> {
     let counted = collector.points.draws.iter().zip(&collector.draws);
     let empty = counted.filter(|(_, (tally, drawn))| tally.is_known() && tally.ran > Some(0) && *drawn == 0);
     empty
+        .filter(|(point, _)| !session.is_library(point.source.file))
         .map(|(point, _)| {
             let source = one_line(session, point.source);
             let (message, label) = match point.kind {

@@ -1,14 +1,16 @@
 //! Runs of the model as tests of the emitted crate.
 
-use super::{is_same_system, script};
+use super::{applied, is_same_system, script};
 use crate::Error;
-use crate::check::replay::find_traced_check;
+use crate::check::replay::{TraceFile, find_traced_check};
 use crate::options::CheckOptions;
 use crate::session::Session;
 use crate::trace::values::emitted::EXTERNAL;
 use anyhow::anyhow;
+use smol_str::SmolStr;
 use std::fmt::Write;
-use verdi_diagnostics::render::printable;
+use verdi_core::Value;
+use verdi_diagnostics::render::{human, printable};
 use verdi_hir::hir;
 
 /// The maximum length of a test's name, in characters.
@@ -52,13 +54,30 @@ impl Regression {
     /// # Errors
     /// The trace cannot be read or replayed, or is about another system.
     pub fn of_trace(session: &Session, check: &hir::Check, text: &str) -> Result<Self, Error> {
-        let traced = find_traced_check(session, text, &CheckOptions::default())?;
-        let (wanted, found) = (&check.subject_text, &traced.check.subject_text);
-        if !is_same_system(session, (&check.subject, wanted), (&traced.check.subject, found))? {
+        let options = CheckOptions::default();
+        let file = TraceFile::parse(text)?;
+        let replaying = session.reload(&file.overrides(&options));
+        if let Some(error) = replaying.diagnostics.iter().find(|it| it.is_error()) {
+            return Err(anyhow!("the system of the trace does not fit its check: {}", error.message).into());
+        }
+
+        let traced = find_traced_check(&replaying, text, &options)?;
+        if identity(session, check) != identity(&replaying, traced.check) {
+            let (wanted, found) = (&check.subject_text, &traced.check.subject_text);
             return Err(anyhow!("the trace is from {found}, but the program is from {wanted}").into());
         }
-        Ok(Self { title: traced.check.title.to_string(), script: script::of_trace(session, &traced)? })
+
+        // Diagnostics refer to the files of their own session.
+        let script = script::of_trace(&replaying, &traced)
+            .or_else(|error| Err(anyhow!(human(&replaying.files, &error.into_diagnostics()?, false))))?;
+        Ok(Self { title: traced.check.title.to_string(), script })
     }
+}
+
+/// The name of a check's system, with its transformers, and the values of its arguments. Both are the same in every session.
+fn identity(session: &Session, check: &hir::Check) -> Option<(SmolStr, Vec<Value>)> {
+    let applied = applied(session, &check.subject, &check.subject_text).ok()?;
+    Some((session.program.systems[applied.system].name.clone(), applied.params))
 }
 
 /// The files of a test target: paths within the crate, and texts. Empty if there are no runs.

@@ -1,9 +1,9 @@
 //! Which bounds the ladder sets, so that a rung tries each of its faults and its search ends.
 
-use crate::check::rules::bound_name;
+use crate::check::rules::{bound_name, fires_timers};
 use crate::options::BoundFlag;
 use smol_str::SmolStr;
-use verdi_core::{Fairness, Fire, Program, RuleId};
+use verdi_core::{Fairness, Fire, Program};
 
 /// The names of the bounds that the ladder sets under the network of a rung.
 #[derive(Debug, Default)]
@@ -63,10 +63,4 @@ impl FaultBounds {
         }
         found
     }
-}
-
-/// Whether a rule fires timers, and the program has some.
-fn fires_timers(program: &Program, rule: RuleId) -> bool {
-    program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. }))
-        && program.timers.iter().any(|timer| !verdi_core::is_hidden(&timer.name))
 }

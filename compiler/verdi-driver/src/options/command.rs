@@ -12,6 +12,7 @@ impl CheckOptions {
         let Self {
             check: _,
             generic,
+            system,
             under,
             bounds,
             clocks,
@@ -52,6 +53,7 @@ impl CheckOptions {
                 line.flag("check", Some(quote(check)));
             }
         }
+        line.flag("system", system.as_deref().map(quote));
         line.flag("under", under.as_deref().map(quote));
         bounds.iter().for_each(|bound| line.flag("bound", Some(quote(&bound.to_string()))));
         line.flag("clocks", *clocks);
@@ -99,7 +101,7 @@ impl CommandLine {
     /// Adds a flag if it has a value.
     fn flag(&mut self, name: &str, value: Option<impl Display>) {
         if let Some(value) = value {
-            self.word(&format!("--{name} {value}"));
+            self.word(&flag_text(name, &value.to_string()));
         }
     }
 
@@ -107,6 +109,12 @@ impl CommandLine {
     fn changed<T: ValueEnum + Default + PartialEq>(&mut self, name: &str, value: T) {
         self.flag(name, Some(flag_value(&value)).filter(|_| value != T::default()));
     }
+}
+
+/// A flag with a value that is quoted already. A value that begins with `-` would be read as another flag if it stood alone.
+pub fn flag_text(name: &str, value: &str) -> String {
+    let looks_like_flag = value.trim_start_matches(['"', '\'', '$']).starts_with('-');
+    format!("--{name}{}{value}", if looks_like_flag { '=' } else { ' ' })
 }
 
 /// A word as a shell reads it.
@@ -137,7 +145,7 @@ mod tests {
 
     #[test]
     fn a_command_yields_the_options_that_it_was_made_of() {
-        let flags = "--check c --under busy --bound drop=1 --clocks skew=2s --depth 9 --symmetry auto --collapse drops --por auto \
+        let flags = "--check c --system S --under busy --bound drop=1 --clocks skew=2s --depth 9 --symmetry auto --collapse drops --por auto \
                      --engine interp --simulate=pct:5 --steps 7 --runs 8 --max-worlds 6 --memory 5 --disk d --time 1.5 --seed 3";
         let options = parsed(&flags.split_whitespace().collect::<Vec<_>>());
         assert_eq!(options.command("a.verdi", "c"), format!("verdic check a.verdi {flags}"));
@@ -152,6 +160,11 @@ mod tests {
         };
         let command = options.command("a.verdi", "c");
         assert_eq!(command, "verdic check a.verdi --check c --simulate=pct:5 --runs 9 --seed 0");
+    }
+
+    #[test]
+    fn a_title_is_not_taken_for_a_flag() {
+        assert_eq!(CheckOptions::default().command("a", "-1 jobs"), "verdic check a --check=\"-1 jobs\"");
     }
 
     #[test]

@@ -136,7 +136,8 @@ fn search_instance(
     let mut request = Request::new(&options, &watch).for_check(&check);
     request.base.budget.until = watch.budget().until;
     request.base.budget.interrupt = Arc::clone(&watch.budget().interrupt);
-    let (report, _) = check::run(session, &check, &lowering, &request, &options, &mut watch).ok()?;
+    let prepared = check::prepare::prepare(session, &check, &lowering).ok()?;
+    let (report, _) = check::run(session, &check, prepared, &request, &options, &mut watch).ok()?;
     Some(report)
 }
 

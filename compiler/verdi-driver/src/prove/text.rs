@@ -2,9 +2,7 @@
 
 use super::NamedArguments;
 use crate::session::Session;
-use crate::session::fs::{Disk, FileSystem};
-use std::io;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use verdi_core::{FileId, Micros, Span};
 use verdi_hir::hir::{self, Expr, ExprKind, SystemId};
 use verdi_prove::Arguments;
@@ -15,28 +13,6 @@ pub(super) struct SystemText {
     pub(super) file: FileId,
     /// The position of its closing brace.
     pub(super) end: usize,
-}
-
-/// The files of a session. The disk may have changed since, or lack what an editor has.
-pub(super) struct SessionFiles<'s> {
-    pub(super) session: &'s Session,
-    /// One of them, with another text.
-    pub(super) changed: Option<(PathBuf, String)>,
-}
-
-impl FileSystem for SessionFiles<'_> {
-    fn read(&self, path: &Path) -> io::Result<Vec<u8>> {
-        let (files, path) = (&self.session.files, self.canonical(path));
-        if let Some((_, text)) = self.changed.as_ref().filter(|it| path == self.canonical(&it.0)) {
-            return Ok(text.clone().into_bytes());
-        }
-        let file = files.ids().find(|file| self.canonical(Path::new(files.name(*file))) == path);
-        file.map(|file| files.text(file).into()).ok_or_else(|| io::ErrorKind::NotFound.into())
-    }
-
-    fn canonical(&self, path: &Path) -> PathBuf {
-        Disk.canonical(path)
-    }
 }
 
 impl SystemText {
@@ -73,8 +49,7 @@ impl SystemText {
     pub(super) fn reload(&self, session: &Session, added: &[String]) -> Option<hir::Program> {
         let text = self.with(session.files.text(self.file), added);
         let path = PathBuf::from(session.files.name(self.file));
-        let paths: Vec<PathBuf> = session.roots.iter().map(|file| session.files.name(*file).into()).collect();
-        let changed = Session::load(&SessionFiles { session, changed: Some((path, text)) }, &paths);
+        let changed = session.reload_edited(path, text);
         let (items, members) = declarations(session);
         (!changed.has_errors() && declarations(&changed) == (items, members + added.len()))
             .then_some(changed.program)

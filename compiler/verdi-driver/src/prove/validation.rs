@@ -2,11 +2,11 @@
 
 use super::instances::GRACE;
 use super::subject::Target;
-use super::text::SessionFiles;
 use super::watch::Watch;
 use super::{ProofReport, ProofRow};
 use crate::check::generic::around_sample;
 use crate::session::Session;
+use crate::session::reload::SessionFiles;
 use verdi_core::Span;
 use verdi_hir::hir::{Check, TransformerId};
 use verdi_prove::{Arguments, Branches, Claimed, Invalid, Time, Translation, validate};

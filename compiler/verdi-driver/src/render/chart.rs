@@ -10,7 +10,6 @@ use super::trace_text::shown_line;
 use crate::numbers::amount;
 use crate::trace::{Act, Call, Event, Packet, Row, Step, Trace, shorten};
 use std::collections::BTreeSet;
-use std::ops::Range;
 use verdi_diagnostics::render::{Paint, Style, clip, printable, width, wrap};
 
 /// The range of the distance between lanes, in columns.
@@ -70,57 +69,6 @@ fn no_room(trace: &Trace, style: &Style) -> String {
         amount(count as u64, "node"),
         style.width
     )
-}
-
-/// A chart that is drawn while its run continues. The width of the lanes is chosen before the labels are known.
-pub struct LiveChart {
-    style: Style,
-    layout: Option<Layout>,
-    drawn: usize,
-}
-
-impl LiveChart {
-    /// The width that is reserved for labels.
-    const LABEL: usize = 14;
-
-    /// Starts the chart of a run with at most `steps_max` steps. Also returns its first rows.
-    pub fn new(trace: &Trace, steps_max: usize, style: &Style) -> (Self, String) {
-        let all: Vec<usize> = (0..trace.nodes.len()).collect();
-        let digits = steps_max.to_string().len();
-        // The row of a call has two numbers.
-        let digits = if trace.has_threads.is_empty() { digits } else { 2 * digits + 1 };
-        let layout = Layout::new(all, digits, Self::LABEL.max(longest_label(trace)), style);
-        let mut live = Self { style: *style, layout, drawn: 0 };
-        let header = live.draw(trace, |chart| chart.header()).unwrap_or_else(|| no_room(trace, style));
-        let rows = live.rows(trace);
-        (live, header + &rows)
-    }
-
-    /// The rows for the steps since the last call. A request is held back, because its answer may share its row.
-    pub fn rows(&mut self, trace: &Trace) -> String {
-        let held_back = usize::from(trace.steps.last().is_some_and(|step| step.request().is_some()));
-        self.rows_of(trace, self.drawn..trace.steps.len() - held_back)
-    }
-
-    fn rows_of(&mut self, trace: &Trace, positions: Range<usize>) -> String {
-        self.drawn = positions.end;
-        self.draw(trace, |chart| chart.rows(&trace.rows_of(positions))).unwrap_or_default()
-    }
-
-    /// What follows the last row.
-    pub fn footer(mut self, trace: &Trace) -> String {
-        let rest = self.rows_of(trace, self.drawn..trace.steps.len());
-        rest + &self.draw(trace, |chart| chart.footer()).unwrap_or_default()
-    }
-
-    fn draw(&mut self, trace: &Trace, draw: impl FnOnce(&mut Chart<'_>) -> String) -> Option<String> {
-        let symbols = Symbols::new(self.style.ascii);
-        let layout = self.layout.take()?;
-        let mut chart = Chart { trace, style: self.style, symbols, layout, has_numbers: true };
-        let drawn = draw(&mut chart);
-        self.layout = Some(chart.layout);
-        Some(drawn)
-    }
 }
 
 impl Layout {

@@ -1,5 +1,6 @@
 //! Unexpected results as findings for SARIF.
 
+use super::verdict::verdict_text;
 use crate::report::{Cell, Ladder, LadderRow, Report, TestOutcome, Verdict};
 use crate::trace::Trace;
 use verdi_diagnostics::Severity;
@@ -23,7 +24,7 @@ pub fn findings(report: &Report) -> Vec<Finding> {
                 message: format!(
                     "{}: {} in check \"{}\"{reason}; again: {}",
                     row.property,
-                    row.verdict.name(),
+                    verdict_text(row, check),
                     check.name,
                     check.again
                 ),

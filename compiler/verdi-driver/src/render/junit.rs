@@ -1,6 +1,7 @@
 //! Results as JUnit XML, with a suite for each file and a case for each property and test.
 
 use super::trace_text::trace_text;
+use super::verdict::verdict_text;
 use crate::report::{CheckReport, Report, Row, TestOutcome, TestReport, Verdict};
 use std::fmt::Write;
 use std::time::Duration;
@@ -103,8 +104,8 @@ fn property_case(check: &CheckReport, row: &Row) -> Case {
     let outcome = match (row.expected, row.verdict) {
         (_, Verdict::Inconclusive) => undecided(row),
         (true, _) => Outcome::Passed,
-        (false, verdict) => Outcome::Failed {
-            message: format!("{}: {}", row.property, verdict.name()),
+        (false, _) => Outcome::Failed {
+            message: format!("{}: {}", row.property, verdict_text(row, check)),
             text: evidence(check, row),
         },
     };
@@ -116,7 +117,7 @@ fn ladder_case(run: &CheckReport, row: &Row) -> Case {
     let outcome = match row.verdict {
         Verdict::Inconclusive => undecided(row),
         Verdict::Violated | Verdict::Unreached | Verdict::Confirmed | Verdict::Differs => {
-            Outcome::Skipped { message: row.verdict.name().to_owned(), text: evidence(run, row) }
+            Outcome::Skipped { message: verdict_text(row, run), text: evidence(run, row) }
         }
         Verdict::Proved
         | Verdict::Exhaustive

@@ -2,7 +2,8 @@
 
 use super::lines::{indented, wrap_painted};
 use super::trace_text::shown_line;
-use crate::ladder::RUNGS;
+use super::verdict::verdict_text;
+use crate::ladder::{RUNGS, Repair};
 use crate::notes::texts;
 use crate::numbers::amount;
 use crate::report::{Cell, Ladder, LadderRow, Limit, Strain, Tolerance, Verdict};
@@ -24,13 +25,52 @@ pub fn ladder_text(ladder: &Ladder, style: &Style) -> String {
     } else {
         table(&mut out, &rows, style);
     }
-    let findings = rows.iter().filter(|row| !row.cells.is_empty()).map(|row| finding(ladder, row));
-    for line in remarks(ladder).into_iter().chain(findings).chain(texts(&ladder.notes)) {
+    for line in sentences(ladder) {
         out.push_str(&indented(&wrap(&shown_line(&line, style), style.width.saturating_sub(6)), 2, 4));
     }
     out.push_str(&commands(ladder, style));
+    for repair in &ladder.repairs {
+        out.push('\n');
+        out.push_str(&indented(
+            &wrap(&shown_line(&repair_text(repair), style), style.width.saturating_sub(6)),
+            2,
+            4,
+        ));
+        out.push_str(&format!("  {} {}\n", style.paint(Paint::Faint, "try:"), repair.trial.again));
+    }
     out.push_str(&tolerances_text(&ladder.tolerances, style));
     out
+}
+
+/// What follows the table: the bounds of the ladder, a sentence for each property, and the notes.
+fn sentences(ladder: &Ladder) -> Vec<String> {
+    let rows = ladder.rows();
+    let findings = rows.iter().filter(|row| !row.cells.is_empty()).map(|row| finding(ladder, row));
+    remarks(ladder).into_iter().chain(findings).chain(texts(&ladder.notes)).collect()
+}
+
+fn repair_text(Repair { transformer, trial, lacks_proof }: &Repair) -> String {
+    let verdicts: Vec<String> =
+        trial.rows.iter().map(|row| format!("{}: {}", row.property, verdict_text(row, trial))).collect();
+    let mut text =
+        format!("with the transformer `{transformer}` under {}, {}", trial.network, verdicts.join("; "));
+
+    if trial.rows.iter().any(|row| !row.expected) {
+        text.push_str("; the check says `violates`, so it fails until you write `holds`");
+    }
+    if *lacks_proof {
+        text.push_str("; the proof that the check asks for was not tried");
+    }
+    text
+}
+
+fn repair_json(Repair { transformer, trial, .. }: &Repair) -> Json {
+    json!({
+        "transformer": transformer,
+        "network": trial.network,
+        "properties": trial.rows.iter().map(|row| &row.property).collect::<Vec<_>>(),
+        "again": trial.again,
+    })
 }
 
 /// For each property, a line for each strain, with the command that repeats its violation.
@@ -183,16 +223,18 @@ fn finding(ladder: &Ladder, row: &LadderRow<'_>) -> String {
     let with = |verdicts: &[Verdict]| {
         Vec::from_iter(row.cells.iter().copied().filter(|cell| verdicts.contains(&cell.row.verdict)))
     };
-    let under = |verdicts: &[Verdict]| {
-        let cells = with(verdicts);
-        (!cells.is_empty()).then(|| format!("under {}", networks(&cells)))
-    };
     let without = alternatives(ladder.untried.iter()).map(|names| format!(", without {names}"));
     let without = without.unwrap_or_default();
-    let safe = under(&[Verdict::Proved, Verdict::Exhaustive, Verdict::Bounded]);
-    let mut parts = Vec::from_iter(safe.map(|under| format!("safe {under}{without}")));
-    parts.extend(under(&[Verdict::Reached]).map(|under| format!("reached {under}")));
-    parts.extend(under(&[Verdict::Unreached]).map(|under| format!("not reached {under}{without}")));
+
+    let mut parts = Vec::new();
+    let words = |cell: &Cell<'_>| verdict_text(cell.row, cell.run);
+    let unbroken =
+        with(&[Verdict::Proved, Verdict::Exhaustive, Verdict::Bounded, Verdict::Reached, Verdict::Unreached]);
+    for cells in unbroken.chunk_by(|one, next| words(one) == words(next)) {
+        let without = if cells[0].row.verdict == Verdict::Reached { "" } else { &without };
+        parts.push(format!("{} under {}{without}", words(&cells[0]), networks(cells)));
+    }
+
     if let Some(at) = row.weakest() {
         // Some liveness properties hold only under the later networks, which have timeouts.
         let broken = with(&[Verdict::Violated]);
@@ -240,6 +282,11 @@ fn remarks(ladder: &Ladder) -> Vec<String> {
     let limits = limits.filter(|it| matches!(it, Limit::Packets(_) | Limit::Depth(_) | Limit::Constraint));
     let limits: IndexSet<String> = limits.map(Limit::to_string).collect();
     out.extend(alternatives(limits.iter()).map(|limits| format!("faults beyond {limits} were not tried")));
+    let assumptions: IndexSet<&str> =
+        ladder.runs.iter().flat_map(|run| &run.assumptions).map(String::as_str).collect();
+    if !assumptions.is_empty() {
+        out.push(format!("time: {}", Vec::from_iter(assumptions).join(", ")));
+    }
     out.extend(ladder.has_refinement.then(|| "the ladder does not check `refines`".to_owned()));
     out
 }
@@ -257,6 +304,8 @@ pub fn ladder_json(ladder: &Ladder) -> Json {
                     json!({
                         "network": cell.run.network,
                         "verdict": cell.row.verdict.name(),
+                        "summary": verdict_text(cell.row, cell.run),
+                        "limits": cell.run.limits.iter().map(Limit::to_string).collect::<Vec<_>>(),
                         "steps": cell.steps(),
                         "distinct": super::count_json(cell.run.work.distinct),
                         "again": cell.run.again,
@@ -267,7 +316,10 @@ pub fn ladder_json(ladder: &Ladder) -> Json {
             json!({ "property": row.property, "weakest": weakest, "cells": cells })
         })
         .collect();
-    let notes = [remarks(ladder), texts(&ladder.notes)].concat();
+    let mut notes = sentences(ladder);
+    notes.extend(
+        ladder.repairs.iter().map(|repair| format!("{}; try: {}", repair_text(repair), repair.trial.again)),
+    );
     let raised: Vec<&String> = ladder.raised.iter().collect();
     let untried: Vec<&String> = ladder.untried.iter().collect();
     let mut value = json!({
@@ -280,6 +332,7 @@ pub fn ladder_json(ladder: &Ladder) -> Json {
         "untried": untried,
         "notes": notes,
         "properties": rows,
+        "repairs": ladder.repairs.iter().map(repair_json).collect::<Vec<_>>(),
     });
     if !ladder.tolerances.is_empty() {
         value["tolerances"] = ladder.tolerances.iter().map(tolerance_json).collect();

@@ -3,6 +3,8 @@
 use super::count_json;
 use super::coverage_json::coverage_json;
 use super::ladder::ladder_json;
+use super::verdict::verdict_text;
+use crate::check::replay::add_overrides;
 use crate::options::{BoundFlag, flag_value};
 use crate::report::{CheckReport, Exit, Report, Row, TestOutcome, TestReport};
 use crate::trace::{Layer, Trace, ending_json, packet_json, steps_json, view_json};
@@ -39,6 +41,7 @@ fn row_json(files: &Files, check: &CheckReport, row: &Row) -> Json {
     let mut value = json!({
         "name": check.name,
         "verdict": row.verdict.name(),
+        "summary": verdict_text(row, check),
         "expected": row.expected,
         "property": row.property,
         "states": if row.expect == Expect::Holds { "holds" } else { "violates" },
@@ -65,9 +68,7 @@ fn row_json(files: &Files, check: &CheckReport, row: &Row) -> Json {
     if !check.assumptions.is_empty() {
         value["assumptions"] = check.assumptions.clone().into();
     }
-    if let Some(clocks) = check.options.clocks {
-        value["clocks"] = clocks.to_string().into();
-    }
+    add_overrides(&mut value, check);
     if let Some(trace) = &row.trace {
         add_run(&mut value, trace, check.options.layer);
     }

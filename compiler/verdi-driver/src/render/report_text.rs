@@ -3,11 +3,12 @@
 use super::chart::chart;
 use super::lines::{indented, wrap_painted};
 use super::trace_text::{shown_line, trace_text};
+use super::verdict::verdict_text;
 use crate::numbers::amount;
 use crate::options::SearchOrder;
-use crate::report::{CheckReport, Limit, Report, Row, TestOutcome, TestReport, Verdict, Work};
+use crate::report::{CheckReport, Report, Row, TestOutcome, TestReport, Verdict, Work};
 use std::time::Duration;
-use verdi_core::{Expect, PropertyKind};
+use verdi_core::Expect;
 use verdi_diagnostics::Files;
 use verdi_diagnostics::render::{Paint, Style, printable, width, wrap};
 
@@ -112,43 +113,19 @@ fn row_text(out: &mut String, report: &CheckReport, row: &Row, longest: usize, s
 
 /// What the verdict means for the claim of the check.
 fn meaning(row: &Row, report: &CheckReport) -> Option<String> {
-    // The assumptions name the slips.
-    let is_named = |limit: &Limit| matches!(limit, Limit::Bound { is_on_slips: true, .. });
-    let limits = Limit::list(report.limits.iter().filter(|limit| !is_named(limit)));
-    let within = || if limits.is_empty() { String::new() } else { format!(" within {limits}") };
-    Some(match (row.verdict, row.expect, row.expected) {
-        (Verdict::Inconclusive, ..) | (Verdict::Reached, _, true) => return None,
-        (Verdict::Confirmed | Verdict::Agrees | Verdict::Differs, ..) => return None,
-        (_, _, _) if row.kind.is_none() => return None,
-        (Verdict::Proved, ..) => "holds for any number of nodes".into(),
-        (Verdict::Violated, _, true) => "as expected".into(),
-        (Verdict::Violated, _, false) => "but the check claims that it holds".into(),
-        (Verdict::Reached, _, false) => "but the check claims that it is never reached".into(),
-        (Verdict::Unreached, ..) => "no world satisfies it, but the check claims that one does".into(),
-        (Verdict::Exhaustive, Expect::Holds, _) if row.kind.is_some_and(PropertyKind::is_live) => {
-            "holds on every fair run".into()
+    row.kind?;
+    let found = verdict_text(row, report);
+    Some(match (row.verdict, row.expected) {
+        (Verdict::Inconclusive | Verdict::Confirmed | Verdict::Agrees | Verdict::Differs, _)
+        | (Verdict::Reached, true) => return None,
+        (Verdict::Violated, true) => "as expected".into(),
+        (Verdict::Violated, false) => "but the check claims that it holds".into(),
+        (Verdict::Reached, false) => "but the check claims that it is never reached".into(),
+        (Verdict::Unreached, _) => format!("{found}, but the check claims that one does"),
+        (Verdict::Exhaustive | Verdict::Bounded, _) if row.expect == Expect::Violates => {
+            format!("{found}, but the check claims that it is violated")
         }
-        (Verdict::Bounded, Expect::Holds, _) if row.kind.is_some_and(PropertyKind::is_live) => {
-            format!("holds on every fair run{}", within())
-        }
-        (Verdict::Bounded, Expect::Holds, _) if row.kind == Some(PropertyKind::NoFault) => {
-            format!("no runtime error{}", within())
-        }
-        (Verdict::Exhaustive, Expect::Holds, _) if row.kind == Some(PropertyKind::NoFault) => {
-            "no runtime error in any reachable world".into()
-        }
-        (Verdict::Bounded, Expect::Holds, _) => format!("holds{}", within()),
-        (Verdict::Exhaustive, Expect::Holds, _) => "holds in every reachable world".into(),
-        (Verdict::Sampled, ..) if matches!(report.options.search, SearchOrder::Swarm(_)) => {
-            "holds in every world that the bitstate searches visited".into()
-        }
-        (Verdict::Sampled, ..) => "holds in every world that the random runs visited".into(),
-        (Verdict::Bounded, Expect::Violates, _) => {
-            format!("holds{}, but the check claims that it is violated", within())
-        }
-        (Verdict::Exhaustive, Expect::Violates, _) => {
-            "holds, but the check claims that it is violated".into()
-        }
+        (Verdict::Proved | Verdict::Exhaustive | Verdict::Bounded | Verdict::Sampled, _) => found,
     })
 }
 

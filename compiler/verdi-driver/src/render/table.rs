@@ -2,9 +2,10 @@
 
 use super::lines::{indented, wrap_painted};
 use super::report_text::{check_text, heading, shows_trace, sign};
+use super::verdict::within;
 use crate::notes::Note;
 use crate::numbers::grouped;
-use crate::report::{CheckReport, Limit, Verdict};
+use crate::report::{CheckReport, Verdict};
 use indexmap::IndexSet;
 use verdi_diagnostics::render::{Paint, Style, printable, width};
 use verdi_hir::hir::Check;
@@ -116,15 +117,18 @@ fn notes(rows: &[(&Check, CheckReport)]) -> IndexSet<String> {
 
 /// What the verdicts `bounded` cover: once, or for each line if that differs.
 fn limits(rows: &[(&Check, CheckReport)]) -> Vec<String> {
-    let bounded =
-        || rows.iter().filter(|(_, report)| report.rows.iter().any(|row| row.verdict == Verdict::Bounded));
-    let different: IndexSet<String> = bounded().map(|(_, report)| Limit::list(&report.limits)).collect();
+    let bounded = || {
+        rows.iter().filter(|(_, report)| {
+            report.rows.iter().any(|row| row.verdict == Verdict::Bounded) && !within(report).is_empty()
+        })
+    };
+    let different: IndexSet<String> = bounded().map(|(_, report)| within(report)).collect();
     if different.len() <= 1 {
-        return different.iter().map(|limits| format!("bounded: within {limits}")).collect();
+        return different.iter().map(|limits| format!("bounded:{limits}")).collect();
     }
     let line = |(check, report): &(&Check, CheckReport)| {
         let values = check.title.strip_prefix(check.declared_title()).unwrap_or_default();
-        format!("bounded{values}: within {}", Limit::list(&report.limits))
+        format!("bounded{values}:{}", within(report))
     };
     bounded().map(line).collect()
 }

@@ -1,47 +1,84 @@
 //! Seeded random runs.
 
-use super::{OnStep, RunReport};
+use super::run_row;
 use crate::Error;
 use crate::check::evidence::explain_world;
-use crate::check::prepare::{lowering_options, prepare};
+use crate::check::prepare::{Prepared, abandoned, lowering_options, prepare};
+use crate::check::rules::NetworkFault;
 use crate::limits::{budget, stopped_by};
-use crate::options::CheckOptions;
+use crate::numbers::amount;
+use crate::options::{CheckOptions, SearchOrder};
 use crate::reporter::Reporter;
+use crate::results::{CheckReport, Row, Verdict};
 use crate::session::Session;
-use crate::trace::{Builder, Ending, Layer, fault_text};
-use verdi_core::PropertyKind;
+use crate::trace::{Builder, Ending, fault_text};
+use std::time::{Duration, Instant};
+use verdi_core::{Property, PropertyKind};
 use verdi_explore::{Walk, WalkEnd};
 use verdi_hir::hir;
 use verdi_interp::Interp;
-use verdi_machine::{Machine, Meter, Model, resident_bytes};
+use verdi_machine::{Exhausted, Machine, Meter, Model, World, resident_bytes};
+
+/// How often a long run reports its progress.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Runs the system of a check with random choices, until a property is violated, `options.steps` steps are taken, or a limit is
-/// reached.
+/// reached. The report has a row for the run, and one for each property that it has violated or reached.
 ///
 /// # Errors
-/// The options name a network that does not exist.
+/// The options name a network that does not exist, or the check cannot be lowered.
 pub fn run_random(
     session: &Session,
     check: &hir::Check,
     options: &CheckOptions,
-    reporter: &dyn Reporter,
-    on_step: OnStep<'_>,
-) -> Result<RunReport, Error> {
+    reporter: &mut dyn Reporter,
+) -> Result<CheckReport, Error> {
     let lowering = lowering_options(session, options)?;
-    let prepared = prepare(session, check, &lowering)?;
-    let machine = Machine::new(Interp::new(prepared.lowered.program));
     let mut budget = budget(options.time, options.memory, 1, reporter);
-    // The trace gets half of what is left: its text may take as much again.
-    budget.memory.iter_mut().for_each(|limit| limit.bytes = limit.ceiling.midpoint(resident_bytes()));
-    let run = RandomRun {
+    let Prepared { lowered, network, notes } = match budget.spend(|| prepare(session, check, &lowering)) {
+        Ok(prepared) => prepared?,
+        Err(limit) => return Ok(abandoned(session, check, options, limit)),
+    };
+    let machine = Machine::new(Interp::new(lowered.program));
+
+    // The trace gets half of the memory that is left: its text may take as much again.
+    if let Some(limit) = &mut budget.memory {
+        limit.bytes = limit.ceiling.midpoint(resident_bytes());
+    }
+
+    let mut run = RandomRun {
         session,
         machine: &machine,
         builder: Builder::new(&machine),
         ending: Ending::default(),
-        meter: Meter::new(budget),
-        report: RunReport::new(check, prepared.network),
+        findings: Vec::new(),
     };
-    Ok(run.finish(options, on_step))
+    let end = run.walk(options, &Meter::new(budget), reporter);
+    reporter.done();
+
+    let steps = run.builder.trace().len();
+    let row = match end {
+        Ok(reason) => {
+            let verdict = if run.has_failed() { Verdict::Violated } else { Verdict::Sampled };
+            let mut trace = run.builder.finish(options.layer);
+            trace.ending = run.ending;
+            run_row(check, verdict, Some(reason), Some(trace))
+        }
+        // To list the steps would take more time and memory.
+        Err(limit) => {
+            let reason = format!("the run {} after {steps} steps", stopped_by(limit));
+            run_row(check, Verdict::Inconclusive, Some(reason), None)
+        }
+    };
+
+    let mut report = CheckReport::new(check, session.file_of(check.span), &network, options);
+    report.options.search = SearchOrder::RANDOM;
+    report.rows = std::iter::once(row).chain(run.findings).collect();
+    report.notes = notes;
+    report.assumptions = crate::check::time::assumptions(machine.program());
+    report.work.runs = 1;
+    report.work.transitions = steps as u128;
+    Ok(report)
 }
 
 struct RandomRun<'a> {
@@ -50,80 +87,129 @@ struct RandomRun<'a> {
     builder: Builder<'a>,
     /// The explanation of the first violation.
     ending: Ending,
-    meter: Meter,
-    report: RunReport,
+    /// A row for each property that the run has violated or reached.
+    findings: Vec<Row>,
 }
 
 impl RandomRun<'_> {
-    fn finish(mut self, options: &CheckOptions, on_step: OnStep<'_>) -> RunReport {
-        match Walk::new(self.machine, options.seed) {
+    /// Takes steps until the run ends, and returns why it did.
+    fn walk(
+        &mut self,
+        options: &CheckOptions,
+        meter: &Meter,
+        reporter: &mut dyn Reporter,
+    ) -> Result<String, Exhausted> {
+        let machine = self.machine;
+        let mut walk = match Walk::new(machine, options.seed) {
+            Ok(walk) => walk,
             Err(fault) => {
-                self.report.stop_reason =
-                    format!("the first world cannot be computed: {}", fault_text(&fault));
+                self.record_runtime_error();
+                return Ok(format!("the first world cannot be computed: {}", fault_text(&fault)));
             }
-            Ok(walk) => self.walk(walk, options.steps as usize, on_step),
+        };
+
+        let mut reported_at = Instant::now();
+        loop {
+            self.check_world();
+            let steps = self.builder.trace().len() as u64;
+            if self.has_failed() {
+                return Ok("the run stopped because a property failed".to_owned());
+            }
+            if let Some(end) = walk.end() {
+                if let WalkEnd::Fault(..) = end {
+                    self.record_runtime_error();
+                }
+                return Ok(end_text(end) + self.advice_on_timers());
+            }
+            if steps >= options.steps {
+                return Ok(format!("the run stopped after {}", amount(steps, "step")));
+            }
+
+            meter.poll()?;
+            if reported_at.elapsed() >= PROGRESS_INTERVAL {
+                reporter.still_working(&amount(steps, "step"));
+                reported_at = Instant::now();
+            }
+
+            let before = walk.world().clone();
+            let Some(choice) = walk.step_avoiding(|world, choice| machine.is_idle(world, choice)) else {
+                continue;
+            };
+            if machine.is_idle(&before, &choice) && self.is_at_rest(&before) {
+                return Ok("the run ended because no possible step has an effect".to_owned()
+                    + self.advice_on_timers());
+            }
+            self.builder.step(&choice);
         }
-        self.report.trace =
-            self.builder.finish(if self.report.is_cut_short { Layer::All } else { options.layer });
-        self.report.trace.ending = self.ending;
-        self.report
     }
 
-    fn walk(&mut self, mut walk: Walk<'_, Machine>, steps_max: usize, on_step: OnStep<'_>) {
-        self.check_world();
-        on_step(&self.report, self.builder.trace());
-        while self.report.violated.is_empty() && self.builder.trace().len() < steps_max {
-            if let (Err(limit), None) = (self.meter.poll(), walk.end()) {
-                let what = stopped_by(limit);
-                self.report.stop_reason =
-                    format!("the run {what} after {} steps", self.builder.trace().len());
-                self.report.is_cut_short = true;
-                return;
-            }
-            let Some(choice) = walk.next() else { break };
-            self.builder.step(&choice);
-            self.check_world();
-            on_step(&self.report, self.builder.trace());
+    /// Whether no step changes a world, and no property could notice such a step.
+    fn is_at_rest(&self, world: &World) -> bool {
+        let program = self.machine.program();
+        let is_observed = program.keeps_trace || !program.observers.is_empty();
+        let choices = self.machine.choices(world);
+        !is_observed
+            && choices.faults.is_empty()
+            && choices.enabled.iter().all(|choice| self.machine.is_idle(world, choice))
+    }
+
+    /// What to add to the reason for an early end, if the system has timers that its network never fires.
+    fn advice_on_timers(&self) -> &'static str {
+        let program = self.machine.program();
+        let has_timers = program.timers.iter().any(|timer| !verdi_core::is_hidden(&timer.name));
+        let can_fire = program
+            .network
+            .rules
+            .keys()
+            .any(|rule| NetworkFault::of(program, rule) == Some(NetworkFault::Timeout));
+        if has_timers && !can_fire && !self.has_failed() {
+            "\nthis network fires no timers; `--under timed` does"
+        } else {
+            ""
         }
-        self.report.stop_reason = match walk.end() {
-            _ if !self.report.violated.is_empty() => "the run stopped because a property failed".to_owned(),
-            Some(end) => end_text(end),
-            None => format!("the run stopped after {} steps", self.builder.trace().len()),
-        };
-        if let Some(WalkEnd::Fault(..)) = walk.end() {
-            self.report.violated.push(PropertyKind::NO_FAULT.into());
-        }
+    }
+
+    fn has_failed(&self) -> bool {
+        self.findings.iter().any(|row| row.verdict == Verdict::Violated)
     }
 
     /// Evaluates the invariants and `reaches` claims in the last world.
     fn check_world(&mut self) {
-        let Some(world) = self.builder.world() else { return };
+        let Some(world) = self.builder.world().cloned() else { return };
         for (id, property) in &self.machine.program().properties {
-            let is_reach = match property.kind {
-                PropertyKind::Invariant => false,
-                PropertyKind::Reach => true,
-                PropertyKind::NoFault
-                | PropertyKind::NoDeadlock
-                | PropertyKind::LeadsTo
-                | PropertyKind::Eventually(_) => continue,
-            };
-            let name = property.name.to_string();
-            match (is_reach, self.machine.holds(id, world)) {
-                (_, Err(fault)) => {
-                    self.ending.headline = format!("`{name}` has a runtime error: {}", fault_text(&fault));
-                    self.report.violated.push(PropertyKind::NO_FAULT.into());
-                }
-                (false, Ok(false)) => {
-                    if self.ending.headline.is_empty() {
-                        self.ending = explain_world(self.machine, &self.session.files, id, world);
-                    }
-                    self.report.violated.push(name);
-                }
-                (true, Ok(true)) if self.report.reached.iter().all(|(reached, _)| *reached != name) => {
-                    self.report.reached.push((name, self.builder.trace().len()));
-                }
-                (false, Ok(true)) | (true, Ok(_)) => {}
+            if !matches!(property.kind, PropertyKind::Invariant | PropertyKind::Reach) {
+                continue;
             }
+            match (property.kind, self.machine.holds(id, &world)) {
+                (_, Err(fault)) => {
+                    self.ending.headline =
+                        format!("`{}` has a runtime error: {}", property.name, fault_text(&fault));
+                    self.record_runtime_error();
+                }
+                (PropertyKind::Invariant, Ok(false)) => {
+                    if self.ending.headline.is_empty() {
+                        self.ending = explain_world(self.machine, &self.session.files, id, &world);
+                    }
+                    self.record(property, Verdict::Violated);
+                }
+                (PropertyKind::Reach, Ok(true)) => self.record(property, Verdict::Reached),
+                (_, Ok(_)) => {}
+            }
+        }
+    }
+
+    fn record_runtime_error(&mut self) {
+        let mut properties = self.machine.program().properties.values();
+        if let Some(no_fault) = properties.find(|property| property.kind == PropertyKind::NoFault) {
+            self.record(no_fault, Verdict::Violated);
+        }
+    }
+
+    /// Adds the row of a property, unless it has one.
+    fn record(&mut self, property: &Property, verdict: Verdict) {
+        if !self.findings.iter().any(|row| row.property == property.name && row.verdict == verdict) {
+            let reason = Some(format!("in step {}", self.builder.trace().len()));
+            self.findings.push(Row { reason, ..Row::new(property, verdict, verdict == Verdict::Reached) });
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Runs a system that no check names: a check for it is appended to the text of its file.
+//! Loads a file with more declarations than it has on the disk.
 
 use super::fs::FileSystem;
 use std::io;
@@ -26,11 +26,4 @@ impl FileSystem for Appended<'_> {
     fn canonical(&self, path: &Path) -> PathBuf {
         self.inner.canonical(path)
     }
-}
-
-/// The text of a check for a system. If inputs are not `drawn`, because a script or real clients send them, they need
-/// no domains.
-pub fn check_text(system: &str, network: &str, drawn: bool) -> String {
-    let clients = if drawn { "" } else { "  clients 0\n" };
-    format!("\n\ncheck \"run\" {system} {{\n  under {network}\n{clients}}}\n")
 }

@@ -3,7 +3,6 @@
 use super::{Act, Event, Fate, Packet, Step, Trace};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
-use std::ops::Range;
 
 /// One step, or the two of a call.
 pub(crate) struct Row<'t> {
@@ -50,15 +49,10 @@ impl Step {
 }
 
 impl Trace {
-    /// The rows of all steps.
+    /// The rows of all steps. No row reaches into the cycle of an infinite run.
     pub(crate) fn rows(&self) -> Vec<Row<'_>> {
-        self.rows_of(0..self.steps.len())
-    }
-
-    /// The rows of the steps at some positions. No row reaches into the cycle of an infinite run.
-    pub(crate) fn rows_of(&self, positions: Range<usize>) -> Vec<Row<'_>> {
         let mut rows = Vec::new();
-        let mut steps = positions.map(|at| (at, &self.steps[at])).peekable();
+        let mut steps = self.steps.iter().enumerate().peekable();
         while let Some((at, step)) = steps.next() {
             let answer =
                 steps.next_if(|(_, next)| step.is_answered_by(next) && self.back != Some(step.number));

@@ -4,6 +4,9 @@ use super::draw::Draw;
 use crate::FaultSite;
 use verdi_machine::{Choice, Fault, Fired, Model};
 
+/// The most choices that one step passes over. A world can have a million, and each draw takes time in proportion to them.
+const DULL_MAX: usize = 256;
+
 /// A run with random steps. Like a uniform random run, it draws a rule first and then one of its choices,
 /// each with the same probability. Choices that the bound on packets forbids are skipped.
 pub struct Walk<'m, M: Model> {
@@ -54,17 +57,24 @@ impl<'m, M: Model> Walk<'m, M> {
         self.end.as_ref()
     }
 
+    /// Takes a step, unless the bound on packets forbids it.
+    fn try_step(&mut self, choice: &Choice) -> bool {
+        match self.model.fire(&self.world, choice) {
+            Fired::World(world) => self.world = world,
+            Fired::TooManyPackets => return false,
+            Fired::Fault(fault) => self.end = Some(WalkEnd::Fault(fault, FaultSite::Step)),
+        }
+        self.steps += 1;
+        true
+    }
+
     fn stop(&mut self, end: WalkEnd) -> Option<Choice> {
         self.end = Some(end);
         None
     }
-}
 
-/// The choices that are taken, including that of a step that faults.
-impl<M: Model> Iterator for Walk<'_, M> {
-    type Item = Choice;
-
-    fn next(&mut self) -> Option<Choice> {
+    /// Takes a step. One that `is_dull` in the current world is taken only if no other is found.
+    pub fn step_avoiding(&mut self, is_dull: impl Fn(&M::World, &Choice) -> bool) -> Option<Choice> {
         if self.end.is_some() {
             return None;
         }
@@ -77,17 +87,21 @@ impl<M: Model> Iterator for Walk<'_, M> {
         if !choices.enabled.is_empty() && self.model.depth_max().is_some_and(|max| self.steps >= max) {
             return self.stop(WalkEnd::Depth);
         }
+
         self.draw.set_choices(&choices.enabled);
+        let mut dull = Vec::new();
         while let Some(drawn) = self.draw.next(&choices.enabled) {
             let choice = &choices.enabled[drawn];
-            match self.model.fire(&self.world, choice) {
-                Fired::World(world) => self.world = world,
-                Fired::TooManyPackets => continue,
-                Fired::Fault(fault) => self.end = Some(WalkEnd::Fault(fault, FaultSite::Step)),
+            if dull.len() < DULL_MAX && is_dull(&self.world, choice) {
+                dull.push(choice);
+            } else if self.try_step(choice) {
+                return Some(choice.clone());
             }
-            self.steps += 1;
+        }
+        if let Some(choice) = dull.into_iter().find(|choice| self.try_step(choice)) {
             return Some(choice.clone());
         }
+
         if let Some((rule, fault)) = choices.faults.into_iter().next() {
             return self.stop(WalkEnd::Fault(fault, FaultSite::Rule(rule)));
         }
@@ -95,5 +109,14 @@ impl<M: Model> Iterator for Walk<'_, M> {
             return self.stop(WalkEnd::Deadlock);
         }
         self.stop(WalkEnd::HeldBack(choices.held_back))
+    }
+}
+
+/// The choices that are taken, including that of a step that faults.
+impl<M: Model> Iterator for Walk<'_, M> {
+    type Item = Choice;
+
+    fn next(&mut self) -> Option<Choice> {
+        self.step_avoiding(|_, _| false)
     }
 }

@@ -3,13 +3,12 @@
 use super::Checker;
 use super::body::{Context, Env};
 use super::index::List;
-use super::infer::subst;
 use super::owner::Owner;
 use super::suggest::{did_you_mean, listed};
 use super::table::Table;
 use crate::hir::{
-    Beginning, Bound, Check, Claim, ClaimKind, Clocks, Code, Domain, Expect, ExprKind, NetworkId,
-    PropertyRef, Rule, Subject, SystemId, Ty, TyParamId, declared_name,
+    Beginning, Check, CheckOrigin, Claim, ClaimKind, Clocks, Expect, NetworkId, PropertyRef, Subject,
+    SystemId, Ty, TyParamId, declared_name,
 };
 use indexmap::IndexMap;
 use rustc_hash::FxHashMap;
@@ -56,7 +55,15 @@ impl<'a> Checker<'a> {
         for (module, decl) in std::mem::take(&mut self.declared.checks) {
             // Checks of imported files are run with those files.
             if self.sources[module].root {
-                self.title(&mut titles, &decl.title);
+                if decl.origin != CheckOrigin::Implicit {
+                    self.title(&mut titles, &decl.title);
+                }
+                // Of several files, only some may know the network.
+                if let Some(network) = &decl.other_network
+                    && self.find_network(module, &network.name.text).is_some()
+                {
+                    self.used_network(module, Owner::Module, network);
+                }
                 if !decl.binders.is_empty() || decl.clauses.iter().any(|clause| clause.condition.is_some()) {
                     tables.push(Table { module, decl, position: self.program.checks.len() });
                     continue;
@@ -125,6 +132,7 @@ impl<'a> Checker<'a> {
             title: decl.title.0.clone(),
             row: None,
             span: decl.span,
+            origin: decl.origin,
             subject: scope.subject.clone(),
             subject_text: self.text_with_values(decl.subject.span),
             network,
@@ -132,6 +140,7 @@ impl<'a> Checker<'a> {
             packets_max: None,
             depth_max: None,
             domains: Vec::new(),
+            assumed_domains: Vec::new(),
             only: None,
             ordered: Vec::new(),
             from: None,
@@ -149,7 +158,7 @@ impl<'a> Checker<'a> {
             self.clause(&scope, &mut check, clause);
         }
         self.contradictions(&check);
-        self.missing_domains(&scope, &check, decl, clauses);
+        self.missing_domains(&scope, &mut check, decl, clauses);
         check
     }
 
@@ -344,97 +353,6 @@ impl<'a> Checker<'a> {
         check.claims.push(Claim { span, kind: ClaimKind::Reaches(name.text.clone(), code) });
     }
 
-    // ---- domains ----
-
-    fn domain_clause(
-        &mut self,
-        scope: &CheckScope,
-        span: Span,
-        input: &ast::Name,
-        field: &ast::Name,
-        values: &ast::Expr,
-    ) -> Option<Domain> {
-        let id = scope.system?;
-        self.offer_domains(id, input, field);
-        let at = self.input_named(id, input)? as usize;
-        let inputs = &self.program.systems[id].members.inputs;
-        let fields = &inputs[at].fields;
-        let Some(field_at) = fields.iter().position(|(name, _)| *name == field.text) else {
-            let names: Vec<SmolStr> = fields.iter().map(|(name, _)| name.clone()).collect();
-            let message = format!("the input `{}` has no field `{}`", input.text, field.text);
-            let report = Diagnostic::error(codes::V0505, field.span, message);
-            self.report(did_you_mean(report, field.span, &field.text, names.iter().map(SmolStr::as_str)));
-            return None;
-        };
-        let (ty, declaration) = (subst(&fields[field_at].1, &scope.ty_args), inputs[at].span);
-        self.refer_to_label(field.span, declaration, &field.text);
-        let code = self.domain_values(scope, values, &ty)?;
-        Some(Domain { input: at as u32, field: field_at as u32, values: code, span })
-    }
-
-    /// A list or set of a field's type.
-    fn domain_values(&mut self, scope: &CheckScope, values: &ast::Expr, ty: &Ty) -> Option<Code> {
-        let before = self.diagnostics.len();
-        let list = Ty::List(Box::new(ty.clone()));
-        let set = Ty::Set(Box::new(ty.clone()));
-        let code = self.const_code(scope.constant(), values, &list, "the values of a domain");
-        let Ty::Set(_) = code.body.ty else { return Some(code) };
-        self.diagnostics.truncate(before);
-        Some(self.const_code(scope.constant(), values, &set, "the values of a domain"))
-    }
-
-    /// Reports inputs that need a domain: those with a field of a type with too many values. If another field has an
-    /// empty domain there are no such inputs, and none is needed.
-    fn missing_domains(
-        &mut self,
-        scope: &CheckScope,
-        check: &Check,
-        decl: &'a ast::CheckDecl,
-        clauses: &[&ast::Clause],
-    ) {
-        let Some(id) = scope.system else { return };
-        if check.clients.as_ref().is_some_and(is_zero) {
-            return;
-        }
-        let rules = scope.network.iter().flat_map(|network| &self.program.networks[*network].rules);
-        let draw_inputs = rules.filter(|rule| rule.binders.iter().any(|(_, ty)| *ty == Ty::Invocation));
-        let happens = |input: u32| {
-            let forbids = |bound: &&Bound| bound.counts_input(input) && is_zero(&bound.limit);
-            let is_allowed =
-                |rule: &Rule| !check.bounds.iter().filter(forbids).any(|it| it.rule == rule.name);
-            !check.leaves_out(input) && draw_inputs.clone().any(is_allowed)
-        };
-        let mut found = Vec::new();
-        for (at, input) in self.program.systems[id].members.inputs.iter().enumerate() {
-            if !happens(at as u32)
-                || check.domains.iter().any(|d| d.input == at as u32 && is_empty(&d.values))
-            {
-                continue;
-            }
-            for (field_at, (name, ty)) in input.fields.iter().enumerate() {
-                let ty = subst(ty, &scope.ty_args);
-                let given = check.domains.iter().any(|d| (d.input, d.field) == (at as u32, field_at as u32));
-                let written = clauses.iter().any(|clause| match &clause.kind {
-                    ClauseKind::Domain(i, f, _) => i.text == input.name && f.text == *name,
-                    ClauseKind::Error => true,
-                    _ => false,
-                });
-                if !given && !written && !self.is_enumerable(&ty) {
-                    found.push((input.name.clone(), name.clone(), input.span, ty));
-                }
-            }
-        }
-        for (input, field, span, ty) in found {
-            let message = format!("this check needs a `domain` with the values of `{input}.{field}` to try");
-            let why = format!(
-                "its `{field}` is of type `{}`, which has too many values to try all",
-                self.show(&ty)
-            );
-            let report = Diagnostic::error(codes::V0506, decl.title.1, message).also(span, why);
-            self.report(self.with_domain(report, decl, &format!("{input}.{field}"), &ty));
-        }
-    }
-
     fn symmetric(&mut self, scope: &CheckScope, check: &mut Check, name: &ast::Name) {
         let Some(system) = scope.system else { return };
         let kinds = self.owner(Owner::System(system)).map(|owner| owner.kinds.clone()).unwrap_or_default();
@@ -558,7 +476,8 @@ impl<'a> Checker<'a> {
     pub(super) fn net_vars_of_claims(&mut self) {
         let reads = self.net_vars_of_properties();
         let mut found = Vec::new();
-        for check in &self.program.checks {
+        // The properties of an implicit check may never be evaluated. Lowering reports those that are.
+        for check in self.program.checks.iter().filter(|check| check.origin != CheckOrigin::Implicit) {
             let (Some((system, _)), Some(network)) =
                 (crate::elaborate::resolve(&self.program, &check.subject), check.network)
             else {
@@ -581,13 +500,4 @@ impl<'a> Checker<'a> {
             self.net_var_is_there(span, network, &read, "this property");
         }
     }
-}
-
-fn is_zero(code: &Code) -> bool {
-    matches!(code.body.kind, ExprKind::Int(0))
-}
-
-/// Whether a domain is written as `[]`.
-fn is_empty(values: &Code) -> bool {
-    matches!(&values.body.kind, ExprKind::List(elements) if elements.is_empty())
 }

@@ -238,7 +238,8 @@ impl<'a> Checker<'a> {
             type_params: params.iter().map(|(_, id)| *id).collect(),
             result: Ty::Error,
             reads_world: false,
-            machine_op: None, read_inputs: Vec::new(),
+            machine_op: None,
+            read_inputs: Vec::new(),
             code: no_code(),
         });
         self.declared.fns.push(DeclaredFn { id, decl, module, owner, kind, params });

@@ -90,7 +90,8 @@ pub(super) fn constant_def(name: smol_str::SmolStr, span: verdi_diagnostics::Spa
         type_params: Vec::new(),
         result: Ty::Error,
         reads_world: false,
-        machine_op: None, read_inputs: Vec::new(),
+        machine_op: None,
+        read_inputs: Vec::new(),
         code: no_code(),
     }
 }

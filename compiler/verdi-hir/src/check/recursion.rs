@@ -17,7 +17,6 @@ impl Checker<'_> {
         self.world_readers();
         self.net_vars_of_checks();
         self.net_vars_of_claims();
-        self.alias_cycles();
     }
 
     /// The calls of each function.
@@ -221,7 +220,7 @@ impl Checker<'_> {
     }
 
     /// Reports systems that are aliases of themselves: `system A = B`, `system B = A`.
-    fn alias_cycles(&mut self) {
+    pub(super) fn reject_alias_cycles(&mut self) {
         let ids: Vec<_> = self.program.systems.keys().collect();
         for id in ids {
             let mut path = vec![id];

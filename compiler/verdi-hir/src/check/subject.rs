@@ -12,7 +12,7 @@ use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
 
-/// The most transformers and aliases around a system.
+/// The most transformers around a system.
 const LAYERS_MAX: usize = 64;
 
 impl<'a> Checker<'a> {
@@ -214,13 +214,32 @@ impl<'a> Checker<'a> {
     /// Elaborates all applications of transformers, innermost first, once all bodies are checked. A subject that a
     /// transformer cannot be applied to is reported once.
     pub(super) fn apply_transformers(&mut self) {
-        for (id, subject, span) in std::mem::take(&mut self.applications) {
+        let applications = std::mem::take(&mut self.applications);
+        // Each layer costs more than the one before, so the limit is tested before any is applied.
+        if let Some((.., span)) = applications.iter().find(|(_, subject, _)| self.is_fully_layered(subject)) {
+            let message = format!("a system can have at most {LAYERS_MAX} transformers around it");
+            let error = Diagnostic::error(codes::V0515, *span, message)
+                .label(format!("this has {LAYERS_MAX} already"));
+            self.report(error.note("remove some of the transformers"));
+        }
+
+        for (id, subject, span) in applications {
             let Some((system, tys)) = elaborate::resolve(&self.program, &subject) else { continue };
             if tys.iter().any(mentions_param) {
                 continue;
             }
             self.apply_transformer(id, system, &tys, span);
         }
+    }
+
+    /// Whether a subject has the most transformers that are allowed, counting those of its aliases.
+    fn is_fully_layered(&self, subject: &Subject) -> bool {
+        let layers = std::iter::successors(Some(subject), |subject| match subject {
+            Subject::System(id, ..) => self.program.systems[*id].alias.as_ref(),
+            Subject::Transformed(_, inner, _) => Some(inner),
+            Subject::Error => None,
+        });
+        layers.filter(|layer| matches!(layer, Subject::Transformed(..))).nth(LAYERS_MAX - 1).is_some()
     }
 
     /// Reports `extern` systems that are not machines.
@@ -271,24 +290,21 @@ impl<'a> Checker<'a> {
     /// The system that a subject denotes, after all transformers, with its type arguments.
     pub(super) fn bottom(&mut self, subject: &Subject) -> Option<(SystemId, Vec<Ty>)> {
         self.apply_transformers();
-        self.apply_layers(subject, 0);
+        self.apply_layers(subject);
         elaborate::resolve(&self.program, subject)
     }
 
     /// Elaborates the transformers of one subject.
-    fn apply_layers(&mut self, subject: &Subject, depth: usize) {
-        if depth > LAYERS_MAX {
-            return;
-        }
+    fn apply_layers(&mut self, subject: &Subject) {
         match subject {
             Subject::Error => {}
             Subject::System(id, ..) => {
                 if let Some(alias) = self.program.systems[*id].alias.clone() {
-                    self.apply_layers(&alias, depth + 1);
+                    self.apply_layers(&alias);
                 }
             }
             Subject::Transformed(id, inner, _) => {
-                self.apply_layers(inner, depth + 1);
+                self.apply_layers(inner);
                 if let Some((system, tys)) = elaborate::resolve(&self.program, inner) {
                     let span = self.program.transformers[*id].span;
                     self.apply_transformer(*id, system, &tys, span);

@@ -243,8 +243,11 @@ impl<'a> Checker<'a> {
             line[1..line.len() - 1].to_owned()
         };
         let (mut text, mut from) = (String::new(), span.start);
-        for (read, declared) in
-            self.row.reads.iter().filter(|(it, _)| span.start <= it.start && it.end <= span.end)
+        for (read, declared) in self
+            .row
+            .reads
+            .iter()
+            .filter(|(it, _)| it.file == span.file && span.start <= it.start && it.end <= span.end)
         {
             let value = self.row.values.iter().find(|(name, _)| name.span == *declared);
             text.push_str(&on_one_line(from, read.start));

@@ -176,7 +176,8 @@ impl<'m> Matrix<'m> {
                     CtorRef::Event(0) => "Event.Input".into(),
                     CtorRef::Event(_) => "Event.Output".into(),
                     _ => self
-                        .program.variant(self.members, *ctor)
+                        .program
+                        .variant(self.members, *ctor)
                         .map(|v| v.name.to_string())
                         .unwrap_or_default(),
                 };

@@ -11,8 +11,8 @@ use super::suggest::{did_you_mean, listed};
 use super::summaries::BodyId;
 use crate::build;
 use crate::hir::{
-    Call, Check, Clauses, Code, CtorRef, Expr, ExprKind, Fire, KindId, LocalId, Network, Pattern,
-    PatternKind, ProcId, Quorum, Stmt, StmtKind, Ty, Variant, Wait, WaitFor,
+    Call, Check, CheckOrigin, Clauses, Code, CtorRef, Expr, ExprKind, Fire, KindId, LocalId, Network,
+    Pattern, PatternKind, ProcId, Quorum, Stmt, StmtKind, Ty, Variant, Wait, WaitFor,
 };
 use crate::visit::{TreeNode, preorder};
 use crate::waits::{self, Failure, HANDLER_PLACES_MAX, SYSTEM_PLACES_MAX};
@@ -64,11 +64,17 @@ impl<'a> Checker<'a> {
             waits::reached(&self.program, system, check).into_iter().find(|it| it.timeout_us.is_some())?;
         let word = if wait.until == WaitFor::Step { "sleep" } else { "within" };
         let message = format!("this `{word}` never times out: under `{}` no timer fires", network.name);
-        let note = "to let timers fire and lose no packet, write `under timed`";
-        (!fires_timers(network) && check.clocks.is_none()).then(|| {
-            Diagnostic::warning(codes::V0736, Span { end: check.span.start + 5, ..check.span }, message)
-                .note(note)
-        })
+        let (place, clause) = match check.origin {
+            // Without clients, the check only names a system to deploy.
+            CheckOrigin::Implicit if check.clients.is_some() => return None,
+            CheckOrigin::Implicit => (check.span, "--under timed"),
+            CheckOrigin::Written | CheckOrigin::Replaced => {
+                (Span { end: check.span.start + 5, ..check.span }, "under timed")
+            }
+        };
+        let note = format!("to let timers fire and lose no packet, write `{clause}`");
+        (!fires_timers(network) && check.clocks.is_none())
+            .then(|| Diagnostic::warning(codes::V0736, place, message).note(note))
     }
 
     /// The number of the line in which a span begins.

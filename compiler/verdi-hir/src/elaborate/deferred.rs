@@ -21,7 +21,7 @@ pub(crate) fn defers(machine: &System) -> bool {
 }
 
 /// Whether the handler of an input or a timer, or a proc that it calls, names another caller for an output than the input's.
-pub(super) fn may_defer(kind: &Kind, handler: &Handler) -> bool {
+pub(crate) fn may_defer(kind: &Kind, handler: &Handler) -> bool {
     let (Event::Input(_) | Event::Timeout(_)) = handler.event else { return false };
     // Bodies, each with the variables that hold the caller of the input.
     let mut next = vec![(&handler.code.body, Vec::from_iter(handler.code.params.first().copied()))];

@@ -1,7 +1,6 @@
 //! A machine as functions: `S.init` is its first state, and `S.apply` takes a state and an input to a state and
 //! outputs.
 
-use super::deferred::may_defer;
 use super::mapper::{Context, MachineLocals, Mapper};
 use super::{Elaboration, Origin};
 use crate::build::{any_of, block_with, define, fresh, get, pair, read, tuple, variable, wildcard};
@@ -9,7 +8,6 @@ use crate::hir::{
     Code, CtorRef, Event, Expr, ExprKind, FieldId, FnId, Kind, KindId, Local, LocalId, MachineOp, Pattern,
     PatternKind, Place, PlaceRoot, ProcId, Stmt, StmtKind, Ty,
 };
-use crate::reads::takers;
 use crate::visit::VisitorMut;
 use cranelift_entity::PrimaryMap;
 use verdi_core::Span;
@@ -109,7 +107,7 @@ impl Elaboration<'_> {
         }
         let id = self.machine_fn("S.apply", vec![state, input, caller], locals, stmts, &machine);
         self.program.fns[id].machine_op = Some((MachineOp::Apply, self.subject_id));
-self.program.fns[id].read_inputs = self.read_inputs();
+        self.program.fns[id].read_inputs = self.read_inputs();
         id
     }
 
@@ -120,12 +118,8 @@ self.program.fns[id].read_inputs = self.read_inputs();
             return Vec::new();
         }
 
-        let members = &self.subject.members;
-        let defers = |input| {
-            self.defers && takers(self.program, members, input).any(|(kind, handler)| may_defer(kind, handler))
-        };
-        let inputs = 0..members.inputs.len() as u32;
-        inputs.filter(|input| crate::only_reads(self.program, members, *input) && !defers(*input)).collect()
+        let inputs = 0..self.subject.members.inputs.len() as u32;
+        inputs.filter(|input| crate::is_read(self.program, &self.subject, *input)).collect()
     }
 
     /// `S.reads(input)`.

@@ -128,7 +128,13 @@ fn machine_caller_use(members: &Members) -> Result<Option<Span>, NotMachine> {
         return refuse("this declares messages".into());
     }
     let mut uses = NodeUses::default();
-    kind.fields.values().for_each(|field| uses.visit_expr(&field.init.body));
+    for field in kind.fields.values() {
+        if field.is_chosen {
+            uses.visit_expr(&field.init.body);
+        } else {
+            uses.forbid_self(&field.init.body);
+        }
+    }
     kind.handlers.iter().for_each(|handler| uses.visit_handler(handler));
     kind.procs.values().for_each(|proc| uses.visit_proc(&proc.code));
     match uses.forbidden {
@@ -164,6 +170,8 @@ fn has_machine_op(
     found
 }
 
+const NO_IDENTITY: &str = "a machine does not know which node runs it";
+
 /// Finds where code uses what a replica of a machine does not have: an identity, other nodes, a network.
 #[derive(Default)]
 struct NodeUses {
@@ -198,6 +206,15 @@ impl NodeUses {
         self.visit_code(code);
     }
 
+    /// Initial values and addressees may name the machine's kind of node, but have no `self`.
+    fn forbid_self(&mut self, expr: &Expr) {
+        visit::preorder(expr, |node| {
+            if let TreeNode::Expr(Expr { kind: ExprKind::SelfNode, span, .. }) = node {
+                self.forbid(*span, NO_IDENTITY);
+            }
+        });
+    }
+
     fn forbid(&mut self, span: Span, why: &'static str) {
         self.forbidden.get_or_insert((span, why));
     }
@@ -215,19 +232,16 @@ impl Visitor for NodeUses {
             self.forbid(e.span, "a machine does not choose: its replicas have to agree");
         }
         if let ExprKind::SelfNode | ExprKind::Nodes(_) | ExprKind::SingleNode(_) = e.kind {
-            self.forbid(e.span, "a machine does not know which node runs it");
+            self.forbid(e.span, NO_IDENTITY);
         }
     }
 
     fn visit_stmt(&mut self, stmt: &Stmt) {
         match &stmt.kind {
             StmtKind::Output(body, Some(addressee)) if self.in_handler => {
-self.visit_expr(body);
-
-let caller_param = self.caller_param.take();
-self.visit_expr(addressee);
-self.caller_param = caller_param;
-}
+                self.visit_expr(body);
+                self.forbid_self(addressee);
+            }
             _ => self.walk_stmt(stmt),
         }
         if let Effect::Send(..) = stmt.kind.effect() {

@@ -3,6 +3,7 @@
 use super::{Code, Expect, KindId, NetworkId, Rule, Span, SystemId, TransformerId, Ty};
 use smol_str::SmolStr;
 use verdi_core::TransformedSystem;
+pub use verdi_syntax::ast::CheckOrigin;
 
 /// A system with its arguments.
 #[derive(Clone, Debug)]
@@ -26,6 +27,8 @@ pub struct Check {
     pub row: Option<TableRow>,
     /// The whole check.
     pub span: Span,
+    /// Whether the command line has changed or made it.
+    pub origin: CheckOrigin,
     /// Its system.
     pub subject: Subject,
     /// The source of `subject`, on one line.
@@ -40,6 +43,9 @@ pub struct Check {
     pub depth_max: Option<Code>,
     /// `domain Put.key = e`.
     pub domains: Vec<Domain>,
+    /// The fields that need a domain and have no clause, as positions of an input and of its field. Each has a domain of another
+    /// check, or else sample values. A written check has none.
+    pub assumed_domains: Vec<(u32, u32)>,
     /// `only Put, Get`, by position in [`Members::inputs`](super::Members::inputs).
     pub only: Option<Vec<u32>>,
     /// `ordered Added, Deleted`, by position in [`Members::messages`](super::Members::messages).
@@ -106,6 +112,11 @@ impl Check {
     /// Whether `only` leaves out the input at a position.
     pub fn leaves_out(&self, input: u32) -> bool {
         self.only.as_ref().is_some_and(|only| !only.contains(&input))
+    }
+
+    /// Its system as it is declared, with the names of `for` instead of their values.
+    pub fn declared_subject(&self) -> &str {
+        self.row.as_ref().map_or(&self.subject_text, |row| &row.subject_text)
     }
 
     /// Its title as it is declared.

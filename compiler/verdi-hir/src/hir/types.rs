@@ -219,7 +219,11 @@ impl CtorRef {
 
 impl super::Program {
     /// The declaration of a constructor. `members` declare the messages, inputs and outputs.
-    pub(crate) fn variant<'p>(&'p self, members: Option<&'p super::Members>, ctor: CtorRef) -> Option<&'p Variant> {
+    pub(crate) fn variant<'p>(
+        &'p self,
+        members: Option<&'p super::Members>,
+        ctor: CtorRef,
+    ) -> Option<&'p Variant> {
         match ctor {
             CtorRef::Data(id, index) => self.types[id].ctors.get(index as usize),
             CtorRef::Message(index) => members?.messages.get(index as usize),

@@ -25,6 +25,9 @@ impl<'a> Lowering<'a> {
         options: &Options,
     ) -> CheckDetails {
         let mut details = CheckDetails::default();
+        if !inputs.assumed.is_empty() {
+            details.notes.push(format!("these domains are assumed: {}", inputs.assumed.join(", ")));
+        }
         self.properties(check, inputs.callers(), &mut details);
         self.constraint(check);
         self.bounds(check, options);

@@ -84,11 +84,11 @@ impl<'a> FunctionBuilder<'_, 'a> {
                 let args = self.exprs(args);
                 let func = self.lowering.fn_instance(*id, ty_args);
                 let ty = self.ty(&expr.ty);
-let result = self.assign(span, ty, Rvalue::Call(func, args.clone()));
-self.confirm_reads(span, *id, &args, result);
-result
-}
-ExprKind::CallProc(id, args) => self.call_proc(expr, *id, args),
+                let result = self.assign(span, ty, Rvalue::Call(func, args.clone()));
+                self.confirm_reads(span, *id, &args, result);
+                result
+            }
+            ExprKind::CallProc(id, args) => self.call_proc(expr, *id, args),
             ExprKind::And(..) | ExprKind::Is(..) => self.condition_value(expr),
             ExprKind::Or(left, right) => self.or(span, left, right),
             ExprKind::Implies(left, right) => self.implies(span, left, right),

@@ -43,6 +43,10 @@ pub(super) struct FunctionBuilder<'l, 'a> {
 
 impl<'l, 'a> FunctionBuilder<'l, 'a> {
     pub(super) fn new(lowering: &'l mut Lowering<'a>, context: Context) -> Self {
+        if let Some(poll) = lowering.poll {
+            poll();
+        }
+
         Self {
             lowering,
             context,

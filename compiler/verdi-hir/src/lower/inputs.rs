@@ -1,5 +1,7 @@
 //! The inputs that nodes can get. Their fields have all values of their type, or those of a `domain`.
 
+mod samples;
+
 use super::{Lowering, subject};
 use crate::hir::{self, Ty};
 use rustc_hash::FxHashMap;
@@ -16,11 +18,13 @@ pub(super) struct Inputs {
     values: Vec<Vec<Value>>,
     /// How many callers send each value.
     callers: u32,
+    /// The domains that the check does not state, as in `Put.key = ["a"]`.
+    pub(super) assumed: Vec<String>,
 }
 
 impl Inputs {
     pub(super) fn new(values: Vec<Vec<Value>>, callers: u32) -> Self {
-        Self { values, callers }
+        Self { values, callers, assumed: Vec::new() }
     }
 
     pub(super) fn callers(&self) -> u32 {
@@ -46,7 +50,7 @@ impl<'a> Lowering<'a> {
     pub(super) fn check_inputs(&mut self, check: &'a hir::Check) -> Inputs {
         let callers =
             check.clients.as_ref().and_then(|code| self.constant_count(code, "the number of clients", 64));
-        self.core.domain_limited = !check.domains.is_empty();
+        self.core.domain_limited = !check.domains.is_empty() || !check.assumed_domains.is_empty();
         let inputs = &self.members().inputs;
         if let Some(only) = check.only.as_ref().filter(|only| only.len() < inputs.len()) {
             self.core.only_inputs = only.iter().map(|at| inputs[*at as usize].name.clone()).collect();
@@ -59,6 +63,8 @@ impl<'a> Lowering<'a> {
             // A domain that cannot be computed has been reported, and is not missing.
             domains.insert((domain.input, domain.field), self.domain(domain).unwrap_or_default());
         }
+        let assumed = self.assume_domains(check, &mut domains);
+
         let mut values = Vec::new();
         for (index, input) in self.members().inputs.iter().enumerate() {
             if self.without.contains(&input.name)
@@ -93,7 +99,7 @@ impl<'a> Lowering<'a> {
             let rows = rows.unwrap_or_default();
             values.push(rows.into_iter().map(|row| Value::Data(index as u32, row.into())).collect());
         }
-        Inputs::new(values, callers.unwrap_or(1) as u32)
+        Inputs { assumed, ..Inputs::new(values, callers.unwrap_or(1) as u32) }
     }
 
     /// Whether every rule that draws inputs has the bound 0 for the one at a position. Then it does not matter which values that has.

@@ -1,16 +1,21 @@
 //! Which handlers may take an input. A handler that is missing here loses writes, so in doubt a handler is listed.
 
 use crate::check::cover_input;
-use crate::hir::{CtorRef, Event, Expr, ExprKind, Handler, Kind, LocalId, Members, Pattern, PatternKind, Program};
+use crate::hir::{
+    CtorRef, Event, Expr, ExprKind, Handler, Kind, LocalId, Members, Pattern, PatternKind, Program,
+};
 
 /// The handlers of a system that may take the input at a position, each with its kind of node.
-pub(crate) fn takers<'p>(
+pub(super) fn takers<'p>(
     program: &'p Program,
     members: &'p Members,
     position: u32,
 ) -> impl Iterator<Item = (&'p Kind, &'p Handler)> {
     let input = Input { program, members, position };
-    members.kinds.values().flat_map(move |kind| input.takers(kind).into_iter().map(move |handler| (kind, handler)))
+    members
+        .kinds
+        .values()
+        .flat_map(move |kind| input.takers(kind).into_iter().map(move |handler| (kind, handler)))
 }
 
 /// An input of a system, with any values in its fields.
@@ -83,7 +88,11 @@ impl Input<'_> {
                 (left, right) => left.and(right),
             },
             ExprKind::Is(value, pattern) if matches!(value.kind, ExprKind::Local(it) if names.contains(&it)) => {
-                if self.may_match(pattern) { self.always_matches(&[pattern]).then_some(true) } else { Some(false) }
+                if self.may_match(pattern) {
+                    self.always_matches(&[pattern]).then_some(true)
+                } else {
+                    Some(false)
+                }
             }
             _ => None,
         }

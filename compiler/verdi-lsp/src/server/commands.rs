@@ -14,6 +14,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use verdi_driver::internal::STACK_BYTES;
+use verdi_driver::session::Overrides;
 use verdi_page::Page;
 
 impl Server {
@@ -73,7 +74,8 @@ impl Server {
         let check = check.ok_or("the file has errors, or no such check")?;
         let path = uri::to_path(uri);
         if !self.pages.contains_key(&path) {
-            let page = Page::new(vec![path.clone()], None).map_err(|error| format!("{error:#}"))?;
+            let page = Page::new(vec![path.clone()], Overrides::default(), None)
+                .map_err(|error| format!("{error:#}"))?;
             self.pages.insert(path.clone(), page);
         }
         let steps = self.results.get(uri, subject).map(|result| result.path).unwrap_or_default();

@@ -75,6 +75,12 @@ impl Budget {
         result.map_err(limit_of)
     }
 
+    /// Abandons the work of this thread if it has used up the budget that it spends.
+    pub fn poll_spending() {
+        // All of the work counts as one long list.
+        Spending::current().poll(SHORT_LIST + STEPS_PER_READING - 1);
+    }
+
     /// Runs a part of the work that a budget is spent on.
     ///
     /// # Errors

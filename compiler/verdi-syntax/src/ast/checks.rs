@@ -19,6 +19,21 @@ pub struct CheckDecl {
     pub binders: Vec<(Pattern, Expr)>,
     /// Its assumptions and expectations.
     pub clauses: Vec<Clause>,
+    /// Whether the command line has changed or made it.
+    pub origin: CheckOrigin,
+    /// A network that the command line names, to be resolved in the scope of this check.
+    pub other_network: Option<NetworkUse>,
+}
+
+/// Where a check and its system come from. Only a written check has to state its domains.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CheckOrigin {
+    /// The check is as its file has it.
+    Written,
+    /// `--system` has replaced its system.
+    Replaced,
+    /// No file has the check: it runs a system without bounds or claims.
+    Implicit,
 }
 
 /// A clause of a check.

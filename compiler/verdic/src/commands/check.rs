@@ -8,6 +8,7 @@ use crate::console::Console;
 use crate::files::{programs, read_trace};
 use crate::options::{EXIT_CODES, OUTPUT, TraceArgs, advanced};
 use crate::reporter::ConsoleReporter;
+use crate::watchdog::Watchdog;
 use files::{Format, TraceFiles};
 use forms::Form;
 use history::HistoryFlags;
@@ -19,7 +20,9 @@ use verdi_driver::commands::{check_all, ladder_all, problems, replay_trace};
 use verdi_driver::fs::Disk;
 use verdi_driver::options::{CheckOptions, headings};
 use verdi_driver::render::{coverage_text, findings, junit, ladder_text, lcov, report_json, summary_line};
+use verdi_driver::replay::TraceFile;
 use verdi_driver::report::{Exit, Report};
+use verdi_driver::session::Overrides;
 use verdi_driver::{CommandResult, Session, generic};
 
 #[derive(Debug, clap::Args)]
@@ -66,7 +69,7 @@ struct SubjectArgs {
     #[arg(
         long,
         value_name = "TRANSFORMER",
-        conflicts_with_all = ["ladder", "check", "history"],
+        conflicts_with_all = ["ladder", "check", "system", "history"],
         hide_short_help = true
     )]
     generic: Option<String>,
@@ -148,23 +151,43 @@ pub(crate) fn run(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
 }
 
 /// Prints the error of a command as JSON too, so that a program that reads the output finds an object in any case.
-pub(super) fn with_json_error(
+pub(super) fn with_json_error<T>(
     is_json: bool,
     console: &Console,
-    result: anyhow::Result<Exit>,
-) -> anyhow::Result<Exit> {
+    result: anyhow::Result<T>,
+) -> anyhow::Result<T> {
     if let (true, Err(error)) = (is_json, &result) {
-        let object = serde_json::json!({
-            "version": 1,
-            "checks": [],
-            "tests": [],
-            "diagnostics": [],
-            "exit_code": Exit::BadInput.code(),
-            "error": format!("{error:#}"),
-        });
-        console.out(&format!("{object}\n"));
+        print_json_error(console, error, Exit::BadInput);
     }
     result
+}
+
+/// Prints the object of a command that has no results.
+pub(crate) fn print_json_error(console: &Console, error: &anyhow::Error, exit: Exit) {
+    let object = serde_json::json!({
+        "version": 1,
+        "checks": [],
+        "tests": [],
+        "diagnostics": [],
+        "exit_code": exit.code(),
+        "error": format!("{error:#}"),
+    });
+    console.out(&format!("{object}\n"));
+}
+
+/// Loads the files with the system and network of the flags, or else of the trace that is replayed.
+fn load(args: &CheckArgs, files: &[PathBuf], trace: Option<&str>) -> anyhow::Result<Session> {
+    let overrides = match trace {
+        Some(text) => TraceFile::parse(text)?.overrides(&args.options),
+        None => Overrides::of(&args.options),
+    };
+    match &args.subject.generic {
+        Some(transformer) if overrides.under.is_some() => {
+            Ok(generic::load(files, transformer)?.reload(&overrides))
+        }
+        Some(transformer) => generic::load(files, transformer),
+        None => Ok(Session::load_for(&Disk, files, &overrides)),
+    }
 }
 
 fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
@@ -175,10 +198,11 @@ fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
     let ReportArgs { coverage, junit, sarif, json, .. } = &args.reports;
     let reports: Vec<&PathBuf> = [junit, sarif].into_iter().chain(coverage).flatten().collect();
     files::check_names(args.trace_files(), &reports, *json, &files, args.subject.replay.as_ref(), console)?;
-    let session = Arc::new(match &args.subject.generic {
-        Some(transformer) => generic::load(&files, transformer)?,
-        None => Session::load(&Disk, &files),
-    });
+
+    let trace = args.subject.replay.as_deref().map(read_trace).transpose()?;
+    let watchdog = Watchdog { time: args.options.time, memory: args.options.memory, is_json: *json, console };
+    let session = Arc::new(watchdog.guard(|| load(args, &files, trace.as_deref()))?);
+
     if let Some(form) = args.reports.print {
         return forms::print(&session, form, &args.options, console);
     }
@@ -198,8 +222,8 @@ fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
     };
     let CommandResult { report, diagnostics } = if args.subject.ladder {
         ladder_all(&session, &options, args.subject.faults, &mut reporter)?
-    } else if let Some(path) = &args.subject.replay {
-        replay_trace(&session, &read_trace(path)?, &options, &mut reporter)?
+    } else if let Some(trace) = &trace {
+        replay_trace(&session, trace, &options, &mut reporter)?
     } else {
         check_all(&session, &options, &mut reporter)?
     };

@@ -4,7 +4,6 @@ mod record;
 
 use crate::console::Console;
 use crate::files::read_trace;
-use crate::loading::{Purpose, check_of, load};
 use crate::options::SystemArgs;
 use anyhow::Context;
 use std::fs;
@@ -14,9 +13,12 @@ use std::process::{Command, Stdio};
 use verdi_driver::Error;
 use verdi_driver::Session;
 use verdi_driver::emission::{
-    Check, Earlier, LOCK, PackageOptions, Regression, Runtime, broken_variant, crate_name, emit, regressions,
+    Check, Earlier, LOCK, PackageOptions, Regression, Runtime, broken_variant, check_with_faults, crate_name,
+    emit, regressions, unchecked_faults,
 };
+use verdi_driver::fs::Disk;
 use verdi_driver::report::Exit;
+use verdi_driver::session::Overrides;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct EmitArgs {
@@ -46,12 +48,13 @@ pub(crate) struct EmitArgs {
 }
 
 pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
-    let session = load(&args.system.file, args.system.system.as_deref(), None, Purpose::GivenRun);
+    let overrides = Overrides::deployed(args.system.system.as_deref());
+    let session = Session::load_for(&Disk, std::slice::from_ref(&args.system.file), &overrides);
     console.diagnostics(&session.files, &session.diagnostics);
     if session.has_errors() {
         return Ok(Exit::BadInput);
     }
-    let check = check_of(&session, &args.system)?;
+    let check = session.main_check()?;
     let folder = args.out.file_name().map(|name| name.to_string_lossy().into_owned());
     let name = crate_name(&args.name.clone().or(folder).unwrap_or_default());
     let runtime = match args.runtime.as_str() {
@@ -73,9 +76,9 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
         Ok(package) => package,
         Err(error) => return console.reject(&session.files, error),
     };
-    if args.system.system.is_none() {
-        console.diagnostics(&session.files, broken_variant(&session, check).as_slice());
-    }
+
+    warn(args, &session, check, console);
+
     let is_kept = |path: &String| package.own.contains(path) && args.out.join(path).exists();
     let (kept, written): (Files, Files) = package.files.into_iter().partition(|(path, _)| is_kept(path));
     // The record comes first, so that an `emit` that was interrupted can be repeated.
@@ -93,6 +96,19 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
         console.out(&format!("kept {}, which are yours\n", kept.join(" and ")));
     }
     Ok(Exit::AsExpected)
+}
+
+/// Prints the reasons to doubt the system of a check.
+fn warn(args: &EmitArgs, session: &Session, check: &Check, console: &Console) {
+    let broken = broken_variant(session, check).filter(|_| args.system.system.is_none());
+    let unchecked = unchecked_faults(session, check);
+    let command = unchecked.as_ref().and_then(|_| check_with_faults(session, check));
+
+    console.diagnostics(&session.files, &Vec::from_iter(broken.into_iter().chain(unchecked)));
+    // A note of the warning would be wrapped, and could not be pasted.
+    if let Some(command) = command {
+        console.err(&format!("to check these faults: {command}\n\n"));
+    }
 }
 
 /// The modules of a crate that the new one takes over from.

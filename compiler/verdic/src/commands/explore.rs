@@ -8,7 +8,7 @@ use std::time::Duration;
 use verdi_driver::Session;
 use verdi_driver::fs::Disk;
 use verdi_driver::report::Exit;
-use verdi_driver::session::select_checks;
+use verdi_driver::session::{Overrides, select_checks};
 use verdi_page::Page;
 
 #[derive(Debug, clap::Args)]
@@ -19,6 +19,9 @@ pub(crate) struct ExploreArgs {
     /// Begin with the first check whose name contains this text
     #[arg(long, value_name = "TEXT")]
     check: Option<String>,
+    /// Use this system in the checks that `--check` selects, or else in all
+    #[arg(long, value_name = "EXPR")]
+    system: Option<String>,
     /// Port of the page [default: 8033, or another one if it is taken]
     #[arg(long, value_name = "N")]
     port: Option<u16>,
@@ -26,9 +29,11 @@ pub(crate) struct ExploreArgs {
 
 pub(crate) fn run(args: &ExploreArgs, console: &Console) -> anyhow::Result<Exit> {
     let files = programs(&args.files)?;
-    let session = Session::load(&Disk, &files);
-    // The page shows all errors but this one.
-    if session.roots.len() < files.len() {
+    let overrides =
+        Overrides { check: args.check.clone(), system: args.system.clone(), ..Overrides::default() };
+    let session = Session::load_for(&Disk, &files, &overrides);
+    // The page shows the errors that an edit of its files can fix.
+    if session.roots.len() < files.len() || args.system.is_some() && session.has_errors() {
         console.diagnostics(&session.files, &session.diagnostics);
         return Ok(Exit::BadInput);
     }
@@ -40,7 +45,7 @@ pub(crate) fn run(args: &ExploreArgs, console: &Console) -> anyhow::Result<Exit>
         }
         None => String::new(),
     };
-    let page = Page::new(files, args.port)?;
+    let page = Page::new(files, overrides, args.port)?;
     console.out(&format!("{}{first}\n", page.url()));
     console.check_out()?;
     console.err("open this address in a browser; Ctrl-C ends\n");

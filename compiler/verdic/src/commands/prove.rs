@@ -3,6 +3,7 @@
 use crate::console::{Console, write_file};
 use crate::options::EXIT_CODES;
 use crate::reporter::ConsoleReporter;
+use crate::watchdog::Watchdog;
 use std::path::PathBuf;
 use std::time::Duration;
 use verdi_driver::fs::Disk;
@@ -11,6 +12,7 @@ use verdi_driver::options::seconds;
 use verdi_driver::prove::{ProveOptions, SolverChoice, proofs_exit, prove_all, prove_generic, with_found};
 use verdi_driver::render::{proofs_json, proofs_text};
 use verdi_driver::report::Exit;
+use verdi_driver::session::Overrides;
 use verdi_driver::{Session, generic};
 
 #[derive(Debug, clap::Args)]
@@ -65,10 +67,15 @@ pub(crate) struct ProveArgs {
 
 pub(crate) fn run(args: &ProveArgs, console: &Console) -> anyhow::Result<Exit> {
     let files = crate::files::programs(&args.files)?;
-    let session = match &args.generic {
-        Some(transformer) => generic::load(&files, transformer)?,
-        None => Session::load(&Disk, &files),
-    };
+    let watchdog = Watchdog { time: args.time, memory: args.memory, is_json: args.json, console };
+    let session = watchdog.guard(|| match &args.generic {
+        Some(transformer) => generic::load(&files, transformer),
+        None => Ok(Session::load_for(
+            &Disk,
+            &files,
+            &Overrides { under: args.under.clone(), ..Overrides::default() },
+        )),
+    })?;
     console.diagnostics(&session.files, &session.diagnostics);
     if session.has_errors() {
         return Ok(Exit::BadInput);

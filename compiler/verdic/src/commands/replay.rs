@@ -3,14 +3,16 @@
 use crate::console::Console;
 use crate::emitted::ask;
 use crate::files::read_trace;
-use crate::loading::{Purpose, load};
 use crate::options::EXIT_CODES;
 use anyhow::{Context, bail};
 use serde_json::Value as Json;
 use std::path::{Path, PathBuf};
 use verdi_diagnostics::render::{Paint, clip, printable};
+use verdi_driver::Session;
 use verdi_driver::emission::Regression;
+use verdi_driver::fs::Disk;
 use verdi_driver::report::Exit;
+use verdi_driver::session::Overrides;
 
 #[derive(Debug, clap::Args)]
 #[command(after_long_help = EXIT_CODES)]
@@ -42,14 +44,12 @@ pub(crate) fn run(args: &ReplayArgs, console: &Console) -> anyhow::Result<Exit> 
     };
     let about = ask(&args.binary, None)?;
     let system = about["system"].as_str().unwrap_or_default();
-    let session = load(&file, Some(system), None, Purpose::GivenRun);
+    let session = Session::load_for(&Disk, std::slice::from_ref(&file), &Overrides::deployed(Some(system)));
     console.diagnostics(&session.files, &session.diagnostics);
     if session.has_errors() {
         return Ok(Exit::BadInput);
     }
-    let Some(check) = session.checks().next_back() else {
-        bail!("`{}` has no system `{system}`, which the program runs", file.display());
-    };
+    let check = session.main_check()?;
     let runs = match &trace {
         Some(text) => Regression::of_trace(&session, check, text).map(|run| vec![run]),
         None => Regression::of_tests(&session, check),

@@ -1,23 +1,25 @@
 //! `verdic run`.
 
-use crate::console::{Console, is_stdout};
-use crate::files::protect;
-use crate::loading::{Purpose, check_of, load};
-use crate::options::{SystemArgs, TraceArgs};
+use super::check::files::{Format, TraceFiles, check_names, write_single_run};
+use super::check::with_json_error;
+use crate::console::Console;
+use crate::options::{OUTPUT, SystemArgs, TraceArgs};
 use crate::reporter::ConsoleReporter;
+use crate::watchdog::Watchdog;
 use anyhow::Context;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
-use verdi_diagnostics::render::{Paint, Style, printable};
+use verdi_diagnostics::Diagnostic;
 use verdi_driver::commands::test_all;
 use verdi_driver::fs::{Disk, FileSystem};
 use verdi_driver::numbers::parse_size;
-use verdi_driver::options::{BoundFlag, CheckOptions, Layer, flag_value, quote, seconds};
-use verdi_driver::render::{self, LiveChart, summary_line};
-use verdi_driver::report::{Exit, TestOutcome};
-use verdi_driver::run::{RunReport, run_random, run_script};
-use verdi_driver::session::select_checks;
-use verdi_driver::{CommandResult, Session};
+use verdi_driver::options::{BoundFlag, CheckOptions, Layer, flag_text, flag_value, quote, seconds};
+use verdi_driver::render::{json_text, report_json, run_text, summary_line};
+use verdi_driver::report::{CheckReport, Exit, Verdict};
+use verdi_driver::run::{run_random, run_script};
+use verdi_driver::session::{Overrides, Purpose};
+use verdi_driver::{CommandResult, Error, Session};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct RunArgs {
@@ -25,8 +27,8 @@ pub(crate) struct RunArgs {
     system: SystemArgs,
     /// Use the system, network and bounds of a check
     ///
-    /// TEXT is part of the name of the check. Its domains are used, too.
-    #[arg(long, value_name = "TEXT", conflicts_with = "system")]
+    /// TEXT is part of the name of the check. Its domains are used, too. `--system` replaces its system.
+    #[arg(long, value_name = "TEXT")]
     check: Option<String>,
     /// Network [default: that of the check, or async]
     #[arg(long, value_name = "NETWORK")]
@@ -59,143 +61,120 @@ pub(crate) struct RunArgs {
     tests: bool,
     #[command(flatten)]
     trace: TraceArgs,
+    /// Write the run to a file
+    #[arg(long, value_name = "FILE", help_heading = OUTPUT)]
+    out: Option<PathBuf>,
+    /// Format of `--out` [default: inferred from the file name]
+    #[arg(long, value_enum, requires = "out", value_name = "FORMAT", help_heading = OUTPUT, hide_short_help = true)]
+    format: Option<Format>,
+    /// Print one JSON object instead of text
+    #[arg(long, help_heading = OUTPUT)]
+    json: bool,
+}
+
+impl RunArgs {
+    fn options(&self) -> CheckOptions {
+        CheckOptions {
+            check: self.check.clone(),
+            system: self.system.system.clone(),
+            under: self.under.clone(),
+            bounds: self.bounds.clone(),
+            depth: self.depth,
+            seed: self.seed,
+            steps: self.steps,
+            memory: self.memory,
+            time: self.time,
+            layer: self.trace.layer,
+            ..CheckOptions::default()
+        }
+    }
+
+    fn overrides(&self) -> Overrides {
+        if self.tests {
+            return Overrides::default();
+        }
+        let purpose = if self.script.is_some() { Purpose::Script } else { Purpose::RandomRun };
+        Overrides { purpose, ..Overrides::of(&self.options()) }
+    }
+
+    fn trace_files(&self) -> TraceFiles<'_> {
+        TraceFiles { out: self.out.as_ref(), format: self.format, chart: self.trace.chart.as_ref() }
+    }
 }
 
 pub(crate) fn run(args: &RunArgs, console: &Console) -> anyhow::Result<Exit> {
-    let purpose = match (args.tests, &args.script) {
-        (true, _) => Purpose::Tests,
-        (false, None) => Purpose::RandomRun,
-        (false, Some(_)) => Purpose::GivenRun,
-    };
-    let SystemArgs { file, system } = &args.system;
-    let inputs: Vec<PathBuf> = std::iter::once(file).chain(&args.script).cloned().collect();
-    protect(&inputs, &args.trace.chart)?;
-    if args.trace.chart.as_deref().is_some_and(is_stdout) {
-        console.reserve_out();
+    let (session, result) = with_json_error(args.json, console, load_and_run(args, console))?;
+    let CommandResult { report, diagnostics } = result;
+    let all_diagnostics = [session.diagnostics.as_slice(), &diagnostics].concat();
+    let exit = if all_diagnostics.iter().any(Diagnostic::is_error) { Exit::BadInput } else { report.exit() };
+
+    console.diagnostics(&session.files, &diagnostics);
+    if args.json {
+        console
+            .out(&format!("{}\n", json_text(&report_json(&session.files, &all_diagnostics, &report, exit))));
+    } else if let Some(run) = report.checks.first() {
+        console.out(&run_text(run, &console.style));
+    } else if !report.tests.is_empty() {
+        console.out(&format!("{}\n", summary_line(&report, &console.style)));
+    } else if exit == Exit::AsExpected {
+        console.err("note: there are no tests\n");
     }
-    let mut session = load(file, system.as_deref(), args.under.as_deref(), purpose);
+
+    write_single_run(args.trace_files(), console, &Arc::new(session), &report)?;
+    Ok(exit)
+}
+
+fn load_and_run(args: &RunArgs, console: &Console) -> anyhow::Result<(Session, CommandResult)> {
+    let files = [args.system.file.clone()];
+    let inputs: Vec<PathBuf> = files.iter().chain(&args.script).cloned().collect();
+    check_names(args.trace_files(), &[], args.json, &inputs, None, console)?;
+
+    let watchdog = Watchdog { time: args.time, memory: args.memory, is_json: args.json, console };
+    let mut session = watchdog.guard(|| Session::load_for(&Disk, &files, &args.overrides()));
     console.diagnostics(&session.files, &session.diagnostics);
+    let mut result = CommandResult::default();
     if session.has_errors() {
-        return Ok(Exit::BadInput);
+        return Ok((session, result));
     }
+
+    let mut reporter = ConsoleReporter::new(console, !args.json);
     if args.tests {
-        return run_tests(&session, args.trace.layer, console);
-    }
-    let options = CheckOptions {
-        under: args.under.clone(),
-        bounds: args.bounds.clone(),
-        depth: args.depth,
-        seed: args.seed,
-        steps: args.steps,
-        memory: args.memory,
-        time: args.time,
-        layer: args.trace.layer,
-        ..CheckOptions::default()
-    };
-    let selected = args.check.as_deref().map(|name| select_checks(&session, Some(name))).transpose()?;
-    let check = match selected.and_then(|checks| checks.first().copied()) {
-        Some(check) => check,
-        None => check_of(&session, &args.system)?,
-    };
-    let check = check.clone();
-    let mut live_chart = None;
-    let shown = match &args.script {
-        None => {
-            let steps_max = usize::try_from(args.steps).unwrap_or(usize::MAX);
-            run_random(
-                &session,
-                &check,
-                &options,
-                &ConsoleReporter::new(console, false),
-                &mut |shown, trace| {
-                    // A single layer is drawn at the end: until then, it is unknown how many steps of other layers to fold.
-                    if options.layer != Layer::All {
-                        return;
-                    }
-                    let rows = match &mut live_chart {
-                        Some(chart) => LiveChart::rows(chart, trace),
-                        None => {
-                            console.out(&heading(&title(args, shown), &console.style));
-                            let (chart, rows) = LiveChart::new(trace, steps_max, &console.style);
-                            live_chart = Some(chart);
-                            rows
-                        }
-                    };
-                    console.out(&rows);
-                },
-            )
+        result = test_all(&session, args.trace.layer, &mut reporter);
+    } else {
+        match run_once(args, &mut session, &mut reporter) {
+            Ok(run) => result.report.checks.push(run),
+            Err(error) => result.diagnostics = error.into_diagnostics()?,
         }
+    }
+    Ok((session, result))
+}
+
+fn run_once(
+    args: &RunArgs,
+    session: &mut Session,
+    reporter: &mut ConsoleReporter<'_>,
+) -> Result<CheckReport, Error> {
+    let check = session.main_check()?.clone();
+    let report = match &args.script {
+        None => run_random(session, &check, &args.options(), reporter)?,
         Some(path) => {
             let name = path.display().to_string();
             let script = Disk.read(path).with_context(|| format!("cannot read `{name}`"))?;
-            run_script(&mut session, &check, &options, &name, script)
+            run_script(session, &check, &args.options(), &name, script)?
         }
     };
-    match shown {
-        Ok(shown) => finish(args, console, &session, &shown, live_chart),
-        Err(error) => console.reject(&session.files, error),
-    }
-}
 
-fn run_tests(session: &Session, layer: Layer, console: &Console) -> anyhow::Result<Exit> {
-    let CommandResult { report, diagnostics } =
-        test_all(session, layer, &mut ConsoleReporter::new(console, true));
-    console.diagnostics(&session.files, &diagnostics);
-    if report.tests.is_empty() && diagnostics.is_empty() {
-        console.err("note: there are no tests\n");
-        return Ok(Exit::AsExpected);
-    }
-    console.out(&format!("{}\n", summary_line(&report, &console.style)));
-    Ok(if diagnostics.is_empty() { report.exit() } else { Exit::BadInput })
-}
-
-fn title(args: &RunArgs, shown: &RunReport) -> String {
-    let seed = if args.script.is_some() { String::new() } else { format!(", seed {}", args.seed) };
-    format!("{} under {}{seed}", shown.system, shown.network)
-}
-
-fn heading(title: &str, style: &Style) -> String {
-    format!("{} {}\n\n", style.paint(Paint::Faint, "run"), style.paint(Paint::Strong, &printable(title)))
-}
-
-/// Prints the chart, or the end of one that was drawn during the run, and then the steps and the result.
-fn finish(
-    args: &RunArgs,
-    console: &Console,
-    session: &Session,
-    shown: &RunReport,
-    live_chart: Option<LiveChart>,
-) -> anyhow::Result<Exit> {
-    let style = &console.style;
-    // To list all of its steps would take more time and memory.
-    if shown.is_cut_short {
-        print_result(console, session, shown);
-        let again = command(args, shown.trace.len() as u64);
-        console.out(&format!("  {} {again}\n", style.paint(Paint::Faint, "again:")));
-        return Ok(Exit::Inconclusive);
-    }
-    let title = title(args, shown);
-    match live_chart {
-        Some(chart) => console.out(&chart.footer(&shown.trace)),
-        None => {
-            console.out(&heading(&title, style));
-            console.out(&render::chart(&shown.trace, style));
-        }
-    }
-    console.out(&format!("\n{}", render::trace_text(&shown.trace, style)));
-    if let Some(path) = &args.trace.chart {
-        console.write_report(path, &render::svg(&shown.trace, &title))?;
-    }
-    let exit = print_result(console, session, shown);
-    console.out(&format!("  {} {}\n", style.paint(Paint::Faint, "again:"), command(args, args.steps)));
-    Ok(exit)
+    let is_cut_short =
+        report.rows.iter().any(|row| row.verdict == Verdict::Inconclusive) && report.work.runs > 0;
+    let steps = if is_cut_short { report.work.transitions as u64 } else { args.steps };
+    Ok(CheckReport { again: command(args, steps), ..report })
 }
 
 /// The command that repeats the run, for at most some steps.
 fn command(args: &RunArgs, steps: u64) -> String {
     let mut words = vec!["verdic run".to_owned(), quote(&args.system.file.display().to_string())];
     let mut flag = |name: &str, value: Option<String>| {
-        words.extend(value.map(|value| format!("--{name} {}", quote(&value))));
+        words.extend(value.map(|value| flag_text(name, &quote(&value))));
     };
     flag("system", args.system.system.clone());
     flag("check", args.check.clone());
@@ -214,31 +193,4 @@ fn command(args: &RunArgs, steps: u64) -> String {
     let layer = args.trace.layer;
     flag("layer", (layer != Layer::All).then(|| flag_value(&layer)));
     words.join(" ")
-}
-
-/// Prints the worlds that were reached, and how the run or the script ended.
-fn print_result(console: &Console, session: &Session, shown: &RunReport) -> Exit {
-    let style = &console.style;
-    for (name, step) in &shown.reached {
-        console.out(&format!("  {} reached in step {step}\n", style.paint(Paint::Good, name)));
-    }
-    match &shown.script {
-        Some(TestOutcome::Failed { span, message, details }) => {
-            let (line, _) = session.files.position(span.file, span.start);
-            let place = format!("{}:{line}", session.files.name(span.file));
-            console.out(&format!(
-                "\n  {}\n",
-                style.paint(Paint::Bad, &printable(&format!("{place}: {message}")))
-            ));
-            for detail in details {
-                console.out(&format!("    {}\n", printable(detail)));
-            }
-            Exit::Failed
-        }
-        Some(TestOutcome::Passed) => Exit::AsExpected,
-        None => {
-            console.out(&format!("  {}\n", style.paint(Paint::Faint, &printable(&shown.stop_reason))));
-            if shown.violated.is_empty() { Exit::AsExpected } else { Exit::Failed }
-        }
-    }
 }

@@ -1,15 +1,18 @@
 //! `verdic trace check`.
 
 use crate::console::Console;
-use crate::loading::{Purpose, check_of, load};
 use crate::options::{EXIT_CODES, SystemArgs};
 use crate::reporter::ConsoleReporter;
+use crate::watchdog::Watchdog;
 use clap::{Subcommand, value_parser};
 use std::path::PathBuf;
 use std::time::Duration;
+use verdi_driver::Session;
+use verdi_driver::fs::Disk;
 use verdi_driver::numbers::parse_size;
 use verdi_driver::options::seconds;
 use verdi_driver::report::Exit;
+use verdi_driver::session::Overrides;
 use verdi_logs::conformance::{ConformanceOptions, check_logs, deployed_text};
 
 #[derive(Debug, Subcommand)]
@@ -47,12 +50,16 @@ pub(crate) struct TraceCheckArgs {
 }
 
 pub(crate) fn run(args: &TraceCheckArgs, console: &Console) -> anyhow::Result<Exit> {
-    let session = load(&args.system.file, args.system.system.as_deref(), None, Purpose::GivenRun);
+    let overrides =
+        Overrides { under: Some(args.under.clone()), ..Overrides::deployed(args.system.system.as_deref()) };
+    let watchdog = Watchdog { time: args.time, memory: args.memory, is_json: false, console };
+    let session =
+        watchdog.guard(|| Session::load_for(&Disk, std::slice::from_ref(&args.system.file), &overrides));
     console.diagnostics(&session.files, &session.diagnostics);
     if session.has_errors() {
         return Ok(Exit::BadInput);
     }
-    let check = check_of(&session, &args.system)?;
+    let check = session.main_check()?;
     let wanted = ConformanceOptions {
         under: args.under.clone(),
         every: args.every,

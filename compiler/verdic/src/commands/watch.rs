@@ -4,6 +4,7 @@ use crate::console::Console;
 use crate::files::{folders, programs};
 use crate::options::{EXIT_CODES, advanced};
 use crate::reporter::{ConsoleReporter, is_interrupted};
+use crate::watchdog::Watchdog;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -16,6 +17,7 @@ use verdi_driver::fs::Disk;
 use verdi_driver::options::CheckOptions;
 use verdi_driver::render::{check_text, summary_line, test_text};
 use verdi_driver::report::{Exit, Report, TestOutcome};
+use verdi_driver::session::Overrides;
 use verdi_driver::session::stamps::Stamps;
 use verdi_driver::{Reporter, Session};
 use verdi_explore::Stats;
@@ -44,7 +46,9 @@ pub(crate) fn run(args: &WatchArgs, console: &Console) -> anyhow::Result<Exit> {
     let mut exit = Exit::AsExpected;
     loop {
         let mut files = programs(&args.files)?;
-        let session = Session::load(&Disk, &files);
+        let watchdog =
+            Watchdog { time: args.options.time, memory: args.options.memory, is_json: false, console };
+        let session = watchdog.guard(|| Session::load_for(&Disk, &files, &Overrides::of(&args.options)));
         // A folder changes when a file is added to it.
         files.extend(folders(&args.files));
         let watcher = Watcher::new(&session, &files);

@@ -174,7 +174,7 @@ fn the_ladder_names_the_first_network_with_a_violation() {
         assert!(text.contains(network), "{network}: {text}");
     }
     let shown = verdic(&["check", &file, "--ladder", "--check", "safe when packets"]);
-    assert!(shown.out.contains("safe under sync, async, flaky; broken from busy on"), "{}", shown.out);
+    assert!(shown.out.contains("drop <= 1 under flaky; broken from busy on"), "{}", shown.out);
 }
 
 #[test]

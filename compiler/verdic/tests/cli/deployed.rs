@@ -1,5 +1,8 @@
 //! The store of the examples, as an operator runs it.
 
+#[cfg(unix)]
+mod tutorial;
+
 use crate::{Folder, verdic};
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -61,6 +64,13 @@ fn keys_of_an_upgraded_store_expire() {
 fn a_timer_that_faults_stops_no_node() {
     let file = format!("{RELEASE_FILES}/reminders.verdi");
     passes_as("reminding", &file, "raft(Reminders)", include_str!("deployed/reminders.rs"), 1);
+}
+
+#[test]
+fn a_write_behind_a_handler_that_only_reads_is_kept() {
+    let file = format!("{RELEASE_FILES}/setting.verdi");
+    assert_eq!(verdic(&["check", &file]).code, 0);
+    passes_as("setting", &file, "Deployed", include_str!("deployed/setting.rs"), 1);
 }
 
 #[test]

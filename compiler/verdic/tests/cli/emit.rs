@@ -113,3 +113,65 @@ system Reader {
         assert!(ended.out.contains(note), "{}", ended.out);
     }
 }
+
+#[test]
+fn every_handler_of_an_input_counts_for_its_answers_and_numbers() {
+    let folder = Folder::new();
+    let text = "system Meter {
+      node Cell {
+        input Do(reset: Option<int>) | Arm | Get
+        output Value(of: int)
+        state value: int = 1
+        timer alarm after 1s
+        on input Do(Some(_)) {}
+        on input Do(None) { value += 1; output Value(value) }
+        on input Arm { start alarm }
+        on input Get { output Value(value) }
+        on timeout alarm { value := 0 }
+      }
+    }
+    system Bell {
+      node Cell {
+        input Get | Do
+        output Rung
+        state waiter: Option<Caller> = None
+        on input Do { if let Some(other) = waiter { output Rung to other } }
+      }
+    }
+    transformer armed(S: machine) from async to async {
+      node Shell {
+        input Arm
+        state machine: S.State = S.init
+        on input Arm { machine := S.init }
+      }
+      lift { state _n = Shell.machine }
+    }";
+    let file = folder.file("a.verdi", text);
+    let function = |system: &str, module: &str, name: &str| {
+        let ended =
+            verdic(&["emit", &file, "--system", system, "--out", &folder.path("m"), "--runtime", "."]);
+        assert_eq!(ended.code, 0, "{}", ended.err);
+        let code = folder.read(&format!("m/src/{module}.rs"));
+        let body = code.split("fn ").find(|function| function.starts_with(name)).expect("it is emitted");
+        ["Do", "Arm", "Get"].map(|input| body.contains(&format!("Input::{input}")))
+    };
+
+    // The first function lists the inputs without an answer.
+    assert_eq!(function("Meter", "system", "may_answer"), [false, true, false]);
+    assert_eq!(function("sessions(Meter)", "service", "is_numbered"), [true, true, false]);
+    assert_eq!(function("seq_num(Meter)", "system", "may_answer"), [false, true, false]);
+    assert_eq!(function("sessions(Bell)", "service", "is_numbered"), [true, false, false]);
+    assert_eq!(function("sessions(armed(Bell))", "service", "is_numbered"), [false, true, false]);
+}
+
+#[test]
+fn a_machine_cannot_know_its_node_anywhere() {
+    let folder = Folder::new();
+    for member in ["state id: int = self.index", "on input Next from c { output Done to [c][self.index] }"] {
+        let text = format!(
+            "system Ids {{\n  node Source {{\n    input Next\n    output Done\n    {member}\n  }}\n}}\n"
+        );
+        let ended = verdic(&["check", &folder.file("a.verdi", text), "--system", "sessions(Ids)"]);
+        assert!(ended.code == 2 && ended.err.contains("V0515"), "{}", ended.err);
+    }
+}

@@ -53,7 +53,7 @@ const JOB: &str = "system S {
 fn climb(system: &str, clauses: &str, flags: &[&str]) -> Ended {
     let folder = Folder::new();
     let file = folder.file("a.verdi", format!("{system}\ncheck \"c\" S {{ {clauses} }}\n"));
-    let ended = verdic(&[&["check", &file, "--ladder", "--width", "200"][..], flags].concat());
+    let ended = verdic(&[&["check", &file, "--ladder", "--width", "400"][..], flags].concat());
     assert_ne!(ended.code, 2, "{clauses}: {}", ended.err);
     ended
 }
@@ -67,19 +67,25 @@ fn a_rung_tries_the_faults_that_the_check_excludes() {
     for exclusion in ["without drop", "bound drop <= 0", "bound drop <= 0 per node", "bound drop Hello <= 0"]
     {
         let ended = climb(GREETING, &format!("under flaky; {exclusion}"), &[]);
-        assert_says(&ended, "arrives: safe under sync, async; broken from flaky on, in 1 step\n");
-        assert_says(&ended, "kept: safe under sync, async; broken from flaky on");
+        assert_says(
+            &ended,
+            "arrives: holds on every fair run under sync, async; broken from flaky on, in 1 step\n",
+        );
+        assert_says(&ended, "kept: holds in every reachable world under sync, async; broken from flaky on");
         assert_says(&ended, "the check allows no drop");
         assert_eq!(ended.code, 0);
     }
     let ended = climb(GREETING, "under busy; without drop, duplicate", &[]);
-    assert_says(&ended, "once: safe under sync, async, flaky; broken from busy on");
+    assert_says(&ended, "once: holds in every reachable world under sync, async, flaky; broken from busy on");
     for exclusion in ["without crash", "without reboot", "bound crash B <= 0"] {
         let ended = climb(MEMORY, &format!("under crash; {exclusion}"), &[]);
-        assert_says(&ended, "fresh: safe under sync, async, flaky, busy; broken from crash on");
+        assert_says(
+            &ended,
+            "fresh: holds in every reachable world under sync, async, flaky, busy; broken from crash on",
+        );
     }
     let ended = climb(JOB, "under flaky; without timeout; holds once", &["--faults", "2"]);
-    assert_says(&ended, "once: safe under sync, async; broken from flaky on");
+    assert_says(&ended, "once: holds in every reachable world under sync, async; broken from flaky on");
 }
 
 #[test]
@@ -92,9 +98,12 @@ fn the_command_of_a_rung_raises_the_same_bounds() {
 #[test]
 fn a_fault_that_the_flags_exclude_is_named_with_the_verdict() {
     let ended = climb(MEMORY, "under crash; bound crash B <= 0", &["--bound", "crash B=0"]);
-    assert_says(&ended, "fresh: safe under sync, async, flaky, busy, crash, without crash B");
+    assert_says(
+        &ended,
+        "fresh: holds in every reachable world under sync, async, flaky, busy, without crash B",
+    );
     let ended = climb(GREETING, "under async; holds once", &["--faults", "0"]);
-    assert_says(&ended, "once: safe under sync, async, flaky, busy, crash, without drop, duplicate or crash");
+    assert_says(&ended, "under crash, without drop, duplicate or crash");
     let ended = climb(GREETING, "under async; bound packets <= 1; holds once", &[]);
     assert_says(&ended, "faults beyond packets <= 1 were not tried");
 }
@@ -103,11 +112,17 @@ fn a_fault_that_the_flags_exclude_is_named_with_the_verdict() {
 fn the_bounds_of_the_ladder_hide_nothing_that_the_check_finds() {
     for network in ["async", "flaky", "crash"] {
         let ended = climb(JOB, &format!("under {network}; holds once; reaches twice: App.runs == 2"), &[]);
-        assert_says(&ended, "once: safe under sync, async; broken from flaky on, in 2 steps");
+        assert_says(
+            &ended,
+            "once: holds in every reachable world under sync, async; broken from flaky on, in 2 steps",
+        );
         assert_says(&ended, "twice: reached under flaky, busy, crash; not reached under sync, async");
     }
     let ended = climb(TWO_COPIES, "under flaky", &[]);
-    assert_says(&ended, "kept: safe under sync, async; broken from flaky on, in 2 steps");
+    assert_says(
+        &ended,
+        "kept: holds in every reachable world under sync, async; broken from flaky on, in 2 steps",
+    );
 }
 
 #[test]
@@ -121,10 +136,13 @@ fn a_pass_within_smaller_bounds_than_those_of_the_check_does_not_count() {
       invariant few: App.runs < 1000
     }";
     let ended = climb(endless, "under flaky", &["--max-worlds", "100"]);
-    assert_says(&ended, "few: safe under sync, async; not decided under flaky, busy, crash");
+    assert_says(
+        &ended,
+        "few: holds in every reachable world under sync, async; not decided under flaky, busy, crash",
+    );
     assert_eq!(ended.code, 3);
     let ended = climb(endless, "under async", &["--max-worlds", "100"]);
-    assert_says(&ended, "few: safe under sync, async, flaky, busy, crash\n");
+    assert_says(&ended, "few: holds in every reachable world under sync, async, flaky, busy, crash\n");
     assert_says(&ended, "the check does not bound drop, timeout, duplicate or crash");
 }
 

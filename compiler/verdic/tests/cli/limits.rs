@@ -162,7 +162,7 @@ fn every_search_keeps_to_its_time() {
 
 #[test]
 fn the_first_interrupt_ends_a_search_or_a_run() {
-    for (search, begun) in [(Some("slow"), "worlds"), (None, "Writer")] {
+    for (search, begun) in [(Some("slow"), "worlds"), (None, " steps")] {
         let mut command = start(search, &Folder::new(), &[]);
         command.wait_for(begun);
         command.interrupt();
@@ -300,4 +300,50 @@ fn counts_beyond_64_bits_are_exact() {
         ended.out
     );
     assert_eq!(ended.json()["checks"][0]["verdict"], "bounded");
+}
+
+/// A check of a system inside so many transformers. The innermost ten are in an alias.
+fn layered(layers: usize) -> String {
+    let around =
+        |system: &str, layers: usize| format!("{}{system}{}", "seq_num(".repeat(layers), ")".repeat(layers));
+    let system = "system S {\n  message Hi\n  node A { on start { send Hi to A }; on message Hi {} }\n}";
+    format!(
+        "{system}\nsystem T = {}\ncheck \"deep\" {} {{ under async }}",
+        around("S", 10),
+        around("T", layers - 10)
+    )
+}
+
+#[test]
+fn too_many_transformers_are_refused() {
+    let folder = Folder::new();
+    let ended = Capped::start(&["check", &folder.file("a.verdi", layered(65))]).end_within(DELAY_MAX);
+    assert!(ended.code == 2 && ended.err.contains("at most 64 transformers"), "{}", ended.err);
+
+    let endless = "system A = seq_num(B)\nsystem B = A\ncheck \"endless\" A { under async }";
+    let ended = Capped::start(&["check", &folder.file("b.verdi", endless)]).end_within(DELAY_MAX);
+    assert!(ended.code == 2 && ended.err.contains("V0520"), "{}", ended.err);
+}
+
+#[test]
+fn compiling_keeps_to_the_limits() {
+    // Each function has twice as many instances as the one before.
+    let function = |n| format!("fn f{n}<T>(x: T): int {{ f{0}([x]) + f{0}(Some(x)) }}\n", n + 1);
+    let generic = (0..30).map(function).collect::<String>()
+        + "fn f30<T>(_x: T): int { 1 }\nsystem S { node N { state n: int = f0(1) } }\ncheck \"wide\" S { under async }";
+
+    let folder = Folder::new();
+    for text in [layered(64), generic] {
+        let file = folder.file("a.verdi", text);
+        for (command, limit, amount) in [("check", "memory", "64M"), ("run", "time", "0.1")] {
+            let ended = Capped::start(&[command, &file, &format!("--{limit}"), amount, "--json"])
+                .end_within(Duration::from_secs(120));
+            assert_eq!((ended.code, &ended.json()["exit_code"]), (3, &3.into()), "{}", ended.err);
+            assert!(
+                ended.out.contains("compiling") && ended.out.contains(&format!("{limit} limit")),
+                "{}",
+                ended.out
+            );
+        }
+    }
 }

@@ -38,6 +38,7 @@ mod malformed_input;
 mod many_waits;
 mod never;
 mod new;
+mod overrides;
 mod prove;
 mod prove_arguments;
 #[cfg(unix)]

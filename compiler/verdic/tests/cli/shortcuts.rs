@@ -109,7 +109,10 @@ fn liveness_may_hold_only_under_the_later_networks_of_the_ladder() {
          check \"t\" T { under flaky }",
     );
     let out = verdic(&["check", &file, "--ladder"]).out;
-    assert!(out.contains("safe under flaky, busy; broken under sync, async, crash"), "{out}");
+    assert!(
+        out.contains("holds on every fair run under flaky, busy; broken under sync, async, crash"),
+        "{out}"
+    );
 }
 
 #[test]

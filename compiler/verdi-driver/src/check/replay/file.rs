@@ -1,10 +1,12 @@
 //! Trace files: a run in JSON with what is needed to replay it.
 
-use crate::options::{BoundFlag, ClocksFlag};
+use crate::options::{BoundFlag, CheckOptions, ClocksFlag};
 use crate::results::{CheckReport, Row, TestReport};
+use crate::session::{Overrides, Purpose};
 use crate::trace::{ending_json, steps_json};
 use anyhow::{Context, bail};
 use serde_json::{Value as Json, json};
+use verdi_hir::hir::CheckOrigin;
 
 const FORMAT: &str = "verdi-trace";
 
@@ -13,6 +15,10 @@ const FORMAT: &str = "verdi-trace";
 pub struct TraceFile {
     /// The title of the check.
     pub check: Option<String>,
+    /// The system, if it is not that of a written check.
+    pub system: Option<String>,
+    /// Whether no file has the check.
+    pub is_implicit: bool,
     /// The network, if `--under` replaced that of the check.
     pub under: Option<String>,
     /// The bounds that `--bound` set.
@@ -48,10 +54,19 @@ pub fn trace_file(report: &CheckReport, row: &Row) -> Json {
         "loop": row.trace.as_ref().and_then(|trace| trace.back),
         "steps": steps,
     });
-    if let Some(clocks) = report.options.clocks {
-        file["clocks"] = clocks.to_string().into();
-    }
+    add_overrides(&mut file, report);
     file
+}
+
+/// Adds the fields for `--clocks` and `--system`, which only a report with these flags has.
+pub(crate) fn add_overrides(object: &mut Json, report: &CheckReport) {
+    if let Some(clocks) = report.options.clocks {
+        object["clocks"] = clocks.to_string().into();
+    }
+    if let Some(system) = &report.options.system {
+        object["system_override"] = system.as_str().into();
+        object["implicit_check"] = (report.origin == CheckOrigin::Implicit).into();
+    }
 }
 
 /// The trace file for the steps that a test has taken. It names no check, so a replay has to select one.
@@ -93,6 +108,26 @@ impl TraceFile {
         Self::read(&json, &json["steps"], "check")
     }
 
+    /// The options of a command, completed from the trace.
+    pub(super) fn completed(&self, options: &CheckOptions) -> CheckOptions {
+        let mut options = options.clone();
+        options.check = options.check.or_else(|| self.check.clone().filter(|_| !self.is_implicit));
+        options.system = options.system.or_else(|| self.system.clone());
+        options.under = options.under.or_else(|| self.under.clone());
+        options.clocks = options.clocks.or(self.clocks);
+        options.depth = options.depth.or(self.depth);
+        if options.bounds.is_empty() {
+            options.bounds.clone_from(&self.bounds);
+        }
+        options
+    }
+
+    /// How to load the program, so that a command with these options can replay the trace.
+    pub fn overrides(&self, options: &CheckOptions) -> Overrides {
+        let purpose = if self.is_implicit { Purpose::RandomRun } else { Purpose::Checks };
+        Overrides { purpose, ..Overrides::of(&self.completed(options)) }
+    }
+
     /// Reads the fields of an object. `title` is the key of the check's title.
     fn read(json: &Json, list: &Json, title: &str) -> anyhow::Result<Self> {
         let text = |key: &str| json[key].as_str().map(str::to_owned);
@@ -100,6 +135,8 @@ impl TraceFile {
         let bounds = flags.filter_map(Json::as_str).map(|flag| flag.parse().map_err(anyhow::Error::msg));
         Ok(Self {
             check: text(title),
+            system: text("system_override"),
+            is_implicit: json["implicit_check"] == true,
             under: text("under"),
             bounds: bounds.collect::<anyhow::Result<_>>()?,
             clocks: text("clocks").map(|flag| flag.parse().map_err(anyhow::Error::msg)).transpose()?,

@@ -115,18 +115,44 @@ pub(crate) fn write_trace(
         console
             .err(&format!("note: what failed has no run, so this one is written: {}\n", printable(&title)));
     }
+    write_run(files, console, session, report, (Run { trace, origin }, &title), wire)
+}
+
+/// Writes the trace of `verdic run` to the files that the command line names.
+pub(crate) fn write_single_run(
+    files: TraceFiles<'_>,
+    console: &Console,
+    session: &Arc<Session>,
+    report: &Report,
+) -> anyhow::Result<()> {
+    match main_run(report, false) {
+        Some(run @ Run { origin: Origin::Check(check, _), .. }) => {
+            write_run(files, console, session, report, (run, &render::run_title(check)), &|_, _| None)
+        }
+        _ => write_trace(files, console, session, report, &|_, _| None),
+    }
+}
+
+fn write_run(
+    files: TraceFiles<'_>,
+    console: &Console,
+    session: &Arc<Session>,
+    report: &Report,
+    (Run { trace, origin }, title): (Run<'_>, &str),
+    wire: &dyn Fn(&CheckReport, &Row) -> Option<serde_json::Value>,
+) -> anyhow::Result<()> {
     let chart =
-        files.chart.iter().try_for_each(|path| console.write_report(path, &render::svg(trace, &title)));
-    if let Some((path, format)) = out {
+        files.chart.iter().try_for_each(|path| console.write_report(path, &render::svg(trace, title)));
+    if let Some((path, format)) = files.out_with_format() {
         let text = match (format, origin) {
             (Format::Text, _) => {
                 let plain = &Style::PLAIN;
-                let title = printable(&title);
+                let title = printable(title);
                 format!("{title}\n\n{}\n{}", render::trace_text(trace, plain), render::chart(trace, plain))
             }
             (Format::Json, Origin::Check(check, row)) => format!("{:#}\n", replay::trace_file(check, row)),
             (Format::Json, Origin::Test(test)) => format!("{:#}\n", replay::test_trace_file(test)),
-            (Format::Itf, _) => format!("{:#}\n", render::trace_itf(trace, &title)),
+            (Format::Itf, _) => format!("{:#}\n", render::trace_itf(trace, title)),
             (Format::Mermaid, _) => render::mermaid(trace),
             (Format::Html, Origin::Check(check, row)) => {
                 verdi_page::saved_run(session, check, row, wire(check, row))?

@@ -12,7 +12,7 @@ pub(super) struct HistoryFlags {
         value_name = "LOG",
         requires = "machine",
         conflicts_with_all = [
-            "check", "under", "bounds", "clocks", "depth", "worlds_max", "simulate", "swarm", "hosts", "disk", "checkpoint", "resume",
+            "check", "system", "under", "bounds", "clocks", "depth", "worlds_max", "simulate", "swarm", "hosts", "disk", "checkpoint", "resume",
             "ladder", "replay", "print", "coverage", "chart", "out", "junit", "sarif"
         ],
         hide = true

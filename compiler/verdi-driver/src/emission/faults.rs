@@ -1,0 +1,144 @@
+//! The warning that no check covers the faults of a deployment.
+
+use super::{applied, violation};
+use crate::check::prepare::{lowering_options, prepare};
+use crate::check::rules::{NetworkFault, bound_name, gives_inputs};
+use crate::options::{BoundFlag, CheckOptions};
+use crate::session::{Overrides, Session};
+use verdi_core::{Program, PropertyKind, Value};
+use verdi_diagnostics::{Diagnostic, Span, codes};
+use verdi_hir::hir::{Check, CheckOrigin};
+
+/// The network of the library that has the faults of a deployment.
+const NETWORK: &str = "crash";
+
+/// A warning if an emitted system can meet a fault that none of its checks allows. A check that claims a violation does not count.
+pub fn unchecked_faults(session: &Session, emitted: &Check) -> Option<Diagnostic> {
+    let members = session.program.members_of(&emitted.subject)?;
+    let sends = !members.messages.is_empty();
+    let has_timers = members.timers.iter().any(|timer| !verdi_core::is_hidden(&timer.name));
+    let faults = [
+        (NetworkFault::Drop, sends, "lost packets"),
+        (NetworkFault::Duplicate, sends, "duplicated packets"),
+        (NetworkFault::Timeout, has_timers, "timeouts"),
+        (NetworkFault::Crash, true, "crashes"),
+    ];
+
+    let checks = session.checks().filter(|check| vouches_for(session, check, emitted));
+    let programs = checks.filter_map(|check| lowered(session, check, &CheckOptions::default()));
+    let programs: Vec<Program> =
+        programs.filter(|program| members.inputs.is_empty() || !excludes_inputs(program)).collect();
+
+    // The first invariant that lacks a fault is named, unless no check at all has that fault.
+    let mut names = Vec::new();
+    for (fault, _, name) in faults.into_iter().filter(|(_, can_happen, _)| *can_happen) {
+        let covering: Vec<&Program> = programs.iter().filter(|program| allows(program, fault)).collect();
+        let is_covered =
+            |invariant: &&str| covering.iter().copied().flat_map(invariants).any(|it| it == *invariant);
+        if covering.is_empty() {
+            names.push(name.to_owned());
+        } else if let Some(invariant) = programs.iter().flat_map(invariants).find(|it| !is_covered(it)) {
+            names.push(format!("{name} for `{invariant}`"));
+        }
+    }
+
+    let (last, others) = names.split_last()?;
+    let names = if others.is_empty() { last.clone() } else { format!("{} or {last}", others.join(", ")) };
+    let message = format!("no check of `{}` covers {names}", emitted.subject_text);
+    let advice = format!("add a check of this system with `under {NETWORK}`, and bounds on the faults");
+
+    let first_line = session.files.slice(emitted.span).lines().next().unwrap_or_default();
+    let place = Span { end: emitted.span.start + first_line.len() as u32, ..emitted.span };
+    Some(
+        Diagnostic::warning(codes::V0764, place, message).label("a deployment has these faults").note(advice),
+    )
+}
+
+/// Whether a check claims that the emitted system is right. Its numbers may differ, because checks use small instances.
+fn vouches_for(session: &Session, check: &Check, emitted: &Check) -> bool {
+    let variant = |it: &Check| {
+        let mut applied = applied(session, &it.subject, &it.subject_text).ok()?;
+        applied.params.retain(|value| !matches!(value, Value::Int(_)));
+        Some((applied.system, applied.params))
+    };
+    check.origin == CheckOrigin::Written && violation(check).is_none() && variant(check) == variant(emitted)
+}
+
+fn lowered(session: &Session, check: &Check, options: &CheckOptions) -> Option<Program> {
+    let lowering = lowering_options(session, options).ok()?;
+    Some(prepare(session, check, &lowering).ok()?.lowered.program)
+}
+
+fn invariants(program: &Program) -> impl Iterator<Item = &str> {
+    program.properties.values().filter(|it| it.kind == PropertyKind::Invariant).map(|it| it.name.as_str())
+}
+
+fn excludes_inputs(program: &Program) -> bool {
+    program
+        .bounds
+        .iter()
+        .any(|bound| bound.limit == 0 && bound.only.is_none() && gives_inputs(program, bound.rule))
+}
+
+/// Whether a fault can happen to every node and packet of a check.
+fn allows(program: &Program, fault: NetworkFault) -> bool {
+    let is_excluded = |rule| program.bounds.iter().any(|bound| bound.rule == rule && bound.limit == 0);
+    program
+        .network
+        .rules
+        .keys()
+        .any(|rule| NetworkFault::of(program, rule) == Some(fault) && !is_excluded(rule))
+}
+
+/// A command that checks the emitted system with each fault, if a check of the file can be used for that.
+pub fn check_with_faults(session: &Session, emitted: &Check) -> Option<String> {
+    let mut checks: Vec<&Check> =
+        session.related_checks(emitted).into_iter().map(|(_, check)| check).collect();
+    checks.sort_by_cached_key(|check| {
+        let program = lowered(session, check, &CheckOptions::default());
+        let adds_nothing = program.is_some_and(|it| {
+            excludes_inputs(&it) || fault_bounds(&it).is_empty() && allows(&it, NetworkFault::Crash)
+        });
+        (violation(check).is_some(), adds_nothing)
+    });
+
+    checks.into_iter().chain([emitted]).find_map(|check| {
+        let is_as_written =
+            check.origin == CheckOrigin::Written && check.subject_text == emitted.subject_text;
+        let mut options = CheckOptions {
+            check: Some(check.title.to_string()),
+            system: (!is_as_written).then(|| emitted.subject_text.to_string()),
+            under: Some(NETWORK.to_owned()),
+            ..CheckOptions::default()
+        };
+
+        let trial = session.reload(&Overrides::of(&options));
+        if trial.has_errors() {
+            return None;
+        }
+
+        let program = lowered(&trial, trial.main_check().ok()?, &options)?;
+        options.bounds = fault_bounds(&program);
+        if check.origin == CheckOrigin::Implicit {
+            options.bounds.push(BoundFlag { rule: "input".into(), limit: 2, per_node: false });
+        }
+        Some(options.command(session.file_of(check.span), &check.title))
+    })
+}
+
+/// The flags that let each fault happen once, if the check excludes it or does not bound it.
+fn fault_bounds(program: &Program) -> Vec<BoundFlag> {
+    let mut names = Vec::new();
+    for (id, rule) in &program.network.rules {
+        let Some(fault) = NetworkFault::of(program, id) else { continue };
+        let exclusions = program.bounds.iter().filter(|bound| bound.rule == id && bound.limit == 0);
+        names.extend(exclusions.map(|bound| bound_name(program, bound)));
+
+        // With clocks, a bound on timeouts could stop time.
+        let follows_clocks = fault == NetworkFault::Timeout && program.clocks.is_some();
+        if program.bounds_on(id).next().is_none() && !follows_clocks {
+            names.push(rule.name.clone());
+        }
+    }
+    names.into_iter().map(|rule| BoundFlag { rule, limit: 1, per_node: false }).collect()
+}

@@ -1,0 +1,227 @@
+//! `--system` and `--under`, and the commands that the ladder and `emit` suggest with them.
+
+use crate::{Ended, Folder, verdic};
+
+/// A duplicate breaks `once`, and a drop breaks `served`.
+const PRINTING: &str = "system Printing(most: int = 3) {
+  message Job(pages: int)
+  node Client {
+    input Print(pages: int)
+    state sent: bool = false
+    on input Print(pages) { sent := true; send Job(pages) to Printer }
+  }
+  node Printer {
+    durable state printed: int = 0
+    on message Job(pages) { printed += pages }
+  }
+  invariant once: Printer.printed <= most
+  invariant served: Client.sent && packets.is_empty() ==> Printer.printed > 0
+}
+network echoing(most: int) extends async {
+  rule echo(p in packets) when packets.len() < most { packets.add(p) }
+}
+";
+
+const ONE_JOB: &str = "check \"job\" Printing { under async; bound input <= 1; domain Print.pages = [3] }\n";
+
+/// A file with [`PRINTING`] and some checks.
+struct Model {
+    folder: Folder,
+    file: String,
+}
+
+impl Model {
+    fn new(checks: &str) -> Self {
+        let folder = Folder::new();
+        let file = folder.file("a.verdi", format!("{PRINTING}{checks}"));
+        Self { folder, file }
+    }
+
+    /// Runs a command on the file, and requires its exit code. `DIR` stands for the folder.
+    #[track_caller]
+    fn expect(&self, code: i32, command: &str) -> Ended {
+        let words: Vec<String> =
+            command.split(' ').map(|word| word.replace("DIR", &self.folder.path("."))).collect();
+        let mut words: Vec<&str> = words.iter().map(String::as_str).collect();
+        words.extend([&self.file, "--width", "500"]);
+
+        let ended = verdic(&words);
+        assert_eq!(ended.code, code, "{command}\n{}{}", ended.out, ended.err);
+        ended
+    }
+}
+
+/// Runs a command that a report has printed. Its words have no spaces.
+fn follow(command: &str) -> Ended {
+    verdic(&command.split(' ').skip(1).map(|word| word.trim_matches('"')).collect::<Vec<_>>())
+}
+
+#[track_caller]
+fn assert_has(text: &str, part: &str) {
+    assert!(text.contains(part), "no `{part}` in:\n{text}");
+}
+
+#[test]
+fn a_check_keeps_its_domains_and_bounds_with_another_system() {
+    let model = Model::new(ONE_JOB);
+    model.expect(1, "check --under duplicating --bound duplicate=1");
+
+    let report = model
+        .expect(0, "check --under duplicating --bound duplicate=1 --system seq_num(Printing) --json")
+        .json();
+    let row = &report["checks"][0];
+    assert_eq!(row["system"], "seq_num(Printing)");
+    assert_eq!(row["summary"], "holds within input <= 1, duplicate <= 1, domain");
+    assert_eq!(follow(row["again"].as_str().unwrap()).code, 0);
+}
+
+#[test]
+fn a_system_can_use_the_values_of_a_table() {
+    let model = Model::new(&ONE_JOB.replace("Printing", "Printing(n) for n in [3, 4]"));
+    let report = model.expect(1, "check --system Printing(n-1) --json").json();
+    assert_eq!(report["checks"][0]["system"], "Printing(3-1)");
+    model.expect(0, "check --system Printing(n-1) --check 4");
+}
+
+#[test]
+fn every_network_that_a_check_can_name_is_known() {
+    let model = Model::new(ONE_JOB);
+    model.expect(0, "check --under restarts");
+    model.expect(0, "run --under restarts");
+    model.expect(0, "check --under echoing(1)");
+    model.expect(1, "check --under echoing(most:2) --depth 5");
+    assert_has(&model.expect(2, "check --under echoing(true)").err, "--under echoing(true)");
+    assert_has(&model.expect(2, "check --under nothing").err, "duplicating, restarts");
+}
+
+#[test]
+fn mistakes_are_shown_in_the_flag() {
+    let model = Model::new(ONE_JOB);
+    for command in ["check", "run", "explore", "emit --out DIR/crate"] {
+        for system in ["Printng", "Printing(most:true)", "seq_num(Printing", "raft(Printing)", "Printing{}"] {
+            let errors = model.expect(2, &format!("{command} --system {system}")).err;
+            assert_has(&errors, "command line:1:");
+            assert_has(&errors, "1 error");
+        }
+    }
+}
+
+#[test]
+fn a_clause_that_does_not_fit_is_shown_in_its_check() {
+    let other = "check \"other\" Printing { under busy; clients 0; bound drop Job <= 1 }";
+    let model = Model::new(&format!("{ONE_JOB}{other}"));
+    let errors = model.expect(2, "check --system seq_num(Printing)").err;
+    assert_has(&errors, "a.verdi:19:");
+    assert_has(&errors, "does not fit the system of `--system`");
+    model.expect(0, "check --system seq_num(Printing) --check job");
+}
+
+#[test]
+fn a_run_takes_its_domains_from_a_check_or_assumes_them() {
+    let run = Model::new(ONE_JOB).expect(0, "run --system reliable(Printing)").out;
+    assert_eq!(run.matches("Print(3)").count(), 1, "{run}");
+
+    let unfitting = Model::new(&ONE_JOB.replace("under async", "under busy; bound drop Job <= 1"));
+    assert_has(&unfitting.expect(0, "run --system seq_num(Printing(999))").out, "Print.pages = [3]");
+    assert_has(&Model::new("").expect(0, "run --steps 1").out, "Print.pages = [0, 1]");
+}
+
+#[test]
+fn a_system_that_needs_no_check_runs_without_bounds() {
+    let run =
+        verdic(&["run", "examples/lock_server.verdi", "--system", "LockServ(clients: 2)", "--json"]).json();
+    assert_eq!(run["checks"][0]["network"], "async");
+    assert_eq!(run["checks"][0]["length"], 50);
+}
+
+#[test]
+fn saved_runs_remember_their_system() {
+    for (checks, command) in [(ONE_JOB, "check"), (ONE_JOB, "run"), ("", "check"), ("", "run")] {
+        let model = Model::new(checks);
+        let command = format!("{command} --system seq_num(Printing(0)) --under duplicating --depth 30");
+        model.expect(1, &format!("{command} --out DIR/run.html"));
+        assert_has(&model.folder.read("run.html"), "Numbered");
+
+        model.expect(1, &format!("{command} --out DIR/run.json"));
+        assert_has(&model.expect(1, "check --replay DIR/run.json").out, "Numbered");
+        model.expect(0, "emit --system seq_num(Printing(0)) --out DIR/crate --runtime . --test DIR/run.json");
+    }
+}
+
+#[test]
+fn the_ladder_names_bounds_and_suggests_transformers_that_pass() {
+    let model = Model::new(ONE_JOB);
+    let ladder = model.expect(0, "check --ladder").out;
+    assert_has(&ladder, "once: holds within input <= 1, domain under sync, async");
+
+    let commands: Vec<&str> = ladder.lines().filter_map(|line| line.strip_prefix("  try: ")).collect();
+    let [against_drops, against_duplicates] = commands[..] else { panic!("{ladder}") };
+    assert_has(against_drops, "reliable(Printing)");
+    assert_has(against_duplicates, "seq_num(Printing)");
+    assert_eq!(follow(against_drops).code, 0);
+    assert_has(&follow(against_duplicates).out, "✓ bounded      once");
+}
+
+#[test]
+fn the_ladder_suggests_nothing_that_fails() {
+    let forgetful =
+        "check \"job\" Printing { under async; bound input <= 2; domain Print.pages = [3]; holds once }";
+    let ladder = Model::new(forgetful).expect(0, "check --ladder").out;
+    assert!(ladder.contains("broken from sync on") && !ladder.contains("try:"), "{ladder}");
+
+    // A crash is in the counterexample, but no transformer keeps volatile state.
+    let model = Model::new(ONE_JOB);
+    model.folder.file("a.verdi", model.folder.read("a.verdi").replace("durable ", ""));
+    let ladder = model.expect(0, "check --ladder --bound drop=0 --bound duplicate=0").out;
+    assert!(ladder.contains("broken from crash on") && !ladder.contains("try:"), "{ladder}");
+}
+
+#[test]
+fn emit_warns_of_faults_that_no_check_covers() {
+    let warning = |checks: &str, flags: &str| {
+        let model = Model::new(checks);
+        let warning = model.expect(0, &format!("emit --out DIR/crate --runtime .{flags}")).err;
+        let command = warning.lines().find_map(|line| line.strip_prefix("to check these faults: "));
+        (command.map(|command| follow(command).code), warning)
+    };
+
+    let (code, text) = warning(ONE_JOB, "");
+    assert_has(&text, "V0764");
+    assert_has(&text, "covers lost packets, duplicated packets or crashes");
+    assert_eq!(code, Some(1));
+    assert_eq!(warning("", "").0, Some(1));
+    assert_eq!(warning(ONE_JOB, " --system reliable_durable(Printing)").0, Some(0));
+
+    assert_has(&warning(&ONE_JOB.replace("async", "crash; without drop"), "").1, "covers lost packets\n");
+    assert_has(&warning(&ONE_JOB.replace("async", "crash; violates once"), "").1, "V0764");
+    let partial = ONE_JOB.replace("job", "faults").replace("async", "crash; holds served");
+    assert_has(&warning(&format!("{ONE_JOB}{partial}"), "").1, "crashes for `once`");
+    assert_eq!(warning(&ONE_JOB.replace("async", "crash"), " --system Printing(7)").1, "");
+}
+
+#[test]
+fn the_bounds_of_a_trial_do_not_hide_the_counterexample() {
+    let text = "system T {
+      message Job
+      node A {
+        timer retry every 1s
+        state tries: int = 0
+        on timeout retry when tries < 2 { tries += 1; if tries == 2 { send Job to B } }
+      }
+      node B { durable state got: bool = false; on message Job { got := true } }
+      invariant paid_for: B.got ==> A.tries == 2
+    }
+    check \"c\" T { under timed }";
+    let folder = Folder::new();
+    let ladder = verdic(&["check", &folder.file("a.verdi", text), "--ladder"]).out;
+    assert!(ladder.contains("broken from crash on") && !ladder.contains("try:"), "{ladder}");
+}
+
+#[test]
+fn a_trial_ends_although_sequence_numbers_grow() {
+    let ladder =
+        verdic(&["check", "examples/token_ring.verdi", "--check", "repeated", "--ladder", "--width", "500"])
+            .out;
+    assert_has(&ladder, "with the transformer `seq_num`");
+    assert_has(&ladder, "until you write `holds`");
+}
