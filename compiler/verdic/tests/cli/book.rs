@@ -1,10 +1,11 @@
 //! The outputs in the book and the README are those of the tool.
 //!
 //! A block `text,printed` has the output of the `sh` block before it. The test runs the commands in a folder with the programs
-//! of the repository, the tutorial and the page, where a block `verdi,name=X` is the file `X.verdi`. A line `…` stands for omitted lines.
+//! of the tutorial and the page, where a block `verdi,name=X` is the file `X.verdi`. A line `…` stands for omitted lines.
 //! The charts that commands write to `charts/` must be those of the book.
 
 mod links;
+mod reader;
 
 use std::fs;
 use std::os::unix::fs::symlink;
@@ -12,23 +13,19 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::Folder;
+pub(crate) use reader::Reader;
+
+const TUTORIAL: &str = "spec/src/tutorial.md";
 
 /// A fenced block of a page.
-struct Block {
+pub(crate) struct Block {
     /// What follows the backticks, such as `text,printed`.
-    opening: String,
-    text: String,
+    pub(crate) opening: String,
+    pub(crate) text: String,
 }
 
-impl Block {
-    /// Writes a block `verdi,name=X` to `X.verdi`.
-    fn save(&self, folder: &Path) {
-        let words = self.opening.strip_prefix("verdi,").unwrap_or_default();
-        if let Some(name) = words.split(',').find_map(|word| word.strip_prefix("name=")) {
-            fs::write(folder.join(format!("{name}.verdi")), &self.text)
-                .expect("the folder can be written to");
-        }
-    }
+pub(crate) fn tutorial() -> Vec<Block> {
+    blocks(&root().join(TUTORIAL))
 }
 
 fn blocks(page: &Path) -> Vec<Block> {
@@ -67,18 +64,23 @@ fn pages(folder: &Path) -> Vec<PathBuf> {
     found
 }
 
-/// The output of commands that use the `verdic` of this build.
-fn printed_by(commands: &str, folder: &Path) -> String {
+/// A shell for commands that use the `verdic` of this build.
+pub(crate) fn shell(commands: &str, folder: &Path) -> Command {
     let tool = Path::new(env!("CARGO_BIN_EXE_verdic"));
     let places = std::env::var_os("PATH").unwrap_or_default();
     let before = tool.parent().map(Path::to_owned);
     let path = std::env::join_paths(before.into_iter().chain(std::env::split_paths(&places)));
-    let output = Command::new("sh")
+
+    let mut shell = Command::new("sh");
+    shell
         .args(["-c", commands])
         .current_dir(folder)
-        .env("PATH", path.expect("folders of PATH have no colon"))
-        .output()
-        .expect("there is a shell");
+        .env("PATH", path.expect("folders of PATH have no colon"));
+    shell
+}
+
+fn printed_by(commands: &str, folder: &Path) -> String {
+    let output = shell(commands, folder).output().expect("there is a shell");
     String::from_utf8(output.stdout).expect("it prints UTF-8")
 }
 
@@ -109,32 +111,41 @@ fn pictures(folder: &Path) -> Vec<(String, String)> {
 
 /// Runs the commands of a page in a new folder. Returns the number of outputs, and a description of each that differs.
 fn differences(page: &Path, charts: &Path) -> (usize, Vec<String>) {
-    let folder = Folder::new();
-    let folder = folder.0.path();
-    for name in ["examples", "stdlib", "tests"] {
-        symlink(root().join(name), folder.join(name)).expect("links can be made");
+    let mut reader = Reader::new();
+    symlink(charts, reader.path().join("charts")).expect("links can be made");
+    for block in tutorial() {
+        reader.save(&block);
     }
-    symlink(charts, folder.join("charts")).expect("links can be made");
-    blocks(&root().join("spec/src/tutorial.md")).iter().for_each(|block| block.save(folder));
 
-    let (mut count, mut wrong) = (0, Vec::new());
-    let (mut commands, mut output) = (String::new(), None);
-    for block in blocks(page) {
-        match block.opening.as_str() {
-            "sh" => (commands, output) = (block.text, None),
-            "text,printed" => {
-                count += 1;
-                let (output, shown) =
-                    (output.get_or_insert_with(|| printed_by(&commands, folder)), block.text);
-                if !shows(output, &shown) {
-                    wrong
-                        .push(format!("{}:\n{commands}\nprints\n\n{output}\nnot\n\n{shown}", page.display()));
-                }
-            }
-            _ => block.save(folder),
+    reader.follow(&blocks(page));
+    let described = reader.differences.iter().map(|difference| format!("{}:\n{difference}", page.display()));
+    (reader.compared, described.collect())
+}
+
+/// `deployed::tutorial` goes on to build and start the emitted crate.
+#[test]
+fn the_tutorial_leads_from_an_empty_folder_to_a_crate() {
+    let mut reader = Reader::new();
+    reader.follow(&tutorial());
+    assert!(reader.differences.is_empty(), "{}", reader.differences.join("\n"));
+    assert!(reader.path().join("service/Cargo.toml").is_file());
+
+    let checked = reader.run("verdic emit service.verdi --out service");
+    assert!(checked.code == 0 && checked.err.is_empty(), "{}", checked.err);
+    let unchecked = reader.run("verdic emit lock.verdi --out lock");
+    assert!(unchecked.code == 0 && unchecked.err.contains("--under crash"), "{}", unchecked.err);
+}
+
+/// An installed `verdic` comes without these folders.
+#[test]
+fn no_command_of_the_book_needs_the_repository() {
+    for page in pages(&root().join("spec/src")) {
+        for script in blocks(&page).iter().filter(|block| block.opening == "sh") {
+            let needs_it =
+                ["examples/", "stdlib/", "tests/"].iter().any(|folder| script.text.contains(folder));
+            assert!(!needs_it, "{}: use `verdic new --example` in\n{}", page.display(), script.text);
         }
     }
-    (count, wrong)
 }
 
 #[test]
@@ -143,6 +154,10 @@ fn outputs_in_the_book_are_those_of_the_tool() {
     let charts = charts.0.path();
     let (mut count, mut wrong) = (0, Vec::new());
     for page in pages(&root().join("spec/src")).into_iter().chain([root().join("README.md")]) {
+        // The tutorial has a test of its own.
+        if page.ends_with(TUTORIAL) {
+            continue;
+        }
         let (printed, differing) = differences(&page, charts);
         count += printed;
         wrong.extend(differing);

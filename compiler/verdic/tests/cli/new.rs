@@ -1,6 +1,7 @@
 //! `verdic new`.
 
 use crate::{Folder, verdic};
+use std::path::Path;
 
 #[test]
 fn the_first_model_shows_a_counterexample() {
@@ -26,6 +27,54 @@ fn every_template_has_a_bug_that_its_check_finds() {
         assert!(checked.code == 1 && !checked.err.contains("warning"), "{name}: {}", checked.err);
         assert_eq!(verdic(&["fmt", "--check", &path]).code, 0, "{name}");
     }
+}
+
+#[test]
+fn the_template_with_a_transformer_is_ready_to_deploy() {
+    let folder = Folder::new();
+    let path = folder.path("bank.verdi");
+    assert_eq!(verdic(&["new", &path, "--template", "transformer"]).code, 0);
+
+    for (check, code) in [("reordering", 0), ("duplicate", 1), ("transformer", 0)] {
+        assert_eq!(verdic(&["check", &path, "--check", check]).code, code, "{check}");
+    }
+
+    let emitted = verdic(&["emit", &path, "--system", "Deployed", "--out", &folder.path("bank")]);
+    assert!(emitted.code == 0 && emitted.err.is_empty(), "{}", emitted.err);
+}
+
+#[test]
+fn every_example_of_the_repository_is_listed_and_written() {
+    let folder = Folder::new();
+    let listed = verdic(&["new", "--example"]).err;
+    let examples = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples");
+
+    let mut count = 0;
+    for entry in std::fs::read_dir(&examples).expect("there are examples") {
+        let file = entry.expect("it can be read").file_name().to_string_lossy().into_owned();
+        let Some(name) = file.strip_suffix(".verdi") else { continue };
+
+        assert!(listed.contains(name), "{name}: {listed}");
+        assert_eq!(verdic(&["new", &folder.path(name), "--example", name]).code, 0, "{name}");
+        assert_eq!(folder.read(&file), std::fs::read_to_string(examples.join(&file)).expect("it is text"));
+        count += 1;
+    }
+    assert!(count >= 60, "there are {count} examples");
+}
+
+#[test]
+fn an_example_can_be_written_again_unless_it_was_changed() {
+    let folder = Folder::new();
+    let write = || verdic(&["new", &folder.path("mine"), "--example", "wallet"]);
+    assert_eq!(write().code, 0);
+    assert_eq!(write().out.matches("is up to date").count(), 2);
+
+    folder.file("mine/wallet.verdi", "// mine\n");
+    std::fs::remove_file(folder.path("mine/wallet.py")).expect("it was written");
+    let refused = write();
+    assert!(refused.code == 2 && refused.err.contains("exists already"), "{}", refused.err);
+    assert_eq!(folder.read("mine/wallet.verdi"), "// mine\n");
+    assert!(!Path::new(&folder.path("mine/wallet.py")).exists(), "nothing is written");
 }
 
 #[test]
