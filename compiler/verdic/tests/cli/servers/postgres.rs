@@ -64,7 +64,7 @@ impl Postgres {
         assert!(created.status.success(), "{}", String::from_utf8_lossy(&created.stderr));
 
         if let Some(login) = login {
-            let rules = format!("local all all trust\nhost app app 127.0.0.1/32 {login}\n");
+            let rules = format!("local all all trust\nhost all app 127.0.0.1/32 {login}\n");
             std::fs::write(folder.path().join("data/pg_hba.conf"), rules).expect("initdb has made it");
         }
 

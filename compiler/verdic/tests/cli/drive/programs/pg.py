@@ -48,10 +48,11 @@ def cells(row: bytes) -> list[str]:
 class Connection:
     """It goes to `DB`, as the user `app`. Each method returns the rows that have come, or raises an error."""
 
-    def __init__(self) -> None:
+    def __init__(self, database: str = "app") -> None:
         self.socket = connect(os.environ["DB"])
         self.stream = self.socket.makefile("rb")
-        self.socket.sendall(message(b"", struct.pack("!i", 3 << 16) + b"user\0app\0database\0app\0\0"))
+        login = b"".join(map(text, ["user", "app", "database", database, ""]))
+        self.socket.sendall(message(b"", struct.pack("!i", 3 << 16) + login))
         if self.read()[1].startswith(struct.pack("!i", 10)):
             self.prove_password(os.environ["PASSWORD"])
         self.exchange(b"")
