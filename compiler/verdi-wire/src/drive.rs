@@ -83,6 +83,7 @@ pub fn drive(
     let Campaign { graph, network, tally, .. } = &campaign;
     let is_complete = graph.is_complete();
     let mut warnings = tally.warnings(&instance.rules, &subject.session.files);
+    warnings.extend(network.warnings());
     let is_idle_claim =
         |row: &&Row| row.expect == Expect::Violates && !row.expected && row.verdict != Verdict::Inconclusive;
     warnings.extend(report.rows.iter().filter(is_idle_claim).map(|row| {

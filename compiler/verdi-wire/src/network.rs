@@ -5,6 +5,7 @@
 
 mod address;
 mod control;
+mod databases;
 mod link;
 mod process;
 mod servers;
@@ -18,18 +19,19 @@ pub(crate) use start::Restart;
 use crate::lines::Line;
 use crate::lines::shape::without_columns;
 use crate::options::DriveOptions;
-use crate::protocols::{Answer, Codec, Outgoing, http, postgres, redis};
+use crate::protocols::{Answer, Codec, Outgoing, Session, http, postgres, redis};
 use crate::rules::{NodeId, Rules};
 use crate::term::Term;
 use crate::watch::{Halt, Watch};
-use address::Address;
+use address::{Account, Address};
 use anyhow::{Context, anyhow, ensure};
+use databases::Target;
 use link::{Link, Origin};
 use mio::net::TcpListener;
 use mio::{Events, Interest, Poll, Token};
 use process::{Orphanage, Process};
 use socket::Socket;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::io::{self, ErrorKind};
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
@@ -95,7 +97,7 @@ pub(crate) struct Hub<'a> {
     /// Whether nothing is ever held.
     is_recording: bool,
     /// The database that the driver resets and reads, for each server.
-    databases: BTreeMap<NodeId, String>,
+    databases: BTreeMap<NodeId, Target>,
     /// What no step has explained yet, in order.
     pub(crate) sightings: Vec<Sighting>,
     /// How many sightings there have been.
@@ -123,8 +125,14 @@ pub(crate) struct Network<'a, 'w> {
     processes: BTreeMap<NodeId, Process>,
     links: BTreeMap<LinkId, Link>,
     next_link: LinkId,
-    /// The driver's own connection to each server of PostgreSQL or Redis.
-    sessions: BTreeMap<NodeId, LinkId>,
+    /// The driver's own connections to PostgreSQL and Redis, by server and database.
+    sessions: BTreeMap<(NodeId, String), LinkId>,
+    /// How the driver logs in at each server, as far as that was known at the first reset.
+    accounts: BTreeMap<NodeId, Account>,
+    /// The latest login of a process at each server, recorded until the server's database is known.
+    logins: BTreeMap<NodeId, Session>,
+    /// The servers for which a `state` rule was skipped, because their database was not known yet.
+    unread: BTreeSet<NodeId>,
     scripts: redis::Scripts,
     /// What a server last said when it refused a process.
     refusal: Option<String>,
@@ -185,19 +193,6 @@ impl Hub<'_> {
         }
     }
 
-    /// Refuses a mapped request for another database than the one that the driver resets and reads.
-    fn compare_databases(&self, link: &Link) -> anyhow::Result<()> {
-        let used = link.session().and_then(|session| session.database.as_ref());
-        if let (Some(used), Some(own)) = (used, self.databases.get(&link.service)) {
-            let service = self.rules.name(link.service);
-            ensure!(
-                used == own,
-                "the program uses the database `{used}` of `{service}`, but `drive` resets `{own}`; name the right one in the address of `{service}`"
-            );
-        }
-        Ok(())
-    }
-
     fn unreachable(&self, server: NodeId, error: &io::Error) -> anyhow::Error {
         let address = self.addresses[server].map(|it| it.to_string()).unwrap_or_default();
         anyhow!(
@@ -252,6 +247,9 @@ impl<'a, 'w> Network<'a, 'w> {
             processes: BTreeMap::new(),
             links: BTreeMap::new(),
             sessions: BTreeMap::new(),
+            accounts: BTreeMap::new(),
+            logins: BTreeMap::new(),
+            unread: BTreeSet::new(),
             scripts: redis::Scripts::default(),
             refusal: None,
             starting: Vec::new(),
@@ -262,6 +260,12 @@ impl<'a, 'w> Network<'a, 'w> {
 
     /// Moves bytes, and waits at most so long for the first. `waits_for` is for the line of progress.
     pub(crate) fn pump(&mut self, time: Duration, waits_for: impl FnOnce() -> String) -> Result<(), Halt> {
+        self.move_bytes(time, waits_for)?;
+        self.serve_demands()
+    }
+
+    /// Like [`Self::pump`], but starts no deferred commands. A query waits with it, so that queries never nest.
+    fn move_bytes(&mut self, time: Duration, waits_for: impl FnOnce() -> String) -> Result<(), Halt> {
         const EVENTS_MAX: usize = 1024;
         self.watch.tick(waits_for)?;
         let mut events = Events::with_capacity(EVENTS_MAX);
@@ -364,11 +368,18 @@ impl<'a, 'w> Network<'a, 'w> {
     fn advance(&mut self, id: LinkId) -> anyhow::Result<()> {
         let Some(link) = self.links.get_mut(&id) else { return Ok(()) };
         link.advance(&mut self.hub)?;
+
+        if let Some(login) = link.login()
+            && !matches!(self.hub.databases.get(&link.service), Some(Target::Known(_)))
+        {
+            self.logins.insert(link.service, login.clone());
+        }
         if let Some(refusal) =
             link.session().and_then(|session| session.refusal.as_ref()).filter(|_| link.asker().is_some())
         {
             self.refusal = Some(format!("`{}` has told it: {refusal}", self.hub.rules.name(link.service)));
         }
+
         // A process may give up a poll that no timer has asked for yet.
         let is_own_poll = |it: &Sighting| matches!(it.what, Seen::Request { exchange, is_poll: true, .. } if exchange.link == id);
         if link.is_over() || link.has_hung_up && !link.is_kept && self.hub.sightings.iter().any(is_own_poll) {

@@ -56,6 +56,8 @@ pub(crate) struct Request {
     pub(crate) begins: Option<String>,
     /// Whether it ends a transaction.
     pub(crate) ends: bool,
+    /// Whether it may read or change the database of its connection.
+    pub(crate) uses_database: bool,
     /// Its answer, if the server is not to see it.
     pub(crate) answer: Option<Answer>,
 }
@@ -86,6 +88,9 @@ impl Answer {
 pub(crate) struct Session {
     pub(crate) user: Option<String>,
     pub(crate) database: Option<String>,
+    /// Whether the client is known to use `database`: PostgreSQL has admitted it there, or it has sent Redis a
+    /// `SELECT` or a command that uses the database.
+    pub(crate) has_logged_in: bool,
     /// The process of the server.
     pub(crate) backend: Option<i32>,
     /// Why the server has refused the connection.

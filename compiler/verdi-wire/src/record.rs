@@ -53,7 +53,12 @@ pub fn record(
     };
     match recording.make() {
         Err(Halt::Failed(error)) => Err(failure(&error, &[], &recording.network.outputs()).into()),
-        _ => Ok(drafts::text(&recording.sections, rules)),
+        _ => {
+            for warning in recording.network.warnings() {
+                watch.advise(&warning);
+            }
+            Ok(drafts::text(&recording.sections, rules))
+        }
     }
 }
 

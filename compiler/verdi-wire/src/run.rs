@@ -229,8 +229,9 @@ impl<'r, 'a, 'w> Run<'r, 'a, 'w> {
             // A process that is down or in the middle of something cannot be asked.
             if !node.is_process() || self.network.is_running(id) && !self.busy().contains(&id) {
                 for (name, query) in &node.mapped.states {
-                    let cells = self.network.command(id, &self.rules.scope(id).fill(query))?.cells;
-                    facts.push(self.compare_field(id, name, &cells)?);
+                    if let Some(answer) = self.network.read(id, &self.rules.scope(id).fill(query))? {
+                        facts.push(self.compare_field(id, name, &answer.cells)?);
+                    }
                 }
             }
         }

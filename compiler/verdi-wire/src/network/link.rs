@@ -83,7 +83,9 @@ pub(super) struct Exchange {
     request: Request,
     pub(super) line: Option<Rc<Line>>,
     /// The position of its rule among the calls of the service.
-    rule: Option<usize>,
+    pub(super) rule: Option<usize>,
+    /// The database that the request may read or change.
+    pub(super) database: Option<String>,
     pub(super) stage: Stage,
     /// Whether the model accounts for it. Others pass.
     pub(super) is_mapped: bool,
@@ -139,6 +141,16 @@ impl Link {
         self.codec.session()
     }
 
+    /// The session of a process that has logged in to a database.
+    pub(super) fn login(&self) -> Option<&Session> {
+        self.session().filter(|session| session.has_logged_in && self.asker().is_some())
+    }
+
+    /// The database for which the latest request was sent.
+    fn database(&self) -> Option<&str> {
+        self.session()?.database.as_deref()
+    }
+
     pub(super) fn has_client(&self) -> bool {
         self.client.is_some()
     }
@@ -169,6 +181,11 @@ impl Link {
     pub(super) fn is_over(&self) -> bool {
         let is_needed = self.is_kept || self.origin == Origin::Driver;
         self.client.is_none() && self.open.is_empty() && !is_needed
+    }
+
+    /// The first exchange, if its request has not gone to the service.
+    pub(super) fn waiting(&self) -> Option<&Exchange> {
+        self.open.front().filter(|first| matches!(first.stage, Stage::Waiting))
     }
 
     /// The exchange that the server works on.
@@ -307,7 +324,7 @@ impl Link {
             self.transaction = Transaction::None;
         }
         if rule.is_some() {
-            hub.compare_databases(self)?;
+            hub.compare_databases(self.service, self.database())?;
         }
         self.push(request, line, rule, None, hub);
         Ok(())
@@ -334,11 +351,14 @@ impl Link {
                 hub.see(Sighting { from: asker, to: Some(self.service), line: Rc::clone(line), what });
             }
         }
+
+        let database = self.database().filter(|_| request.uses_database).map(str::to_owned);
         self.open.push_back(Exchange {
             id,
             request,
             line,
             rule,
+            database,
             stage: Stage::Waiting,
             is_mapped,
             holds_request: is_mapped,
@@ -373,7 +393,9 @@ impl Link {
             return Ok(false);
         };
         match &first.stage {
-            Stage::Waiting if !first.holds_request && is_ready => self.send(hub)?,
+            Stage::Waiting if !first.holds_request && is_ready && hub.demand(self).is_none() => {
+                self.send(hub)?
+            }
             Stage::Sent(_) if answer.is_some() || has_ended => {
                 self.receive(answer.unwrap_or_else(Answer::closed), hub)
             }

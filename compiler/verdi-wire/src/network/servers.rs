@@ -6,11 +6,12 @@ use super::{LinkId, Network};
 use crate::lines::fill::Filled;
 use crate::lines::shape::without_columns;
 use crate::protocols::postgres::{self, Login, Postgres};
-use crate::protocols::{Answer, Outgoing, http, redis};
+use crate::protocols::{Answer, Codec, Outgoing, http, redis};
 use crate::rules::NodeId;
 use crate::watch::Halt;
 use anyhow::anyhow;
 use bytes::BytesMut;
+use std::fmt;
 use std::time::{Duration, Instant};
 use verdi_hir::hir::Protocol;
 
@@ -29,6 +30,42 @@ pub(crate) struct Blocked {
     pub(crate) since: Instant,
 }
 
+/// A request of the driver to PostgreSQL or Redis.
+#[derive(Clone)]
+pub(super) struct Query {
+    bytes: BytesMut,
+    /// What errors show of the request.
+    shown: String,
+}
+
+impl Query {
+    fn sql(sql: &str) -> Self {
+        Self { bytes: postgres::query(sql), shown: sql.to_owned() }
+    }
+
+    /// Errors show only the command's name, because an argument may be a password.
+    fn redis(name: &str, arguments: impl IntoIterator<Item = String>) -> Self {
+        let words: Vec<String> = std::iter::once(name.to_owned()).chain(arguments).collect();
+        Self { bytes: redis::command(&words), shown: name.to_owned() }
+    }
+}
+
+/// A server has refused the driver's login, or has answered its request with an error.
+#[derive(Debug)]
+pub(super) struct Refused(String);
+
+impl fmt::Display for Refused {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(&self.0)
+    }
+}
+
+impl From<Refused> for Halt {
+    fn from(refused: Refused) -> Self {
+        Self::Failed(anyhow::Error::msg(refused))
+    }
+}
+
 impl Network<'_, '_> {
     pub(super) fn encode(&self, node: NodeId, text: &Filled) -> BytesMut {
         match self.hub.rules.nodes[node].protocol() {
@@ -42,15 +79,38 @@ impl Network<'_, '_> {
         }
     }
 
-    /// Runs the command or query of a rule, and waits for its answer. An empty one does nothing.
-    pub(crate) fn command(&mut self, node: NodeId, text: &Filled) -> Result<Answer, Halt> {
+    /// Runs the command of a rule, or defers it while the database is unknown. An empty command does nothing.
+    pub(crate) fn command(&mut self, node: NodeId, text: &Filled) -> Result<(), Halt> {
         let shown = text.without_headers();
         if shown.trim().is_empty() {
-            return Ok(Answer::default());
+            return Ok(());
         }
-        if self.hub.rules.nodes[node].protocol() != Protocol::Http {
-            return self.query(node, self.encode(node, text), &shown);
+        if self.hub.rules.nodes[node].protocol() == Protocol::Http {
+            return self.request(node, text, &shown).map(drop);
         }
+
+        self.run_or_defer(node, Query { bytes: self.encode(node, text), shown })
+    }
+
+    /// Runs the query of a `state` rule. Returns `None` while the database is unknown.
+    pub(crate) fn read(&mut self, node: NodeId, text: &Filled) -> Result<Option<Answer>, Halt> {
+        let shown = text.without_headers();
+        if shown.trim().is_empty() {
+            return Ok(Some(Answer::default()));
+        }
+        if self.hub.rules.nodes[node].protocol() == Protocol::Http {
+            return self.request(node, text, &shown).map(Some);
+        }
+
+        let Some(database) = self.hub.database(node) else {
+            self.unread.insert(node);
+            return Ok(None);
+        };
+        self.query(node, &database, &Query { bytes: self.encode(node, text), shown }).map(Some)
+    }
+
+    /// Sends the HTTP request of a rule, and waits for the response.
+    fn request(&mut self, node: NodeId, text: &Filled, shown: &str) -> Result<Answer, Halt> {
         self.await_start(node)?;
         // What a process does for the driver is no part of the run.
         let holds = self.hub.holds.clone();
@@ -58,20 +118,31 @@ impl Network<'_, '_> {
             self.hub.holds.fill(false);
         }
         let link = self.send_http(Origin::Driver, node, text, None)?;
-        let answer = self.await_answer(link, &shown);
+        let answer = self.await_answer(link, shown);
         self.links.remove(&link);
         self.hub.holds = holds;
         answer
     }
 
-    fn query(&mut self, server: NodeId, bytes: BytesMut, shown: &str) -> Result<Answer, Halt> {
-        let link = self.session(server)?;
-        self.ask(link, bytes, None)?;
-        self.await_answer(link, shown)
+    pub(super) fn query(&mut self, server: NodeId, database: &str, query: &Query) -> Result<Answer, Halt> {
+        let link = self.session(server, database)?;
+        self.query_on(link, query)
+    }
+
+    fn query_on(&mut self, link: LinkId, query: &Query) -> Result<Answer, Halt> {
+        self.ask(link, query.bytes.clone(), None)?;
+        self.await_answer(link, &query.shown)
+    }
+
+    /// Runs a query about the connections of processes. It touches no data, so any database serves.
+    fn inspect(&mut self, server: NodeId, query: &Query) -> Result<Answer, Halt> {
+        let database = self.hub.database(server).or_else(|| self.logins.get(&server)?.database.clone());
+        // Before the first login, no process can have a lock or wait for one.
+        database.map_or_else(|| Ok(Answer::default()), |database| self.query(server, &database, query))
     }
 
     fn sql(&mut self, server: NodeId, sql: &str) -> Result<Vec<String>, Halt> {
-        Ok(self.query(server, postgres::query(sql), sql)?.cells.into_iter().flatten().collect())
+        Ok(self.inspect(server, &Query::sql(sql))?.cells.into_iter().flatten().collect())
     }
 
     /// The answer to the last request on a link of the driver. An error of the server is one of the command.
@@ -80,90 +151,65 @@ impl Network<'_, '_> {
         while let Some(link) = self.links.get_mut(&id) {
             let name = self.hub.rules.name(link.service);
             if let Some(refusal) = link.session().and_then(|session| session.refusal.as_ref()) {
-                return Err(anyhow!("`drive` cannot use `{name}`: {refusal}; {LOGIN}").into());
+                return Err(Refused(format!("`drive` cannot use `{name}`: {refusal}; {LOGIN}")).into());
             }
             match link.answer.take() {
                 Some(answer) if answer.is_error => {
-                    return Err(anyhow!("`{name}` has answered `{shown}` with: {}", answer.line).into());
+                    return Err(
+                        Refused(format!("`{name}` has answered `{shown}` with: {}", answer.line)).into()
+                    );
                 }
                 Some(answer) => return Ok(answer),
                 None if began.elapsed() > self.options.patience => {
                     let seconds = self.options.patience.as_secs_f64();
                     return Err(anyhow!("`{name}` has not answered `{shown}` in {seconds}s; check its address, or raise `--patience`").into());
                 }
+                None if link.session().is_some() => {
+                    self.move_bytes(TICK, || format!("waiting for {name}"))?
+                }
+                // A process may need its database before it can respond.
                 None => self.pump(TICK, || format!("waiting for {name}"))?,
             }
         }
         unreachable!("only the driver closes its own links")
     }
 
-    /// The driver's connection to a server of PostgreSQL or Redis. It logs in at the first use.
-    pub(super) fn session(&mut self, server: NodeId) -> Result<LinkId, Halt> {
-        if let Some(link) = self.sessions.get(&server) {
+    /// The driver's connection to a database of PostgreSQL or Redis. It logs in at the first use.
+    pub(super) fn session(&mut self, server: NodeId, database: &str) -> Result<LinkId, Halt> {
+        let key = (server, database.to_owned());
+        if let Some(link) = self.sessions.get(&key) {
             return Ok(*link);
         }
-        let Account { user, password, database } = self.account(server);
+
+        let Account { user, password, .. } = self.accounts[&server].clone();
         let mut out = Outgoing::default();
-        let mut greetings: Vec<(&str, BytesMut)> = Vec::new();
-        let (codec, database) = if self.hub.rules.nodes[server].protocol() == Protocol::Redis {
-            let database = database.unwrap_or_else(|| "0".to_owned());
-            let words =
-                |name: &str, rest: Vec<String>| redis::command(&[vec![name.to_owned()], rest].concat());
-            greetings.extend(
-                password
-                    .map(|password| ("AUTH", words("AUTH", user.into_iter().chain([password]).collect()))),
-            );
-            greetings.push(("SELECT", words("SELECT", vec![database.clone()])));
-            (self.codec(server), database)
+        let mut greetings = Vec::new();
+        let codec: Box<dyn Codec> = if self.hub.rules.nodes[server].protocol() == Protocol::Redis {
+            if let Some(password) = password {
+                greetings.push(Query::redis("AUTH", user.into_iter().chain([password])));
+            }
+            greetings.push(Query::redis("SELECT", [database.to_owned()]));
+            self.codec(server)
         } else {
             let name = self.hub.rules.name(server);
-            let user =
-                user.ok_or_else(|| anyhow!("`drive` does not know as whom to log in at `{name}`; {LOGIN}"))?;
-            let database = database.unwrap_or_else(|| user.clone());
-            greetings.push(("SELECT 1", postgres::query("SELECT 1")));
-            (
-                Box::new(Postgres::logging_in(Login { user, password, database: database.clone() }, &mut out))
-                    as _,
-                database,
-            )
+            let user = user
+                .or_else(|| self.logins.get(&server)?.user.clone())
+                .ok_or_else(|| anyhow!("`drive` does not know as whom to log in at `{name}`; {LOGIN}"))?;
+            greetings.push(Query::sql("SELECT 1"));
+            Box::new(Postgres::logging_in(Login { user, password, database: database.to_owned() }, &mut out))
         };
+
         let link = self.add_link(Origin::Driver, server, None, codec, out)?;
-        for (shown, bytes) in greetings {
-            self.ask(link, bytes, None)?;
-            self.await_answer(link, shown)?;
+        for greeting in &greetings {
+            self.query_on(link, greeting)?;
         }
-        self.sessions.insert(server, link);
-        self.hub.databases.insert(server, database);
+        self.sessions.insert(key, link);
         Ok(link)
     }
 
-    /// How to log in: as the address says, or else as the processes are told to, or as they have.
-    fn account(&self, server: NodeId) -> Account {
-        let mut account = self.servers[&server].account.clone();
-        let mut variables = Vec::new();
-        for port in self.ports.iter().filter(|port| port.service == server) {
-            let launch = self.launch(port.asker);
-            let texts = launch.environment.iter().map(|(_, value)| value).chain([&launch.shown]);
-            account =
-                texts.fold(account, |account, text| account.or(Account::in_text(text, port.address.port())));
-            variables.extend(launch.environment);
-        }
-        let sessions =
-            self.links.values().rev().filter(|link| link.service == server).filter_map(Link::session);
-        for session in sessions.filter(|session| session.refusal.is_none()) {
-            account = account.or(Account {
-                user: session.user.clone(),
-                password: None,
-                database: session.database.clone(),
-            });
-        }
-        let given =
-            |name: &str| variables.iter().find(|(known, _)| known == name).map(|(_, value)| value.clone());
-        match self.hub.rules.nodes[server].protocol() {
-            Protocol::Postgres => {
-                account.or(Account::in_variables(|name| given(name).or_else(|| std::env::var(name).ok())))
-            }
-            Protocol::Redis | Protocol::Http => account,
+    pub(super) fn close_session(&mut self, server: NodeId, database: &str) {
+        if let Some(link) = self.sessions.remove(&(server, database.to_owned())) {
+            self.links.remove(&link);
         }
     }
 
@@ -198,9 +244,7 @@ impl Network<'_, '_> {
                     .collect()
             }
             Protocol::Redis => {
-                let info = self
-                    .query(server, redis::command(&["INFO".to_owned(), "clients".to_owned()]), "INFO")?
-                    .cells;
+                let info = self.inspect(server, &Query::redis("INFO", ["clients".to_owned()]))?.cells;
                 let mut lines = info.iter().flatten().flat_map(|text| text.lines());
                 let count =
                     lines.find_map(|line| line.strip_prefix("blocked_clients:")?.parse::<usize>().ok());

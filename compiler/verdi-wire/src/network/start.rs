@@ -139,6 +139,7 @@ impl Network<'_, '_> {
     /// Ends what is left of a run, and restores the first state. Processes and their pools stay if they can.
     pub(crate) fn reset(&mut self, restart: &Restart) -> Result<(), Halt> {
         let rules = self.hub.rules;
+        self.hub.forget_deferred();
         for node in rules.processes() {
             let is_stale = self.has_ended(node)
                 || restart.stale.contains(&node)
@@ -151,6 +152,7 @@ impl Network<'_, '_> {
         }
         self.close_links(|link| link.asker().is_some() && !link.has_client())?;
         self.links.values_mut().for_each(|link| link.is_kept = false);
+
         let is_first = self.starts == 0;
         let absent = rules
             .processes()
@@ -163,15 +165,15 @@ impl Network<'_, '_> {
             }
         }
         rules.processes().try_for_each(|node| self.await_start(node))?;
+
         for (id, node) in rules.nodes.iter().enumerate().filter(|(id, _)| !restart.self_starting.contains(id))
         {
-            if is_first && node.protocol() != Protocol::Http {
-                self.session(id)?;
+            if node.protocol() != Protocol::Http && !self.hub.databases.contains_key(&id) {
+                self.choose_database(id)?;
             }
-            node.mapped
-                .resets
-                .iter()
-                .try_for_each(|reset| self.command(id, &rules.scope(id).fill(reset)).map(drop))?;
+            for reset in &node.mapped.resets {
+                self.command(id, &rules.scope(id).fill(reset))?;
+            }
         }
         self.hub.passed.clear();
         Ok(())

@@ -67,7 +67,7 @@ impl Codec for Postgres {
         }
         let Some((request, expected)) = self.requests.next(input, out)? else { return Ok(None) };
         self.unanswered.push_back(expected);
-        Ok(Some(request))
+        Ok(Some(Request { uses_database: true, ..request }))
     }
 
     fn answer(&mut self, input: &mut BytesMut, _: bool) -> Result<Option<Answer>, Breach> {

@@ -16,6 +16,13 @@ use std::rc::Rc;
 const HOUSEKEEPING: [&str; 10] =
     ["AUTH", "CLIENT", "COMMAND", "HELLO", "INFO", "PING", "QUIT", "READONLY", "SCRIPT", "SELECT"];
 
+/// Commands about the server as a whole, which clients may send before they select their database.
+const SERVER_COMMANDS: [&str; 9] =
+    ["ACL", "CLUSTER", "CONFIG", "ECHO", "FUNCTION", "MODULE", "ROLE", "SENTINEL", "TIME"];
+
+/// The database of a connection that has not sent `SELECT`.
+pub(crate) const DEFAULT_DATABASE: &str = "0";
+
 /// How lists nest at most. The library reads them recursively.
 const DEPTH_MAX: usize = 64;
 
@@ -47,7 +54,7 @@ impl Redis {
     pub(crate) fn new(scripts: Scripts) -> Self {
         Self {
             scripts,
-            session: Session { database: Some("0".to_owned()), ..Session::default() },
+            session: Session { database: Some(DEFAULT_DATABASE.to_owned()), ..Session::default() },
             ..Self::default()
         }
     }
@@ -92,12 +99,18 @@ impl Redis {
                 request.line = self.queued.take().map(|queued| format!("{}; {line}", queued.join("; ")))
             }
             (_, Some(queued)) => queued.push(line),
-            ("SELECT", None) => self.session.database = words.get(1).cloned(),
+            ("SELECT", None) => {
+                self.session.database = words.get(1).cloned();
+                self.session.has_logged_in = true;
+            }
             (name, None) => {
                 self.has_subscribed |= is_subscription(name);
                 request.line = Some(line).filter(|_| !HOUSEKEEPING.contains(&name));
             }
         }
+
+        request.uses_database = request.line.is_some() && !SERVER_COMMANDS.contains(&words[0].as_str());
+        self.session.has_logged_in |= request.uses_database;
         request
     }
 }

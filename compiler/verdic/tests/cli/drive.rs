@@ -4,6 +4,7 @@
 //! program does differently, such as a mistake. `packages/` has servers around other people's packages, for
 //! the long tests. A test is skipped if Python or one of its servers is not installed.
 
+mod databases;
 mod examples;
 mod failures;
 mod http;

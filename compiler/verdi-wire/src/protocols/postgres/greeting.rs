@@ -101,7 +101,10 @@ impl Greeting {
     pub(super) fn read_server(&mut self, frame: &Frame, out: &mut Outgoing) -> Result<(), Breach> {
         match frame.tag() {
             b'K' => self.session.backend = frame.fields().long().map(u32::cast_signed),
-            b'Z' => self.stage = Stage::Over,
+            b'Z' => {
+                self.stage = Stage::Over;
+                self.session.has_logged_in = true;
+            }
             b'E' => self.session.refusal = Some(error_line(frame)?),
             b'R' => {
                 if let Err(error) = self.authenticate(frame.message()?, &mut out.to_server) {

@@ -69,6 +69,12 @@ impl Stage {
         self.postgres.as_ref().expect("it was added").port
     }
 
+    /// Adds a database to PostgreSQL. The user `app` owns it.
+    pub(super) fn create_database(&mut self, name: &str) {
+        let postgres = self.postgres.as_mut().expect("it was added");
+        postgres.connect().query(&format!("CREATE DATABASE {name} OWNER app"));
+    }
+
     /// Adds Redis. `$REDIS` is its port.
     pub(super) fn with_redis(mut self) -> Option<Self> {
         let port = self.start_redis("")?;
@@ -104,6 +110,11 @@ impl Stage {
     /// Starts `verdic drive`. The line has its arguments, after any variables: `VARIANT=x a.verdi --restart`.
     /// Unless it has `--patience`, there is enough for a busy machine.
     pub(super) fn start(&self, line: &str) -> Child {
+        self.drive(line).spawn().expect("the binary was built for this test")
+    }
+
+    /// The command that [`Self::start`] starts.
+    pub(super) fn drive(&self, line: &str) -> Command {
         let words: Vec<&str> = line.split(' ').collect();
         let variables: Vec<(&str, &str)> = words.iter().map_while(|word| word.split_once('=')).collect();
         let mut command = self.program(env!("CARGO_BIN_EXE_verdic"));
@@ -112,7 +123,7 @@ impl Stage {
             command.args(["--patience", &PATIENCE.as_secs().to_string()]);
         }
         command.stdout(Stdio::piped()).stderr(Stdio::piped());
-        command.spawn().expect("the binary was built for this test")
+        command
     }
 
     /// Runs `verdic drive` with a line as for [`Self::start`]. It must end as [`assert_ends`] says.
