@@ -153,6 +153,26 @@ impl<'a, 'w> Campaign<'a, 'w> {
 
     /// One run. It is `fresh` if it must not have any process of an earlier one.
     fn run(&mut self, goal: Goal, is_fresh: bool) -> Record {
+        loop {
+            self.network.hub.has_new_database = false;
+            let reactions = self.tally.reactions.clone();
+            let record = self.attempt(goal.clone(), is_fresh);
+            if matches!(record.end, Ok(_) | Err(Halt::Stopped(_))) {
+                return record;
+            }
+
+            // A failure counts only if the run has begun with its resets. Each server's database is found at most once.
+            if !self.network.hub.has_new_database {
+                self.network.hub.adopt_visited_databases();
+            }
+            if !self.network.hub.has_new_database {
+                return record;
+            }
+            self.tally.reactions = reactions;
+        }
+    }
+
+    fn attempt(&mut self, goal: Goal, is_fresh: bool) -> Record {
         if matches!(goal, Goal::Repeat(_)) {
             self.tally.reactions.clear();
         }

@@ -98,6 +98,8 @@ pub(crate) struct Hub<'a> {
     is_recording: bool,
     /// The database that the driver resets and reads, for each server.
     databases: BTreeMap<NodeId, Target>,
+    /// Whether the current run has found the database of a server, and so has begun without its reset.
+    pub(crate) has_new_database: bool,
     /// What no step has explained yet, in order.
     pub(crate) sightings: Vec<Sighting>,
     /// How many sightings there have been.
@@ -227,6 +229,7 @@ impl<'a, 'w> Network<'a, 'w> {
             holds: vec![false; rules.nodes.len()],
             is_recording: options.record,
             databases: BTreeMap::new(),
+            has_new_database: false,
             sightings: Vec::new(),
             seen: 0,
             passed: VecDeque::new(),

@@ -99,7 +99,9 @@ impl Account {
         Self {
             user: decoded(url.username()).or_else(|| parameter("user")),
             password: url.password().and_then(decoded).or_else(|| parameter("password")),
-            database: decoded(url.path().trim_matches('/')).or_else(|| parameter("db")),
+            database: parameter("dbname")
+                .or_else(|| decoded(url.path().trim_matches('/')))
+                .or_else(|| parameter("db")),
         }
     }
 

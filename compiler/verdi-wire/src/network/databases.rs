@@ -1,18 +1,20 @@
 //! Which database of a PostgreSQL or Redis server gets the commands of rules.
 //!
 //! A command goes only to a database that the `program` names, or that a process has logged in to. While there is no
-//! such database, the commands of a run are deferred. The first request of a process is then held until the commands
-//! have run, so the process cannot tell that they were late.
+//! such database, the commands of a run are deferred. The request that shows the database is held until the commands have run.
+//!
+//! An unmapped request outside the default database shows nothing, because it may be for a second database, such as a cache. It
+//! passes. If its database turns out to be the right one, the run is repeated.
 
 use super::address::Account;
-use super::link::{Exchange, Link};
-use super::servers::{Query, Refused};
+use super::link::Link;
+use super::servers::Query;
 use super::{Hub, LinkId, Network};
 use crate::protocols::{Session, redis};
 use crate::rules::NodeId;
 use crate::watch::Halt;
 use anyhow::{anyhow, ensure};
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 use verdi_hir::hir::Protocol;
 
 /// The database that the driver resets and reads on one server.
@@ -22,51 +24,45 @@ pub(super) enum Target {
 }
 
 /// The state of a server whose processes have yet to show which database the rules are about.
-///
-/// An unmapped request may need the data of `reset`, but may also be for a second database, such as a cache. So its
-/// database is only a *candidate*: it gets the commands until a request settles the choice.
 #[derive(Default)]
 pub(super) struct Pending {
     /// The database that a client uses by default, such as `PGDATABASE`. Any request there settles the choice.
     default: Option<String>,
     /// The commands of the current run, in order.
     commands: Vec<Query>,
-    /// How many of `commands` have run in each candidate.
-    applied: BTreeMap<String, usize>,
-    /// The error of each candidate in which a command has failed. It ends the drive if that candidate is chosen.
-    failures: BTreeMap<String, String>,
-    /// The latest candidate without a failure. It gets new commands at once, and `state` rules read it.
-    current: Option<String>,
-}
-
-impl Pending {
-    fn is_settled_by(&self, exchange: &Exchange, database: &str) -> bool {
-        exchange.rule.is_some() || self.default.as_deref() == Some(database)
-    }
-
-    fn is_behind(&self, database: &str) -> bool {
-        !self.failures.contains_key(database) && self.applied.get(database) != Some(&self.commands.len())
-    }
-}
-
-/// A database for which a request is held.
-pub(super) struct Demand {
-    server: NodeId,
-    database: String,
-    /// Whether the request settles the choice of the database.
-    is_final: bool,
+    /// The databases to which requests of the current run have passed without a reset.
+    visited: BTreeSet<String>,
 }
 
 impl Hub<'_> {
     /// The database that the driver must prepare before the next request of a link may go to its server.
-    pub(super) fn demand(&self, link: &Link) -> Option<Demand> {
+    pub(super) fn demand(&self, link: &Link) -> Option<String> {
         let Target::Pending(pending) = self.databases.get(&link.service)? else { return None };
         let exchange = link.waiting()?;
-        let database = exchange.database.as_ref()?;
+        let settles = exchange.rule.is_some() || exchange.database == pending.default;
+        exchange.database.clone().filter(|_| settles && link.login().is_some())
+    }
 
-        let is_final = pending.is_settled_by(exchange, database);
-        let is_held = link.login().is_some() && (is_final || pending.is_behind(database));
-        is_held.then(|| Demand { server: link.service, database: database.clone(), is_final })
+    /// Records that the next request of a link goes to its server.
+    pub(super) fn record_visit(&mut self, link: &Link) {
+        if let (Some(pending), Some(exchange), Some(_)) =
+            (self.pending(link.service), link.waiting(), link.login())
+        {
+            pending.visited.extend(exchange.database.clone());
+        }
+    }
+
+    /// After a run has failed, takes the only database that it has used of a server: the program may need the reset to get further.
+    pub(crate) fn adopt_visited_databases(&mut self) {
+        for target in self.databases.values_mut() {
+            if let Target::Pending(pending) = target
+                && pending.visited.len() == 1
+                && let Some(database) = pending.visited.pop_first()
+            {
+                *target = Target::Known(database);
+                self.has_new_database = true;
+            }
+        }
     }
 
     /// Refuses a mapped request for another database than the one that the driver resets and reads.
@@ -85,7 +81,7 @@ impl Hub<'_> {
     pub(super) fn database(&self, server: NodeId) -> Option<String> {
         match self.databases.get(&server)? {
             Target::Known(database) => Some(database.clone()),
-            Target::Pending(pending) => pending.current.clone(),
+            Target::Pending(_) => None,
         }
     }
 
@@ -101,7 +97,7 @@ impl Hub<'_> {
         for target in self.databases.values_mut() {
             if let Target::Pending(pending) = target {
                 pending.commands.clear();
-                pending.applied.clear();
+                pending.visited.clear();
             }
         }
     }
@@ -157,10 +153,12 @@ impl Network<'_, '_> {
         })
     }
 
-    /// The user and database of the newest connection of a process. Its login may be incomplete.
+    /// The user and database of the newest login of a process, or else of its newest connection.
     fn connected_account(&self, server: NodeId) -> Account {
         let sessions = self.links_to(server).rev().filter_map(Link::session);
-        sessions
+        let logins = self.links_to(server).rev().filter_map(Link::login);
+        logins
+            .chain(sessions)
             .filter(|session| session.refusal.is_none())
             .map(|Session { user, database, .. }| Account {
                 user: user.clone(),
@@ -178,9 +176,9 @@ impl Network<'_, '_> {
     pub(super) fn run_or_defer(&mut self, server: NodeId, command: Query) -> Result<(), Halt> {
         let database = self.hub.database(server);
         match (self.hub.pending(server), database) {
-            (Some(pending), candidate) => {
+            (Some(pending), _) => {
                 pending.commands.push(command);
-                candidate.map_or(Ok(()), |candidate| self.catch_up(server, &candidate))
+                Ok(())
             }
             (None, Some(database)) => self.query(server, &database, &command).map(drop),
             (None, None) => unreachable!("a server has its target before its first command"),
@@ -189,11 +187,10 @@ impl Network<'_, '_> {
 
     /// Runs the deferred commands in each database for which a request is held, and lets the requests go on.
     pub(super) fn serve_demands(&mut self) -> Result<(), Halt> {
-        while let Some(demand) = self.links.values().find_map(|link| self.hub.demand(link)) {
-            self.catch_up(demand.server, &demand.database)?;
-            if demand.is_final {
-                self.settle(demand.server, demand.database)?;
-            }
+        while let Some((server, database)) =
+            self.links.values().find_map(|link| Some((link.service, self.hub.demand(link)?)))
+        {
+            self.settle(server, database)?;
 
             let links: Vec<LinkId> = self.links.keys().copied().collect();
             for link in links {
@@ -203,47 +200,28 @@ impl Network<'_, '_> {
         Ok(())
     }
 
-    /// Runs the commands that a candidate has not had yet, and records the outcome.
-    fn catch_up(&mut self, server: NodeId, database: &str) -> Result<(), Halt> {
-        let Some(pending) = self.hub.pending(server).filter(|it| it.is_behind(database)) else {
-            return Ok(());
-        };
-        let applied = pending.applied.get(database).copied().unwrap_or(0);
-        let commands = pending.commands[applied..].to_vec();
+    /// Runs the deferred commands in a database, and makes it that of its server for the rest of the drive.
+    fn settle(&mut self, server: NodeId, database: String) -> Result<(), Halt> {
+        let Some(pending) = self.hub.pending(server) else { return Ok(()) };
+        let commands = std::mem::take(&mut pending.commands);
+        // A reset would now undo the requests that have passed, or wait for their locks.
+        let is_too_late = std::mem::take(&mut pending.visited).contains(&database);
 
-        let outcome = self.session(server, database).and_then(|_| {
-            commands.iter().try_for_each(|command| self.query(server, database, command).map(drop))
-        });
-
-        let Some(pending) = self.hub.pending(server) else { unreachable!("a query settles nothing") };
-        match outcome {
-            Ok(()) => {
-                pending.applied.insert(database.to_owned(), pending.commands.len());
-                pending.current = Some(database.to_owned());
-            }
-            Err(Halt::Failed(error)) if error.is::<Refused>() => {
-                pending.failures.insert(database.to_owned(), error.to_string());
-                pending.current.take_if(|current| current == database);
-                // The failed command may have left an aborted transaction.
-                self.close_session(server, database);
-            }
-            Err(halt) => return Err(halt),
-        }
-        Ok(())
-    }
-
-    /// Makes a candidate the database of its server for the rest of the drive.
-    fn settle(&mut self, server: NodeId, database: String) -> anyhow::Result<()> {
-        if let Some(failure) = self.hub.pending(server).and_then(|pending| pending.failures.get(&database)) {
-            return Err(anyhow!("{failure}"));
+        self.session(server, &database)?;
+        for command in commands.iter().filter(|_| !is_too_late) {
+            self.query(server, &database, command)?;
         }
         self.hub.databases.insert(server, Target::Known(database));
+        self.hub.has_new_database = true;
+        if is_too_late && !self.hub.is_recording {
+            return Err(anyhow!("`{}` was used before its reset", self.hub.rules.name(server)).into());
+        }
 
         // The mapped requests that have come so far had no database to be compared with.
-        self.links_to(server)
-            .flat_map(|link| &link.open)
-            .filter(|exchange| exchange.rule.is_some())
-            .try_for_each(|exchange| self.hub.compare_databases(server, exchange.database.as_deref()))
+        for exchange in self.links_to(server).flat_map(|link| &link.open).filter(|it| it.rule.is_some()) {
+            self.hub.compare_databases(server, exchange.database.as_deref())?;
+        }
+        Ok(())
     }
 
     /// Says which rules were left out for lack of a database.
@@ -253,15 +231,15 @@ impl Network<'_, '_> {
             let name = self.hub.rules.name(*server);
             let advice = format!("name the database in the address of `{name}`");
 
-            if let Target::Pending(pending) = target {
-                for (database, failure) in &pending.failures {
-                    warnings.push(format!("a rule has failed in the database `{database}`: {failure}"));
-                }
-                if pending.current.is_none() && pending.failures.is_empty() && !pending.commands.is_empty() {
-                    warnings.push(format!(
-                        "no process has used a database of `{name}`, so `drive` has changed nothing there; {advice}"
-                    ));
-                }
+            if let Target::Pending(pending) = target
+                && !pending.commands.is_empty()
+            {
+                let cause = if pending.visited.is_empty() {
+                    "no process has used a database"
+                } else {
+                    "no mapped request has shown the database"
+                };
+                warnings.push(format!("{cause} of `{name}`, so `drive` has changed nothing there; {advice}"));
             }
 
             if self.unread.contains(server) {

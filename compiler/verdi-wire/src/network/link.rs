@@ -394,6 +394,7 @@ impl Link {
         };
         match &first.stage {
             Stage::Waiting if !first.holds_request && is_ready && hub.demand(self).is_none() => {
+                hub.record_visit(self);
                 self.send(hub)?
             }
             Stage::Sent(_) if answer.is_some() || has_ended => {

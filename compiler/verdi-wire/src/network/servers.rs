@@ -11,7 +11,6 @@ use crate::rules::NodeId;
 use crate::watch::Halt;
 use anyhow::anyhow;
 use bytes::BytesMut;
-use std::fmt;
 use std::time::{Duration, Instant};
 use verdi_hir::hir::Protocol;
 
@@ -47,22 +46,6 @@ impl Query {
     fn redis(name: &str, arguments: impl IntoIterator<Item = String>) -> Self {
         let words: Vec<String> = std::iter::once(name.to_owned()).chain(arguments).collect();
         Self { bytes: redis::command(&words), shown: name.to_owned() }
-    }
-}
-
-/// A server has refused the driver's login, or has answered its request with an error.
-#[derive(Debug)]
-pub(super) struct Refused(String);
-
-impl fmt::Display for Refused {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str(&self.0)
-    }
-}
-
-impl From<Refused> for Halt {
-    fn from(refused: Refused) -> Self {
-        Self::Failed(anyhow::Error::msg(refused))
     }
 }
 
@@ -151,13 +134,11 @@ impl Network<'_, '_> {
         while let Some(link) = self.links.get_mut(&id) {
             let name = self.hub.rules.name(link.service);
             if let Some(refusal) = link.session().and_then(|session| session.refusal.as_ref()) {
-                return Err(Refused(format!("`drive` cannot use `{name}`: {refusal}; {LOGIN}")).into());
+                return Err(anyhow!("`drive` cannot use `{name}`: {refusal}; {LOGIN}").into());
             }
             match link.answer.take() {
                 Some(answer) if answer.is_error => {
-                    return Err(
-                        Refused(format!("`{name}` has answered `{shown}` with: {}", answer.line)).into()
-                    );
+                    return Err(anyhow!("`{name}` has answered `{shown}` with: {}", answer.line).into());
                 }
                 Some(answer) => return Ok(answer),
                 None if began.elapsed() > self.options.patience => {
@@ -205,12 +186,6 @@ impl Network<'_, '_> {
         }
         self.sessions.insert(key, link);
         Ok(link)
-    }
-
-    pub(super) fn close_session(&mut self, server: NodeId, database: &str) {
-        if let Some(link) = self.sessions.remove(&(server, database.to_owned())) {
-            self.links.remove(&link);
-        }
     }
 
     /// The links on which a service has a request of a node, and has not answered it.

@@ -17,8 +17,35 @@ const HOUSEKEEPING: [&str; 10] =
     ["AUTH", "CLIENT", "COMMAND", "HELLO", "INFO", "PING", "QUIT", "READONLY", "SCRIPT", "SELECT"];
 
 /// Commands about the server as a whole, which clients may send before they select their database.
-const SERVER_COMMANDS: [&str; 9] =
-    ["ACL", "CLUSTER", "CONFIG", "ECHO", "FUNCTION", "MODULE", "ROLE", "SENTINEL", "TIME"];
+const SERVER_COMMANDS: &[&str] = &[
+    "ACL",
+    "ASKING",
+    "BGREWRITEAOF",
+    "BGSAVE",
+    "CLUSTER",
+    "CONFIG",
+    "DEBUG",
+    "ECHO",
+    "FUNCTION",
+    "LASTSAVE",
+    "LATENCY",
+    "LOLWUT",
+    "MEMORY",
+    "MODULE",
+    "MONITOR",
+    "PUBSUB",
+    "READWRITE",
+    "REPLCONF",
+    "RESET",
+    "ROLE",
+    "SAVE",
+    "SENTINEL",
+    "SLOWLOG",
+    "TIME",
+    "UNWATCH",
+    "WAIT",
+    "WAITAOF",
+];
 
 /// The database of a connection that has not sent `SELECT`.
 pub(crate) const DEFAULT_DATABASE: &str = "0";
@@ -35,6 +62,8 @@ pub(crate) struct Redis {
     session: Session,
     /// The commands since `MULTI`.
     queued: Option<Vec<String>>,
+    /// The database of the last `SELECT` among the queued commands.
+    queued_database: Option<String>,
     /// Whether the connection has ever subscribed, so that the server may send messages that nobody has asked for.
     has_subscribed: bool,
     /// For each request without an answer, whether it has one besides such messages.
@@ -93,10 +122,18 @@ impl Redis {
         }
         let line = words.iter().map(|word| as_value(word)).collect::<Vec<_>>().join(" ");
         match (words[0].as_str(), &mut self.queued) {
-            ("MULTI", _) => self.queued = Some(vec![line]),
+            ("MULTI", _) => {
+                self.queued = Some(vec![line]);
+                self.queued_database = None;
+            }
             ("DISCARD", _) => self.queued = None,
             ("EXEC", Some(_)) => {
+                self.session.database = self.queued_database.take().or(self.session.database.take());
                 request.line = self.queued.take().map(|queued| format!("{}; {line}", queued.join("; ")))
+            }
+            ("SELECT", Some(queued)) => {
+                queued.push(line);
+                self.queued_database = words.get(1).cloned();
             }
             (_, Some(queued)) => queued.push(line),
             ("SELECT", None) => {

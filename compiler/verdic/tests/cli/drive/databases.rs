@@ -41,7 +41,7 @@ fn with_postgres() -> Option<Stage> {
     Some(stage)
 }
 
-/// The databases 0 and 3 each have the item 7. The process uses 3.
+/// The databases 0, 3 and 5 each have the item 7. The process uses 3.
 fn with_redis() -> Option<Stage> {
     let mut stage = Stage::new()?;
     let port = stage.start_redis("")?;
@@ -49,7 +49,7 @@ fn with_redis() -> Option<Stage> {
     stage.set("REDIS", format!("127.0.0.1:{port}"));
     stage.set("USES", "3");
 
-    for database in [0, 3] {
+    for database in [0, 3, 5] {
         redis(&stage, database, "RPUSH items 7");
     }
     Some(stage)
@@ -102,10 +102,20 @@ fn a_deferred_reset_that_fails_is_an_error() {
 }
 
 #[test]
+fn a_reset_may_end_the_connections_of_the_process() {
+    let Some(stage) = with_postgres() else { return };
+
+    let others = "pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()";
+    let resets = format!("reset = \"SELECT pg_terminate_backend(pid) FROM {others}\"\n    reset = \"DELETE");
+    stage.folder.file("late.verdi", stage.folder.read("late.verdi").replace("reset = \"DELETE", &resets));
+    stage.assert(&format!("{POSTGRES} --check counts"), 0, &["✓ agrees"]);
+}
+
+#[test]
 fn a_named_database_is_reset_without_a_login() {
     let Some(stage) = with_postgres() else { return };
 
-    let address = format!("postgres://127.0.0.1:{}/app", stage.postgres_port());
+    let address = format!("postgres://127.0.0.1:{}/dev?dbname=app", stage.postgres_port());
     stage.assert(&format!("STORE={address} {POSTGRES} --check unused"), 0, &["✓ agrees"]);
     assert_eq!(sql(&stage, "app", "TABLE items"), "[['1']]");
 
@@ -119,10 +129,11 @@ fn a_named_database_is_reset_without_a_login() {
 fn redis_is_reset_where_the_process_logs_in() {
     let Some(stage) = with_redis() else { return };
 
-    for variant in ["plain", "unmapped_first", "health_check", "second_database"] {
+    for variant in ["plain", "unmapped_first", "health_check", "queued_select", "second_database"] {
         redis(&stage, 3, "RPUSH items 7");
         stage.assert(&format!("VARIANT={variant} {REDIS} --check counts"), 0, &["✓ agrees"]);
         assert_eq!(redis(&stage, 0, "LRANGE items 0 -1"), "['7']", "{variant}");
+        assert_eq!(redis(&stage, 5, "LRANGE items 0 -1"), "['7']", "{variant}");
     }
 }
 

@@ -27,6 +27,9 @@ def count_elements(_: Message) -> tuple[int, str]:
     if VARIANT == "second_database":
         redis.call("SELECT", "5")
         redis.call("GET", "cached")
+    if VARIANT == "queued_select":
+        for command in ["SLOWLOG LEN", "MULTI", "SELECT 3", "GET cached", "EXEC"]:
+            redis.call(*command.split())
 
     redis.call("SELECT", os.environ["USES"])
     if VARIANT == "unmapped_first":
