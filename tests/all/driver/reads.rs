@@ -32,6 +32,7 @@ const HEADS: &[&str] = &[
     "i from c when i is Put(None)",
     "i from c when i is Do(_) && !flag",
     "i from c when i is Wrap(Boxed(Write(_)))",
+    "i from c when i is Put(Some(_))",
     "_ from c",
 ];
 
@@ -157,7 +158,7 @@ fn generated_machines_do_no_more_than_their_analysis_says() {
 #[test]
 fn handlers_that_cover_an_input_together_hide_later_ones() {
     let session = load(
-        "on input Put(None) {}\non input Put(Some(_)) | Wrap(Boxed(_)) | Do(Read) {}\non input _ { toggle() }",
+        "on input i when i is Put(None) {}\non input Put(Some(_)) | Wrap(Boxed(_)) | Do(Read) {}\non input _ { toggle() }",
     );
     assert_eq!(session.program.fns[replicated(&session).apply].read_inputs, [0, 2]);
 }

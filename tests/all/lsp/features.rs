@@ -196,7 +196,7 @@ fn a_check_runs_from_its_lens() {
         "✗ mutual_exclusion is violated",
         "Check",
         "Explore",
-        "✓ as claimed, 244 worlds",
+        "✓ as claimed within input <= 2 per node, 244 worlds",
         "Check",
         "Explore",
         "✗ mutual_exclusion is violated in 10 steps",

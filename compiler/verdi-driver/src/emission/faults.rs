@@ -5,7 +5,7 @@ use crate::check::prepare::{lowering_options, prepare};
 use crate::check::rules::{NetworkFault, bound_name, gives_inputs};
 use crate::options::{BoundFlag, CheckOptions};
 use crate::session::{Overrides, Session};
-use verdi_core::{Program, PropertyKind, Value};
+use verdi_core::{Program, PropertyKind, Selector, Value};
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_hir::hir::{Check, CheckOrigin};
 
@@ -27,7 +27,7 @@ pub fn unchecked_faults(session: &Session, emitted: &Check) -> Option<Diagnostic
     let checks = session.checks().filter(|check| vouches_for(session, check, emitted));
     let programs = checks.filter_map(|check| lowered(session, check, &CheckOptions::default()));
     let programs: Vec<Program> =
-        programs.filter(|program| members.inputs.is_empty() || !excludes_inputs(program)).collect();
+        programs.filter(|program| !excludes_inputs(program, members.inputs.len())).collect();
 
     // The first invariant that lacks a fault is named, unless no check at all has that fault.
     let mut names = Vec::new();
@@ -73,15 +73,21 @@ fn invariants(program: &Program) -> impl Iterator<Item = &str> {
     program.properties.values().filter(|it| it.kind == PropertyKind::Invariant).map(|it| it.name.as_str())
 }
 
-fn excludes_inputs(program: &Program) -> bool {
-    program
-        .bounds
-        .iter()
-        .any(|bound| bound.limit == 0 && bound.only.is_none() && gives_inputs(program, bound.rule))
+/// Whether bounds of 0 exclude every input of a system that has so many.
+fn excludes_inputs(program: &Program, inputs: usize) -> bool {
+    let bounds =
+        || program.bounds.iter().filter(|bound| bound.limit == 0 && gives_inputs(program, bound.rule));
+    let by_name =
+        bounds().filter(|bound| bound.only.as_ref().is_some_and(|it| matches!(it.by, Selector::Input(_))));
+    inputs > 0 && (bounds().any(|bound| bound.only.is_none()) || by_name.count() >= inputs)
 }
 
 /// Whether a fault can happen to every node and packet of a check.
 fn allows(program: &Program, fault: NetworkFault) -> bool {
+    if fault == NetworkFault::Duplicate && program.packets_max.is_some_and(|most| most < 2) {
+        return false;
+    }
+
     let is_excluded = |rule| program.bounds.iter().any(|bound| bound.rule == rule && bound.limit == 0);
     program
         .network
@@ -92,12 +98,13 @@ fn allows(program: &Program, fault: NetworkFault) -> bool {
 
 /// A command that checks the emitted system with each fault, if a check of the file can be used for that.
 pub fn check_with_faults(session: &Session, emitted: &Check) -> Option<String> {
+    let inputs = session.program.members_of(&emitted.subject)?.inputs.len();
     let mut checks: Vec<&Check> =
         session.related_checks(emitted).into_iter().map(|(_, check)| check).collect();
     checks.sort_by_cached_key(|check| {
         let program = lowered(session, check, &CheckOptions::default());
         let adds_nothing = program.is_some_and(|it| {
-            excludes_inputs(&it) || fault_bounds(&it).is_empty() && allows(&it, NetworkFault::Crash)
+            excludes_inputs(&it, inputs) || fault_bounds(&it).is_empty() && allows(&it, NetworkFault::Crash)
         });
         (violation(check).is_some(), adds_nothing)
     });
@@ -119,6 +126,19 @@ pub fn check_with_faults(session: &Session, emitted: &Check) -> Option<String> {
 
         let program = lowered(&trial, trial.main_check().ok()?, &options)?;
         options.bounds = fault_bounds(&program);
+        if excludes_inputs(&program, inputs) {
+            let exclusions =
+                program.bounds.iter().filter(|it| it.limit == 0 && gives_inputs(&program, it.rule));
+            options.bounds.extend(exclusions.map(|it| BoundFlag {
+                rule: bound_name(&program, it),
+                limit: 1,
+                per_node: false,
+            }));
+            lowered(&trial, trial.main_check().ok()?, &options)?;
+        }
+        if program.packets_max.is_some_and(|most| most < 2) {
+            options.bounds.push(BoundFlag { rule: BoundFlag::PACKETS.into(), limit: 2, per_node: false });
+        }
         if check.origin == CheckOrigin::Implicit {
             options.bounds.push(BoundFlag { rule: "input".into(), limit: 2, per_node: false });
         }

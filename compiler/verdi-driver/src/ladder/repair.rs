@@ -9,6 +9,7 @@ use crate::options::{BoundFlag, CheckOptions, CollapseUse, SymmetryUse};
 use crate::reporter::Reporter;
 use crate::results::{CheckReport, Limit, Row, Verdict};
 use crate::session::Overrides;
+use crate::trace::{Act, Trace};
 use verdi_core::Program;
 use verdi_hir::hir::declared_name;
 
@@ -20,10 +21,7 @@ const TRANSFORMERS: [(&str, &[NetworkFault]); 4] = [
     ("primary_backup_durable", &[Crash]),
 ];
 
-/// How many more packets a trial allows than a counterexample leaves in flight.
-const SPARE_PACKETS: usize = 3;
-
-/// How many steps a trial allows beyond twice those of a counterexample.
+/// How many steps a trial allows beyond three times those of a counterexample.
 const SPARE_STEPS: u64 = 40;
 
 /// A transformer with which broken properties hold.
@@ -117,7 +115,8 @@ fn trial(
     }
     let check = session.checks().find(|it| it.span == climb.check.span && it.title == climb.check.title)?;
     let transformed = Climb { session: &session, check, ..climb };
-    let mut options = bounded(&lowered(transformed, &options)?, options, broken);
+    let program = lowered(transformed, &options)?;
+    let mut options = bounded(&program, options, broken);
 
     // A pass shows nothing if the new bounds hide the counterexample.
     let control = search(
@@ -139,8 +138,8 @@ fn trial(
         trial = search(transformed, &options, reporter)?;
     }
 
-    if !trial.limits.iter().any(|limit| matches!(limit, Limit::Depth(_))) {
-        options.depth = original.options.depth;
+    if program.depth_max.is_none() && !trial.limits.iter().any(|limit| matches!(limit, Limit::Depth(_))) {
+        options.depth = None;
         trial.again = options.command(&trial.file, &trial.name);
     }
     Some(trial)
@@ -173,21 +172,38 @@ fn bounded(program: &Program, mut options: CheckOptions, broken: &[&Row]) -> Che
         let fault = NetworkFault::of(program, id);
 
         // With clocks, a bound on timeouts could stop time.
-        if fault == Some(Timeout) && program.clocks.is_some() {
-            if program.packets_max.is_none() {
-                let in_flight = traces().map(|trace| trace.in_flight.len()).max().unwrap_or(0);
-                options.bounds.push(bound(BoundFlag::PACKETS, in_flight + SPARE_PACKETS));
-            }
-        } else if fault.is_some() || gives_inputs(program, id) && firings > 0 {
+        let follows_clocks = fault == Some(Timeout) && program.clocks.is_some();
+        if fault.is_some() && !follows_clocks || gives_inputs(program, id) && firings > 0 {
             options.bounds.push(bound(&rule.name, firings + 1));
         }
     }
 
-    if program.depth_max.is_none() {
-        let steps = traces().map(|trace| trace.len()).max().unwrap_or(0);
-        options.depth = Some(2 * steps as u64 + SPARE_STEPS);
+    // A transformer with timers resends. Each packet of a counterexample needs room for its acknowledgement.
+    let resends = program.network.rules.keys().any(|id| NetworkFault::of(program, id) == Some(Timeout));
+    if resends && (program.clocks.is_some() || program.packets_max.is_some()) {
+        let needed = 2 * traces().map(packets_of).max().unwrap_or(0) + 1;
+        if program.packets_max.is_none_or(|most| most < needed as u64) {
+            options.bounds.push(bound(BoundFlag::PACKETS, needed));
+        }
+    }
+
+    let needed = 3 * traces().map(Trace::len).max().unwrap_or(0) as u64;
+    match program.depth_max {
+        Some(most) if most >= needed => {}
+        Some(_) => options.depth = Some(needed),
+        None => options.depth = Some(needed + SPARE_STEPS),
     }
     options
+}
+
+/// The number of packets that a run puts in flight.
+fn packets_of(trace: &Trace) -> usize {
+    trace
+        .steps
+        .iter()
+        .flat_map(|step| &step.acts)
+        .filter(|act| matches!(act, Act::Send(_) | Act::Add(_)))
+        .count()
 }
 
 /// Whether a row of a trial is a failure that the original search did not have.

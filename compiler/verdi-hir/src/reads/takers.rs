@@ -30,7 +30,7 @@ impl Input<'_> {
     /// The handlers that may take the input, until they have taken all of its values.
     fn takers(self, kind: &Kind) -> Vec<&Handler> {
         let mut takers = Vec::new();
-        let mut unguarded = Vec::new();
+        let mut covered = Vec::new();
         for handler in &kind.handlers {
             let Event::Input(pattern) = &handler.event else { continue };
             let names = names_of_input(handler, pattern);
@@ -40,11 +40,14 @@ impl Input<'_> {
             }
 
             takers.push(handler);
-            if guard == Some(true) {
-                unguarded.push(pattern);
-                if self.always_matches(&unguarded) {
-                    break;
-                }
+            let taken = match &handler.guard {
+                _ if guard == Some(true) => Some(pattern),
+                Some(guard) if self.always_matches(&[pattern]) => tested_pattern(guard, &names),
+                _ => None,
+            };
+            covered.extend(taken);
+            if taken.is_some() && self.always_matches(&covered) {
+                break;
             }
         }
         takers
@@ -87,16 +90,22 @@ impl Input<'_> {
                 (Some(false), _) | (_, Some(false)) => Some(false),
                 (left, right) => left.and(right),
             },
-            ExprKind::Is(value, pattern) if matches!(value.kind, ExprKind::Local(it) if names.contains(&it)) => {
+            _ => {
+                let pattern = tested_pattern(guard, names)?;
                 if self.may_match(pattern) {
                     self.always_matches(&[pattern]).then_some(true)
                 } else {
                     Some(false)
                 }
             }
-            _ => None,
         }
     }
+}
+
+/// The pattern of a guard `input is pattern`, where `input` is one of the variables `names`.
+fn tested_pattern<'g>(guard: &'g Expr, names: &[LocalId]) -> Option<&'g Pattern> {
+    let ExprKind::Is(value, pattern) = &guard.kind else { return None };
+    matches!(value.kind, ExprKind::Local(local) if names.contains(&local)).then_some(pattern)
 }
 
 /// The variables of a handler that hold its whole input.

@@ -69,7 +69,7 @@ pub(crate) struct NewArgs {
     /// An example is a file or a folder. It keeps its name unless you give FILE. `--example` without a name lists the examples.
     #[arg(long, value_name = "NAME", value_parser = example_names())]
     #[arg(hide_possible_values = true, conflicts_with = "template")]
-    example: Option<String>,
+    example: Option<Option<String>>,
 }
 
 fn template_names() -> PossibleValuesParser {
@@ -83,7 +83,12 @@ fn example_names() -> PossibleValuesParser {
 pub(crate) fn run(args: &NewArgs, console: &Console) -> anyhow::Result<Exit> {
     let file = args.file.as_deref();
     match &args.example {
-        Some(name) => write_example(name, file, console)?,
+        Some(None) => {
+            for example in EXAMPLES {
+                console.out(&format!("{}\n", example.name()));
+            }
+        }
+        Some(Some(name)) => write_example(name, file, console)?,
         None => write_template(&args.template, file.context("name the file to write")?, console)?,
     }
     Ok(Exit::AsExpected)

@@ -116,7 +116,10 @@ fn the_bounds_of_the_ladder_hide_nothing_that_the_check_finds() {
             &ended,
             "once: holds in every reachable world under sync, async; broken from flaky on, in 2 steps",
         );
-        assert_says(&ended, "twice: reached under flaky, busy, crash; not reached under sync, async");
+        assert_says(
+            &ended,
+            "twice: no world satisfies it under sync, async; reached under flaky, busy, crash",
+        );
     }
     let ended = climb(TWO_COPIES, "under flaky", &[]);
     assert_says(
@@ -142,7 +145,7 @@ fn a_pass_within_smaller_bounds_than_those_of_the_check_does_not_count() {
     );
     assert_eq!(ended.code, 3);
     let ended = climb(endless, "under async", &["--max-worlds", "100"]);
-    assert_says(&ended, "few: holds in every reachable world under sync, async, flaky, busy, crash\n");
+    assert_says(&ended, "under sync, async; holds within timeout <= 1 under flaky, busy;");
     assert_says(&ended, "the check does not bound drop, timeout, duplicate or crash");
 }
 

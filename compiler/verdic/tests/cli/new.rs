@@ -46,7 +46,7 @@ fn the_template_with_a_transformer_is_ready_to_deploy() {
 #[test]
 fn every_example_of_the_repository_is_listed_and_written() {
     let folder = Folder::new();
-    let listed = verdic(&["new", "--example"]).err;
+    let listed = verdic(&["new", "--example"]).out;
     let examples = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples");
 
     let mut count = 0;

@@ -51,9 +51,18 @@ impl Model {
     }
 }
 
-/// Runs a command that a report has printed. Its words have no spaces.
+/// Runs a command that a report has printed.
 fn follow(command: &str) -> Ended {
-    verdic(&command.split(' ').skip(1).map(|word| word.trim_matches('"')).collect::<Vec<_>>())
+    let mut words = Vec::new();
+    for (position, part) in command.split('"').enumerate() {
+        let is_quoted = position % 2 == 1;
+        if is_quoted {
+            words.push(part);
+        } else {
+            words.extend(part.split_whitespace());
+        }
+    }
+    verdic(&words[1..])
 }
 
 #[track_caller]
@@ -119,7 +128,7 @@ fn a_clause_that_does_not_fit_is_shown_in_its_check() {
 #[test]
 fn a_run_takes_its_domains_from_a_check_or_assumes_them() {
     let run = Model::new(ONE_JOB).expect(0, "run --system reliable(Printing)").out;
-    assert_eq!(run.matches("Print(3)").count(), 1, "{run}");
+    assert_eq!(run.matches("Print(pages: 3)").count(), 1, "{run}");
 
     let unfitting = Model::new(&ONE_JOB.replace("under async", "under busy; bound drop Job <= 1"));
     assert_has(&unfitting.expect(0, "run --system seq_num(Printing(999))").out, "Print.pages = [3]");
@@ -138,7 +147,9 @@ fn a_system_that_needs_no_check_runs_without_bounds() {
 fn saved_runs_remember_their_system() {
     for (checks, command) in [(ONE_JOB, "check"), (ONE_JOB, "run"), ("", "check"), ("", "run")] {
         let model = Model::new(checks);
-        let command = format!("{command} --system seq_num(Printing(0)) --under duplicating --depth 30");
+        let command = format!(
+            "{command} --system seq_num(Printing(0)) --under duplicating --bound input=4 --bound duplicate=1"
+        );
         model.expect(1, &format!("{command} --out DIR/run.html"));
         assert_has(&model.folder.read("run.html"), "Numbered");
 
@@ -194,6 +205,13 @@ fn emit_warns_of_faults_that_no_check_covers() {
 
     assert_has(&warning(&ONE_JOB.replace("async", "crash; without drop"), "").1, "covers lost packets\n");
     assert_has(&warning(&ONE_JOB.replace("async", "crash; violates once"), "").1, "V0764");
+    for clause in ["bound input Print <= 0", "bound packets <= 1"] {
+        assert_eq!(
+            warning(&ONE_JOB.replace("async", &format!("crash; {clause}")), "").0,
+            Some(1),
+            "{clause}"
+        );
+    }
     let partial = ONE_JOB.replace("job", "faults").replace("async", "crash; holds served");
     assert_has(&warning(&format!("{ONE_JOB}{partial}"), "").1, "crashes for `once`");
     assert_eq!(warning(&ONE_JOB.replace("async", "crash"), " --system Printing(7)").1, "");
@@ -212,6 +230,20 @@ fn the_bounds_of_a_trial_do_not_hide_the_counterexample() {
       invariant paid_for: B.got ==> A.tries == 2
     }
     check \"c\" T { under timed }";
+    let folder = Folder::new();
+    let ladder = verdic(&["check", &folder.file("a.verdi", text), "--ladder"]).out;
+    assert!(ladder.contains("broken in 4") && !ladder.contains("try:"), "{ladder}");
+}
+
+#[test]
+fn a_trial_has_room_for_acknowledgements() {
+    let text = "system T {
+      message Job | Done
+      node A { durable state done: bool = false; on start { send Job to B }; on message Done { done := true } }
+      node B { state got: bool = false; on message Job { got := true; send Done to A } }
+      invariant kept: A.done ==> B.got
+    }
+    check \"c\" T { under async; bound packets <= 1 }";
     let folder = Folder::new();
     let ladder = verdic(&["check", &folder.file("a.verdi", text), "--ladder"]).out;
     assert!(ladder.contains("broken from crash on") && !ladder.contains("try:"), "{ladder}");
