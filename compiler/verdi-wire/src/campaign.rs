@@ -154,20 +154,23 @@ impl<'a, 'w> Campaign<'a, 'w> {
     /// One run. It is `fresh` if it must not have any process of an earlier one.
     fn run(&mut self, goal: Goal, is_fresh: bool) -> Record {
         loop {
-            self.network.hub.has_new_database = false;
             let reactions = self.tally.reactions.clone();
-            let record = self.attempt(goal.clone(), is_fresh);
+            let mut record = self.attempt(goal.clone(), is_fresh);
+            let is_spoiled = std::mem::take(&mut self.network.hub.is_run_spoiled);
             if matches!(record.end, Ok(_) | Err(Halt::Stopped(_))) {
                 return record;
             }
-
-            // A failure counts only if the run has begun with its resets. Each server's database is found at most once.
-            if !self.network.hub.has_new_database {
-                self.network.hub.adopt_visited_databases();
-            }
-            if !self.network.hub.has_new_database {
+            if !is_spoiled {
+                if let Some(error) = self.network.hub.missed_reset() {
+                    record.end = Err(Halt::Failed(match record.end {
+                        Err(Halt::Failed(cause)) => cause.context(error),
+                        _ => error,
+                    }));
+                }
                 return record;
             }
+
+            // The run has found the database of a server, which happens once for each. The next run begins with its reset.
             self.tally.reactions = reactions;
         }
     }

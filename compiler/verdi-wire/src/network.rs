@@ -98,8 +98,10 @@ pub(crate) struct Hub<'a> {
     is_recording: bool,
     /// The database that the driver resets and reads, for each server.
     databases: BTreeMap<NodeId, Target>,
-    /// Whether the current run has found the database of a server, and so has begun without its reset.
-    pub(crate) has_new_database: bool,
+    /// The servers whose database the current run has found, so that it has begun without their reset.
+    late_resets: BTreeSet<NodeId>,
+    /// Whether such a reset has come too late, or has closed a connection.
+    pub(crate) is_run_spoiled: bool,
     /// What no step has explained yet, in order.
     pub(crate) sightings: Vec<Sighting>,
     /// How many sightings there have been.
@@ -229,7 +231,8 @@ impl<'a, 'w> Network<'a, 'w> {
             holds: vec![false; rules.nodes.len()],
             is_recording: options.record,
             databases: BTreeMap::new(),
-            has_new_database: false,
+            late_resets: BTreeSet::new(),
+            is_run_spoiled: false,
             sightings: Vec::new(),
             seen: 0,
             passed: VecDeque::new(),

@@ -52,17 +52,21 @@ impl Hub<'_> {
         }
     }
 
-    /// After a run has failed, takes the only database that it has used of a server: the program may need the reset to get further.
-    pub(crate) fn adopt_visited_databases(&mut self) {
-        for target in self.databases.values_mut() {
-            if let Target::Pending(pending) = target
-                && pending.visited.len() == 1
-                && let Some(database) = pending.visited.pop_first()
-            {
-                *target = Target::Known(database);
-                self.has_new_database = true;
+    /// The error for a run that has failed after it used a database without its reset. The failure may be no fault of the program.
+    pub(crate) fn missed_reset(&self) -> Option<anyhow::Error> {
+        self.databases.iter().find_map(|(server, target)| match target {
+            Target::Pending(pending) if !pending.commands.is_empty() => {
+                Some(self.used_too_early(*server, pending.visited.first()?))
             }
-        }
+            Target::Pending(_) | Target::Known(_) => None,
+        })
+    }
+
+    fn used_too_early(&self, server: NodeId, database: &str) -> anyhow::Error {
+        let name = self.rules.name(server);
+        anyhow!(
+            "the program has used the database `{database}` of `{name}` before `drive` knew which one to reset; name that one in the address of `{name}`"
+        )
     }
 
     /// Refuses a mapped request for another database than the one that the driver resets and reads.
@@ -94,6 +98,7 @@ impl Hub<'_> {
 
     /// Drops the commands that the last run has deferred.
     pub(super) fn forget_deferred(&mut self) {
+        self.late_resets.clear();
         for target in self.databases.values_mut() {
             if let Target::Pending(pending) = target {
                 pending.commands.clear();
@@ -205,16 +210,17 @@ impl Network<'_, '_> {
         let Some(pending) = self.hub.pending(server) else { return Ok(()) };
         let commands = std::mem::take(&mut pending.commands);
         // A reset would now undo the requests that have passed, or wait for their locks.
-        let is_too_late = std::mem::take(&mut pending.visited).contains(&database);
+        let is_too_late = std::mem::take(&mut pending.visited).contains(&database) && !commands.is_empty();
 
         self.session(server, &database)?;
         for command in commands.iter().filter(|_| !is_too_late) {
             self.query(server, &database, command)?;
         }
-        self.hub.databases.insert(server, Target::Known(database));
-        self.hub.has_new_database = true;
-        if is_too_late && !self.hub.is_recording {
-            return Err(anyhow!("`{}` was used before its reset", self.hub.rules.name(server)).into());
+        self.hub.databases.insert(server, Target::Known(database.clone()));
+        self.hub.late_resets.insert(server);
+        if is_too_late {
+            self.hub.is_run_spoiled = true;
+            return Err(self.hub.used_too_early(server, &database).into());
         }
 
         // The mapped requests that have come so far had no database to be compared with.

@@ -385,6 +385,8 @@ impl Link {
             }
             server.write(&mut self.out.to_server);
             has_ended = server.has_ended;
+            hub.is_run_spoiled |=
+                has_ended && !self.open.is_empty() && hub.late_resets.contains(&self.service);
             self.server = Some(server);
         }
         let is_ready = self.codec.is_ready() || has_ended;

@@ -59,7 +59,7 @@ fn with_redis() -> Option<Stage> {
 fn postgres_is_reset_where_the_process_logs_in() {
     let Some(stage) = with_postgres() else { return };
 
-    for variant in ["plain", "unmapped_first", "own_reset", "second_database"] {
+    for variant in ["plain", "unmapped_first", "second_database"] {
         sql(&stage, "test", "INSERT INTO items VALUES (7)");
         stage.assert(&format!("VARIANT={variant} {POSTGRES} --check counts"), 0, &["✓ agrees"]);
         assert_eq!(sql(&stage, "dev", "TABLE items"), "[['7']]", "{variant}");
@@ -98,6 +98,35 @@ fn a_deferred_reset_that_fails_is_an_error() {
         &format!("USES=postgres {POSTGRES} --check counts"),
         2,
         &["`Store` has answered `DELETE FROM items` with: ERROR 42P01"],
+    );
+}
+
+#[test]
+fn a_failed_run_does_not_choose_a_database() {
+    let Some(stage) = with_postgres() else { return };
+
+    let drive = format!("VARIANT=own_reset {POSTGRES} --check counts");
+    stage.assert(&drive, 2, &["has used the database `test` of `Store`"]);
+    assert_eq!(sql(&stage, "test", "TABLE items"), "[['7']]");
+
+    stage.assert(&format!("USES=dev {drive}"), 0, &["✓ agrees"]);
+}
+
+#[test]
+fn a_difference_counts_in_the_run_that_finds_the_database() {
+    let Some(stage) = with_redis() else { return };
+
+    stage.assert(&format!("VARIANT=differs_once {REDIS} --check counts"), 3, &["has differed"]);
+}
+
+#[test]
+fn a_recording_does_not_go_on_without_its_reset() {
+    let Some(stage) = with_redis() else { return };
+
+    stage.assert(
+        &format!("VARIANT=unmapped_first {REDIS} --check counts --record"),
+        2,
+        &["has used the database `3`"],
     );
 }
 

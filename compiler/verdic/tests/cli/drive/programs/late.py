@@ -13,7 +13,6 @@ def count_rows(_: Message) -> tuple[int, str]:
 
     database = pg.Connection(os.environ["USES"])
     if VARIANT == "unmapped_first":
-        assert ["7"] not in database.query("SELECT n FROM items"), "the reset has not run"
         database.query("INSERT INTO items VALUES (0)")
     database.query("SELECT count(*) FROM items WHERE n > 0")
     if VARIANT == "unmapped_first":
@@ -33,8 +32,13 @@ def count_elements(_: Message) -> tuple[int, str]:
 
     redis.call("SELECT", os.environ["USES"])
     if VARIANT == "unmapped_first":
-        assert "7" not in redis.call("LRANGE", "items", "0", "-1"), "the reset has not run"
+        redis.call("LRANGE", "items", "0", "-1")
     redis.call("LLEN", "items")
+    if VARIANT == "differs_once":
+        other = resp.Connection()
+        other.call("SELECT", "5")
+        if other.call("DEL", "items") == ["1"]:
+            redis.call("LLEN", "items")
     return 200, ""
 
 
