@@ -42,6 +42,16 @@ pub fn prepare(
     Ok(Prepared { lowered, network: network.unwrap_or_default(), notes })
 }
 
+/// The program of a check with some flags, for advice that is left out if the check cannot be lowered.
+pub(crate) fn try_lower(
+    session: &Session,
+    check: &hir::Check,
+    options: &CheckOptions,
+) -> Option<verdi_core::Program> {
+    let lowering = lowering_options(session, options).ok()?;
+    Some(prepare(session, check, &lowering).ok()?.lowered.program)
+}
+
 /// The report of a check whose lowering has reached a limit.
 pub(crate) fn abandoned(
     session: &Session,

@@ -1,7 +1,7 @@
 //! The warning that no check covers the faults of a deployment.
 
 use super::{applied, violation};
-use crate::check::prepare::{lowering_options, prepare};
+use crate::check::prepare::try_lower;
 use crate::check::rules::{NetworkFault, bound_name, gives_inputs};
 use crate::options::{BoundFlag, CheckOptions};
 use crate::session::{Overrides, Session};
@@ -25,7 +25,7 @@ pub fn unchecked_faults(session: &Session, emitted: &Check) -> Option<Diagnostic
     ];
 
     let checks = session.checks().filter(|check| vouches_for(session, check, emitted));
-    let programs = checks.filter_map(|check| lowered(session, check, &CheckOptions::default()));
+    let programs = checks.filter_map(|check| try_lower(session, check, &CheckOptions::default()));
     let programs: Vec<Program> =
         programs.filter(|program| !excludes_inputs(program, members.inputs.len())).collect();
 
@@ -64,11 +64,6 @@ fn vouches_for(session: &Session, check: &Check, emitted: &Check) -> bool {
     check.origin == CheckOrigin::Written && violation(check).is_none() && variant(check) == variant(emitted)
 }
 
-fn lowered(session: &Session, check: &Check, options: &CheckOptions) -> Option<Program> {
-    let lowering = lowering_options(session, options).ok()?;
-    Some(prepare(session, check, &lowering).ok()?.lowered.program)
-}
-
 fn invariants(program: &Program) -> impl Iterator<Item = &str> {
     program.properties.values().filter(|it| it.kind == PropertyKind::Invariant).map(|it| it.name.as_str())
 }
@@ -102,7 +97,7 @@ pub fn check_with_faults(session: &Session, emitted: &Check) -> Option<String> {
     let mut checks: Vec<&Check> =
         session.related_checks(emitted).into_iter().map(|(_, check)| check).collect();
     checks.sort_by_cached_key(|check| {
-        let program = lowered(session, check, &CheckOptions::default());
+        let program = try_lower(session, check, &CheckOptions::default());
         let adds_nothing = program.is_some_and(|it| {
             excludes_inputs(&it, inputs) || fault_bounds(&it).is_empty() && allows(&it, NetworkFault::Crash)
         });
@@ -124,7 +119,7 @@ pub fn check_with_faults(session: &Session, emitted: &Check) -> Option<String> {
             return None;
         }
 
-        let program = lowered(&trial, trial.main_check().ok()?, &options)?;
+        let program = try_lower(&trial, trial.main_check().ok()?, &options)?;
         options.bounds = fault_bounds(&program);
         if excludes_inputs(&program, inputs) {
             let exclusions =
@@ -134,7 +129,7 @@ pub fn check_with_faults(session: &Session, emitted: &Check) -> Option<String> {
                 limit: 1,
                 per_node: false,
             }));
-            lowered(&trial, trial.main_check().ok()?, &options)?;
+            try_lower(&trial, trial.main_check().ok()?, &options)?;
         }
         if program.packets_max.is_some_and(|most| most < 2) {
             options.bounds.push(BoundFlag { rule: BoundFlag::PACKETS.into(), limit: 2, per_node: false });

@@ -1,7 +1,7 @@
 //! Suggests a transformer of the library for a property that a fault breaks. Only what has passed a trial is suggested.
 
 use super::{Cell, Climb, Ladder, WORLDS_MAX};
-use crate::check::prepare::{lowering_options, prepare};
+use crate::check::prepare::try_lower;
 use crate::check::request::Request;
 use crate::check::rules::NetworkFault::{self, Crash, Drop, Duplicate, Timeout};
 use crate::check::rules::gives_inputs;
@@ -47,7 +47,7 @@ pub(super) fn find(climb: Climb<'_>, ladder: &Ladder, reporter: &mut dyn Reporte
         if broken.is_empty() {
             continue;
         }
-        let Some(program) = lowered(climb, &run.options) else { continue };
+        let Some(program) = try_lower(climb.session, climb.check, &run.options) else { continue };
 
         for (transformer, tolerated) in TRANSFORMERS {
             if !broken.iter().any(|row| has_only(tolerated, row, &program)) {
@@ -75,11 +75,6 @@ pub(super) fn find(climb: Climb<'_>, ladder: &Ladder, reporter: &mut dyn Reporte
         }
     }
     repairs
-}
-
-fn lowered(climb: Climb<'_>, options: &CheckOptions) -> Option<Program> {
-    let lowering = lowering_options(climb.session, options).ok()?;
-    Some(prepare(climb.session, climb.check, &lowering).ok()?.lowered.program)
 }
 
 /// Whether a counterexample has faults, and only tolerated ones. Timeouts do not count.
@@ -115,7 +110,7 @@ fn trial(
     }
     let check = session.checks().find(|it| it.span == climb.check.span && it.title == climb.check.title)?;
     let transformed = Climb { session: &session, check, ..climb };
-    let program = lowered(transformed, &options)?;
+    let program = try_lower(&session, check, &options)?;
     let mut options = bounded(&program, options, broken);
 
     // A pass shows nothing if the new bounds hide the counterexample.
