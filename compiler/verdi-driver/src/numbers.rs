@@ -1,4 +1,4 @@
-//! Numbers and amounts of memory for people.
+//! Numbers, lists and amounts of memory for people.
 
 /// A number with its digits in groups of three: `1,234,567`.
 pub fn grouped(n: impl Into<u128>) -> String {
@@ -17,6 +17,13 @@ pub fn grouped(n: impl Into<u128>) -> String {
 pub fn amount(n: impl Into<u128>, what: &str) -> String {
     let n = n.into();
     format!("{} {what}{}", grouped(n), if n == 1 { "" } else { "s" })
+}
+
+/// `a, b or c`; `None` without names.
+pub(crate) fn alternatives<'n>(names: impl Iterator<Item = &'n String>) -> Option<String> {
+    let names: Vec<&str> = names.map(String::as_str).collect();
+    let (last, others) = names.split_last()?;
+    Some(if others.is_empty() { (*last).to_owned() } else { format!("{} or {last}", others.join(", ")) })
 }
 
 /// A number in at most five characters, up to a thousand trillion: `999`, `12.3k`, `456M`.

@@ -3,6 +3,7 @@
 use super::{applied, violation};
 use crate::check::prepare::try_lower;
 use crate::check::rules::{NetworkFault, bound_name, gives_inputs};
+use crate::numbers::alternatives;
 use crate::options::{BoundFlag, CheckOptions};
 use crate::session::{Overrides, Session};
 use verdi_core::{Program, PropertyKind, Selector, Value};
@@ -42,8 +43,7 @@ pub fn unchecked_faults(session: &Session, emitted: &Check) -> Option<Diagnostic
         }
     }
 
-    let (last, others) = names.split_last()?;
-    let names = if others.is_empty() { last.clone() } else { format!("{} or {last}", others.join(", ")) };
+    let names = alternatives(names.iter())?;
     let message = format!("no check of `{}` covers {names}", emitted.subject_text);
     let advice = format!("add a check of this system with `under {NETWORK}`, and bounds on the faults");
 

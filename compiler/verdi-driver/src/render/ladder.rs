@@ -5,7 +5,7 @@ use super::trace_text::shown_line;
 use super::verdict::verdict_text;
 use crate::ladder::{RUNGS, Repair};
 use crate::notes::texts;
-use crate::numbers::amount;
+use crate::numbers::{alternatives, amount};
 use crate::report::{Cell, Ladder, LadderRow, Limit, Strain, Tolerance, Verdict};
 use indexmap::IndexSet;
 use serde_json::{Value as Json, json};
@@ -254,13 +254,6 @@ fn finding(ladder: &Ladder, row: &LadderRow<'_>) -> String {
 
 fn networks(cells: &[Cell<'_>]) -> String {
     cells.iter().map(|cell| cell.run.network.as_str()).collect::<Vec<_>>().join(", ")
-}
-
-/// `a, b or c`; `None` without names.
-fn alternatives<'n>(names: impl Iterator<Item = &'n String>) -> Option<String> {
-    let names: Vec<&str> = names.map(String::as_str).collect();
-    let (last, others) = names.split_last()?;
-    Some(if others.is_empty() { (*last).to_owned() } else { format!("{} or {last}", others.join(", ")) })
 }
 
 /// What the cells cover: the bounds that the ladder has set, and what it has left out.
