@@ -54,7 +54,7 @@ pub fn unchecked_faults(session: &Session, emitted: &Check) -> Option<Diagnostic
     )
 }
 
-/// Whether a check claims that the emitted system is right. Its numbers may differ, because checks use small instances.
+/// Whether a check claims that the emitted system is right. Arguments of type `int` may differ, because checks use small instances.
 fn vouches_for(session: &Session, check: &Check, emitted: &Check) -> bool {
     let variant = |it: &Check| {
         let mut applied = applied(session, &it.subject, &it.subject_text).ok()?;
@@ -68,7 +68,7 @@ fn invariants(program: &Program) -> impl Iterator<Item = &str> {
     program.properties.values().filter(|it| it.kind == PropertyKind::Invariant).map(|it| it.name.as_str())
 }
 
-/// Whether bounds of 0 exclude every input of a system that has so many.
+/// Whether bounds of 0 exclude every input. `inputs` is the number of inputs that the system declares.
 fn excludes_inputs(program: &Program, inputs: usize) -> bool {
     let bounds =
         || program.bounds.iter().filter(|bound| bound.limit == 0 && gives_inputs(program, bound.rule));
@@ -104,41 +104,48 @@ pub fn check_with_faults(session: &Session, emitted: &Check) -> Option<String> {
         (violation(check).is_some(), adds_nothing)
     });
 
-    checks.into_iter().chain([emitted]).find_map(|check| {
-        let is_as_written =
-            check.origin == CheckOrigin::Written && check.subject_text == emitted.subject_text;
-        let mut options = CheckOptions {
-            check: Some(check.title.to_string()),
-            system: (!is_as_written).then(|| emitted.subject_text.to_string()),
-            under: Some(NETWORK.to_owned()),
-            ..CheckOptions::default()
-        };
+    checks.into_iter().chain([emitted]).find_map(|check| command_with_faults(session, check, emitted, inputs))
+}
 
-        let trial = session.reload(&Overrides::of(&options));
-        if trial.has_errors() {
-            return None;
-        }
+/// The command that runs one check on the emitted system, with each fault. `None` if the check does not fit that system.
+fn command_with_faults(
+    session: &Session,
+    check: &Check,
+    emitted: &Check,
+    input_count: usize,
+) -> Option<String> {
+    let is_as_written = check.origin == CheckOrigin::Written && check.subject_text == emitted.subject_text;
+    let mut options = CheckOptions {
+        check: Some(check.title.to_string()),
+        system: (!is_as_written).then(|| emitted.subject_text.to_string()),
+        under: Some(NETWORK.to_owned()),
+        ..CheckOptions::default()
+    };
 
-        let program = try_lower(&trial, trial.main_check().ok()?, &options)?;
-        options.bounds = fault_bounds(&program);
-        if excludes_inputs(&program, inputs) {
-            let exclusions =
-                program.bounds.iter().filter(|it| it.limit == 0 && gives_inputs(&program, it.rule));
-            options.bounds.extend(exclusions.map(|it| BoundFlag {
-                rule: bound_name(&program, it),
-                limit: 1,
-                per_node: false,
-            }));
-            try_lower(&trial, trial.main_check().ok()?, &options)?;
-        }
-        if program.packets_max.is_some_and(|most| most < 2) {
-            options.bounds.push(BoundFlag { rule: BoundFlag::PACKETS.into(), limit: 2, per_node: false });
-        }
-        if check.origin == CheckOrigin::Implicit {
-            options.bounds.push(BoundFlag { rule: "input".into(), limit: 2, per_node: false });
-        }
-        Some(options.command(session.file_of(check.span), &check.title))
-    })
+    let trial = session.reload(&Overrides::of(&options));
+    if trial.has_errors() {
+        return None;
+    }
+
+    let program = try_lower(&trial, trial.main_check().ok()?, &options)?;
+    options.bounds = fault_bounds(&program);
+    if excludes_inputs(&program, input_count) {
+        let exclusions = program.bounds.iter().filter(|it| it.limit == 0 && gives_inputs(&program, it.rule));
+        options.bounds.extend(exclusions.map(|it| BoundFlag {
+            rule: bound_name(&program, it),
+            limit: 1,
+            per_node: false,
+        }));
+        // The inputs that are allowed now may lack domains.
+        try_lower(&trial, trial.main_check().ok()?, &options)?;
+    }
+    if program.packets_max.is_some_and(|most| most < 2) {
+        options.bounds.push(BoundFlag { rule: BoundFlag::PACKETS.into(), limit: 2, per_node: false });
+    }
+    if check.origin == CheckOrigin::Implicit {
+        options.bounds.push(BoundFlag { rule: "input".into(), limit: 2, per_node: false });
+    }
+    Some(options.command(session.file_of(check.span), &check.title))
 }
 
 /// The flags that let each fault happen once, if the check excludes it or does not bound it.

@@ -50,7 +50,7 @@ pub(super) fn find(climb: Climb<'_>, ladder: &Ladder, reporter: &mut dyn Reporte
         let Some(program) = try_lower(climb.session, climb.check, &run.options) else { continue };
 
         for (transformer, tolerated) in TRANSFORMERS {
-            if !broken.iter().any(|row| has_only(tolerated, row, &program)) {
+            if !broken.iter().any(|row| has_only_tolerated_faults(tolerated, row, &program)) {
                 continue;
             }
             match trial(climb, transformer, run, &broken, reporter) {
@@ -78,7 +78,7 @@ pub(super) fn find(climb: Climb<'_>, ladder: &Ladder, reporter: &mut dyn Reporte
 }
 
 /// Whether a counterexample has faults, and only tolerated ones. Timeouts do not count.
-fn has_only(tolerated: &[NetworkFault], row: &Row, program: &Program) -> bool {
+fn has_only_tolerated_faults(tolerated: &[NetworkFault], row: &Row, program: &Program) -> bool {
     let steps = || row.trace.iter().flat_map(|trace| &trace.steps);
     let fired = program.network.rules.iter().filter(|(_, rule)| steps().any(|step| step.rule == rule.name));
     let faults = fired.filter_map(|(id, _)| NetworkFault::of(program, id));
@@ -86,7 +86,8 @@ fn has_only(tolerated: &[NetworkFault], row: &Row, program: &Program) -> bool {
     !faults.is_empty() && faults.iter().all(|fault| tolerated.contains(fault))
 }
 
-/// Repeats a search with a transformer around the system. `None` if the check does not fit that system.
+/// Repeats a search with a transformer around the system. `None` if the time is over, the check does not fit that system,
+/// or the bounds of the trial hide a counterexample.
 fn trial(
     climb: Climb<'_>,
     transformer: &str,
@@ -111,7 +112,7 @@ fn trial(
     let check = session.checks().find(|it| it.span == climb.check.span && it.title == climb.check.title)?;
     let transformed = Climb { session: &session, check, ..climb };
     let program = try_lower(&session, check, &options)?;
-    let mut options = bounded(&program, options, broken);
+    let mut options = with_trial_bounds(&program, options, broken);
 
     // A pass shows nothing if the new bounds hide the counterexample.
     let control = search(
@@ -156,7 +157,7 @@ fn is_unfinished(report: &CheckReport) -> bool {
 
 /// Adds bounds with which the search of a transformed system ends: its sequence numbers and its copies of packets may grow
 /// forever. Each bound leaves more room than the counterexamples need.
-fn bounded(program: &Program, mut options: CheckOptions, broken: &[&Row]) -> CheckOptions {
+fn with_trial_bounds(program: &Program, mut options: CheckOptions, broken: &[&Row]) -> CheckOptions {
     let traces = || broken.iter().filter_map(|row| row.trace.as_ref());
     let bound =
         |rule: &str, limit: usize| BoundFlag { rule: rule.into(), limit: limit as u64, per_node: false };
