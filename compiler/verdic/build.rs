@@ -13,7 +13,7 @@ fn main() -> io::Result<()> {
     println!("cargo::rustc-env=VERDI_BOOK={}", locate("spec/src", "book").display());
 
     let folder = locate("examples", "bundled/examples");
-    let events = locate("tests/events", "bundled/events");
+    let events = locate("tests/data/events", "bundled/events");
     let old_term = locate("tests/suite/transformers/raft/bugs/old_term.verdi", "bundled/old_term.verdi");
     for path in [&folder, &events, &old_term] {
         println!("cargo::rerun-if-changed={}", path.display());

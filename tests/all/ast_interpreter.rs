@@ -45,7 +45,7 @@ const UNSUPPORTED: [&str; 6] = [
 #[test]
 fn the_interpreter_has_the_expected_findings() {
     for (name, expected) in FINDINGS {
-        let path = root().join("tests/ast_interpreter").join(name).with_extension("verdi");
+        let path = root().join("tests/suite/ast_interpreter").join(name).with_extension("verdi");
         let text = std::fs::read_to_string(&path).expect("the program is there");
         let found: Vec<String> = explore_checks(&path, &text, 1_000)
             .into_iter()

@@ -449,5 +449,5 @@ fn emitted_handlers_that_wait_or_read_clocks_do() {
         (systems::write_with_threads, "threaded", 8..60),
         (timed::write, "timed", 0..60),
     ];
-    batch("emitted_waits", &["tests/contract", "tests/suite/applications"], &generated).run();
+    batch("emitted_waits", &["tests/suite/contract", "tests/suite/applications"], &generated).run();
 }

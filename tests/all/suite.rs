@@ -76,7 +76,7 @@ fn programs_of_the_book_have_their_verdicts() {
 }
 
 fn check_contract(name: &str) -> Checked {
-    check(&root().join("tests/contract").join(name))
+    check(&root().join("tests/suite/contract").join(name))
 }
 
 #[test]

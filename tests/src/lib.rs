@@ -64,7 +64,7 @@ pub fn right_programs() -> Vec<PathBuf> {
     [
         "examples",
         "stdlib",
-        "tests/contract",
+        "tests/suite/contract",
         "tests/suite/lang",
         "tests/suite/net",
         "tests/suite/peers",

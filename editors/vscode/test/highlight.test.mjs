@@ -22,7 +22,7 @@ function programs(folder) {
     .map((name) => join(path, name));
 }
 
-const PROGRAMS = ['examples', 'stdlib', 'tests/contract', 'tests/suite/lang', 'tests/suite/net'].flatMap(
+const PROGRAMS = ['examples', 'stdlib', 'tests/suite/contract', 'tests/suite/lang', 'tests/suite/net'].flatMap(
   programs,
 );
 

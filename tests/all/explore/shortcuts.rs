@@ -55,7 +55,7 @@ fn for_seeds<T: Send>(seeds: Range<u64>, write: fn(u64) -> String, test: fn(&Pro
 #[test]
 fn the_guard_alone_catches_what_depends_on_the_order_of_nodes() {
     for name in ["sum_hides_order", "own_key_hides_order", "deadlock_sees_outputs", "history_switched_off"] {
-        let (_, program) = models::of(&root().join(format!("tests/shortcuts/{name}.verdi"))).remove(0);
+        let (_, program) = models::of(&root().join(format!("tests/suite/shortcuts/{name}.verdi"))).remove(0);
         assert_eq!(Searches::of(&program).trusting(24).coverage, CAUGHT, "{name}");
     }
 }

@@ -5,7 +5,7 @@ use verdi_diagnostics::render;
 
 #[test]
 fn right_programs_are_accepted_without_a_word() {
-    for path in programs(&["examples", "stdlib", "tests/contract", "tests/all/hir/accepted"]) {
+    for path in programs(&["examples", "stdlib", "tests/suite/contract", "tests/all/hir/accepted"]) {
         let text = std::fs::read_to_string(&path).expect("an example can be read");
         let checked = check_text(&text);
         let report = render::human(&checked.files, &checked.diagnostics, false);

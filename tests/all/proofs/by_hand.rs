@@ -34,7 +34,7 @@ fn proved(reports: &[ProofReport]) -> Vec<&str> {
 
 #[test]
 fn right_proofs_need_no_other_solver() {
-    on_all_cores(&programs("tests/by_hand/true"), |path| {
+    on_all_cores(&programs("tests/proofs/by_hand/true"), |path| {
         let session = load(path);
         let reports = prove_all(&session, &quick(), &mut SilentReporter).unwrap();
         assert!(!proved(&reports).is_empty(), "{}: {reports:?}", shown(path));
@@ -45,7 +45,7 @@ fn right_proofs_need_no_other_solver() {
 /// The check of each program violates `wrong`. Neither that search nor the random runs may be what stops the proof.
 #[test]
 fn proofs_that_cheat_are_not_accepted() {
-    on_all_cores(&programs("tests/by_hand/false"), |path| {
+    on_all_cores(&programs("tests/proofs/by_hand/false"), |path| {
         let session = load(path);
         let options = ProveOptions { skips_search: true, ..ProveOptions::default() };
         assert!(session.with_proofs().is_some(), "{}: there is no proof", shown(path));
@@ -239,14 +239,14 @@ fn paxos_and_primary_backup_are_proved() {
 
 #[test]
 fn majorities_intersect_after_a_change_of_one_member() {
-    let session = load(&root().join("tests/by_hand/overlap.verdi"));
+    let session = load(&root().join("tests/proofs/by_hand/overlap.verdi"));
     assert_eq!(proved(&prove_all(&session, &super::builtin(), &mut SilentReporter).unwrap()), ["adjacent"]);
 }
 
 #[test]
 #[ignore = "takes a minute: tests/long runs it"]
 fn systems_with_a_database_are_proved_unless_they_have_a_bug() {
-    let text = std::fs::read_to_string(root().join("tests/by_hand/database.verdi")).unwrap();
+    let text = std::fs::read_to_string(root().join("tests/proofs/by_hand/database.verdi")).unwrap();
     let options = ProveOptions { skips_search: true, ..super::builtin() };
     let reports = |text: &str| prove_all(&super::load_text(text), &options, &mut SilentReporter).unwrap();
     assert_eq!(proved(&reports(&text)), ["never_oversold", "no_debts"]);

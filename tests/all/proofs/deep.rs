@@ -10,7 +10,7 @@ use verdi_tests::{on_all_cores, programs, shown};
 #[test]
 fn what_a_long_run_violates_is_not_proved() {
     let options = ProveOptions { skips_search: true, work_max: Some(1_000_000), ..builtin() };
-    on_all_cores(&programs("tests/deep"), |path| {
+    on_all_cores(&programs("tests/proofs/deep"), |path| {
         assert_eq!(verdi_tests::run::check(path).surprises(), Vec::<String>::new(), "{}", shown(path));
         let reports = prove_all(&load(path), &options, &mut SilentReporter).unwrap();
         let [report] = &reports[..] else { panic!("{}: {reports:?}", shown(path)) };

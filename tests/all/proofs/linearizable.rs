@@ -5,7 +5,7 @@ use verdi_driver::prove::{ProofReport, ProveOptions, prove_generic};
 use verdi_driver::{SilentReporter, generic};
 use verdi_tests::on_all_cores;
 
-const SERVED: &str = include_str!("../../by_hand/served.verdi");
+const SERVED: &str = include_str!("../../proofs/by_hand/served.verdi");
 
 /// What is wrong, and the pieces of `served` that are replaced for it.
 type Change = (&'static str, &'static [(&'static str, &'static str)]);

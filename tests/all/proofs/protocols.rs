@@ -1,4 +1,4 @@
-//! The protocols of `tests/proofs` and the examples are proved, and what has a bug never is.
+//! The protocols of `tests/proofs/protocols` and the examples are proved, and what has a bug never is.
 
 use super::{builtin, load, load_text, prove};
 use std::fmt;
@@ -85,7 +85,7 @@ fn has_bug(path: &Path) -> bool {
 
 fn all_are_proved(names: &[&str]) {
     for name in names {
-        let path = root().join(format!("tests/proofs/{name}.verdi"));
+        let path = root().join(format!("tests/proofs/protocols/{name}.verdi"));
         for (invariant, verdict) in prove(&path, &ProveOptions::default()) {
             assert!(matches!(verdict, ProofVerdict::Proved), "{name}: {invariant}: {verdict:?}");
         }
@@ -94,7 +94,7 @@ fn all_are_proved(names: &[&str]) {
 
 #[test]
 fn the_checks_of_the_protocols_have_the_expected_verdicts() {
-    for path in shard(programs("tests/proofs")) {
+    for path in shard(programs("tests/proofs/protocols")) {
         let report = check_all(&load(&path), &CheckOptions::default(), &mut SilentReporter).unwrap().report;
         assert_eq!(report.exit(), Exit::AsExpected, "{}", shown(&path));
     }
@@ -161,10 +161,10 @@ fn all_fail_at_a_step(invariants: &[Violated<'_>]) {
     }
 }
 
-/// The files of `tests/proofs` with a bug: protocols, which have a file without it, and collections of cases.
+/// The files of `tests/proofs/protocols` with a bug: protocols, which have a file without it, and collections of cases.
 fn protocols_and_cases() -> (Vec<PathBuf>, Vec<PathBuf>) {
     let has_fix = |path: &PathBuf| root().join(shown(path).replace("_bug.verdi", ".verdi")).exists();
-    programs("tests/proofs").into_iter().filter(|path| has_bug(path)).partition(has_fix)
+    programs("tests/proofs/protocols").into_iter().filter(|path| has_bug(path)).partition(has_fix)
 }
 
 #[test]
@@ -186,7 +186,7 @@ fn no_invariant_is_found_that_proves_a_false_one() {
 #[test]
 fn missing_invariants_are_found_and_bugs_are_not_proved() {
     for name in shard(["versions", "receipts", "tickets", "leases", "fenced", "optimistic"]) {
-        let path = root().join(format!("tests/inferred/{name}.verdi"));
+        let path = root().join(format!("tests/proofs/inferred/{name}.verdi"));
         let reports = prove_all(&load(&path), &builtin(), &mut SilentReporter).unwrap();
         assert_eq!(proofs_exit(&reports), Exit::AsExpected, "{}: {reports:?}", shown(&path));
         assert!(!reports[0].found.is_empty(), "{}", shown(&path));
@@ -198,7 +198,7 @@ fn missing_invariants_are_found_and_bugs_are_not_proved() {
 #[test]
 #[ignore = "takes minutes: tests/long runs it"]
 fn no_program_with_a_bug_is_proved() {
-    let mut paths = [programs("examples"), programs("tests/proofs")].concat();
+    let mut paths = [programs("examples"), programs("tests/proofs/protocols")].concat();
     paths.retain(|path| has_bug(path));
     let try_all =
         |path: &PathBuf| Vec::from_iter(violated(path, &load(path)).iter().map(Violated::fails_at_a_step));
@@ -261,7 +261,7 @@ fn the_election_on_a_ring_is_proved() {
 /// The test that follows each proof finds these violations without any help from the translation.
 #[test]
 fn random_runs_refute_what_a_wrong_translation_would_prove() {
-    let session = load(&root().join("tests/proofs/computed_bug.verdi"));
+    let session = load(&root().join("tests/proofs/protocols/computed_bug.verdi"));
     assert!(session.checks().any(|check| !check.claims.is_empty()));
     for check in session.checks() {
         for claim in &check.claims {
@@ -287,7 +287,7 @@ fn random_runs_refute_what_a_wrong_translation_would_prove() {
 
 #[test]
 fn a_kinder_network_loses_no_proof() {
-    let path = root().join("tests/proofs/toy_consensus.verdi");
+    let path = root().join("tests/proofs/protocols/toy_consensus.verdi");
     let verdicts = prove(&path, &ProveOptions { under: Some("flaky".into()), ..ProveOptions::default() });
     assert!(matches!(verdicts[..], [(_, ProofVerdict::Proved)]), "{verdicts:?}");
 }

@@ -69,9 +69,12 @@ fn assert_enough(compared: &[usize], least: usize) {
     assert!(all >= least, "only {all} proofs were tested");
 }
 
-/// Some files of `tests/proofs`.
+/// Some files of `tests/proofs/protocols`.
 fn named(names: &[&str]) -> Vec<PathBuf> {
-    names.iter().map(|name| verdi_tests::root().join(format!("tests/proofs/{name}.verdi"))).collect()
+    names
+        .iter()
+        .map(|name| verdi_tests::root().join(format!("tests/proofs/protocols/{name}.verdi")))
+        .collect()
 }
 
 /// Tries to prove the invariants that a check violates, with nothing but the others of their system.

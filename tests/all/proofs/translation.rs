@@ -210,7 +210,7 @@ fn generated(write: fn(u64) -> String, seeds: u64) -> Vec<(String, String)> {
 #[test]
 fn programs_take_steps_that_the_translation_allows() {
     // The protocols are many and alike, so a run takes a shard of a shard of them.
-    let protocols = shard(files("tests/proofs"));
+    let protocols = shard(files("tests/proofs/protocols"));
     let texts = ["tests/suite/lang", "tests/suite/net"].into_iter().flat_map(files).chain(protocols);
     // The formulas of `Database` are so large that a question takes many seconds.
     let is_quick = |(_, text): &(String, String)| !text.contains("= Database<");
@@ -219,8 +219,9 @@ fn programs_take_steps_that_the_translation_allows() {
 
 #[test]
 fn every_construct_is_translated_as_the_engine_runs_it() {
-    let read =
-        |name| (name, std::fs::read_to_string(root().join(format!("tests/proofs/{name}.verdi"))).unwrap());
+    let read = |name| {
+        (name, std::fs::read_to_string(root().join(format!("tests/proofs/protocols/{name}.verdi"))).unwrap())
+    };
     let texts =
         ["constructs", "computed_bug", "unconsidered"].map(read).map(|(name, text)| (name.to_owned(), text));
     compare(&texts, Walk::Random(30));
@@ -256,8 +257,8 @@ fn calls_waits_and_choices_are_translated_as_the_engine_runs_them() {
 #[test]
 fn clocks_are_translated_as_the_engine_runs_them() {
     let read = |path: String| (path.clone(), std::fs::read_to_string(root().join(path)).unwrap());
-    let texts =
-        ["exact/clocks", "exact/slips", "inferred/leases"].map(|name| read(format!("tests/{name}.verdi")));
+    let texts = ["exact/clocks", "exact/slips", "inferred/leases"]
+        .map(|name| read(format!("tests/proofs/{name}.verdi")));
     let counts = compare(&texts, Walk::Random(12));
     assert!(counts.allowed >= 60, "most steps were not compared: {counts:?}");
 }
@@ -307,7 +308,7 @@ fn proved(path: &std::path::Path) -> Vec<String> {
 /// In these programs, the invariants and monitors whose names begin with `false_` are violated, and the others are inductive.
 #[test]
 fn what_is_inductive_is_proved_and_nothing_that_is_false() {
-    for path in programs("tests/exact") {
+    for path in programs("tests/proofs/exact") {
         let text = std::fs::read_to_string(root().join(&path)).unwrap();
         let after = |keyword| text.split(keyword).skip(1).filter_map(|rest| rest.split([':', ' ']).next());
         let names = after("  monitor ").chain(after("invariant "));

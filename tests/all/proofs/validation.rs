@@ -71,7 +71,7 @@ fn files(folders: &[&str]) -> Vec<(String, String)> {
 
 #[test]
 fn the_translation_of_deep_bugs_is_accepted() {
-    let texts = [files(&["tests/deep"]), shard(files(&["tests/exact"]))].concat();
+    let texts = [files(&["tests/proofs/deep"]), shard(files(&["tests/proofs/exact"]))].concat();
     // That of `index_in_function` is refused.
     assert_eq!(accept(&texts), texts.len() - 1);
 }
@@ -79,7 +79,7 @@ fn the_translation_of_deep_bugs_is_accepted() {
 /// A random walk meets only some handlers, whereas the validation looks for a run of each branch.
 #[test]
 fn the_translation_of_every_construct_is_accepted() {
-    let session = Session::load(&Disk, &[root().join("tests/proofs/constructs.verdi")]);
+    let session = Session::load(&Disk, &[root().join("tests/proofs/protocols/constructs.verdi")]);
     let checks = Vec::from_iter(session.checks());
     assert!(!checks.is_empty() && !session.has_errors());
     for check in checks {
@@ -91,7 +91,8 @@ fn the_translation_of_every_construct_is_accepted() {
 
 #[test]
 fn the_translation_of_programs_is_accepted() {
-    let mut texts = files(&["tests/suite/lang", "tests/suite/net", "tests/by_hand", "tests/proofs"]);
+    let mut texts =
+        files(&["tests/suite/lang", "tests/suite/net", "tests/proofs/by_hand", "tests/proofs/protocols"]);
     texts.retain(is_small);
     let texts = shard(shard(texts));
     assert!(2 * accept(&texts) > texts.len());
@@ -101,7 +102,7 @@ fn the_translation_of_programs_is_accepted() {
 #[ignore = "takes minutes: tests/long runs it"]
 fn the_translation_of_large_programs_is_accepted() {
     let texts =
-        files(&["examples", "tests/inferred", "tests/suite/applications", "tests/suite/transformers"]);
+        files(&["examples", "tests/proofs/inferred", "tests/suite/applications", "tests/suite/transformers"]);
     let texts = shard(texts.into_iter().filter(is_small));
     assert!(2 * accept(&texts) > texts.len());
 }

@@ -48,7 +48,7 @@ fn bugs_in_a_line_are_found() {
 #[test]
 fn raft_with_all_options_holds_in_random_runs() {
     let options = CheckOptions { search: SearchOrder::RANDOM, runs: 400, ..CheckOptions::default() };
-    let checked = check_with(&root().join("tests/large/raft_everything.verdi"), &options);
+    let checked = check_with(&root().join("tests/suite/large/raft_everything.verdi"), &options);
     assert_eq!(checked.exit, Exit::AsExpected, "{:?}", checked.surprises());
 }
 

@@ -15,7 +15,7 @@ fn programs_are_formatted() {
     let mut wrong = Vec::new();
     // The contract keeps its original layout, and the other program tests unusual blanks and line ends.
     let is_exempt =
-        |path: &str| path.starts_with("tests/contract") || path == "tests/suite/lang/layout.verdi";
+        |path: &str| path.starts_with("tests/suite/contract") || path == "tests/suite/lang/layout.verdi";
     for path in right_programs().into_iter().filter(|path| !is_exempt(&shown(path))) {
         let text = read(&path);
         match verdi_syntax::format(&text) {
@@ -29,7 +29,7 @@ fn programs_are_formatted() {
 
 #[test]
 fn the_contract_parses_and_formats_to_a_fixed_point() {
-    let contract = programs("tests/contract");
+    let contract = programs("tests/suite/contract");
     assert_eq!(contract.len(), 10);
     for path in contract {
         let text = read(&path);

@@ -163,7 +163,7 @@ fn the_ladder_names_the_first_network_with_a_violation() {
         "lock.verdi",
         std::fs::read_to_string(concat!(
             env!("CARGO_MANIFEST_DIR"),
-            "/../../tests/contract/1_lock_server.verdi"
+            "/../../tests/suite/contract/1_lock_server.verdi"
         ))
         .expect("the contract is there"),
     );

@@ -22,7 +22,7 @@ fn recorded_histories_have_the_published_verdicts() {
         ("kv-c01-ok.txt", "KV", true),
         ("kv-c10-ok.txt", "KV", true),
     ] {
-        let path = format!("tests/histories/{file}");
+        let path = format!("tests/data/histories/{file}");
         let ended = verdic(&["check", "--history", &path, "--as", machine]);
         let code = if linearizable { 0 } else { 1 };
         assert_eq!(ended.code, code, "{file}\n{}{}", ended.out, ended.err);
@@ -31,7 +31,7 @@ fn recorded_histories_have_the_published_verdicts() {
 
 #[test]
 fn the_command_and_the_flag_print_the_same() {
-    let [good, bad] = ["tests/histories/etcd_002.log", "tests/histories/etcd_022.log"];
+    let [good, bad] = ["tests/data/histories/etcd_002.log", "tests/data/histories/etcd_022.log"];
     let cases: [(&[&str], i32); 5] = [
         (&["--as", "Register"], 1),
         (&["--as", "Register", "--history-fail", "nothing", "--time", "5m", "--memory", "8G"], 1),
@@ -59,7 +59,7 @@ fn a_history_is_read_from_standard_input() {
 #[test]
 fn a_narrow_terminal_gets_the_same_words_in_shorter_lines() {
     for (file, machine) in [("etcd_022.log", "Register"), ("kv-c01-bad.txt", "KV")] {
-        let path = format!("tests/histories/{file}");
+        let path = format!("tests/data/histories/{file}");
         let [narrow, wide] =
             ["70", "2000"].map(|width| verdic(&["history", &path, "--as", machine, "--width", width]).out);
         assert!(narrow.lines().all(|line| line.chars().count() <= 70), "{narrow}");
@@ -71,7 +71,7 @@ fn a_narrow_terminal_gets_the_same_words_in_shorter_lines() {
 
 #[test]
 fn an_unknown_machine_is_one_error_that_says_how_to_name_a_file() {
-    let ended = verdic(&["history", "tests/histories/etcd_002.log", "--as", "Mine"]);
+    let ended = verdic(&["history", "tests/data/histories/etcd_002.log", "--as", "Mine"]);
     assert!(
         ended.err.contains("the library has no machine `Mine`") && ended.err.contains("--as FILE.verdi:Mine"),
         "{}",
@@ -83,7 +83,7 @@ fn an_unknown_machine_is_one_error_that_says_how_to_name_a_file() {
 #[test]
 fn a_machine_that_is_no_name_is_one_error() {
     for name in ["-", "", "models/kv.json", "two words", "7"] {
-        let ended = verdic(&["history", "tests/histories/etcd_002.log", "--as", name]);
+        let ended = verdic(&["history", "tests/data/histories/etcd_002.log", "--as", name]);
         assert!(ended.err.contains("this is not the name of a machine"), "{name}: {}", ended.err);
         assert_eq!((ended.code, ended.err.matches("error[").count()), (2, 1), "{name}: {}", ended.err);
     }
@@ -105,7 +105,7 @@ fn files_that_only_a_search_writes_are_refused() {
     let flags: Vec<&str> = flags.map(|line| line.split([' ', '[']).next().unwrap_or(line)).collect();
     assert!(flags.contains(&"--junit"), "{help}");
     for flag in flags {
-        let args = ["check", "--history", "tests/histories/etcd_002.log", "--as", "Register"];
+        let args = ["check", "--history", "tests/data/histories/etcd_002.log", "--as", "Register"];
         let ended = verdic(&[&args[..], &[&format!("{flag}=unwritten")]].concat());
         assert_eq!(ended.code, 2, "{flag} is ignored\n{}{}", ended.out, ended.err);
     }
@@ -113,9 +113,9 @@ fn files_that_only_a_search_writes_are_refused() {
 
 #[test]
 fn a_key_value_store_is_searched_key_by_key() {
-    let found = json(&["--history", "tests/histories/kv-c01-ok.txt", "--as", "KV"]);
+    let found = json(&["--history", "tests/data/histories/kv-c01-ok.txt", "--as", "KV"]);
     assert_eq!(found["histories"][0]["parts"], 10, "{found}");
-    let found = json(&["--history", "tests/histories/etcd_002.log", "--as", "Register"]);
+    let found = json(&["--history", "tests/data/histories/etcd_002.log", "--as", "Register"]);
     assert_eq!(found["histories"][0]["parts"], 1, "{found}");
 }
 
@@ -139,7 +139,7 @@ fn the_search_by_key_has_the_same_verdicts() {
     let folder = Folder::new();
     let machine = folder.file("counting.verdi", COUNTING);
     for file in ["kv-c01-bad.txt", "kv-c01-ok.txt"] {
-        let path = format!("tests/histories/{file}");
+        let path = format!("tests/data/histories/{file}");
         let (split, whole) =
             (json(&["--history", &path, "--as", "KV"]), json(&["--history", &path, "--as", &machine]));
         assert_eq!(split["histories"][0]["verdict"], whole["histories"][0]["verdict"]);

@@ -223,7 +223,7 @@ fn what_the_interpreter_does_not_confirm_is_undecided() {
 
 #[test]
 fn the_invariants_that_were_found_are_reported() {
-    let ended = verdic(&["prove", "tests/inferred/tickets.verdi", "--solver", "builtin", "--json"]);
+    let ended = verdic(&["prove", "tests/proofs/inferred/tickets.verdi", "--solver", "builtin", "--json"]);
     assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
     assert!(ended.json()["proofs"][0]["found"][0].is_string(), "{}", ended.out);
 }
@@ -375,7 +375,7 @@ fn prove_with_solver(answer: &str) -> Ended {
     let solver =
         folder.file("solver", format!("#!/bin/sh\ngrep -q '^(check-sat)$' \"$1\" && echo {answer}\n"));
     std::fs::set_permissions(&solver, std::fs::Permissions::from_mode(0o755)).expect("a file of this test");
-    verdic(&["prove", "tests/inferred/tickets.verdi", "--json", "--check-with", &solver])
+    verdic(&["prove", "tests/proofs/inferred/tickets.verdi", "--json", "--check-with", &solver])
 }
 
 #[test]

@@ -106,7 +106,7 @@ fn a_solver_that_does_not_answer_is_stopped() {
     );
     let solver = folder.file("solver", script);
     std::fs::set_permissions(&solver, std::fs::Permissions::from_mode(0o755)).expect("a file of this test");
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/proofs/bank.verdi");
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/proofs/protocols/bank.verdi");
     let mut child = limited(PATIENCE)
         .args(["prove", file, "--check-with", &solver, "--json"])
         .stdout(Stdio::piped())

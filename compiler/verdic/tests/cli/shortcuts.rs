@@ -3,9 +3,9 @@
 use crate::{Folder, verdic};
 use serde_json::Value;
 
-/// The first row of the report on a program of `tests/shortcuts`.
+/// The first row of the report on a program of `tests/suite/shortcuts`.
 fn first_row(name: &str, more: &[&str]) -> Value {
-    let file = format!("tests/shortcuts/{name}.verdi");
+    let file = format!("tests/suite/shortcuts/{name}.verdi");
     let report = verdic(&[&["check", &file, "--json"], more].concat());
     assert!(!report.out.contains("began again"), "{}", report.out);
     report.json()["checks"][0].take()

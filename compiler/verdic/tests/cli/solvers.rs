@@ -5,7 +5,7 @@ use serde_json::json;
 use std::os::unix::fs::PermissionsExt;
 
 /// The built-in solver does not decide this program.
-const NARROW: &str = "tests/proofs/narrow_strip.verdi";
+const NARROW: &str = "tests/proofs/protocols/narrow_strip.verdi";
 
 /// Proves it where there are only these solvers: for each its name, and what it does when it is asked. Also returns which were started.
 fn prove_with(solvers: &[(&str, &str)], args: &[&str]) -> (Ended, String) {
@@ -66,7 +66,7 @@ fn a_solver_that_is_asked_for_has_to_be_installed() {
 
 #[test]
 fn a_proof_that_needs_no_other_solver_trusts_none() {
-    let report = verdic(&["prove", "tests/proofs/credits.verdi", "--json"]).json();
+    let report = verdic(&["prove", "tests/proofs/protocols/credits.verdi", "--json"]).json();
     assert_eq!(report["proofs"][0]["solvers"], json!([]));
 }
 
@@ -88,7 +88,7 @@ fn assert_confirmed_by_z3(subject: &[&str]) {
 fn z3_decides_what_is_left_and_confirms_certificates() {
     if has_z3() {
         assert_eq!(verdic(&["prove", NARROW, "--json"]).json()["proofs"][0]["solvers"], json!(["z3"]));
-        assert_confirmed_by_z3(&["tests/proofs/credits.verdi"]);
+        assert_confirmed_by_z3(&["tests/proofs/protocols/credits.verdi"]);
     }
 }
 
@@ -155,8 +155,8 @@ check "c" Maj {
 #[test]
 fn certificates_have_only_what_their_condition_needs() {
     if has_z3() {
-        assert_confirmed_by_z3(&["tests/proofs/consistent_broadcast.verdi"]);
-        assert_confirmed_by_z3(&["tests/proofs/consensus_wo_decide.verdi"]);
+        assert_confirmed_by_z3(&["tests/proofs/protocols/consistent_broadcast.verdi"]);
+        assert_confirmed_by_z3(&["tests/proofs/protocols/consensus_wo_decide.verdi"]);
     }
 }
 
@@ -165,6 +165,6 @@ fn certificates_have_only_what_their_condition_needs() {
 fn z3_confirms_the_certificates_of_a_transformer_and_of_majorities() {
     if has_z3() {
         assert_confirmed_by_z3(&["--generic", "seq_num"]);
-        assert_confirmed_by_z3(&["tests/proofs/stored_by_majority.verdi"]);
+        assert_confirmed_by_z3(&["tests/proofs/protocols/stored_by_majority.verdi"]);
     }
 }

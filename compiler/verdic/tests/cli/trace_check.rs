@@ -3,9 +3,9 @@
 use crate::{Folder, verdic};
 
 const FILE: &str = "examples/lock_server.verdi";
-const SERVER: &str = "tests/events/server.jsonl";
-const FIRST: &str = "tests/events/client-0.jsonl";
-const SECOND: &str = "tests/events/client-1.jsonl";
+const SERVER: &str = "tests/data/events/server.jsonl";
+const FIRST: &str = "tests/data/events/client-0.jsonl";
+const SECOND: &str = "tests/data/events/client-1.jsonl";
 
 /// Checks logs of the lock server and two clients.
 fn trace_check(logs: &[&str], more: &[&str]) -> crate::Ended {
@@ -35,7 +35,7 @@ fn a_duplicate_needs_a_network_that_duplicates() {
     let strict = trace_check(&[SERVER, FIRST, SECOND], &["--under", "async"]);
     assert_eq!(strict.code, 1, "{}{}", strict.out, strict.err);
     assert!(
-        strict.out.contains("unexplained  tests/events/client-0.jsonl:5: deliver Locked"),
+        strict.out.contains("unexplained  tests/data/events/client-0.jsonl:5: deliver Locked"),
         "{}",
         strict.out
     );

@@ -2,7 +2,7 @@
 
 use crate::{Folder, verdic};
 
-const BUG: &str = "tests/contract/1_lock_server.verdi";
+const BUG: &str = "tests/suite/contract/1_lock_server.verdi";
 const CHECK: &str = "a duplicated Locked breaks it";
 
 #[test]
