@@ -2,9 +2,8 @@
 
 use std::collections::BTreeSet;
 use std::fmt::Write;
-use std::ops::Range;
 use verdi_tests::ast_interpreter::{compare, explore_checks, programs};
-use verdi_tests::{agree, effort, models, on_all_cores, root, shard, shown, systems};
+use verdi_tests::{agree, assert_reached, models, on_all_cores, root, sample, seeds, shown, systems};
 
 /// The findings for the checks of programs that are easy to get wrong: the result for each property, the lengths of runs to
 /// faults, and the limits that took effect.
@@ -58,9 +57,9 @@ fn the_interpreter_has_the_expected_findings() {
 }
 
 /// Compares the findings for random programs. Two thirds of the searches end as soon as all properties are decided.
-fn compare_random_programs(seeds: Range<u64>) {
+fn compare_random_programs(count: u64) {
     let (mut checks, mut differences) = (0, String::new());
-    let seeds = shard(seeds);
+    let seeds = seeds(count);
     for &seed in &seeds {
         let compared = compare::compare_text(&programs::write(seed), 300, seed % 3 == 0);
         checks += compared.checks.len();
@@ -74,13 +73,13 @@ fn compare_random_programs(seeds: Range<u64>) {
 
 #[test]
 fn both_agree_on_random_programs() {
-    compare_random_programs(0..80);
+    compare_random_programs(80);
 }
 
 #[test]
-#[ignore = "takes minutes: tests/long runs it"]
+#[ignore = "soak"]
 fn both_agree_on_thousands_of_random_programs() {
-    compare_random_programs(80..4_000);
+    compare_random_programs(4_000);
 }
 
 /// A random system that waits, with the greatest bound on the depth at which `verdic` has at most `worlds_max` worlds.
@@ -101,8 +100,8 @@ fn both_agree_on_random_threads_and_loops() {
 }
 
 fn compare_systems_that_wait(write: fn(u64) -> systems::System) {
-    let seeds = shard(0..effort(120, 1_000));
-    let worlds_max = effort(150, 100);
+    let seeds = seeds(120);
+    let worlds_max = 150;
     let compared = on_all_cores(&seeds, |seed| {
         let text = system_that_waits(write(*seed).text, worlds_max);
         let compared = compare::compare_text(&text, 10 * worlds_max as usize, true);
@@ -124,16 +123,13 @@ fn compare_systems_that_wait(write: fn(u64) -> systems::System) {
     }
     assert!(differences.is_empty(), "{differences}");
     let waiting = compared.iter().flat_map(|it| &it.checks).filter(|findings| findings.has_waits).count();
-    assert!(waiting * 10 > seeds.len() * 5, "only {waiting} checks in which a handler waits were compared");
+    assert_reached("checks in which a handler waits", waiting, seeds.len() / 2);
 }
 
 #[test]
 fn both_agree_on_the_suite() {
     let (mut checks, mut differences, mut unsupported) = (0, Vec::new(), BTreeSet::new());
-    let paths: Vec<_> = ["tests/suite/lang", "tests/suite/net"]
-        .into_iter()
-        .flat_map(|folder| shard(verdi_tests::programs(folder)))
-        .collect();
+    let paths: Vec<_> = ["tests/suite/lang", "tests/suite/net"].into_iter().flat_map(sample).collect();
     let compared =
         on_all_cores(&paths, |path| compare::compare_file(path, 300).expect("the program is there"));
     for (path, compared) in paths.iter().zip(compared) {
@@ -144,5 +140,5 @@ fn both_agree_on_the_suite() {
     }
     assert_eq!(differences, Vec::<String>::new());
     assert!(unsupported.iter().all(|what| UNSUPPORTED.contains(&what.as_str())), "{unsupported:?}");
-    assert!(checks > shard::expected(100), "only {checks} checks were compared");
+    assert_reached("checks were compared", checks, 3);
 }

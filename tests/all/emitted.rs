@@ -5,7 +5,6 @@
 use serde_json::json;
 use std::collections::BTreeSet;
 use std::fmt::Write;
-use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use verdi_core::{FaultKind, Op, Program};
@@ -15,7 +14,7 @@ use verdi_driver::trace::values::emitted::to_plain;
 use verdi_driver::{Session, script};
 use verdi_interp::Interp;
 use verdi_machine::{Event, Machine, Model, NodeEvent};
-use verdi_tests::{models, operations, programs, root, shard, shown, systems, timed};
+use verdi_tests::{assert_reached, models, operations, programs, root, seeds, shard, shown, systems, timed};
 
 /// The number of random runs of each check, and the greatest number of steps in a run.
 const RUNS: u64 = 8;
@@ -42,6 +41,8 @@ struct Part {
 /// The crates, to which systems are added.
 struct Batch {
     folder: PathBuf,
+    /// All batches use one folder in turn, so that their dependencies are compiled once.
+    _lock: std::fs::File,
     parts: Vec<Part>,
     /// The system of each script.
     names: Vec<String>,
@@ -50,7 +51,12 @@ struct Batch {
 }
 
 impl Batch {
-    fn new(folder: &Path) -> Self {
+    fn new() -> Self {
+        let folder = &Path::new(env!("CARGO_TARGET_TMPDIR")).join("emitted");
+        let lock =
+            std::fs::File::create(folder.with_extension("lock")).expect("the folder can be written to");
+        lock.lock().expect("files can be locked");
+
         // Only what an earlier run has built is used again.
         for entry in std::fs::read_dir(folder).into_iter().flatten().flatten() {
             if entry.file_name() != "target" {
@@ -58,7 +64,7 @@ impl Batch {
             }
         }
         std::fs::create_dir_all(folder.join("scripts")).expect("a folder for scripts");
-        Self { folder: folder.to_owned(), parts: Vec::new(), names: Vec::new(), events: 0 }
+        Self { folder: folder.to_owned(), _lock: lock, parts: Vec::new(), names: Vec::new(), events: 0 }
     }
 
     /// Adds the systems of a file's checks, with random runs.
@@ -168,7 +174,7 @@ impl Batch {
         self.add_inputs(file, &std::fs::read_to_string(root().join(file)).expect("the program is there"));
     }
 
-    /// Adds a program in every shard. Its random runs must have more events than `least`.
+    /// Adds a program. Its random runs must have more events than `least`.
     fn add_file(&mut self, file: &str, least: usize) {
         let before = self.events;
         self.add(&Session::load(&Disk, &[root().join(file)]), file, None);
@@ -347,20 +353,18 @@ fn wrong(number: usize, what: &str, event: &str) {
 }
 "#;
 
-/// A generator of systems, what it is called, and its seeds.
-type Generated = (fn(u64) -> systems::System, &'static str, Range<u64>);
+/// A generator of systems, what it is called, and its number of seeds.
+type Generated = (fn(u64) -> systems::System, &'static str, u64);
 
 /// This shard of the programs in some folders, and of some generated systems.
-fn batch(name: &str, folders: &[&str], generated: &[Generated]) -> Batch {
-    let mut batch = Batch::new(&Path::new(env!("CARGO_TARGET_TMPDIR")).join(name));
+fn batch(folders: &[&str], generated: &[Generated]) -> Batch {
+    let mut batch = Batch::new();
     let is_right = |path: &PathBuf| !shown(path).contains("bug");
     for path in folders.iter().flat_map(|folder| shard(programs(folder).into_iter().filter(is_right))) {
         batch.add(&Session::load(&Disk, std::slice::from_ref(&path)), &shown(&path), None);
     }
-    let generated = generated.iter().flat_map(|(write, sort, seeds)| {
-        shard(seeds.clone())
-            .into_iter()
-            .map(move |seed| (format!("{sort} generated system {seed}"), write(seed)))
+    let generated = generated.iter().flat_map(|(write, sort, count)| {
+        seeds(*count).into_iter().map(move |seed| (format!("{sort} generated system {seed}"), write(seed)))
     });
     let (mut refused, mut written) = (0, 0);
     for (name, system) in generated {
@@ -371,18 +375,23 @@ fn batch(name: &str, folders: &[&str], generated: &[Generated]) -> Batch {
         batch.add(&session, &name, None);
     }
     assert!(refused <= written / 10, "{refused} of {written} generated systems are wrong");
-    assert!(batch.events > shard::expected(5_000), "there are only {} events", batch.events);
+    assert_reached("events", batch.events, 150);
     batch
 }
 
 #[test]
 fn emitted_handlers_do_what_the_interpreter_does() {
     let generated: [Generated; 3] = [
-        (systems::write, "large", 0..8),
-        (systems::write_small, "small", 0..64),
-        (systems::write_with_threads, "threaded", 0..8),
+        (systems::write, "large", 8),
+        (systems::write_small, "small", 64),
+        (systems::write_with_threads, "threaded", 8),
     ];
-    let mut batch = batch("emitted", &["examples", "tests/suite/lang"], &generated);
+    batch(&["examples", "tests/suite/lang"], &generated).run();
+}
+
+#[test]
+fn emitted_operations_and_corner_cases_do_what_the_interpreter_does() {
+    let mut batch = Batch::new();
     batch.add_operations();
     batch.add_order();
     batch.add_file("tests/suite/lang/emitted/clashes.verdi", 8);
@@ -430,24 +439,19 @@ fn a_timer_that_is_started_again_keeps_its_deadline_if_that_can_be_noticed() {
 }
 
 #[test]
-#[ignore = "takes minutes to build: tests/long runs it"]
+#[ignore = "soak"]
 fn many_more_emitted_handlers_do() {
     let folders = ["tests/suite/net", "tests/suite/peers", "tests/suite/transformers"];
-    batch(
-        "emitted_long",
-        &folders,
-        &[(systems::write, "large", 8..100), (systems::write_small, "small", 64..3_000)],
-    )
-    .run();
+    batch(&folders, &[(systems::write, "large", 100), (systems::write_small, "small", 3_000)]).run();
 }
 
 #[test]
-#[ignore = "takes minutes to build: tests/long runs it"]
+#[ignore = "long"]
 fn emitted_handlers_that_wait_or_read_clocks_do() {
     let generated: [Generated; 3] = [
-        (systems::write_with_waits, "waiting", 0..60),
-        (systems::write_with_threads, "threaded", 8..60),
-        (timed::write, "timed", 0..60),
+        (systems::write_with_waits, "waiting", 60),
+        (systems::write_with_threads, "threaded", 60),
+        (timed::write, "timed", 60),
     ];
-    batch("emitted_waits", &["tests/suite/contract", "tests/suite/applications"], &generated).run();
+    batch(&["tests/suite/contract", "tests/suite/applications"], &generated).run();
 }

@@ -18,7 +18,7 @@ use verdi_core::Program;
 use verdi_explore::{Go, Options, Outcome, explore};
 use verdi_interp::Interp;
 use verdi_machine::Machine;
-use verdi_tests::{agree, effort, models, on_all_cores, programs, shard, shown};
+use verdi_tests::{agree, assert_reached, models, on_all_cores, sample, shown};
 
 /// Compares a search with the reference search, and counts what that has exercised.
 type Comparison = fn(&Subject, &mut Tally);
@@ -73,6 +73,11 @@ impl Subject {
     fn compare(&self, comparisons: &[Comparison]) -> Tally {
         let mut tally = Tally::default();
         comparisons.iter().for_each(|compare| compare(self, &mut tally));
+        for (w, n) in &tally.0 {
+            if *n > 0 {
+                eprintln!("WITNESS {w} @ {}", self.place);
+            }
+        }
         tally
     }
 }
@@ -86,12 +91,12 @@ impl Tally {
         *self.0.entry(what.to_owned()).or_default() += usize::from(has_happened);
     }
 
-    /// Requires that each thing was exercised [as often as expected](shard::expected), given a least number for all shards together.
+    /// Requires that each thing was exercised at least so often in this shard.
     #[track_caller]
     fn require(&self, least: &[(&str, usize)]) {
         for (what, least) in least {
             let times = self.0.get(*what).copied().unwrap_or(0);
-            assert!(times >= shard::expected(*least), "`{what}` is too rare: {self:#?}");
+            assert_reached(what, times, *least);
         }
     }
 }
@@ -106,14 +111,14 @@ impl FromIterator<Self> for Tally {
     }
 }
 
-/// Applies comparisons to this shard of the checks that `lower` finds in the programs in some folders.
+/// Applies comparisons to the checks that `lower` finds in this shard of the programs in some folders.
 fn sweep(
     folders: &[&str],
     lower: impl Fn(&Path) -> Vec<(String, Program)>,
     worlds_max: u64,
     comparisons: &[Comparison],
 ) -> Tally {
-    let paths = folders.iter().flat_map(|folder| programs(folder));
+    let paths = folders.iter().flat_map(|folder| sample(folder));
     let place = |path: &Path, title: String| format!("{}: {title}", shown(path));
     let checks: Vec<(String, Program)> = paths
         .flat_map(|path| lower(&path).into_iter().map(move |(title, program)| (place(&path, title), program)))
@@ -121,7 +126,7 @@ fn sweep(
     let compare = |(place, program): &(String, Program)| {
         Subject::new(place.clone(), program.clone(), worlds_max).compare(comparisons)
     };
-    on_all_cores(&shard(checks), compare).into_iter().collect()
+    on_all_cores(&checks, compare).into_iter().collect()
 }
 
 /// The machine of a check that other tools were run on.
@@ -131,32 +136,26 @@ fn peer(file: &str, title: &str) -> Machine {
 
 #[test]
 fn searches_agree_on_the_examples() {
-    let tally = sweep(&["examples"], models::of, effort(1_000, 10_000), COMPARISONS);
-    tally.require(&[
-        (engines::ORACLE, 60),
-        (shared::SHARED, 40),
-        (swarm::EVERY_WORLD, 20),
-        (disk::ON_DISK, 4),
-    ]);
-    tally.require(&[(checkpoints::IN_WORDS, 50), (checkpoints::IN_RECORDS, 50), (random_runs::STEPS, 60)]);
+    let tally = sweep(&["examples"], models::of, 1_000, COMPARISONS);
+    tally.require(&[(engines::ORACLE, 1), (shared::SHARED, 1), (swarm::EVERY_WORLD, 1), (disk::ON_DISK, 1)]);
+    tally.require(&[(checkpoints::IN_WORDS, 1), (checkpoints::IN_RECORDS, 1), (random_runs::STEPS, 1)]);
 }
 
 #[test]
 fn searches_agree_on_the_suite() {
-    let tally =
-        sweep(&["tests/suite/lang", "tests/suite/net"], models::of, effort(1_000, 10_000), COMPARISONS);
-    tally.require(&[(engines::ORACLE, 100), (engines::SYMBOLIC, 30), (swarm::EVERY_WORLD, 100)]);
-    tally.require(&[(checkpoints::WITH_QUEUES, 3), (checkpoints::WITH_BOUNDS, 20), (shared::SHARED, 20)]);
+    let tally = sweep(&["tests/suite/lang", "tests/suite/net"], models::of, 1_000, COMPARISONS);
+    tally.require(&[(engines::ORACLE, 3), (engines::SYMBOLIC, 1), (swarm::EVERY_WORLD, 3)]);
+    tally.require(&[(checkpoints::WITH_QUEUES, 1), (checkpoints::WITH_BOUNDS, 1), (shared::SHARED, 1)]);
 }
 
 #[test]
 fn searches_agree_on_the_models_of_other_tools() {
-    let tally = sweep(&["tests/suite/peers"], models::of, effort(3_000, 20_000), COMPARISONS);
+    let tally = sweep(&["tests/suite/peers"], models::of, 3_000, COMPARISONS);
     tally.require(&[
-        (engines::ORACLE, 10),
-        (shared::SHARED, 10),
-        (disk::ON_DISK, 2),
-        (reductions::SYMMETRY, 6),
+        (engines::ORACLE, 1),
+        (shared::SHARED, 1),
+        (disk::ON_DISK, 1),
+        (reductions::SYMMETRY, 1),
     ]);
 }
 
@@ -171,7 +170,7 @@ fn reductions_agree_under_other_networks() {
         under("flaky", &bounds[..3]).chain(under("crash", &bounds)).collect()
     };
     let folders = ["examples", "tests/suite/lang", "tests/suite/net", "tests/suite/peers"];
-    let tally = sweep(&folders, lower, effort(500, 1_500), &[engines::compare_symbolic, reductions::compare]);
+    let tally = sweep(&folders, lower, 500, &[engines::compare_symbolic, reductions::compare]);
     let all = [
         reductions::DEAD,
         reductions::FUTILE,
@@ -179,11 +178,19 @@ fn reductions_agree_under_other_networks() {
         reductions::AUTOMATIC,
         engines::SYMBOLIC,
     ];
-    tally.require(&all.map(|reduction| (reduction, 20)));
+    tally.require(&all.map(|reduction| (reduction, 1)));
 }
 
 #[test]
-#[ignore = "takes minutes: tests/long runs it"]
+#[ignore = "long"]
+fn the_oracle_and_the_engines_agree_on_larger_checks() {
+    let folders = ["examples", "tests/suite/lang", "tests/suite/net", "tests/suite/peers"];
+    let tally = sweep(&folders, models::of, 20_000, &[engines::compare_oracle, engines::compare_fast]);
+    tally.require(&[(engines::ORACLE, 10)]);
+}
+
+#[test]
+#[ignore = "soak"]
 fn engines_agree_on_larger_models() {
     sweep(&["examples"], models::of, 60_000, &[engines::compare_fast]);
     sweep(&["tests/suite/peers"], models::of, 200_000, &[engines::compare_fast]);

@@ -22,23 +22,17 @@ pub mod oracle;
 pub mod provable;
 pub mod reduced;
 pub mod run;
-pub mod shard;
 pub mod shortcuts;
 pub mod systems;
 pub mod timed;
 pub mod waiting;
 pub mod words;
 
-pub use shard::shard;
+pub use verdi_sample::{assert_reached, seeds, shard, shard_by};
 
 /// The root of the repository.
 pub fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap_or(Path::new("."))
-}
-
-/// How much a test does: what is `quick`, unless the variable `VERDI_THOROUGH` is set, as it is in `tests/long`.
-pub fn effort<T>(quick: T, thorough: T) -> T {
-    if std::env::var_os("VERDI_THOROUGH").is_some() { thorough } else { quick }
 }
 
 /// The `.verdi` files below a folder of the repository, sorted by path. Empty if there is no such folder.
@@ -57,6 +51,19 @@ pub fn programs(folder: &str) -> Vec<PathBuf> {
     }
     found.sort();
     found
+}
+
+/// Small programs that are in every shard. They reach cases that are too rare for a sample.
+const PINNED: &[&str] = &["examples/lock_server.verdi", "examples/lock_server_bug.verdi"];
+
+/// This shard of the programs below a folder, and the folder's pinned programs.
+pub fn sample(folder: &str) -> Vec<PathBuf> {
+    let pinned = PINNED.iter().filter(|path| Path::new(path).starts_with(folder));
+    let mut paths = shard(programs(folder));
+    paths.extend(pinned.map(|path| root().join(path)));
+    paths.sort();
+    paths.dedup();
+    paths
 }
 
 /// All programs without errors: the examples, the library, and most of the suite.

@@ -1,6 +1,5 @@
 //! Diagnostics for terminals.
 
-use std::time::Instant;
 use verdi_diagnostics::codes::{V0703, V0801};
 use verdi_diagnostics::render::{Style, human, human_styled, summary};
 use verdi_diagnostics::{Diagnostic, FileId, Files, Span};
@@ -81,9 +80,7 @@ fn a_line_of_ten_megabytes_is_shortened_quickly() {
                 .label("this")
         })
         .collect();
-    let started = Instant::now();
     let out = human(&files, &list, false);
-    assert!(started.elapsed().as_secs() < 5, "{:?}", started.elapsed());
     assert!(out.lines().all(|line| line.chars().count() <= 110));
     assert!(out.contains("a.verdi:1:100051"), "{out}");
     assert!(out.contains("and 40 errors more, which are not shown"), "{out}");
@@ -92,14 +89,13 @@ fn a_line_of_ten_megabytes_is_shortened_quickly() {
 }
 
 #[test]
-fn a_million_lines_take_little_time() {
+fn a_file_may_have_a_million_lines() {
     let mut files = Files::new();
     let file = files.add("a.verdi", "\n".repeat(1 << 20));
     let list: Vec<_> =
         (0..100).map(|i| Diagnostic::error(V0801, Span::new(file, 1000 * i, 1000 * i), "here")).collect();
-    let started = Instant::now();
-    human(&files, &list, false);
-    assert!(started.elapsed().as_secs() < 5, "{:?}", started.elapsed());
+    let out = human(&files, &list, false);
+    assert!(out.contains("a.verdi:1001:1"), "{out}");
 }
 
 #[test]

@@ -7,7 +7,7 @@ use verdi_driver::trace::{Layer, Trace, trace_of};
 use verdi_explore::Walk;
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Machine};
-use verdi_tests::{models, programs, shard, waiting};
+use verdi_tests::{models, sample, seeds, waiting};
 
 /// The widest character of the usual monospaced fonts, and how far their lines reach above and below the baseline, at
 /// 12 pixels.
@@ -93,7 +93,7 @@ fn assert_random_runs_are_legible(title: &str, program: Program) -> usize {
 
 #[test]
 fn labels_cover_nothing_in_runs_of_the_examples() {
-    let paths = shard([programs("examples"), programs("tests/suite/applications")].concat());
+    let paths = [sample("examples"), sample("tests/suite/applications")].concat();
     let checks = paths.iter().flat_map(|path| models::of(path).into_iter().take(2));
     let labels: usize = checks.map(|(title, program)| assert_random_runs_are_legible(&title, program)).sum();
     assert!(labels > 200, "{labels}");
@@ -101,7 +101,7 @@ fn labels_cover_nothing_in_runs_of_the_examples() {
 
 #[test]
 fn labels_cover_nothing_in_runs_of_systems_that_wait() {
-    let checks = shard(0..320).into_iter().flat_map(|seed| models::of_text(&waiting::write(seed)));
+    let checks = seeds(320).into_iter().flat_map(|seed| models::of_text(&waiting::write(seed)));
     let labels: usize = checks.map(|(title, program)| assert_random_runs_are_legible(&title, program)).sum();
     assert!(labels > 200, "{labels}");
 }

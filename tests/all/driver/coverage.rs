@@ -17,7 +17,7 @@ use verdi_driver::{Reporter, Session};
 use verdi_explore::{Go, Options};
 use verdi_interp::Interp;
 use verdi_machine::{Fired, Machine, Model, NodeEvent, World};
-use verdi_tests::shard;
+use verdi_tests::{assert_reached, sample};
 
 /// A system with much code that its checks do not exercise.
 const DEAD: &str = r#"system Shop(clients: int = 2) {
@@ -678,7 +678,7 @@ impl Walked {
 #[test]
 fn handlers_and_rules_are_those_that_a_walk_meets() {
     let (mut compared, mut idle) = (0, 0);
-    for path in shard(verdi_tests::programs("examples")) {
+    for path in sample("examples") {
         let session = Session::load(&Disk, std::slice::from_ref(&path));
         let Ok(programs) = core_of(&session, &CheckOptions::default()) else { panic!("{}", path.display()) };
         for (title, program) in programs {
@@ -722,6 +722,6 @@ fn handlers_and_rules_are_those_that_a_walk_meets() {
                 handlers.filter(|handler| handler.ran == 0).count() + report.rules.len() - walked.fired.len();
         }
     }
-    assert!(compared > shard::expected(20), "only {compared} checks are small");
-    assert!(idle >= shard::expected(20), "only {idle} handlers and rules have nothing to do");
+    assert_reached("checks are small", compared, 1);
+    assert_reached("handlers and rules have nothing to do", idle, 1);
 }

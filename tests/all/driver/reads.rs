@@ -11,7 +11,6 @@ use verdi_driver::{Session, SilentReporter};
 use verdi_hir::{Replicated, lower, may_answer};
 use verdi_interp::Interp;
 use verdi_machine::{Effect, Event, Machine, Model};
-use verdi_tests::effort;
 use verdi_tests::mutate::Random;
 
 /// The patterns and guards of handlers. `c` is the caller.
@@ -123,7 +122,7 @@ fn observe(session: &Session) -> Observed {
 
 #[test]
 fn generated_machines_do_no_more_than_their_analysis_says() {
-    let machines = effort(200, 5_000);
+    let machines = 200;
     let mut answered_reads = 0;
     let mut deferring_machines = 0;
     for seed in 0..machines {

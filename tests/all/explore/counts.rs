@@ -1,40 +1,9 @@
-//! The numbers of worlds agree with a naive second implementation, and with other tools.
-
-use std::path::Path;
+//! The numbers of worlds agree with those of other tools.
 
 use verdi_explore::{Answer, Coverage, Go, Options, Outcome, explore, explore_indexed};
 use verdi_interp::Interp;
 use verdi_machine::{IndexedMachine, Machine};
-use verdi_tests::{agree, models, oracle, programs, root, shown};
-
-/// Compares the counts of every check with at most `max` worlds. Returns the number of checks that were
-/// compared.
-fn compare_with_oracle(path: &Path, max: u64) -> usize {
-    let mut compared = 0;
-    for (title, program) in models::of(path) {
-        let place = format!("{}: {title}", shown(path));
-        let Ok(Some(counted)) = oracle::count(&Interp::new(program.clone()), max) else { continue };
-        let outcome = agree::reference_search(&program, u64::MAX, true).expect("nothing limits it");
-        agree::assert_counts(&place, &program, &outcome, &counted);
-        compared += 1;
-    }
-    compared
-}
-
-fn compare_folder(folder: &str, max: u64) -> usize {
-    let programs = programs(folder);
-    assert!(!programs.is_empty(), "{folder} is empty");
-    programs.iter().map(|path| compare_with_oracle(path, max)).sum()
-}
-
-#[test]
-#[ignore = "takes hours: tests/long runs it"]
-fn the_oracle_agrees_on_the_large_checks_too() {
-    for folder in ["examples", "tests/suite/lang", "tests/suite/net"] {
-        compare_folder(folder, 1_000_000);
-    }
-    compare_folder("tests/suite/peers", 300_000);
-}
+use verdi_tests::{models, root};
 
 /// A check of a model that other tools were run on.
 fn peer(file: &str, title: &str) -> Machine {
@@ -123,7 +92,7 @@ const LARGE: [(&str, &str, u128, u64); 10] = [
 ];
 
 #[test]
-#[ignore = "takes minutes: tests/long runs it"]
+#[ignore = "long"]
 fn large_models_have_the_published_counts() {
     for (file, title, worlds, levels) in LARGE {
         let machine = peer(file, title);

@@ -1,6 +1,5 @@
 //! The analysis of symmetry, its guard and its hashes, on programs that were written to break them. The plain search is the judge.
 
-use std::ops::Range;
 use std::panic::catch_unwind;
 use std::sync::Arc;
 use verdi_core::{Program, reduce};
@@ -9,7 +8,7 @@ use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
 use verdi_machine::Machine;
 use verdi_tests::shortcuts::{with_jumps_in_loops, with_loops_over_nodes, with_nearly_equal_values};
-use verdi_tests::{agree, models, on_all_cores, root};
+use verdi_tests::{agree, models, on_all_cores, root, seeds};
 
 const CAUGHT: Coverage = Coverage::Stopped(StopReason::Asymmetry(Asymmetry::Distinguished));
 
@@ -41,8 +40,12 @@ impl Searches {
 }
 
 /// Tests the program of each seed, and lists all that fail.
-fn for_seeds<T: Send>(seeds: Range<u64>, write: fn(u64) -> String, test: fn(&Program) -> T) -> Vec<T> {
-    let seeds: Vec<u64> = seeds.collect();
+fn for_seeds<T: Send>(
+    seeds: impl IntoIterator<Item = u64>,
+    write: fn(u64) -> String,
+    test: fn(&Program) -> T,
+) -> Vec<T> {
+    let seeds: Vec<u64> = seeds.into_iter().collect();
     let results = on_all_cores(&seeds, |seed| {
         catch_unwind(|| test(&models::of_text(&write(*seed)).pop().expect("there is a check").1))
             .map_err(|_| *seed)
@@ -91,7 +94,7 @@ fn judge_loops(program: &Program) -> (bool, bool) {
     (is_accepted, true)
 }
 
-fn compare_loops(seeds: Range<u64>, write: fn(u64) -> String) {
+fn compare_loops(seeds: impl IntoIterator<Item = u64>, write: fn(u64) -> String) {
     let judged = for_seeds(seeds, write, judge_loops);
     for sort in [(true, true), (false, true), (false, false)] {
         let count = judged.iter().filter(|judged| **judged == sort).count();
@@ -106,7 +109,7 @@ fn loops_over_nodes_fool_neither_the_analysis_nor_the_guard() {
 
 #[test]
 fn break_and_continue_fool_neither_the_analysis_nor_the_guard() {
-    compare_loops(0..verdi_tests::effort(200, 4_000), with_jumps_in_loops);
+    compare_loops(0..200, with_jumps_in_loops);
 }
 
 fn compare_values(program: &Program) {
@@ -124,8 +127,8 @@ fn nearly_equal_values_are_told_apart() {
 }
 
 #[test]
-#[ignore = "takes minutes: tests/long runs it"]
+#[ignore = "soak"]
 fn thousands_of_programs_agree_with_the_plain_search() {
-    compare_loops(600..20_000, with_loops_over_nodes);
-    for_seeds(40..2_000, with_nearly_equal_values, compare_values);
+    compare_loops(seeds(20_000), with_loops_over_nodes);
+    for_seeds(seeds(2_000), with_nearly_equal_values, compare_values);
 }

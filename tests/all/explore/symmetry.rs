@@ -11,7 +11,7 @@ use verdi_jit::{CompiledMachine, Jit};
 use verdi_machine::{
     Fired, IndexedMachine, IndexedModel, IndexedWorld, Machine, Mentions, Model, PacketOp, World, WorldPart,
 };
-use verdi_tests::{effort, models, on_all_cores, programs, shard, shown, systems};
+use verdi_tests::{assert_reached, models, on_all_cores, sample, seeds, shown, systems};
 
 type Key = (Vec<u32>, u32, u32, Vec<u32>, Vec<u32>);
 
@@ -251,19 +251,20 @@ fn compare_mentions(name: &str, program: &Program) -> (usize, usize) {
 fn mentions_determine_parts_up_to_renaming() {
     let mut all = (0, 0);
     for folder in ["examples", "tests/suite/lang", "tests/suite/net", "tests/suite/transformers"] {
-        for path in shard(programs(folder)) {
+        for path in sample(folder) {
             for (title, program) in models::of(&path) {
                 let (known, tied) = compare_mentions(&format!("{}: {title}", shown(&path)), &program);
                 all = (all.0 + known, all.1 + tied);
             }
         }
     }
-    assert!(all.0 > shard::expected(1_000) && all.1 >= shard::expected(1), "{all:?}");
+    assert_reached("parts that their mentions determine", all.0, 30);
+    assert_reached("parts with ties", all.1, 1);
 }
 
 fn compare_folder(folder: &str, worlds_max: u64) -> usize {
     let mut compared = 0;
-    for path in shard(programs(folder)) {
+    for path in sample(folder) {
         for (title, program) in models::of(&path) {
             compared += usize::from(compare(&format!("{}: {title}", shown(&path)), &program, worlds_max));
         }
@@ -274,32 +275,29 @@ fn compare_folder(folder: &str, worlds_max: u64) -> usize {
 #[test]
 fn examples_have_the_same_verdicts_and_one_world_per_class() {
     let compared = compare_folder("examples", 8_000);
-    assert!(
-        compared >= shard::expected(3),
-        "only {compared} checks have interchangeable nodes and are small enough"
-    );
+    assert_reached("small checks with interchangeable nodes", compared, 1);
 }
 
 #[test]
 fn the_suite_has_the_same_verdicts_and_one_world_per_class() {
     let compared =
         ["lang", "net", "peers"].map(|folder| compare_folder(&format!("tests/suite/{folder}"), 8_000));
-    assert!(compared.iter().sum::<usize>() >= shard::expected(5), "only {compared:?} checks");
+    assert_reached("small checks with interchangeable nodes", compared.iter().sum(), 1);
 }
 
 #[test]
 fn random_systems_have_one_world_per_class() {
     // The systems of other seeds name their nodes.
-    let seeds = shard((0..800).step_by(2));
+    let seeds: Vec<u64> = seeds(400).iter().map(|seed| 2 * seed).collect();
     let compared = compare_random_systems(&seeds, systems::write_reducible);
-    assert!(compared > shard::expected(40), "only {compared} systems have interchangeable nodes");
+    assert_reached("systems have interchangeable nodes", compared, 1);
 }
 
 #[test]
 fn random_systems_that_wait_have_one_world_per_class() {
-    let seeds = shard((0..effort(800, 4_000)).step_by(4));
+    let seeds: Vec<u64> = seeds(200).iter().map(|seed| 4 * seed).collect();
     let compared = compare_random_systems(&seeds, systems::write_with_waits);
-    assert!(compared * 10 >= seeds.len(), "only {compared} systems have interchangeable nodes");
+    assert_reached("systems with interchangeable nodes", compared, 2);
 }
 
 /// Returns the number of systems that have interchangeable nodes.

@@ -9,7 +9,7 @@ use verdi_interp::Interp;
 use verdi_machine::{IndexedMachine, Machine};
 use verdi_tests::ast_interpreter::compare;
 use verdi_tests::systems::System;
-use verdi_tests::{agree, effort, models, on_all_cores, run, timed};
+use verdi_tests::{agree, models, on_all_cores, run, timed};
 
 use super::symmetry;
 
@@ -44,7 +44,7 @@ const FEATURES: [&str; 25] = [
 
 /// Runs a test on the system of each seed, with its check in absolute times.
 fn on_systems<R: Send>(test: fn(u64, &str, Program) -> R) -> Vec<R> {
-    let seeds: Vec<u64> = (0..effort(40, 1_000)).collect();
+    let seeds: Vec<u64> = (0..40).collect();
     let results = on_all_cores(&seeds, |seed| {
         let text = timed::write(*seed).text;
         catch_unwind(|| test(*seed, &text, models::of_text(&text).pop().expect("there is a check").1)).ok()

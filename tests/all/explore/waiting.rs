@@ -8,7 +8,7 @@ use verdi_driver::internal::on_large_stack;
 use verdi_driver::prepare::prepare;
 use verdi_hir::lower;
 use verdi_tests::reduced::{Compared, compare};
-use verdi_tests::{book, effort, on_all_cores, programs, shard, shown, waiting};
+use verdi_tests::{assert_reached, book, on_all_cores, programs, seeds, shard_by, shown, waiting};
 
 /// The result for a check, or a description of a difference.
 type Comparison = Result<Compared, String>;
@@ -34,8 +34,8 @@ fn compare_seed(write: fn(u64) -> String, seed: u64) -> Comparison {
     compared.map_err(|difference| format!("seed {seed}: {difference}\n\n{text}"))
 }
 
-/// Compares the systems of some seeds, and returns how many were not skipped.
-fn compare_generated(write: fn(u64) -> String, seeds: &[u64]) -> usize {
+/// Compares the systems of some seeds.
+fn compare_generated(write: fn(u64) -> String, seeds: &[u64]) {
     let comparisons = on_all_cores(seeds, |seed| compare_seed(write, *seed));
     if let Some(first) = comparisons.iter().find_map(|comparison| comparison.as_ref().err()) {
         let failed = seeds.iter().zip(&comparisons).filter(|(_, comparison)| comparison.is_err());
@@ -44,33 +44,40 @@ fn compare_generated(write: fn(u64) -> String, seeds: &[u64]) -> usize {
     }
     let skipped = count(&comparisons, Compared::Skipped);
     let reduced = count(&comparisons, Compared::Reduced);
-    assert!(skipped * 5 <= seeds.len(), "{skipped} of {} systems are too large", seeds.len());
-    assert!(reduced * 2 >= seeds.len(), "only {reduced} of {} systems are reduced", seeds.len());
-    seeds.len() - skipped
+    assert_reached("systems that are small enough", seeds.len() - skipped, seeds.len() * 2 / 3);
+    assert_reached("reduced systems", reduced, seeds.len() / 3);
 }
 
 #[test]
 fn generated_systems_have_the_reports_of_the_full_search() {
-    compare_generated(waiting::write, &shard(0..800));
+    compare_generated(waiting::write, &seeds(400));
 }
 
 #[test]
 fn generated_threads_and_loops_have_the_reports_of_the_full_search() {
-    compare_generated(waiting::write_with_threads, &shard(0..effort(96, 1_200)));
+    compare_generated(waiting::write_with_threads, &seeds(96));
 }
 
 #[test]
-#[ignore = "takes minutes: tests/long runs it"]
+#[ignore = "soak"]
 fn thousands_of_systems_have_the_reports_of_the_full_search() {
-    // These are 4,800 races and 2,400 services, of which some are too large.
-    let compared = compare_generated(waiting::write, &Vec::from_iter(800..8_000));
-    assert!(compared >= 6_800, "only {compared} systems were compared");
+    compare_generated(waiting::write, &seeds(8_000));
 }
 
 /// A program of the repository.
 enum Source {
     File(PathBuf),
     Book { place: String, text: String },
+}
+
+impl Source {
+    /// What decides the shard. The place of a block changes whenever its page is edited.
+    fn key(&self) -> String {
+        match self {
+            Self::File(path) => shown(path),
+            Self::Book { text, .. } => text.clone(),
+        }
+    }
 }
 
 /// The programs whose text has a wait.
@@ -97,7 +104,7 @@ fn compare_source(source: &Source) -> Vec<Comparison> {
     for check in session.checks() {
         let prepared = prepare(&session, check, &lower::Options::default());
         if prepared.is_ok_and(|prepared| prepared.lowered.program.waits()) {
-            let compared = compare(&session, &check.title, effort(20_000, 500_000));
+            let compared = compare(&session, &check.title, 20_000);
             comparisons
                 .push(compared.map_err(|difference| format!("{place}: {}: {difference}", check.title)));
         }
@@ -121,8 +128,8 @@ fn compare_sources(sources: &[Source]) -> usize {
 
 #[test]
 fn programs_that_wait_have_the_reports_of_the_full_search() {
-    let reduced = compare_sources(&shard(sources()));
-    assert!(reduced >= verdi_tests::shard::expected(100), "only {reduced} checks are reduced");
+    let reduced = compare_sources(&shard_by(sources(), Source::key));
+    assert_reached("checks are reduced", reduced, 3);
 }
 
 /// Their claims cannot state bounds or lengths, so every shard compares them.

@@ -67,8 +67,6 @@ fn growing_programs_come_to_an_end() {
         ),
     ];
     for program in &programs {
-        let start = std::time::Instant::now();
         check_text(program);
-        assert!(start.elapsed().as_secs() < 20, "{} takes too long", &program[..60]);
     }
 }

@@ -1,22 +1,22 @@
 //! The programs of the repository whose checks the tests use.
 
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 use verdi_core::Program;
-use verdi_tests::{models, programs, shard, shown};
+use verdi_tests::{assert_reached, models, sample, shown};
 
-/// Each check of this shard of the examples and of the suite's programs.
+/// The checks of a file mostly have the same handlers, and compiling them takes most of the time.
+const CHECKS_PER_FILE: usize = 2;
+
+/// The first checks of each file in this shard of the examples and of the suite's programs.
 pub(crate) fn checks() -> Vec<(String, Arc<Program>)> {
-    static CHECKS: LazyLock<Vec<(String, Arc<Program>)>> = LazyLock::new(|| {
-        let folders = ["examples", "tests/suite/lang", "tests/suite/net", "tests/suite/peers"];
-        let mut checks = Vec::new();
-        for path in folders.into_iter().flat_map(|folder| shard(programs(folder))) {
-            let found = models::of(&path).into_iter();
-            checks.extend(
-                found.map(|(title, program)| (format!("{}: {title}", shown(&path)), Arc::new(program))),
-            );
+    let folders = ["examples", "tests/suite/lang", "tests/suite/net", "tests/suite/peers"];
+    let mut checks = Vec::new();
+    for path in folders.into_iter().flat_map(sample) {
+        for (title, program) in models::of(&path).into_iter().take(CHECKS_PER_FILE) {
+            checks.push((format!("{}: {title}", shown(&path)), Arc::new(program)));
         }
-        assert!(checks.len() > shard::expected(200), "only {} checks were found", checks.len());
-        checks
-    });
-    CHECKS.clone()
+    }
+
+    assert_reached("checks", checks.len(), 10);
+    checks
 }

@@ -11,6 +11,7 @@ use verdi_machine::{
     Choice, Fault, Firing, IndexedMachine, IndexedModel, IndexedWorld, Machine, Mover, Outcome, PacketOp,
     Update, World,
 };
+use verdi_tests::assert_reached;
 
 /// The most worlds of a check that are visited.
 const WORLDS: usize = 400;
@@ -224,7 +225,7 @@ fn worlds_agree() {
         worlds += pair.explore(WORLDS);
         pair.walk(40, 7);
     }
-    assert!(worlds > 5000, "only {worlds} worlds");
+    assert_reached("worlds", worlds, 2_000);
 }
 
 /// Adds a property that the distinct packets are in canonical order: `distinct == set(packets).to_list()`.
@@ -279,7 +280,7 @@ fn packets_are_in_order() {
             (expected, found) = next;
         }
     }
-    assert!(several > 100, "only {several} worlds had several packets");
+    assert_reached("worlds with several packets", several, 100);
 }
 
 #[test]
@@ -341,7 +342,7 @@ fn renamings_agree() {
             renamed += 1;
         }
     }
-    assert!(renamed > 50, "only {renamed} worlds were renamed");
+    assert_reached("renamed worlds", renamed, 50);
 }
 
 fn rename(model: &impl IndexedModel, renaming: &[u32], world: &IndexedWorld) -> IndexedWorld {

@@ -7,6 +7,7 @@ use verdi_core::*;
 use verdi_interp::Interp;
 use verdi_jit::Jit;
 use verdi_machine::{Engine, Env, Fired, Machine, Model, World};
+use verdi_tests::assert_reached;
 
 const WALKS: u64 = 3;
 const STEPS: usize = 25;
@@ -77,7 +78,7 @@ fn functions_without_parameters_agree() {
             }
         }
     }
-    assert!(natively > verdi_tests::shard::expected(100), "only {natively} functions were called");
+    assert_reached("functions were called", natively, 3);
 }
 
 /// Every function compiles, even those that no random run calls.

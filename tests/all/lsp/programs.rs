@@ -59,7 +59,7 @@ fn any_name_can_be_changed_and_changed_back() {
             renamed += 1;
         }
     }
-    assert!(renamed > verdi_tests::shard::expected(300), "{renamed}");
+    assert_reached("renamed names", renamed, 9);
 }
 
 /// Whatever is typed where, the server answers. Half of a word is still missing, as while typing.

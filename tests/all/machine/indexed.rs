@@ -7,14 +7,13 @@ mod walk;
 use verdi_interp::Interp;
 use verdi_machine::{BadSave, IndexedMachine, IndexedModel, Machine};
 use verdi_tests::models::as_written as models;
-use verdi_tests::shard::expected;
-use verdi_tests::{programs, shard};
+use verdi_tests::{assert_reached, programs, sample};
 use walk::Walk;
 
 /// Compares all checks of the programs in a folder. Returns the numbers of checks and of worlds.
 fn compare_folder(folder: &str, max: usize) -> (usize, usize) {
     let (mut checks, mut worlds) = (0, 0);
-    for path in shard(programs(folder)) {
+    for path in sample(folder) {
         for (title, program) in models(&path) {
             let machine = Machine::new(Interp::new(program));
             worlds += Walk::new(&machine, format!("{}: {title}", path.display())).visit(max);
@@ -30,25 +29,29 @@ const WORLDS_MAX: usize = 2_000;
 #[test]
 fn agrees_with_the_machine_on_the_examples() {
     let (checks, worlds) = compare_folder("examples", WORLDS_MAX);
-    assert!(checks > expected(40) && worlds >= expected(30_000), "{checks} checks, {worlds} worlds");
+    assert_reached("checks", checks, 1);
+    assert_reached("worlds", worlds, 937);
 }
 
 #[test]
 fn agrees_with_the_machine_on_the_language() {
     let (checks, worlds) = compare_folder("tests/suite/lang", WORLDS_MAX);
-    assert!(checks > expected(40) && worlds >= expected(700), "{checks} checks, {worlds} worlds");
+    assert_reached("checks", checks, 1);
+    assert_reached("worlds", worlds, 21);
 }
 
 #[test]
 fn agrees_with_the_machine_on_networks() {
     let (checks, worlds) = compare_folder("tests/suite/net", WORLDS_MAX);
-    assert!(checks > expected(40) && worlds >= expected(3_000), "{checks} checks, {worlds} worlds");
+    assert_reached("checks", checks, 1);
+    assert_reached("worlds", worlds, 93);
 }
 
 #[test]
 fn agrees_with_the_machine_on_models_of_other_tools() {
     let (checks, worlds) = compare_folder("tests/suite/peers", WORLDS_MAX);
-    assert!(checks > expected(4) && worlds >= expected(5_000), "{checks} checks, {worlds} worlds");
+    assert_reached("checks", checks, 1);
+    assert_reached("worlds", worlds, 156);
 }
 
 #[test]
@@ -75,10 +78,7 @@ fn exchange(indexed: &impl IndexedModel) -> Option<Vec<u32>> {
 #[test]
 fn renaming_twice_changes_nothing() {
     let mut compared = 0;
-    for path in ["examples", "tests/suite/net", "tests/suite/lang"]
-        .into_iter()
-        .flat_map(|folder| shard(programs(folder)))
-    {
+    for path in ["examples", "tests/suite/net", "tests/suite/lang"].into_iter().flat_map(sample) {
         for (title, program) in models(&path) {
             let machine = Machine::new(Interp::new(program));
             let mut walk = Walk::new(&machine, format!("{}: {title}", path.display()));
@@ -86,7 +86,7 @@ fn renaming_twice_changes_nothing() {
             compared += walk.renamed(&renaming, 300, false);
         }
     }
-    assert!(compared > expected(2_000), "only {compared} worlds changed");
+    assert_reached("worlds changed", compared, 62);
 }
 
 #[test]
@@ -110,10 +110,7 @@ fn renaming_commutes_with_steps() {
 #[test]
 fn saved_tables_are_restored_with_the_same_ids() {
     let mut saved = 0;
-    for path in ["examples", "tests/suite/net", "tests/suite/lang"]
-        .into_iter()
-        .flat_map(|folder| shard(programs(folder)))
-    {
+    for path in ["examples", "tests/suite/net", "tests/suite/lang"].into_iter().flat_map(sample) {
         for (title, program) in models(&path) {
             let machine = Machine::new(Interp::new(program));
             let place = format!("{}: {title}", path.display());
@@ -128,7 +125,7 @@ fn saved_tables_are_restored_with_the_same_ids() {
             saved += bytes.len();
         }
     }
-    assert!(saved > expected(40_000), "only {saved} bytes");
+    assert_reached("bytes", saved, 1250);
 }
 
 #[test]
@@ -198,7 +195,7 @@ fn only_rules_that_draw_two_packets_are_world_rules() {
 #[test]
 fn threads_may_query_at_once() {
     let mut worlds = 0;
-    for path in shard(programs("examples")) {
+    for path in sample("examples") {
         let (title, program) = models(&path).swap_remove(0);
         let machine = Machine::new(Interp::new(program));
         let walk = Walk::new(&machine, format!("{}: {title}", path.display()));
@@ -209,5 +206,5 @@ fn threads_may_query_at_once() {
         assert!(reached.iter().all(|found| *found == reached[0]), "{}", walk.place);
         worlds += reached[0].len();
     }
-    assert!(worlds > expected(1_000), "only {worlds} worlds");
+    assert_reached("worlds", worlds, 31);
 }

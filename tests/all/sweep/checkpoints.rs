@@ -94,7 +94,8 @@ pub(super) fn compare(subject: &Subject, tally: &mut Tally) {
 /// Each piece has a fifth of the worlds, and is saved again and again. The last one has several workers.
 #[test]
 fn a_search_in_many_pieces_has_the_same_results() {
-    let file = checkpoint_file("pieces");
+    let folder = tempfile::tempdir().expect("there is a place for files");
+    let file = folder.path().join("checkpoint");
     for (of, title) in shard([("lock.verdi", "lock(4, 2)"), ("raft.verdi", "raft(1, 1, 1)")]) {
         let machine = Machine::new(Interp::new(peer(of, title)));
         let options = Options { count_all: true, ..Options::default() };

@@ -57,11 +57,13 @@ fn lengths(outcome: &Outcome) -> String {
 }
 
 fn compare_in_little_memory(name: &str, program: Program, options: &Options, memory: &[u64]) -> Outcome {
-    let (path, machine) = (test_folder(name), Machine::new(Interp::new(program)));
+    let folder = tempfile::tempdir().expect("there is a place for files");
+    let machine = Machine::new(Interp::new(program));
     let in_memory = search(&machine, options);
     for workers in [1, 2] {
         for memory in memory {
-            let outcome = search_on_disk(&machine, &Options { workers, ..options.clone() }, *memory, &path);
+            let outcome =
+                search_on_disk(&machine, &Options { workers, ..options.clone() }, *memory, folder.path());
             let what = format!("{name}: {workers} workers, {memory} bytes");
             assert!(outcome.stats.on_disk > 0, "{what}: all of it fitted");
             assert_eq!(timeless(&outcome), timeless(&in_memory), "{what}");

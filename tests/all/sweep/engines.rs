@@ -9,7 +9,7 @@ use verdi_driver::options::{CheckOptions, CollapseUse, EngineKind, SearchOrder, 
 use verdi_interp::Interp;
 use verdi_syntax::ast::{Clause, ClauseKind, Item};
 use verdi_tests::run::check_with;
-use verdi_tests::{agree, models, oracle, programs, shard, shown};
+use verdi_tests::{agree, assert_reached, models, oracle, programs, shard_by, shown};
 
 pub(super) const ORACLE: &str = "counted by the oracle";
 pub(super) const SYMBOLIC: &str = "explored in sets";
@@ -177,14 +177,14 @@ fn engines_agree_on_refinements() {
     let paths = programs("tests/suite/transformers").into_iter().filter(|path| !is_large(path));
     let checks = paths
         .flat_map(|path| checks_of_refinements(&path).into_iter().map(move |title| (path.clone(), title)));
-    for (path, title) in shard(checks) {
+    for (path, title) in shard_by(checks, |(_, title)| title.clone()) {
         let fast = refinements(&path, &title, EngineKind::Jit, 1);
         let place = format!("{}: {title}", shown(&path));
         assert_eq!(fast, refinements(&path, &title, EngineKind::Jit, 2), "{place}");
         assert_eq!(fast, refinements(&path, &title, EngineKind::Interp, 1), "{place}");
         compared += fast.len();
     }
-    assert!(compared > shard::expected(20), "only {compared} refinements are claimed");
+    assert_reached("refinements are claimed", compared, 1);
 }
 
 /// Checks that every kind of search has these verdicts.

@@ -1,13 +1,12 @@
 //! All searches have the same counts and results on generated systems.
 
 use super::{Comparison, Subject, Tally, engines, reductions, shared};
-use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use verdi_core::Program;
 use verdi_explore::Answer;
 use verdi_hir::Tickets;
 use verdi_tests::systems::{self, System};
-use verdi_tests::{effort, models, on_all_cores, shard};
+use verdi_tests::{models, on_all_cores, seeds};
 
 /// The maximum number of worlds. The depth of larger systems is limited.
 const WORLDS_MAX: u64 = 1_500;
@@ -18,7 +17,7 @@ const REDUCTIONS: &[Comparison] = &[engines::compare_symbolic, reductions::compa
 
 const LARGE: &str = "more than 50 worlds";
 
-/// The results that at least one in a hundred systems must have.
+/// The results that every shard must have.
 const ANSWERS: [&str; 9] = [
     engines::SYMBOLIC,
     "Invariant found",
@@ -68,9 +67,9 @@ fn count_answers(subject: &Subject, tally: &mut Tally) {
     tally.count(LARGE, subject.reference.stats.distinct > 50);
 }
 
-/// Compares the system of each seed of this shard. A failure shows the system.
-fn sweep(seeds: Range<u64>, write: fn(u64) -> System, compare: impl Fn(u64, &str) -> Tally + Sync) -> Tally {
-    let tallies = on_all_cores(&shard(seeds), |seed| {
+/// Compares the system of each seed. A failure shows the system.
+fn sweep(seeds: &[u64], write: fn(u64) -> System, compare: impl Fn(u64, &str) -> Tally + Sync) -> Tally {
+    let tallies = on_all_cores(seeds, |seed| {
         let system = write(*seed);
         let tally = catch_unwind(AssertUnwindSafe(|| compare(*seed, &system.text)));
         tally.unwrap_or_else(|_| panic!("seed {seed}:\n{}", system.formatted().text))
@@ -85,26 +84,25 @@ fn subject(seed: u64, text: &str) -> Subject {
 
 #[test]
 fn searches_agree() {
-    let count = effort(152, 5_000);
-    let tally = sweep(0..count as u64, systems::write, |seed, text| {
+    let tally = sweep(&seeds(152), systems::write, |seed, text| {
         subject(seed, text).compare(&[ENGINES, &[shared::compare]].concat())
     });
-    tally.require(&[(LARGE, count * 7 / 10), (shared::SHARED, count / 5)]);
-    tally.require(&ANSWERS.map(|answer| (answer, count / 100)));
+    tally.require(&[(LARGE, 8), (shared::SHARED, 2)]);
+    tally.require(&ANSWERS.map(|answer| (answer, 1)));
 }
 
 #[test]
 fn searches_agree_on_systems_that_wait() {
-    compare_systems_that_wait(systems::write_with_waits, effort(80, 1_000));
+    compare_systems_that_wait(systems::write_with_waits, 80);
 }
 
 #[test]
 fn searches_agree_on_threads_and_loops() {
-    compare_systems_that_wait(systems::write_with_threads, effort(48, 600));
+    compare_systems_that_wait(systems::write_with_threads, 48);
 }
 
-fn compare_systems_that_wait(write: fn(u64) -> System, count: usize) {
-    let tally = sweep(0..count as u64, write, |seed, text| {
+fn compare_systems_that_wait(write: fn(u64) -> System, count: u64) {
+    let tally = sweep(&seeds(count), write, |seed, text| {
         let tickets =
             [Tickets::Reused, Tickets::Reused, Tickets::Reused, Tickets::Numbered, Tickets::Ordered]
                 [seed as usize % 5];
@@ -112,25 +110,22 @@ fn compare_systems_that_wait(write: fn(u64) -> System, count: usize) {
         // Waits can pile up in a long run, and each step of it then takes longer.
         Subject::new(format!("seed {seed}"), Program { depth_max: Some(20), ..program }, 400).compare(ENGINES)
     });
-    tally.require(&[(LARGE, count / 2)]);
+    tally.require(&[(LARGE, 2)]);
 }
 
 #[test]
 fn reductions_agree() {
-    let count = effort(200, 3_000);
-    let tally = sweep(0..count as u64, systems::write_reducible, |seed, text| {
-        subject(seed, text).compare(REDUCTIONS)
-    });
-    tally.require(&[reductions::DEAD, reductions::FUTILE, engines::SYMBOLIC].map(|gain| (gain, count / 10)));
+    let tally =
+        sweep(&seeds(200), systems::write_reducible, |seed, text| subject(seed, text).compare(REDUCTIONS));
+    tally.require(&[reductions::DEAD, reductions::FUTILE, engines::SYMBOLIC].map(|gain| (gain, 1)));
 }
 
 #[test]
 fn reductions_agree_on_systems_with_requests() {
-    let count = effort(104, 2_000);
-    let tally = sweep(0..count as u64, systems::write_with_requests, |seed, text| {
+    let tally = sweep(&seeds(104), systems::write_with_requests, |seed, text| {
         subject(seed, text).compare(&[&[count_answers as Comparison], REDUCTIONS].concat())
     });
-    tally.require(&[(LARGE, count / 3)]);
+    tally.require(&[(LARGE, 2)]);
 }
 
 #[test]

@@ -11,7 +11,7 @@ use verdi_explore::{
 };
 use verdi_interp::Interp;
 use verdi_machine::{Budget, Choice, Fired, IndexedMachine, IndexedModel, Machine, Model, Refusal};
-use verdi_tests::{models, programs, shown};
+use verdi_tests::{models, programs, shard_by, shown};
 
 pub(super) const STEPS: &str = "sampled beyond the first worlds";
 
@@ -93,7 +93,7 @@ pub(super) fn compare(subject: &Subject, tally: &mut Tally) {
     let machine = machine(whole.clone());
     tally.count(STEPS, compare_steps(place, &machine, 4, 30) > 4);
     let strategy = STRATEGIES[reference.stats.visited() as usize % STRATEGIES.len()];
-    let sampling = SamplingOptions { strategy, runs: verdi_tests::effort(40, 150), steps: 40 };
+    let sampling = SamplingOptions { strategy, runs: 40, steps: 40 };
     let [alone, together] = [1, 2].map(|workers| {
         let Outcome { answers, coverage, stats, undecided, untraced, fault } =
             sample(&machine, &sampling, &Options { seed: 3, workers, ..Options::default() });
@@ -319,7 +319,7 @@ check \"it\" Stairs {
 ",
     );
     let deadlock = machine.properties().iter().position(|kind| *kind == PropertyKind::NoDeadlock);
-    for strategy in verdi_tests::shard(STRATEGIES) {
+    for strategy in shard_by(STRATEGIES, |strategy| format!("{strategy:?}")) {
         let mut lengths = BTreeSet::new();
         for seed in 0..20 {
             let sampling = SamplingOptions { strategy, runs: 1000, steps: 200 };

@@ -11,7 +11,7 @@ use verdi_explore::{
 use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
 use verdi_machine::{Budget, IndexedMachine, Machine};
-use verdi_tests::{agree, models, programs, shard, shown};
+use verdi_tests::{agree, assert_reached, models, programs, shard, shown};
 
 pub(super) const EVERY_WORLD: &str = "all worlds found with bits";
 
@@ -129,7 +129,7 @@ fn bugs_are_found() {
             assert_replays(&title, &machine, &outcome);
         }
     }
-    assert!(bugs >= shard::expected(5), "only {bugs}");
+    assert_reached("violations", bugs, 1);
 }
 
 #[test]

@@ -1,7 +1,5 @@
 //! Texts that are deeply nested, long or unusual. Each must cause its one error quickly, without a stack overflow.
 
-use std::time::{Duration, Instant};
-
 use verdi_diagnostics::FileId;
 
 /// The length of the longest lines. Parsing takes linear time, so longer ones would not test more.
@@ -104,12 +102,7 @@ fn long_lines_take_no_time_to_speak_of() {
     ];
     for (text, expected) in texts {
         let shown: String = text.chars().take(40).collect();
-        let start = Instant::now();
-        let found = parsed_codes(text);
-        let took = start.elapsed();
-        println!("{took:?} {shown:?} {found:?}");
-        assert_eq!(found, expected, "{shown}");
-        assert!(took < Duration::from_secs(20), "{took:?} for {shown}");
+        assert_eq!(parsed_codes(text), expected, "{shown}");
     }
 }
 

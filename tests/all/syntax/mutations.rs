@@ -3,7 +3,7 @@
 use std::fs;
 
 use verdi_tests::mutate::{Random, mutate};
-use verdi_tests::{laws, programs, right_programs, shard};
+use verdi_tests::{laws, programs, right_programs, seeds};
 
 /// Checks a property on mutants of all programs. If it is violated, the message has the seed.
 fn check(property: fn(&str), mutants: usize) {
@@ -14,7 +14,7 @@ fn check(property: fn(&str), mutants: usize) {
         .map(|path| fs::read_to_string(path).expect("a program is readable text"))
         .collect();
     assert!(texts.len() > 10, "found only {} programs", texts.len());
-    for seed in shard(0..mutants) {
+    for seed in seeds(mutants) {
         let mut random = Random::new(seed as u64);
         let donor = &texts[random.below(texts.len())];
         let mutant = mutate(&texts[seed % texts.len()], donor, &mut random);

@@ -9,7 +9,7 @@ use tree_sitter::{Language, Node, Parser, Query, QueryCursor, StreamingIterator,
 use verdi_diagnostics::FileId;
 use verdi_tests::mutate::{Random, mutate};
 use verdi_tests::words::{Keywords, Kind, words};
-use verdi_tests::{book, grammar, right_programs, root, run, shard, shown};
+use verdi_tests::{assert_reached, book, grammar, right_programs, root, run, seeds, shard, shown};
 
 const HIGHLIGHTS: &str = include_str!("../../../editors/tree-sitter-verdi/queries/highlights.scm");
 
@@ -98,7 +98,7 @@ fn mutants_that_the_compiler_accepts_have_no_errors() {
         .map(|path| fs::read_to_string(path).expect("a program is readable text"))
         .collect();
     let mut taken = 0;
-    for seed in shard(0..3000) {
+    for seed in seeds(3000) {
         let mut random = Random::new(seed);
         let donor = &texts[random.below(texts.len())];
         let mutant = mutate(&texts[seed as usize % texts.len()], donor, &mut random);
@@ -108,7 +108,7 @@ fn mutants_that_the_compiler_accepts_have_no_errors() {
             taken += 1;
         }
     }
-    assert!(taken > shard::expected(50), "only {taken} mutants were right");
+    assert_reached("mutants were right", taken, 1);
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use verdi_core::reduce::{Collapse, Collapsed, Replay, collapse};
 use verdi_core::{Program, verify};
 use verdi_machine::Choice;
-use verdi_tests::shard;
+use verdi_tests::{assert_reached, shard};
 
 /// The most worlds of a search.
 const WORLDS: usize = 10_000;
@@ -77,10 +77,9 @@ fn drops_can_be_left_out() {
         found += assert_same_answers(&case.title, &case.program, &case.program, &collapsed);
     }
     println!("{compared} checks compared, {found} answers found, {worlds} worlds became {left}");
-    assert!(
-        compared > shard::expected(12) && found >= shard::expected(6) && left < worlds,
-        "{compared} {found} {worlds} {left}"
-    );
+    assert_reached("checks without drops", compared, 1);
+    assert_reached("answers that were found", found, 1);
+    assert!(left < worlds, "{worlds} worlds became {left}");
 }
 
 /// With copies of every packet there is no end to the worlds of a bag, so the number of packets is limited. Then nodes

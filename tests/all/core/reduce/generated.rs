@@ -4,7 +4,6 @@ use crate::core::reduce::interchangeable::difference_among;
 use crate::core::reduce::packets;
 use crate::core::reduce::symmetry::{PLAIN, Text};
 use verdi_core::reduce::{Collapse, collapse};
-use verdi_tests::effort;
 
 /// Random numbers from a seed: SplitMix64 (Steele, Lea and Flood, 2014).
 struct Random(u64);
@@ -23,9 +22,7 @@ impl Random {
 }
 
 /// The number of programs to generate.
-fn programs() -> u64 {
-    effort(120, 2_000)
-}
+const PROGRAMS: u64 = 120;
 
 /// Statements of a handler. `nodes` are the variables in scope that are clients.
 fn statements(random: &mut Random, nodes: &mut Vec<&'static str>, depth: usize) -> String {
@@ -90,7 +87,7 @@ fn condition(random: &mut Random, a: &str, b: &str) -> String {
 #[test]
 fn accepted_kinds_are_symmetric() {
     let (mut accepted, mut refused, mut rightly) = (0, 0, 0);
-    for seed in 0..programs() {
+    for seed in 0..PROGRAMS {
         let mut random = Random(seed);
         let body = statements(&mut random, &mut vec!["c"], 3);
         let handler = format!("var found = false\n{body}");
@@ -117,7 +114,7 @@ fn accepted_kinds_are_symmetric() {
 #[test]
 fn accepted_parts_of_kinds_are_symmetric() {
     let mut accepted = 0;
-    for seed in 0..programs() {
+    for seed in 0..PROGRAMS {
         let mut random = Random(seed);
         let named = random.of(&["Client[0]", "Client[1]", "Client[2]"]);
         let handler = format!("var found = false\n{}", statements(&mut random, &mut vec!["c", named], 3));
@@ -168,7 +165,7 @@ fn property(random: &mut Random, depth: usize, packets: &mut Vec<&'static str>) 
 #[test]
 fn accepted_properties_stay_true_without_packets() {
     let (mut accepted, mut refused, mut rightly) = (0, 0, 0);
-    for seed in 0..programs() {
+    for seed in 0..PROGRAMS {
         let invariant = property(&mut Random(seed), 3, &mut Vec::new());
         let case = packets::case("flaky", "", "", &invariant);
         let stays = packets::stays_true(&case);

@@ -6,7 +6,7 @@ use verdi_diagnostics::{Diagnostic, FileId, Files};
 use verdi_driver::session::constants::evaluate;
 use verdi_hir::lower::{ExtraBound, Options, lower_check};
 use verdi_hir::{Role, Source};
-use verdi_tests::{root, shard};
+use verdi_tests::{root, sample};
 
 /// A check as a model.
 pub(crate) struct Case {
@@ -26,12 +26,8 @@ impl Case {
 /// The checks of this shard of the examples and programs of the suite that use no other file.
 pub(crate) fn repository() -> Vec<Case> {
     let folders = ["examples", "tests/suite/lang", "tests/suite/net", "tests/suite/peers"];
-    let entries = folders.iter().flat_map(|folder| std::fs::read_dir(root().join(folder)).expect("a folder"));
-    let mut paths: Vec<PathBuf> = entries.map(|entry| entry.expect("an entry").path()).collect();
-    paths.retain(|path| path.extension().is_some_and(|ending| ending == "verdi"));
-    paths.sort();
     let mut cases = Vec::new();
-    for path in shard(paths) {
+    for path in folders.into_iter().flat_map(sample) {
         let text = std::fs::read_to_string(&path).expect("a program is text");
         if !text.lines().any(|line| line.starts_with("use ")) {
             let name = path.file_stem().map(|stem| stem.to_string_lossy()).unwrap_or_default();

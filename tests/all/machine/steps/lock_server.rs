@@ -14,7 +14,7 @@ fn published(clients: u32, times: i64, distinct: usize, levels: usize) {
 }
 
 #[test]
-#[ignore = "takes a while: tests/long runs it"]
+#[ignore = "long"]
 fn four_clients_that_acquire_twice() {
     published(4, 2, 184_464, 41);
 }

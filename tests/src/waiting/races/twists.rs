@@ -55,7 +55,7 @@ pub(super) enum Switch {
 }
 
 impl Twist {
-    /// Their number is a prime, so that every shard has all of them.
+    /// Their number is a prime, so that each meets every other choice that a seed makes in turn.
     pub(super) const IN_TURN: &[Self] = &[
         Self::None,
         Self::Phases(Switch::Global),

@@ -1,0 +1,70 @@
+//! `tests/long`: what has to pass before a release, besides CI.
+
+use std::collections::BTreeSet;
+use std::fs::{self, File};
+
+use anyhow::{Context, Result, bail, ensure};
+use verdi_sample::SHARDS;
+
+use crate::catalog::{self, Test, Tier, Tool};
+use crate::mutants;
+use crate::repository::{root, tree_hash};
+use crate::runner::{Job, Journal, MissingTool, Runner};
+
+/// These tests spend their time in Cargo and in other people's programs, and take no shards. So only CI runs them.
+const NOT_REPEATED: [&str; 2] = ["system::deployed::", "system::drive::"];
+
+pub(crate) fn run() -> Result<()> {
+    let folder = root().join("target/long");
+    fs::create_dir_all(&folder)?;
+    let lock = File::create(folder.join("lock"))?;
+    lock.try_lock().context("the long suite is already running")?;
+
+    let tree = tree_hash()?;
+    let mutants = mutants::load()?;
+    let release = catalog::build(root(), "release", &[])?;
+    let checked = super::mutants::build(&mutants)?;
+    let mutant_jobs = super::mutants::jobs(&mutants, &checked)?;
+    ensure!(tree_hash()? == tree, "files changed during the build: start again");
+
+    let path = folder.join(&tree);
+    let journal = Journal::open(&path)?;
+    let earlier_passes = fs::read(&path)?;
+    println!("{} jobs have already passed on the tree {tree}", journal.len());
+
+    let mut runner = Runner::new(MissingTool::Fail, journal);
+    run_all_shards(&mut runner, &release, &checked)?;
+    runner.run(commands()?.into_iter().chain(mutant_jobs))?;
+
+    // The tests read their programs from the tree.
+    let result = runner.finish();
+    if tree_hash()? != tree {
+        fs::write(&path, earlier_passes)?;
+        bail!("files changed during the run, so its results do not count");
+    }
+    result
+}
+
+/// Runs the long tests, and those of CI. CI has the first shard of its tests on the release build, so here that
+/// shard has assertions and overflow checks.
+fn run_all_shards(runner: &mut Runner, release: &[Test], checked: &[Test]) -> Result<()> {
+    let is_repeated = |test: &&Test| !NOT_REPEATED.iter().any(|module| test.id().starts_with(module));
+    let long = release.iter().filter(|test| test.label.tier == Tier::Long);
+    let of_ci = checked.iter().filter(|test| test.label.tier == Tier::Ci).filter(is_repeated);
+    let first: Vec<&Test> = long.chain(of_ci).collect();
+    runner.run(first.iter().map(|test| Job::test(test, 1)))?;
+
+    let sharded = first.into_iter().filter(|test| runner.is_sharded(&Job::test(test, 1)));
+    let sharded: BTreeSet<String> = sharded.map(Test::id).collect();
+    let tests: Vec<&Test> = release.iter().filter(|test| sharded.contains(&test.id())).collect();
+    runner.run((2..=SHARDS).flat_map(|shard| tests.iter().map(move |test| Job::test(test, shard))))
+}
+
+fn commands() -> Result<[Job; 3]> {
+    let instructions = "cargo run --release --package verdi-bench -- instructions";
+    Ok([
+        Job::shell("tests/semver", Vec::new()),
+        Job::shell("cargo test --release --workspace --bin verdi-bench", Vec::new()),
+        Job::shell(instructions, vec![Tool::named("valgrind")?]),
+    ])
+}
