@@ -1,5 +1,6 @@
 //! Proofs by hand: right ones are accepted, and those that cheat prove nothing.
 
+use super::builtin;
 use std::path::PathBuf;
 use verdi_driver::options::CheckOptions;
 use verdi_driver::prove::{
@@ -15,6 +16,11 @@ use verdi_tests::{on_all_cores, programs, root, shard, shown};
 /// The built-in solver with little work for each condition. It is enough for the right proofs.
 fn quick() -> ProveOptions {
     ProveOptions { solver: SolverChoice::Builtin, work_max: Some(1_000_000), ..ProveOptions::default() }
+}
+
+/// A proof with these options is an error if z3 is not installed.
+fn with_z3() -> ProveOptions {
+    ProveOptions { solver: SolverChoice::Z3, ..ProveOptions::default() }
 }
 
 fn load(path: &PathBuf) -> Session {
@@ -43,11 +49,10 @@ fn right_proofs_need_no_other_solver() {
 }
 
 /// The check of each program violates `wrong`. Neither that search nor the random runs may be what stops the proof.
-#[test]
-fn proofs_that_cheat_are_not_accepted() {
-    on_all_cores(&programs("tests/proofs/by_hand/false"), |path| {
+fn assert_not_accepted(paths: &[PathBuf], options: &ProveOptions) {
+    on_all_cores(paths, |path| {
         let session = load(path);
-        let options = ProveOptions { skips_search: true, ..ProveOptions::default() };
+        let options = ProveOptions { skips_search: true, ..options.clone() };
         assert!(session.with_proofs().is_some(), "{}: there is no proof", shown(path));
         assert_eq!(exit_of_checks(&session), Exit::AsExpected, "{}", shown(path));
         let reports = prove_all(&session, &options, &mut SilentReporter).unwrap();
@@ -57,6 +62,17 @@ fn proofs_that_cheat_are_not_accepted() {
             |it: &ProofReport| it.stopped.is_none() && it.properties.iter().any(|row| row.name == "wrong");
         assert!(reports.iter().any(is_tried), "{}: {reports:?}", shown(path));
     });
+}
+
+#[test]
+fn proofs_that_cheat_are_not_accepted() {
+    assert_not_accepted(&programs("tests/proofs/by_hand/false"), &builtin());
+}
+
+#[test]
+#[ignore = "needs z3"]
+fn z3_accepts_no_proof_that_cheats() {
+    assert_not_accepted(&shard(programs("tests/proofs/by_hand/false")), &with_z3());
 }
 
 const LIMITED: &str = "
@@ -96,7 +112,7 @@ fn a_check_is_not_proved_beyond_the_limits_of_the_proof() {
 #[test]
 fn every_check_has_to_fulfil_what_the_proof_requires() {
     let session = limited(&[("S", "[]"), ("S(bug: true)", "[]")]);
-    let reports = prove_all(&session, &ProveOptions::default(), &mut SilentReporter).unwrap();
+    let reports = prove_all(&session, &builtin(), &mut SilentReporter).unwrap();
     assert_eq!(reports.iter().map(|it| proved(std::slice::from_ref(it)).len()).collect::<Vec<_>>(), [1, 0]);
     assert_eq!(reports[0].limits.without, ["Reset"]);
 }
@@ -175,25 +191,33 @@ fn a_claim_of_the_subject_of_a_transformer_has_one_row() {
         check \"c\" seq_num(S) { under duplicating; bound input <= 1; holds natural }",
     );
     let rows_for = |claim: Option<&str>| {
-        let options = ProveOptions { claim: claim.map(Into::into), ..super::builtin() };
+        let options = ProveOptions { claim: claim.map(Into::into), ..builtin() };
         rows(&prove_all(&session, &options, &mut SilentReporter).unwrap())
     };
     assert_eq!(rows_for(None), ["natural proved", "small inconclusive"]);
     assert_eq!(rows_for(Some("natural")), ["natural follows"]);
 }
 
+fn assert_missing_use_is_named(options: &ProveOptions) {
+    let proof = "invariant same: N.x == N.y\n invariant other: N.y > -7\n lemma both uses natural: N.x >= 0";
+    let reports = of_counter(1, proof, options).unwrap();
+    assert_eq!(rows(&reports), ["natural proved"]);
+    let notes = &reports[0].notes;
+    assert!(
+        matches!(&notes[..], [only] if only.ends_with("`both` is faster if you add `same` to its `uses`.")),
+        "{notes:?}"
+    );
+}
+
 #[test]
 fn a_claim_that_uses_lacks_is_named() {
-    let proof = "invariant same: N.x == N.y\n invariant other: N.y > -7\n lemma both uses natural: N.x >= 0";
-    for options in [quick(), ProveOptions::default()] {
-        let reports = of_counter(1, proof, &options).unwrap();
-        assert_eq!(rows(&reports), ["natural proved"]);
-        let notes = &reports[0].notes;
-        assert!(
-            matches!(&notes[..], [only] if only.ends_with("`both` is faster if you add `same` to its `uses`.")),
-            "{notes:?}"
-        );
-    }
+    assert_missing_use_is_named(&quick());
+}
+
+#[test]
+#[ignore = "needs z3"]
+fn a_claim_that_uses_lacks_is_named_with_z3() {
+    assert_missing_use_is_named(&with_z3());
 }
 
 #[test]
@@ -205,12 +229,10 @@ fn a_false_claim_that_would_help_takes_no_other_with_it() {
 }
 
 #[test]
+#[ignore = "needs z3"]
 fn a_hint_cannot_close_a_circle() {
-    if !SmtSolver::Z3.is_installed() {
-        return eprintln!("there are no hints, because z3 is not installed: pip install z3-solver");
-    }
     let folder = tempfile::tempdir().unwrap();
-    let options = &ProveOptions { cache: Some(folder.path().into()), ..ProveOptions::default() };
+    let options = &ProveOptions { cache: Some(folder.path().into()), ..with_z3() };
     let lemma = "lemma first uses natural: N.x >= 0";
     let right = format!("{lemma}\n invariant second: N.x > -1");
     let hints = || std::fs::read_to_string(folder.path().join("S.async.hints")).unwrap();
@@ -240,14 +262,14 @@ fn paxos_and_primary_backup_are_proved() {
 #[test]
 fn majorities_intersect_after_a_change_of_one_member() {
     let session = load(&root().join("tests/proofs/by_hand/overlap.verdi"));
-    assert_eq!(proved(&prove_all(&session, &super::builtin(), &mut SilentReporter).unwrap()), ["adjacent"]);
+    assert_eq!(proved(&prove_all(&session, &builtin(), &mut SilentReporter).unwrap()), ["adjacent"]);
 }
 
 #[test]
-#[ignore = "takes a minute: tests/long runs it"]
+#[ignore = "long"]
 fn systems_with_a_database_are_proved_unless_they_have_a_bug() {
     let text = std::fs::read_to_string(root().join("tests/proofs/by_hand/database.verdi")).unwrap();
-    let options = ProveOptions { skips_search: true, ..super::builtin() };
+    let options = ProveOptions { skips_search: true, ..builtin() };
     let reports = |text: &str| prove_all(&super::load_text(text), &options, &mut SilentReporter).unwrap();
     assert_eq!(proved(&reports(&text)), ["never_oversold", "no_debts"]);
     let with_bug = text.replace("left >= 1", "left >= 0").replace("balance >= 1", "balance >= 0");
@@ -270,7 +292,10 @@ const RAFT_STRIDE: usize = 16;
 
 /// The limits of z3 count its work, so the result does not depend on the speed of the machine.
 #[test]
+#[ignore = "needs z3"]
 fn the_conditions_of_raft_are_translated_and_some_are_decided() {
+    assert!(SmtSolver::Z3.is_installed(), "z3 is not installed: pip install z3-solver");
+
     let session = raft();
     let program = session.with_proofs().expect("the proof fits the text of `raft`");
     let transformer = program.transformers.values().find(|it| it.name == "raft").unwrap();
@@ -284,10 +309,10 @@ fn the_conditions_of_raft_are_translated_and_some_are_decided() {
         work: &Work::default(),
         external: &ExternalSolvers::new(&[SmtSolver::Z3]),
     };
-    let has_z3 = SmtSolver::Z3.is_installed();
+
     let choose = |count: usize| {
         assert!(count >= 1_000, "only {count} conditions need a solver");
-        if has_z3 { shard((0..count).step_by(RAFT_STRIDE)) } else { Vec::new() }
+        shard((0..count).step_by(RAFT_STRIDE))
     };
     let sampled =
         sample_by_hand(problem, &Hints::parse(stdlib::hints("raft.crash").lines()), choose).unwrap();
@@ -295,22 +320,16 @@ fn the_conditions_of_raft_are_translated_and_some_are_decided() {
         let claim = session.files.slice(condition.span);
         assert!(condition.is_proved, "`{claim}` is not proved {}", condition.title);
     }
-    if has_z3 {
-        let hinted = sampled.iter().filter(|it| it.is_hinted).count();
-        assert!(
-            2 * hinted > sampled.len(),
-            "renew the hints: verdic prove --generic raft --cache stdlib/proofs"
-        );
-        assert_eq!(problem.external.trusted(), [SmtSolver::Z3], "z3 has decided none of {sampled:?}");
-    } else {
-        eprintln!("no condition is decided, because z3 is not installed: pip install z3-solver");
-    }
+
+    let hinted = sampled.iter().filter(|it| it.is_hinted).count();
+    assert!(2 * hinted > sampled.len(), "renew the hints: verdic prove --generic raft --cache stdlib/proofs");
+    assert_eq!(problem.external.trusted(), [SmtSolver::Z3], "z3 has decided none of {sampled:?}");
 }
 
 #[test]
-#[ignore = "takes minutes and needs z3: tests/long runs it"]
+#[ignore = "long: needs z3"]
 fn raft_is_proved_for_any_machine() {
-    let options = ProveOptions { solver: SolverChoice::Z3, ..ProveOptions::default() };
+    let options = with_z3();
     let reports = [prove_generic(&raft(), "raft", &options, &mut SilentReporter).unwrap()];
     let expected = [
         "election_safety",

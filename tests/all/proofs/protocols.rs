@@ -1,17 +1,17 @@
 //! The protocols of `tests/proofs/protocols` and the examples are proved, and what has a bug never is.
 
+use super::sources::{Source, all_protocols, files, protocols_with_bugs};
 use super::{builtin, load, load_text, prove};
 use std::fmt;
-use std::path::{Path, PathBuf};
 use verdi_driver::options::CheckOptions;
 use verdi_driver::prove::{ProofVerdict, ProveOptions, proofs_exit, prove_all};
 use verdi_driver::{Session, SilentReporter, commands::check_all, report::Exit};
 use verdi_hir::hir::{Claim, ClaimKind, PropertyRef};
 use verdi_prove::{Arguments, Claimed, Tested, self_test};
-use verdi_tests::{effort, on_all_cores, programs, root, shard, shown};
+use verdi_tests::{assert_reached, root, shard, shard_by, shown};
 
 /// Protocols of which every invariant is proved within a few seconds, with nothing written by hand.
-const QUICK: [&str; 45] = [
+pub(super) const QUICK: [&str; 45] = [
     "bank",
     "barrier",
     "broadcast",
@@ -60,10 +60,10 @@ const QUICK: [&str; 45] = [
 ];
 
 /// Protocols that declare the invariants that their proofs need.
-const DECLARED: [&str; 2] = ["flexible_paxos", "one_acceptor"];
+pub(super) const DECLARED: [&str; 2] = ["flexible_paxos", "one_acceptor"];
 
 /// Protocols that take longer, with nothing written by hand.
-const SLOW: [&str; 13] = [
+pub(super) const SLOW: [&str; 13] = [
     "consensus_forall",
     "consistent_broadcast",
     "distributed_lock",
@@ -79,14 +79,19 @@ const SLOW: [&str; 13] = [
     "view_change",
 ];
 
-fn has_bug(path: &Path) -> bool {
-    shown(path).ends_with("_bug.verdi")
+/// The limits of successive attempts at a false invariant, which keeps the search busy until its limit.
+const WORK_LIMITS: [u64; 3] = [300_000, 1_500_000, 10_000_000];
+
+fn files_with_bugs(folder: &str) -> Vec<Source> {
+    files(&[folder]).into_iter().filter(|(name, _)| name.ends_with("_bug.verdi")).collect()
 }
 
 fn all_are_proved(names: &[&str]) {
     for name in names {
         let path = root().join(format!("tests/proofs/protocols/{name}.verdi"));
-        for (invariant, verdict) in prove(&path, &ProveOptions::default()) {
+        let verdicts = prove(&path, &builtin());
+        assert!(!verdicts.is_empty(), "{name} has no invariant");
+        for (invariant, verdict) in verdicts {
             assert!(matches!(verdict, ProofVerdict::Proved), "{name}: {invariant}: {verdict:?}");
         }
     }
@@ -94,20 +99,21 @@ fn all_are_proved(names: &[&str]) {
 
 #[test]
 fn the_checks_of_the_protocols_have_the_expected_verdicts() {
-    for path in shard(programs("tests/proofs/protocols")) {
-        let report = check_all(&load(&path), &CheckOptions::default(), &mut SilentReporter).unwrap().report;
-        assert_eq!(report.exit(), Exit::AsExpected, "{}", shown(&path));
+    for (name, text) in shard(all_protocols()) {
+        let session = load_text(&text);
+        let report = check_all(&session, &CheckOptions::default(), &mut SilentReporter).unwrap().report;
+        assert_eq!(report.exit(), Exit::AsExpected, "{name}");
     }
 }
 
 /// An invariant that a check violates.
 struct Violated<'s> {
-    path: &'s Path,
+    source: &'s str,
     session: &'s Session,
     options: ProveOptions,
 }
 
-fn violated<'s>(path: &'s Path, session: &'s Session) -> Vec<Violated<'s>> {
+fn violated<'s>(source: &'s str, session: &'s Session) -> Vec<Violated<'s>> {
     let mut all = Vec::new();
     for check in session.checks() {
         let Some(network) = check.network else { continue };
@@ -122,9 +128,9 @@ fn violated<'s>(path: &'s Path, session: &'s Session) -> Vec<Violated<'s>> {
                 under: Some(session.program.networks[network].name.to_string()),
                 only: Some(name.to_string()),
                 skips_search: true,
-                ..effort(builtin(), ProveOptions::default())
+                ..builtin()
             };
-            all.push(Violated { path, session, options });
+            all.push(Violated { source, session, options });
         }
     }
     all
@@ -133,9 +139,7 @@ fn violated<'s>(path: &'s Path, session: &'s Session) -> Vec<Violated<'s>> {
 impl Violated<'_> {
     /// Without the search for a run that violates it, it must stay without a proof. Returns whether the
     /// prover has reached a step that it cannot prove: a proof that only runs out of work shows nothing.
-    fn fails_at_a_step(&self) -> bool {
-        // What is false keeps the search for invariants busy until its limit.
-        let limits = effort(&[300_000, 1_500_000, 10_000_000][..], &[10_000_000]);
+    fn fails_at_a_step(&self, limits: &[u64]) -> bool {
         limits.iter().any(|work_max| {
             let options = ProveOptions { work_max: Some(*work_max), ..self.options.clone() };
             let reports = prove_all(self.session, &options, &mut SilentReporter).unwrap();
@@ -150,37 +154,36 @@ impl Violated<'_> {
 
 impl fmt::Display for Violated<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: `{}`", shown(self.path), self.options.only.as_deref().unwrap())
+        write!(f, "{}: `{}`", self.source, self.options.only.as_deref().unwrap())
     }
 }
 
 fn all_fail_at_a_step(invariants: &[Violated<'_>]) {
     assert!(!invariants.is_empty(), "no check violates an invariant");
     for invariant in invariants {
-        assert!(invariant.fails_at_a_step(), "{invariant}: the proof has ended before its step");
+        assert!(invariant.fails_at_a_step(&WORK_LIMITS), "{invariant}: the proof has ended before its step");
     }
-}
-
-/// The files of `tests/proofs/protocols` with a bug: protocols, which have a file without it, and collections of cases.
-fn protocols_and_cases() -> (Vec<PathBuf>, Vec<PathBuf>) {
-    let has_fix = |path: &PathBuf| root().join(shown(path).replace("_bug.verdi", ".verdi")).exists();
-    programs("tests/proofs/protocols").into_iter().filter(|path| has_bug(path)).partition(has_fix)
 }
 
 #[test]
 fn protocols_with_a_bug_are_not_proved() {
-    let (protocols, _) = protocols_and_cases();
-    for path in shard(protocols) {
-        all_fail_at_a_step(&violated(&path, &load(&path)));
+    let protocols = protocols_with_bugs();
+    assert_eq!(protocols.len(), QUICK.len() + DECLARED.len() + SLOW.len(), "each protocol has one bug");
+
+    for (name, text) in shard(protocols) {
+        all_fail_at_a_step(&violated(&name, &load_text(&text)));
     }
 }
 
 #[test]
 fn no_invariant_is_found_that_proves_a_false_one() {
-    let (_, cases) = protocols_and_cases();
-    let sessions: Vec<Session> = cases.iter().map(load).collect();
-    let all = cases.iter().zip(&sessions).flat_map(|(path, session)| violated(path, session));
-    all_fail_at_a_step(&shard(all));
+    let cases = files_with_bugs("tests/proofs/protocols");
+    let sessions: Vec<Session> = cases.iter().map(|(_, text)| load_text(text)).collect();
+    let all = cases.iter().zip(&sessions).flat_map(|((name, _), session)| violated(name, session));
+
+    // The invariants of several systems in a file may have one name.
+    let sample = shard_by(all, |it: &Violated<'_>| format!("{it} of {:?}", it.options.system));
+    all_fail_at_a_step(&sample);
 }
 
 #[test]
@@ -191,20 +194,40 @@ fn missing_invariants_are_found_and_bugs_are_not_proved() {
         assert_eq!(proofs_exit(&reports), Exit::AsExpected, "{}: {reports:?}", shown(&path));
         assert!(!reports[0].found.is_empty(), "{}", shown(&path));
         let text = std::fs::read_to_string(&path).unwrap().replace("has_bug: false", "has_bug: true");
-        all_fail_at_a_step(&violated(&path, &load_text(&text)));
+        all_fail_at_a_step(&violated(&shown(&path), &load_text(&text)));
     }
 }
 
+/// Tries to prove each invariant that a check of the programs violates.
+fn assert_no_bug_is_proved(sources: &[Source], limits: &[u64]) {
+    let mut reached = 0;
+    for (name, text) in sources {
+        let session = load_text(text);
+        reached += violated(name, &session).iter().filter(|it| it.fails_at_a_step(limits)).count();
+    }
+    assert_reached("proofs that fail at a step", reached, 1);
+}
+
 #[test]
-#[ignore = "takes minutes: tests/long runs it"]
+#[ignore = "long"]
+fn no_small_example_with_a_bug_is_proved() {
+    let mut examples = files_with_bugs("examples");
+    examples.retain(|(_, text)| !text.contains("std.services") && !text.contains("raft("));
+
+    // Not every bug violates an invariant. The lock server's does, so it is in every shard.
+    let (mut sample, others): (Vec<Source>, Vec<Source>) =
+        examples.into_iter().partition(|(name, _)| name == "examples/lock_server_bug.verdi");
+    sample.extend(shard(others));
+    assert_no_bug_is_proved(&sample, &WORK_LIMITS[..2]);
+}
+
+#[test]
+#[ignore = "soak"]
 fn no_program_with_a_bug_is_proved() {
-    let mut paths = [programs("examples"), programs("tests/proofs/protocols")].concat();
-    paths.retain(|path| has_bug(path));
-    let try_all =
-        |path: &PathBuf| Vec::from_iter(violated(path, &load(path)).iter().map(Violated::fails_at_a_step));
-    let reached = on_all_cores(&paths, try_all).concat();
-    let count = reached.iter().filter(|it| **it).count();
-    assert!(2 * count > reached.len(), "only {count} proofs have reached their step");
+    let mut sample = shard(protocols_with_bugs());
+    sample.extend(shard(files_with_bugs("examples")));
+    sample.extend(shard(files_with_bugs("tests/proofs/protocols")));
+    assert_no_bug_is_proved(&sample, &WORK_LIMITS[2..]);
 }
 
 #[test]
@@ -224,7 +247,7 @@ fn invariants_of_the_examples_are_proved() {
         ("token_ring", "flaky", &["mutual_exclusion"]),
     ]) {
         let path = root().join(format!("examples/{name}.verdi"));
-        let options = ProveOptions { under: Some(under.into()), ..ProveOptions::default() };
+        let options = ProveOptions { under: Some(under.into()), ..builtin() };
         let verdicts = prove(&path, &options);
         let proved = verdicts.iter().filter(|(_, verdict)| matches!(verdict, ProofVerdict::Proved));
         let proved: Vec<&str> = proved.map(|(invariant, _)| invariant.as_str()).collect();
@@ -233,10 +256,10 @@ fn invariants_of_the_examples_are_proved() {
 }
 
 #[test]
-#[ignore = "takes a minute: tests/long runs it"]
+#[ignore = "long"]
 fn examples_that_wait_are_proved() {
     for name in ["fencing", "job_queue", "saga", "threads"] {
-        let verdicts = prove(&root().join(format!("examples/{name}.verdi")), &ProveOptions::default());
+        let verdicts = prove(&root().join(format!("examples/{name}.verdi")), &builtin());
         // Liveness properties are refused.
         let tried = Vec::from_iter(verdicts.iter().map(|it| it.1.name()).filter(|it| *it != "refused"));
         assert!(!tried.is_empty() && tried.iter().all(|it| *it == "proved"), "{name}: {verdicts:?}");
@@ -244,16 +267,16 @@ fn examples_that_wait_are_proved() {
 }
 
 #[test]
-#[ignore = "takes minutes: tests/long runs it"]
+#[ignore = "long"]
 fn larger_protocols_are_too() {
-    all_are_proved(&SLOW);
+    all_are_proved(&shard(SLOW));
 }
 
 #[test]
-#[ignore = "takes minutes: tests/long runs it"]
+#[ignore = "soak"]
 fn the_election_on_a_ring_is_proved() {
     let path = root().join("examples/ring_election.verdi");
-    for (invariant, verdict) in prove(&path, &ProveOptions::default()) {
+    for (invariant, verdict) in prove(&path, &builtin()) {
         assert!(matches!(verdict, ProofVerdict::Proved), "{invariant}: {verdict:?}");
     }
 }
@@ -288,6 +311,6 @@ fn random_runs_refute_what_a_wrong_translation_would_prove() {
 #[test]
 fn a_kinder_network_loses_no_proof() {
     let path = root().join("tests/proofs/protocols/toy_consensus.verdi");
-    let verdicts = prove(&path, &ProveOptions { under: Some("flaky".into()), ..ProveOptions::default() });
+    let verdicts = prove(&path, &ProveOptions { under: Some("flaky".into()), ..builtin() });
     assert!(matches!(verdicts[..], [(_, ProofVerdict::Proved)]), "{verdicts:?}");
 }

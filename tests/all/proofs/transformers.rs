@@ -6,13 +6,17 @@ use verdi_core::Expect;
 use verdi_driver::prove::{ProofReport, ProofRow, ProofVerdict, ProveOptions, prove_generic};
 use verdi_driver::{SilentReporter, generic};
 use verdi_hir::hir::{ClaimKind, PropertyRef};
-use verdi_tests::{effort, programs, shard, shown};
+use verdi_tests::{programs, shard, shard_by, shown};
 
 /// What is proved of a transformer around any system.
 fn prove_transformer(files: &[PathBuf], name: &str) -> ProofReport {
+    prove_transformer_within(files, name, None)
+}
+
+fn prove_transformer_within(files: &[PathBuf], name: &str, work_max: Option<u64>) -> ProofReport {
     let session = generic::load(files, name).unwrap();
     assert!(!session.has_errors(), "{name}: {:?}", session.diagnostics);
-    let options = effort(builtin(), ProveOptions::default());
+    let options = ProveOptions { work_max, ..builtin() };
     let report = prove_generic(&session, name, &options, &mut SilentReporter).unwrap();
     // A wrong proof that random runs refute is withdrawn, and would look like none.
     assert!(!report.shows_bug() && report.stopped.is_none(), "{name}: {report:?}");
@@ -161,15 +165,16 @@ check \"numbered\" seq_num(Once) { under async }",
 }
 
 #[test]
-#[ignore = "takes minutes: tests/long runs it"]
+#[ignore = "long"]
 fn what_a_bug_of_a_transformer_violates_is_not_proved() {
     let files = programs("tests/suite/transformers/bugs");
     assert!(!files.is_empty());
-    for file in files {
+    for file in shard(files) {
         let session = load(&file);
         let mut transformers = session.program.transformers.values();
         let transformer = transformers.find(|it| session.roots.contains(&it.span.file)).unwrap();
-        let report = prove_transformer(std::slice::from_ref(&file), &transformer.name);
+        let report =
+            prove_transformer_within(std::slice::from_ref(&file), &transformer.name, Some(3_000_000));
         let proved = with_verdict(&report, "proved");
         for claim in session.checks().flat_map(|check| &check.claims) {
             let is_proved = match claim.kind {
@@ -310,25 +315,15 @@ fn prove_changed((name, changes): Change) -> ProofReport {
     prove_transformer(&[path], "changed")
 }
 
-fn none_is_proved(changes: impl Iterator<Item = Change>) {
-    for change in changes {
+#[test]
+fn no_change_that_makes_a_transformer_wrong_is_proved() {
+    for change in shard_by(MISTAKES, |change: &Change| format!("{change:?}")) {
         let report = prove_changed(change);
         // The refinement is refused, or its proof fails in a step.
         let ProofRow { name, verdict } = report.properties.last().unwrap();
         let has_reason = matches!(verdict, ProofVerdict::Inconclusive(Some(_)) | ProofVerdict::Refused(..));
         assert!(name.starts_with("refines") && has_reason, "{change:?}: {report:?}");
     }
-}
-
-#[test]
-fn some_changes_that_make_a_transformer_wrong_are_not_proved() {
-    none_is_proved(shard(MISTAKES).into_iter());
-}
-
-#[test]
-#[ignore = "takes minutes: tests/long runs it"]
-fn no_change_that_makes_a_transformer_wrong_is_proved() {
-    none_is_proved(MISTAKES.into_iter());
 }
 
 /// What is proved of a transformer `own` around any subject.

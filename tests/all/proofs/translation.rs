@@ -1,5 +1,7 @@
 //! The translation to logic agrees with the interpreter, and proves what is inductive.
 
+use super::load_text;
+use super::sources::{all_protocols, files, protocol};
 use verdi_core::{TyId, Value};
 use verdi_driver::Session;
 use verdi_driver::fs::{Disk, Memory};
@@ -12,7 +14,7 @@ use verdi_machine::{Choice, Fired, Machine, Model, World};
 use verdi_prove::{Arguments, ExternalSolvers, Timing, Work};
 use verdi_tests::mutate::Random;
 use verdi_tests::{
-    effort, models, on_all_cores, operations, programs, provable, root, shard, shown, systems,
+    assert_reached, models, on_all_cores, operations, programs, provable, root, seeds, shard, shown, systems,
 };
 
 /// The most first worlds of a check that are compared.
@@ -94,17 +96,8 @@ struct Counts {
     excluded: usize,
 }
 
-/// The steps of an instance that are compared.
-#[derive(Clone, Copy)]
-enum Walk {
-    /// A random run with this number of steps.
-    Random(usize),
-    /// All steps from the first world.
-    EachFirstStep,
-}
-
 /// Walks through the instance of a check. Nothing that happens may be excluded.
-fn walk(problem: Problem<'_>, machine: &Machine, way: Walk, counts: &mut Counts) -> Result<(), String> {
+fn walk(problem: Problem<'_>, machine: &Machine, steps: usize, counts: &mut Counts) -> Result<(), String> {
     let program = machine.program();
     let nodes: Vec<usize> = program.kinds.values().map(|kind| kind.nodes.len()).collect();
     let firsts = first_worlds(machine);
@@ -127,26 +120,15 @@ fn walk(problem: Problem<'_>, machine: &Machine, way: Walk, counts: &mut Counts)
     for first in firsts.iter().step_by(firsts.len().div_ceil(FIRST_WORLDS_MAX)) {
         ask(Claim::Start(first), true)?;
     }
-    let all_choices = machine.choices(&world).enabled;
-    let steps = match way {
-        Walk::Random(steps) => steps,
-        Walk::EachFirstStep => all_choices.len(),
-    };
     let mut random = Random::new(steps as u64);
     for step in 0..steps {
         let before = sample(machine, &world);
-        let choices = match way {
-            Walk::Random(_) => machine.choices(&world).enabled,
-            Walk::EachFirstStep => all_choices[step..=step].to_vec(),
-        };
+        let choices = machine.choices(&world).enabled;
         let drawn = (0..8).filter_map(|_| random.of(&choices));
         let successors = drawn.filter_map(|choice| Some((choice, successor(machine, &world, choice)?)));
         let Some((choice, after)) = successors.max_by_key(|(_, after)| sample(machine, after) != before)
         else {
-            match way {
-                Walk::Random(_) => break,
-                Walk::EachFirstStep => continue,
-            }
+            break;
         };
         let reached = sample(machine, &after);
         ask(Claim::Step(&before, &reached), true).map_err(|error| format!("{choice:?}: {error}"))?;
@@ -165,15 +147,13 @@ fn walk(problem: Problem<'_>, machine: &Machine, way: Walk, counts: &mut Counts)
                 .map_err(|error| format!("`{name}` is {holds}: {error}"))?;
             ask(Claim::Invariant(&reached, code, !holds), false)?;
         }
-        if let Walk::Random(_) = way {
-            world = after;
-        }
+        world = after;
     }
     Ok(())
 }
 
 /// Compares the first checks of some programs, each with its name and text.
-fn compare(texts: &[(String, String)], way: Walk) -> Counts {
+fn walk_all(texts: &[(String, String)], steps: usize) -> Counts {
     let all = on_all_cores(texts, |(name, text)| {
         let session =
             Session::load(&Memory::new().with("program.verdi", text.as_str()), &["program.verdi".into()]);
@@ -186,51 +166,55 @@ fn compare(texts: &[(String, String)], way: Walk) -> Counts {
         for (check, (_, program)) in session.checks().zip(lowered).take(2) {
             let machine = Machine::new(Interp::new(program));
             let walked =
-                with_problem(&session, check, true, |problem| walk(problem, &machine, way, &mut counts));
+                with_problem(&session, check, true, |problem| walk(problem, &machine, steps, &mut counts));
             walked.transpose().unwrap_or_else(|error| panic!("{name}, \"{}\": {error}\n{text}", check.title));
         }
         counts
     });
     let sum = |of: fn(&Counts) -> usize| all.iter().map(of).sum();
-    let counts =
-        Counts { allowed: sum(|it| it.allowed), wrong: sum(|it| it.wrong), excluded: sum(|it| it.excluded) };
+    Counts { allowed: sum(|it| it.allowed), wrong: sum(|it| it.wrong), excluded: sum(|it| it.excluded) }
+}
+
+/// Compares a random run of each program, and requires that most false claims are excluded.
+fn compare(texts: &[(String, String)], steps: usize) -> Counts {
+    let counts = walk_all(texts, steps);
+    assert_reached("false claims", counts.wrong, 1);
     // A translation that knows nothing would exclude nothing.
     assert!(counts.allowed > texts.len() && 3 * counts.excluded >= 2 * counts.wrong, "{counts:?}");
     counts
 }
 
-fn files(folder: &str) -> Vec<(String, String)> {
-    programs(folder).iter().map(|path| (shown(path), std::fs::read_to_string(path).unwrap())).collect()
-}
+/// Compares a random run of each generated system of the shard.
+fn compare_generated(write: fn(u64) -> String, seed_count: u64, steps: usize) {
+    let source = |seed: u64| (format!("seed {seed}"), write(seed));
+    let is_decisive = |counts: Counts| counts.allowed > 1 && counts.excluded > 0;
+    let counts = walk_all(&Vec::from_iter(seeds(seed_count).into_iter().map(source)), steps);
 
-fn generated(write: fn(u64) -> String, seeds: u64) -> Vec<(String, String)> {
-    shard(0..seeds).into_iter().map(|seed| (format!("seed {seed}"), write(seed))).collect()
+    // The few systems of a shard may all stop at once. Then the first system that takes steps is compared.
+    if !is_decisive(counts) {
+        let has_fallback = (0..seed_count).any(|seed| is_decisive(walk_all(&[source(seed)], steps)));
+        assert!(has_fallback, "no false claim is excluded for any of {seed_count} systems");
+    }
 }
 
 #[test]
 fn programs_take_steps_that_the_translation_allows() {
-    // The protocols are many and alike, so a run takes a shard of a shard of them.
-    let protocols = shard(files("tests/proofs/protocols"));
-    let texts = ["tests/suite/lang", "tests/suite/net"].into_iter().flat_map(files).chain(protocols);
+    let texts = files(&["tests/suite/lang", "tests/suite/net"]).into_iter().chain(all_protocols());
     // The formulas of `Database` are so large that a question takes many seconds.
     let is_quick = |(_, text): &(String, String)| !text.contains("= Database<");
-    compare(&shard(texts.filter(is_quick)), Walk::Random(6));
+    compare(&shard(texts.filter(is_quick)), 6);
 }
 
 #[test]
 fn every_construct_is_translated_as_the_engine_runs_it() {
-    let read = |name| {
-        (name, std::fs::read_to_string(root().join(format!("tests/proofs/protocols/{name}.verdi"))).unwrap())
-    };
-    let texts =
-        ["constructs", "computed_bug", "unconsidered"].map(read).map(|(name, text)| (name.to_owned(), text));
-    compare(&texts, Walk::Random(30));
+    let texts = ["constructs", "computed_bug", "unconsidered"].map(protocol);
+    compare(&texts, 30);
 }
 
 #[test]
 fn generated_systems_take_steps_that_the_translation_allows() {
-    compare(&generated(provable::write, effort(20, 500)), Walk::Random(6));
-    compare(&generated(|seed| systems::write_small(seed).text, effort(20, 500)), Walk::Random(6));
+    compare_generated(provable::write, 20, 6);
+    compare_generated(|seed| systems::write_small(seed).text, 20, 6);
 }
 
 #[test]
@@ -250,7 +234,7 @@ fn calls_waits_and_choices_are_translated_as_the_engine_runs_them() {
         "written_order",
     ];
     let texts = names.map(|name| read(format!("tests/suite/lang/{name}.verdi")));
-    let counts = compare(&texts, Walk::Random(12));
+    let counts = compare(&texts, 12);
     assert!(counts.allowed >= 120, "most steps were not compared: {counts:?}");
 }
 
@@ -259,27 +243,76 @@ fn clocks_are_translated_as_the_engine_runs_them() {
     let read = |path: String| (path.clone(), std::fs::read_to_string(root().join(path)).unwrap());
     let texts = ["exact/clocks", "exact/slips", "inferred/leases"]
         .map(|name| read(format!("tests/proofs/{name}.verdi")));
-    let counts = compare(&texts, Walk::Random(12));
+    let counts = compare(&texts, 12);
     assert!(counts.allowed >= 60, "most steps were not compared: {counts:?}");
 }
 
 #[test]
 fn generated_systems_that_wait_take_steps_that_the_translation_allows() {
-    compare(&generated(|seed| systems::write_with_waits(seed).text, effort(8, 100)), Walk::Random(12));
+    compare_generated(|seed| systems::write_with_waits(seed).text, 8, 12);
 }
 
 #[test]
 fn generated_jumps_and_threads_take_steps_that_the_translation_allows() {
-    compare(&generated(provable::write_with_jumps, effort(16, 400)), Walk::Random(6));
-    compare(&generated(|seed| systems::write_with_threads(seed).text, effort(8, 100)), Walk::Random(12));
+    compare_generated(provable::write_with_jumps, 16, 6);
+    compare_generated(|seed| systems::write_with_threads(seed).text, 8, 12);
+}
+
+/// The operations of which the solver need not exclude any wrong value: it knows too little about them.
+const APPROXIMATED: [&str; 5] = ["Mul", "StrLen", "StrConcat", "SetSubsets", "SetSubsetsText"];
+
+/// The field `result` in a world of one of [`operations::small_programs`].
+fn result_of(world: &Sample) -> &Value {
+    world.states[0].last().unwrap()
+}
+
+fn with_result(world: &Sample, result: &Value) -> Sample {
+    let mut changed = world.clone();
+    changed.states[0].pop();
+    changed.states[0].push(result.clone());
+    changed
+}
+
+/// Offers the translation the right result of an operation for all operands, and a wrong one. Returns the
+/// number of steps for which only the wrong result is excluded. An undecided step excludes neither.
+fn count_decided_steps(name: &str, problem: Problem<'_>, machine: &Machine) -> usize {
+    let nodes: Vec<usize> = machine.program().kinds.values().map(|kind| kind.nodes.len()).collect();
+    let first = first_worlds(machine).remove(0);
+    let before = sample(machine, &first);
+    assert_eq!(excludes(problem, &nodes, Claim::Start(&before)), Ok(false), "{name}");
+
+    let choices = machine.choices(&first).enabled;
+    let successors = choices.iter().filter_map(|choice| successor(machine, &first, choice));
+    let reached: Vec<Sample> = successors.map(|after| sample(machine, &after)).collect();
+    let is_excluded = |after: &Sample| excludes(problem, &nodes, Claim::Step(&before, after)) == Ok(true);
+
+    let mut decided = 0;
+    for right in &reached {
+        assert!(!is_excluded(right), "{name}: this is true, and excluded: {right:?}");
+
+        // The wrong result is that for other operands, or else the `None` of the first world.
+        let other = reached.iter().find(|other| result_of(other) != result_of(right));
+        let donor = other.filter(|_| !APPROXIMATED.contains(&name)).unwrap_or(&before);
+        decided += usize::from(is_excluded(&with_result(right, result_of(donor))));
+    }
+    decided
 }
 
 #[test]
 fn operations_have_results_that_the_translation_allows() {
-    // One by one, so that each must have steps that were compared.
-    for program in operations::small_programs() {
-        compare(&[program], Walk::EachFirstStep);
+    let mut undecided = Vec::new();
+    for (name, text) in operations::small_programs() {
+        let session = load_text(&text);
+        let check = session.checks().next().unwrap();
+        let (_, program) = models::with_tickets(&text, Tickets::Numbered).remove(0);
+        let machine = Machine::new(Interp::new(program));
+
+        let decided = with_problem(&session, check, true, |it| count_decided_steps(&name, it, &machine));
+        if decided.unwrap() == 0 {
+            undecided.push(name);
+        }
     }
+    assert!(undecided.is_empty(), "no wrong result is excluded for {undecided:?}");
 }
 
 /// The invariants that are proved of the first check of a file.
