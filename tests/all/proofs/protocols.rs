@@ -11,7 +11,7 @@ use verdi_prove::{Arguments, Claimed, Tested, self_test};
 use verdi_tests::{assert_reached, root, shard, shard_by, shown};
 
 /// Protocols of which every invariant is proved within a few seconds, with nothing written by hand.
-pub(super) const QUICK: [&str; 45] = [
+pub(super) const QUICK: [&str; 44] = [
     "bank",
     "barrier",
     "broadcast",
@@ -42,7 +42,6 @@ pub(super) const QUICK: [&str; 45] = [
     "numbered_requests",
     "philosophers",
     "quorum_election",
-    "raft_election",
     "reader_writer_lock",
     "references",
     "replicated_log",
@@ -63,7 +62,7 @@ pub(super) const QUICK: [&str; 45] = [
 pub(super) const DECLARED: [&str; 2] = ["flexible_paxos", "one_acceptor"];
 
 /// Protocols that take longer, with nothing written by hand.
-pub(super) const SLOW: [&str; 13] = [
+pub(super) const SLOW: [&str; 14] = [
     "consensus_forall",
     "consistent_broadcast",
     "distributed_lock",
@@ -71,6 +70,7 @@ pub(super) const SLOW: [&str; 13] = [
     "firewall",
     "majority_lock",
     "paxos",
+    "raft_election",
     "ricart_agrawala",
     "sharded_kv",
     "timed_election",
