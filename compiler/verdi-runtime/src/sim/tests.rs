@@ -40,7 +40,7 @@ fn a_right_system_is_never_found_wrong() {
 }
 
 #[test]
-#[ignore = "takes minutes: tests/long runs it"]
+#[ignore = "soak"]
 fn a_right_system_is_never_found_wrong_in_thousands_of_runs() {
     never_wrong(30..5_000);
 }
@@ -115,7 +115,8 @@ fn a_disk_that_lies_is_found() {
             vec![(Failure::Lie, Duration::from_secs(5)), (Failure::PowerCut, Duration::from_secs(5))];
         settings
     };
-    assert!((0..100).any(|seed| wrong(&Cluster::new(lied_to(seed)).run()).is_some()));
+    // Few seeds find it, and 65 is one. The later ones are for changes of the simulator.
+    assert!((65..300).any(|seed| wrong(&Cluster::new(lied_to(seed)).run()).is_some()));
 }
 
 #[test]
