@@ -53,9 +53,6 @@ const LOST: &str = "this node has committed entries that the others have lost, b
                     the entries, start this node, back it up without the others, and restore the cluster from that. To drop them, replace \
                     this node";
 
-/// How the assertion begins with which `raft` finds the same while the node runs.
-const LOST_IN_RAFT: &str = "the leader lacks writes that this node knows to be committed";
-
 /// What a node sends to another.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) enum Packet<M, O> {
@@ -253,9 +250,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         self.note(|log, node| log.begin(node, &event, now));
         let handled = match self.node.handle(event, now) {
             Ok(taken) => self.verify().map(|()| taken),
-            Err(Fault { kind: FaultKind::Assert(reason), at }) if reason.starts_with(LOST_IN_RAFT) => {
-                Err(Fault { at, ..self.witness_loss() })
-            }
+            Err(fault) if P::is_loss_of_entries(&fault) => Err(Fault { at: fault.at, ..self.witness_loss() }),
             Err(fault) => Err(fault),
         };
         self.note(|log, node| log.end(node, &handled));

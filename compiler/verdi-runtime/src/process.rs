@@ -3,11 +3,13 @@
 //! A [`Process`] is the state of one node. Its handlers are deterministic functions of that state, an event, its
 //! [time](crate::Time::now) and what they [choose](crate::choices). They perform no I/O, and return the actions to take as [`Effects`].
 
-use crate::Fault;
 use crate::data::Data;
+use crate::status::{field, some_node};
 use crate::translation::Translation;
+use crate::{Fault, FaultKind};
 use serde::de::{DeserializeOwned, Error};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use std::any::Any;
 use std::fmt;
 use std::ops::{Deref, DerefMut};
 use std::time::Duration;
@@ -279,6 +281,28 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
         Vec::new()
     }
 
+    /// What this node knows about who leads.
+    ///
+    /// Crates that earlier releases have emitted lack this method, so the default parses the
+    /// [summary](Self::summary).
+    fn leadership(&self) -> Leadership<Self::Node> {
+        let summary = self.summary();
+        Leadership {
+            is_leader: field(&summary, "role").map(|role| role == "Leader"),
+            term: field(&summary, "term").and_then(|term| term.parse().ok()),
+            leader: some_node(&summary, "leader").and_then(|name| named(name).ok()),
+            joining: some_node(&summary, "joining").and_then(|name| named(name).ok()),
+        }
+    }
+
+    /// Whether a fault means that the leader lacks entries which this node knows to be committed.
+    ///
+    /// Crates that earlier releases have emitted lack this method, so the default matches their assertion.
+    fn is_loss_of_entries(fault: &Fault) -> bool {
+        const RELEASED_WORDING: &str = "the leader lacks writes that this node knows to be committed";
+        matches!(fault.kind, FaultKind::Assert(reason) if reason.starts_with(RELEASED_WORDING))
+    }
+
     /// Whether this node relies on what another one has stored or promised. If no node does, the other may come back without its data.
     fn relies_on(&self, _node: Self::Node) -> bool {
         true
@@ -314,6 +338,12 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
         None
     }
 
+    /// The durable fields that are neither in the replicated log nor among the [promises](Self::promises).
+    /// No other node can repair a write that changes one of them.
+    fn extra_promises(&self) -> Vec<Promise> {
+        Vec::new()
+    }
+
     /// The state with which a node of a restored cluster begins, if all of them can begin with the replicated log of this one.
     fn copy_for(&self, _node: Self::Node) -> Option<Self> {
         None
@@ -322,6 +352,42 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
     /// The file and line of the `.verdi` source from which the code at a location was emitted, such as `locks.verdi:29`.
     fn source_of(_location: &std::panic::Location<'_>) -> Option<&'static str> {
         None
+    }
+}
+
+/// What a node knows about who leads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Leadership<N> {
+    /// Whether the node leads; `None` in a system without roles. A deposed leader may not know it yet.
+    pub is_leader: Option<bool>,
+    /// The current term; `None` in a system without terms.
+    pub term: Option<i64>,
+    /// The leader that the node follows.
+    pub leader: Option<N>,
+    /// The node that this leader is about to add to the members.
+    pub joining: Option<N>,
+}
+
+/// A copy of a durable field of any type, to compare with a later value of the field.
+#[derive(Debug)]
+pub struct Promise {
+    value: Box<dyn Any + Send + Sync>,
+    equals: fn(&Promise, &Promise) -> bool,
+}
+
+impl Promise {
+    /// Copies the value of a field.
+    pub fn of<T: Data>(value: &T) -> Self {
+        Self {
+            value: Box::new(value.clone()),
+            equals: |one, other| one.value.downcast_ref::<T>() == other.value.downcast_ref::<T>(),
+        }
+    }
+}
+
+impl PartialEq for Promise {
+    fn eq(&self, other: &Self) -> bool {
+        (self.equals)(self, other)
     }
 }
 

@@ -8,7 +8,7 @@ pub(crate) const CHANGING: &str = "members_change";
 /// How [`Status::waits_for`] begins if the node has entries that the others have lost.
 pub(crate) const WITNESS: &str = "It talks to nobody";
 
-/// The condition of a node.
+/// The condition of a node. Programs of different releases exchange it, so its readers parse printed values.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Status {
     /// Why the node does not take part; empty if it does.

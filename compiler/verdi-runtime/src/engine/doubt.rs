@@ -9,7 +9,7 @@ use super::{Action, Engine, all};
 use crate::disk::Disk;
 use crate::journal::JournalError;
 use crate::journal::doubt::{self, Reach};
-use crate::process::{Identity, Process};
+use crate::process::{Identity, Process, Promise};
 use std::time::Duration;
 
 /// How long a leader tries to repair a log before it steps down.
@@ -32,7 +32,15 @@ pub(super) struct Doubt<D> {
     stored: Reach,
     writing: Reach,
     /// The promises and the members as of the last batch.
-    promised: Option<([i64; 3], Vec<bool>)>,
+    promised: Option<Promised>,
+}
+
+/// The state that no other node can repair.
+#[derive(PartialEq)]
+struct Promised {
+    promises: [i64; 3],
+    extra: Vec<Promise>,
+    members: Vec<bool>,
 }
 
 impl<D: Disk> Doubt<D> {
@@ -70,7 +78,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         self.doubt.writing = reach(process);
         let members: Vec<bool> = all::<P>().map(|node| process.is_member(node)).collect();
         let is_alone = members.iter().filter(|is_member| **is_member).count() < 2;
-        let promised = Some((process.promises()?, members));
+        let promised =
+            Some(Promised { promises: process.promises()?, extra: process.extra_promises(), members });
         let is_repairable = self.doubt.promised == promised && !is_alone;
         self.doubt.promised = promised;
         is_repairable.then_some(self.doubt.writing)

@@ -7,7 +7,7 @@ use crate::disk::Disk;
 use crate::folders::{Meeting, Standing};
 use crate::node::Event;
 use crate::process::{Identity, Process, named};
-use crate::status::{WITNESS, field, some_node};
+use crate::status::WITNESS;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -126,7 +126,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     }
 
     pub(super) fn term(&self) -> Option<i64> {
-        field(&self.node.process().summary(), "term")?.parse().ok()
+        self.node.process().leadership().term
     }
 
     /// The current term, if the last entry here is of it. Such a term has had a leader.
@@ -450,7 +450,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         let is_needed = (self.folders.joins().is_some() || !process.relies_on(me))
             && present().any(|other| other.relies_on.iter().any(|name| name == me.name()))
             && !present().any(|other| other.leads)
-            && some_node(&process.summary(), "leader").is_some();
+            && process.leadership().leader.is_some();
         self.needed_since = self.needed_since.or(Some(now)).filter(|_| is_needed);
         if self.needed_since.take_if(|since| *since + LOYALTY < now).is_some() {
             self.happen(Event::Reboot, now);

@@ -3,7 +3,7 @@
 use super::{Action, Engine, all};
 use crate::disk::Disk;
 use crate::process::{Identity, Process};
-use crate::status::{CHANGING, Status, field, some_node};
+use crate::status::{CHANGING, Status};
 use std::time::Duration;
 
 /// The interval at which changes of a node's condition are looked for.
@@ -65,12 +65,12 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
 
     /// Whether the node decides on changes. In a system without roles, each does.
     pub(super) fn leads(&self) -> bool {
-        !self.is_new && field(&self.node.process().summary(), "role").is_none_or(|role| role == "Leader")
+        !self.is_new && self.node.process().leadership().is_leader.unwrap_or(true)
     }
 
     /// See [`Status::catching_up`].
     pub(super) fn catching_up(&self) -> Option<P::Node> {
-        crate::process::named(some_node(&self.node.process().summary(), "joining")?).ok()
+        self.node.process().leadership().joining
     }
 
     /// Logs elections, changes of members, and why the node does not take part.
@@ -82,11 +82,11 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             (self.node.me(), if now < REPORTED_AFTER { String::new() } else { self.waits_for() });
         let mut condition = Condition { waits_for, ..Condition::default() };
         if self.has_members() && !self.is_new {
-            let state = self.node.process().summary();
-            let term = field(&state, "term").unwrap_or("?");
-            condition.role = match (field(&state, "role"), some_node(&state, "leader")) {
+            let leadership = self.node.process().leadership();
+            let term = leadership.term.map_or_else(|| "?".to_owned(), |term| term.to_string());
+            condition.role = match (leadership.is_leader, leadership.leader) {
                 (None, _) => String::new(),
-                (Some("Leader"), _) => format!("{me} leads in term {term}"),
+                (Some(true), _) => format!("{me} leads in term {term}"),
                 (_, Some(leader)) => format!("{me} follows {leader} in term {term}"),
                 _ => {
                     condition.leaderless = self.reported.0.leaderless.or(Some(now));

@@ -1,6 +1,6 @@
 use super::*;
 use crate::disk::Simulated;
-use crate::process::{Effects, Handled, LogEnd};
+use crate::process::{Effects, Handled, Leadership, LogEnd, Promise};
 use crate::testing::{Resend, Server};
 
 /// What a replica knows of its log. A message replaces it. The program counts all nodes as members at first.
@@ -74,6 +74,14 @@ impl Process for Replica {
 
     fn replicated_log(&self) -> Option<LogEnd> {
         Some(LogEnd { term: 1, index: 9, commit: self.commit })
+    }
+
+    fn promises(&self) -> Option<[i64; 3]> {
+        Some([1, 0, 0])
+    }
+
+    fn extra_promises(&self) -> Vec<Promise> {
+        vec![Promise::of(&self.added_at)]
     }
 
     fn last_change(&self, after: i64) -> Option<(i64, bool)> {
@@ -261,4 +269,33 @@ fn a_node_stops_if_its_term_has_a_second_leader_and_then_talks_to_nobody() {
         assert_eq!(engine.talks_to(Server(0)), !stops, "term {term}");
         assert_eq!(engine.unready().is_some_and(|reason| reason.contains(LOST)), stops, "term {term}");
     }
+}
+
+#[test]
+fn a_write_that_changes_an_extra_promise_is_not_repairable() {
+    let mut joiner = Joiner::new();
+    joiner.learn(Some(4), 3);
+    joiner.0.begin_writing();
+
+    joiner.learn(Some(4), 4);
+    assert!(joiner.0.begin_writing().is_some());
+
+    joiner.learn(Some(5), 4);
+    assert!(joiner.0.begin_writing().is_none());
+    assert!(joiner.0.begin_writing().is_some());
+}
+
+#[test]
+fn the_leadership_of_an_earlier_crate_is_read_from_its_summary() {
+    let follower = Replica { follows: true, ..Replica::default() };
+    let expected = Leadership { is_leader: None, term: Some(1), leader: Some(Server(0)), joining: None };
+    assert_eq!(follower.leadership(), expected);
+    assert_eq!(Replica::default().leadership().leader, None);
+}
+
+#[test]
+fn a_loss_in_an_earlier_crate_is_recognized_by_its_wording() {
+    let released = "the leader lacks writes that this node knows to be committed: other nodes have lost data";
+    assert!(Replica::is_loss_of_entries(&FaultKind::Assert(released).here()));
+    assert!(!Replica::is_loss_of_entries(&FaultKind::Assert("a term has one leader").here()));
 }
