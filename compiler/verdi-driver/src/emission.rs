@@ -1,10 +1,12 @@
 //! `verdic emit`: a system as a Rust crate.
 
 mod faults;
+mod raft_copies;
 mod regressions;
 pub mod script;
 
 pub use faults::{check_with_faults, unchecked_faults};
+pub use raft_copies::unrecognized_raft;
 pub use regressions::{Regression, regressions};
 
 use crate::options::quote;

@@ -1,16 +1,17 @@
 use crate::Emitter;
 use verdi_core::Value;
 use verdi_hir::hir::SystemId;
+use verdi_hir::known;
 
 /// Parameters of the library's `raft` with values that suit checks, but no deployed system.
 const UNSUITABLE: [(&str, Value, &str); 2] = [
     (
-        "pre_vote",
+        known::raft::PRE_VOTE,
         Value::Bool(false),
         "`pre_vote` is off: a node that was cut off costs the others their leader when it comes back. Write `pre_vote: true`",
     ),
     (
-        "snapshot_every",
+        known::raft::SNAPSHOT_EVERY,
         Value::Int(0),
         "`snapshot_every` is 0: the log of each node grows forever. Write `snapshot_every: 20_000`",
     ),
@@ -18,13 +19,10 @@ const UNSUITABLE: [(&str, Value, &str); 2] = [
 
 /// Transformers of the library that assume that no node ever stops: what a restart does to them, and the one to use instead.
 const FORGETFUL: [(&str, &str, &str); 3] = [
-    ("reliable", "messages are then lost, or dropped as duplicates", "reliable_durable"),
-    ("seq_num", "messages are then dropped as duplicates, or delivered twice", "reliable_durable"),
-    ("primary_backup", "the state of the machine is then lost", "primary_backup_durable"),
+    (known::RELIABLE, "messages are then lost, or dropped as duplicates", known::RELIABLE_DURABLE),
+    (known::SEQ_NUM, "messages are then dropped as duplicates, or delivered twice", known::RELIABLE_DURABLE),
+    (known::PRIMARY_BACKUP, "the state of the machine is then lost", known::PRIMARY_BACKUP_DURABLE),
 ];
-
-/// The file of the library's models of services.
-const SERVICES: &str = "stdlib/services.verdi";
 
 impl Emitter<'_> {
     /// What an operator should know about the transformers of a system, their parameters, its services and its waits.
@@ -53,7 +51,7 @@ impl Emitter<'_> {
         let mut notes = Vec::new();
         for (id, kind) in members.kinds.iter() {
             let mut calls = members.calls.iter().filter(|call| call.kind == id);
-            if calls.any(|call| self.source.files.name(call.span.file).ends_with(SERVICES)) {
+            if calls.any(|call| self.source.files.name(call.span.file).ends_with(known::services::FILE)) {
                 notes.push(format!(
                     "`{}` is only a model of a service: the crate runs that model, and connects to no real one",
                     kind.name

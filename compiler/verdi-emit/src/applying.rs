@@ -6,6 +6,7 @@ use crate::names::labels;
 use crate::signature::Signature;
 use verdi_hir::Replicated;
 use verdi_hir::hir::{FnDef, FnId, MachineOp, SystemId, TIMEOUT, Ty};
+use verdi_hir::known;
 
 impl Emitter<'_> {
     /// The signature of what a call of a function calls. For `S.apply` of the outermost machine, which only nodes call, this is the function
@@ -27,7 +28,7 @@ impl Emitter<'_> {
     /// Whether an input can make a machine fault. The faults in the code of the library's `sessions` cannot happen. Nothing is known of the
     /// user's code, nor of an earlier program, whose inputs may still be in a log.
     fn may_fault(&self, mut machine: SystemId) -> bool {
-        while let Some(("sessions", subject)) = self.library_transformer(machine) {
+        while let Some((known::SESSIONS, subject)) = self.library_transformer(machine) {
             machine = subject;
         }
         let faults = |(id, signature): (&FnId, &Signature)| {

@@ -1,90 +1,81 @@
-//! The methods that show the runtime a replicated log. A kind has one if it has the fields that the library's `raft` keeps it in.
+//! The methods that show the runtime the state of `raft`. [`Replica`] matches the declarations that they use.
 
 use crate::Emitter;
 use crate::data::Shape;
 use crate::external::fill;
-use crate::members::fields;
-use crate::system::is_node;
+use crate::members::{field_names, fields};
 use verdi_core::Durability;
-use verdi_hir::hir::{CtorRef, Kind, Ty, Variant};
+use verdi_hir::hir::{CtorRef, Field, Kind};
+use verdi_hir::known::raft::Replica;
 
-impl<'a> Emitter<'a> {
+impl Emitter<'_> {
     /// The methods, if all nodes are of one kind with a replicated log.
-    pub(crate) fn replicated_log(&mut self) -> String {
-        let kinds: Vec<_> = self.system.members.kinds.iter().collect();
-        let [(id, kind)] = kinds[..] else { return String::new() };
-        let Some(ctor) = self.command(kind) else { return String::new() };
-        let Shape::Variant(command, _) = self.shape(ctor) else { return String::new() };
-        let changes = match self.change_of_members(ctor).map(|ctor| self.shape(ctor)) {
-            Some(Shape::Variant(members, _)) => fill(CHANGES, &[("members", &members)]),
-            _ => String::new(),
-        };
-        let elections = if self.elects(kind) { ELECTIONS } else { "" };
-        fill(
-            &[TEXT, &changes, elections].concat(),
-            &[("command", &command), ("kind", &self.names.kinds[&id].ty)],
-        )
+    pub(crate) fn replicated_log(&mut self) -> Option<String> {
+        let system = self.system;
+        let replica = Replica::find(self.program, &system.members)?;
+        let command = self.variant_path(replica.log().ok()?)?;
+        let (id, kind) = system.members.kinds.iter().next()?;
+
+        let mut text = fill(TEXT, &[("command", command.as_str())]);
+        if let Some(members) = replica.change_of_members().ok().and_then(|ctor| self.variant_path(ctor)) {
+            text.push_str(&fill(CHANGES, &[("members", members.as_str())]));
+        }
+        if let Ok(extra) = replica.elections() {
+            text.push_str(ELECTIONS);
+            text.push_str(&self.extra_promises(kind, &extra));
+        }
+        text.extend(self.leadership(kind, &replica));
+        let mut text = fill(&text, &[("kind", self.names.kinds[&id].ty.as_str())]);
+
+        // The reason comes last, because the user's words may look like a placeholder.
+        if let Ok(reason) = replica.loss_assertion() {
+            text.push_str(&fill(LOSS, &[("reason", format!("{reason:?}").as_str())]));
+        }
+        Some(text)
     }
 
-    /// Whether a kind has what [`ELECTIONS`] and the runtime use, and no other durable state besides its log.
-    fn elects(&self, kind: &Kind) -> bool {
-        let members = &self.system.members;
-        let durable = fields(kind, Durability::Durable);
-        let has = |name: &str, ty: Ty| durable.iter().any(|field| field.name == name && field.ty == ty);
-        let position = durable.iter().find(|field| field.name == "base").map(|field| &field.ty);
-        let asks = |message: &Variant| message.name == "RequestVote" && field(message, "last") == position;
-        durable.len() == 6
-            && has("term", Ty::Int)
-            && has("voted", Ty::Bool)
-            && members.messages.iter().any(asks)
-            && members.timers.iter().any(|timer| timer.name == "election")
+    /// The method for the durable fields that a copy of `raft` has added, if there are any.
+    fn extra_promises(&self, kind: &Kind, extra: &[&Field]) -> String {
+        if extra.is_empty() {
+            return String::new();
+        }
+        let promises: Vec<String> = extra
+            .iter()
+            .map(|field| format!("verdi_runtime::process::Promise::of(&{})", place(kind, field)))
+            .collect();
+        let vec = self.names.prelude("std::vec::Vec");
+        fill(EXTRA_PROMISES, &[("vec", vec), ("promises", promises.join(", ").as_str())])
     }
 
-    /// The constructor beside that for requests whose entries change the members, if there is one.
-    fn change_of_members(&self, command: CtorRef) -> Option<CtorRef> {
-        let CtorRef::Data(item, _) = command else { return None };
-        let (at, members) =
-            (0..).zip(&self.program.types[item].ctors).find(|(_, item)| item.name == "Members")?;
-        matches!(field(members, "replicas")?, Ty::Set(node) if is_node(node))
-            .then_some(CtorRef::Data(item, at))
+    /// The method that says who leads.
+    fn leadership(&mut self, kind: &Kind, replica: &Replica<'_>) -> Option<String> {
+        let found = replica.leadership().ok()?;
+        let leading = self.variant_path(found.leading)?;
+        Some(fill(
+            LEADERSHIP,
+            &[
+                ("role", place(kind, found.role).as_str()),
+                ("leading", leading.as_str()),
+                ("term", place(kind, found.term).as_str()),
+                ("leader", place(kind, found.leader).as_str()),
+                ("joining", place(kind, found.joining).as_str()),
+            ],
+        ))
     }
 
-    /// The constructor for a request in the log of a kind. `None` if anything is missing that [`TEXT`] uses.
-    fn command(&self, kind: &'a Kind) -> Option<CtorRef> {
-        let state = |durability, name: &str| {
-            fields(kind, durability).into_iter().find(|field| field.name == name).map(|field| &field.ty)
-        };
-        let durable = |name| state(Durability::Durable, name);
-        let (Ty::List(entry), base) = (durable("log")?, durable("base")?) else { return None };
-        let Ty::Map(by, session) = self.part(durable("snapshot")?, "sessions")? else { return None };
-        let Ty::Map(answered, _) = self.part(session, "answers")? else { return None };
-        let Ty::Data(item, _) = self.part(entry, "item")? else { return None };
-        let mut items = (0..).zip(&self.program.types[*item].ctors);
-        let (at, command) = items.find(|(_, item)| item.name == "Command")?;
-        let numbers = [
-            state(Durability::Volatile, "commit")?,
-            durable("reserved")?,
-            self.part(base, "index")?,
-            self.part(base, "term")?,
-            self.part(entry, "term")?,
-            self.part(session, "low")?,
-            answered,
-            field(command, "number")?,
-        ];
-        let fits = numbers.iter().all(|ty| **ty == Ty::Int) && is_node(by) && is_node(field(command, "by")?);
-        fits.then_some(CtorRef::Data(*item, at))
-    }
-
-    /// The type of a field of a record.
-    fn part(&self, record: &Ty, name: &str) -> Option<&'a Ty> {
-        let Ty::Data(id, _) = record else { return None };
-        let [only] = self.program.types[*id].ctors.as_slice() else { return None };
-        field(only, name)
+    /// The path of a constructor, if it is the variant of an enum.
+    fn variant_path(&mut self, ctor: CtorRef) -> Option<String> {
+        let Shape::Variant(path, _) = self.shape(ctor) else { return None };
+        Some(path)
     }
 }
 
-fn field<'a>(of: &'a Variant, name: &str) -> Option<&'a Ty> {
-    of.fields.iter().find_map(|(label, ty)| (label == name).then_some(ty))
+/// The expression for a field of the variable `node`.
+fn place(kind: &Kind, field: &Field) -> String {
+    let owner = if field.durability == Durability::Durable { "node.durable" } else { "node" };
+    let siblings = fields(kind, field.durability);
+    let index = siblings.iter().take_while(|sibling| sibling.name != field.name).count();
+    format!("{owner}.{}", field_names(&siblings)[index])
 }
 
 const TEXT: &str = "
@@ -139,5 +130,30 @@ fn promises(&self) -> Option<[i64; 3]> {
 fn candidacy(message: &Message) -> Option<(i64, i64)> {
     let Message::RequestVote { last, .. } = message else { return None };
     Some((last.term, last.index))
+}
+";
+
+const EXTRA_PROMISES: &str = "
+fn extra_promises(&self) -> <vec><verdi_runtime::process::Promise> {
+    let Self::<kind>(node) = self;
+    [<promises>].into()
+}
+";
+
+const LEADERSHIP: &str = "
+fn leadership(&self) -> verdi_runtime::process::Leadership<Node> {
+    let Self::<kind>(node) = self;
+    verdi_runtime::process::Leadership {
+        is_leader: Some(<role> == <leading>),
+        term: Some(<term>),
+        leader: <leader>,
+        joining: <joining>,
+    }
+}
+";
+
+const LOSS: &str = "
+fn is_loss_of_entries(fault: &Fault) -> bool {
+    fault.kind == verdi_runtime::FaultKind::Assert(<reason>)
 }
 ";

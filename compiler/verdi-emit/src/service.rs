@@ -4,10 +4,7 @@ use crate::Emitter;
 use crate::names::{input_patterns, variants};
 use std::fmt::Write;
 use verdi_hir::hir::{SystemId, Ty, Variant};
-
-/// The fields of the input that contains the others in a system with sessions. The library's `sessions` has such an input, an input
-/// `Register`, and outputs `Registered(client)` and `Expired`. Any system with all of these has sessions.
-const CARRIER_FIELDS: [&str; 4] = ["client", "number", "done", "input"];
+use verdi_hir::known::{self, sessions};
 
 const NO_SESSIONS: &str = "fn is_numbered(_command: &Input) -> bool { false }\n\nfn numbered(command: Input, _number: Number) -> Input { command }\n\nfn register() -> Option<Input> { None }\n\nfn told(_output: &Output) -> Option<Told> { None }\n";
 
@@ -17,18 +14,20 @@ impl Emitter<'_> {
         let has = |all: &[Variant], name: &str, fields: &[&str]| {
             all.iter().any(|one| one.name == name && one.fields.iter().map(|(label, _)| label).eq(fields))
         };
-        let has_sessions = has(&members.inputs, "Register", &[])
-            && has(&members.outputs, "Registered", &["client"])
-            && has(&members.outputs, "Expired", &[]);
+        // Any system with the inputs and outputs of the library's `sessions` has sessions.
+        let has_sessions = has(&members.inputs, sessions::REGISTER, &[])
+            && has(&members.outputs, sessions::REGISTERED, &sessions::REGISTERED_FIELDS)
+            && has(&members.outputs, sessions::EXPIRED, &[]);
         let is_carrier = |input: &&Variant| {
             has_sessions
-                && input.fields.iter().map(|(label, _)| label).eq(CARRIER_FIELDS.iter())
+                && input.fields.iter().map(|(label, _)| label).eq(sessions::REQUEST_FIELDS.iter())
                 && matches!(input.fields.last(), Some((_, Ty::Input)))
         };
         let carrier = members.inputs.iter().position(|input| is_carrier(&input));
         let mut commands = String::new();
         let is_own = |input: &&Variant| {
-            carrier.is_some_and(|at| members.inputs[at].name == input.name || input.name == "Register")
+            carrier
+                .is_some_and(|at| members.inputs[at].name == input.name || input.name == sessions::REGISTER)
         };
         for input in members.inputs.iter().filter(|input| !is_own(input)) {
             let doc = self.source.doc(input.span);
@@ -61,14 +60,14 @@ impl Emitter<'_> {
         let subject = |system: &SystemId| Some(self.program.systems[*system].transformed?.1);
         let mut layers = std::iter::successors(Some(self.applied.system), subject);
         let Some((_, machine)) =
-            layers.find_map(|it| self.library_transformer(it).filter(|(name, _)| *name == "sessions"))
+            layers.find_map(|it| self.library_transformer(it).filter(|(name, _)| *name == known::SESSIONS))
         else {
             return String::new();
         };
         // The inputs of a subject come first.
         let (inputs, own) = (&self.system.members.inputs, self.program.systems[machine].members.inputs.len());
         let names = variants(inputs);
-        let Some(request) = (own..inputs.len()).find(|at| inputs[*at].name == "Request") else {
+        let Some(request) = (own..inputs.len()).find(|at| inputs[*at].name == sessions::REQUEST) else {
             return String::new();
         };
         format!(

@@ -7,6 +7,7 @@ use crate::names::input_patterns;
 use std::fmt::Write;
 use verdi_core::Durability;
 use verdi_hir::hir::{Kind, Ty};
+use verdi_hir::known;
 
 impl Emitter<'_> {
     pub(crate) fn system_module(&mut self) -> String {
@@ -14,7 +15,7 @@ impl Emitter<'_> {
         let mut text = parameters.clone();
         text.push_str(&self.identity());
         text.push_str(&self.timer_type());
-        let methods = self.replicated_log() + &self.source_of();
+        let methods = self.replicated_log().unwrap_or_default() + &self.source_of();
         text.push_str(&self.member(&parameters, &methods));
         self.module(
             "system",
@@ -201,11 +202,10 @@ impl Emitter<'_> {
 
     /// The function that says which inputs never have an output.
     fn may_answer(&self) -> String {
-        // These transformers pass each input to their subject, and output only what it does.
         let mut members = &self.system.members;
         let mut layer = self.applied.system;
-        while let Some(("seq_num" | "reliable" | "reliable_durable", subject)) =
-            self.library_transformer(layer)
+        while let Some((name, subject)) = self.library_transformer(layer)
+            && known::TRANSPARENT.contains(&name)
         {
             members = &self.program.systems[subject].members;
             layer = subject;
@@ -269,7 +269,7 @@ impl Emitter<'_> {
             [(Durability::Volatile, "node"), (Durability::Durable, "node.durable")].iter().find_map(
                 |(durability, owner)| {
                     let fields = fields(kind, *durability);
-                    let at = fields.iter().position(|field| &*field.name == "members")?;
+                    let at = fields.iter().position(|field| field.name == known::raft::MEMBERS)?;
                     let place = format!("{owner}.{}", field_names(&fields).get(at)?);
                     match &fields[at].ty {
                         Ty::Set(node) if is_node(node) => Some(format!("{place}.contains(&other)")),

@@ -6,6 +6,7 @@ mod check;
 pub mod editor;
 mod elaborate;
 pub mod hir;
+pub mod known;
 pub mod lower;
 mod order;
 mod reads;

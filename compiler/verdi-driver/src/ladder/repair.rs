@@ -12,13 +12,14 @@ use crate::session::Overrides;
 use crate::trace::{Act, Trace};
 use verdi_core::Program;
 use verdi_hir::hir::declared_name;
+use verdi_hir::known;
 
 /// The transformers that are tried, the simplest first, each with the faults that it tolerates.
 const TRANSFORMERS: [(&str, &[NetworkFault]); 4] = [
-    ("seq_num", &[Duplicate]),
-    ("reliable", &[Drop, Duplicate]),
-    ("reliable_durable", &[Drop, Duplicate, Crash]),
-    ("primary_backup_durable", &[Crash]),
+    (known::SEQ_NUM, &[Duplicate]),
+    (known::RELIABLE, &[Drop, Duplicate]),
+    (known::RELIABLE_DURABLE, &[Drop, Duplicate, Crash]),
+    (known::PRIMARY_BACKUP_DURABLE, &[Crash]),
 ];
 
 /// How many steps a trial allows beyond three times those of a counterexample.

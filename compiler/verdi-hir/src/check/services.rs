@@ -4,6 +4,7 @@ use super::Checker;
 use super::instances::Instance;
 use super::waiting::fires_timers;
 use crate::hir::{Check, WaitFor};
+use crate::known::services::{BROKER, ORDERED, RECEIVE, REPEATS};
 use crate::waits;
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_syntax::ast;
@@ -30,10 +31,10 @@ impl<'a> Checker<'a> {
     /// Whether an instance is a broker of the library that may be unordered, and says nothing about `repeats`.
     fn is_broker_without_repeats(&self, instance: &Instance<'a>) -> bool {
         let node = &self.program.systems[instance.node];
-        let is_broker = node.name == "Broker" && self.program.library_files.contains(&node.span.file);
-        let ordered = self.written_argument(instance, "ordered");
+        let is_broker = node.name == BROKER && self.program.library_files.contains(&node.span.file);
+        let ordered = self.written_argument(instance, ORDERED);
         let is_ordered = ordered.is_some_and(|it| matches!(it.value.kind, ast::ExprKind::Bool(true)));
-        is_broker && !is_ordered && self.written_argument(instance, "repeats").is_none()
+        is_broker && !is_ordered && self.written_argument(instance, REPEATS).is_none()
     }
 
     /// The argument that an instance has for a parameter, by its label or its position.
@@ -51,7 +52,7 @@ impl<'a> Checker<'a> {
         let Some(written) = systems[broker.system].written.as_deref() else { return false };
         let is_receive = |call: u32| {
             let call = written.members.calls.get(call as usize);
-            call.is_some_and(|it| it.kind == broker.kind && it.request.name == "Receive")
+            call.is_some_and(|it| it.kind == broker.kind && it.request.name == RECEIVE)
         };
         let mut layers = std::iter::successors(Some(system), |it| Some(systems[*it].transformed?.1));
         layers.any(|it| it == broker.system)

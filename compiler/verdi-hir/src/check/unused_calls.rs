@@ -5,11 +5,8 @@
 
 use super::Checker;
 use crate::hir::{Expr, ExprKind, Members, SystemId, Wait, WaitFor};
+use crate::known::services::FIXED_CALLS;
 use crate::visit::VisitorMut;
-
-/// How many calls of each node, from its first, every instance has.
-const FIXED_CALLS: [(&str, usize); 5] =
-    [("ObjectStore", 4), ("Cache", 7), ("Broker", 3), ("Database", 16), ("Watched", 6)];
 
 impl Checker<'_> {
     /// Removes the calls that a system does not need. Nothing but its waits may refer to a call yet.

@@ -1,0 +1,63 @@
+//! What the compiler expects of the library. Code that treats a declaration of `stdlib/` specially takes its
+//! name from here.
+//!
+//! Transformers and services are known by name, and only if a file of the library declares them. [`raft`] and
+//! [`sessions`] are also recognized by their declarations, so that users can deploy changed copies.
+
+pub mod raft;
+
+/// The transformer that drops duplicated messages.
+pub const SEQ_NUM: &str = "seq_num";
+/// The transformer that resends lost messages.
+pub const RELIABLE: &str = "reliable";
+/// The variant of [`RELIABLE`] that survives crashes.
+pub const RELIABLE_DURABLE: &str = "reliable_durable";
+/// The transformer that runs a machine on a primary and a backup.
+pub const PRIMARY_BACKUP: &str = "primary_backup";
+/// The variant of [`PRIMARY_BACKUP`] that survives crashes.
+pub const PRIMARY_BACKUP_DURABLE: &str = "primary_backup_durable";
+/// The transformer that applies each request of a client once.
+pub const SESSIONS: &str = "sessions";
+
+/// The transformers that pass each input to their subject, and output only what the subject does.
+pub const TRANSPARENT: [&str; 3] = [SEQ_NUM, RELIABLE, RELIABLE_DURABLE];
+
+/// The inputs and outputs of the transformer `sessions`.
+pub mod sessions {
+    /// The input that opens a session.
+    pub const REGISTER: &str = "Register";
+    /// The input that carries an input of the machine.
+    pub const REQUEST: &str = "Request";
+    /// The fields of [`REQUEST`].
+    pub const REQUEST_FIELDS: [&str; 4] = ["client", "number", "done", "input"];
+    /// The answer to [`REGISTER`].
+    pub const REGISTERED: &str = "Registered";
+    /// The fields of [`REGISTERED`].
+    pub const REGISTERED_FIELDS: [&str; 1] = ["client"];
+    /// The answer to a request whose session has ended.
+    pub const EXPIRED: &str = "Expired";
+}
+
+/// The declarations of `std.services`.
+pub mod services {
+    /// The end of the name of the module's file.
+    pub const FILE: &str = "stdlib/services.verdi";
+
+    /// How many calls of each node, from its first, every instance has.
+    pub const FIXED_CALLS: [(&str, usize); 5] =
+        [("ObjectStore", 4), ("Cache", 7), (BROKER, 3), ("Database", 16), ("Watched", 6)];
+
+    /// The node that models a message broker.
+    pub const BROKER: &str = "Broker";
+    /// The broker's call that delivers a message.
+    pub const RECEIVE: &str = "Receive";
+    /// The broker's parameter that keeps messages in order.
+    pub const ORDERED: &str = "ordered";
+    /// The broker's parameter that lets it repeat messages at any time.
+    pub const REPEATS: &str = "repeats";
+
+    /// The constructor of the handle of a database's transaction.
+    pub const TRANSACTION: &str = "Transaction";
+    /// The fields of [`TRANSACTION`].
+    pub const TRANSACTION_FIELDS: [&str; 2] = ["client", "connection"];
+}
