@@ -43,11 +43,20 @@ pub struct Fix {
     pub text: String,
 }
 
+/// One of several mistakes that share a [`Code`], for callers that treat it differently. No report shows it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Cause {
+    /// A history records an answer that is none of the machine's outputs.
+    ForeignOutput,
+}
+
 /// An error, warning or note about the source.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnostic {
     /// The stable code. `verdic explain` prints its explanation.
     pub code: Code,
+    /// The mistake, if a caller needs to know more than the code.
+    pub cause: Option<Cause>,
     /// The severity.
     pub severity: Severity,
     /// One sentence in lower case, without a full stop.
@@ -76,6 +85,7 @@ impl Diagnostic {
     fn new(severity: Severity, code: Code, span: Span, message: impl Into<String>) -> Self {
         Self {
             code,
+            cause: None,
             severity,
             message: readable(message.into()),
             primary: Label { span, text: String::new() },

@@ -199,7 +199,8 @@ pub(crate) fn row(session: &Session, result: &SearchResult, id: PropertyId, laye
         matches!(verdict, Verdict::Exhaustive | Verdict::Bounded | Verdict::Sampled | Verdict::Unreached);
     if let Some(standstill) = result.standstill.as_ref().filter(|_| found_nothing) {
         let (reason, trace) = (Some(standstill.reason()), standstill.trace(machine, layer));
-        return Row { reason, trace, ..Row::new(property, Verdict::Inconclusive, false) };
+        let time_stops = matches!(standstill, time::standstill::Standstill::After(_));
+        return Row { reason, time_stops, trace, ..Row::new(property, Verdict::Inconclusive, false) };
     }
     let doubt = result.forgetful.as_ref().and_then(|forgetful| time::doubt(forgetful.program(), outcome));
     let reason = doubt.filter(|_| verdict == Verdict::Inconclusive).or(reason);

@@ -77,6 +77,8 @@ pub struct Row {
     pub expected: bool,
     /// Why the property is undecided, or what the verdict is based on.
     pub reason: Option<String>,
+    /// Whether the property is undecided because time stops forever in some run.
+    pub time_stops: bool,
     /// The run that shows the verdict.
     pub trace: Option<Trace>,
     /// The declaration of the property, or the clause of the check that claims it.
@@ -93,6 +95,7 @@ impl Row {
             verdict,
             expected: verdict.is_pass(),
             reason: None,
+            time_stops: false,
             trace: None,
             span: check.span,
         }
@@ -107,6 +110,7 @@ impl Row {
             verdict,
             expected,
             reason: None,
+            time_stops: false,
             trace: None,
             span: property.span,
         }

@@ -224,6 +224,7 @@ impl Judge<'_, '_, '_> {
             verdict,
             expected: verdict == Verdict::Agrees,
             reason: Some(reason),
+            time_stops: false,
             trace,
             span: self.report.span,
         };

@@ -14,7 +14,7 @@ use crate::network::{ExchangeId, Network, Restart, Seen};
 use crate::options::DriveOptions;
 use crate::rules::{NodeId, Rules};
 use crate::tally::Tally;
-use crate::term::{Cell, Term};
+use crate::term::{Cell, Term, is_optional_string};
 use crate::watch::{Halt, Sides};
 use belief::{Belief, Explanation};
 use std::collections::BTreeSet;
@@ -253,7 +253,7 @@ impl<'r, 'a, 'w> Run<'r, 'a, 'w> {
         };
         let shown = |belief: &Belief| show(program, info.ty, value(belief));
         // A query may also write the value as the language does, unless that could be the text of a string.
-        let is_literal = program.ty_name(info.ty) != "Option<string>";
+        let is_literal = !is_optional_string(program, info.ty);
         let is_real = |belief: &Belief| {
             Term::of(program, info.ty, value(belief)).is_result(cells)
                 || is_literal && cells == [Some(shown(belief))]

@@ -3,6 +3,7 @@
 use smol_str::SmolStr;
 use std::fmt::{self, Display, Formatter};
 use verdi_core::{Micros, Program, Ty, TyId, Value, is_hidden, show};
+use verdi_hir::known::services::{TRANSACTION, TRANSACTION_FIELDS};
 
 /// A value that needs no program to be compared or shown. It has nothing that the compiler has added.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -61,8 +62,8 @@ impl Term {
                     name: ctor.shown_name().into(),
                     fields,
                     is_record: ctors.len() == 1,
-                    is_handle: ctor.name == "Transaction"
-                        && ctor.fields.iter().map(|(label, _)| label).eq(&["client", "connection"]),
+                    is_handle: ctor.name == TRANSACTION
+                        && ctor.fields.iter().map(|(label, _)| label).eq(&TRANSACTION_FIELDS),
                 })
             }
             _ => Self::Word(show(program, ty, value)),
@@ -213,6 +214,14 @@ impl Display for Term {
             Self::Data(data) => write!(f, "{}({})", data.name, list(&data.fields)),
         }
     }
+}
+
+/// Whether a type is `Option<string>`.
+pub(crate) fn is_optional_string(program: &Program, ty: TyId) -> bool {
+    let Some((_, data)) = program.types.as_data(ty) else { return false };
+    let [none, some] = data.ctors.as_slice() else { return false };
+    let has_string = some.fields.iter().any(|(_, field)| matches!(program.types.get(*field), Ty::Str));
+    none.name == "None" && some.name == "Some" && has_string
 }
 
 #[cfg(test)]

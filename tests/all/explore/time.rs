@@ -105,7 +105,7 @@ fn compare_with_absolute_times(seed: u64, text: &str, program: Program) -> End {
             Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_) => None,
         };
         let row = rows.iter().find(|row| row.property == property.name).expect("each property has a row");
-        let trace = row.trace.as_ref().filter(|_| !compare::time_stops(row));
+        let trace = row.trace.as_ref().filter(|_| !row.time_stops);
         let found = trace.map(|trace| trace.steps.len() - 1);
         assert_eq!(found.filter(is_within), expected.filter(is_within), "seed {seed}: {}", property.name);
     }

@@ -113,13 +113,14 @@ fn differences(findings: &Findings, report: &CheckReport) -> Vec<String> {
         if row.is_some_and(is_stronger) && holds(&findings.verdict(answer)) {
             continue;
         }
-        if row.is_some_and(time_stops) && answer.found.is_none() {
+        // The interpreter does not look for runs in which time stops.
+        if row.is_some_and(|row| row.time_stops) && answer.found.is_none() {
             continue;
         }
         differ(&answer.name, findings.verdict(answer), row.map_or("nothing".to_owned(), shown));
     }
     let fault = report.rows.iter().find(|row| row.property == "no_fault" && row.trace.is_some());
-    let steps: BTreeSet<usize> = fault.filter(|row| !time_stops(row)).map(steps_of).into_iter().collect();
+    let steps: BTreeSet<usize> = fault.filter(|row| !row.time_stops).map(steps_of).into_iter().collect();
     // A search that ends early may not have reached a fault.
     let missed = steps.is_empty() && !findings.faults.is_empty() && report.options.count_all;
     if !steps.is_subset(&findings.faults) || missed {
@@ -141,11 +142,6 @@ fn differences(findings: &Findings, report: &CheckReport) -> Vec<String> {
     held_back.retain(|limit| limit != "depth" || !findings.has_waits || limits.contains(limit));
     differ("what is held back", format!("{held_back:?}"), format!("{limits:?}"));
     found
-}
-
-/// Whether nothing was found for a row, but time stops in some run. The interpreter does not look for such runs.
-pub fn time_stops(row: &Row) -> bool {
-    row.reason.as_deref() == Some("time stops forever in some runs")
 }
 
 /// Whether a row is about a property with this name. If several layers have one, the row has a prefix.

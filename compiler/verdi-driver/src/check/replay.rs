@@ -285,6 +285,7 @@ fn nothing_fails(machine: &Machine, run: &Run, is_infinite: bool, layer: Layer) 
         verdict: Verdict::Sampled,
         expected: true,
         reason: None,
+        time_stops: false,
         trace: Some(trace),
         span: Span::default(),
     }

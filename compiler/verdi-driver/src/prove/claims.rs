@@ -46,6 +46,7 @@ pub(crate) fn prove_claims(
     for row in report.rows.iter_mut().filter(|row| open(row)) {
         let properties = proof.iter().flat_map(|proof| &proof.properties);
         let found = properties.into_iter().find(|property| row.property == *property.name);
+        row.time_stops = false;
         if found.is_some_and(ProofRow::is_proved) {
             (row.verdict, row.expected, row.reason) = (Verdict::Proved, true, None);
         } else {

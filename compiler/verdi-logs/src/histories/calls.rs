@@ -16,7 +16,7 @@ use clap::ValueEnum;
 use losses::Losses;
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::{Program, Value};
-use verdi_diagnostics::{Diagnostic, Span, codes};
+use verdi_diagnostics::{Cause, Diagnostic, Span, codes};
 use verdi_machine::Meter;
 
 /// Reading ends after this number of errors.
@@ -297,11 +297,9 @@ impl<'a> CallBuilder<'a> {
         let (meaning, is_guess) = match (&open.entry.payload, self.fail) {
             _ if has_reason => (Fail::Nothing, false),
             (_, Some(Fail::Answer)) if !can_fail => {
-                return Err(self.wrong(
-                    "output",
-                    entry,
-                    format!("the machine never answers this with `{FAILED}`"),
-                ));
+                return Err(
+                    self.no_such_output(entry, format!("the machine never answers this with `{FAILED}`"))
+                );
             }
             (_, Some(meaning)) => (meaning, false),
             (Payload::Term { function, .. }, None) if can_fail => {
@@ -320,6 +318,12 @@ impl<'a> CallBuilder<'a> {
         Ok(())
     }
 
+    fn no_such_output(&self, entry: &Entry, label: String) -> Box<Diagnostic> {
+        let mut error = self.wrong("output", entry, label);
+        error.cause = Some(Cause::ForeignOutput);
+        error
+    }
+
     fn wrong(&self, what: &str, entry: &Entry, label: String) -> Box<Diagnostic> {
         let message = format!("the machine `{}` has no such {what}", self.program.name);
         Box::new(Diagnostic::error(codes::V0742, entry.span, message).label(label))
@@ -328,7 +332,7 @@ impl<'a> CallBuilder<'a> {
 
 /// Whether an error says that a recorded answer is none of the machine's outputs.
 pub fn is_foreign_output(error: &Diagnostic) -> bool {
-    error.code == codes::V0742 && error.message.ends_with("has no such output")
+    error.cause == Some(Cause::ForeignOutput)
 }
 
 /// Checks that an entry ends the operation that its process has begun.

@@ -16,7 +16,7 @@ impl CallBuilder<'_> {
         let (asked, value) = match (&open.entry.payload, &entry.payload) {
             (_, Payload::Json(Some(json))) if !open.is_drain => {
                 let output = self.json(self.program.special.output, json);
-                let output = output.map_err(|label| self.wrong("output", entry, label))?;
+                let output = output.map_err(|label| self.no_such_output(entry, label))?;
                 self.calls.all[call].answer = Answer::OneOf(vec![output]);
                 return Ok(());
             }
@@ -199,7 +199,7 @@ impl CallBuilder<'_> {
         }
         if fitting.is_empty() {
             let report =
-                self.wrong("output", entry, format!("{} does not fit into {}", term.show(), self.names(tag)));
+                self.no_such_output(entry, format!("{} does not fit into {}", term.show(), self.names(tag)));
             let note =
                 "the value of an `ok` is the field of the output, or the name of an output without fields";
             return Err(Box::new(report.note(note)));
@@ -218,11 +218,8 @@ impl CallBuilder<'_> {
     /// Replaces a `drain` with a `Dequeue` for each of its values, and a last one that finds nothing.
     fn drained(&mut self, call: usize, entry: &Entry, value: &Term) -> CallResult<()> {
         let Term::List(values) = value else {
-            return Err(self.wrong(
-                "output",
-                entry,
-                "the value of a `drain` is the list of what it has dequeued".into(),
-            ));
+            return Err(self
+                .no_such_output(entry, "the value of a `drain` is the list of what it has dequeued".into()));
         };
         let drain = self.calls.all[call].clone();
         let tag = drain.input.tag();
