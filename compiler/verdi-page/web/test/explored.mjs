@@ -9,7 +9,7 @@ import { pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
 
 export const root = new URL('../../../../', import.meta.url).pathname;
-export const verdic = process.env.VERDIC ?? join(root, 'target/checked/verdic');
+export const verdic = process.env.VERDIC ?? join(root, 'target/release/verdic');
 const executablePath =
   process.env.CHROMIUM ?? execFileSync('which', ['chromium'], { encoding: 'utf8' }).trim();
 

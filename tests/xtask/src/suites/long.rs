@@ -61,10 +61,10 @@ fn run_all_shards(runner: &mut Runner, release: &[Test], checked: &[Test]) -> Re
 }
 
 fn commands() -> Result<[Job; 3]> {
-    let instructions = "cargo run --release --package verdi-bench -- instructions";
+    let instructions = "cargo run --package verdi-bench -- instructions --verdic target/release/verdic";
     Ok([
         Job::shell("tests/semver", Vec::new()),
-        Job::shell("cargo test --release --workspace --bin verdi-bench", Vec::new()),
+        Job::shell("cargo test --release --workspace --exclude xtask --lib", Vec::new()),
         Job::shell(instructions, vec![Tool::named("valgrind")?]),
     ])
 }
