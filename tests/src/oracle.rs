@@ -11,8 +11,8 @@ mod watch;
 use std::collections::{BTreeSet, VecDeque};
 
 use verdi_core::{
-    ActsOn, Durability, Field, FieldId, Fire, FuncId, Kind, KindId, NodeId, Operand, PacketStore, Program,
-    PropertyKind, REPLIES, Rule, RuleAction, RuleId, Stmt, StmtKind, TICKETS, TyId, VarId, WAITS,
+    ActsOn, Durability, Field, FieldId, FieldRole, Fire, FuncId, Kind, KindId, NodeId, Operand, PacketStore,
+    Program, PropertyKind, Rule, RuleAction, RuleId, Stmt, StmtKind, TyId, VarId,
 };
 use verdi_machine::{Effect, Engine, Env, Fault};
 use verdi_values::Value;
@@ -208,7 +208,7 @@ fn waits(program: &Program, world: &World) -> usize {
         .values()
         .zip(&world.nodes)
         .flat_map(|(node, (fields, _))| program.kinds[node.kind].fields.values().zip(fields));
-    fields.filter(|(field, _)| field.name.ends_with(WAITS)).map(|(_, value)| value.as_map().len()).sum()
+    fields.filter(|(field, _)| field.role == FieldRole::Waits).map(|(_, value)| value.as_map().len()).sum()
 }
 
 /// The most handlers that an input and its requests start in a deadlock. They may call each other forever.
@@ -251,9 +251,9 @@ fn only_adds_wait(program: &Program, world: &World, after: &World) -> bool {
 fn declared(program: &Program, world: &World) -> World {
     let nodes = program.nodes.values().zip(world.nodes.clone()).map(|(node, (fields, mut timers))| {
         let fields = program.kinds[node.kind].fields.values().zip(fields);
-        let fields =
-            fields.filter(|(it, _)| ![WAITS, REPLIES, TICKETS].iter().any(|end| it.name.ends_with(end)));
-        timers.retain(|timer| !program.timers[*timer as usize].ends_waits);
+        let fields = fields
+            .filter(|(it, _)| !matches!(it.role, FieldRole::Waits | FieldRole::Replies | FieldRole::Tickets));
+        timers.retain(|timer| !program.timers[*timer as usize].ends_waits());
         (fields.map(|(_, value)| value).collect(), timers)
     });
     let (packets, remaining, trace, watch) = Default::default();

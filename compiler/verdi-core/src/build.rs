@@ -1,6 +1,7 @@
 //! Builders that write Core: for tests, and for code that generates code.
 
 use crate::*;
+use crate::{CtorRole, DataRole, FunctionRole};
 use cranelift_entity::{EntityRef, PrimaryMap};
 use smol_str::SmolStr;
 
@@ -70,7 +71,12 @@ impl SpecialTypes {
         let (bool, int) = (types.intern(Ty::Bool), types.intern(Ty::Int));
         let (node, caller) = (types.intern(Ty::Node), types.intern(Ty::Caller));
         let named = |types: &mut Types, name: &str, ctors: Vec<Ctor>| {
-            let id = types.add_data(Data { name: name.into(), style: DataStyle::Named, ctors });
+            let id = types.add_data(Data {
+                name: name.into(),
+                role: DataRole::Plain,
+                style: DataStyle::Named,
+                ctors,
+            });
             types.intern(Ty::Data(id))
         };
         let [message, input, output, timer] =
@@ -100,7 +106,8 @@ impl SpecialTypes {
 impl Ctor {
     /// A constructor with labelled fields.
     pub fn new(name: &str, fields: &[(&str, TyId)]) -> Self {
-        Self { name: name.into(), fields: fields.iter().map(|(label, ty)| ((*label).into(), *ty)).collect() }
+        let fields = fields.iter().map(|(label, ty)| ((*label).into(), *ty)).collect();
+        Self { name: name.into(), role: CtorRole::Plain, fields }
     }
 }
 
@@ -125,8 +132,16 @@ impl FunctionBuilder {
     ) -> Self {
         let locals = params.iter().map(|(name, ty)| Local { name: (*name).into(), ty: *ty }).collect();
         let body = Block::default();
-        let function =
-            Function { name: name.into(), span, context, params: params.len(), locals, result, body };
+        let function = Function {
+            name: name.into(),
+            role: FunctionRole::Plain,
+            span,
+            context,
+            params: params.len(),
+            locals,
+            result,
+            body,
+        };
         Self { function, blocks: vec![Vec::new()], labels: 0, span }
     }
 

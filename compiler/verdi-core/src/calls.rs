@@ -1,60 +1,23 @@
 //! What is left of calls and waits in Core, where they are ordinary messages, fields and handlers.
 
-use crate::{Ctor, Fairness, Fire, KindId, Program, RuleId, Rvalue, StmtKind, Ty, TyId, Value};
+use crate::{
+    Ctor, DataRole, Fairness, FieldRole, Fire, KindId, Program, RuleId, Rvalue, StmtKind, TimerRole, Ty,
+    TyId, Value, VarId,
+};
 use serde::{Deserialize, Serialize};
 
 /// Begins the names of the fields and types that the compiler adds. No source has such a name, and no report shows one.
 pub const HIDDEN: char = '#';
 
-/// The field of a node that holds its handlers that wait, by their tickets.
-pub const WAITS: &str = "#waits";
+/// The constructors of the type with [`DataRole::Fairness`]. A handler that declares its fairness begins by
+/// choosing the one value with that constructor and its own position. So the steps in which it runs differ
+/// from the other firings of their rule.
+pub const FAIRNESS: [Fairness; 3] = [Fairness::None, Fairness::Weak, Fairness::Strong];
 
-/// The field of a node that holds the calls that it has not answered yet: by the ticket of its own wait, the asker and the asker's ticket.
-pub const REPLIES: &str = "#replies";
-
-/// The field of a node that counts its waits, unless tickets are used again.
-pub const TICKETS: &str = "#tickets";
-
-/// The name of the type of tickets, and of its constructor.
-pub const TICKET: &str = "#Ticket";
-
-/// Begins the name of the message that answers a call.
-pub const ANSWER: &str = "answer ";
-
-/// Begins the name of the place at which a thread waits for its first step. The name of its proc follows.
-pub const SPAWN: &str = "spawn ";
-
-/// Begins the name of a proc with the code that follows a wait.
-pub const CONTINUATION: &str = "after_line_";
-
-/// Begins the name of a proc that says whether an `await until` can go on.
-pub const CONDITION: &str = "is_ready_at_line_";
-
-/// Begins the name of the field that says whether a timer is to be armed when its handler no longer waits.
-pub const HELD: &str = "#held_";
-
-/// Begins the name of a field that a node from a library keeps to itself. In the source, it begins with `_`.
-pub const INTERNAL: &str = "#_";
-
-/// The name and the constructors of a type. A handler that declares its fairness begins by choosing the one value with that constructor
-/// and its own position. So the steps in which it runs differ from the other firings of their rule.
-pub const FAIRNESS: (&str, [Fairness; 3]) = ("#Fairness", [Fairness::None, Fairness::Weak, Fairness::Strong]);
-
-/// The name of a handler that is there to disable the steps that reach it.
-pub const NOT_ENABLED: &str = "#not enabled";
-
-/// Whether the compiler has added the field or type of this name, in any layer of a transformed system.
+/// Whether no source can contain this name, so that reports and editors must not show it. What an item is
+/// for is said by its role, such as a [`FieldRole`].
 pub fn is_hidden(name: &str) -> bool {
     name.contains(HIDDEN)
-}
-
-/// What reports call a field. Of those that the compiler has added, they show only the waits and the clock.
-pub fn shown_field(name: &str) -> Option<&str> {
-    match name {
-        crate::NOW => Some("now"),
-        _ if name.ends_with(WAITS) => Some("waits at"),
-        _ => Some(name).filter(|name| !is_hidden(name)),
-    }
 }
 
 /// The messages of calls whose tickets are used again.
@@ -138,7 +101,7 @@ impl Program {
     /// different timers of one name, which are numbered from the second on.
     pub fn logged_timer(&self, at: usize) -> String {
         let timer = &self.timers[at];
-        if timer.ends_waits && timer.from_us > 0 {
+        if timer.ends_waits() && timer.from_us > 0 {
             return format!("{} {:?}", timer.name, std::time::Duration::from_micros(timer.from_us));
         }
         match self.timers[..at].iter().filter(|earlier| earlier.name == timer.name).count() {
@@ -160,7 +123,7 @@ impl Program {
 
     /// Whether a handler can wait.
     pub fn waits(&self) -> bool {
-        self.kinds.values().flat_map(|kind| kind.fields.values()).any(|field| field.name.ends_with(WAITS))
+        self.kinds.values().flat_map(|kind| kind.fields.values()).any(|field| field.role == FieldRole::Waits)
     }
 
     /// Whether the body of a rule causes an event for which `is_match` is true.
@@ -173,24 +136,30 @@ impl Program {
         usize::from(self.start.is_some())
     }
 
+    /// Whether this is the variable that the rule [`Program::start`] sets. No report shows it.
+    pub fn is_start_flag(&self, var: VarId) -> bool {
+        self.start.is_some() && self.network.vars.keys().next_back() == Some(var)
+    }
+
     /// Whether this is the rule that ends `yield` and `await until`, and begins threads.
     pub fn is_resume(&self, rule: RuleId) -> bool {
-        self.network.rules[rule].name == "resume" && self.timers.iter().any(|timer| is_hidden(&timer.name))
+        self.network.rules[rule].name == "resume"
+            && self.timers.iter().any(|timer| timer.role == TimerRole::Resume)
     }
 
     /// Whether only the compiler has values of this type, so that no report shows that one was chosen.
     pub fn is_hidden_ty(&self, ty: TyId) -> bool {
-        self.types.as_data(ty).is_some_and(|(_, data)| data.name.starts_with(HIDDEN))
+        self.types.as_data(ty).is_some_and(|(_, data)| data.role != DataRole::Plain)
     }
 
     /// The fairness that a handler declares, if it has chosen this value to say so; see [`FAIRNESS`].
     pub fn fairness_in(&self, ty: TyId, chosen: &Value) -> Option<Fairness> {
-        self.types.as_data(ty).filter(|(_, data)| data.name == FAIRNESS.0)?;
-        FAIRNESS.1.get(chosen.tag() as usize).copied()
+        self.types.as_data(ty).filter(|(_, data)| data.role == DataRole::Fairness)?;
+        FAIRNESS.get(chosen.tag() as usize).copied()
     }
 
     /// Whether this is the type of tickets.
     pub fn is_ticket(&self, ty: TyId) -> bool {
-        matches!(self.types.get(ty), Ty::Data(id) if self.types.data(*id).name.starts_with(TICKET))
+        matches!(self.types.get(ty), Ty::Data(id) if self.types.data(*id).role == DataRole::Ticket)
     }
 }

@@ -1,4 +1,4 @@
-use crate::{FieldId, KindId, Op, Span, TyId, Value, VarId};
+use crate::{FieldId, FunctionRole, KindId, Op, Span, TyId, Value, VarId};
 use cranelift_entity::{PrimaryMap, entity_impl};
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
@@ -41,6 +41,8 @@ pub enum Context {
 pub struct Function {
     /// For traces and printing; unique within its program.
     pub name: SmolStr,
+    /// What it is for.
+    pub role: FunctionRole,
     /// Where it was written.
     pub span: Span,
     /// What it may read and do.

@@ -19,6 +19,7 @@ mod print;
 mod program;
 pub mod reduce;
 mod refinement;
+mod roles;
 mod show;
 mod time;
 mod transformed;
@@ -27,10 +28,7 @@ mod verify;
 mod walk;
 
 pub use build::FunctionBuilder;
-pub use calls::{
-    ANSWER, CONDITION, CONTINUATION, Calls, FAIRNESS, HELD, HIDDEN, INTERNAL, NOT_ENABLED, REPLIES, SPAWN,
-    TICKET, TICKETS, WAITS, is_hidden, shown_field,
-};
+pub use calls::{Calls, FAIRNESS, HIDDEN, is_hidden};
 pub use ir::*;
 
 pub use memory::{Holder, Memory, Part, Site};
@@ -38,8 +36,9 @@ pub use observers::*;
 pub use ops::*;
 pub use program::*;
 pub use refinement::RefinementMapping;
+pub use roles::{CtorRole, DataRole, FieldRole, FunctionRole, TimerRole};
 pub use show::{Shorthand, ValueNames, show, show_short};
-pub use time::{COUNTDOWNS, Clocks, Countdown, DEADLINES, Micros, NOW, PAUSES, SLIP, TICK, UNDECIDED};
+pub use time::{Clocks, Countdown, Micros, SLIP, TICK, UNDECIDED};
 pub use transformed::{InnerHandler, TransformedSystem};
 pub use types::*;
 pub use verdi_diagnostics::{FileId, Span};

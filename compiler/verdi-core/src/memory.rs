@@ -4,7 +4,7 @@
 //! is a [fault](crate::UNDECIDED). Only code compares the instants of different sites. The machine itself
 //! compares packets with packets, and tickets, which have no instants.
 
-use crate::{DataStyle, FieldId, KindId, ObserverId, ObserverKind, Program, Ty, TyId, VarId};
+use crate::{DataStyle, FieldId, FieldRole, KindId, ObserverId, ObserverKind, Program, Ty, TyId, VarId};
 use serde::{Deserialize, Serialize};
 
 /// How far an instant may be before the slowest clock until it is forgotten, in microseconds.
@@ -79,7 +79,7 @@ impl Program {
     pub fn instant_sites(&self) -> Vec<Site> {
         let mut holders = vec![(Holder::Packets, self.special.packet), (Holder::History, self.special.event)];
         for (id, kind) in &self.kinds {
-            let fields = kind.fields.iter().filter(|(_, field)| field.name != crate::NOW);
+            let fields = kind.fields.iter().filter(|(_, field)| field.role != FieldRole::Clock);
             holders.extend(fields.map(|(at, field)| (Holder::Field(id, at), field.ty)));
         }
         holders.extend(self.network.vars.iter().map(|(id, var)| (Holder::Var(id), var.ty)));

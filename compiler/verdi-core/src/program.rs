@@ -1,5 +1,6 @@
 use crate::{
-    Const, ConstId, FuncId, Function, Observer, ObserverId, Span, TransformedSystem, TyId, Types, Value,
+    Const, ConstId, FieldRole, FuncId, Function, Observer, ObserverId, Span, TimerRole, TransformedSystem,
+    TyId, Types, Value,
 };
 use cranelift_entity::{PrimaryMap, entity_impl};
 use serde::{Deserialize, Serialize};
@@ -82,7 +83,7 @@ pub struct Program {
     pub transformed: Option<TransformedSystem>,
     /// The messages of calls, if their tickets are used again.
     pub calls: Option<crate::Calls>,
-    /// For reports, the source of each place in [`crate::WAITS`], by its constructor: the wait, and then the
+    /// For reports, the source of each place in [`FieldRole::Waits`], by its constructor: the wait, and then the
     /// `await` of each proc that it is in, innermost first.
     pub wait_spans: BTreeMap<u32, Vec<Span>>,
     /// If nodes choose how they begin: the rule that starts them. It leads from a world that is only there for the search to each first
@@ -186,6 +187,8 @@ pub struct Handler {
     pub name: SmolStr,
     /// Where it was written.
     pub span: Span,
+    /// If it belongs to an `on call`: the constructor of the request.
+    pub request: Option<u32>,
 }
 
 /// A field of a node's state.
@@ -193,6 +196,8 @@ pub struct Handler {
 pub struct Field {
     /// Its name.
     pub name: SmolStr,
+    /// What it holds.
+    pub role: FieldRole,
     /// Its type.
     pub ty: TyId,
     /// Whether it survives a crash.
@@ -201,6 +206,8 @@ pub struct Field {
     pub init: FuncId,
     /// Whether `init` chooses. Then it runs when the node starts, and at each crash that resets the field.
     pub is_chosen: bool,
+    /// The number of transformers that have wrapped it. Its name has `inner.` before it for each.
+    pub depth: u32,
 }
 
 /// What a crash does to a field.
@@ -236,8 +243,8 @@ pub struct Timer {
     pub from_us: u64,
     /// The end of the range of delays, in microseconds.
     pub to_us: u64,
-    /// Whether it ends the waits of `within`, `sleep`, `yield` or `await until`, and is not declared.
-    pub ends_waits: bool,
+    /// What its firing means.
+    pub role: TimerRole,
 }
 
 /// A network: the rules by which packets, timers and faults reach nodes.
@@ -400,6 +407,8 @@ pub struct PropertyPart {
     pub func: FuncId,
     /// Where it was written.
     pub span: Span,
+    /// In a liveness property with binders: their values as reports show them, such as `c = Client[0]`.
+    pub bindings: Option<SmolStr>,
 }
 
 /// What a property says about which worlds or runs.

@@ -1,4 +1,4 @@
-use crate::{DataStyle, Program, Ty, TyId, Value};
+use crate::{CtorRole, DataStyle, Program, Ty, TyId, Value};
 use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter, Write};
 
@@ -109,11 +109,11 @@ impl<'a> DisplayValue<'a> {
         if style == DataStyle::Named && shown().next().is_none() {
             return Ok(());
         }
-        if let (true, Some(((_, ty), value))) = (ctor.name.starts_with(crate::ANSWER), shown().next()) {
+        if let (CtorRole::Answer(_), Some(((_, ty), value))) = (&ctor.role, shown().next()) {
             return write!(f, ": {}", self.part(*ty, value));
         }
         // The place of a wait is not a name.
-        f.write_str(if ctor.name.contains(' ') { " (" } else { "(" })?;
+        f.write_str(if matches!(ctor.role, CtorRole::Place | CtorRole::Spawn(_)) { " (" } else { "(" })?;
         commas(f, shown(), |f, ((label, ty), field)| {
             if !label.is_empty() {
                 write!(f, "{label}: ")?;

@@ -1,8 +1,8 @@
 //! Time in Core. Instants and durations are data, a clock is a field of its node, and the machine lets time pass.
 
 use crate::{
-    Ambient, DataStyle, Field, FieldId, Kind, ObserverKind, Program, RuleId, Rvalue, Span, StmtKind, Timer,
-    Ty, TyId, Types, Value,
+    Ambient, DataStyle, Field, FieldRole, ObserverKind, Program, RuleId, Rvalue, Span, StmtKind, Timer, Ty,
+    TyId, Types, Value,
 };
 use serde::{Deserialize, Serialize};
 use std::fmt::{self, Display, Formatter};
@@ -12,18 +12,6 @@ pub const TICK: &str = "tick";
 
 /// The rule in which one clock stands still or jumps.
 pub const SLIP: &str = "slip";
-
-/// The field of a node that holds its clock.
-pub const NOW: &str = "#now";
-
-/// The field that maps the declared timers of a node to their [countdowns](Countdown).
-pub const COUNTDOWNS: &str = "#countdowns";
-
-/// The field that maps the tickets of `within` and `sleep` to theirs.
-pub const DEADLINES: &str = "#deadlines";
-
-/// The same for `yield` and `await until`, if lateness is limited.
-pub const PAUSES: &str = "#pauses";
 
 /// The reason of the `assert` that fails if a result depends on an instant that was forgotten.
 pub const UNDECIDED: &str = "#undecided";
@@ -178,13 +166,6 @@ impl From<Countdown> for Value {
     }
 }
 
-impl Kind {
-    /// The field of this name.
-    pub fn field_named(&self, name: &str) -> Option<FieldId> {
-        self.fields.iter().find(|(_, field)| field.name == name).map(|(id, _)| id)
-    }
-}
-
 impl Types {
     /// How the values of a data type are written. `None` for other types.
     pub fn style(&self, ty: TyId) -> Option<DataStyle> {
@@ -277,8 +258,11 @@ impl Program {
 
     /// Whether a world may have other instants than its clocks.
     pub fn keeps_instants(&self) -> bool {
-        let fields =
-            self.kinds.values().flat_map(|kind| kind.fields.values()).filter(|field| field.name != NOW);
+        let fields = self
+            .kinds
+            .values()
+            .flat_map(|kind| kind.fields.values())
+            .filter(|field| field.role != FieldRole::Clock);
         let monitors = self.observers.values().filter_map(|observer| match &observer.kind {
             ObserverKind::Monitor(monitor) => Some(monitor.state),
             ObserverKind::Linearizable(_) => None,

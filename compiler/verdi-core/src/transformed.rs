@@ -44,8 +44,8 @@ impl TransformedSystem {
     pub const INNER: &str = "inner.";
 
     /// The name that a field has in the innermost system, if it comes from there.
-    pub fn innermost<'n>(&self, field: &'n str) -> Option<&'n str> {
-        self.layers.iter().try_fold(field, |name, _| name.strip_prefix(Self::INNER))
+    pub fn innermost<'n>(&self, field: &'n crate::Field) -> Option<&'n str> {
+        (field.depth as usize == self.layers.len()).then(|| field.unwrapped_name())
     }
 
     /// The transformers as they are applied, such as `reliable(seq_num)`.

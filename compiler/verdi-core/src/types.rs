@@ -1,3 +1,4 @@
+use crate::{CtorRole, DataRole};
 use cranelift_entity::{EntitySet, PrimaryMap, entity_impl};
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
@@ -40,6 +41,8 @@ pub enum Ty {
 pub struct Data {
     /// Its name as it is written, such as `Pair<int, string>`; `(int, string)` for a tuple.
     pub name: SmolStr,
+    /// What its values stand for.
+    pub role: DataRole,
     /// How its values are printed.
     pub style: DataStyle,
     /// Its constructors. The tag of a value is a position here.
@@ -64,6 +67,8 @@ pub enum DataStyle {
 pub struct Ctor {
     /// Its name; empty for tuples.
     pub name: SmolStr,
+    /// What it stands for.
+    pub role: CtorRole,
     /// The labels and types of its fields. The labels of tuples and of `Some` are empty.
     pub fields: Vec<(SmolStr, TyId)>,
 }

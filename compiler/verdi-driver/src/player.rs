@@ -85,7 +85,7 @@ fn expectation(func: FuncId, span: Span) -> Property {
         span,
         kind: PropertyKind::Invariant,
         expect: Expect::Holds,
-        parts: vec![PropertyPart { func, span }],
+        parts: vec![PropertyPart { func, span, bindings: None }],
     }
 }
 

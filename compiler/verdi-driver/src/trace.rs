@@ -115,6 +115,8 @@ pub struct Step {
     pub event: Event,
     /// The nodes whose handlers ran, and the names of the handlers.
     pub handlers: Vec<(usize, String)>,
+    /// Whether one of the handlers is an `on call`.
+    pub handles_call: bool,
     /// The source of the wait that it ends, or else of the first of these handlers.
     pub span: Option<Span>,
     /// Whether no handler accepted the event.
@@ -146,6 +148,7 @@ impl Step {
             thread: None,
             event,
             handlers: Vec::new(),
+            handles_call: false,
             span: None,
             ignored: false,
             unsent: false,

@@ -5,8 +5,8 @@ use crate::Emitter;
 use crate::names::labels;
 use crate::signature::Signature;
 use verdi_hir::Replicated;
-use verdi_hir::hir::{FnDef, FnId, MachineOp, SystemId, TIMEOUT, Ty};
 use verdi_hir::known;
+use verdi_hir::hir::{FnDef, FnId, FnRole, MachineOp, SystemId, Ty};
 
 impl Emitter<'_> {
     /// The signature of what a call of a function calls. For `S.apply` of the outermost machine, which only nodes call, this is the function
@@ -78,7 +78,7 @@ impl Emitter<'_> {
     /// If a function fires the timers of a machine and may fault: its text under another name, and a function in its place that does not.
     pub(crate) fn firing(&mut self, def: &FnDef, signature: &Signature, text: &str) -> Option<String> {
         let state = &def.code.locals[*def.code.params.first()?].ty;
-        let (Ty::Data(id, _), TIMEOUT, true) = (state, def.name.as_str(), signature.faults) else {
+        let (Ty::Data(id, _), FnRole::Timeout, true) = (state, def.role, signature.faults) else {
             return None;
         };
         let (clock, timers) = self.time_fields(*id)?;
@@ -110,7 +110,7 @@ impl Emitter<'_> {
     /// What follows a call of a function in a handler. An input may start a timer with any duration, and the time until the instant at
     /// which that is due must not overflow.
     pub(crate) fn after_call(&self, id: FnId) -> String {
-        let is_due = self.program.fns[id].name == verdi_hir::hir::DUE;
+        let is_due = self.program.fns[id].role == FnRole::Due;
         if is_due { format!(".map(|due| due.max({}::default()))", self.names.time) } else { String::new() }
     }
 }

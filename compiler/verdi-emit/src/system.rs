@@ -5,7 +5,7 @@ use crate::data::renamed;
 use crate::members::{field_names, fields};
 use crate::names::input_patterns;
 use std::fmt::Write;
-use verdi_core::Durability;
+use verdi_core::{Durability, FieldRole, TimerRole};
 use verdi_hir::hir::{Kind, Ty};
 use verdi_hir::known;
 
@@ -102,10 +102,10 @@ impl Emitter<'_> {
             let logged = self.applied.core.logged_timer(at);
             let _ = writeln!(variants, "/// `{logged}`.\n{}{name},", renamed(&logged, name));
             let _ = writeln!(names, "Self::{name} => {logged:?},");
-            let purpose = match (timer.ends_waits, verdi_core::is_hidden(&timer.name)) {
-                (false, _) => "Declared",
-                (true, false) => "EndsWaits",
-                (true, true) => "Resumes",
+            let purpose = match timer.role {
+                TimerRole::Declared => "Declared",
+                TimerRole::Within | TimerRole::Sleep => "EndsWaits",
+                TimerRole::Resume => "Resumes",
             };
             let _ = writeln!(purposes, "Self::{name} => verdi_runtime::process::Purpose::{purpose},");
             let _ = writeln!(
@@ -115,7 +115,7 @@ impl Emitter<'_> {
             );
         }
         let all: Vec<String> = self.names.timers.iter().map(|name| format!("Self::{name}")).collect();
-        let purposes = match timers.iter().any(|timer| timer.ends_waits) {
+        let purposes = match timers.iter().any(|timer| timer.ends_waits()) {
             true => format!(
                 "\nfn purpose(self) -> verdi_runtime::process::Purpose {{ match self {{ {purposes} }} }}\n"
             ),
@@ -197,7 +197,7 @@ impl Emitter<'_> {
 
     /// Whether any node reads `now`.
     pub(crate) fn reads_clock(&self) -> bool {
-        self.applied.core.kinds.values().any(|kind| kind.field_named(verdi_core::NOW).is_some())
+        self.applied.core.kinds.values().any(|kind| kind.own_field(FieldRole::Clock).is_some())
     }
 
     /// The function that says which inputs never have an output.
@@ -232,7 +232,7 @@ impl Emitter<'_> {
                 for (durability, owner) in owners {
                     let fields = fields(kind, durability);
                     for (field, name) in fields.iter().zip(field_names(&fields)) {
-                        if self.is_short(&field.ty) && !verdi_core::is_hidden(&field.name) {
+                        if self.is_short(&field.ty) && !field.role.is_hidden() {
                             let _ =
                                 write!(shown, "({:?}, format!(\"{{:?}}\", {owner}.{name})), ", field.name);
                         }
@@ -317,7 +317,7 @@ impl Emitter<'_> {
         });
         let mut text: String = core.nodes.values().map(|node| node.name.to_string()).chain(types).collect();
         // Its snapshots have the time after the state.
-        text.extend(self.reads_clock().then_some(verdi_core::NOW));
+        text.extend(self.reads_clock().then_some("#now"));
         let number = crate::fingerprint::hash(&text);
         match (&self.machine, &self.succession) {
             (Some(machine), _) => format!("{number:#x} ^ {}", machine.version()),

@@ -25,8 +25,8 @@ mod types;
 mod wrapped;
 
 use crate::hir::{
-    Code, Expr, ExprKind, FieldId, FnDef, FnId, KindId, Members, ProcId, Program, Subject, System, SystemId,
-    Transformer, TransformerId, Ty, TyParamId, TypeId,
+    Code, Expr, ExprKind, FieldId, FnDef, FnId, FnRole, KindId, Members, ProcId, Program, Subject, System,
+    SystemId, Transformer, TransformerId, Ty, TyParamId, TypeId,
 };
 use rustc_hash::{FxHashMap, FxHashSet};
 use smol_str::format_smolstr;
@@ -361,6 +361,7 @@ impl Elaboration<'_> {
     fn add_fn(&mut self, name: &str, span: Span, result: Ty, reads_world: bool, code: Code) -> FnId {
         self.program.fns.push(FnDef {
             name: name.into(),
+            role: FnRole::Plain,
             span,
             doc: String::new(),
             system: Some(self.system),

@@ -32,7 +32,7 @@ pub use checks::{
 pub use expressions::{
     Arm, Clauses, Condition, Expr, ExprKind, FoldKind, Label, MachineOp, Quorum, Wait, WaitFor,
 };
-pub use functions::{ADVANCE, Code, DUE, FnDef, Local, TIMEOUT};
+pub use functions::{Code, FnDef, FnRole, Local};
 pub use ids::{FnId, LocalId, NetworkId, ProcId, SystemId, TransformerId, TyParamId, TypeId};
 pub use mappings::{Hole, LineRule, MappedKind, Mapping, Piece, Protocol, Role, Template};
 pub use networks::{NetVar, Network, Rule};
@@ -43,12 +43,10 @@ pub use statements::{
     Countdown, Effect, FiredEvent, Place, PlaceRoot, PlaceStep, PlaceStepKind, Stmt, StmtKind,
 };
 pub use systems::{
-    Call, Delay, Event, EventClass, Field, Handler, Kind, Lifting, Members, Param, Proc, System, Timer,
-    Transformer, Written,
+    Call, Delay, Event, EventClass, Field, Handler, Kind, Lifting, Members, Param, Proc, ProcRole, System,
+    Timer, Transformer, Written,
 };
-pub use threads::{
-    Kept, PACKETS_OF_THREAD, ThreadOrigin, ThreadView, WaitLevel, WaitName, WaitPlace, WaitPlaces,
-};
+pub use threads::{Kept, ThreadOrigin, ThreadView, WaitLevel, WaitName, WaitPlace, WaitPlaces};
 pub use types::{CtorRef, SubjectTy, Ty, TypeDef, Variant};
 pub use verdi_core::{Durability, Eventuality, Expect, Fairness, FieldId, Fire, KindId, Span};
 

@@ -1,6 +1,6 @@
 //! Machines that transformers run on the nodes of a system.
 
-use crate::hir::{ADVANCE, DUE, FnDef, FnId, MachineOp, Program, SystemId, Ty, TypeId};
+use crate::hir::{FnDef, FnId, FnRole, MachineOp, Program, SystemId, Ty, TypeId};
 
 /// A machine in a transformed system.
 #[derive(Clone, Debug)]
@@ -43,18 +43,18 @@ impl Replicated {
         };
         let ((init, def), (apply, _)) = (function(MachineOp::Init)?, function(MachineOp::Apply)?);
         let Ty::Data(state, _) = def.result else { return None };
-        let of_state = |name: &str| {
+        let of_state = |role: FnRole| {
             let is_it = |def: &FnDef| {
                 let first = def.code.params.first().map(|param| &def.code.locals[*param].ty);
-                def.name == name
+                def.role == role
                     && def.system == Some(system)
                     && matches!(first, Some(Ty::Data(id, _)) if *id == state)
             };
             program.fns.iter().find_map(|(id, def)| is_it(def).then_some(id))
         };
         Some(Self {
-            advance: of_state(ADVANCE),
-            due: of_state(DUE),
+            advance: of_state(FnRole::Advance),
+            due: of_state(FnRole::Due),
             machine,
             state,
             init,

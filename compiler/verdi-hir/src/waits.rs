@@ -41,7 +41,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use smol_str::{SmolStr, format_smolstr};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
-use verdi_core::{ANSWER, Fairness, HIDDEN, Op, REPLIES, TICKET, WAITS};
+use verdi_core::{CtorRole, DataRole, Fairness, FieldRole, HIDDEN, Op};
 
 pub(crate) use reach::reached;
 pub use rest::waits;
@@ -56,11 +56,8 @@ pub(crate) const HANDLER_PLACES_MAX: usize = 2_000;
 /// The most places at which all handlers of a system can wait.
 pub(crate) const SYSTEM_PLACES_MAX: usize = 20_000;
 
-/// The timer whose firing is a step of the rule `resume`. It is never armed.
-pub(crate) const RESUME: &str = "#resume";
-
-/// The message that stands for a release.
-pub(crate) const RELEASE: &str = "#Release";
+/// The name of the type of tickets, and of its constructor.
+const TICKET: &str = "#Ticket";
 
 /// The variable with the asker and the ticket of the call that a handler has to answer.
 const REPLY: &str = "#reply";
@@ -121,7 +118,7 @@ impl System {
 impl Program {
     /// Whether this is a type of tickets.
     pub fn is_ticket(&self, ty: &Ty) -> bool {
-        matches!(ty, Ty::Data(id, _) if self.types[*id].name == TICKET)
+        matches!(ty, Ty::Data(id, _) if self.types[*id].role == DataRole::Ticket)
     }
 }
 
@@ -143,7 +140,7 @@ impl Stmt {
 impl Kind {
     /// The field with its handlers that wait, if any can.
     pub fn waits(&self) -> Option<FieldId> {
-        self.fields.iter().find(|(_, field)| field.name.ends_with(WAITS)).map(|(id, _)| id)
+        self.fields.iter().find(|(_, field)| field.role == FieldRole::Waits).map(|(id, _)| id)
     }
 }
 
@@ -155,9 +152,15 @@ pub(crate) fn rewrite(program: &mut Program, system: SystemId) -> Result<(), Fai
     }
     let (mut members, span) = (members.clone(), program.systems[system].span);
     ghost_code::anchor(&mut members);
-    let [ticket, wait] = [TICKET, "#Wait"].map(|name| {
-        let def =
-            TypeDef { name: name.into(), span, system: Some(system), params: Vec::new(), ctors: Vec::new() };
+    let [ticket, wait] = [(TICKET, DataRole::Ticket), ("#Wait", DataRole::Wait)].map(|(name, role)| {
+        let def = TypeDef {
+            name: name.into(),
+            role,
+            span,
+            system: Some(system),
+            params: Vec::new(),
+            ctors: Vec::new(),
+        };
         program.types.push(def)
     });
     program.systems[system].written =
@@ -212,7 +215,7 @@ fn timed_types(program: &Program) -> BTreeSet<TypeId> {
     loop {
         let is_timed = |def: &TypeDef| {
             let mut fields = def.ctors.iter().flat_map(|ctor| &ctor.fields);
-            !verdi_core::is_hidden(&def.name) && fields.any(|(_, ty)| has_time(ty, &found))
+            def.role == DataRole::Plain && fields.any(|(_, ty)| has_time(ty, &found))
         };
         let more: BTreeSet<TypeId> =
             program.types.iter().filter(|(_, def)| is_timed(def)).map(|(id, _)| id).collect();
@@ -289,14 +292,18 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
     }
     let mut fields = vec![("#number".into(), Ty::Int)];
     fields.extend((tickets != Tickets::Numbered).then(|| ("#place".into(), shared.wait_ty())));
-    program.types[ticket].ctors = vec![Variant { name: TICKET.into(), span, fields }];
+    program.types[ticket].ctors = vec![Variant { name: TICKET.into(), role: CtorRole::Plain, span, fields }];
     members.silent_places = shared.silent;
     members.wait_spans = shared.spans;
     members.has_loops = shared.has_loops;
     members.unlimited_waits = shared.unlimited.into_iter().collect();
     // A type needs a constructor.
-    let nowhere =
-        shared.places.is_empty().then(|| Variant { name: "Nowhere".into(), span, fields: Vec::new() });
+    let nowhere = shared.places.is_empty().then(|| Variant {
+        name: "Nowhere".into(),
+        role: CtorRole::Plain,
+        span,
+        fields: Vec::new(),
+    });
     program.types[wait].ctors = shared.places.into_iter().chain(nowhere).collect();
     program.systems[system].members = members;
     program.systems[system].resume = program.systems[system].resume_rule();
@@ -352,7 +359,12 @@ impl Shared {
     fn add_timeless_place(&mut self, ctor: u32) {
         let Variant { span, fields, .. } = &self.places[ctor as usize];
         if self.releases() && fields.iter().any(|(_, ty)| has_time(ty, &self.timed_types)) {
-            let place = Variant { name: format_smolstr!("{HIDDEN}{ctor}"), span: *span, fields: Vec::new() };
+            let place = Variant {
+                name: format_smolstr!("{HIDDEN}{ctor}"),
+                role: CtorRole::Place,
+                span: *span,
+                fields: Vec::new(),
+            };
             self.timeless_places.insert(ctor, self.places.len() as u32);
             self.places.push(place);
         }
@@ -413,16 +425,25 @@ impl Shared {
         let ticket = |ty: Ty| (SmolStr::new_static("#ticket"), ty);
         let mut messages = Vec::new();
         for call in &self.calls {
-            let mut request = call.request.clone();
+            let mut request = Variant { role: CtorRole::Request, ..call.request.clone() };
             request.fields.push(ticket(self.option_of(self.ticket_ty())));
             let value = call.result.iter().map(|ty| (SmolStr::new_static("value"), ty.clone()));
             let fields = value.chain([ticket(self.ticket_ty())]).collect();
-            let answer =
-                Variant { name: format_smolstr!("{ANSWER}{}", request.name), span: request.span, fields };
+            let answer = Variant {
+                name: format_smolstr!("answer {}", request.name),
+                role: CtorRole::Answer(request.name.clone()),
+                span: request.span,
+                fields,
+            };
             messages.extend([request, answer]);
         }
         let fields = vec![ticket(self.option_of(self.ticket_ty()))];
-        messages.extend(self.releases().then(|| Variant { name: RELEASE.into(), span, fields }));
+        messages.extend(self.releases().then(|| Variant {
+            name: "#Release".into(),
+            role: CtorRole::Release,
+            span,
+            fields,
+        }));
         messages
     }
 }
@@ -518,7 +539,7 @@ impl Rewriter<'_> {
         let mut is_silent = matches!(site.wait, Wait { until: WaitFor::Answer(_), timeout_us: None, .. });
         let (mut todo, mut seen): (Vec<ProcId>, BTreeSet<ProcId>) =
             (site.rests.iter().map(|it| it.proc).collect(), BTreeSet::new());
-        let is_of_waits = |field: &FieldId| [WAITS, REPLIES].contains(&&*self.kind.fields[*field].name);
+        let is_of_waits = |field: &FieldId| self.kind.fields[*field].role.holds_threads();
         while let Some(proc) = todo.pop() {
             preorder(&self.kind.procs[proc].code.body, |node| match node {
                 TreeNode::Expr(Expr { kind: ExprKind::CallProc(id, _), .. }) => {
@@ -529,7 +550,7 @@ impl Rewriter<'_> {
                     is_silent &= is_of_waits(field)
                 }
                 TreeNode::Stmt(Stmt { kind: StmtKind::Start(timer) | StmtKind::Stop(timer), .. }) => {
-                    is_silent &= self.timers[*timer as usize].ends_waits;
+                    is_silent &= self.timers[*timer as usize].ends_waits();
                 }
                 TreeNode::Stmt(Stmt { kind: StmtKind::Output(..), .. }) => is_silent = false,
                 _ => {}
@@ -539,29 +560,38 @@ impl Rewriter<'_> {
     }
 
     /// The value of a field, which is added if it is new.
-    fn field(&mut self, name: &str, durability: Durability, init: Expr) -> Expr {
+    fn field(&mut self, name: &str, role: FieldRole, durability: Durability, init: Expr) -> Expr {
         let (span, ty) = (init.span, init.ty.clone());
-        let known = self.kind.fields.iter().find(|(_, field)| field.name == name).map(|(id, _)| id);
+        let known = self.kind.fields.iter().find(|(_, field)| field.role == role).map(|(id, _)| id);
         let id = known.unwrap_or_else(|| {
             let init = build::code(init);
-            let field = Field { name: name.into(), span, ty: ty.clone(), durability, init, is_chosen: false };
+            let field = Field {
+                name: name.into(),
+                role,
+                depth: 0,
+                span,
+                ty: ty.clone(),
+                durability,
+                init,
+                is_chosen: false,
+            };
             self.kind.fields.push(field)
         });
         Expr { span, ty, kind: ExprKind::Field(id) }
     }
 
     /// A volatile map from tickets.
-    fn by_ticket(&mut self, name: &str, span: Span, ty: Ty) -> Expr {
+    fn by_ticket(&mut self, name: &str, role: FieldRole, span: Span, ty: Ty) -> Expr {
         let ty = Ty::Map(Box::new(self.system.ticket_ty()), Box::new(ty));
-        self.field(name, Durability::Volatile, Expr { span, ty, kind: ExprKind::Map(Vec::new()) })
+        self.field(name, role, Durability::Volatile, Expr { span, ty, kind: ExprKind::Map(Vec::new()) })
     }
 
     fn waits(&mut self, span: Span) -> Expr {
-        self.by_ticket(WAITS, span, self.system.wait_ty())
+        self.by_ticket("#waits", FieldRole::Waits, span, self.system.wait_ty())
     }
 
     fn replies(&mut self, span: Span) -> Expr {
-        self.by_ticket(REPLIES, span, self.asker_ty())
+        self.by_ticket("#replies", FieldRole::Replies, span, self.asker_ty())
     }
 
     fn asker_ty(&self) -> Ty {

@@ -4,7 +4,7 @@ use crate::flows::{Class, Flows, KEY, Part, SYSTEM, Uses, VALUE};
 use crate::threads::{Layout, OfThread, Stage, kinds_with_several, names_of};
 use smol_str::{SmolStr, format_smolstr};
 use std::rc::Rc;
-use verdi_core::{INTERNAL, Value, is_hidden};
+use verdi_core::{FieldRole, Value};
 use verdi_hir::hir::{Kind, KindId, Ty, Variant, WaitPlaces};
 use verdi_hir::lower::substitute;
 use verdi_logic::Problem;
@@ -58,6 +58,8 @@ pub(crate) struct Constructor {
     pub(crate) tag: u32,
     /// Whether its type has no other.
     pub(crate) is_only: bool,
+    /// Whether it is the request of a call, as properties see it.
+    pub(crate) is_request: bool,
     pub(crate) fields: Fields,
     pub(crate) thread: Option<OfThread>,
 }
@@ -186,15 +188,15 @@ impl Shapes {
     }
 }
 
-/// Whether a property can read a field of this name.
-pub(crate) fn is_readable(field: &str) -> bool {
-    !is_hidden(field.trim_start_matches(INTERNAL))
+/// Whether a property can read a field.
+pub(crate) fn is_readable(field: &verdi_hir::hir::Field) -> bool {
+    field.role == FieldRole::Plain || field.role == FieldRole::Internal && field.depth == 0
 }
 
 fn layout(problem: Problem<'_>) -> Layout {
     let members = &problem.system.members;
     let of_kind = |kind: &Kind| {
-        let hidden = kind.fields.values().enumerate().filter(|it| !is_readable(&it.1.name)).map(|it| it.0);
+        let hidden = kind.fields.values().enumerate().filter(|it| !is_readable(it.1)).map(|it| it.0);
         (kind.waits().map(|it| it.as_u32() as usize), hidden.collect())
     };
     Layout { first_request: members.first_request(), kinds: members.kinds.values().map(of_kind).collect() }
@@ -214,6 +216,7 @@ impl Builder<'_> {
                 name,
                 tag: pair[0].tag,
                 is_only: false,
+                is_request: true,
                 fields: without_ticket(&pair[0]),
                 thread: None,
             }));
@@ -223,7 +226,14 @@ impl Builder<'_> {
             let (names, variables, place, peer) = Default::default();
             let thread = Some(OfThread { kind, place, names, variables, stage: Stage::Waiting, peer });
             let fields = vec![self.thread_itself()];
-            seen.push(Rc::new(Constructor { name: SmolStr::default(), tag, is_only: true, fields, thread }));
+            seen.push(Rc::new(Constructor {
+                name: SmolStr::default(),
+                tag,
+                is_only: true,
+                is_request: false,
+                fields,
+                thread,
+            }));
         }
         for (at, place) in written.places.0.iter().enumerate() {
             let Some((names, variables, fields)) = self.thread(&written.places, at) else { continue };
@@ -248,6 +258,7 @@ impl Builder<'_> {
                     name: SmolStr::default(),
                     tag,
                     is_only: true,
+                    is_request: false,
                     fields,
                     thread,
                 }));
@@ -315,6 +326,7 @@ impl Builder<'_> {
                     name: SmolStr::default(),
                     tag: 0,
                     is_only: true,
+                    is_request: false,
                     fields,
                     thread: None,
                 })])
@@ -349,6 +361,7 @@ impl Builder<'_> {
                 name: variant.name.clone(),
                 tag,
                 is_only: variants.len() == 1,
+                is_request: false,
                 fields,
                 thread: None,
             })

@@ -307,7 +307,7 @@ impl<'p> Vocabulary<'p> {
         let node = Typed { is_remote: kind.count.is_some() && !is_bound, ..node.clone() };
         let state = |at: usize| Term::State(Rc::clone(&node.term), id, at);
         for (at, (shape, _)) in
-            fields.iter().zip(kind.fields.values()).enumerate().filter(|it| is_readable(&it.1.1.name))
+            fields.iter().zip(kind.fields.values()).enumerate().filter(|it| is_readable(it.1.1))
         {
             self.add_term(context, node.with(state(at), shape, 0), false);
         }
@@ -319,7 +319,7 @@ impl<'p> Vocabulary<'p> {
             context.terms.push(Typed { is_remote: false, ..clock });
         }
         let timers = &self.problem.system.members.timers;
-        let is_plain = |it: &u32| !timers[*it as usize].every && !timers[*it as usize].ends_waits;
+        let is_plain = |it: &u32| !timers[*it as usize].every && !timers[*it as usize].ends_waits();
         if !kind.timers.is_empty() && kind.timers.iter().all(is_plain) {
             context.terms.push(node.with(state(fields.len()), &self.flag, 1));
         }

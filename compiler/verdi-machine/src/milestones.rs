@@ -11,8 +11,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use verdi_core::{
-    Context, FuncId, Function, KindId, NodeAction, Op, Operand, Program, RuleId, Rvalue, Span, Stmt,
-    StmtKind, TyId, Value, WAITS,
+    Context, FieldRole, FuncId, Function, KindId, NodeAction, Op, Operand, Program, RuleId, Rvalue, Span,
+    Stmt, StmtKind, TyId, Value,
 };
 
 /// Something that can happen in a run. A wait is given by its source, which all its copies share.
@@ -63,7 +63,7 @@ impl Milestones {
     /// The milestones of a program, none of them passed.
     pub fn new(program: Arc<Program>) -> Self {
         let fields = program.kinds.values().flat_map(|kind| kind.fields.values());
-        let wait_maps = fields.filter(|field| field.name.ends_with(WAITS)).map(|field| field.ty).collect();
+        let wait_maps = fields.filter(|field| field.role == FieldRole::Waits).map(|field| field.ty).collect();
         let resuming = program.functions.iter().filter(|(_, function)| chooses_ticket(&program, function));
         let resuming = resuming.map(|(func, _)| func).collect();
         let mut milestones = Self {

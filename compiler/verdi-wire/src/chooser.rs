@@ -4,7 +4,7 @@ use crate::model::{Action, Edge, EdgeId, Graph, StateId};
 use crate::run::Obstacle;
 use crate::watch::Halt;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use verdi_core::PropertyId;
+use verdi_core::{PropertyId, TimerRole};
 use verdi_machine::splitmix64;
 
 /// After so many steps, a run looks for nothing new.
@@ -121,9 +121,7 @@ impl Chooser {
                 None
             }
             Action::Start | Action::Deliver(_) | Action::Answer(_) => Some((0, id)),
-            Action::Timeout { timer, .. } if verdi_core::is_hidden(timer) || timer == "sleep" => {
-                Some((1, id))
-            }
+            Action::Timeout { role: TimerRole::Resume | TimerRole::Sleep, .. } => Some((1, id)),
             Action::Expire { .. } => Some((2, id)),
             Action::Probe(_) => Some((3, id)),
             _ => None,

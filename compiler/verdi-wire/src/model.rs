@@ -19,7 +19,7 @@ use smol_str::SmolStr;
 use std::collections::{BTreeSet, VecDeque};
 use std::ops::Range;
 use steps::Translator;
-use verdi_core::{PropertyId, PropertyKind, Value, WAITS};
+use verdi_core::{FieldRole, PropertyId, PropertyKind, Value};
 use verdi_driver::numbers::{amount, grouped};
 use verdi_machine::{Choice, Fired, Machine, Model, Step, World};
 
@@ -130,7 +130,7 @@ impl<'a, 'w> Graph<'a, 'w> {
     /// How many handlers of a node wait.
     pub(crate) fn threads(&self, state: StateId, node: NodeId) -> usize {
         let mut fields = self.machine.program().kind_of(node as u32).fields.iter();
-        let waits = fields.find(|(_, field)| field.name.ends_with(WAITS)).zip(self.world(state));
+        let waits = fields.find(|(_, field)| field.role == FieldRole::Waits).zip(self.world(state));
         waits.map_or(0, |((id, _), world)| world.node(node as u32).field(id).as_map().len())
     }
 

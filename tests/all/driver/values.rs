@@ -1,7 +1,7 @@
 //! Values as JSON: every type in both directions, and what is rejected.
 
 use serde_json::{Value as Json, json};
-use verdi_core::{Ctor, Data, DataStyle, Program, Ty, TyId, Value};
+use verdi_core::{Ctor, CtorRole, Data, DataRole, DataStyle, Program, Ty, TyId, Value};
 use verdi_driver::trace::value_to_itf;
 use verdi_driver::trace::values::{json_to_value, value_to_json};
 
@@ -19,16 +19,21 @@ fn types() -> Types {
     let int = program.special.int;
     let text = program.types.intern(Ty::Str);
     let mut data = |name: &str, style, ctors| {
-        let id = program.types.add_data(Data { name: name.into(), style, ctors });
+        let id = program.types.add_data(Data { name: name.into(), role: DataRole::Plain, style, ctors });
         program.types.intern(Ty::Data(id))
     };
-    let none = Ctor { name: "None".into(), fields: Vec::new() };
-    let some = Ctor { name: "Some".into(), fields: vec![("".into(), int)] };
+    let none = Ctor { name: "None".into(), role: CtorRole::Plain, fields: Vec::new() };
+    let some = Ctor { name: "Some".into(), role: CtorRole::Plain, fields: vec![("".into(), int)] };
     let option = data("Option<int>", DataStyle::Named, vec![none, some]);
     let fields = vec![("term".into(), int), ("command".into(), text)];
-    let entry = data("Entry", DataStyle::Named, vec![Ctor { name: "Entry".into(), fields }]);
+    let entry =
+        data("Entry", DataStyle::Named, vec![Ctor { name: "Entry".into(), role: CtorRole::Plain, fields }]);
     let fields = vec![("".into(), int), ("".into(), text)];
-    let pair = data("(int, string)", DataStyle::Tuple, vec![Ctor { name: "".into(), fields }]);
+    let pair = data(
+        "(int, string)",
+        DataStyle::Tuple,
+        vec![Ctor { name: "".into(), role: CtorRole::Plain, fields }],
+    );
     Types { program, int, text, option, entry, pair }
 }
 

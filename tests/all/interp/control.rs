@@ -1,6 +1,7 @@
 //! Branches, loops, scopes and calls.
 
 use crate::interp::support::{NoEnv, call, int_ty, ints, run, span};
+use verdi_core::DataRole;
 use verdi_core::*;
 use verdi_interp::Interp;
 use verdi_machine::{Engine, Env, Fault};
@@ -107,6 +108,7 @@ fn data_is_made_tested_and_taken_apart() {
     let (int, bool) = (program.special.int, program.special.bool);
     let role = Data {
         name: "Role".into(),
+        role: DataRole::Plain,
         style: DataStyle::Named,
         ctors: vec![Ctor::new("Follower", &[]), Ctor::new("Leader", &[("term", int), ("votes", int)])],
     };

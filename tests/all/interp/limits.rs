@@ -1,6 +1,7 @@
 //! Limits that stop bad programs from running forever or exhausting the stack.
 
 use crate::interp::support::{NoEnv, call, int_ty, run, span};
+use verdi_core::DataRole;
 use verdi_core::*;
 use verdi_interp::Interp;
 use verdi_machine::Engine;
@@ -104,11 +105,18 @@ fn a_value_that_nests_too_deep_faults() {
     let nest = |times: i64| {
         run(int_ty, |p, f| {
             let int = p.special.int;
-            let chain =
-                p.types.add_data(Data { name: "Chain".into(), style: DataStyle::Named, ctors: vec![] });
+            let chain = p.types.add_data(Data {
+                name: "Chain".into(),
+                role: DataRole::Plain,
+                style: DataStyle::Named,
+                ctors: vec![],
+            });
             let ty = p.types.intern(Ty::Data(chain));
             let ctors = vec![Ctor::new("End", &[]), Ctor::new("Link", &[("next", ty)])];
-            p.types.set_data(chain, Data { name: "Chain".into(), style: DataStyle::Named, ctors });
+            p.types.set_data(
+                chain,
+                Data { name: "Chain".into(), role: DataRole::Plain, style: DataStyle::Named, ctors },
+            );
             let list = p.types.intern(Ty::List(int));
             let many = f.op(list, Op::Range, &[p.int(0), p.int(times)]);
             let value = f.local("value", ty);

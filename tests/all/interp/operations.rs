@@ -2,6 +2,7 @@
 
 use crate::interp::support::{NoEnv, ints, span};
 use std::collections::BTreeSet;
+use verdi_core::DataRole;
 use verdi_core::*;
 use verdi_interp::Interp;
 use verdi_machine::{Engine, Fault};
@@ -31,7 +32,12 @@ struct Types {
 
 fn option_of(program: &mut Program, name: &str, ty: TyId) -> TyId {
     let ctors = vec![Ctor::new("None", &[]), Ctor::new("Some", &[("", ty)])];
-    let id = program.types.add_data(Data { name: name.into(), style: DataStyle::Named, ctors });
+    let id = program.types.add_data(Data {
+        name: name.into(),
+        role: DataRole::Plain,
+        style: DataStyle::Named,
+        ctors,
+    });
     program.types.intern(Ty::Data(id))
 }
 
@@ -42,6 +48,7 @@ fn types(program: &mut Program) -> Types {
     let pair = Ctor::new("", &[("", int), ("", text)]);
     let pair = program.types.add_data(Data {
         name: "(int, string)".into(),
+        role: DataRole::Plain,
         style: DataStyle::Tuple,
         ctors: vec![pair],
     });

@@ -1,5 +1,6 @@
 //! Both engines have the same limits on fuel, nesting and size.
 
+use verdi_core::DataRole;
 use verdi_core::*;
 use verdi_interp::Interp;
 use verdi_jit::Jit;
@@ -84,11 +85,17 @@ fn the_last_unit_of_fuel_is_the_last() {
 fn values_nest_as_deep() {
     let mut program = Program::empty("test");
     let int = program.special.int;
-    let id =
-        program.types.add_data(Data { name: "Chain".into(), style: DataStyle::Named, ctors: Vec::new() });
+    let id = program.types.add_data(Data {
+        name: "Chain".into(),
+        role: DataRole::Plain,
+        style: DataStyle::Named,
+        ctors: Vec::new(),
+    });
     let chain = program.types.intern(Ty::Data(id));
     let ctors = vec![Ctor::new("End", &[]), Ctor::new("Link", &[("next", chain)])];
-    program.types.set_data(id, Data { name: "Chain".into(), style: DataStyle::Named, ctors });
+    program
+        .types
+        .set_data(id, Data { name: "Chain".into(), role: DataRole::Plain, style: DataStyle::Named, ctors });
     let list = program.types.intern(Ty::List(int));
     let zero = program.int(0);
     let mut f = FunctionBuilder::new("main", Context::Pure, &[("depth", int)], Some(chain), Span::default());
@@ -212,7 +219,7 @@ fn data(program: &mut Program, name: &str, style: DataStyle, ctors: Vec<Ctor>) -
     });
     let id = match known {
         Some((id, _)) => id,
-        None => program.types.add_data(Data { name: name.into(), style, ctors }),
+        None => program.types.add_data(Data { name: name.into(), role: DataRole::Plain, style, ctors }),
     };
     program.types.intern(Ty::Data(id))
 }

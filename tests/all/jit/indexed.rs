@@ -246,7 +246,7 @@ fn with_ordered_packets(program: &Program) -> Program {
         span: Span::default(),
         kind: PropertyKind::Invariant,
         expect: Expect::Holds,
-        parts: vec![PropertyPart { func, span: Span::default() }],
+        parts: vec![PropertyPart { func, span: Span::default(), bindings: None }],
     });
     program
 }

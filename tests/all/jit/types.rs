@@ -2,6 +2,7 @@
 
 use crate::jit::dice::Dice;
 use verdi_core::*;
+use verdi_core::{DataRole, FieldRole, TimerRole};
 
 /// A program, and what writing functions for it needs.
 pub(crate) struct World {
@@ -16,7 +17,7 @@ pub(crate) fn span() -> Span {
 }
 
 fn data(program: &mut Program, name: &str, style: DataStyle, ctors: Vec<Ctor>) -> TyId {
-    let id = program.types.add_data(Data { name: name.into(), style, ctors });
+    let id = program.types.add_data(Data { name: name.into(), role: DataRole::Plain, style, ctors });
     program.types.intern(Ty::Data(id))
 }
 
@@ -77,7 +78,8 @@ impl World {
     /// `Tree = Leaf(int) | Fork(Tree, Tree) | Many(List<Tree>, Option<Tree>, Map<int, Tree>)`.
     fn recursive_type(&mut self) {
         let int = self.program.special.int;
-        let empty = Data { name: "Tree".into(), style: DataStyle::Named, ctors: Vec::new() };
+        let empty =
+            Data { name: "Tree".into(), role: DataRole::Plain, style: DataStyle::Named, ctors: Vec::new() };
         let id = self.program.types.add_data(empty);
         let tree = self.program.types.intern(Ty::Data(id));
         let trees = self.program.types.intern(Ty::List(tree));
@@ -88,7 +90,10 @@ impl World {
             Ctor::new("Fork", &[("left", tree), ("right", tree)]),
             Ctor::new("Many", &[("all", trees), ("extra", option), ("named", map)]),
         ];
-        self.program.types.set_data(id, Data { name: "Tree".into(), style: DataStyle::Named, ctors });
+        self.program.types.set_data(
+            id,
+            Data { name: "Tree".into(), role: DataRole::Plain, style: DataStyle::Named, ctors },
+        );
         self.pool.extend([tree, trees]);
     }
 
@@ -166,21 +171,24 @@ impl World {
                     Ctor::new(name, &fields)
                 })
                 .collect();
-            let data = Data { name: name.into(), style: DataStyle::Named, ctors };
+            let data = Data { name: name.into(), role: DataRole::Plain, style: DataStyle::Named, ctors };
             self.program.types.set_data(id, data);
             self.pool.push(ty);
         }
         let timers = 1 + self.dice.below(3);
         let Some((id, _)) = self.program.types.as_data(special.timer) else { return };
         let ctors = (0..timers).map(|_| Ctor::new("T", &[])).collect();
-        self.program.types.set_data(id, Data { name: "Timer".into(), style: DataStyle::Named, ctors });
+        self.program.types.set_data(
+            id,
+            Data { name: "Timer".into(), role: DataRole::Plain, style: DataStyle::Named, ctors },
+        );
         for at in 0..timers {
             self.program.timers.push(Timer {
                 name: "T".into(),
                 every: at == 0,
                 from_us: 0,
                 to_us: 1,
-                ends_waits: false,
+                role: TimerRole::Declared,
             });
         }
         self.pool.extend([special.packet, special.invocation, special.timer, special.event]);
@@ -223,6 +231,8 @@ impl World {
                 let init = self.constant_function("init", ty);
                 info.fields.push(Field {
                     name: "f".into(),
+                    role: FieldRole::Plain,
+                    depth: 0,
                     ty,
                     durability: Durability::Volatile,
                     init,

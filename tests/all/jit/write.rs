@@ -6,6 +6,7 @@ mod operations;
 
 use crate::jit::types::{World, span};
 use cranelift_entity::PrimaryMap;
+use verdi_core::FunctionRole;
 use verdi_core::*;
 
 /// Writes one function.
@@ -73,7 +74,16 @@ impl<'w> Writer<'w> {
         let (locals, program) = (writer.locals, &mut writer.world.program);
         number(&mut body, program.functions.len() as u32, &mut 0);
         let name = format!("f{}", program.functions.len()).into();
-        program.functions.push(Function { name, span: span(), context, params, locals, result, body })
+        program.functions.push(Function {
+            name,
+            role: FunctionRole::Plain,
+            span: span(),
+            context,
+            params,
+            locals,
+            result,
+            body,
+        })
     }
 
     fn new_local(&mut self, ty: TyId) -> LocalId {

@@ -2,7 +2,7 @@
 
 use super::load_text;
 use super::sources::{all_protocols, files, protocol};
-use verdi_core::{TyId, Value};
+use verdi_core::{FieldRole, TyId, Value};
 use verdi_driver::Session;
 use verdi_driver::fs::{Disk, Memory};
 use verdi_hir::Tickets;
@@ -54,7 +54,7 @@ fn sample(machine: &Machine, world: &World) -> Sample {
     let state = |node: u32| {
         // Countdowns follow the clock.
         let fields =
-            program.kind_of(node).fields.iter().take_while(|(_, field)| field.name != verdi_core::NOW);
+            program.kind_of(node).fields.iter().take_while(|(_, field)| field.role != FieldRole::Clock);
         let fields = fields.map(|(id, field)| plain(field.ty, world.node(node).field(id)));
         fields
             .chain(

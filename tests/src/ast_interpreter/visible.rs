@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use smol_str::SmolStr;
-use verdi_core::{INTERNAL, Micros, NOW, Program, Ty, TyId, WAITS, is_hidden};
+use verdi_core::{FieldRole, Micros, Program, Ty, TyId};
 use verdi_interp::Interp;
 use verdi_machine::{Fired, Machine, Model};
 use verdi_values::Value as CoreValue;
@@ -84,15 +84,16 @@ pub(super) fn of_compiled(program: &Program, worlds_max: usize) -> Distances {
 
 fn visible(program: &Program, world: &verdi_machine::World) -> Visible {
     let nodes = (0..world.node_count()).map(|node| {
-        let fields = program.kind_of(node).fields.iter();
-        let fields: BTreeMap<_, _> = fields
-            .map(|(id, it)| (it.name.clone(), with_ints(program, it.ty, world.node(node).field(id))))
-            .collect();
-        let clock = fields.get(NOW).map_or(0, CoreValue::as_int);
-        let waiting = fields.get(WAITS).map_or(0, |waits| waits.as_map().len());
-        let declared = fields.into_iter().filter_map(|(name, value)| match name.strip_prefix(INTERNAL) {
-            Some(own) => Some((format!("_{own}").into(), value)),
-            None => (!is_hidden(&name)).then_some((name, value)),
+        let kind = program.kind_of(node);
+        let value =
+            |id: verdi_core::FieldId| with_ints(program, kind.fields[id].ty, world.node(node).field(id));
+        let clock = kind.own_field(FieldRole::Clock).map_or(0, |id| value(id).as_int());
+        let waiting = kind.own_field(FieldRole::Waits).map_or(0, |id| value(id).as_map().len());
+
+        let declared = kind.fields.iter().filter_map(|(id, field)| match field.role {
+            FieldRole::Plain => Some((field.name.clone(), value(id))),
+            FieldRole::Internal if field.depth == 0 => Some((field.declared_name()?.into(), value(id))),
+            _ => None,
         });
         (declared.collect(), waiting, clock)
     });

@@ -126,7 +126,11 @@ pub(crate) fn facts(
     if !bindings.is_empty() {
         details.push(format!("for {}", bindings.join(", ")));
     }
-    let is_shown = |source| !verdi_core::is_hidden(&source_name(program, source));
+    let is_shown = |source| match source {
+        Source::Field(_, kind, field) => program.kinds[kind].fields[field].shown_name().is_some(),
+        Source::Var(var) => !program.is_start_flag(var),
+        Source::Timers(_) | Source::Packets | Source::Trace | Source::Monitor(_) => true,
+    };
     let shown: Vec<_> = explanation.reads.iter().filter(|read| is_shown(read.source)).collect();
     let reads: Vec<String> = shown
         .iter()
@@ -149,8 +153,8 @@ pub(crate) fn facts(
 fn source_name(program: &Program, source: Source) -> String {
     match source {
         Source::Field(node, kind, field) => {
-            let name = &program.kinds[kind].fields[field].name;
-            format!("{}.{}", program.node_name(node), verdi_core::shown_field(name).unwrap_or(name))
+            let field = &program.kinds[kind].fields[field];
+            format!("{}.{}", program.node_name(node), field.shown_name().unwrap_or(&field.name))
         }
         Source::Timers(node) => format!("timers({})", program.node_name(node)),
         Source::Var(var) => program.network.vars[var].name.to_string(),

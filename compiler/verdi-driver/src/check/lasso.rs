@@ -117,11 +117,11 @@ impl<'a> Case<'a> {
         Self { machine, property, name: &info.name, kind: info.kind, trigger, goal }
     }
 
-    /// The values that the quantifiers drew. Lowering puts them into the name of the function.
+    /// The values that the quantifiers drew.
     fn bindings(&self) -> Option<&str> {
         let program = self.machine.program();
         let first = program.properties[self.property].parts.get(self.trigger.unwrap_or(self.goal))?;
-        Some(program.functions[first.func].name.split_once(": ")?.1)
+        first.bindings.as_deref()
     }
 
     fn misses_goal(&self, world: &World) -> bool {

@@ -1,7 +1,7 @@
 //! Which faults the rules of a network are, what their bounds are called, and what these do to time.
 
 use smol_str::{SmolStr, format_smolstr};
-use verdi_core::{Bound, Fire, Program, RuleAction, RuleId, StmtKind};
+use verdi_core::{Bound, Fire, Program, RuleAction, RuleId, StmtKind, TimerRole};
 
 /// The name by which `--bound` replaces a bound, such as `drop` or `crash Db`.
 pub(crate) fn bound_name(program: &Program, bound: &Bound) -> SmolStr {
@@ -20,7 +20,7 @@ pub(super) fn limit_that_waits_for(program: &Program, bound: &Bound) -> Option<&
 /// Whether a rule fires timers, and the program has some.
 pub(crate) fn fires_timers(program: &Program, rule: RuleId) -> bool {
     program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. }))
-        && program.timers.iter().any(|timer| !verdi_core::is_hidden(&timer.name))
+        && program.timers.iter().any(|timer| timer.role != TimerRole::Resume)
 }
 
 /// A fault that a deployed system has to tolerate.

@@ -4,8 +4,8 @@
 use indexmap::{IndexMap, IndexSet};
 use std::sync::Arc;
 use verdi_core::{
-    Block, Fire, FuncId, INTERNAL, Kind, NodeAction, Operand, PacketStore, Program, Rule, RuleAction, RuleId,
-    Selection, Selector, StmtKind, is_hidden,
+    Block, FieldRole, Fire, FuncId, Kind, NodeAction, Operand, PacketStore, Program, Rule, RuleAction,
+    RuleId, Selection, Selector, StmtKind, TimerRole,
 };
 use verdi_machine::{Choice, Fired, Footprint, Machine, Model, PacketMove, World};
 use verdi_search::recording::RecordingEngine;
@@ -114,9 +114,8 @@ pub(super) fn may_be_bounded(program: &Program, rule: RuleId) -> bool {
     let is_live = program.properties.values().any(|property| property.kind.is_live());
     let clocks = program.clocks.as_ref();
     if program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. })) {
-        // Timers with hidden names fire in `resume`.
         let is_spared = |kind: &Kind, timer: u32| {
-            is_own_timer(program, kind, timer) || is_hidden(&program.timers[timer as usize].name)
+            is_own_timer(program, kind, timer) || program.timers[timer as usize].role == TimerRole::Resume
         };
         let spares_all =
             program.kinds.values().all(|kind| kind.timers.iter().all(|timer| is_spared(kind, *timer)));
@@ -128,8 +127,8 @@ pub(super) fn may_be_bounded(program: &Program, rule: RuleId) -> bool {
 /// Whether a timer is declared as such, in a kind that is not from a library.
 fn is_own_timer(program: &Program, kind: &Kind, timer: u32) -> bool {
     let timer = &program.timers[timer as usize];
-    let is_from_library = kind.fields.values().any(|field| field.name.contains(INTERNAL));
-    !timer.ends_waits && !is_hidden(&timer.name) && !is_from_library
+    let is_from_library = kind.fields.values().any(|field| field.role == FieldRole::Internal);
+    !timer.ends_waits() && !is_from_library
 }
 
 /// Whether a handler of a message may send another one.
@@ -233,7 +232,7 @@ pub(super) fn causes_handled_event(program: &Program, rule: RuleId) -> bool {
         kind.on_timeout.is_some() && kind.timers.iter().any(|timer| is_own_timer(program, kind, *timer))
     };
     let retries = program.calls.as_ref().is_some_and(|calls| calls.has_loops)
-        && program.timers.iter().any(|timer| timer.ends_waits && timer.name == "within");
+        && program.timers.iter().any(|timer| timer.role == TimerRole::Within);
     let mut kinds = program.kinds.values();
     kinds.any(|kind| (inputs && kind.on_input.is_some()) || (timeouts && (retries || handles_timers(kind))))
 }

@@ -9,7 +9,7 @@ use crate::session::Session;
 use smol_str::SmolStr;
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
-use verdi_core::{FileId, Program, RuleId, Span, TransformedSystem};
+use verdi_core::{FileId, Program, RuleId, Span};
 use verdi_hir::hir::{
     self, ClaimKind, Code, CtorRef, Event, Expr, ExprKind, PatternKind, PropertyKind, Subject, SystemId,
     WaitFor,
@@ -54,6 +54,8 @@ pub(super) struct FunctionPoint {
     pub(super) trigger: Option<Trigger>,
     /// For a handler: the message, input or timer that it is for, if it is for one only.
     pub(super) subject: Option<SmolStr>,
+    /// Whether it is a handler of the timer that the rule `resume` fires.
+    pub(super) resumes: bool,
 }
 
 /// A place where control flow branches.
@@ -173,6 +175,7 @@ impl Points {
             counter,
             trigger: None,
             subject: None,
+            resumes: false,
         });
         self.code(&code.body, CodeRole::Action);
     }
@@ -187,7 +190,7 @@ impl Points {
             self.code(&field.init.body, CodeRole::Action);
         }
         // Those of a wrapped node have been rewritten. Its own system has them as they are written.
-        for proc in kind.procs.values().filter(|proc| !proc.name.starts_with(TransformedSystem::INNER)) {
+        for proc in kind.procs.values().filter(|proc| proc.depth == 0) {
             let name = format!("{}: proc {}", kind.name, proc.name);
             self.function(FunctionKind::Proc, name, proc.span, &proc.code);
         }
@@ -208,7 +211,7 @@ impl Points {
             whole: head.to(body),
             counter: counter.clone(),
             trigger: Some(trigger(&handler.event)),
-            subject: subject(members, &handler.event),
+            subject: subject(members, &handler.event),resumes: matches!(handler.event, hir::Event::Timeout(timer @ Some(_)) if timer == members.resume_timer()),
         });
         if let Some(guard) = &handler.guard {
             self.guard(guard, counter);
@@ -228,6 +231,7 @@ impl Points {
             counter: counter.clone(),
             trigger: None,
             subject: None,
+            resumes: false,
         });
         if let Some(guard) = &call.guard {
             self.enabling.insert(guard.span);
@@ -320,6 +324,7 @@ impl Points {
             counter: CountSource::Most(body),
             trigger: None,
             subject: None,
+            resumes: false,
         });
         self.code(&code.body, CodeRole::Claim);
     }

@@ -112,7 +112,7 @@ fn handlers(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic>
     let idle = counted.filter(|(point, tally)| {
         // The subject of a transformer has a hidden timer even if it only has guarded calls, which never use
         // it.
-        let is_shown = is_handler(point) && !verdi_core::is_hidden(&point.name);
+        let is_shown = is_handler(point) && !point.resumes;
         is_shown && tally.is_idle() && !is_explained(session, point) && !is_offered(session, point)
     });
     idle.map(|(point, _)| {

@@ -15,7 +15,7 @@ use crate::trace::choice_from;
 use crate::trace::values::emitted::to_plain;
 use anyhow::anyhow;
 use serde_json::{Map, Value as Json, json};
-use verdi_core::{COUNTDOWNS, DEADLINES, Durability, NOW, PAUSES, Program};
+use verdi_core::{Durability, FieldRole, Program};
 use verdi_diagnostics::Diagnostic;
 use verdi_explore::Walk;
 use verdi_hir::{Tickets, hir, lower};
@@ -180,7 +180,7 @@ fn state(program: &Program, node: u32, state: &NodeState) -> Json {
     let (mut volatile, mut durable) = (Map::new(), Map::new());
     volatile.insert("self".into(), program.node_name(node).into());
     for (id, field) in
-        kind.fields.iter().filter(|(_, it)| ![NOW, COUNTDOWNS, DEADLINES, PAUSES].contains(&&*it.name))
+        kind.fields.iter().filter(|(_, it)| it.role != FieldRole::Clock && !it.role.holds_countdowns())
     {
         let value = || to_plain(program, field.ty, state.field(id));
         match field.durability {

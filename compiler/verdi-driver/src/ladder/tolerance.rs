@@ -12,7 +12,9 @@ use crate::trace::Trace;
 use smol_str::SmolStr;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use verdi_core::{Ambient, Clocks, Micros, NOW, Program, PropertyKind, Rvalue, SLIP, StmtKind, is_hidden};
+use verdi_core::{
+    Ambient, Clocks, FieldRole, Micros, Program, PropertyKind, Rvalue, SLIP, StmtKind, TimerRole,
+};
 
 /// A way in which time can be hostile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,8 +47,9 @@ impl Strain {
 
     /// Whether a program could notice it.
     fn applies_to(self, program: &Program) -> bool {
-        let is_clock =
-            |kind: &verdi_core::Kind, field| kind.fields.get(field).is_some_and(|it| it.name == NOW);
+        let is_clock = |kind: &verdi_core::Kind, field| {
+            kind.fields.get(field).is_some_and(|it| it.role == FieldRole::Clock)
+        };
         let reads_clock = program.functions.values().any(|function| {
             function.body.walk().any(|stmt| match (&stmt.kind, function.context) {
                 (
@@ -65,7 +68,7 @@ impl Strain {
             Self::Skew => reads_clock && program.nodes.len() > 1,
             Self::Delay => has_messages,
             Self::Late => !program.timers.is_empty(),
-            Self::Slips => reads_clock || program.timers.iter().any(|timer| !is_hidden(&timer.name)),
+            Self::Slips => reads_clock || program.timers.iter().any(|timer| timer.role != TimerRole::Resume),
         }
     }
 }

@@ -13,7 +13,7 @@ use crate::results::{CheckReport, Row, Verdict};
 use crate::session::Session;
 use crate::trace::{Builder, Ending, fault_text};
 use std::time::{Duration, Instant};
-use verdi_core::{Property, PropertyKind};
+use verdi_core::{Property, PropertyKind, TimerRole};
 use verdi_explore::{Walk, WalkEnd};
 use verdi_hir::hir;
 use verdi_interp::Interp;
@@ -156,7 +156,7 @@ impl RandomRun<'_> {
     /// What to add to the reason for an early end, if the system has timers that its network never fires.
     fn advice_on_timers(&self) -> &'static str {
         let program = self.machine.program();
-        let has_timers = program.timers.iter().any(|timer| !verdi_core::is_hidden(&timer.name));
+        let has_timers = program.timers.iter().any(|timer| timer.role != TimerRole::Resume);
         let can_fire = program
             .network
             .rules

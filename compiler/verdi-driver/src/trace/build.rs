@@ -8,9 +8,7 @@ use super::names::{Followed, Names};
 use super::printer::{ValuePrinter, fault_text, has_several_callers};
 use super::requests::Requests;
 use super::{Act, Change, Event, Fate, Layer, Packet, Step, Trace, inner, itf};
-use verdi_core::{
-    HIDDEN, NOW, Program, SPAWN, Shorthand, Span, TransformedSystem, TyId, WAITS, is_hidden, shown_field,
-};
+use verdi_core::{Field, FieldRole, HIDDEN, Program, Shorthand, Span, TimerRole, TransformedSystem, TyId};
 use verdi_machine::{Choice, Effect, Event as MachineEvent, Fault, Machine, NodeEvent, PacketMove, World};
 
 /// Builds a [`Trace`] step by step.
@@ -198,6 +196,7 @@ impl<'a> Builder<'a> {
             args: choice.map_or_else(Vec::new, |choice| self.args(choice)),
             choice: choice.map_or_else(Vec::new, |choice| choice_args(self.program, choice)),
             handlers: self.handlers(ran),
+            handles_call: ran.iter().any(|ran| calls::handles_call(self.program, ran)),
             span: self.span(choice, ran),
             ignored: after.is_ok() && is_ignored(ran),
             unsent: false,
@@ -242,8 +241,7 @@ impl<'a> Builder<'a> {
         }
         // The name of the thread says more than a place that is no line of the user's code.
         let is_shown = |wait: &EndedWait<'_>| {
-            self.names().is_none()
-                || !wait.place.starts_with(SPAWN) && !calls::has_internals(self.program.kind_of(wait.node))
+            self.names().is_none() || !wait.is_spawn && !calls::has_internals(self.program.kind_of(wait.node))
         };
         let place = self
             .ended_wait(choice)
@@ -260,8 +258,9 @@ impl<'a> Builder<'a> {
             MachineEvent::Crash => Event::Crash { at },
             MachineEvent::Reboot => Event::Reboot { at },
             MachineEvent::Timeout(timer) => {
-                let name = &self.program.timers[*timer as usize].name;
-                Event::Timeout { at, timer: if is_hidden(name) { String::new() } else { name.to_string() } }
+                let timer = &self.program.timers[*timer as usize];
+                let name = if timer.role == TimerRole::Resume { "" } else { &timer.name };
+                Event::Timeout { at, timer: name.to_owned() }
             }
             MachineEvent::Input { caller, body } => Event::Input {
                 at,
@@ -336,19 +335,21 @@ impl<'a> Builder<'a> {
             let mut carried = false;
             for (id, field) in &self.program.kind_of(node).fields {
                 let (old, new) = (before.node(node).field(id), after.node(node).field(id));
-                if self.folds_field(&field.name) {
+                if self.folds_field(field) {
                     carried |= old != new;
                     continue;
                 }
-                if old == new || field.name == NOW || self.names().is_some() && field.name.ends_with(WAITS) {
+                if old == new
+                    || field.role == FieldRole::Clock
+                    || self.names().is_some() && field.role == FieldRole::Waits
+                {
                     continue;
                 }
-                let found =
-                    match (shown_field(&field.name), self.names().and_then(|names| names.revealed(field))) {
-                        (Some(name), _) => differences(self.printer(), field.ty, name.to_owned(), old, new),
-                        (None, Some(name)) => internal_differences(self.printer(), field.ty, name, old, new),
-                        (None, None) => continue,
-                    };
+                let found = match (field.shown_name(), self.names().and_then(|names| names.revealed(field))) {
+                    (Some(name), _) => differences(self.printer(), field.ty, name.to_owned(), old, new),
+                    (None, Some(name)) => internal_differences(self.printer(), field.ty, name, old, new),
+                    (None, None) => continue,
+                };
                 out.extend(found.into_iter().map(|d| d.at(Some(node as usize))));
             }
             if carried {
@@ -357,7 +358,7 @@ impl<'a> Builder<'a> {
                 out.push(Change { node: Some(node as usize), path, before, after });
             }
         }
-        for (id, var) in self.program.network.vars.iter().filter(|(_, var)| !is_hidden(&var.name)) {
+        for (id, var) in self.program.network.vars.iter().filter(|(id, _)| !self.program.is_start_flag(*id)) {
             let found =
                 differences(self.printer(), var.ty, var.name.to_string(), before.var(id), after.var(id));
             out.extend(found.into_iter().map(|d| d.at(None)));
@@ -366,8 +367,8 @@ impl<'a> Builder<'a> {
     }
 
     /// Whether a field belongs to the carried system, so that only the fact of a change is shown.
-    fn folds_field(&self, name: &str) -> bool {
-        !self.printer().shorthand.folds.is_empty() && name.starts_with(TransformedSystem::INNER)
+    fn folds_field(&self, field: &Field) -> bool {
+        !self.printer().shorthand.folds.is_empty() && field.depth > 0
     }
 }
 

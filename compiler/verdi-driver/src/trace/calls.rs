@@ -1,6 +1,6 @@
 //! Calls and waits in the words of the source.
 
-use verdi_core::{Field, FieldId, HELD, INTERNAL, Kind, Program, Span, Ty, TyId, Value, WAITS, show};
+use verdi_core::{CtorRole, Field, FieldId, FieldRole, Kind, Program, Span, Ty, TyId, Value, show};
 use verdi_machine::{Choice, Effect, Event, Machine, NodeEvent, World};
 
 /// A message of a call, with its ticket.
@@ -14,21 +14,29 @@ pub(super) enum Part<'v> {
 /// What a message is to a call; `None` if it is a declared message.
 pub(super) fn part_of_call<'v>(program: &Program, body: &'v Value) -> Option<Part<'v>> {
     let ctor = program.types.as_data(program.special.message)?.1.ctors.get(body.tag() as usize)?;
-    let (label, ty) = ctor.fields.last()?;
-    let ticket = body.fields().last().filter(|_| verdi_core::is_hidden(label))?;
-    Some(if program.is_ticket(*ty) { Part::Answer(ticket) } else { Part::Request(ticket.fields().first()) })
+    match ctor.role {
+        CtorRole::Answer(_) => Some(Part::Answer(body.fields().last()?)),
+        CtorRole::Request | CtorRole::Release => Some(Part::Request(body.fields().last()?.fields().first())),
+        CtorRole::Plain | CtorRole::Place | CtorRole::Spawn(_) => None,
+    }
+}
+
+/// Whether the handler that took an event is an `on call`.
+pub(super) fn handles_call(program: &Program, ran: &NodeEvent) -> bool {
+    let handler = ran.handler.and_then(|at| program.kind_of(ran.node).handlers.get(at));
+    handler.is_some_and(|handler| handler.request.is_some())
 }
 
 /// The field of a kind that holds its waits, and the type of their places.
 pub(super) fn waits_field(program: &Program, kind: &Kind) -> Option<(FieldId, TyId)> {
-    let (id, field) = kind.fields.iter().find(|(_, it)| it.name.ends_with(WAITS))?;
+    let (id, field) = kind.fields.iter().find(|(_, it)| it.role == FieldRole::Waits)?;
     let Ty::Map(_, place) = program.types.get(field.ty) else { return None };
     Some((id, *place))
 }
 
 /// Whether a kind is a node from a library that keeps its workings to itself.
 pub(crate) fn has_internals(kind: &Kind) -> bool {
-    kind.fields.values().any(|field| field.name.contains(INTERNAL))
+    kind.fields.values().any(|field| field.role == FieldRole::Internal)
 }
 
 /// The node and the ticket of the wait that a timeout or `resume` ends.
@@ -42,6 +50,8 @@ pub(super) struct EndedWait<'p> {
     pub(super) node: u32,
     /// Such as `line 32`.
     pub(super) place: &'p str,
+    /// Whether a thread has waited for its first step.
+    pub(super) is_spawn: bool,
     pub(super) span: Option<Span>,
 }
 
@@ -49,10 +59,11 @@ pub(super) fn ended_wait<'p>(program: &'p Program, world: &World, choice: &Choic
     let (node, ticket) = ended_ticket(program, choice)?;
     let (field, ty) = waits_field(program, program.kind_of(node))?;
     let tag = world.node(node).field(field).as_map().iter().find(|(key, _)| key == ticket)?.1.tag();
-    let place = program.types.as_data(ty)?.1.ctors.get(tag as usize)?.shown_name();
+    let place = program.types.as_data(ty)?.1.ctors.get(tag as usize)?;
     Some(EndedWait {
         node,
-        place,
+        place: place.shown_name(),
+        is_spawn: matches!(place.role, CtorRole::Spawn(_)),
         span: program.wait_spans.get(&tag).and_then(|spans| spans.first().copied()),
     })
 }
@@ -76,9 +87,8 @@ pub(super) fn first_values(machine: &Machine, choice: &Choice) -> String {
 pub(super) fn is_unwritten(program: &Program, ran: &NodeEvent, effect: &Effect) -> bool {
     let (Effect::StartTimer(at) | Effect::StopTimer(at)) = *effect else { return false };
     let (timer, kind) = (&program.timers[at as usize], program.kind_of(ran.node));
-    let is_held =
-        |field: &Field| field.name.split_once(HELD).is_some_and(|(_, name)| timer.name.ends_with(name));
+    let is_held = |field: &Field| field.role == FieldRole::Held(at);
     let is_for_period =
         timer.every && (ran.event == Event::Timeout(at) || matches!(effect, Effect::StartTimer(_)));
-    timer.ends_waits || has_internals(kind) || is_for_period && kind.fields.values().any(is_held)
+    timer.ends_waits() || has_internals(kind) || is_for_period && kind.fields.values().any(is_held)
 }

@@ -187,9 +187,7 @@ impl Trace {
 
     /// A change: `Server.queue: [] → [Client[0]]`.
     pub fn change(&self, change: &Change) -> String {
-        if let Some(node) =
-            change.node.filter(|_| Some(&*change.path) == verdi_core::shown_field(verdi_core::WAITS))
-        {
+        if let Some(node) = change.node.filter(|_| change.path == verdi_core::Field::WAITS_LABEL) {
             return match change.after.as_str() {
                 "-" => format!("{} no longer waits at {}", self.node(node), change.before),
                 after => format!("{} waits at {after}", self.node(node)),

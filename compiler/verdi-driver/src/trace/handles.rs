@@ -7,7 +7,7 @@
 use super::calls::{Part, part_of_call};
 use super::printer::record;
 use std::collections::BTreeSet;
-use verdi_core::{ANSWER, INTERNAL, Program, Ty, TyId, Value, ValueNames, is_hidden, show};
+use verdi_core::{CtorRole, FieldRole, Program, Ty, TyId, Value, ValueNames, show};
 use verdi_machine::{Effect, Event, NodeEvent, World};
 
 /// The handles of a run so far. A value keeps its name, also if it is given out again.
@@ -24,9 +24,7 @@ impl Handles {
     pub(super) fn new(program: &Program) -> Self {
         let messages =
             program.types.as_data(program.special.message).into_iter().flat_map(|(_, it)| &it.ctors);
-        let requests = messages.filter(|it| {
-            !it.name.starts_with(ANSWER) && it.fields.last().is_some_and(|(label, _)| is_hidden(label))
-        });
+        let requests = messages.filter(|it| it.role == CtorRole::Request);
         let taken = requests.flat_map(|request| &request.fields).map(|(_, ty)| *ty);
         Self { types: taken.filter(|ty| record(program, *ty).is_some()).collect(), ..Self::default() }
     }
@@ -63,7 +61,7 @@ impl Handles {
                     Event::Start | Event::Timeout(_) | Event::Crash | Event::Reboot => false,
                 };
                 if self.names.get(&ty).is_none_or(|names| !names.contains_key(key))
-                    && (field.name.contains(INTERNAL) || ran.effects.iter().any(is_answered))
+                    && (field.role == FieldRole::Internal || ran.effects.iter().any(is_answered))
                     && !is_received()
                     && !fields.iter().any(|(id, field)| is_in(field.ty, old.field(id)))
                 {

@@ -6,7 +6,7 @@ use super::printer::{ValuePrinter, fault_text, has_several_callers};
 use super::recorded::{Call, RecordingInterp};
 use super::{Act, Change, Event, Packet, Step, Trace};
 use std::sync::Arc;
-use verdi_core::{Context, InnerHandler, Program, TransformedSystem, Ty, TyId, Value, is_hidden, show};
+use verdi_core::{Context, InnerHandler, Program, TransformedSystem, Ty, TyId, Value, show};
 use verdi_machine::{Choice, Effect, Event as MachineEvent, Fault, Machine, NodeEvent, World};
 
 /// The view of the innermost system, up to the first fault. A packet is in flight from when a handler sends it until a
@@ -127,9 +127,9 @@ impl<'a> InnerView<'a> {
         };
         let kind = self.program.kind_of(ran.node);
         let mut changes = Vec::new();
-        for (id, field) in kind.fields.iter().filter(|(_, field)| after.is_some() && !is_hidden(&field.name))
+        for (id, field) in kind.fields.iter().filter(|(_, field)| after.is_some() && !field.role.is_hidden())
         {
-            let Some((name, after)) = self.wrapped.innermost(&field.name).zip(after) else { continue };
+            let Some((name, after)) = self.wrapped.innermost(field).zip(after) else { continue };
             let (old, new) = (before.node(ran.node).field(id), after.node(ran.node).field(id));
             let found = differences(self.printer(), field.ty, name.to_owned(), old, new);
             changes.extend(found.into_iter().map(|d| d.at(Some(at))));
@@ -187,10 +187,10 @@ impl<'a> InnerView<'a> {
         let mut out = Vec::new();
         for (id, before, after) in &call.fields {
             let field = &kind.fields[*id];
-            if is_hidden(&field.name) {
+            if field.role.is_hidden() {
                 continue;
             }
-            let name = self.wrapped.innermost(&field.name).unwrap_or(&field.name).to_owned();
+            let name = self.wrapped.innermost(field).unwrap_or(&field.name).to_owned();
             out.extend(differences(self.printer(), field.ty, name, before, after));
         }
         if let (InnerHandler::Apply, Some(result)) = (call.handled, &call.result)

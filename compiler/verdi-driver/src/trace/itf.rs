@@ -3,9 +3,7 @@
 use super::Trace;
 use super::values::is_labelled;
 use serde_json::{Map, Value as Json, json};
-use verdi_core::{
-    Ctor, Data, DataStyle, PacketStore, Program, Ty, TyId, Value, WAITS, is_hidden, shown_field,
-};
+use verdi_core::{Ctor, Data, DataStyle, FieldRole, PacketStore, Program, Ty, TyId, Value, is_hidden};
 use verdi_machine::World;
 
 /// A run in the Informal Trace Format (Apalache's ADR 015). Each state has a variable `step` that describes the step
@@ -46,7 +44,8 @@ pub fn trace_itf(trace: &Trace, description: &str) -> Json {
 /// The names of the variables of a world.
 pub(super) fn variables(program: &Program) -> Vec<String> {
     let kinds = program.kinds.values().map(|kind| kind.name.to_string());
-    let network = program.network.vars.values().map(|var| var.name.to_string()).filter(|it| !is_hidden(it));
+    let declared = program.network.vars.iter().filter(|(id, _)| !program.is_start_flag(*id));
+    let network = declared.map(|(_, var)| var.name.to_string());
     kinds.chain([packets_var(program).to_owned()]).chain(network).collect()
 }
 
@@ -71,10 +70,10 @@ pub(super) fn world(program: &Program, world: &World) -> Json {
                 .iter()
                 .filter_map(|(id, field)| {
                     let mut value = value_to_itf(program, field.ty, state.field(id));
-                    if field.name.ends_with(WAITS) {
+                    if field.role == FieldRole::Waits {
                         value = value["#map"].as_array()?.iter().map(|entry| entry[1].clone()).collect();
                     }
-                    Some((shown_field(&field.name)?.to_owned(), value))
+                    Some((field.shown_name()?.to_owned(), value))
                 })
                 .collect();
             if !kind.timers.is_empty() {
@@ -98,7 +97,7 @@ pub(super) fn world(program: &Program, world: &World) -> Json {
         world.packets().iter().map(|packet| value_to_itf(program, program.special.packet, packet)).collect();
     let is_set = program.network.packets == PacketStore::Set;
     out.insert(packets_var(program).into(), if is_set { json!({ "#set": packets }) } else { packets.into() });
-    for (id, var) in program.network.vars.iter().filter(|(_, var)| !is_hidden(&var.name)) {
+    for (id, var) in program.network.vars.iter().filter(|(id, _)| !program.is_start_flag(*id)) {
         out.insert(var.name.to_string(), value_to_itf(program, var.ty, world.var(id)));
     }
     out.into()

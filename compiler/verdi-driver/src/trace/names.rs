@@ -5,7 +5,7 @@ use super::calls::ended_ticket;
 use super::handles::Handles;
 use super::printer::ValuePrinter;
 use super::threads::{Threads, Turn};
-use verdi_core::{Field, HIDDEN, INTERNAL, Program, Shorthand, Value, WAITS};
+use verdi_core::{Field, FieldRole, HIDDEN, Program, Shorthand, Value};
 use verdi_machine::{Choice, NodeEvent, World};
 
 /// The threads and handles after some steps of a run.
@@ -69,21 +69,21 @@ impl<'a> Names<'a> {
     /// The name in the source of a field that a service keeps to itself, if the field is about handles. It then says
     /// what clients hold, and is shown.
     pub(crate) fn revealed(&self, field: &Field) -> Option<String> {
-        let is_revealed = field.name.contains(INTERNAL) && self.handles.may_be_in(self.program, field.ty);
+        let is_revealed = field.role == FieldRole::Internal && self.handles.may_be_in(self.program, field.ty);
         is_revealed.then(|| field.name.replace(HIDDEN, ""))
     }
 
     /// The value of a field of a node in the last world.
     pub(crate) fn field(&self, node: u32, field: &Field, value: &Value) -> String {
         let printer = self.printer();
-        if field.name.ends_with(WAITS) {
+        if field.role == FieldRole::Waits {
             let own = self.threads.waiting.iter().filter(|thread| thread.node == node);
             let waits = own.map(|thread| match thread.place(printer) {
                 Some(place) => format!("{}: {place}", thread.name),
                 None => thread.name.clone(),
             });
             format!("[{}]", waits.collect::<Vec<_>>().join(", "))
-        } else if field.name.contains(INTERNAL) {
+        } else if field.role == FieldRole::Internal {
             printer.without_blanks(field.ty, value)
         } else {
             printer.show(field.ty, value)

@@ -1,6 +1,6 @@
 //! Values and faults as text.
 
-use verdi_core::{Ctor, DataStyle, Program, Shorthand, Ty, TyId, Value, is_hidden, show_short};
+use verdi_core::{Ctor, DataRole, DataStyle, Program, Shorthand, Ty, TyId, Value, is_hidden, show_short};
 use verdi_machine::{Env, Fault, Machine};
 
 /// Prints values of a program, with some parts abbreviated.
@@ -34,8 +34,13 @@ impl<'a> ValuePrinter<'a> {
     /// A constructor with its arguments, as code writes it: `Go(0, true)`.
     pub(super) fn without_labels(&self, ty: TyId, value: &Value) -> String {
         let Some(ctor) = self.ctor(ty, value) else { return self.show(ty, value) };
+        applied(ctor, self.arguments(ctor, value))
+    }
+
+    /// The fields of a value, without those that the compiler has added.
+    pub(super) fn arguments(&self, ctor: &Ctor, value: &Value) -> Vec<String> {
         let fields = ctor.fields.iter().zip(value.fields()).filter(|((label, _), _)| !is_hidden(label));
-        applied(ctor, fields.map(|((_, ty), field)| self.show(*ty, field)).collect())
+        fields.map(|((_, ty), field)| self.show(*ty, field)).collect()
     }
 
     /// A value without the fields of its records that are [blank](is_blank).
@@ -75,7 +80,8 @@ fn applied(ctor: &Ctor, args: Vec<String>) -> String {
 pub(super) fn record(program: &Program, ty: TyId) -> Option<&Ctor> {
     let (_, data) = program.types.as_data(ty)?;
     let [ctor] = data.ctors.as_slice() else { return None };
-    Some(ctor).filter(|_| data.style == DataStyle::Named && !ctor.fields.is_empty() && !is_hidden(&data.name))
+    Some(ctor)
+        .filter(|_| data.style == DataStyle::Named && !ctor.fields.is_empty() && data.role == DataRole::Plain)
 }
 
 /// Whether a value is `false`, 0, `None`, an empty collection, or a record of such values.

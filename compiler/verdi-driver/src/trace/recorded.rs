@@ -93,7 +93,7 @@ impl Tracer for Calls<'_> {
         let Some(handled) = self.is_noted(func) else { return };
         let all = self.engine.program().kinds[self.kind].fields.iter();
         let own = all.filter(|(_, field)| {
-            handled != InnerHandler::Apply && self.engine.wrapped.innermost(&field.name).is_some()
+            handled != InnerHandler::Apply && self.engine.wrapped.innermost(field).is_some()
         });
         let fields = own.map(|(id, _)| (id, env.field(id), env.field(id))).collect();
         let (node, args) = (env.self_node(), args.to_vec());

@@ -7,7 +7,7 @@ use super::calls::{Part, has_internals, part_of_call, waits_field};
 use super::printer::ValuePrinter;
 use super::{Fate, ThreadChange, shorten};
 use std::collections::{BTreeMap, BTreeSet};
-use verdi_core::{Program, SPAWN, TyId, Value};
+use verdi_core::{CtorRole, Program, TyId, Value};
 use verdi_machine::{Choice, Effect, Event, NodeEvent, World};
 
 /// The most columns of a name, without its number.
@@ -44,9 +44,9 @@ pub(super) struct Wait {
 impl Wait {
     /// If a thread waits here for its first step: the proc with its arguments.
     pub(super) fn spawned(&self, printer: ValuePrinter<'_>) -> Option<String> {
-        printer.ctor(self.ty, &self.place).filter(|ctor| ctor.name.starts_with(SPAWN))?;
-        let call = printer.without_labels(self.ty, &self.place).split_off(SPAWN.len());
-        Some(if call.ends_with(')') { call } else { call + "()" })
+        let ctor = printer.ctor(self.ty, &self.place)?;
+        let CtorRole::Spawn(proc) = &ctor.role else { return None };
+        Some(format!("{proc}({})", printer.arguments(ctor, &self.place).join(", ")))
     }
 }
 

@@ -1,7 +1,7 @@
 //! Time in a run: how much has passed, what the clocks say, and which timers are late.
 
 use std::collections::BTreeMap;
-use verdi_core::{COUNTDOWNS, Countdown, DEADLINES, Micros, Value};
+use verdi_core::{Countdown, FieldRole, Micros, Value};
 use verdi_machine::{Choice, Event, Machine, Model, NodeEvent, World};
 
 /// The time of a step, in a run with clocks. All durations are in microseconds.
@@ -43,16 +43,16 @@ impl Stopwatch {
         let fired = ran.first().and_then(|ran| {
             let Event::Timeout(timer) = ran.event else { return None };
             let info = &program.timers[timer as usize];
-            let ticket = choice?.chosen(program).find(|(ty, _)| info.ends_waits && program.is_ticket(*ty));
+            let ticket = choice?.chosen(program).find(|(ty, _)| info.ends_waits() && program.is_ticket(*ty));
             let since =
                 self.over_since.remove(&(ran.node, ticket.map_or(Value::unit(timer), |it| it.1.clone())))?;
             // Without a limit on lateness, a countdown is over where its range begins.
             Some(since + if clocks.late.is_none() { (info.to_us - info.from_us) as i64 } else { 0 })
         });
         let over = (0..world.node_count()).flat_map(|node| {
-            let fields = [COUNTDOWNS, DEADLINES]
+            let fields = [FieldRole::Countdowns, FieldRole::Deadlines]
                 .into_iter()
-                .filter_map(move |it| program.kind_of(node).field_named(it));
+                .filter_map(move |it| program.kind_of(node).own_field(it));
             let entries = fields.flat_map(move |field| world.node(node).field(field).as_map().iter());
             entries.filter(|(_, it)| Countdown::of(it).is_over()).map(move |(key, _)| (node, key.clone()))
         });
@@ -88,7 +88,8 @@ pub(crate) fn ignored_durations(machine: &Machine, choices: &[Choice]) -> Option
                 let earlier =
                     armed_in.iter().filter(|((node, _), armed)| *node == ran.node && **armed <= since);
                 let mut others = earlier.map(|((_, other), _)| &program.timers[*other as usize]);
-                if let Some(short) = others.find(|it| (1..long.from_us).contains(&it.to_us) && !it.ends_waits)
+                if let Some(short) =
+                    others.find(|it| (1..long.from_us).contains(&it.to_us) && !it.ends_waits())
                 {
                     let [first, second] = [long.from_us, short.to_us].map(|us| Micros::exact(us as i64));
                     return Some(format!(

@@ -4,7 +4,7 @@ use super::calls::{Part, has_internals, part_of_call};
 use super::threads::Thread;
 use super::{Builder, Names};
 use std::collections::BTreeSet;
-use verdi_core::{FileId, Fire, HIDDEN, Span, TyId, Value};
+use verdi_core::{FileId, Fire, Span, TyId, Value};
 use verdi_diagnostics::Files;
 use verdi_machine::{Choice, Machine, Model, World};
 use verdi_syntax::one_line;
@@ -147,11 +147,9 @@ impl LastWorld<'_> {
         };
         let field = |name: &str| {
             let mut fields = program.kind_of(node).fields.iter().rev();
-            let (id, field) =
-                fields.find(|(_, it)| it.name.replace(HIDDEN, "").rsplit('.').next() == Some(name))?;
+            let (id, field) = fields.find(|(_, it)| it.declared_name() == Some(name))?;
             let value = self.names.field(node, field, self.world.node(node).field(id));
-            let is_declared = !field.name.contains(HIDDEN) || name.starts_with('_');
-            is_declared.then(|| format!("{}.{name} = {value}", program.node_name(node)))
+            Some(format!("{}.{name} = {value}", program.node_name(node)))
         };
         let mut seen = BTreeSet::new();
         let named = verdi_syntax::free_names(source).into_iter().filter(|name| seen.insert(*name));
@@ -209,9 +207,8 @@ impl LastWorld<'_> {
     /// The source of the condition under which a node takes a request.
     fn guard(&self, node: u32, request: &Value) -> Option<String> {
         let program = self.machine.program();
-        let name =
-            format!("on call {}", self.names.printer().ctor(program.special.message, request)?.shown_name());
-        let handler = program.kind_of(node).handlers.iter().find(|handler| handler.name == name)?;
+        let handler =
+            program.kind_of(node).handlers.iter().find(|handler| handler.request == Some(request.tag()))?;
         Some(self.source(handler.span).split_once(" when ")?.1.to_owned())
     }
 }

@@ -6,7 +6,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use serde_json::{Value as Json, json};
 use std::collections::{BTreeMap, VecDeque};
 use std::hash::Hash;
-use verdi_core::{HIDDEN, Value, is_hidden};
+use verdi_core::{HIDDEN, Value};
 use verdi_machine::{Fired, Model, World};
 
 /// The most worlds that are visited. More would hardly change the order of the causes.
@@ -59,7 +59,7 @@ pub fn growth(model: &Walkable) -> Json {
 /// The parts of a world with hashes of their values. Nodes of a kind are taken together.
 fn parts_of(model: &Walkable, world: &World) -> Vec<(String, u64)> {
     let program = model.machine.program();
-    let name = |kind: &str, field: &str| describe_field(kind, field).replace('`', "");
+    let name = |kind: &str, field: &verdi_core::Field| describe_field(kind, field).replace('`', "");
     let mut found = vec![("packets in flight".to_owned(), hash(&world.packets()))];
     for (id, node) in &program.nodes {
         let kind = &program.kinds[node.kind];
@@ -67,14 +67,14 @@ fn parts_of(model: &Walkable, world: &World) -> Vec<(String, u64)> {
         // Several fields that the compiler has added may be one part.
         let mut values: BTreeMap<String, Vec<&Value>> = BTreeMap::new();
         for (id, field) in &kind.fields {
-            values.entry(name(&kind.name, &field.name)).or_default().push(state.field(id));
+            values.entry(name(&kind.name, field)).or_default().push(state.field(id));
         }
         found.extend(values.into_iter().map(|(part, values)| (part, hash(&values))));
         if !kind.timers.is_empty() {
             found.push((format!("the armed timers of {}", kind.name), hash(&state.armed())));
         }
     }
-    let vars = program.network.vars.iter().filter(|(_, var)| !is_hidden(&var.name));
+    let vars = program.network.vars.iter().filter(|(id, _)| !program.is_start_flag(*id));
     found.extend(vars.map(|(id, var)| (var.name.to_string(), hash(world.var(id)))));
     found
 }

@@ -3,7 +3,7 @@
 use crate::trace::Names;
 use indexmap::IndexMap;
 use serde_json::{Value as Json, json};
-use verdi_core::{Durability, Program, Value, show, shown_field};
+use verdi_core::{Durability, Program, Value, show};
 use verdi_machine::World;
 
 /// The parts of a world. Fields say whether they are as in the first one. A field has its `value` in full, and is
@@ -13,7 +13,7 @@ pub(super) fn world_json(program: &Program, world: &World, first: &World, names:
         let (kind, at) = (&program.kinds[node.kind], node_id.as_u32());
         let (state, begun) = (world.node(at), first.node(at));
         let fields = kind.fields.iter().filter_map(|(id, field)| {
-            let name = shown_field(&field.name).map(str::to_owned).or_else(|| names?.revealed(field))?;
+            let name = field.shown_name().map(str::to_owned).or_else(|| names?.revealed(field))?;
             let durability = match field.durability {
                 Durability::Volatile => "volatile",
                 Durability::Durable => "durable",
@@ -38,7 +38,7 @@ pub(super) fn world_json(program: &Program, world: &World, first: &World, names:
         })
     });
     let vars =
-        program.network.vars.iter().filter(|(_, var)| !verdi_core::is_hidden(&var.name)).map(
+        program.network.vars.iter().filter(|(id, _)| !program.is_start_flag(*id)).map(
             |(id, var)| json!({ "name": var.name.as_str(), "value": show(program, var.ty, world.var(id)) }),
         );
     json!({

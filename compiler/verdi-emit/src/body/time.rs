@@ -2,7 +2,7 @@
 
 use super::Body;
 use super::rust_expr::RustExpr;
-use verdi_core::Op;
+use verdi_core::{Op, TimerRole};
 use verdi_diagnostics::Span;
 use verdi_hir::hir::{Countdown, Expr, Members, Stmt, StmtKind, Ty};
 use verdi_hir::visit::{TreeNode, preorder};
@@ -32,13 +32,13 @@ impl<'a> Body<'_, 'a> {
         let emitter = &*self.emitter;
         let keeps_its_time = (emitter.reads_clock() || has_other_durations(&emitter.system.members, timer))
             && !emitter.source.library.contains(&span.file)
-            && !emitter.applied.core.timers[timer as usize].ends_waits;
+            && !emitter.applied.core.timers[timer as usize].ends_waits();
         format!("fx.{}({});\n", if keeps_its_time { "keep_armed" } else { "arm" }, emitter.timer(timer))
     }
 
     pub(super) fn countdown(&mut self, timer: u32, change: &'a Countdown) -> String {
         let info = &self.emitter.applied.core.timers[timer as usize];
-        let resumes = info.ends_waits && verdi_core::is_hidden(&info.name);
+        let resumes = info.role == TimerRole::Resume;
         let timer = self.emitter.timer(timer);
         match change {
             Countdown::Set(duration) => {

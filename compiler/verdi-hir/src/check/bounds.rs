@@ -8,6 +8,7 @@ use super::owner::Owner;
 use super::suggest::{did_you_mean, listed};
 use crate::hir::{Bound, Check, Code, Counted, ExprKind, NetworkId, Rule, SystemId, Ty, declared_name};
 use smol_str::SmolStr;
+use verdi_core::TimerRole;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
 
@@ -204,7 +205,7 @@ impl Checker<'_> {
             );
         }
         for (at, timer) in
-            (0..).zip(&members.timers).filter(|(_, it)| draws(Ty::Timer) && !verdi_core::is_hidden(&it.name))
+            (0..).zip(&members.timers).filter(|(_, it)| draws(Ty::Timer) && it.role != TimerRole::Resume)
         {
             let name = declared_name(&timer.name);
             match found.iter_mut().find(|(known, ..)| known == name) {

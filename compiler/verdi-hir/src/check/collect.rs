@@ -4,13 +4,13 @@ use super::owner::Owner;
 use super::scope::{Alias, ModuleScope, OwnerScope, TypeName};
 use super::{Checker, Role};
 use crate::hir::{
-    self, Code, FnDef, FnId, KindId, Members, Network, NetworkId, System, SystemId, Transformer,
+    self, Code, FnDef, FnId, FnRole, KindId, Members, Network, NetworkId, System, SystemId, Transformer,
     TransformerId, Ty, TyParamId, TypeDef, TypeId,
 };
 use cranelift_entity::PrimaryMap;
 use indexmap::IndexMap;
 use smol_str::SmolStr;
-use verdi_core::PacketStore;
+use verdi_core::{DataRole, PacketStore};
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast::{self, Item, NodeItem, SystemBody, SystemItem, TypeBody};
 
@@ -209,6 +209,7 @@ impl<'a> Checker<'a> {
         }
         let id = self.program.types.push(TypeDef {
             name: decl.name.text.clone(),
+            role: DataRole::Plain,
             span: decl.name.span,
             system: owner.system(),
             params: params.iter().map(|(_, id)| *id).collect(),
@@ -229,6 +230,7 @@ impl<'a> Checker<'a> {
         let params = self.ty_params(&decl.type_params);
         let id = self.program.fns.push(FnDef {
             name: decl.name.text.clone(),
+            role: FnRole::Plain,
             span: decl.name.span,
             doc: decl.doc.clone(),
             system: owner.system(),

@@ -6,7 +6,7 @@ use super::build::{error, make};
 use super::collect::no_code;
 use super::owner::Owner;
 use super::summaries::{BodyId, FnCall};
-use crate::hir::{Expr, ExprKind, FnDef, FnId, Ty};
+use crate::hir::{Expr, ExprKind, FnDef, FnId, FnRole, Ty};
 use rustc_hash::FxHashSet;
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_syntax::ast;
@@ -81,6 +81,7 @@ impl<'a> Checker<'a> {
 pub(super) fn constant_def(name: smol_str::SmolStr, span: verdi_diagnostics::Span) -> FnDef {
     FnDef {
         name,
+        role: FnRole::Plain,
         span,
         doc: String::new(),
         system: None,

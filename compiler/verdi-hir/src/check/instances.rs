@@ -12,6 +12,7 @@ use crate::hir::{
 };
 use crate::visit::VisitorMut;
 use rustc_hash::FxHashMap;
+use verdi_core::FieldRole;
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_syntax::ast::{self, NodeItem};
 
@@ -173,8 +174,9 @@ impl<'a> Checker<'a> {
         for field in kind.fields.values_mut() {
             copier.visit_ty(field.span, &mut field.ty);
             copier.visit_code(&mut field.init);
-            if let Some(name) = field.name.strip_prefix('_') {
-                field.name = format!("{}{name}", verdi_core::INTERNAL).into();
+            if field.name.starts_with('_') {
+                field.name = format!("{}{}", verdi_core::HIDDEN, field.name).into();
+                field.role = FieldRole::Internal;
             }
         }
         for proc in kind.procs.values_mut() {

@@ -10,6 +10,7 @@ use crate::hir::{
 use indexmap::IndexMap;
 use rustc_hash::{FxHashMap, FxHashSet};
 use smol_str::SmolStr;
+use verdi_core::{CtorRole, DataRole};
 use verdi_diagnostics::Span;
 use verdi_syntax::ast;
 
@@ -224,9 +225,15 @@ impl<'a> Checker<'a> {
 
     pub(super) fn declare_builtins(&mut self) {
         let param = self.program.ty_params.push("T".into());
-        let variant = |name: &str, fields| Variant { name: name.into(), span: Span::default(), fields };
+        let variant = |name: &str, fields| Variant {
+            name: name.into(),
+            role: CtorRole::Plain,
+            span: Span::default(),
+            fields,
+        };
         let option = self.program.types.push(TypeDef {
             name: "Option".into(),
+            role: DataRole::Plain,
             span: Span::default(),
             system: None,
             params: vec![param],

@@ -7,11 +7,13 @@ use super::owner::Owner;
 use super::recursion::cycles;
 use super::types::TypeScope;
 use crate::hir::{
-    Code, Delay, Durability, Field, FieldId, KindId, Local, Members, Param, Proc, Timer, Ty, TypeId, Variant,
+    Code, Delay, Durability, Field, FieldId, KindId, Local, Members, Param, Proc, ProcRole, Timer, Ty,
+    TypeId, Variant,
 };
 use cranelift_entity::EntityRef;
 use indexmap::IndexMap;
 use smol_str::SmolStr;
+use verdi_core::{CtorRole, FieldRole, TimerRole};
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast::{self, NodeItem, Schedule, SystemBody, SystemItem, TypeBody};
 
@@ -107,7 +109,12 @@ impl<'a> Checker<'a> {
 
     fn fielded(&mut self, scope: &TypeScope, name: &ast::Name, fields: &[ast::FieldDecl]) -> Variant {
         self.declare_labels(name.span, fields.iter().map(|field| &field.name));
-        Variant { name: name.text.clone(), span: name.span, fields: self.field_decls(scope, fields) }
+        Variant {
+            name: name.text.clone(),
+            role: CtorRole::Plain,
+            span: name.span,
+            fields: self.field_decls(scope, fields),
+        }
     }
 
     fn field_decls(&mut self, scope: &TypeScope, fields: &[ast::FieldDecl]) -> Vec<(SmolStr, Ty)> {
@@ -325,6 +332,8 @@ impl<'a> Checker<'a> {
         };
         Field {
             name: state.name.text.clone(),
+            role: FieldRole::Plain,
+            depth: 0,
             span: state.name.span,
             ty,
             durability,
@@ -346,7 +355,7 @@ impl<'a> Checker<'a> {
             self.report(Diagnostic::error(codes::V0324, decl.span, message));
         }
         let every = matches!(decl.schedule, Schedule::Every(_));
-        let timer = Timer { name: decl.name.text.clone(), every, delays, ends_waits: false };
+        let timer = Timer { name: decl.name.text.clone(), every, delays, role: TimerRole::Declared };
         let Some(members) = self.members(owner) else { return };
         let namesakes = self.index.all(List::Timers(owner), &members.timers, &timer.name);
         let at = namesakes.into_iter().find(|&at| members.timers[at] == timer);
@@ -371,8 +380,14 @@ impl<'a> Checker<'a> {
         self.capital(&decl.name, "proc", false);
         let code = self.signature(scope, &decl.name, &decl.params, "proc");
         let result = decl.result.as_ref().map(|ty| self.resolve_type(scope, ty));
-        let proc =
-            Proc { name: decl.name.text.clone(), span: decl.name.span, result, inner_handlers: None, code };
+        let proc = Proc {
+            name: decl.name.text.clone(),
+            span: decl.name.span,
+            result,
+            role: ProcRole::Plain,
+            depth: 0,
+            code,
+        };
         let known = self.proc_named(scope.owner, kind, &decl.name.text);
         let known = known.and_then(|id| Some(self.members(scope.owner)?.kinds[kind].procs[id].span));
         if self.is_new(known, &decl.name, "proc")
@@ -448,11 +463,11 @@ impl<'a> Checker<'a> {
         // In a transformed system, fields of the wrapped node are found without the prefix `inner.`. The outermost
         // one takes precedence.
         let mut namesakes = self.index.all(List::Fields(owner, kind), fields, name);
-        if let (Some(name), true) = (name.strip_prefix('_'), namesakes.is_empty()) {
+        if name.starts_with('_') && namesakes.is_empty() {
             namesakes =
-                self.index.all(List::Fields(owner, kind), fields, &format!("{}{name}", verdi_core::INTERNAL));
+                self.index.all(List::Fields(owner, kind), fields, &format!("{}{name}", verdi_core::HIDDEN));
         }
-        let at = namesakes.into_iter().min_by_key(|&at| fields[at].name.len())?;
+        let at = namesakes.into_iter().min_by_key(|&at| fields[at].depth)?;
         Some((FieldId::new(at), fields[at].ty.clone(), fields[at].durability))
     }
 }

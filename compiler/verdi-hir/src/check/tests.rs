@@ -236,7 +236,7 @@ impl<'a> Checker<'a> {
         let mut timers: Vec<u32> =
             candidates.iter().copied().filter(|&at| name_of(at) == timer.text).collect();
         if let Some(first) = timers.first().copied() {
-            timers.retain(|at| *at == first || members.timers[*at as usize].ends_waits);
+            timers.retain(|at| *at == first || members.timers[*at as usize].ends_waits());
             return known.then_some(TestStepKind::Timeout { timers, at });
         }
         // After another error, waits have not become timers.

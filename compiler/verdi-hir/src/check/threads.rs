@@ -11,11 +11,12 @@ use super::owner::Owner;
 use super::proof::on_one_line;
 use super::suggest::listed;
 use crate::hir::{
-    Expr, ExprKind, FnDef, FnId, KindId, PACKETS_OF_THREAD, Pattern, Program, System, SystemId, ThreadView,
-    Ty, TypeDef, Variant, WaitName, WaitPlaces,
+    Expr, ExprKind, FnDef, FnId, FnRole, KindId, Pattern, Program, System, SystemId, ThreadView, Ty, TypeDef,
+    Variant, WaitName, WaitPlaces,
 };
 use smol_str::SmolStr;
 use std::collections::BTreeSet;
+use verdi_core::{CtorRole, DataRole};
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
 
@@ -83,16 +84,24 @@ impl Checker<'_> {
             return view.list;
         }
         let (name, params) = (SmolStr::new_static("thread"), Vec::new());
-        let ctors = vec![Variant { name: name.clone(), span, fields }];
-        let record = self.program.types.push(TypeDef { name, span, system: Some(system), params, ctors });
+        let ctors = vec![Variant { name: name.clone(), role: CtorRole::Plain, span, fields }];
+        let record = self.program.types.push(TypeDef {
+            name,
+            role: DataRole::Plain,
+            span,
+            system: Some(system),
+            params,
+            ctors,
+        });
         let forms = BTreeSet::from_iter(
             named.iter().map(|(at, _)| (all.0[*at].call(), all.0[*at].answers.is_some())),
         );
         let call = forms.first().and_then(|it| it.0).filter(|_| forms.len() == 1);
         let call = call.and_then(|call| Some(self.rewritten(system)?.members.calls[call as usize].clone()));
-        let mut function = |name: &str, element: Ty| {
+        let mut function = |name: &str, role: FnRole, element: Ty| {
             let (system, result) = (Some(system), Ty::List(Box::new(element)));
             let def = FnDef {
+                role,
                 system,
                 of_node: true,
                 is_constant: false,
@@ -103,11 +112,12 @@ impl Checker<'_> {
             };
             self.program.fns.push(def)
         };
-        let list = function("#threads", Ty::Data(record, Vec::new()));
+        let list = function("#threads", FnRole::Plain, Ty::Data(record, Vec::new()));
         let packets = call.map(|call| {
             let answer =
                 Ty::Tuple(vec![Ty::Kind(system, call.kind), call.result.unwrap_or(Ty::Tuple(Vec::new()))]);
-            [Ty::Packet, answer].map(|element| function(PACKETS_OF_THREAD, element))
+            [Ty::Packet, answer]
+                .map(|element| function("#packets of a thread", FnRole::ThreadPackets, element))
         });
         let view = ThreadView { system, kind, places, record, list, packets };
         crate::waits::define_view(&mut self.program, &view);

@@ -8,8 +8,7 @@ use crate::build::{
     pair, read, tuple, unpack, update, variable, when, wildcard,
 };
 use crate::hir::{
-    ADVANCE, Clauses, Code, CtorRef, DUE, Event, Expr, ExprKind, FieldId, FnId, Local, LocalId, Stmt,
-    StmtKind, TIMEOUT, Ty,
+    Clauses, Code, CtorRef, Event, Expr, ExprKind, FieldId, FnId, FnRole, Local, LocalId, Stmt, StmtKind, Ty,
 };
 use cranelift_entity::PrimaryMap;
 use verdi_core::{Op, Span};
@@ -50,7 +49,9 @@ impl Elaboration<'_> {
         }
         let first = first.unwrap_or_else(|| self.due_after(span, origin(span), None));
         let code = Code { params: vec![param], locals, body: block_with(span, stmts, first) };
-        self.add_fn(DUE, span, ty, false, code)
+        let id = self.add_fn("S.due", span, ty, false, code);
+        self.program.fns[id].role = FnRole::Due;
+        id
     }
 
     /// `S.advance(state, time)`: sets the clock, and fires the timers that are due then, the earliest first.
@@ -90,7 +91,9 @@ impl Elaboration<'_> {
         }
         let ty = result.ty.clone();
         let code = Code { params: params.into(), locals, body: block_with(span, stmts, result) };
-        self.add_fn(ADVANCE, span, ty, false, code)
+        let id = self.add_fn("S.advance", span, ty, false, code);
+        self.program.fns[id].role = FnRole::Advance;
+        id
     }
 
     /// `S.due(state) is Some(due) && due <= state.now`.
@@ -161,7 +164,9 @@ impl Elaboration<'_> {
         for handler in kind.handlers.iter().filter(|handler| matches!(handler.event, Event::Timeout(_))) {
             stmts.push(self.handler_attempt(handler, &[timer], &context, &mut locals));
         }
-        self.machine_fn(TIMEOUT, vec![state], locals, stmts, &machine)
+        let id = self.machine_fn("S.timeout", vec![state], locals, stmts, &machine);
+        self.program.fns[id].role = FnRole::Timeout;
+        id
     }
 
     /// The `S.Timer` that fires next, in a state in which one is armed. `None` if the machine has no timers.

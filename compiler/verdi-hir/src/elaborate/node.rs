@@ -10,7 +10,8 @@ use crate::hir::{
 };
 use crate::visit::VisitorMut;
 use cranelift_entity::{EntityRef, PrimaryMap};
-use smol_str::{SmolStr, format_smolstr};
+use smol_str::format_smolstr;
+use verdi_core::FieldRole;
 
 impl Elaboration<'_> {
     /// The kind of the transformer that wraps those of the subject, if there is one.
@@ -91,17 +92,26 @@ impl Elaboration<'_> {
 
     /// The fields of the transformer, then those of the wrapped kind.
     fn node_fields(&mut self, t: &Kind, s: Option<&Kind>, context: &Context, kind: &mut Kind) {
-        let mut add = |origin: Origin, context: &Context, field: &Field, name: SmolStr| {
-            let mut field = Field { name, ty: self.ty(origin, &field.ty), ..field.clone() };
-            self.code(origin, context.clone(), &mut field.init);
-            kind.fields.push(field);
-        };
-        for field in t.fields.values() {
-            add(Origin::Transformer, context, field, field.name.clone());
-        }
+        let own = t.fields.values().map(|field| (Origin::Transformer, context.clone(), field.clone()));
+        let mut fields = Vec::from_iter(own);
         for field in s.iter().flat_map(|s| s.fields.values()) {
-            add(Origin::Subject, &Context::World, field, format_smolstr!("inner.{}", field.name));
+            fields.push((Origin::Subject, Context::World, self.wrapped_field(field)));
         }
+
+        for (origin, context, mut field) in fields {
+            field.ty = self.ty(origin, &field.ty);
+            self.code(origin, context, &mut field.init);
+            kind.fields.push(field);
+        }
+    }
+
+    /// A field of the subject, with the name, role and depth that it has in the transformed system.
+    fn wrapped_field(&self, field: &Field) -> Field {
+        let role = match field.role {
+            FieldRole::Held(timer) => FieldRole::Held(self.timers[timer as usize]),
+            role => role,
+        };
+        Field { name: format_smolstr!("inner.{}", field.name), role, depth: field.depth + 1, ..field.clone() }
     }
 
     /// The procs of the transformer, then those of the wrapped kind, then one for each class of its handlers.

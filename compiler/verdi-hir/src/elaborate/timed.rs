@@ -12,7 +12,7 @@ use crate::hir::{
     Stmt, StmtKind, Ty,
 };
 use crate::reads::clock_read_by;
-use verdi_core::{Durability, Op, Span};
+use verdi_core::{Durability, FieldRole, Op, Span};
 
 /// `S.timed`.
 pub fn is_timed(machine: &Members) -> bool {
@@ -70,6 +70,8 @@ impl Elaboration<'_> {
         }
         fields.push(Field {
             name: name.into(),
+            role: FieldRole::Plain,
+            depth: 0,
             span: value.span,
             ty: value.ty.clone(),
             durability: Durability::Volatile,

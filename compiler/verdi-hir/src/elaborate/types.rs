@@ -4,7 +4,7 @@ use super::{Elaboration, Origin};
 use crate::hir::{FieldId, KindId, Program, SubjectTy, System, SystemId, Ty, TypeDef, TypeId, Variant};
 use rustc_hash::FxHashMap;
 use smol_str::{SmolStr, format_smolstr};
-use verdi_core::Span;
+use verdi_core::{CtorRole, DataRole, Span};
 
 /// Data types for what the subject declares. Messages, timers and packets of the new system are the transformer's.
 pub(super) struct SubjectTypes {
@@ -30,6 +30,7 @@ impl SubjectTypes {
         let mut declare = |name: &str| {
             program.types.push(TypeDef {
                 name: format_smolstr!("{}.{name}", subject.name),
+                role: DataRole::Plain,
                 span: subject.span,
                 system: Some(new),
                 params: Vec::new(),
@@ -49,7 +50,7 @@ impl SubjectTypes {
 }
 
 fn variant(name: impl Into<SmolStr>, span: Span, fields: Vec<(SmolStr, Ty)>) -> Variant {
-    Variant { name: name.into(), span, fields }
+    Variant { name: name.into(), role: CtorRole::Plain, span, fields }
 }
 
 impl Elaboration<'_> {

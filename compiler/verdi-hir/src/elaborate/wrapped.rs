@@ -4,8 +4,8 @@ use super::mapper::{Context, Mapper};
 use super::{Elaboration, Origin};
 use crate::build::{and, any_of, block, block_with, define, is, read, variable};
 use crate::hir::{
-    Code, Condition, CtorRef, Event, EventClass, Expr, ExprKind, Handler, Kind, Local, LocalId, Proc, Stmt,
-    StmtKind, Ty,
+    Code, Condition, CtorRef, Event, EventClass, Expr, ExprKind, Handler, Kind, Local, LocalId, Proc,
+    ProcRole, Stmt, StmtKind, Ty,
 };
 use crate::visit::VisitorMut;
 use cranelift_entity::PrimaryMap;
@@ -19,12 +19,12 @@ impl Elaboration<'_> {
         let sink = self.new_sink(span, true, &mut code.locals);
         let result = Ty::Tuple(vec![self.proc_result_ty(proc), self.effects_ty()]);
         self.map_proc_body(&mut code, Context::TransformedSystem(sink), proc.result.is_some());
-        let inner_handlers = proc.inner_handlers.map(|(class, layers)| (class, layers + 1));
         Proc {
             name: format_smolstr!("inner.{}", proc.name),
             span,
             result: Some(result),
-            inner_handlers,
+            role: proc.role,
+            depth: proc.depth + 1,
             code,
         }
     }
@@ -84,7 +84,8 @@ impl Elaboration<'_> {
             name: format_smolstr!("inner.{}", class.name()),
             span,
             result: Some(self.effects_ty()),
-            inner_handlers: Some((class, 1)),
+            role: ProcRole::Handlers(class),
+            depth: 1,
             code: Code { params, locals, body: block_with(span, stmts, result) },
         }
     }

@@ -28,20 +28,28 @@ pub struct Local {
     pub mutable: bool,
 }
 
-/// The name of the function for `S.advance` of a timed machine.
-pub const ADVANCE: &str = "S.advance";
-
-/// That of the function for `S.due`.
-pub const DUE: &str = "S.due";
-
-/// That of the function with which `S.advance` fires the earliest timer.
-pub const TIMEOUT: &str = "S.timeout";
+/// What the compiler has added a function for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FnRole {
+    /// Nothing that a pass treats specially.
+    Plain,
+    /// `S.advance` of a timed machine.
+    Advance,
+    /// `S.due` of a timed machine.
+    Due,
+    /// Firing the earliest timer in `S.advance`.
+    Timeout,
+    /// The requests or the answers of a thread. The function reads tickets, and shows none.
+    ThreadPackets,
+}
 
 /// A pure function.
 #[derive(Clone, Debug)]
 pub struct FnDef {
     /// Its name.
     pub name: SmolStr,
+    /// What it is for.
+    pub role: FnRole,
     /// The name in its declaration.
     pub span: Span,
     /// Its documentation.

@@ -7,7 +7,7 @@ use super::{
 use crate::visit::{TreeNode, preorder};
 use cranelift_entity::PrimaryMap;
 use smol_str::SmolStr;
-use verdi_core::Durability;
+use verdi_core::{Durability, FieldRole, TimerRole};
 
 /// A system.
 #[derive(Clone, Debug)]
@@ -164,8 +164,7 @@ pub struct Members {
 impl Members {
     /// The number of declared messages. In a system that is rewritten, this is the position of the first request.
     pub fn first_request(&self) -> u32 {
-        let is_added = |message: &Variant| message.fields.iter().any(|(name, _)| verdi_core::is_hidden(name));
-        self.messages.partition_point(|message| !is_added(message)) as u32
+        self.messages.partition_point(|message| !message.role.has_ticket()) as u32
     }
 
     /// In a system as it is written: the procs that the nodes of a kind spawn, each with the wait before its first step.
@@ -187,7 +186,7 @@ impl Members {
 
     /// The timer whose firing is a step of the rule `resume`, if any wait ends in that way.
     pub fn resume_timer(&self) -> Option<u32> {
-        self.timers.iter().position(|timer| timer.name.ends_with(crate::waits::RESUME)).map(|at| at as u32)
+        self.timers.iter().position(|timer| timer.role == TimerRole::Resume).map(|at| at as u32)
     }
 
     /// Its monitors and then its invariants: the name of each, how a claim refers to it, and the code that says whether it holds.
@@ -250,8 +249,8 @@ pub struct Timer {
     pub every: bool,
     /// The least delay and the end of the range of delays, unless it is declared without.
     pub delays: Option<[Delay; 2]>,
-    /// Whether it ends waits, and is not declared.
-    pub ends_waits: bool,
+    /// What its firing means.
+    pub role: TimerRole,
 }
 
 /// A duration in the declaration of a timer.
@@ -264,6 +263,11 @@ pub enum Delay {
 }
 
 impl Timer {
+    /// Whether it ends waits, and is not declared.
+    pub fn ends_waits(&self) -> bool {
+        self.role != TimerRole::Declared
+    }
+
     /// The constants among its delays.
     pub(crate) fn constants_mut(&mut self) -> impl Iterator<Item = &mut FnId> {
         self.delays.iter_mut().flatten().filter_map(|delay| match delay {
@@ -303,6 +307,8 @@ pub struct Kind {
 pub struct Field {
     /// Its name.
     pub name: SmolStr,
+    /// What it holds.
+    pub role: FieldRole,
     /// The name in its declaration.
     pub span: Span,
     /// Its type.
@@ -313,6 +319,8 @@ pub struct Field {
     pub init: Code,
     /// Whether `init` chooses.
     pub is_chosen: bool,
+    /// The number of transformers that have wrapped it. Its name has `inner.` before it for each.
+    pub depth: u32,
 }
 
 /// A procedure of a node: it may change the node's state and have effects.
@@ -320,15 +328,27 @@ pub struct Field {
 pub struct Proc {
     /// Its name.
     pub name: SmolStr,
+    /// What it is for.
+    pub role: ProcRole,
     /// The name in its declaration.
     pub span: Span,
     /// The type of its result, if it returns one.
     pub result: Option<Ty>,
-    /// In a transformed system, of a proc that runs the handlers of a wrapped node: the class of events, and how many
-    /// layers further in the node is.
-    pub inner_handlers: Option<(EventClass, u32)>,
+    /// The number of transformers that have wrapped it. Its name has `inner.` before it for each.
+    pub depth: u32,
     /// What it does.
     pub code: Code,
+}
+
+/// What the compiler has added a proc for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ProcRole {
+    /// Nothing that a pass treats specially.
+    Plain,
+    /// It says whether an `await until` can go on.
+    WaitCondition,
+    /// It runs the handlers of a wrapped node for a class of events.
+    Handlers(EventClass),
 }
 
 /// A handler. Pattern, guard and body share the variables of `code`, whose parameters are those of the event: none

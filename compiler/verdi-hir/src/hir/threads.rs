@@ -5,9 +5,6 @@ use smol_str::{SmolStr, format_smolstr};
 use std::collections::BTreeSet;
 use verdi_core::HIDDEN;
 
-/// The name of the functions for the requests and the answers of a thread. They read tickets, and show none.
-pub const PACKETS_OF_THREAD: &str = "#packets of a thread";
-
 /// A place at which a thread can wait. A wait in a proc has one for each way in which it is reached.
 #[derive(Clone, Debug)]
 pub struct WaitPlace {

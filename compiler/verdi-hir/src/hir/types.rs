@@ -2,6 +2,7 @@
 
 use super::{KindId, Span, SystemId, TransformerId, TyParamId, TypeId};
 use smol_str::SmolStr;
+use verdi_core::{CtorRole, DataRole};
 
 /// A type.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -160,6 +161,8 @@ pub enum SubjectTy {
 pub struct TypeDef {
     /// Its name.
     pub name: SmolStr,
+    /// What its values stand for.
+    pub role: DataRole,
     /// The name in its declaration.
     pub span: Span,
     /// The system that declares it, if any.
@@ -175,6 +178,8 @@ pub struct TypeDef {
 pub struct Variant {
     /// Its name.
     pub name: SmolStr,
+    /// What it stands for.
+    pub role: CtorRole,
     /// The name in its declaration.
     pub span: Span,
     /// Labels and types of its fields. Only the field of `Some` has an empty label.

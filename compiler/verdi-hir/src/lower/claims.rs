@@ -167,7 +167,7 @@ impl<'a> Lowering<'a> {
 
     fn property_part(&mut self, name: &str, code: &'a Code, expr: &'a Expr) -> core::PropertyPart {
         let func = self.world_test(name, code, expr);
-        core::PropertyPart { func, span: expr.span }
+        core::PropertyPart { func, span: expr.span, bindings: None }
     }
 
     /// A World function `() -> bool` for an expression of some code.

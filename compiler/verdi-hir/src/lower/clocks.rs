@@ -7,8 +7,8 @@ use crate::visit::{TreeNode, preorder, preorder_with_calls};
 use rustc_hash::FxHashMap;
 use std::collections::BTreeMap;
 use verdi_core::{
-    self as core, Ambient, Context, FieldId, FuncId, KindId, Micros, Operand, PacketStore, RuleAction,
-    RuleId, Rvalue, Span, TyId,
+    self as core, Ambient, Context, FieldId, FieldRole, FuncId, KindId, Micros, Operand, PacketStore,
+    RuleAction, RuleId, Rvalue, Span, TimerRole, TyId,
 };
 use verdi_diagnostics::{Diagnostic, codes};
 
@@ -121,7 +121,7 @@ impl<'a> Lowering<'a> {
         let Some(clause) = self.time.clause else { return };
         self.refuse_timeless_network(clause.span);
         let own = &self.hir.networks[self.network].rules;
-        let has_timers = self.core.timers.iter().any(|timer| !core::is_hidden(&timer.name));
+        let has_timers = self.core.timers.iter().any(|timer| timer.role != TimerRole::Resume);
         let needs = [has_timers && own.iter().all(|rule| fired_timer(rule).is_none()), true, self.time.slips];
         let [_, tick, slip] = [0, 1, 2].map(|at| {
             let rule = Some(&clause.rules[at]).filter(|_| needs[at])?;
@@ -176,7 +176,7 @@ impl<'a> Lowering<'a> {
         self.time.clause.is_some()
     }
 
-    /// Whether the nodes of a kind have the field [`core::NOW`], which follows the declared ones.
+    /// Whether the nodes of a kind have a field for their clock, which follows the declared fields.
     fn has_clock(&self, kind: &hir::Kind) -> bool {
         self.has_clocks()
             || self.time.is_recorded
@@ -189,22 +189,29 @@ impl<'a> Lowering<'a> {
             return;
         }
         let time = self.ty(&Ty::Time);
-        self.hidden_field(id, (core::NOW, core::Durability::Durable), time, Micros::exact(0).into());
+        self.hidden_field(
+            id,
+            ("#now", FieldRole::Clock, core::Durability::Durable),
+            time,
+            Micros::exact(0).into(),
+        );
         if self.has_clocks() {
-            self.countdown_field(id, core::COUNTDOWNS, self.core.special.timer);
+            self.countdown_field(id, FieldRole::Countdowns, self.core.special.timer);
         }
     }
 
     pub(super) fn hidden_field(
         &mut self,
         kind: KindId,
-        (name, durability): (&str, core::Durability),
+        (name, role, durability): (&str, FieldRole, core::Durability),
         ty: TyId,
         first: core::Value,
     ) -> FieldId {
         let init = self.constant_function(self.members().kinds[kind].span, Context::Node(kind), ty, first);
         self.core.kinds[kind].fields.push(core::Field {
             name: name.into(),
+            role,
+            depth: 0,
             ty,
             durability,
             init,

@@ -4,8 +4,8 @@ use super::Lowering;
 use super::function::FunctionBuilder;
 use crate::hir::{Countdown, Delay, Expr, ExprKind};
 use verdi_core::{
-    self as core, Ambient, Context, Durability, FieldId, KindId, Label, NodeAction, Op, Operand, Rvalue,
-    Span, StmtKind, Ty, TyId, Value,
+    self as core, Ambient, Context, Durability, FieldId, FieldRole, KindId, Label, NodeAction, Op, Operand,
+    Rvalue, Span, StmtKind, TimerRole, Ty, TyId, Value,
 };
 use verdi_diagnostics::{Diagnostic, codes};
 
@@ -29,13 +29,12 @@ impl Lowering<'_> {
                 let message = format!("the range of the timer `{}` ends before it begins", timer.name);
                 self.diagnostics.push(Diagnostic::error(codes::V0324, place, message));
             }
-            let (name, every, ends_waits) = (timer.name.clone(), timer.every, timer.ends_waits);
             self.core.timers.push(core::Timer {
-                name,
-                every,
+                name: timer.name.clone(),
+                every: timer.every,
                 from_us,
                 to_us: to_us.max(from_us),
-                ends_waits,
+                role: timer.role,
             });
         }
     }
@@ -50,10 +49,17 @@ impl Lowering<'_> {
     }
 
     /// A field that maps keys to countdowns. It is added if it is new.
-    pub(super) fn countdown_field(&mut self, kind: KindId, name: &str, key: TyId) -> FieldId {
-        let (known, ty) = (self.core.kinds[kind].field_named(name), self.countdowns_ty(key));
+    pub(super) fn countdown_field(&mut self, kind: KindId, role: FieldRole, key: TyId) -> FieldId {
+        let name = match role {
+            FieldRole::Countdowns => "#countdowns",
+            FieldRole::Deadlines => "#deadlines",
+            FieldRole::Pauses => "#pauses",
+            _ => unreachable!("{role:?} holds no countdowns"),
+        };
+
+        let (known, ty) = (self.core.kinds[kind].own_field(role), self.countdowns_ty(key));
         known.unwrap_or_else(|| {
-            self.hidden_field(kind, (name, Durability::Volatile), ty, Value::map(Vec::new()))
+            self.hidden_field(kind, (name, role, Durability::Volatile), ty, Value::map(Vec::new()))
         })
     }
 }
@@ -66,15 +72,17 @@ impl<'a> FunctionBuilder<'_, 'a> {
         let operands: Vec<Operand> = operands.into_iter().map(|it: &'a Expr| self.expr(it)).collect();
         let (Some(clocks), Context::Node(kind)) = (&self.lowering.core.clocks, self.context) else { return };
         let info = &self.lowering.core.timers[timer as usize];
-        let (own, is_pause) = (clocks.countdown(info), core::is_hidden(&info.name));
-        let (name, key) = match change {
-            Countdown::Set(_) | Countdown::Begin | Countdown::Clear if info.ends_waits => return,
-            Countdown::Set(_) | Countdown::Begin | Countdown::Clear => (core::COUNTDOWNS, self.timer(timer)),
+        let (own, is_pause) = (clocks.countdown(info), info.role == TimerRole::Resume);
+        let (role, key) = match change {
+            Countdown::Set(_) | Countdown::Begin | Countdown::Clear if info.ends_waits() => return,
+            Countdown::Set(_) | Countdown::Begin | Countdown::Clear => {
+                (FieldRole::Countdowns, self.timer(timer))
+            }
             Countdown::Require(_) if is_pause => return,
             _ if is_pause && clocks.late.is_none() => return,
-            _ => (if is_pause { core::PAUSES } else { core::DEADLINES }, operands[0]),
+            _ => (if is_pause { FieldRole::Pauses } else { FieldRole::Deadlines }, operands[0]),
         };
-        let field = self.lowering.countdown_field(kind, name, self.operand_ty(key));
+        let field = self.lowering.countdown_field(kind, role, self.operand_ty(key));
         let (ty, countdown) = (self.lowering.core.kinds[kind].fields[field].ty, self.lowering.countdown_ty());
         let all = self.assign(span, ty, Rvalue::Read(Ambient::Field(field)));
         let own = self.constant(countdown, own.into());

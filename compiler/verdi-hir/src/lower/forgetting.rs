@@ -2,7 +2,7 @@
 //! are compared or ordered without any code of the program.
 
 use super::Lowering;
-use crate::hir::{Effect, Expr, ExprKind, PACKETS_OF_THREAD, Program, Stmt, StmtKind, Ty};
+use crate::hir::{Effect, Expr, ExprKind, FnRole, Program, Stmt, StmtKind, Ty};
 use crate::visit::{TreeNode, preorder};
 use rustc_hash::FxHashSet;
 use verdi_core::{self as core, Op, PacketStore, RuleAction, Span, TyId};
@@ -49,7 +49,7 @@ impl PacketUses {
                 return;
             }
             // All of its code has the place of the function.
-            ExprKind::Call(id, ..) if program.fns[*id].name.ends_with(PACKETS_OF_THREAD) => {
+            ExprKind::Call(id, ..) if program.fns[*id].role == FnRole::ThreadPackets => {
                 self.unordered.insert(program.fns[*id].span);
                 self.ordered = self.ordered.or(Some(expr.span).filter(|_| !is_unordered));
                 return;

@@ -5,8 +5,8 @@ use crate::hir;
 use cranelift_entity::{PrimaryMap, SecondaryMap};
 use smol_str::SmolStr;
 use verdi_core::{
-    Ambient, Block, Context, FuncId, Function, Label, Local, LocalId, Op, Operand, Rvalue, Span, Stmt,
-    StmtKind, TyId, Value,
+    Ambient, Block, Context, FuncId, Function, FunctionRole, Label, Local, LocalId, Op, Operand, Rvalue,
+    Span, Stmt, StmtKind, TyId, Value,
 };
 use verdi_diagnostics::{Diagnostic, codes};
 
@@ -288,6 +288,7 @@ impl<'l, 'a> FunctionBuilder<'l, 'a> {
     fn take_function(&mut self, name: &str, span: Span, result: Option<TyId>) -> Function {
         Function {
             name: self.lowering.unique(name),
+            role: FunctionRole::Plain,
             span,
             context: self.context,
             params: self.params,

@@ -4,9 +4,11 @@ use super::Lowering;
 use super::function::FunctionBuilder;
 use super::inputs::Inputs;
 use super::types::Substitution;
-use crate::hir::{self, Event, EventClass, Expr, PatternKind};
+use crate::hir::{self, Event, EventClass, Expr, PatternKind, ProcRole};
 use std::collections::BTreeMap;
-use verdi_core::{self as core, Context, FuncId, KindId, Op, Operand, Rvalue, Span, StmtKind, TyId};
+use verdi_core::{
+    self as core, Context, CtorRole, FuncId, FunctionRole, KindId, Op, Operand, Rvalue, Span, StmtKind, TyId,
+};
 
 /// The most handlers in each of the functions that replace a larger one.
 const GROUP_HANDLERS_MAX: usize = 32;
@@ -26,7 +28,11 @@ impl<'a> Lowering<'a> {
             self.core.kinds[id].handlers = kind
                 .handlers
                 .iter()
-                .map(|handler| core::Handler { name: handler.name.clone(), span: handler.span })
+                .map(|handler| core::Handler {
+                    name: handler.name.clone(),
+                    span: handler.span,
+                    request: self.request_of(handler),
+                })
                 .collect();
             let start = self.dispatch(id, kind, EventClass::Start);
             let input = self.dispatch(id, kind, EventClass::Input);
@@ -40,6 +46,13 @@ impl<'a> Lowering<'a> {
         }
     }
 
+    /// The constructor of the request that a handler takes, if it belongs to a call.
+    fn request_of(&self, handler: &hir::Handler) -> Option<u32> {
+        let Event::Message(pattern, _) = &handler.event else { return None };
+        let PatternKind::Ctor(hir::CtorRef::Message(tag), _) = pattern.kind else { return None };
+        (self.members().messages.get(tag as usize)?.role == CtorRole::Request).then_some(tag)
+    }
+
     fn fields(&mut self, id: KindId, kind: &'a hir::Kind) {
         for (_, field) in kind.fields.iter() {
             let ty = self.ty(&field.ty);
@@ -47,6 +60,8 @@ impl<'a> Lowering<'a> {
             let init = self.add_function(&name, Context::Node(id), &field.init, Some(ty));
             let field = core::Field {
                 name: field.name.clone(),
+                role: field.role,
+                depth: field.depth,
                 ty,
                 durability: field.durability,
                 init,
@@ -161,6 +176,11 @@ impl<'a> Lowering<'a> {
         let func = self.add_function(&name, Context::Node(kind), &proc.code, result);
         // For the code that follows a wait, this is the wait. Coverage tells such code by it.
         self.core.functions[func].span = proc.span;
+        self.core.functions[func].role = match proc.role {
+            ProcRole::WaitCondition => FunctionRole::WaitCondition,
+            ProcRole::Handlers(_) if proc.depth == 1 => FunctionRole::SubjectHandlers,
+            ProcRole::Handlers(_) | ProcRole::Plain => FunctionRole::Plain,
+        };
         self.procs.insert((kind, id), func);
         func
     }

@@ -4,7 +4,7 @@ use super::Lowering;
 use crate::hir::{self, Ty, Variant};
 use rustc_hash::FxHashMap;
 use smol_str::{SmolStr, format_smolstr};
-use verdi_core::{self as core, Ctor, Data, DataStyle, TyId};
+use verdi_core::{self as core, Ctor, CtorRole, Data, DataRole, DataStyle, TyId};
 
 /// Identifies a data type. Equal keys are the same type.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -23,11 +23,7 @@ impl Lowering<'_> {
     pub(super) fn define_special_types(&mut self) {
         let members = self.members();
         let special = self.core.special;
-        let timers = members
-            .timers
-            .iter()
-            .map(|timer| Ctor { name: timer.name.clone(), fields: Vec::new() })
-            .collect();
+        let timers = members.timers.iter().map(|timer| Ctor::new(&timer.name, &[])).collect();
         self.define(special.timer, "Timer".into(), DataStyle::Named, timers);
         for (ty, name, variants) in [
             (special.message, "Message", &members.messages),
@@ -44,6 +40,7 @@ impl Lowering<'_> {
             .iter()
             .map(|variant| Ctor {
                 name: variant.name.clone(),
+                role: variant.role.clone(),
                 fields: variant
                     .fields
                     .iter()
@@ -54,11 +51,11 @@ impl Lowering<'_> {
     }
 
     /// The type of a key, and whether it is new and must be defined.
-    fn data_ty(&mut self, key: DataKey, name: SmolStr) -> (TyId, bool) {
+    fn data_ty(&mut self, key: DataKey, name: SmolStr, role: DataRole) -> (TyId, bool) {
         if let Some(&known) = self.data.get(&key) {
             return (known, false);
         }
-        let id = self.core.types.add_data(Data { name, style: DataStyle::Named, ctors: Vec::new() });
+        let id = self.core.types.add_data(Data { name, role, style: DataStyle::Named, ctors: Vec::new() });
         let ty = self.core.types.intern(core::Ty::Data(id));
         self.data.insert(key, ty);
         (ty, true)
@@ -66,7 +63,8 @@ impl Lowering<'_> {
 
     pub(super) fn define(&mut self, ty: TyId, name: SmolStr, style: DataStyle, ctors: Vec<Ctor>) {
         if let core::Ty::Data(id) = *self.core.types.get(ty) {
-            self.core.types.set_data(id, Data { name, style, ctors });
+            let role = self.core.types.data(id).role;
+            self.core.types.set_data(id, Data { name, role, style, ctors });
         }
     }
 
@@ -123,7 +121,7 @@ impl Lowering<'_> {
     }
 
     fn micros(&mut self, key: DataKey, name: &str, style: DataStyle) -> TyId {
-        let (ty, new) = self.data_ty(key, name.into());
+        let (ty, new) = self.data_ty(key, name.into(), DataRole::Plain);
         if new {
             let fields = core::Micros::FIELDS.map(|label| (label, self.core.special.int));
             self.define(ty, name.into(), style, vec![Ctor::new(name, &fields)]);
@@ -139,10 +137,15 @@ impl Lowering<'_> {
     pub(super) fn tuple(&mut self, elements: Vec<TyId>) -> TyId {
         let names: Vec<_> = elements.iter().map(|ty| self.core.ty_name(*ty)).collect();
         let name = format_smolstr!("({})", names.join(", "));
-        let (ty, new) = self.data_ty(DataKey::Tuple(elements.clone()), name.clone());
+        let (ty, new) = self.data_ty(DataKey::Tuple(elements.clone()), name.clone(), DataRole::Plain);
         if new {
             let fields = elements.into_iter().map(|ty| (SmolStr::default(), ty)).collect();
-            self.define(ty, name, DataStyle::Tuple, vec![Ctor { name: SmolStr::default(), fields }]);
+            self.define(
+                ty,
+                name,
+                DataStyle::Tuple,
+                vec![Ctor { name: SmolStr::default(), role: CtorRole::Plain, fields }],
+            );
         }
         ty
     }
@@ -155,7 +158,7 @@ impl Lowering<'_> {
         } else {
             format_smolstr!("{}<{}>", def.name, names.join(", "))
         };
-        let (ty, new) = self.data_ty(DataKey::Named(id, args.clone()), name.clone());
+        let (ty, new) = self.data_ty(DataKey::Named(id, args.clone()), name.clone(), def.role);
         if new {
             let args = def.params.iter().copied().zip(args).collect();
             let ctors = self.ctors(&def.ctors, &args);

@@ -3,10 +3,9 @@
 use super::Lowering;
 use super::function::FunctionBuilder;
 use crate::hir::{self, Check, ClaimKind, Expr, Kind, PropertyRef, SystemId};
-use crate::waits::RELEASE;
 use verdi_core::{
-    self as core, Ambient, Block, Context, Fairness, FuncId, Op, Operand, PropertyKind, REPLIES, RuleAction,
-    Rvalue, Span, Stmt, StmtKind, TyId, Value,
+    self as core, Ambient, Block, Context, CtorRole, DataRole, Fairness, FieldRole, FuncId, Op, Operand,
+    PropertyKind, RuleAction, Rvalue, Span, Stmt, StmtKind, TyId, Value,
 };
 use verdi_diagnostics::{Diagnostic, codes};
 
@@ -14,8 +13,10 @@ impl<'a> Lowering<'a> {
     /// Says which messages are those of calls, if these have a release.
     pub(super) fn define_calls(&mut self) {
         let members = self.members();
-        let Some(release) = members.messages.iter().position(|it| it.name == RELEASE) else { return };
-        let holds = |kind: &Kind| kind.fields.values().any(|field| field.name == REPLIES);
+        let Some(release) = members.messages.iter().position(|it| it.role == CtorRole::Release) else {
+            return;
+        };
+        let holds = |kind: &Kind| kind.fields.values().any(|field| field.role == FieldRole::Replies);
         let holders = members.kinds.iter().filter(|(_, kind)| holds(kind)).map(|(id, _)| id).collect();
         self.core.calls = Some(core::Calls {
             first: members.first_request(),
@@ -157,15 +158,17 @@ impl<'a> Lowering<'a> {
 impl<'a> FunctionBuilder<'_, 'a> {
     /// Chooses the value that says how fair the handler at a position is; see [`core::FAIRNESS`].
     pub(super) fn declare_fairness(&mut self, span: Span, fairness: Fairness, position: usize) {
-        let ((name, all), int) = (core::FAIRNESS, self.lowering.core.special.int);
+        let all = core::FAIRNESS;
+        let int = self.lowering.core.special.int;
         let types = &mut self.lowering.core.types;
-        let known = types.all_data().find(|(_, data)| data.name == name).map(|(id, _)| id);
-        let ctor = |it: Fairness| core::Ctor {
-            name: format!("{it:?}").into(),
-            fields: vec![("handler".into(), int)],
+        let known = types.all_data().find(|(_, data)| data.role == DataRole::Fairness).map(|(id, _)| id);
+        let ctor = |it: Fairness| core::Ctor::new(&format!("{it:?}"), &[("handler", int)]);
+        let data = || core::Data {
+            name: "#Fairness".into(),
+            role: DataRole::Fairness,
+            style: core::DataStyle::Named,
+            ctors: all.map(ctor).into(),
         };
-        let data =
-            || core::Data { name: name.into(), style: core::DataStyle::Named, ctors: all.map(ctor).into() };
         let id = known.unwrap_or_else(|| types.add_data(data()));
         let ty = types.intern(core::Ty::Data(id));
         let tag = all.iter().take_while(|it| **it != fairness).count() as u32;

@@ -3,7 +3,7 @@
 use super::Lowering;
 use super::types::DataKey;
 use crate::Replicated;
-use crate::hir::{EventClass, MachineOp};
+use crate::hir::{EventClass, MachineOp, ProcRole};
 use verdi_core::{FuncId, InnerHandler, TransformedSystem};
 
 impl Lowering<'_> {
@@ -34,8 +34,9 @@ impl Lowering<'_> {
         let procs =
             kinds.flat_map(|(kind, owner)| owner.procs.iter().map(move |(id, proc)| (kind, id, proc)));
         let wrapped = procs.filter_map(move |(kind, id, proc)| {
-            let (class, _) = proc.inner_handlers.filter(|(_, layers)| *layers as usize == depth)?;
-            Some((*self.procs.get(&(kind, id))?, handled(class)))
+            let ProcRole::Handlers(class) = proc.role else { return None };
+            let func = *self.procs.get(&(kind, id))?;
+            (proc.depth as usize == depth).then_some((func, handled(class)))
         });
         let applied =
             self.hir.fns.iter().filter(|(_, def)| {

@@ -1,7 +1,7 @@
 //! The handlers that end waits: those of answers, timeouts and releases.
 
 use super::rest::Locals;
-use super::{RESUME, Rest, Rewriter, assign, countdown, send, update};
+use super::{Rest, Rewriter, assign, countdown, send, update};
 use crate::build::{
     self, block, boolean, ctor_pattern, fresh, named, nothing, op, pair, run, unit, when, wildcard,
 };
@@ -11,7 +11,7 @@ use crate::hir::{
 };
 use smol_str::{SmolStr, format_smolstr};
 use std::collections::BTreeSet;
-use verdi_core::{Op, REPLIES};
+use verdi_core::{FieldRole, Op, TimerRole};
 
 /// The end of a wait tests for all places that have the same timer. With more places than this, the ends share one proc that does so.
 const INLINED_PLACES_MAX: usize = 100;
@@ -70,7 +70,7 @@ impl Rewriter<'_> {
             let handler = self.on_timeout(timer);
             self.kind.handlers.push(handler);
         }
-        if self.kind.fields.values().any(|field| field.name == REPLIES) {
+        if self.kind.fields.values().any(|field| field.role == FieldRole::Replies) {
             let handler = self.on_release();
             self.kind.handlers.push(handler);
         }
@@ -250,7 +250,7 @@ impl Rewriter<'_> {
         }
         let timer = self.sites[found.site].timer;
         stmts.extend(timer.map(|timer| countdown(span, timer, Countdown::EndWait(ticket.clone()))));
-        let timer = timer.filter(|timer| self.timers[*timer as usize].name != RESUME);
+        let timer = timer.filter(|timer| self.timers[*timer as usize].role != TimerRole::Resume);
         stmts.extend(timer.map(|timer| self.arm_for_others(timer, span, locals)));
         stmts.push(self.go_on(&self.sites[found.site].rests, &saved, value, locals));
         stmts
@@ -259,7 +259,7 @@ impl Rewriter<'_> {
     fn add_arming_proc(&mut self, timer: u32) {
         let mut sites = self.sites.iter().filter(|site| site.timer == Some(timer));
         let Some(span) = sites.nth(INLINED_PLACES_MAX).map(|site| site.span) else { return };
-        if self.timers[timer as usize].name == RESUME {
+        if self.timers[timer as usize].role == TimerRole::Resume {
             return;
         }
         let mut locals = Locals::new();

@@ -10,7 +10,7 @@ use crate::hir::{
 use crate::visit::{TreeNode, preorder};
 use smol_str::format_smolstr;
 use std::collections::BTreeSet;
-use verdi_core::{HELD, Op};
+use verdi_core::{FieldRole, Op};
 
 /// Makes `end` the last thing that a handler does, wherever it returns. It is given the value.
 fn end_with(code: &mut Code, has_value: bool, mut end: impl FnMut(&mut Locals, Option<Expr>) -> Vec<Stmt>) {
@@ -125,8 +125,13 @@ impl Rewriter<'_> {
             _ => None,
         });
         for timer in held.collect::<BTreeSet<u32>>() {
-            let (span, name) = (self.kind.span, format!("{HELD}{}", self.timers[timer as usize].name));
-            let held = self.field(&name, Durability::Volatile, self.system.none(span, Ty::Bool));
+            let (span, name) = (self.kind.span, format!("#held_{}", self.timers[timer as usize].name));
+            let held = self.field(
+                &name,
+                FieldRole::Held(timer),
+                Durability::Volatile,
+                self.system.none(span, Ty::Bool),
+            );
             let (system, every) = (&*self.system, self.timers[timer as usize].every);
             let hold = |is_armed: bool| assign(&held, system.some(boolean(span, is_armed)));
             let handlers = self.kind.handlers.iter_mut().map(|handler| &mut handler.code);
@@ -170,7 +175,7 @@ impl Rewriter<'_> {
 fn not_enabled(handler: &Handler) -> Handler {
     let span = handler.span;
     let code = Code { body: block(span, vec![Stmt::not_enabled(span)]), ..handler.code.clone() };
-    Handler { name: verdi_core::NOT_ENABLED.into(), guard: None, code, ..handler.clone() }
+    Handler { name: "#not enabled".into(), guard: None, code, ..handler.clone() }
 }
 
 /// The proc that an expression itself calls, with the arguments.

@@ -6,17 +6,18 @@ use super::rest::{
     with_used_variables,
 };
 use super::{
-    Failure, HANDLER_PLACES_MAX, REPLY, RESUME, Rest, Rewriter, Root, SYSTEM_PLACES_MAX, Site, Tickets,
-    assign, countdown, send, update,
+    Failure, HANDLER_PLACES_MAX, REPLY, Rest, Rewriter, Root, SYSTEM_PLACES_MAX, Site, Tickets, assign,
+    countdown, send, update,
 };
 use crate::build::{self, block, block_with, either, fresh, int, named, nothing, op, run, unit, when};
 use crate::hir::{
     Arm, Clauses, Code, Countdown, CtorRef, Delay, Durability, Expr, ExprKind, FoldKind, Label, Local,
-    LocalId, Proc, ProcId, Quorum, Span, Stmt, StmtKind, ThreadOrigin, Timer, Ty, Variant, Wait, WaitFor,
+    LocalId, Proc, ProcId, ProcRole, Quorum, Span, Stmt, StmtKind, ThreadOrigin, Timer, Ty, Variant, Wait,
+    WaitFor,
 };
 use smol_str::{SmolStr, format_smolstr};
 use std::collections::BTreeMap;
-use verdi_core::{CONDITION, CONTINUATION, HIDDEN, Op, TICKETS};
+use verdi_core::{CtorRole, FieldRole, HIDDEN, Op, TimerRole};
 
 /// A handler, or a copy of a proc, that is being cut.
 #[derive(Default)]
@@ -89,7 +90,7 @@ impl Rewriter<'_> {
         for found in &cuts {
             let result = level.result.clone().map(|ty| self.system.option_of(ty));
             let proc = self.add_proc(
-                &format!("{CONTINUATION}{}", found.wait.line),
+                &format!("after_line_{}", found.wait.line),
                 found.span,
                 result,
                 no_code(found.span),
@@ -166,7 +167,7 @@ impl Rewriter<'_> {
             name = format_smolstr!("{stem}_{nth}");
         }
         self.proc_names.extend([(name.clone(), 1), (stem.into(), nth)]);
-        self.kind.procs.push(Proc { name, span, result, inner_handlers: None, code })
+        self.kind.procs.push(Proc { name, span, result, role: ProcRole::Plain, depth: 0, code })
     }
 
     /// A copy of a proc that also takes the saved variables of its caller, and returns `None` if it waits.
@@ -221,15 +222,17 @@ impl Rewriter<'_> {
         if !self.system.lines.insert(wait.line) {
             name = format_smolstr!("{name}{HIDDEN}{ctor}");
         }
-        self.system.places.push(Variant { name, span, fields });
+        self.system.places.push(Variant { name, role: CtorRole::Place, span, fields });
         let is_ready = (wait.until == WaitFor::Condition).then(|| {
             let code = self.part_of_code(found.saved.clone(), found.operands[0].clone(), locals);
-            self.add_proc(&format!("{CONDITION}{}", wait.line), span, Some(Ty::Bool), code)
+            let proc = self.add_proc(&format!("is_ready_at_line_{}", wait.line), span, Some(Ty::Bool), code);
+            self.kind.procs[proc].role = ProcRole::WaitCondition;
+            proc
         });
         let timer = match (wait.until, wait.timeout_us) {
-            (WaitFor::Step, Some(us)) => Some(self.timer("sleep", us)),
-            (WaitFor::Step | WaitFor::Condition, None) => Some(self.timer(RESUME, 0)),
-            (_, timeout) => timeout.map(|us| self.timer("within", us)),
+            (WaitFor::Step, Some(us)) => Some(self.timer("sleep", TimerRole::Sleep, us)),
+            (WaitFor::Step | WaitFor::Condition, None) => Some(self.timer("#resume", TimerRole::Resume, 0)),
+            (_, timeout) => timeout.map(|us| self.timer("within", TimerRole::Within, us)),
         };
         self.sites.push(Site { span, wait, ctor, saved, timer, is_ready, rests });
         self.sites.len() - 1
@@ -241,9 +244,8 @@ impl Rewriter<'_> {
     }
 
     /// A timer of this kind, which is added if it is new.
-    fn timer(&mut self, name: &str, us: u64) -> u32 {
-        let timer =
-            Timer { name: name.into(), every: false, delays: Some([Delay::Fixed(us); 2]), ends_waits: true };
+    fn timer(&mut self, name: &str, role: TimerRole, us: u64) -> u32 {
+        let timer = Timer { name: name.into(), every: false, delays: Some([Delay::Fixed(us); 2]), role };
         let at = self.timers.iter().position(|known| *known == timer).unwrap_or_else(|| {
             self.timers.push(timer);
             self.timers.len() - 1
@@ -389,7 +391,7 @@ impl Rewriter<'_> {
         }
         let begins = Countdown::BeginWait(ticket.clone(), Box::new(duration));
         stmts.extend(timer.map(|timer| countdown(span, timer, begins)));
-        let timer = timer.filter(|timer| self.timers[*timer as usize].name != RESUME);
+        let timer = timer.filter(|timer| self.timers[*timer as usize].role != TimerRole::Resume);
         stmts.extend(timer.map(|timer| Stmt { span, kind: StmtKind::Start(timer) }));
         ticket
     }
@@ -407,7 +409,7 @@ impl Rewriter<'_> {
             kind: ExprKind::Make(ctor, std::iter::once(number).chain(place.cloned()).collect()),
         };
         if self.system.tickets != Tickets::Reused {
-            let count = self.field(TICKETS, Durability::Durable, int(span, 0));
+            let count = self.field("#tickets", FieldRole::Tickets, Durability::Durable, int(span, 0));
             stmts.push(assign(&count, op(Ty::Int, Op::Add, vec![count.clone(), int(span, 1)])));
             return ticket(count);
         }

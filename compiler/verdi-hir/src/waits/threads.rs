@@ -5,11 +5,11 @@
 use super::Rewriter;
 use super::rest::{Locals, change_exprs, change_stmts, waits};
 use crate::build::{self, block, run, unit};
-use crate::hir::{Code, Expr, ExprKind, Proc, ProcId, Stmt, StmtKind, Wait, WaitFor};
+use crate::hir::{Code, Expr, ExprKind, Proc, ProcId, ProcRole, Stmt, StmtKind, Wait, WaitFor};
 use crate::visit::{TreeNode, preorder};
 use smol_str::format_smolstr;
 use std::collections::BTreeMap;
-use verdi_core::{HIDDEN, SPAWN};
+use verdi_core::{CtorRole, HIDDEN};
 
 /// Whether some code has a `spawn`.
 pub(super) fn spawns(code: &Expr) -> bool {
@@ -70,16 +70,17 @@ impl Rewriter<'_> {
         while self.kind.procs.values().any(|proc| proc.name == name) {
             name = format_smolstr!("{name}_");
         }
-        Proc { name, span, result: None, inner_handlers: None, code }
+        Proc { name, span, result: None, role: ProcRole::Plain, depth: 0, code }
     }
 
     /// Names the place at which a thread waits for its first step.
     pub(super) fn name_first_place(&mut self, site: usize, proc: &str) {
         let ctor = self.sites[site].ctor as usize;
-        let mut name = format_smolstr!("{SPAWN}{proc}");
+        let mut name = format_smolstr!("spawn {proc}");
         if self.system.places.iter().any(|place| place.name == name) {
             name = format_smolstr!("{name}{HIDDEN}{ctor}");
         }
         self.system.places[ctor].name = name;
+        self.system.places[ctor].role = CtorRole::Spawn(proc.into());
     }
 }

@@ -9,7 +9,7 @@ use crate::hir::{
     ThreadOrigin, ThreadView, Ty, WaitFor, WaitLevel, WaitPlace, Written,
 };
 use smol_str::{SmolStr, format_smolstr};
-use verdi_core::{Op, SPAWN};
+use verdi_core::Op;
 
 /// What the place is called at which a spawned thread waits for its first step.
 const BEGIN: &str = "begin";
@@ -71,7 +71,7 @@ impl Rewriter<'_> {
                 levels.push(WaitLevel { text: BEGIN.into(), ..levels[0].clone() });
                 levels[0].variables = 0;
             }
-            levels[0].text = format_smolstr!("{SPAWN}{name}");
+            levels[0].text = format_smolstr!("spawn {name}");
         }
         WaitPlace {
             kind,

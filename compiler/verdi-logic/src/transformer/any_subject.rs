@@ -9,7 +9,7 @@ use super::networks::{Allowed, event_class};
 use super::unsupported::unsupported;
 use super::{Refusal, Result};
 use cranelift_entity::PrimaryMap;
-use verdi_core::Span;
+use verdi_core::{CtorRole, Span};
 use verdi_hir::hir::{
     Code, CtorRef, Event, EventClass, Expr, ExprKind, Fire, Handler, Kind, KindId, Local, LocalId, Members,
     Network, NetworkId, Param, Pattern, PatternKind, PlaceRoot, Program, Property, PropertyKind, Rule, Stmt,
@@ -290,7 +290,12 @@ fn add_handlers(members: &mut Members, value: &Ty) -> Result<Vec<Input>> {
             Input::Timeout => "timeout_of_subject",
             Input::Effect(_) => "effect_of_subject",
         };
-        variants.push(Variant { name: name.into(), span, fields: vec![(Default::default(), ty)] });
+        variants.push(Variant {
+            name: name.into(),
+            role: CtorRole::Plain,
+            span,
+            fields: vec![(Default::default(), ty)],
+        });
         inputs.push(input);
         inputs.len() as u32 - 1
     };

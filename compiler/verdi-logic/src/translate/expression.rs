@@ -7,7 +7,7 @@ use crate::logic::total::total;
 use crate::logic::{Family, Term, all, any, exists, forall, give_up, solved, take_work};
 use crate::value::{List, Part, Table, Type, Value, contains, size};
 use verdi_hir::hir::{
-    Arm, Clauses, Condition, Expr, ExprKind, FoldKind, KindId, MachineOp, PACKETS_OF_THREAD, Pattern, Ty,
+    Arm, Clauses, Condition, Expr, ExprKind, FnRole, FoldKind, KindId, MachineOp, Pattern, Ty,
 };
 
 /// What is computed for each combination of the binders of a quantifier or comprehension.
@@ -187,7 +187,7 @@ impl<'p> Translator<'p> {
                 let types =
                     function.type_params.iter().copied().zip(types.iter().map(|ty| self.ty(ty))).collect();
                 let args = self.exprs(args);
-                let sees_calls = self.sees_calls || function.name.ends_with(PACKETS_OF_THREAD);
+                let sees_calls = self.sees_calls || function.role == FnRole::ThreadPackets;
                 let outer = std::mem::replace(&mut self.sees_calls, sees_calls);
                 let result = self.call(&function.code, args, types);
                 self.sees_calls = outer;

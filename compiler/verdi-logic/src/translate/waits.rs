@@ -6,7 +6,7 @@ use crate::logic::{Sort, Term, all, any, forall};
 use crate::transformer::repeats_packets;
 use crate::value::{Case, Part, Value, size};
 use std::collections::BTreeSet;
-use verdi_core::{HELD, TICKETS};
+use verdi_core::FieldRole;
 use verdi_hir::hir::{KindId, Quorum, ThreadOrigin, Ty, WaitFor, WaitPlace, WaitPlaces};
 
 /// Any thread of any node of a kind.
@@ -80,20 +80,20 @@ impl Translator<'_> {
         let of_kind = |kind: KindId| {
             let (node, number) = (self.any_node(kind).element, ticket(Term::variable(Sort::Int)));
             let node = &node.cases()[0];
-            Some((facts.waits(node)?.table().has(&number), facts.field(node, TICKETS)?.term()))
+            Some((facts.waits(node)?.table().has(&number), facts.field(node, FieldRole::Tickets)?.term()))
         };
         self.problem.system.members.kinds.keys().filter_map(of_kind).collect()
     }
 }
 
 impl Facts<'_> {
-    fn field(&self, node: &Case, name: &str) -> Option<Value> {
+    fn field(&self, node: &Case, role: FieldRole) -> Option<Value> {
         let kind = &self.translator.problem.system.members.kinds[KindId::from_u32(node.tag)];
-        self.world.read(node, kind.fields.values().position(|it| it.name == name)?)
+        self.world.read(node, kind.fields.values().position(|it| it.role == role && it.depth == 0)?)
     }
 
     fn waits(&self, node: &Case) -> Option<Value> {
-        self.field(node, verdi_core::WAITS)
+        self.field(node, FieldRole::Waits)
     }
 
     /// With fresh variables.
@@ -149,8 +149,9 @@ impl Facts<'_> {
 
     /// That a node has given out a ticket.
     fn is_given(&self, node: &Value, number: Term) -> Term {
-        let is_given =
-            |node: &Case| self.field(node, TICKETS).map_or(Term::FALSE, |last| number.at_most(last.term()));
+        let is_given = |node: &Case| {
+            self.field(node, FieldRole::Tickets).map_or(Term::FALSE, |last| number.at_most(last.term()))
+        };
         any(node.cases().iter().map(|node| node.when & is_given(node)))
     }
 
@@ -199,7 +200,7 @@ impl Facts<'_> {
     /// That a timer of a node cannot fire, because its handler waits.
     fn holds_timer(&self, node: &Case, timer: u32) -> Term {
         let members = &self.translator.problem.system.members;
-        let held = self.field(node, &format!("{HELD}{}", members.timers[timer as usize].name));
+        let held = self.field(node, FieldRole::Held(timer));
         let armed =
             self.world.read(node, members.kinds[KindId::from_u32(node.tag)].fields.len() + timer as usize);
         held.zip(armed).map_or(Term::TRUE, |(held, armed)| {

@@ -2,7 +2,7 @@
 
 use super::log::{HandlerResult, LogEntry, Reader, Start};
 use super::survey::{LogSummary, Survey};
-use verdi_core::{Durability, Field, FieldId, NOW, Program};
+use verdi_core::{Durability, Field, FieldId, FieldRole, Program};
 use verdi_driver::trace::values::emitted::is_partly_unknown;
 use verdi_machine::{Event, NodeState, World};
 
@@ -129,5 +129,5 @@ impl<'a> Cursor<'a> {
 
 /// The fields of a node without its clock, which each event sets.
 fn fields(program: &Program, node: u32) -> impl Iterator<Item = (FieldId, &Field)> {
-    program.kind_of(node).fields.iter().filter(|(_, field)| field.name != NOW)
+    program.kind_of(node).fields.iter().filter(|(_, field)| field.role != FieldRole::Clock)
 }

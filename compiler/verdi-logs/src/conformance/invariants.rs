@@ -2,7 +2,7 @@
 
 use super::Violation;
 use std::sync::Arc;
-use verdi_core::{FaultKind, FuncId, NOW, ObserverKind, Program, PropertyId, PropertyKind};
+use verdi_core::{FaultKind, FieldRole, FuncId, ObserverKind, Program, PropertyId, PropertyKind};
 use verdi_driver::explain_world;
 use verdi_driver::session::Session;
 use verdi_driver::trace::{Ending, fault_text};
@@ -188,5 +188,5 @@ fn reads_clocks(program: &Program, id: PropertyId) -> bool {
         }
     }
     let mut parts = functions.into_iter().flat_map(|func| Footprint::of(program, func).states);
-    parts.any(|(_, part)| matches!(part, StatePart::Field(kind, field) if program.kinds[kind].fields[field].name == NOW))
+    parts.any(|(_, part)| matches!(part, StatePart::Field(kind, field) if program.kinds[kind].fields[field].role == FieldRole::Clock))
 }

@@ -25,8 +25,8 @@
 use super::IndexedMachine;
 use super::footprint::{Footprint, StatePart};
 use verdi_core::{
-    Ambient, FAIRNESS, Fire, FuncId, LocalId, Operand, PacketStore, Program, REPLIES, Rule, RuleAction,
-    RuleId, Rvalue, StmtKind, TyId, WAITS,
+    Ambient, FAIRNESS, Fire, FuncId, LocalId, Operand, PacketStore, Program, Rule, RuleAction, RuleId,
+    Rvalue, StmtKind, TyId,
 };
 
 /// What a search has to know to take answers at once.
@@ -90,9 +90,7 @@ fn sees_answers(program: &Program, func: FuncId) -> bool {
     let footprint = Footprint::of(program, func);
     let is_of_waits = |part: StatePart| match part {
         StatePart::Timers => true,
-        StatePart::Field(kind, field) => {
-            [WAITS, REPLIES].iter().any(|name| program.kinds[kind].fields[field].name.ends_with(name))
-        }
+        StatePart::Field(kind, field) => program.kinds[kind].fields[field].role.holds_threads(),
     };
     footprint.reads_packets || footprint.states.iter().any(|(_, part)| is_of_waits(*part))
 }

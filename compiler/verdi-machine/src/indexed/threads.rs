@@ -29,7 +29,7 @@ use network::{RuleUse, has_free_order, uses_of_rules};
 use seen::Seen;
 use touches::{Entry, KindCode, Touches};
 use verdi_core::reduce::Reason;
-use verdi_core::{KindId, Program, Value, WAITS};
+use verdi_core::{FieldRole, KindId, Program, Value};
 use watch::Watch;
 
 /// What makes a step happen, as far as an earlier step can matter for that. Its packet is not listed.
@@ -120,7 +120,7 @@ impl Analysis {
 
 /// The waits of a state: each ticket with its place and variables.
 fn waits<'s>(program: &Program, kind: KindId, state: &'s NodeState) -> &'s [(Value, Value)] {
-    program.kinds[kind].field_named(WAITS).map_or(&[], |field| state.field(field).as_map())
+    program.kinds[kind].own_field(FieldRole::Waits).map_or(&[], |field| state.field(field).as_map())
 }
 
 /// A step at a node that runs a handler, and is no disruption.
@@ -159,7 +159,8 @@ impl IndexedMachine<'_> {
             }
         };
         let place = ends.and_then(|ends| {
-            let waits = self.states.field(kind.as_u32(), state, program.kinds[kind].field_named(WAITS)?);
+            let waits =
+                self.states.field(kind.as_u32(), state, program.kinds[kind].own_field(FieldRole::Waits)?);
             waits.as_map().iter().find(|(ticket, _)| ticket == ends).map(|(_, wait)| Entry::Place(wait.tag()))
         });
         Handled { node, kind, entry: place.unwrap_or(entry), ends, state }
@@ -186,7 +187,7 @@ impl IndexedMachine<'_> {
         let conflicts = |other: Touches| disturbs(other) || other.reads & changed != 0;
         // These can run before a step that depends on this one, with all that they lead to.
         let other_waits = || old.iter().filter(|(ticket, _)| Some(ticket) != step.ends);
-        let declared = state.armed().iter().copied().filter(|it| !program.timers[*it as usize].ends_waits);
+        let declared = state.armed().iter().copied().filter(|it| !program.timers[*it as usize].ends_waits());
         let (still_armed, armed): (Vec<u32>, _) = declared.partition(|it| before.armed().contains(it));
         let mut others = std::iter::once(Entry::Message)
             .chain(other_waits().map(|(_, wait)| Entry::Place(wait.tag())))

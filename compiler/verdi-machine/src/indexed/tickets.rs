@@ -1,7 +1,7 @@
 //! The tickets of waits as ids; see [`verdi_core::Calls`].
 
 use super::{IndexedMachine, Numbers, PacketOp, Threads, Update};
-use verdi_core::{FieldId, REPLIES, Value};
+use verdi_core::{FieldId, FieldRole, Value};
 
 /// The ticket of a wait, as the packets between two nodes have it, or the state of the peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -99,7 +99,7 @@ impl IndexedMachine<'_> {
 
     /// The kind of a holder, and its field with the calls that it has not answered.
     fn replies_of(&self, node: u32) -> (u32, FieldId) {
-        let field = self.machine.program().kind_of(node).field_named(REPLIES);
+        let field = self.machine.program().kind_of(node).own_field(FieldRole::Replies);
         (self.shape.kinds[node as usize], field.unwrap_or_else(|| unreachable!("a holder has this field")))
     }
 

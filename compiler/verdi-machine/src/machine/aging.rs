@@ -6,8 +6,8 @@ use crate::world::Interned;
 use crate::{Choice, Fault, NodeState, World};
 use std::sync::Arc;
 use verdi_core::{
-    COUNTDOWNS, Clocks, Countdown, DEADLINES, DataStyle, FaultKind, Holder, Memory, Micros, NOW, NodeId,
-    ObserverKind, Part, Program, Site, Ty, TyId, UNDECIDED, Value,
+    Clocks, Countdown, DataStyle, FaultKind, FieldRole, Holder, Memory, Micros, NodeId, ObserverKind, Part,
+    Program, Site, Ty, TyId, UNDECIDED, Value,
 };
 
 /// One tick or slip. It advances the clock of each node, and then lets all instants count from a later one.
@@ -114,9 +114,11 @@ impl Aging<'_> {
         let advance = self.advance(node);
         let kind = self.program.nodes[NodeId::from_u32(node)].kind;
         let fields = self.program.kinds[kind].fields.iter().zip(&state.fields).map(|((id, field), value)| {
-            let value = match &*field.name {
-                NOW => return Ok(Micros::exact(Micros::of(value).us + advance - self.shift).into()),
-                COUNTDOWNS | DEADLINES => {
+            let value = match field.role {
+                FieldRole::Clock => {
+                    return Ok(Micros::exact(Micros::of(value).us + advance - self.shift).into());
+                }
+                FieldRole::Countdowns | FieldRole::Deadlines => {
                     let run = |(key, countdown): &(Value, Value)| {
                         (key.clone(), self.run(Countdown::of(countdown), advance).into())
                     };

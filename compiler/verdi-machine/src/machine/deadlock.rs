@@ -4,10 +4,7 @@
 use super::Machine;
 use super::event::sends_output;
 use crate::{Choice, Model, NodeState, World};
-use verdi_core::{
-    COUNTDOWNS, DEADLINES, Fire, Operand, PAUSES, PacketStore, REPLIES, RuleAction, RuleId, Stmt, StmtKind,
-    TICKETS, WAITS,
-};
+use verdi_core::{FieldRole, Fire, Operand, PacketStore, RuleAction, RuleId, Stmt, StmtKind};
 
 /// A handler that an input has started counts as able to go on if time still changes it after so many ticks.
 const TICKS_MAX: usize = 1 << 12;
@@ -137,7 +134,7 @@ impl Machine {
     fn waits(&self, world: &World) -> usize {
         let at = |node: u32| -> usize {
             let fields =
-                self.program().kind_of(node).fields.iter().filter(|(_, it)| it.name.ends_with(WAITS));
+                self.program().kind_of(node).fields.iter().filter(|(_, it)| it.role == FieldRole::Waits);
             fields.map(|(id, _)| world.node(node).field(id).as_map().len()).sum()
         };
         (0..world.node_count()).map(at).sum()
@@ -146,12 +143,11 @@ impl Machine {
     /// Whether two states of a node are equal apart from its handlers that wait, and its countdowns.
     pub(crate) fn differ_only_in_waits(&self, node: u32, one: &NodeState, other: &NodeState) -> bool {
         let program = self.program();
-        let is_of_waits = |name: &str| {
-            [WAITS, REPLIES, TICKETS, DEADLINES, PAUSES, COUNTDOWNS].iter().any(|it| name.ends_with(it))
-        };
-        let is_declared = |timer: &&u32| !program.timers[**timer as usize].ends_waits;
+        let is_of_waits =
+            |role: FieldRole| role.holds_threads() || role.holds_countdowns() || role == FieldRole::Tickets;
+        let is_declared = |timer: &&u32| !program.timers[**timer as usize].ends_waits();
         let mut fields = program.kind_of(node).fields.iter();
-        fields.all(|(id, field)| is_of_waits(&field.name) || one.field(id) == other.field(id))
+        fields.all(|(id, field)| is_of_waits(field.role) || one.field(id) == other.field(id))
             && one.armed().iter().filter(is_declared).eq(other.armed().iter().filter(is_declared))
     }
 

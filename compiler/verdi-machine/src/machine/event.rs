@@ -6,7 +6,7 @@ use crate::Env;
 use crate::env::NodeEnv;
 use crate::{Effect, Event, Fault, NodeEvent, NodeState, World};
 use std::sync::Arc;
-use verdi_core::{Durability, FieldId, FuncId, Kind, Program, Value};
+use verdi_core::{Durability, FieldId, FieldRole, FuncId, Kind, Program, Value};
 
 /// The constructors of the program's event type.
 const INPUT: u32 = 0;
@@ -123,7 +123,7 @@ impl Machine {
         self.on_event(kind, node, event, state);
         if self.tables.time.is_some() {
             self.on_timed_event(node, event, state)?;
-        } else if matches!(event, Event::Crash) && kind.field_named(verdi_core::NOW).is_some() {
+        } else if matches!(event, Event::Crash) && kind.own_field(FieldRole::Clock).is_some() {
             self.read_clock_anew(node, state, |field| field.durability == Durability::Volatile)?;
         }
         Ok(())

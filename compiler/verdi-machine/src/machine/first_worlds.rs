@@ -5,7 +5,7 @@ use super::draw::FIRINGS_MAX;
 use crate::{Event, Fault, NodeState};
 use smol_str::format_smolstr;
 use std::sync::Arc;
-use verdi_core::{FaultKind, NOW, Span};
+use verdi_core::{FaultKind, FieldRole, Span};
 
 /// A program has too many first worlds to list them.
 #[derive(Clone, Debug)]
@@ -68,7 +68,7 @@ impl Machine {
     fn clock_settings(&self) -> Option<Factor> {
         let program = self.program();
         let clocks = program.clocks.as_ref().filter(|clocks| clocks.skew > 0)?;
-        let has_clock = |node: &u32| program.kind_of(*node).field_named(NOW).is_some();
+        let has_clock = |node: &u32| program.kind_of(*node).own_field(FieldRole::Clock).is_some();
         let mut nodes = 0..program.nodes.len() as u32;
         let (count, ahead) =
             (nodes.clone().filter(has_clock).count() as u32, (clocks.skew / clocks.step) as u128);

@@ -8,8 +8,8 @@ use crate::env::NodeEnv;
 use crate::{Choice, Event, Fault, NodeState, World};
 use std::sync::{Arc, OnceLock};
 use verdi_core::{
-    ActsOn, COUNTDOWNS, Countdown, DEADLINES, Durability, FaultKind, Field, Fire, Kind, Micros, NOW, Operand,
-    PAUSES, Program, Rule, RuleId, Value,
+    ActsOn, Countdown, Durability, FaultKind, Field, FieldRole, Fire, Kind, Micros, Operand, Program, Rule,
+    RuleId, Value,
 };
 
 /// The tables for the passing of time.
@@ -43,18 +43,18 @@ impl TimeTables {
 }
 
 /// The countdowns in a field of a node, if it has that field.
-fn countdowns<'s>(kind: &Kind, state: &'s NodeState, name: &str) -> &'s [(Value, Value)] {
-    kind.field_named(name).map_or(&[], |field| state.field(field).as_map())
+fn countdowns<'s>(kind: &Kind, state: &'s NodeState, role: FieldRole) -> &'s [(Value, Value)] {
+    kind.own_field(role).map_or(&[], |field| state.field(field).as_map())
 }
 
 /// Changes the countdowns in a field of a node, if it has that field.
 fn change_countdowns(
     kind: &Kind,
     state: &mut NodeState,
-    name: &str,
+    role: FieldRole,
     change: impl FnOnce(&mut Vec<(Value, Value)>),
 ) {
-    if let Some(field) = kind.field_named(name) {
+    if let Some(field) = kind.own_field(role) {
         let mut entries = state.field(field).as_map().to_vec();
         change(&mut entries);
         state.fields[field.as_u32() as usize] = Value::map(entries);
@@ -65,7 +65,7 @@ fn change_countdowns(
 pub(super) fn begin_countdown(program: &Program, kind: &Kind, state: &mut NodeState, timer: u32) {
     if let Some(clocks) = &program.clocks {
         let entry = (Value::unit(timer), clocks.countdown(&program.timers[timer as usize]).into());
-        change_countdowns(kind, state, COUNTDOWNS, |entries| entries.push(entry));
+        change_countdowns(kind, state, FieldRole::Countdowns, |entries| entries.push(entry));
     }
 }
 
@@ -85,12 +85,12 @@ impl Machine {
     }
 
     pub(crate) fn clock_in(&self, node: u32, state: &NodeState) -> Option<i64> {
-        Some(Micros::of(state.field(self.program().kind_of(node).field_named(NOW)?)).us)
+        Some(Micros::of(state.field(self.program().kind_of(node).own_field(FieldRole::Clock)?)).us)
     }
 
     /// Sets the clock of a node to what a deployed one has read, if it has one.
     pub fn set_clock(&self, world: &mut World, node: u32, us: i64) {
-        if let Some(now) = self.program().kind_of(node).field_named(NOW)
+        if let Some(now) = self.program().kind_of(node).own_field(FieldRole::Clock)
             && self.clock(world, node) != Some(us)
         {
             let mut state = world.node(node).clone();
@@ -116,7 +116,7 @@ impl Machine {
         let mut has_slowest = false;
         for node in 0..world.node_count() {
             let kind = self.program().kind_of(node);
-            let Some(now) = kind.field_named(NOW) else { continue };
+            let Some(now) = kind.own_field(FieldRole::Clock) else { continue };
             let is_free = has_slowest || node + 1 < world.node_count();
             let zero = [Micros::exact(0).into()];
             let among = if is_free { self.clock_offsets() } else { &zero };
@@ -146,7 +146,7 @@ impl Machine {
         offset: Value,
     ) -> Result<Arc<NodeState>, Fault> {
         let mut state = Arc::clone(state);
-        if let Some(now) = self.program().kind_of(node).field_named(NOW) {
+        if let Some(now) = self.program().kind_of(node).own_field(FieldRole::Clock) {
             Arc::make_mut(&mut state).fields[now.as_u32() as usize] = offset;
             self.read_clock_anew(node, &mut state, |_| true)?;
         }
@@ -185,17 +185,22 @@ impl Machine {
             Event::Timeout(timer) if program.timers[*timer as usize].every => {
                 begin_countdown(program, kind, Arc::make_mut(state), *timer);
             }
-            Event::Timeout(timer) => change_countdowns(kind, Arc::make_mut(state), COUNTDOWNS, |entries| {
-                entries.retain(|(key, _)| key.tag() != *timer);
-            }),
+            Event::Timeout(timer) => {
+                change_countdowns(kind, Arc::make_mut(state), FieldRole::Countdowns, |entries| {
+                    entries.retain(|(key, _)| key.tag() != *timer);
+                })
+            }
             Event::Crash => {
-                change_countdowns(kind, Arc::make_mut(state), COUNTDOWNS, Vec::clear);
+                change_countdowns(kind, Arc::make_mut(state), FieldRole::Countdowns, Vec::clear);
                 self.read_clock_anew(node, state, |field| field.durability == Durability::Volatile)?;
             }
             Event::Reboot => {
                 self.read_clock_anew(node, state, |field| field.durability == Durability::Volatile)?;
                 for timer in &self.tables.initial_states[node as usize].armed {
-                    if countdowns(kind, state, COUNTDOWNS).iter().all(|(key, _)| key.tag() != *timer) {
+                    if countdowns(kind, state, FieldRole::Countdowns)
+                        .iter()
+                        .all(|(key, _)| key.tag() != *timer)
+                    {
                         begin_countdown(program, kind, Arc::make_mut(state), *timer);
                     }
                 }
@@ -209,9 +214,12 @@ impl Machine {
         let due = Value::from(Countdown { left: 0, slack: 0, over: 0 });
         for (slot, node) in world.nodes.iter_mut().zip(0..) {
             let kind = self.program().kind_of(node);
-            if countdowns(kind, &slot.value, COUNTDOWNS).iter().any(|(_, countdown)| *countdown != due) {
+            if countdowns(kind, &slot.value, FieldRole::Countdowns)
+                .iter()
+                .any(|(_, countdown)| *countdown != due)
+            {
                 let mut state = NodeState::clone(&slot.value);
-                change_countdowns(kind, &mut state, COUNTDOWNS, |entries| {
+                change_countdowns(kind, &mut state, FieldRole::Countdowns, |entries| {
                     entries.iter_mut().for_each(|(_, countdown)| countdown.clone_from(&due));
                 });
                 *slot = self.tables.interner.state(state);
@@ -229,8 +237,10 @@ impl Machine {
     /// The timers and the tickets of waits that are as late as they may be.
     pub(crate) fn at_limit<'a>(&'a self, node: u32, state: &'a NodeState) -> impl Iterator<Item = &'a Value> {
         let late = self.program().clocks.as_ref().and_then(|clocks| clocks.late);
-        let fields = [COUNTDOWNS, DEADLINES, PAUSES].into_iter().filter(move |_| late.is_some());
-        let entries = fields.flat_map(move |name| countdowns(self.program().kind_of(node), state, name));
+        let fields = [FieldRole::Countdowns, FieldRole::Deadlines, FieldRole::Pauses]
+            .into_iter()
+            .filter(move |_| late.is_some());
+        let entries = fields.flat_map(move |role| countdowns(self.program().kind_of(node), state, role));
         let is_at_limit = move |countdown: Countdown| countdown.is_over() && Some(countdown.over) == late;
         entries.filter(move |(_, countdown)| is_at_limit(Countdown::of(countdown))).map(|(key, _)| key)
     }
@@ -309,7 +319,7 @@ impl Machine {
         let (program, subject) = (self.program(), self.timed_subject(firing.rule)?);
         let mut tickets = chosen.iter().map(Choice::untyped).filter(|(ty, _)| program.is_ticket(*ty));
         let key = match *event {
-            Event::Timeout(timer) if program.timers[timer as usize].ends_waits => {
+            Event::Timeout(timer) if program.timers[timer as usize].ends_waits() => {
                 tickets.next().map(|(_, ticket)| ticket.clone())
             }
             Event::Timeout(timer) => Some(Value::unit(timer)),
@@ -330,7 +340,7 @@ impl Machine {
     /// Whether a node counts how late an `await until` is.
     pub(crate) fn has_pauses(&self, node: u32, state: &NodeState) -> bool {
         let may_be_late = self.program().clocks.as_ref().is_some_and(|clocks| clocks.late > Some(0));
-        may_be_late && !countdowns(self.program().kind_of(node), state, PAUSES).is_empty()
+        may_be_late && !countdowns(self.program().kind_of(node), state, FieldRole::Pauses).is_empty()
     }
 
     /// An `await until` is late for as long as it has been able to go on.
@@ -344,7 +354,7 @@ impl Machine {
             self.pending(world, &|_| false, &|node| paused.contains(&node)).map(|(_, it)| it).collect();
         for node in paused {
             let mut state = world.node(node).clone();
-            change_countdowns(self.program().kind_of(node), &mut state, PAUSES, |entries| {
+            change_countdowns(self.program().kind_of(node), &mut state, FieldRole::Pauses, |entries| {
                 for (ticket, countdown) in entries {
                     let is_ready = ready.iter().any(|it| it.node == node && it.key.as_ref() == Some(ticket));
                     let over = if is_ready { late.min(Countdown::of(countdown).over + step) } else { 0 };

@@ -6,7 +6,9 @@ use crate::instance::is_of_limit;
 use crate::structure::Declared;
 use crate::subject::Subject;
 use crate::violation::{Failure, Violation};
-use verdi_core::{FaultKind, NOW, ObserverId, PacketStore, Program, PropertyId, TyId, Value, VarId, show};
+use verdi_core::{
+    FaultKind, FieldRole, ObserverId, PacketStore, Program, PropertyId, TyId, Value, VarId, show,
+};
 use verdi_hir::hir::Code;
 use verdi_interp::Interp;
 use verdi_logic::scope::Example;
@@ -213,7 +215,8 @@ impl Draft {
         }
         let is_clock = |row: usize, at: usize| {
             let kind = (row < program.nodes.len()).then(|| program.kind_of(row as u32));
-            kind.and_then(|kind| kind.field_named(NOW)).is_some_and(|now| now.as_u32() as usize == at)
+            kind.and_then(|kind| kind.own_field(FieldRole::Clock))
+                .is_some_and(|now| now.as_u32() as usize == at)
         };
         let slots = || {
             let all =

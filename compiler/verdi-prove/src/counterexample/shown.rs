@@ -46,7 +46,7 @@ impl<'s> Shown<'s> {
         let (kind, id) =
             (self.program.kind_of(node), self.program.nodes[verdi_core::NodeId::from_u32(node)].kind);
         let timers = (!kind.timers.is_empty()).then_some(Source::Timers(node));
-        let shown = kind.fields.iter().filter(|(_, field)| verdi_core::shown_field(&field.name).is_some());
+        let shown = kind.fields.iter().filter(|(_, field)| field.shown_name().is_some());
         shown.map(|(field, _)| Source::Field(node, id, field)).chain(timers).collect()
     }
 
@@ -66,7 +66,7 @@ impl<'s> Shown<'s> {
         let program = self.program;
         let (name, value) = match source {
             Source::Field(node, kind, id) => {
-                let name = verdi_core::shown_field(&program.kinds[kind].fields[id].name).unwrap_or_default();
+                let name = program.kinds[kind].fields[id].shown_name().unwrap_or_default();
                 (name, world.node(node).field(id).clone())
             }
             Source::Timers(node) => {
@@ -85,7 +85,7 @@ impl<'s> Shown<'s> {
 
     fn globals(&self) -> Vec<Source> {
         let trace = self.program.keeps_trace.then_some(Source::Trace);
-        let shown = self.program.network.vars.iter().filter(|(_, var)| !verdi_core::is_hidden(&var.name));
+        let shown = self.program.network.vars.iter().filter(|(id, _)| !self.program.is_start_flag(*id));
         shown
             .map(|(id, _)| Source::Var(id))
             .chain(self.program.observers.keys().map(Source::Monitor))

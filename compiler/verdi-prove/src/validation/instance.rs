@@ -8,7 +8,7 @@ use crate::self_test::Claimed;
 use crate::structure::{claims_of, invariants};
 use crate::timing::lower_timed;
 use std::sync::Arc;
-use verdi_core::{FuncId, NOW, Operand, Program, StmtKind, TyId, Value};
+use verdi_core::{FieldRole, FuncId, Operand, Program, StmtKind, TyId, Value};
 use verdi_hir::hir::{self, Check, Claim, ClaimKind, Expr, ExprKind, PropertyRef};
 use verdi_hir::lower::{self, LoweredCheck};
 use verdi_logic::agreement::Sample;
@@ -127,7 +127,8 @@ impl<'s> SmallInstance<'s> {
         let program = self.program();
         let state = |node: u32| {
             // Countdowns follow the clock.
-            let fields = program.kind_of(node).fields.iter().take_while(|(_, field)| field.name != NOW);
+            let fields =
+                program.kind_of(node).fields.iter().take_while(|(_, field)| field.role != FieldRole::Clock);
             let fields = fields.map(|(id, field)| plain(program, field.ty, world.node(node).field(id)));
             let timers = (0..program.timers.len() as u32)
                 .map(|it| Value::Bool(world.node(node).armed().contains(&it)));

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use verdi_core::{FuncId, Program, Span, StmtKind, TransformedSystem, Value};
-use verdi_hir::hir::EventClass;
+use verdi_core::{FuncId, FunctionRole, Program, Span, StmtKind, Value};
 use verdi_interp::{Interp, Tracer};
 use verdi_machine::{Engine, Env, Fault};
 
@@ -41,12 +40,8 @@ impl Recorder {
         for function in program.functions.values() {
             firsts.push(firsts[firsts.len() - 1] + function.body.walk().count());
         }
-        let of_kind = |kind: &str| {
-            EventClass::ALL.map(|it| format!("{kind}.{}{}", TransformedSystem::INNER, it.name()))
-        };
-        let names = BTreeSet::from_iter(program.kinds.values().flat_map(|kind| of_kind(&kind.name)));
         let of_subject =
-            program.functions.iter().filter(|it| names.contains(it.1.name.as_str())).map(|it| it.0);
+            program.functions.iter().filter(|it| it.1.role == FunctionRole::SubjectHandlers).map(|it| it.0);
         Self { of_subject: of_subject.collect(), firsts, interp: Interp::new(program), log: Mutex::default() }
     }
 

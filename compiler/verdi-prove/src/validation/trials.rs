@@ -357,7 +357,7 @@ impl<'t> Trials<'t> {
     fn shown(&self, world: &World) -> String {
         let program = self.instance.program();
         let fields = (0..world.node_count()).flat_map(|node| {
-            let fields = program.kind_of(node).fields.iter().filter(|it| !verdi_core::is_hidden(&it.1.name));
+            let fields = program.kind_of(node).fields.iter().filter(|it| !it.1.role.is_hidden());
             fields.map(move |(id, it)| {
                 format!(
                     "{}.{} = {}",

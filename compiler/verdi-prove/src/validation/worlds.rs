@@ -5,7 +5,7 @@ use crate::arguments::without_aliases;
 use crate::instance::next;
 use crate::self_test::Claimed;
 use std::collections::BTreeSet;
-use verdi_core::{FieldId, KindId, Micros, NOW, Program, Value};
+use verdi_core::{FieldId, FieldRole, KindId, Micros, Program, Value};
 use verdi_hir::hir::{self, Subject, Ty, Variant};
 use verdi_hir::lower::substitute;
 use verdi_machine::{Machine, NodeState, World};
@@ -40,7 +40,7 @@ impl Draft {
         let program = machine.program();
         let state = |node: u32| {
             let (kind, state) = (program.kind_of(node), world.node(node));
-            let is_countdown = |id: FieldId| kind.field_named(NOW).is_some_and(|now| id > now);
+            let is_countdown = |id: FieldId| kind.own_field(FieldRole::Clock).is_some_and(|now| id > now);
             let field = |id| if is_countdown(id) { Value::map(Vec::new()) } else { state.field(id).clone() };
             (kind.fields.keys().map(field).collect(), state.armed().to_vec())
         };

@@ -4,7 +4,7 @@ use crate::rules::{NodeId, Rules};
 use crate::term::Term;
 use anyhow::bail;
 use smol_str::SmolStr;
-use verdi_core::{Program, Value, is_hidden};
+use verdi_core::{CtorRole, Program, TimerRole, Value};
 use verdi_hir::hir::{Hole, Piece, Protocol};
 use verdi_machine::{self as machine, Event, NodeEvent, PacketMove, Step, World};
 
@@ -49,6 +49,7 @@ pub(crate) enum Action {
     Timeout {
         node: NodeId,
         timer: SmolStr,
+        role: TimerRole,
         chosen: Option<Term>,
     },
     /// PostgreSQL aborts a transaction.
@@ -210,10 +211,10 @@ impl super::Edge {
             Action::Probe(call) => format!("try early {}", request(call)),
             Action::Answer(reply) => format!("deliver {}", answer(reply)),
             Action::Expire { node, .. } => format!("timeout within at {}", rules.name(*node)),
-            Action::Timeout { node, timer, .. } if is_hidden(timer) => {
+            Action::Timeout { node, role: TimerRole::Resume, .. } => {
                 format!("resume {}", rules.name(*node))
             }
-            Action::Timeout { node, timer, chosen: Some(chosen) } => {
+            Action::Timeout { node, timer, chosen: Some(chosen), .. } => {
                 format!("timeout {timer} at {} choosing {chosen}", rules.name(*node))
             }
             Action::Timeout { node, timer, .. } | Action::Abort { node, timer, .. } => {
@@ -242,8 +243,8 @@ impl Translator<'_> {
         let (source, destination, ticket) =
             (source as usize, destination as usize, calls.ticket(body).cloned());
         let term = Term::of(self.program, self.program.special.message, body);
-        Some(if calls.is_answer(body) {
-            let call = term.name().trim_start_matches(verdi_core::ANSWER).into();
+        let (_, messages) = self.program.types.as_data(self.program.special.message)?;
+        Some(if let CtorRole::Answer(call) = messages.ctors[body.tag() as usize].role.clone() {
             let value = term.fields().first().cloned().unwrap_or_else(Term::unit);
             Message::Answer(Reply { asker: destination, service: source, call, value, ticket: ticket? })
         } else {
@@ -270,7 +271,7 @@ impl Translator<'_> {
         step.ran.first().is_some_and(|ran| match ran.event {
             Event::Timeout(timer) => {
                 let timer = &self.program.timers[timer as usize];
-                (is_hidden(&timer.name) || timer.ends_waits && timer.name == "sleep")
+                matches!(timer.role, TimerRole::Resume | TimerRole::Sleep)
                     && !self.rules.nodes[ran.node as usize].is_played()
             }
             _ => false,
@@ -283,7 +284,7 @@ impl Translator<'_> {
         let mut armed = real
             .flat_map(|node| world.node(node as u32).armed())
             .map(|timer| &self.program.timers[*timer as usize]);
-        armed.any(|timer| timer.ends_waits && timer.name == "sleep")
+        armed.any(|timer| timer.role == TimerRole::Sleep)
     }
 
     /// What the nodes that the model plays choose in a step.
@@ -351,9 +352,7 @@ impl Translator<'_> {
     fn timeout(&self, step: &Step<World>, id: NodeId, timer: u32) -> Result<Action, String> {
         let (node, timer) = (&self.rules.nodes[id], &self.program.timers[timer as usize]);
         let name = timer.name.clone();
-        if let Some(ticket) =
-            step.choice.ticket(self.program).filter(|_| timer.ends_waits && name == "within")
-        {
+        if let Some(ticket) = step.choice.ticket(self.program).filter(|_| timer.role == TimerRole::Within) {
             return Ok(Action::Expire { node: id, ticket: ticket.clone() });
         }
         let mut declared = step.choice.chosen(self.program).filter(|(ty, _)| !self.program.is_hidden_ty(*ty));
@@ -362,12 +361,13 @@ impl Translator<'_> {
             return Ok(Action::Timeout {
                 node: id,
                 timer: name,
+                role: timer.role,
                 chosen: chosen.filter(|_| command.contains(&Piece::Hole(Hole::Chosen))),
             });
         }
         match chosen {
             _ if node.is_played() || node.mapped.polls.iter().any(|(polled, _)| *polled == name) => {
-                Ok(Action::Timeout { node: id, timer: name, chosen: None })
+                Ok(Action::Timeout { node: id, timer: name, role: timer.role, chosen: None })
             }
             Some(transaction)
                 if node.protocol() == Protocol::Postgres && transaction.transactions() == [&transaction] =>

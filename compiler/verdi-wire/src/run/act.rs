@@ -116,7 +116,7 @@ impl Run<'_, '_, '_> {
                     )?);
                 }
             }
-            Action::Timeout { node, timer, chosen } => {
+            Action::Timeout { node, timer, chosen, .. } => {
                 if let Some(command) = rules.nodes[*node].command_of(timer) {
                     told.push(self.prompt(
                         *node,

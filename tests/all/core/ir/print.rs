@@ -1,4 +1,5 @@
 use crate::core::ir::sample::sample;
+use verdi_core::DataRole;
 use verdi_core::*;
 
 #[test]
@@ -48,7 +49,7 @@ fn values_read_as_they_are_written() {
     let [list, set] = [Ty::List(int), Ty::Set(node)].map(|ty| program.types.intern(ty));
     let map = program.types.intern(Ty::Map(text, list));
     let data = |program: &mut Program, style, ctors| {
-        let id = program.types.add_data(Data { name: "data".into(), style, ctors });
+        let id = program.types.add_data(Data { name: "data".into(), role: DataRole::Plain, style, ctors });
         program.types.intern(Ty::Data(id))
     };
     let option =

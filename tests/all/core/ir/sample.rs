@@ -1,4 +1,5 @@
 use verdi_core::*;
+use verdi_core::{FieldRole, TimerRole};
 
 /// A small program with a bit of everything, and the ids of what tests break.
 pub(crate) struct Sample {
@@ -57,7 +58,7 @@ pub(crate) fn sample() -> Sample {
         every: true,
         from_us: 50,
         to_us: 50,
-        ends_waits: false,
+        role: TimerRole::Declared,
     });
     let list = |program: &mut Program, item| program.types.intern(Ty::List(item));
     let (invocations, packets, nodes) =
@@ -89,6 +90,8 @@ pub(crate) fn sample() -> Sample {
         single: false,
         fields: [Field {
             name: "count".into(),
+            role: FieldRole::Plain,
+            depth: 0,
             ty: int,
             durability: Durability::Durable,
             init,
@@ -97,7 +100,7 @@ pub(crate) fn sample() -> Sample {
         .into_iter()
         .collect(),
         timers: vec![0],
-        handlers: vec![Handler { name: "on message Add(n)".into(), span: span() }],
+        handlers: vec![Handler { name: "on message Add(n)".into(), span: span(), request: None }],
         on_start: None,
         on_input: None,
         on_message: Some(on_message),
@@ -148,7 +151,7 @@ pub(crate) fn sample() -> Sample {
         span: span(),
         kind: PropertyKind::Invariant,
         expect: Expect::Holds,
-        parts: vec![PropertyPart { func: property, span: span() }],
+        parts: vec![PropertyPart { func: property, span: span(), bindings: None }],
     });
     Sample { program, kind, count, on_message, property, deliver, next, down }
 }

@@ -1,4 +1,5 @@
 use crate::core::ir::sample::{Sample, sample, span};
+use verdi_core::DataRole;
 use verdi_core::*;
 
 #[test]
@@ -307,11 +308,17 @@ fn all_errors_are_found_in_one_pass() {
 #[test]
 fn a_type_may_contain_itself() {
     let mut types = sample().program.types;
-    let [tree, leaf] = ["Tree", "Leaf"]
-        .map(|name| types.add_data(Data { name: name.into(), style: DataStyle::Named, ctors: vec![] }));
+    let [tree, leaf] = ["Tree", "Leaf"].map(|name| {
+        types.add_data(Data {
+            name: name.into(),
+            role: DataRole::Plain,
+            style: DataStyle::Named,
+            ctors: vec![],
+        })
+    });
     let [tree_ty, leaf_ty] = [tree, leaf].map(|id| types.intern(Ty::Data(id)));
     let forest = types.intern(Ty::List(tree_ty));
     let ctors = vec![Ctor::new("Tree", &[("children", forest), ("leaf", leaf_ty)])];
-    types.set_data(tree, Data { name: "Tree".into(), style: DataStyle::Named, ctors });
+    types.set_data(tree, Data { name: "Tree".into(), role: DataRole::Plain, style: DataStyle::Named, ctors });
     assert_eq!((types.is_recursive(tree), types.is_recursive(leaf)), (true, false));
 }

@@ -2,6 +2,7 @@
 
 use super::Writer;
 use crate::jit::types::span;
+use verdi_core::DataRole;
 use verdi_core::*;
 
 impl Writer<'_> {
@@ -25,7 +26,7 @@ impl Writer<'_> {
         }
         let fields: Vec<(&str, TyId)> = shown.iter().map(|local| ("f", self.locals[*local].ty)).collect();
         let ctors = vec![Ctor::new("Locals", &fields)];
-        let data = Data { name: "Locals".into(), style: DataStyle::Named, ctors };
+        let data = Data { name: "Locals".into(), role: DataRole::Plain, style: DataStyle::Named, ctors };
         let id = self.world.program.types.add_data(data);
         let ty = self.world.program.types.intern(Ty::Data(id));
         let made = self.new_local(ty);

@@ -6,7 +6,7 @@
 
 use crate::check::time::matching_choices;
 use std::collections::BTreeSet;
-use verdi_core::{PacketStore, Program, Value, WAITS};
+use verdi_core::{FieldRole, PacketStore, Program, Value};
 use verdi_machine::{Choice, Effect, Machine, Model, PacketMove, Step, World};
 
 /// An infinite run.
@@ -256,7 +256,8 @@ impl<'a> Runs<'a> {
 
     fn open_waits(&self) -> Vec<Wait> {
         let at = |node: u32| {
-            let fields = self.program.kind_of(node).fields.iter().filter(|(_, it)| it.name.ends_with(WAITS));
+            let fields =
+                self.program.kind_of(node).fields.iter().filter(|(_, it)| it.role == FieldRole::Waits);
             let entries =
                 fields.flat_map(move |(id, _)| self.real_world.node(node).field(id).as_map().iter());
             entries.map(move |(ticket, _)| Wait { node, ticket: ticket.clone() })

@@ -1,8 +1,8 @@
 //! Which events a handler takes, and whether a check lets them happen.
 
 use verdi_core::{
-    Bound, Fire, FuncId, KindId, Op, Operand, Program, RuleId, Rvalue, Selector, Stmt, StmtKind, TyId,
-    is_hidden,
+    Bound, Fire, FuncId, KindId, Op, Operand, Program, RuleId, Rvalue, Selector, Stmt, StmtKind, TimerRole,
+    TyId,
 };
 use verdi_machine::{Milestone, Milestones};
 
@@ -142,7 +142,7 @@ pub(super) fn support(program: &Program, kind: KindId, event: Event) -> Support 
         Event::Message(_) => of(&|rule| delivers(program, rule)),
         Event::Timeout(timer) => of(&|rule| {
             program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. }))
-                && program.is_resume(rule) == is_hidden(&program.timers[timer as usize].name)
+                && program.is_resume(rule) == (program.timers[timer as usize].role == TimerRole::Resume)
         }),
         Event::Reboot => match of(&|rule| program.fires(rule, |fire| matches!(fire, Fire::Crash(_)))) {
             Support::Excluded => Support::Excluded,

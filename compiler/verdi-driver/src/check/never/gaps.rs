@@ -11,8 +11,8 @@ use crate::notes::{Cause, Gap, Line, WaitGap};
 use crate::session::Session;
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::{
-    Ambient, Fairness, Fire, KindId, Program, Rule, RuleAction, RuleId, Rvalue, Span, StmtKind, Value,
-    is_hidden,
+    Ambient, Fairness, Fire, KindId, Program, Rule, RuleAction, RuleId, Rvalue, Span, StmtKind, TimerRole,
+    Value,
 };
 use verdi_hir::hir::{self, ExprKind, Wait, WaitFor};
 use verdi_hir::visit::{TreeNode, preorder};
@@ -94,7 +94,7 @@ impl Gaps<'_> {
         }
         match (event, support(program, kind, event)) {
             (Event::Timeout(timer), Support::Allowed | Support::Missing) => {
-                !program.timers[timer as usize].ends_waits && self.may_start(kind, timer)
+                !program.timers[timer as usize].ends_waits() && self.may_start(kind, timer)
             }
             (_, Support::Excluded | Support::Missing) => false,
             (Event::Start | Event::Reboot, Support::Allowed) => true,
@@ -105,9 +105,10 @@ impl Gaps<'_> {
                 offered.as_list().iter().any(|invocation| invocation.fields()[1].tag() == input)
             }
             (Event::Message(message), Support::Allowed) => {
-                let has_ticket = program.types.as_data(program.special.message).is_some_and(|(_, data)| {
-                    data.ctors[message as usize].fields.iter().any(|(name, _)| is_hidden(name))
-                });
+                let has_ticket = program
+                    .types
+                    .as_data(program.special.message)
+                    .is_some_and(|(_, data)| data.ctors[message as usize].role.has_ticket());
                 !has_ticket && self.expected.messages.contains(&message)
             }
         }
@@ -149,7 +150,7 @@ impl Gaps<'_> {
             return Some(Cause::NoTimeouts { network: self.program.network.name.to_string() });
         }
         let clocks = self.program.clocks.as_ref()?;
-        if is_hidden(&self.program.timers[timer as usize].name) {
+        if self.program.timers[timer as usize].role == TimerRole::Resume {
             return None;
         }
         clocks.delay.map(|_| "delay").or(clocks.late.map(|_| "late")).map(Cause::ShortTime)
@@ -163,7 +164,7 @@ impl Gaps<'_> {
                 let event = Event::Timeout(timer);
                 let declared = &self.program.timers[timer as usize];
                 if self.is_lost(id, timer)
-                    && !declared.ends_waits
+                    && !declared.ends_waits()
                     && !kind.nodes.is_empty()
                     && self.has_started(id, timer)
                     && support(self.program, id, event) != Support::Excluded
@@ -280,16 +281,13 @@ fn written_waits(program: &hir::Program) -> BTreeMap<Span, Wait> {
 
 /// A timer of a kind that ends waits like this one. Bounds treat all timers of one name alike.
 fn timer_of(program: &Program, kind: KindId, wait: Wait) -> Option<u32> {
-    let name = match (wait.until, wait.timeout_us) {
-        (WaitFor::Step, Some(_)) => "sleep",
-        (WaitFor::Step | WaitFor::Condition, None) => "resume",
-        (_, Some(_)) => "within",
+    let role = match (wait.until, wait.timeout_us) {
+        (WaitFor::Step, Some(_)) => TimerRole::Sleep,
+        (WaitFor::Step | WaitFor::Condition, None) => TimerRole::Resume,
+        (_, Some(_)) => TimerRole::Within,
         (_, None) => return None,
     };
-    program.kinds[kind].timers.iter().copied().find(|timer| {
-        let timer = &program.timers[*timer as usize];
-        timer.ends_waits && timer.name.ends_with(name)
-    })
+    program.kinds[kind].timers.iter().copied().find(|timer| program.timers[*timer as usize].role == role)
 }
 
 /// Whether the domains or the guard of a rule read a variable that a rule with the bound 0 would change.

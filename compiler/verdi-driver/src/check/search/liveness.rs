@@ -5,7 +5,7 @@ use crate::notes::Note;
 use crate::options::EngineKind;
 use crate::trace::{is_ignored, list};
 use std::sync::Arc;
-use verdi_core::{Expect, Fairness, Fire, INTERNAL, Program, PropertyId, PropertyKind};
+use verdi_core::{Expect, Fairness, FieldRole, Fire, Program, PropertyId, PropertyKind};
 use verdi_explore::{
     Answer, Coverage, Doubt, Doubted, Go, LivenessOutcome, LivenessQuestion, Options, Outcome, Stats,
     StopReason, Unknown, replay,
@@ -118,7 +118,7 @@ fn is_disconnect(program: &Program, firing: &Choice) -> bool {
     let rule = &program.network.rules[firing.rule];
     let mut drawn = rule.binders.iter().zip(&firing.args);
     let is_library_node =
-        |node: u32| program.kind_of(node).fields.values().any(|it| it.name.contains(INTERNAL));
+        |node: u32| program.kind_of(node).fields.values().any(|it| it.role == FieldRole::Internal);
     drawn.any(|(binder, timer)| {
         binder.ty == program.special.timer && program.timers[timer.tag() as usize].name == "disconnect"
     }) && rule.acts_on.is_some_and(|acts_on| is_library_node(acts_on.node(&firing.args)))

@@ -3,10 +3,7 @@
 use crate::check::verdict::bound_text;
 use crate::notes::Note;
 use std::sync::Arc;
-use verdi_core::{
-    ANSWER, COUNTDOWNS, DEADLINES, Fire, HELD, NOW, PAUSES, Program, REPLIES, RuleAction, Stmt, StmtKind,
-    TICKETS, VarId, WAITS, is_hidden,
-};
+use verdi_core::{Ctor, CtorRole, Field, FieldRole, Fire, Program, RuleAction, Stmt, StmtKind, VarId};
 use verdi_explore::{Go, Options};
 use verdi_machine::Component;
 use verdi_search::Searcher;
@@ -28,14 +25,12 @@ fn describe(program: &Program, component: Component) -> Option<String> {
     Some(match component {
         Component::Packets(tag) => {
             let (_, messages) = program.types.as_data(program.special.message)?;
-            describe_packets(messages.ctors[tag as usize].shown_name())
+            describe_packets(&messages.ctors[tag as usize])
         }
         Component::Field(kind, field) => {
-            describe_field(&program.kinds[kind].name, &program.kinds[kind].fields[field].name)
+            describe_field(&program.kinds[kind].name, &program.kinds[kind].fields[field])
         }
-        Component::Var(var) if is_hidden(&program.network.vars[var].name) => {
-            "whether the nodes have started".to_owned()
-        }
+        Component::Var(var) if program.is_start_flag(var) => "whether the nodes have started".to_owned(),
         Component::Var(var) if has_crashed_nodes(program, var) => "which nodes have crashed".to_owned(),
         Component::Var(var) => format!("the network's `{}`", program.network.vars[var].name),
         Component::Bound(at) => {
@@ -55,30 +50,25 @@ fn has_crashed_nodes(program: &Program, var: VarId) -> bool {
         })
 }
 
-fn describe_packets(message: &str) -> String {
-    match message.split_once(ANSWER) {
-        Some((_, call)) => format!("answers to `{call}`"),
-        None if message.is_empty() => "the packets of calls".to_owned(),
-        None => format!("`{message}` packets"),
+fn describe_packets(message: &Ctor) -> String {
+    match &message.role {
+        CtorRole::Answer(call) => format!("answers to `{call}`"),
+        CtorRole::Release => "the packets of calls".to_owned(),
+        _ => format!("`{}` packets", message.shown_name()),
     }
 }
 
 /// The words for a field of a kind, also for one that the compiler has added.
-pub(crate) fn describe_field(kind: &str, field: &str) -> String {
-    // Under a transformer, the name has a prefix.
-    let is_any = |names: &[&str]| names.iter().any(|name| field.contains(*name));
-    if !is_hidden(field) {
-        format!("`{kind}.{field}`")
-    } else if is_any(&[WAITS, TICKETS, DEADLINES, PAUSES]) {
-        format!("the waits of `{kind}`")
-    } else if is_any(&[REPLIES]) {
-        format!("the calls that `{kind}` has yet to answer")
-    } else if is_any(&[COUNTDOWNS, HELD]) {
-        format!("the timers of `{kind}`")
-    } else if is_any(&[NOW]) {
-        format!("the clock of `{kind}`")
-    } else {
-        format!("the internal state of `{kind}`")
+pub(crate) fn describe_field(kind: &str, field: &Field) -> String {
+    match field.role {
+        FieldRole::Plain => format!("`{kind}.{}`", field.name),
+        FieldRole::Waits | FieldRole::Tickets | FieldRole::Deadlines | FieldRole::Pauses => {
+            format!("the waits of `{kind}`")
+        }
+        FieldRole::Replies => format!("the calls that `{kind}` has yet to answer"),
+        FieldRole::Countdowns | FieldRole::Held(_) => format!("the timers of `{kind}`"),
+        FieldRole::Clock => format!("the clock of `{kind}`"),
+        FieldRole::Internal => format!("the internal state of `{kind}`"),
     }
 }
 
@@ -116,7 +106,7 @@ mod tests {
         }
         components.extend(program.network.vars.keys().map(Component::Var));
         let names: Vec<String> = components.into_iter().map(|it| describe(&program, it).unwrap()).collect();
-        assert!(!names.iter().any(|name| is_hidden(name)), "{names:?}");
+        assert!(!names.iter().any(|name| verdi_core::is_hidden(name)), "{names:?}");
         for name in [
             "answers to `Count`",
             "the waits of `Client`",

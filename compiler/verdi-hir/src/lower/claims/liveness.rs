@@ -3,7 +3,7 @@
 use crate::hir::{self, Binders, Code};
 use crate::lower::Lowering;
 use crate::lower::function::FunctionBuilder;
-use verdi_core::{self as core, Context, Expect, FuncId, PropertyKind, TyId, Value, show};
+use verdi_core::{self as core, Context, Expect, PropertyKind, TyId, Value, show};
 use verdi_diagnostics::{Diagnostic, codes};
 
 /// The most combinations of values.
@@ -20,8 +20,7 @@ impl<'a> Lowering<'a> {
         let mut parts = Vec::new();
         for case in self.cases(binders) {
             for &code in codes {
-                let func = self.case(property, code, binders, &case);
-                parts.push(core::PropertyPart { func, span: code.body.span });
+                parts.push(self.case(property, code, binders, &case));
             }
         }
         self.add_property(&property.name, property.span, kind, expect, parts);
@@ -49,14 +48,14 @@ impl<'a> Lowering<'a> {
         cases
     }
 
-    /// A World function `() -> bool` for code whose parameters have these values. They are part of its name.
+    /// The part for code whose parameters have these values.
     fn case(
         &mut self,
         property: &'a hir::Property,
         code: &'a Code,
         binders: &'a Binders,
         case: &[(TyId, Value)],
-    ) -> FuncId {
+    ) -> core::PropertyPart {
         let names = binders.names.iter().map(|(name, _)| name);
         let values =
             names.zip(case).map(|(name, (ty, value))| format!("{name} = {}", show(&self.core, *ty, value)));
@@ -75,6 +74,9 @@ impl<'a> Lowering<'a> {
             builder.set(code.body.span, local, core::Rvalue::Use(value));
         }
         builder.code_body(code, Some(bool));
-        builder.finish(&name, code.body.span, Some(bool))
+        let func = builder.finish(&name, code.body.span, Some(bool));
+
+        let bindings = (!values.is_empty()).then(|| values.into());
+        core::PropertyPart { func, span: code.body.span, bindings }
     }
 }

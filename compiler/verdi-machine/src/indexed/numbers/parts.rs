@@ -3,9 +3,7 @@
 use super::{Held, NumberedWait, Numbers};
 use crate::indexed::portable::{join, nameless};
 use crate::{Choice, Footprint, IndexedMachine, NodeState};
-use verdi_core::{
-    Ambient, Field, PacketStore, Program, PropertyKind, REPLIES, Rule, Rvalue, TICKETS, Ty, Value, WAITS,
-};
+use verdi_core::{Ambient, Field, FieldRole, PacketStore, Program, PropertyKind, Rule, Rvalue, Ty, Value};
 
 fn number(ticket: &Value) -> u32 {
     ticket.fields()[0].as_int() as u32
@@ -20,14 +18,14 @@ fn is_by_ticket(program: &Program, field: &Field) -> bool {
     matches!(program.types.get(field.ty), Ty::Map(key, _) if program.is_ticket(*key))
 }
 
-/// Whether all tickets in a field are its keys, or those of [`REPLIES`].
+/// Whether all tickets in a field are its keys, or those of [`FieldRole::Replies`].
 fn has_known_tickets(program: &Program, field: &Field) -> bool {
     let rest = match program.types.get(field.ty) {
         Ty::Map(_, value) if is_by_ticket(program, field) => *value,
         _ => field.ty,
     };
-    field.name == REPLIES
-        || field.name != TICKETS && !program.types.contains(rest, |ty| program.is_ticket(ty))
+    field.is_own(FieldRole::Replies)
+        || !field.is_own(FieldRole::Tickets) && !program.types.contains(rest, |ty| program.is_ticket(ty))
 }
 
 /// Whether a rule can compare packets. Their order follows the numbers.
@@ -75,7 +73,7 @@ impl Numbers for IndexedMachine<'_> {
     }
 
     fn has_numbers(&self, node: u32, state: u32) -> bool {
-        self.machine.program().kind_of(node).field_named(WAITS).is_some_and(|field| {
+        self.machine.program().kind_of(node).own_field(FieldRole::Waits).is_some_and(|field| {
             let waits = self.states.field(self.shape.kinds[node as usize], state, field);
             waits.as_map().iter().any(|(ticket, _)| number(ticket) != 0)
         })
@@ -83,7 +81,7 @@ impl Numbers for IndexedMachine<'_> {
 
     fn waits(&self, node: u32, state: u32, groups: &[Option<u32>]) -> Vec<NumberedWait> {
         let program = self.machine.program();
-        let Some(waits) = program.kind_of(node).field_named(WAITS) else { return Vec::new() };
+        let Some(waits) = program.kind_of(node).own_field(FieldRole::Waits) else { return Vec::new() };
         let state = self.state(node, state);
         let fields = || program.kind_of(node).fields.values().zip(&state.fields);
         let others = fields().filter(|(field, _)| !is_by_ticket(program, field));
@@ -93,7 +91,7 @@ impl Numbers for IndexedMachine<'_> {
             let (place, mut hash, mut asker) = (self.ticket_to_id(&with_number(ticket, 0)), rest, None);
             for (field, entries) in fields().filter(|(field, _)| is_by_ticket(program, field)) {
                 match entries.as_map().iter().find(|(key, _)| key == ticket) {
-                    Some((_, reply)) if field.name == REPLIES => asker = Some(self.asker(reply)),
+                    Some((_, reply)) if field.is_own(FieldRole::Replies) => asker = Some(self.asker(reply)),
                     entry => hash = join(hash, entry.map_or(0, |(_, value)| nameless(value, groups))),
                 }
             }
@@ -123,7 +121,7 @@ impl Numbers for IndexedMachine<'_> {
                 .map_or_else(|| ticket.clone(), |it| with_number(ticket, it.1))
         };
         for (field, entries) in program.kind_of(node).fields.values().zip(&mut state.fields) {
-            let value = |value: &Value| match (field.name == REPLIES).then(|| value.fields()) {
+            let value = |value: &Value| match field.is_own(FieldRole::Replies).then(|| value.fields()) {
                 Some([asker, ticket]) => Value::data(0, vec![asker.clone(), new(asker.as_node(), ticket)]),
                 _ => value.clone(),
             };

@@ -4,8 +4,8 @@ use super::network::{armed_at, origin, users};
 use super::touches::{Parts, field_bit};
 use verdi_core::reduce::Reason;
 use verdi_core::{
-    Ambient, Fire, FuncId, Function, KindId, LocalId, ObserverKind, Op, Operand, Program, PropertyKind, Rule,
-    Rvalue, Span, StmtKind, Value, WAITS,
+    Ambient, FieldRole, Fire, FuncId, Function, KindId, LocalId, ObserverKind, Op, Operand, Program,
+    PropertyKind, Rule, Rvalue, Span, StmtKind, Value,
 };
 
 /// What is seen.
@@ -70,7 +70,7 @@ impl Seen {
                 match read {
                     Ambient::NodeField(_, kind, field) => {
                         let (fields, counts_waits) = &mut self.kinds[kind.as_u32() as usize];
-                        match program.kinds[*kind].fields[*field].name == WAITS {
+                        match program.kinds[*kind].fields[*field].is_own(FieldRole::Waits) {
                             true if only_counts(function, *local) => *counts_waits = true,
                             true => return Err(refusal(stmt.span, who, "reads the threads of a node")),
                             false => *fields |= field_bit(*field),

@@ -7,8 +7,8 @@ use crate::NodeState;
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::reduce::{Reason, may_fault};
 use verdi_core::{
-    Ambient, Block, CONDITION, Durability, FieldId, FuncId, Function, Kind, KindId, Label, LocalId,
-    NodeAction, Op, Operand, Program, REPLIES, Rvalue, StmtKind, Ty, TyId, WAITS,
+    Ambient, Block, Durability, FieldId, FieldRole, FuncId, Function, FunctionRole, Kind, KindId, Label,
+    LocalId, NodeAction, Op, Operand, Program, Rvalue, StmtKind, Ty, TyId,
 };
 
 /// The most places that are analysed. Each takes a pass over the handlers of all.
@@ -84,12 +84,14 @@ impl KindCode {
     /// There are too many places.
     pub(super) fn of(program: &Program, id: KindId) -> Result<Self, Reason> {
         let kind = &program.kinds[id];
-        let is_of_waits = |field: FieldId| [WAITS, REPLIES].contains(&kind.fields[field].name.as_str());
+        let is_of_waits =
+            |field: FieldId| kind.fields[field].role.holds_threads() && kind.fields[field].depth == 0;
         let fields = kind.fields.keys().map(|it| if is_of_waits(it) { 0 } else { field_bit(it) }).collect();
-        let timers = (0..).zip(&program.timers).map(|(at, it)| if it.ends_waits { 0 } else { timer_bit(at) });
+        let timers =
+            (0..).zip(&program.timers).map(|(at, it)| if it.ends_waits() { 0 } else { timer_bit(at) });
         let kept = kind.fields.iter().filter(|(_, field)| field.durability != Durability::Volatile);
         let lasting = kept.fold(0, |all, (field, _)| all | field_bit(field));
-        let is_condition = |func: &FuncId| program.functions[*func].name.contains(CONDITION);
+        let is_condition = |func: &FuncId| program.functions[*func].role == FunctionRole::WaitCondition;
         let mut conditions = program.with_callees(kind.on_timeout).into_iter().filter(is_condition);
         let has_faulty_condition = conditions.any(|func| may_fault(program, func));
         let mut code = Self {
@@ -100,11 +102,12 @@ impl KindCode {
             has_faulty_condition,
         };
 
-        let place =
-            kind.field_named(WAITS).and_then(|field| match program.types.get(kind.fields[field].ty) {
+        let place = kind.own_field(FieldRole::Waits).and_then(|field| {
+            match program.types.get(kind.fields[field].ty) {
                 Ty::Map(_, place) => Some(*place),
                 _ => None,
-            });
+            }
+        });
         let count = |ty: TyId| program.types.as_data(ty).map_or(0, |(_, data)| data.ctors.len());
         if let Some(handler) = kind.handlers.first().filter(|_| place.map_or(0, count) > PLACES_MAX) {
             let text = format!("the system waits at more than {PLACES_MAX} places");
@@ -207,7 +210,7 @@ impl Walk<'_> {
             }),
             Entry::Place(own) => {
                 let (mut step, timers) = (StepCode::default(), &self.program.timers);
-                let ends_waits = |tag: u32| timers[tag as usize].ends_waits;
+                let ends_waits = |tag: u32| timers[tag as usize].ends_waits();
                 let ways: [(_, &dyn Fn(u32) -> bool); 2] =
                     [(kind.on_message, &is_answer), (kind.on_timeout, &ends_waits)];
                 for (func, may_end_it) in ways {

@@ -1,6 +1,7 @@
 //! The lock server from the language reference.
 
 use super::Sketch;
+use verdi_core::DataRole;
 use verdi_core::*;
 
 pub(crate) const LOCK: u32 = 0;
@@ -31,6 +32,7 @@ fn server(sketch: &mut Sketch) {
     let queue_ty = sketch.list(special.node);
     let option = sketch.program.types.add_data(Data {
         name: "Option<Node>".into(),
+        role: DataRole::Plain,
         style: DataStyle::Named,
         ctors: vec![Ctor::new("None", &[]), Ctor::new("Some", &[("", special.node)])],
     });

@@ -53,7 +53,8 @@ pub(crate) fn probe() -> Sketch {
     let on_input = on_input(&mut sketch, kind);
     let handlers = ["on input Go", "on message Ping(n)", "on timeout", "on reboot", "on start"];
     let info = &mut sketch.program.kinds[kind];
-    info.handlers = handlers.iter().map(|name| Handler { name: (*name).into(), span: span() }).collect();
+    info.handlers =
+        handlers.iter().map(|name| Handler { name: (*name).into(), span: span(), request: None }).collect();
     (info.on_start, info.on_reboot, info.on_timeout) = (Some(on_start), Some(on_reboot), Some(on_timeout));
     (info.on_message, info.on_input) = (Some(on_message), Some(on_input));
     sketch

@@ -1,4 +1,5 @@
 use verdi_core::*;
+use verdi_core::{FieldRole, TimerRole};
 use verdi_diagnostics::{FileId, Span};
 
 /// A builder for programs.
@@ -87,6 +88,8 @@ impl Sketch {
         let init = self.always(&format!("{kind}.{name}"), Context::Node(kind), ty, init);
         self.program.kinds[kind].fields.push(Field {
             name: name.into(),
+            role: FieldRole::Plain,
+            depth: 0,
             ty,
             durability,
             init,
@@ -97,7 +100,13 @@ impl Sketch {
     /// A timer, as a constant.
     pub(crate) fn timer(&mut self, kind: KindId, name: &str, every: bool) -> Operand {
         let position = self.program.timers.len() as u32;
-        self.program.timers.push(Timer { name: name.into(), every, from_us: 1, to_us: 1, ends_waits: false });
+        self.program.timers.push(Timer {
+            name: name.into(),
+            every,
+            from_us: 1,
+            to_us: 1,
+            role: TimerRole::Declared,
+        });
         self.program.kinds[kind].timers.push(position);
         let timer = self.program.special.timer;
         let Some((id, data)) = self.program.types.as_data(timer) else { panic!("not a data type") };
@@ -108,7 +117,8 @@ impl Sketch {
     }
 
     pub(crate) fn property(&mut self, name: &str, kind: PropertyKind, parts: &[FuncId]) -> PropertyId {
-        let parts = parts.iter().map(|func| PropertyPart { func: *func, span: span() }).collect();
+        let parts =
+            parts.iter().map(|func| PropertyPart { func: *func, span: span(), bindings: None }).collect();
         self.program.properties.push(Property {
             name: name.into(),
             span: span(),
