@@ -159,7 +159,7 @@ impl Compiler {
         );
         let id = module.declare_anonymous_function(&self.context.func.signature).ok()?;
         if let Err(error) = module.define_function(id, &mut self.context) {
-            debug_assert!(false, "{error:?}\n{}", self.context.func.display());
+            assert!(!verifies_ir(), "{error:?}\n{}", self.context.func.display());
             return None;
         }
         // The register allocator would clear its tables at their largest size for each value of all later functions.
@@ -181,10 +181,16 @@ const STMTS_REUSED_MAX: usize = 500;
 /// The most bytes of the stack that helpers need. Those that follow nested values make sure of more by themselves.
 const HELPERS: usize = 16 << 10;
 
+/// Whether Cranelift verifies each function: in debug builds, and if `VERDI_VERIFY_IR` is set. A function
+/// that Cranelift rejects then causes a panic. Otherwise it is left to the interpreter.
+fn verifies_ir() -> bool {
+    cfg!(debug_assertions) || std::env::var_os("VERDI_VERIFY_IR").is_some()
+}
+
 /// The module that holds compiled code; `None` on machines without a backend.
 fn module() -> Option<JITModule> {
     let mut flags = settings::builder();
-    let verifier = if cfg!(debug_assertions) { "true" } else { "false" };
+    let verifier = if verifies_ir() { "true" } else { "false" };
     for (name, value) in [
         // Optimizing makes compiling half as long again, which it does not gain back. The faster register allocator
         // makes loops take twice as long.

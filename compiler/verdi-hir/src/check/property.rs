@@ -257,7 +257,7 @@ impl BodyChecker<'_, '_> {
         };
         params.push(node);
         params.push(self.new_local("", pattern.span, ty.clone(), false));
-        debug_assert!(index_of(node) == 0);
+        assert!(index_of(node) == 0);
         (self.bind_pattern(pattern, ty, None), kind)
     }
 }

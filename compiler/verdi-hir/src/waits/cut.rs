@@ -67,7 +67,7 @@ impl Cutter<'_> {
         let (span, ty) = (expr.span, &expr.ty);
         let others = match &mut expr.kind {
             ExprKind::Wait(wait, _) => {
-                debug_assert_eq!(wait.number as usize, self.passed);
+                assert_eq!(wait.number as usize, self.passed);
                 self.passed += 1;
                 vec![Remainder { code: self.values[wait.number as usize].clone(), waits: Vec::new() }]
             }

@@ -69,7 +69,7 @@ impl CompiledMachine<'_> {
     ) -> Mentions {
         let (mut writer, mut end) = (MentionWriter::new(&self.jit.shared, groups), 0);
         for (ty, (from, count)) in values {
-            debug_assert_eq!(from, end);
+            assert_eq!(from, end);
             end = from + count;
             // SAFETY: `mentions_of` passes interned words with the types of their values.
             unsafe { writer.value(ty, &words[from..end]) };

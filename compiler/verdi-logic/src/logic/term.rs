@@ -77,7 +77,7 @@ pub(super) fn add_constants() {
         Term::int(0),
         Term::int(1),
     ];
-    debug_assert_eq!(constants, [Term::TRUE, Term::FALSE, Term::ZERO, Term::ONE]);
+    assert_eq!(constants, [Term::TRUE, Term::FALSE, Term::ZERO, Term::ONE]);
 }
 
 impl Term {

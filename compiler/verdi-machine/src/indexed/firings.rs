@@ -248,7 +248,7 @@ impl IndexedMachine<'_> {
     }
 
     pub(super) fn find_update(&self, firing: u32, state: u32) -> Result<Update, Fault> {
-        debug_assert!(!self.shape.chooses, "a firing that chooses has no single update");
+        assert!(!self.shape.chooses, "a firing that chooses has no single update");
         let script = self.scripts.at(firing);
         self.run_script(&script, self.state_before(&script, state), &mut Chooser::default())
     }

@@ -36,7 +36,7 @@ impl Writer {
 
     /// Adds a key that is not less than the one before. An equal one is ignored.
     pub(super) fn push(&mut self, key: u64) -> io::Result<()> {
-        debug_assert!(self.last.is_none_or(|last| last <= key), "keys come in order");
+        assert!(self.last.is_none_or(|last| last <= key), "keys come in order");
         if self.last.replace(key) == Some(key) {
             return Ok(());
         }
