@@ -1,90 +1,31 @@
 //! Type checking: from syntax trees to [`hir`]. Resolves names, infers types, and checks effects and ghost state.
 //!
-//! There are three passes. [`collect`] gives every declaration an id, so their order does not matter. [`signatures`]
-//! resolves the types that declarations state. Then each body is checked on its own ([`body`]).
+//! There are three passes. [`resolve::collect`] gives every declaration an id, so their order does not
+//! matter. [`resolve::signatures`] resolves the types that declarations state. Then [`items`] has each
+//! [`body`] checked on its own. [`waits`] and [`proofs`] add their parts of the language, and [`editor`]
+//! records what editors ask for.
 //!
 //! Every error is reported once: what could not be resolved gets the type [`hir::Ty::Error`], which is compatible
 //! with every type.
 
-mod alias;
-mod args;
 mod body;
-mod bounds;
-mod build;
-mod call;
-mod checks;
-mod clocks;
-mod collect;
-mod collections;
-mod cond;
-mod constants;
-mod ctor;
-mod domains;
-mod effects;
-mod enumerable;
-mod explains;
-mod expr;
-mod fields;
-mod flow;
-mod foreign;
-mod foreign_words;
-mod forwarding;
-mod ghost_code;
-mod handlers;
-mod holes;
-mod imports;
-mod index;
-mod infer;
-mod instances;
-mod lints;
-mod loops;
-mod mapping;
-mod method;
-mod missing;
-mod names;
-mod network;
-mod network_arguments;
-mod node;
-mod offers;
-mod operators;
-mod owner;
-mod paths;
-mod pattern;
-mod place;
-mod proof;
-mod property;
-mod recursion;
-mod scope;
-mod services;
-mod signatures;
-mod spawn;
-mod stmt;
-mod subject;
-mod suggest;
-mod summaries;
-mod table;
-mod template;
-mod tests;
-mod threads;
-mod time;
-mod transformer;
-mod types;
-mod unused_calls;
-mod usefulness;
-mod uses;
-mod waiting;
+mod editor;
+mod items;
+mod proofs;
+mod resolve;
+mod waits;
 
 use crate::editor::{Completion, Names};
 use crate::hir::{self, Program};
 use crate::lower::Evaluate;
-pub use flow::diverges;
-pub(crate) use flow::diverges_stmt;
+pub use body::flow::diverges;
+pub(crate) use body::flow::diverges_stmt;
+pub(crate) use body::usefulness::cover_input;
 use indexmap::IndexMap;
-use owner::Owner;
+use resolve::owner::Owner;
+use resolve::scope::{Aliases, ModuleScope, OwnerScope, UsedNames};
 use rustc_hash::FxHashMap;
-use scope::{Aliases, ModuleScope, OwnerScope, UsedNames};
 use smol_str::SmolStr;
-pub(crate) use usefulness::cover_input;
 use verdi_diagnostics::{Diagnostic, FileId, Span};
 use verdi_syntax::ast;
 
@@ -147,7 +88,7 @@ fn checked(checker: Checker<'_>, evaluate: Option<Evaluate<'_>>, without_proofs:
     let mut checker = run(checker, evaluate);
     let names = std::mem::take(&mut checker.uses).finish();
     without_proofs.into_iter().for_each(|without| checker.hidden_names(&names, without));
-    holes::forgive(checker.sources, &mut checker.diagnostics);
+    resolve::holes::forgive(checker.sources, &mut checker.diagnostics);
     verdi_diagnostics::sort(&mut checker.diagnostics);
     let has_proofs = !checker.proofs.text.is_empty();
     Checked { program: checker.program, diagnostics: checker.diagnostics, names, has_proofs }
@@ -156,9 +97,9 @@ fn checked(checker: Checker<'_>, evaluate: Option<Evaluate<'_>>, without_proofs:
 /// What can be written at the place of a name, whether or not the name that stands there exists.
 pub fn complete(sources: &[Source<'_>], evaluate: Option<Evaluate<'_>>, name: Span) -> Completion {
     let mut checker = Checker::new(sources);
-    checker.cursor = Some(offers::Cursor::new(name));
+    checker.cursor = Some(editor::offers::Cursor::new(name));
     checker.proofs.are_checked = true;
-    run(checker, evaluate).cursor.map(offers::Cursor::finish).unwrap_or_default()
+    run(checker, evaluate).cursor.map(editor::offers::Cursor::finish).unwrap_or_default()
 }
 
 fn run<'a>(checker: Checker<'a>, evaluate: Option<Evaluate<'_>>) -> Checker<'a> {
@@ -239,32 +180,32 @@ pub fn check_expression(
 }
 
 /// The state of type checking.
-struct Checker<'a> {
+pub(crate) struct Checker<'a> {
     sources: &'a [Source<'a>],
     program: Program,
     diagnostics: Vec<Diagnostic>,
     modules: Vec<ModuleScope>,
     owners: IndexMap<Owner, OwnerScope>,
     aliases: Aliases<'a>,
-    declared: collect::Declarations<'a>,
-    index: index::NameIndex,
+    declared: resolve::collect::Declarations<'a>,
+    index: resolve::index::NameIndex,
     used: UsedNames,
-    uses: uses::Uses,
+    uses: editor::uses::Uses,
     /// Where an editor asks what can be written.
-    cursor: Option<offers::Cursor>,
-    effects: summaries::EffectSummaries,
+    cursor: Option<editor::offers::Cursor>,
+    effects: body::summaries::EffectSummaries,
     /// Applications of transformers that elaboration has still to carry out, with the source of the subject.
     applications: Vec<(hir::TransformerId, hir::Subject, Span)>,
     /// Applications that were rejected with an error.
     refused: Vec<(hir::TransformerId, hir::SystemId)>,
     /// The system or transformer that declares the messages and inputs in the patterns that are being checked.
     pattern_owner: Owner,
-    proofs: proof::Proofs<'a>,
-    foresight: threads::Foresight,
+    proofs: proofs::proof::Proofs<'a>,
+    foresight: waits::threads::Foresight,
     /// The values of `for` in the check that is being checked.
-    row: table::Row,
+    row: items::table::Row,
     /// The durations of timers that are not literals.
-    delays: Vec<time::ComputedDelay<'a>>,
+    delays: Vec<body::time::ComputedDelay<'a>>,
     /// The positions of the line breaks in the files that [`Self::line_of`] was asked about.
     line_ends: FxHashMap<FileId, Vec<usize>>,
 }
@@ -278,18 +219,18 @@ impl<'a> Checker<'a> {
             modules: Vec::new(),
             owners: IndexMap::new(),
             aliases: Aliases::default(),
-            declared: collect::Declarations::default(),
-            index: index::NameIndex::default(),
+            declared: resolve::collect::Declarations::default(),
+            index: resolve::index::NameIndex::default(),
             used: UsedNames::default(),
-            uses: uses::Uses::default(),
+            uses: editor::uses::Uses::default(),
             cursor: None,
-            effects: summaries::EffectSummaries::default(),
+            effects: body::summaries::EffectSummaries::default(),
             applications: Vec::new(),
             refused: Vec::new(),
             pattern_owner: Owner::Module,
-            proofs: proof::Proofs::default(),
-            foresight: threads::Foresight::default(),
-            row: table::Row::default(),
+            proofs: proofs::proof::Proofs::default(),
+            foresight: waits::threads::Foresight::default(),
+            row: items::table::Row::default(),
             delays: Vec::new(),
             line_ends: FxHashMap::default(),
         };

@@ -1,14 +1,33 @@
 //! The checker of one body: its environment, its variables, and the checks that need final types.
 
+pub(super) mod args;
+pub(super) mod build;
+mod call;
+mod collections;
+pub(super) mod cond;
+mod ctor;
+pub(super) mod effects;
+pub(super) mod expr;
+mod fields;
+pub(super) mod flow;
+mod foreign;
+pub(super) mod foreign_words;
+pub(super) mod infer;
+mod loops;
+pub(super) mod method;
+mod names;
+mod operators;
+mod pattern;
+pub(super) mod place;
+mod stmt;
+pub(super) mod summaries;
+pub(super) mod time;
+pub(super) mod usefulness;
+
 use super::Checker;
-use super::build::unit;
-use super::ghost_code::GhostCode;
-use super::infer::{Infer, PARTS_MAX, subst};
-use super::loops::Loops;
-use super::owner::Owner;
-use super::summaries::{BodyId, Effects};
-use super::types::{TypeScope, size};
-use super::usefulness;
+use super::proofs::ghost_code::GhostCode;
+use super::resolve::owner::Owner;
+use super::resolve::types::{TypeScope, size};
 use crate::editor::KnownLocal;
 use crate::hir::{
     Code, Condition, Expr, ExprKind, KindId, Local, LocalId, NetworkId, Pattern, ProcId, Stmt, StmtKind, Ty,
@@ -16,17 +35,21 @@ use crate::hir::{
 };
 use crate::order::WrittenOrder;
 use crate::visit::{Visitor, VisitorMut};
+use build::unit;
 use cranelift_entity::{PrimaryMap, SecondaryMap};
 use indexmap::IndexMap;
+use infer::{Infer, PARTS_MAX, subst};
+use loops::Loops;
 use rustc_hash::FxBuildHasher;
 use smol_str::SmolStr;
 use std::fmt;
+use summaries::{BodyId, Effects};
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
 
 /// The context of a body, which decides what it may read and do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Context {
+pub(crate) enum Context {
     /// An initial value, argument or bound. It may read parameters, and `self` if it initialises a field.
     Const,
     /// What a system `requires`. It may read parameters and name nodes.
@@ -49,27 +72,27 @@ pub(super) enum Context {
 
 /// The environment of a body: what its names may refer to.
 #[derive(Clone, Debug)]
-pub(super) struct Env {
-    pub(super) module: usize,
-    pub(super) owner: Owner,
+pub(crate) struct Env {
+    pub(crate) module: usize,
+    pub(crate) owner: Owner,
     /// The kind of node that runs it.
-    pub(super) kind: Option<KindId>,
-    pub(super) context: Context,
-    pub(super) ty_params: Vec<(SmolStr, TyParamId)>,
+    pub(crate) kind: Option<KindId>,
+    pub(crate) context: Context,
+    pub(crate) ty_params: Vec<(SmolStr, TyParamId)>,
     /// The network whose variables it can read, in rules, checks and tests.
-    pub(super) network: Option<NetworkId>,
+    pub(crate) network: Option<NetworkId>,
     /// The state of the monitor that it belongs to.
-    pub(super) monitor: Vec<(SmolStr, Span, Ty)>,
+    pub(crate) monitor: Vec<(SmolStr, Span, Ty)>,
     /// Whether it can read the state of all monitors.
-    pub(super) reads_monitors: bool,
+    pub(crate) reads_monitors: bool,
     /// The type arguments of the owner, in a check or test of a generic system.
-    pub(super) ty_args: Vec<(TyParamId, Ty)>,
+    pub(crate) ty_args: Vec<(TyParamId, Ty)>,
     /// The number of value parameters that it can read. A default can read those before it.
-    pub(super) params_seen: usize,
+    pub(crate) params_seen: usize,
 }
 
 impl Env {
-    pub(super) fn new(module: usize, owner: Owner, context: Context) -> Self {
+    pub(crate) fn new(module: usize, owner: Owner, context: Context) -> Self {
         Self {
             module,
             owner,
@@ -84,38 +107,38 @@ impl Env {
         }
     }
 
-    pub(super) fn at_kind(mut self, kind: KindId) -> Self {
+    pub(crate) fn at_kind(mut self, kind: KindId) -> Self {
         self.kind = Some(kind);
         self
     }
 
     /// A type of the owner, with type arguments substituted.
-    pub(super) fn here(&self, ty: Ty) -> Ty {
+    pub(crate) fn here(&self, ty: Ty) -> Ty {
         if self.ty_args.is_empty() { ty } else { subst(&ty, &self.ty_args) }
     }
 
-    pub(super) fn types(&self) -> TypeScope {
+    pub(crate) fn types(&self) -> TypeScope {
         TypeScope { module: self.module, owner: self.owner, params: self.ty_params.clone() }
     }
 }
 
 /// What is known about a variable besides its type.
 #[derive(Clone, Debug, Default)]
-pub(super) struct LocalInfo {
-    pub(super) used: bool,
+pub(crate) struct LocalInfo {
+    pub(crate) used: bool,
     /// Whether the lint for unused names ignores it.
-    pub(super) exempt: bool,
+    pub(crate) exempt: bool,
     /// If its value depends on ghost state: where that was read.
-    pub(super) ghost: Option<Span>,
-    pub(super) parameter: bool,
+    pub(crate) ghost: Option<Span>,
+    pub(crate) parameter: bool,
     /// Whether ghost code of a proof declares it.
-    pub(super) of_proof: bool,
+    pub(crate) of_proof: bool,
     /// Whether a statement binds it without stating its type.
-    pub(super) inferred: bool,
+    pub(crate) inferred: bool,
 }
 
 /// A check that needs the final types.
-pub(super) enum DeferredCheck {
+pub(crate) enum DeferredCheck {
     /// The type must have an order.
     Ordered(Ty, Span, &'static str),
     /// Values of the two types are compared for equality.
@@ -123,44 +146,44 @@ pub(super) enum DeferredCheck {
 }
 
 /// The variables of a block by name.
-pub(super) type Scope = IndexMap<SmolStr, LocalId, FxBuildHasher>;
+pub(crate) type Scope = IndexMap<SmolStr, LocalId, FxBuildHasher>;
 
 /// The state of checking one body.
-pub(super) struct BodyChecker<'c, 'a> {
-    pub(super) checker: &'c mut Checker<'a>,
-    pub(super) env: Env,
-    pub(super) infer: Infer,
-    pub(super) locals: PrimaryMap<LocalId, Local>,
-    pub(super) info: SecondaryMap<LocalId, LocalInfo>,
-    pub(super) scopes: Vec<Scope>,
+pub(crate) struct BodyChecker<'c, 'a> {
+    pub(crate) checker: &'c mut Checker<'a>,
+    pub(crate) env: Env,
+    pub(crate) infer: Infer,
+    pub(crate) locals: PrimaryMap<LocalId, Local>,
+    pub(crate) info: SecondaryMap<LocalId, LocalInfo>,
+    pub(crate) scopes: Vec<Scope>,
     /// The type of the value that `return` takes, if it takes one.
-    pub(super) result: Option<Ty>,
-    pub(super) effects: Effects,
+    pub(crate) result: Option<Ty>,
+    pub(crate) effects: Effects,
     /// If the current expression has read ghost state: where first.
-    pub(super) taint: Option<Span>,
+    pub(crate) taint: Option<Span>,
     /// If ghost state decides whether the current statement runs: where it was read.
-    pub(super) ghost_control: Option<Span>,
+    pub(crate) ghost_control: Option<Span>,
     /// The number of enclosing guards, comprehensions and the like, in which effects are not allowed.
-    pub(super) effect_free_depth: u32,
+    pub(crate) effect_free_depth: u32,
     /// The call whose arguments are being matched, for errors about their number.
-    pub(super) call_span: Span,
+    pub(crate) call_span: Span,
     /// The name in the declaration of what is called, if a file declares it.
-    pub(super) callee: Span,
+    pub(crate) callee: Span,
     /// The name of the proc after the `await` that is being checked.
-    pub(super) awaited: Option<Span>,
-    pub(super) loops: Loops,
-    pub(super) deferred: Vec<DeferredCheck>,
+    pub(crate) awaited: Option<Span>,
+    pub(crate) loops: Loops,
+    pub(crate) deferred: Vec<DeferredCheck>,
     /// Whether a statement could not be parsed: it may have declared the names that seem to be missing.
-    pub(super) holes: bool,
+    pub(crate) holes: bool,
     /// Expressions written as in another language that were reported, in order.
-    pub(super) corrections: Vec<super::foreign::Correction>,
-    pub(super) ghost: GhostCode,
+    pub(crate) corrections: Vec<foreign::Correction>,
+    pub(crate) ghost: GhostCode,
     /// The number of diagnostics before this body.
     reported: usize,
 }
 
 impl<'c, 'a> BodyChecker<'c, 'a> {
-    pub(super) fn new(checker: &'c mut Checker<'a>, env: Env) -> Self {
+    pub(crate) fn new(checker: &'c mut Checker<'a>, env: Env) -> Self {
         let reported = checker.diagnostics.len();
         Self {
             holes: false,
@@ -186,15 +209,15 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
         }
     }
 
-    pub(super) fn report(&mut self, diagnostic: Diagnostic) {
+    pub(crate) fn report(&mut self, diagnostic: Diagnostic) {
         self.checker.diagnostics.push(diagnostic);
     }
 
-    pub(super) fn error(&mut self, code: verdi_diagnostics::Code, span: Span, message: impl Into<String>) {
+    pub(crate) fn error(&mut self, code: verdi_diagnostics::Code, span: Span, message: impl Into<String>) {
         self.report(Diagnostic::error(code, span, message));
     }
 
-    pub(super) fn show(&mut self, ty: &Ty) -> String {
+    pub(crate) fn show(&mut self, ty: &Ty) -> String {
         let ty = self.infer.resolve(ty);
         self.checker.show(&ty)
     }
@@ -202,7 +225,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
     // ---- variables ----
 
     /// Runs `f` in a new scope.
-    pub(super) fn scoped<R>(&mut self, f: impl FnOnce(&mut Self) -> R) -> R {
+    pub(crate) fn scoped<R>(&mut self, f: impl FnOnce(&mut Self) -> R) -> R {
         self.scopes.push(Scope::default());
         let result = f(self);
         self.scopes.pop();
@@ -210,7 +233,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
     }
 
     /// Adds a variable without bringing its name into scope.
-    pub(super) fn new_local(&mut self, name: &str, span: Span, ty: Ty, mutable: bool) -> LocalId {
+    pub(crate) fn new_local(&mut self, name: &str, span: Span, ty: Ty, mutable: bool) -> LocalId {
         // A program can double a type with every line, so its size is limited.
         let ty = if size(&ty) > PARTS_MAX as usize {
             self.error(codes::V0318, span, "the type of this expression is too large");
@@ -224,7 +247,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
         id
     }
 
-    pub(super) fn name_local(&mut self, name: &SmolStr, id: LocalId) {
+    pub(crate) fn name_local(&mut self, name: &SmolStr, id: LocalId) {
         if let Some(scope) = self.scopes.last_mut()
             && name != "_"
         {
@@ -232,35 +255,35 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
         }
     }
 
-    pub(super) fn declare(&mut self, name: &ast::Name, ty: Ty, mutable: bool) -> LocalId {
+    pub(crate) fn declare(&mut self, name: &ast::Name, ty: Ty, mutable: bool) -> LocalId {
         let id = self.new_local(&name.text, name.span, ty, mutable);
         self.name_local(&name.text, id);
         id
     }
 
     /// A parameter of the code.
-    pub(super) fn declare_param(&mut self, name: &SmolStr, span: Span, ty: Ty) -> LocalId {
+    pub(crate) fn declare_param(&mut self, name: &SmolStr, span: Span, ty: Ty) -> LocalId {
         let id = self.new_local(name, span, ty, false);
         self.info[id].parameter = true;
         self.name_local(name, id);
         id
     }
 
-    pub(super) fn find_local(&self, name: &str) -> Option<LocalId> {
+    pub(crate) fn find_local(&self, name: &str) -> Option<LocalId> {
         self.scopes.iter().rev().find_map(|scope| scope.get(name).copied())
     }
 
     // ---- expectations ----
 
     /// Checks an expression that must be of type `expected`. `what` describes its role in messages.
-    pub(super) fn check(&mut self, e: &ast::Expr, expected: &Ty, what: fmt::Arguments<'_>) -> Expr {
+    pub(crate) fn check(&mut self, e: &ast::Expr, expected: &Ty, what: fmt::Arguments<'_>) -> Expr {
         let expr = self.expr(e, Some(expected));
         self.expect(&expr, expected, what);
         expr
     }
 
     /// Whether `expr` is of type `expected`; reports if not.
-    pub(super) fn expect(&mut self, expr: &Expr, expected: &Ty, what: fmt::Arguments<'_>) -> bool {
+    pub(crate) fn expect(&mut self, expr: &Expr, expected: &Ty, what: fmt::Arguments<'_>) -> bool {
         if self.infer.coerce(&expr.ty, expected) {
             return true;
         }
@@ -268,7 +291,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
         false
     }
 
-    pub(super) fn mismatch(&mut self, span: Span, found: &Ty, expected: &Ty, what: fmt::Arguments<'_>) {
+    pub(crate) fn mismatch(&mut self, span: Span, found: &Ty, expected: &Ty, what: fmt::Arguments<'_>) {
         let (found, expected) = (self.infer.resolve(found), self.infer.resolve(expected));
         let (found_text, wanted_text) = (self.checker.show(&found), self.checker.show(&expected));
         let mut error = Diagnostic::error(
@@ -306,7 +329,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
                 "a kind with several nodes stands for the list of them: select one, such as `Client[0]`",
             );
         }
-        if let Some(note) = super::time::mismatch_note(&found, &expected) {
+        if let Some(note) = time::mismatch_note(&found, &expected) {
             error = error.note(note);
         }
         if too_wide(&found, &expected) {
@@ -320,12 +343,12 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
 
     /// Finishes the body: replaces inference variables, runs deferred checks, and reports unused variables.
     /// Its effects are recorded under `id`.
-    pub(super) fn finish(self, id: BodyId, params: Vec<LocalId>, body: Expr) -> Code {
+    pub(crate) fn finish(self, id: BodyId, params: Vec<LocalId>, body: Expr) -> Code {
         self.finish_handler(id, params, body, None, None).0
     }
 
     /// The same for a handler, whose pattern and guard share its variables.
-    pub(super) fn finish_handler(
+    pub(crate) fn finish_handler(
         mut self,
         id: BodyId,
         params: Vec<LocalId>,
@@ -403,7 +426,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
             let info = &self.info[id];
             if !info.used && !info.exempt && local.ty != Ty::Error {
                 let what = if info.parameter { "parameter" } else { "variable" };
-                self.checker.report(super::lints::unused(&local.name, local.span, what));
+                self.checker.report(super::items::lints::unused(&local.name, local.span, what));
             }
         }
     }

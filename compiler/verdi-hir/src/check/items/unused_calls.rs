@@ -1,0 +1,74 @@
+//! Removes the calls of `std.services` that a system does not make, so that they cost it nothing.
+//!
+//! Saved traces tell messages and waits of one name apart by their positions. The calls that a node has
+//! always had therefore stay, and those that follow them move nothing in a system that does without them.
+
+use crate::check::Checker;
+use crate::hir::{Expr, ExprKind, Members, SystemId, Wait, WaitFor};
+use crate::known::services::FIXED_CALLS;
+use crate::visit::VisitorMut;
+
+impl Checker<'_> {
+    /// Removes the calls that a system does not need. Nothing but its waits may refer to a call yet.
+    pub(crate) fn remove_unused_calls(&mut self, system: SystemId) {
+        let optional = self.optional_calls(system);
+        if optional.is_empty() {
+            return;
+        }
+        let members = &mut self.program.systems[system].members;
+        let mut made = Vec::new();
+        for_each_made_call(members, |call| made.push(*call));
+        let unused: Vec<u32> = optional.into_iter().filter(|call| !made.contains(call)).collect();
+        for_each_made_call(members, |call| {
+            let earlier = unused.iter().filter(|removed| **removed < *call).count();
+            *call -= earlier as u32;
+        });
+        let calls = (0_u32..).zip(std::mem::take(&mut members.calls));
+        members.calls = calls.filter(|(at, _)| !unused.contains(at)).map(|(_, call)| call).collect();
+    }
+
+    /// The positions of the calls that a system has only if it makes them.
+    fn optional_calls(&self, system: SystemId) -> Vec<u32> {
+        let calls = &self.program.systems[system].members.calls;
+        let mut optional = Vec::new();
+        for instance in self.declared.instances.iter().filter(|it| it.system == system) {
+            let node = &self.program.systems[instance.node];
+            if !self.program.library_files.contains(&node.span.file) {
+                continue;
+            }
+            let fixed = FIXED_CALLS.iter().find(|(name, _)| node.name == *name).map_or(0, |it| it.1);
+            let own = (0_u32..).zip(calls).filter(|(_, call)| call.kind == instance.kind);
+            optional.extend(own.skip(fixed).map(|(at, _)| at));
+        }
+        optional
+    }
+}
+
+/// Calls `f` with the position of the call in each wait for an answer.
+fn for_each_made_call(members: &mut Members, f: impl FnMut(&mut u32)) {
+    let mut visitor = MadeCalls(f);
+    for kind in members.kinds.values_mut() {
+        for handler in &mut kind.handlers {
+            visitor.visit_code(&mut handler.code);
+        }
+        for proc in kind.procs.values_mut() {
+            visitor.visit_code(&mut proc.code);
+        }
+    }
+    for call in &mut members.calls {
+        visitor.visit_code(&mut call.code);
+    }
+}
+
+struct MadeCalls<F>(F);
+
+impl<F: FnMut(&mut u32)> VisitorMut for MadeCalls<F> {
+    fn visit_expr(&mut self, expr: &mut Expr) {
+        self.walk_expr(expr);
+        if let ExprKind::Wait(Wait { until: WaitFor::Answer(call) | WaitFor::Answers(call, _), .. }, _) =
+            &mut expr.kind
+        {
+            self.0(call);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+//! `use`: names of other files.
+
+use super::suggest::{did_you_mean, listed};
+use crate::check::Checker;
+use verdi_diagnostics::{Diagnostic, codes};
+use verdi_syntax::ast::{self, UseSource};
+
+const NETWORK_MODULE: &[&str] = &["std", "network"];
+const TRANSFORMER_MODULE: &[&str] = &["std", "transformers"];
+
+impl<'a> Checker<'a> {
+    /// Brings imported names into the scope of their files.
+    pub(crate) fn import(&mut self) {
+        let uses = std::mem::take(&mut self.declared.uses);
+        for (module, decl) in uses {
+            match &decl.source {
+                UseSource::Path(path) => {
+                    let segments: Vec<&str> = path.iter().map(|name| name.text.as_str()).collect();
+                    match self.imported(module, &segments.join(".")) {
+                        Some(from) => decl.names.iter().for_each(|name| self.import_name(module, from, name)),
+                        None => self.import_library(path, decl),
+                    }
+                }
+                UseSource::File(path, _) => {
+                    // A file that could not be loaded was reported then.
+                    if let Some(from) = self.imported(module, path) {
+                        decl.names.iter().for_each(|name| self.import_name(module, from, name));
+                    }
+                }
+            }
+        }
+    }
+
+    /// The module that was loaded for a `use`, if any.
+    fn imported(&self, module: usize, written: &str) -> Option<usize> {
+        let (_, file) = self.sources[module].imports.iter().find(|(known, _)| known == written)?;
+        self.sources.iter().position(|source| source.file == *file)
+    }
+
+    /// Adds to the error for an unknown type or function which of the used files declares it, if one does.
+    pub(crate) fn with_import_hint(&self, report: Diagnostic, module: usize, name: &str) -> Diagnostic {
+        let Some(source) = self.sources.get(module) else { return report };
+        for (written, _) in &source.imports {
+            let Some(from) = self.imported(module, written) else { continue };
+            let scope = &self.modules[from];
+            if scope.types.contains_key(name) || scope.fns.contains_key(name) {
+                let note = format!("`{written}` declares it: add `{name}` to the names in its `use`");
+                return Diagnostic { fix: None, ..report.note(note) };
+            }
+        }
+        report
+    }
+
+    fn import_library(&mut self, path: &[ast::Name], decl: &ast::Use) {
+        let segments: Vec<&str> = path.iter().map(|name| name.text.as_str()).collect();
+        let names: Vec<String> = if segments == NETWORK_MODULE {
+            self.library().flat_map(|m| m.networks.keys().map(ToString::to_string)).collect()
+        } else if segments == TRANSFORMER_MODULE {
+            self.library().flat_map(|m| m.transformers.keys().map(ToString::to_string)).collect()
+        } else {
+            let span = path.first().zip(path.last()).map_or(decl.span, |(a, b)| a.span.to(b.span));
+            let written = segments.join(".");
+            let error = Diagnostic::error(codes::V0209, span, format!("there is no module `{written}`"))
+                .note("the library's modules are `std.network`, `std.services`, `std.machines` and `std.transformers`; the \
+                       name of a file is in quotes: `use \"other.verdi\".{A}`");
+            self.report(did_you_mean(
+                error,
+                span,
+                &written,
+                ["std.network", "std.services", "std.machines", "std.transformers"],
+            ));
+            return;
+        };
+        for name in &decl.names {
+            if !names.iter().any(|known| *known == name.text.as_str()) {
+                let message = format!("`{}` has no `{}`", segments.join("."), name.text);
+                let error = Diagnostic::error(codes::V0209, name.span, message)
+                    .note(format!("it has {}", listed(names.iter().map(String::as_str))));
+                self.report(did_you_mean(error, name.span, &name.text, names.iter().map(String::as_str)));
+            }
+        }
+    }
+
+    fn import_name(&mut self, module: usize, from: usize, name: &ast::Name) {
+        self.offer_exported(name, from);
+        let key = &name.text;
+        let known = self.declared_span(module, key);
+        let source = &self.modules[from];
+        let (ty, function) = (source.types.get(key).copied(), source.fns.get(key).copied());
+        let (system, network) = (source.systems.get(key).copied(), source.networks.get(key).copied());
+        let transformer = source.transformers.get(key).copied();
+        let Some(declaration) = self.declared_span(from, key) else {
+            let names: Vec<String> = self.exported(from);
+            let error = Diagnostic::error(codes::V0209, name.span, format!("that file declares no `{key}`"));
+            self.report(did_you_mean(error, name.span, key, names.iter().map(String::as_str)));
+            return;
+        };
+        if from != module && !self.is_new(known, name, "name") {
+            return;
+        }
+        self.refer(name.span, declaration);
+        let scope = &mut self.modules[module];
+        ty.map(|ty| scope.types.insert(key.clone(), ty));
+        function.map(|id| scope.fns.insert(key.clone(), id));
+        system.map(|id| scope.systems.insert(key.clone(), id));
+        network.map(|id| scope.networks.insert(key.clone(), id));
+        transformer.map(|id| scope.transformers.insert(key.clone(), id));
+    }
+
+    fn exported(&self, module: usize) -> Vec<String> {
+        let scope = &self.modules[module];
+        let types = scope.types.keys().chain(scope.fns.keys()).chain(scope.systems.keys());
+        types.chain(scope.networks.keys()).chain(scope.transformers.keys()).map(ToString::to_string).collect()
+    }
+
+    fn declared_span(&self, module: usize, key: &str) -> Option<verdi_diagnostics::Span> {
+        let scope = &self.modules[module];
+        let ty = scope.types.get(key).map(|name| self.type_name_span(*name));
+        let function = || scope.fns.get(key).map(|id| self.program.fns[*id].span);
+        let system = || scope.systems.get(key).map(|id| self.program.systems[*id].span);
+        let network = || scope.networks.get(key).map(|id| self.program.networks[*id].span);
+        let transformer = || scope.transformers.get(key).map(|id| self.program.transformers[*id].span);
+        ty.or_else(function).or_else(system).or_else(network).or_else(transformer)
+    }
+}

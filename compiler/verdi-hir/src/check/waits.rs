@@ -1,0 +1,6 @@
+//! Calls, waits and threads as they are written. [`crate::waits`] rewrites them afterwards.
+
+pub(super) mod paths;
+mod spawn;
+pub(super) mod threads;
+pub(super) mod waiting;
