@@ -3,10 +3,10 @@
 use super::levels::Settings;
 use super::memo::Memo;
 use super::outgrown;
-use super::records::{REDUCED_KIND, Records};
+use super::records::Records;
 use super::run;
 use super::search_result::SearchResult;
-use super::setups::{Encoding, Setup, Storage, plan, setups, wait_reduction, within};
+use super::setups::{Encoding, REDUCED_KIND, Setup, Storage, plan, setups, wait_reduction, within};
 use super::space::{RestartReason, StateSpace};
 use super::words::{Words, wide};
 use crate::progress::Progress;

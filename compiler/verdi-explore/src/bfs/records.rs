@@ -39,7 +39,7 @@ use super::memo::Memo;
 use super::overflow::Overflow;
 use super::queues::Queues;
 use super::recent_keys::RecentKeys;
-use super::setups::{self, SymmetryStrategy};
+use super::setups::{self, REDUCED_KIND, SymmetryStrategy};
 use super::space::{Arrival, INITIAL_HOMES, Interruption, LevelEnd, LevelWorker, RestartReason, StateSpace};
 use super::steps::Usage;
 use super::visited::{Slots, VisitedSet};
@@ -85,9 +85,6 @@ pub(crate) fn chunk_of(memo: &Memo<'_>, (first, worlds): (u32, impl Iterator<Ite
     }
     chunk
 }
-
-/// What a checkpoint says of a search over records that is [reduced](crate::Options::reduces_waits).
-pub(crate) const REDUCED_KIND: u64 = 1;
 
 /// A search over records.
 pub(crate) struct Records<'a> {

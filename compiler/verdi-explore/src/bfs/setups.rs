@@ -1,12 +1,14 @@
 //! The setups of a plan: each has its reductions, and the encodings of worlds that are tried for it.
 
-use super::records::REDUCED_KIND;
 use crate::plan::{Feature, Plan};
 use crate::reduce::waits::Waits;
 use crate::tuning::WAITS_REDUCED_FROM;
 use crate::{CheckpointError, DeadPacketUse, Options, SymbolicUse, WaitReduction};
 use verdi_core::{PacketStore, PropertyKind};
 use verdi_machine::{IndexedModel, Shape};
+
+/// What a checkpoint says of a search over records that is [reduced](crate::Options::reduces_waits).
+pub(crate) const REDUCED_KIND: u64 = 1;
 
 /// The most interchangeable nodes whose links are compared.
 pub(crate) const LINKED_NODES_MAX: usize = 16;
