@@ -168,6 +168,20 @@ impl Batch {
         }
     }
 
+    /// Adds a copy of `raft` with one more durable field, for which the runtime needs one more method.
+    fn add_copy_of_raft(&mut self) {
+        let copy = include_str!("../../stdlib/transformers/raft.verdi")
+            .replace("transformer raft(", "transformer copy(")
+            .replace("state role:", "durable state notes: List<int> = []\nstate role:");
+        let text = copy + successor(0, "").replace("raft(", "copy(").as_str();
+
+        let fs = Memory::new().with("copy.verdi", text.as_str());
+        let session = Session::load(&fs, &[PathBuf::from("copy.verdi")]);
+        assert!(!session.has_errors(), "{:?}", session.diagnostics);
+        self.add(&session, "a copy of raft", None);
+        assert!(self.parts.iter().any(|part| part.modules.contains("fn extra_promises")));
+    }
+
     /// Adds the program about the order of evaluation, whose random runs would end at its first fault.
     fn add_order(&mut self) {
         let file = "tests/suite/lang/emitted/order.verdi";
@@ -396,7 +410,14 @@ fn emitted_operations_and_corner_cases_do_what_the_interpreter_does() {
     batch.add_order();
     batch.add_file("tests/suite/lang/emitted/clashes.verdi", 8);
     batch.add_file("compiler/verdic/tests/cli/deployed/clocks.verdi", 100);
+    batch.run();
+}
+
+#[test]
+fn emitted_replicas_do_what_the_interpreter_does() {
+    let mut batch = Batch::new();
     batch.add_successor();
+    batch.add_copy_of_raft();
     batch.run();
 }
 

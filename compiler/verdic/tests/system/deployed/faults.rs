@@ -1,0 +1,123 @@
+//! `verdic simulate` and `verdic torture` on the store of the examples.
+
+use std::fs;
+
+use super::{SYSTEM, shared_target};
+use crate::common::{root, verdic_in};
+use crate::{Ended, Folder, verdic};
+
+const FILE: &str = "examples/kv_raft.verdi";
+
+/// Requests with values of a megabyte.
+const LARGE_VALUES: [&str; 2] = ["put $key $value:1000000", "get $key"];
+
+/// An emitted store. All stores share a target folder, so their names must differ.
+struct Store {
+    folder: Folder,
+    name: String,
+    path: String,
+}
+
+impl Store {
+    fn emit(name: &str, args: &[&str]) -> Self {
+        let folder = Folder::new();
+        let path = folder.path(name);
+        let emit = ["emit", "--system", SYSTEM, "--runtime", "compiler/verdi-runtime", "--out", &path];
+        let ended = verdic(&[&emit, args].concat());
+        assert_eq!(ended.code, 0, "{}", ended.err);
+        Self { folder, name: name.to_owned(), path }
+    }
+
+    /// Emits a store with more state and outputs, which takes over from this one.
+    fn successor(&self) -> Self {
+        let mut text = fs::read_to_string(root().join(FILE)).expect("the example is text");
+        for (old, new) in
+            [("| Missing", "| Count(n: int) | Missing"), ("state values", "state writes: int = 0\nstate values")]
+        {
+            assert!(text.contains(old), "{old}");
+            text = text.replacen(old, new, 1);
+        }
+
+        let file = self.folder.file("next.verdi", text);
+        Self::emit(&format!("{}_next", self.name), &[&file, "--upgrade-from", &self.path])
+    }
+
+    /// Runs a command that builds the store, and requires its exit code.
+    #[track_caller]
+    fn assert_exit(&self, expected: i32, command: &str, args: &[&str]) {
+        // Full optimization would take longer than the runs.
+        let target = shared_target().display().to_string();
+        let environment = [
+            ("CARGO_TARGET_DIR", target.as_str()),
+            ("CARGO_PROFILE_RELEASE_OPT_LEVEL", "1"),
+            ("CARGO_PROFILE_RELEASE_LTO", "off"),
+        ];
+
+        let model = format!("{FILE}:KV");
+        let args = [&[command, &self.path, "--as", &model], args].concat();
+        let Ended { code, out, err } = verdic_in(&environment, &args, b"");
+        assert_eq!(code, expected, "{args:?}\n{out}{err}");
+    }
+
+    fn simulate(&self, seeds: u32) {
+        self.assert_exit(0, "simulate", &["--traces", "--seeds", &seeds.to_string()]);
+
+        let fewer = (seeds / 20).to_string();
+        let one_client = ["--seeds", &fewer, "--", "--clients", "1"];
+        self.assert_exit(0, "simulate", &[&one_client[..], &LARGE_VALUES].concat());
+    }
+
+    fn torture(&self, seeds: &[u64], minutes: &str) {
+        let successor = self.successor();
+        for seed in seeds.iter().map(u64::to_string) {
+            let run = ["--seed", &seed, "--minutes", minutes];
+            self.assert_exit(0, "torture", &[&run[..], &["--traces"]].concat());
+            self.assert_exit(0, "torture", &[&run[..], &["--upgrade-to", &successor.path]].concat());
+        }
+
+        let one_client = ["--minutes", "0.3", "--clients", "1", "--"];
+        self.assert_exit(0, "torture", &[&one_client[..], &LARGE_VALUES].concat());
+    }
+}
+
+#[test]
+#[ignore = "long"]
+fn simulations_pass_unless_the_runtime_is_careless() {
+    let store = Store::emit("simulated", &[FILE]);
+    store.simulate(100);
+
+    // Messages leave a node before the disk has the data that they depend on.
+    store.assert_exit(1, "simulate", &["--seeds", "1000", "--", "--hasty"]);
+    // Nodes accept a peer whatever its disk holds: nothing, old data, or that of another program.
+    store.assert_exit(1, "simulate", &["--seeds", "1000", "--", "--forgetful"]);
+}
+
+#[test]
+#[ignore = "long"]
+fn traces_reveal_a_changed_handler_that_clients_do_not_notice() {
+    const DECLARATION: &str = "const BATCH: i64 = ";
+    let store = Store::emit("changed", &[FILE]);
+    for entry in fs::read_dir(format!("{}/src", store.path)).expect("the crate has sources") {
+        let path = entry.expect("the folder can be read").path();
+        let source = fs::read_to_string(&path).expect("a source is text");
+        let changed = source.replace(DECLARATION, &format!("{DECLARATION}1; const _: i64 = "));
+        fs::write(path, changed).expect("the folder can be written to");
+    }
+
+    store.assert_exit(0, "simulate", &["--seeds", "10"]);
+    store.assert_exit(1, "simulate", &["--seeds", "10", "--traces"]);
+}
+
+#[test]
+#[ignore = "long"]
+fn real_nodes_survive_faults_and_an_upgrade() {
+    Store::emit("tortured", &[FILE]).torture(&[1], "0.5");
+}
+
+#[test]
+#[ignore = "soak"]
+fn many_clusters_survive_their_faults() {
+    let store = Store::emit("soaked", &[FILE]);
+    store.simulate(1_000);
+    store.torture(&verdi_sample::seeds(72), "1");
+}
