@@ -409,7 +409,7 @@ fn emitted_operations_and_corner_cases_do_what_the_interpreter_does() {
     batch.add_operations();
     batch.add_order();
     batch.add_file("tests/suite/lang/emitted/clashes.verdi", 8);
-    batch.add_file("compiler/verdic/tests/cli/deployed/clocks.verdi", 100);
+    batch.add_file("compiler/verdic/tests/system/deployed/clocks.verdi", 100);
     batch.run();
 }
 

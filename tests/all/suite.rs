@@ -1,58 +1,16 @@
-//! The programs of the repository have the verdicts and errors that they state.
+//! The programs of the book, and details of the suite's reports.
+//!
+//! `compiler/verdic/tests/programs` tests the verdicts and errors that each file states.
 
 mod errors;
 mod language;
 mod reference;
 mod transformers;
 
-use std::path::{Path, PathBuf};
-
 use verdi_driver::options::CheckOptions;
 use verdi_driver::report::Exit;
 use verdi_tests::run::{Checked, check, check_text};
-use verdi_tests::{book, on_all_cores, programs, root, shown};
-
-/// Checks programs and fails with the report of each that has another verdict than it states.
-fn assert_verdicts(paths: &[PathBuf]) {
-    assert!(!paths.is_empty(), "there are no programs");
-    let wrong: Vec<String> = on_all_cores(paths, |path| surprise(path)).into_iter().flatten().collect();
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-}
-
-fn surprise(path: &Path) -> Option<String> {
-    let checked = check(path);
-    let surprises = checked.surprises();
-    (checked.exit != Exit::AsExpected || !surprises.is_empty())
-        .then(|| format!("{}: {:?}\n  {}", shown(path), checked.exit, surprises.join("\n  ")))
-}
-
-#[test]
-fn examples_have_their_verdicts() {
-    let examples = programs("examples");
-    let bugs = examples.iter().filter(|path| shown(path).contains("_bug")).count();
-    assert!(examples.len() >= 20 && bugs >= 10, "{} examples, {bugs} of them with a bug", examples.len());
-    assert_verdicts(&examples);
-}
-
-#[test]
-fn programs_about_the_language_have_their_verdicts() {
-    assert_verdicts(&programs("tests/suite/lang"));
-}
-
-#[test]
-fn models_of_applications_have_their_verdicts() {
-    assert_verdicts(&programs("tests/suite/applications"));
-}
-
-#[test]
-fn programs_about_networks_have_their_verdicts() {
-    assert_verdicts(&programs("tests/suite/net"));
-}
-
-#[test]
-fn corners_of_the_reductions_have_their_verdicts() {
-    assert_verdicts(&programs("tests/suite/reductions"));
-}
+use verdi_tests::{book, root};
 
 #[test]
 fn programs_of_the_book_have_their_verdicts() {
@@ -109,13 +67,6 @@ fn the_contracts_threads_and_loops_have_their_verdicts_and_lengths() {
 }
 
 #[test]
-fn the_contracts_other_programs_have_their_verdicts() {
-    let first = ["7_networks.verdi", "8_reliable.verdi", "9_test.verdi"];
-    let second = ["second_1_calls.verdi", "second_2_library_nodes.verdi", "second_3_choices.verdi"];
-    for name in first.into_iter().chain(second) {
-        let checked = check_contract(name);
-        assert_eq!(checked.surprises(), Vec::<String>::new(), "{name}");
-        assert_eq!(checked.exit, Exit::AsExpected, "{name}");
-    }
+fn the_contracts_test_is_run() {
     assert_eq!(check_contract("9_test.verdi").report.tests.len(), 1);
 }

@@ -1,8 +1,8 @@
 //! Wrong programs, each in the folder of the code that it is about: `errors/V0301/…`.
 //!
-//! A program states what is reported, on the line concerned: `//~ error[V0301] "part of the message"`. Any other error or
-//! warning fails the test. The snapshot beside the program is the report as people see it, followed by the changes of its
-//! fixes. `errors/newcomers` has programs by people who know another language.
+//! The snapshot beside a program is the report as people see it, followed by the changes of its fixes.
+//! `errors/newcomers` has programs by people who know another language. `compiler/verdic/tests/programs`
+//! tests the `//~` expectations.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -11,8 +11,7 @@ use std::{fs, io};
 use verdi_diagnostics::{Code, codes};
 use verdi_driver::fs::{Disk, FileSystem};
 use verdi_driver::options::CheckOptions;
-use verdi_driver::report::Exit;
-use verdi_tests::expect::{differences, expectations, without_expectations};
+use verdi_tests::expect::without_expectations;
 use verdi_tests::fixes::apply_fixes;
 use verdi_tests::run::{Checked, check_in};
 use verdi_tests::{programs, root, shown};
@@ -77,30 +76,10 @@ fn check(path: &Path) -> Checked {
     check_in(&WithoutExpectations, path, &CheckOptions::default())
 }
 
-/// How the errors and warnings of a program differ from those that it states.
-fn surprises(path: &Path, checked: &Checked) -> Vec<String> {
-    let text = fs::read_to_string(path).expect("a program is readable text");
-    let expected = expectations(&text);
-    let mut found = differences(&expected, &checked.diagnostics);
-    let subject = subject(path);
-    if subject != NEWCOMERS && !expected.iter().any(|one| one.code.as_ref() == Some(&subject)) {
-        found.push(format!("it is not about {subject}"));
-    }
-    let is_error = expected.iter().any(|one| one.severity == "error");
-    if is_error != (checked.exit == Exit::BadInput) {
-        found.push(format!("it ends with {:?}", checked.exit));
-    }
-    found.into_iter().map(|difference| format!("{}: {difference}", shown(path))).collect()
-}
-
 #[test]
-fn wrong_programs_get_the_errors_they_state() {
-    let checked: Vec<(PathBuf, Checked)> =
-        programs(FOLDER).into_iter().map(|path| (path.clone(), check(&path))).collect();
-    let surprises: Vec<String> =
-        checked.iter().flat_map(|(path, checked)| surprises(path, checked)).collect();
-    assert!(surprises.is_empty(), "{}", surprises.join("\n"));
-    for (path, checked) in checked {
+fn wrong_programs_get_the_reports_of_their_snapshots() {
+    for path in programs(FOLDER) {
+        let checked = check(&path);
         let name = path.file_stem().expect("a program has a name").to_string_lossy();
         insta::with_settings!({
             snapshot_path => path.parent().expect("a program is in a folder"),

@@ -5,50 +5,15 @@
 //! The charts that commands write to `charts/` must be those of the book.
 
 mod links;
-mod reader;
 
 use std::fs;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use crate::Folder;
-pub(crate) use reader::Reader;
-
-const TUTORIAL: &str = "spec/src/tutorial.md";
-
-/// A fenced block of a page.
-pub(crate) struct Block {
-    /// What follows the backticks, such as `text,printed`.
-    pub(crate) opening: String,
-    pub(crate) text: String,
-}
-
-pub(crate) fn tutorial() -> Vec<Block> {
-    blocks(&root().join(TUTORIAL))
-}
-
-fn blocks(page: &Path) -> Vec<Block> {
-    let page = fs::read_to_string(page).expect("a page is readable text");
-    let mut found = Vec::new();
-    let mut lines = page.lines();
-    while let Some(line) = lines.next() {
-        let Some(opening) = line.strip_prefix("```") else { continue };
-        let text = lines.by_ref().take_while(|line| *line != "```").map(|line| format!("{line}\n")).collect();
-        found.push(Block { opening: opening.to_owned(), text });
-    }
-    found
-}
-
-/// The texts of the blocks with this opening, in a page of the repository.
-pub(crate) fn texts(page: &str, opening: &str) -> Vec<String> {
-    let such = blocks(&root().join(page)).into_iter().filter(|block| block.opening == opening);
-    such.map(|block| block.text).collect()
-}
-
-fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
-}
+use crate::common::book::reader::Reader;
+use crate::common::book::{TUTORIAL, blocks, shell, shows, tutorial};
+use crate::common::root;
 
 fn pages(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).expect("the book has this folder");
@@ -64,36 +29,9 @@ fn pages(folder: &Path) -> Vec<PathBuf> {
     found
 }
 
-/// A shell for commands that use the `verdic` of this build.
-pub(crate) fn shell(commands: &str, folder: &Path) -> Command {
-    let tool = Path::new(env!("CARGO_BIN_EXE_verdic"));
-    let places = std::env::var_os("PATH").unwrap_or_default();
-    let before = tool.parent().map(Path::to_owned);
-    let path = std::env::join_paths(before.into_iter().chain(std::env::split_paths(&places)));
-
-    let mut shell = Command::new("sh");
-    shell
-        .args(["-c", commands])
-        .current_dir(folder)
-        .env("PATH", path.expect("folders of PATH have no colon"));
-    shell
-}
-
 fn printed_by(commands: &str, folder: &Path) -> String {
     let output = shell(commands, folder).output().expect("there is a shell");
     String::from_utf8(output.stdout).expect("it prints UTF-8")
-}
-
-/// Whether the output contains the parts between the lines `…` in this order.
-pub(crate) fn shows(output: &str, block: &str) -> bool {
-    let lines: Vec<&str> = output.lines().map(str::trim_end).collect();
-    let shown: Vec<&str> = block.lines().map(str::trim_end).collect();
-    let mut from = 0;
-    shown.split(|line| *line == "…").filter(|part| !part.is_empty()).all(|part| {
-        let found = lines[from..].windows(part.len()).position(|window| window == part);
-        from += found.map_or(0, |at| at + part.len());
-        found.is_some()
-    })
 }
 
 fn pictures(folder: &Path) -> Vec<(String, String)> {

@@ -47,7 +47,7 @@ fn json_output_has_the_counts() {
 fn stopped_searches_are_inconclusive_and_exit_with_3() {
     let folder = Folder::new();
     let file = folder.file("a.verdi", counter("  holds far"));
-    for limit in [["--max-worlds", "5"], ["--time", "0.2"], ["--memory", "1MB"]] {
+    for limit in [["--max-worlds", "5"], ["--time", "0.000001"], ["--memory", "1MB"]] {
         let ended = verdic(&["check", &file, limit[0], limit[1], "--json"]);
         assert_eq!(ended.code, 3, "{limit:?}: {}{}", ended.out, ended.err);
         assert_eq!(ended.json()["checks"][0]["verdict"], "inconclusive", "{limit:?}");

@@ -36,7 +36,7 @@ fn a_search_on_disk_needs_little_memory() {
 fn the_counterexample_is_that_of_a_search_in_memory() {
     let (_folder, kept) = disk_folder();
     let runs = |flags: &[&str]| {
-        let file = "compiler/verdic/tests/cli/limits/two_runs.verdi";
+        let file = "compiler/verdic/tests/cli/disk/two_runs.verdi";
         let search = ["check", file, "--symmetry", "off", "--symbolic", "off", "--count-all", "--json"];
         let json = verdic(&[&search, flags].concat()).json();
         json["checks"].as_array().expect("a list").iter().map(|row| row["trace"].clone()).collect::<Vec<_>>()

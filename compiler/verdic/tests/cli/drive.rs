@@ -1,19 +1,27 @@
-//! `verdic drive`.
-//!
-//! `programs/` has small programs in Python, each with its model. The variable `VARIANT` selects what a
-//! program does differently, such as a mistake. `packages/` has servers around other people's packages, for
-//! the long tests. A test is skipped if Python or one of its servers is not installed.
+//! `verdic drive` with a shell command. The module `drive` of `system` tests it with real programs.
 
-mod databases;
-mod examples;
-mod failures;
-mod http;
-#[cfg(target_os = "linux")]
-mod leftovers;
-mod packages;
-mod postgres;
-mod redis;
-mod reports;
-mod stage;
-mod subtle;
-mod verdicts;
+use crate::{Folder, verdic};
+
+#[test]
+fn only_a_drive_runs_commands() {
+    let folder = Folder::new();
+    let program = r#"
+system S {
+  node Web { }
+}
+
+check "c" S { under async }
+
+program "p" for S {
+  node Web runs "touch started; exit 1 # {port}" { }
+}
+"#;
+    let file = folder.file("a.verdi", program);
+    let has_run = || folder.0.path().join("started").exists();
+    for command in ["check", "fmt"] {
+        assert_eq!(verdic(&[command, &file]).code, 0, "{command}");
+        assert!(!has_run(), "{command}");
+    }
+    assert_eq!(verdic(&["drive", &file, "--patience", "60"]).code, 2);
+    assert!(has_run());
+}

@@ -1,8 +1,6 @@
 //! `extern` machines, with the example in the book.
 
 use crate::{Folder, verdic};
-use std::path::PathBuf;
-use std::process::Command;
 
 const PAGE: &str = include_str!("../../../../spec/src/deploying/own.md");
 
@@ -67,46 +65,4 @@ fn trace_check_stops_at_the_state_of_an_extern_machine() {
         verdic(&["trace", "check", file, "--system", "told(Service)", "--under", "async", &primary, &backup]);
     assert_eq!(ended.code, 3, "{}{}", ended.out, ended.err);
     assert!(ended.out.contains("Backup receives the state of an extern machine"), "{}", ended.out);
-}
-
-/// Runs `cargo` in the emitted crate. Returns whether it succeeded, and its output.
-fn cargo(folder: &Folder, args: &[&str]) -> (bool, String) {
-    let output = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()))
-        .args(args)
-        .current_dir(folder.path("booking"))
-        .env("CARGO_TARGET_DIR", target())
-        .output()
-        .expect("there is a cargo");
-    let (out, err) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
-    (output.status.success(), format!("{out}{err}"))
-}
-
-fn target() -> PathBuf {
-    PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("own")
-}
-
-#[test]
-#[ignore = "takes minutes to build: tests/long runs it"]
-fn code_of_the_user_replaces_the_model() {
-    let folder = Folder::new();
-    emit(&folder);
-    let (passed, told) = cargo(&folder, &["test"]);
-    assert!(passed, "the model is not as itself: {told}");
-
-    let own = block("rust");
-    folder.file("booking/src/seats.rs", own);
-    let (passed, told) = cargo(&folder, &["test"]);
-    assert!(passed && told.contains("the_leader_answers_once_a_majority_knows ... ok"), "{told}");
-    assert!(cargo(&folder, &["build"]).0);
-    let program = target().join("debug/booking").display().to_string();
-    let ended = verdic(&["replay", &folder.path("seats.verdi"), "--binary", &program]);
-    assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
-    assert!(ended.out.contains("was not compared"), "{}", ended.out);
-
-    let wrong = own.replace("self.people.remove(&seat);", "");
-    assert_ne!(own, wrong);
-    folder.file("booking/src/seats.rs", wrong);
-    let (passed, told) = cargo(&folder, &["test", "--test", "seats"]);
-    assert!(!passed && told.contains("the model answers [Booked], but the code answers [Taken]"), "{told}");
-    assert!(told.contains("  3. Book") && !told.contains("  4. "), "{told}");
 }

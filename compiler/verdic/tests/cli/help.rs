@@ -102,6 +102,7 @@ fn wrong_commands_lead_to_the_right_ones() {
 
 #[cfg(unix)]
 #[test]
+#[ignore = "needs bash"]
 fn bash_completes_commands_and_options() {
     let folder = Folder::new();
     let script = folder.file("verdic.bash", verdic(&["completions", "bash"]).out);

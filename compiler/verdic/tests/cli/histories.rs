@@ -2,8 +2,6 @@
 
 mod doubts;
 mod generated;
-#[cfg(target_os = "linux")]
-mod limits;
 
 use crate::{Folder, verdic, verdic_with};
 use std::collections::BTreeMap;

@@ -173,7 +173,8 @@ fn endless_sum(step: &str) -> String {
 #[test]
 fn a_violation_is_kept_when_a_search_gives_up_the_symmetry_of_a_sum() {
     for step in ["assert x < 2; x := x + 1", "x := x + 100000000000"] {
-        let ended = check(&endless_sum(step), &["--time", "1", "--workers", "1"]);
+        // With `--max-worlds`, the search would not try symmetry at all.
+        let ended = check(&endless_sum(step), &["--memory", "8M", "--workers", "1"]);
         assert_eq!(ended.code, 1, "{step}: {}", ended.out);
     }
 }

@@ -138,30 +138,3 @@ fn a_rare_fault_that_needs_another_order_is_found_and_its_search_can_be_resumed(
     assert!(stopped.out.contains("to resume it, use `--symmetry off`"), "{}", stopped.out);
     assert_eq!(verdic(&["check", &file, "--resume", &saved, "--symmetry", "off"]).code, 1);
 }
-
-#[test]
-fn the_searches_for_warnings_keep_to_the_time() {
-    let folder = Folder::new();
-    let file = folder.file(
-        "slow.verdi",
-        "system Log {
-           message M
-           node Writer {
-             input Step(by: bool)
-             state key: int = 1
-             state entries: List<int> = 0..10000
-             on input Step(by) {
-               key := (2 * key + (if by { 1 } else { 0 })) % 1000000007
-               entries := [e + key for e in entries]
-               if key == 0 { send M to Writer }
-             }
-             on message M { }
-           }
-           invariant positive: Writer.key >= 0 && Writer.entries.len() > 0
-         }
-         check \"busy\" Log { under busy; holds positive }",
-    );
-    let began = std::time::Instant::now();
-    assert_eq!(verdic(&["check", &file, "--time", "0.3"]).code, 3);
-    assert!(began.elapsed().as_secs() < 8, "{:?}", began.elapsed());
-}

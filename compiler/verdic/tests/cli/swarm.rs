@@ -58,10 +58,12 @@ fn goals_that_are_not_reached_are_inconclusive() {
         |property: &str| &rows.iter().find(|row| row["property"] == property).expect("a row")["verdict"];
     assert_eq!((verdict("far"), verdict("never")), (&"sampled".into(), &"inconclusive".into()));
     let unbounded = folder.file("b.verdi", counter("  holds far"));
-    for limit in [["--time", "0.2"], ["--memory", "1MB"]] {
+    for limit in [["--time", "0.000001"], ["--memory", "1MB"]] {
         let ended = verdic(&["check", &unbounded, "--swarm", limit[0], limit[1], "--json"]);
         assert_eq!(ended.code, 3, "{limit:?}: {}{}", ended.out, ended.err);
-        assert!(!ended.out.contains("0 bitstate searches"), "{limit:?}: {}", ended.out);
+        let reason = format!("the search reached the {} limit", limit[0].trim_start_matches('-'));
+        assert_eq!(ended.json()["checks"][0]["reason"], reason);
+        assert!(ended.out.contains("unfinished bitstate searches"), "{limit:?}: {}", ended.out);
     }
 }
 

@@ -204,7 +204,7 @@ fn handlers_read_the_clock_that_was_recorded() {
         ];
         let log =
             folder.file("front.jsonl", lines.map(|line| format!("{{\"node\":\"Front\",{line}}}\n")).concat());
-        verdic(&["trace", "check", "compiler/verdic/tests/cli/deployed/clocks.verdi", &log]).out
+        verdic(&["trace", "check", "compiler/verdic/tests/system/deployed/clocks.verdi", &log]).out
     };
     for (woke_us, expected) in [
         (6025, "3 events of 1 node"),

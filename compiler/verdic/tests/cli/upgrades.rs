@@ -1,7 +1,6 @@
 //! `verdic emit --upgrade-from`.
 
 use crate::{Folder, verdic};
-use std::process::Command;
 
 /// A replicated counter. `step` is what an input adds, and `more` belongs to its state.
 fn counter(step: &str, more: &str) -> String {
@@ -187,21 +186,4 @@ fn the_names_and_parameters_of_a_timed_machine_survive_an_upgrade() {
     let ended =
         emit(&folder, &timed_counter("1", "state tick_due: Option<Time> = None"), "four", Some("one"));
     assert!(ended.code == 2 && ended.err.contains("`tick_due`"), "{}", ended.err);
-}
-
-#[test]
-#[ignore = "takes minutes to build: tests/long runs it"]
-fn a_program_that_takes_over_has_no_warnings() {
-    let folder = Folder::new();
-    for (to, from, step) in [("one", None, "1"), ("two", Some("one"), "2"), ("three", Some("two"), "1 / sum")]
-    {
-        assert_eq!(emit(&folder, &counter(step, ""), to, from).code, 0);
-    }
-    let built = Command::new("cargo")
-        .args(["build", "--quiet"])
-        .current_dir(folder.path("three"))
-        .output()
-        .expect("cargo can be run");
-    let errors = String::from_utf8_lossy(&built.stderr);
-    assert!(built.status.success() && errors.is_empty(), "{errors}");
 }

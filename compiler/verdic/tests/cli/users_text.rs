@@ -47,6 +47,7 @@ fn a_terminal_obeys_nothing() {
 
 #[test]
 #[cfg(unix)]
+#[ignore = "needs bash"]
 fn the_printed_command_has_the_title() {
     let folder = Folder::new();
     let found = verdic(&["check", &folder.file("a.verdi", program()), "--no-tests"]);

@@ -1,7 +1,8 @@
 //! `watch`, `explore` and `check --only-types`.
 
 use crate::{Folder, counter, verdic};
-use std::io::{BufRead, BufReader};
+use std::io::{BufRead, BufReader, Read, Write};
+use std::net::TcpStream;
 use std::process::{Child, ChildStdout, Command, Stdio};
 
 /// A command that runs until the test ends.
@@ -48,14 +49,17 @@ fn watch_shows_what_a_change_makes_different() {
     let folder = Folder::new();
     let text = counter("  bound input <= 4\n  holds low\n");
     let file = folder.file("a.verdi", &text);
+    // A rename is atomic, so `watch` never sees a half-written file.
+    let save = |text: String| std::fs::rename(folder.file("draft", text), &file).expect("it was written");
+
     let mut watch = Running::start(&["watch", &file]);
     let first = watch.read_to("1 check: ");
     assert!(first.contains("✗ violated     low"), "{first}");
-    folder.file("a.verdi", text.replace("Server.n < 3", "Server.n < 9"));
+    save(text.replace("Server.n < 3", "Server.n < 9"));
     let second = watch.read_to("1 check: ");
     assert!(second.contains("changed: low was violated, and is bounded"), "{second}");
     // A change that makes no difference is reported in one line.
-    folder.file("a.verdi", text.replace("Server.n < 3", "Server.n < 9 // as before"));
+    save(text.replace("Server.n < 3", "Server.n < 9 // as before"));
     let third = watch.read_to("1 check: ");
     assert!(third.starts_with("1 as before\n"), "{third}");
 }
@@ -71,6 +75,22 @@ fn explore_prints_the_address_of_its_page() {
     let example = concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples/lock_server.verdi");
     let mut explore = Running::start(&["explore", "--port", "0", "--check", "duplicated", example]);
     assert!(explore.read_to("http://").ends_with("/#check=2\n"));
+}
+
+#[test]
+fn explore_serves_its_page() {
+    let example = concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples/lock_server.verdi");
+    let mut explore = Running::start(&["explore", "--port", "0", example]);
+    let url = explore.read_to("http://");
+    let address = url.split('/').nth(2).expect("the URL has a host");
+
+    let mut stream = TcpStream::connect(address).expect("it listens");
+    let request = format!("GET / HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\r\n");
+    stream.write_all(request.as_bytes()).expect("it reads");
+
+    let mut response = String::new();
+    stream.read_to_string(&mut response).expect("it answers");
+    assert!(response.starts_with("HTTP/1.1 200") && response.contains("<!doctype html>"), "{response}");
 }
 
 #[test]

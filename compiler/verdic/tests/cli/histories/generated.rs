@@ -71,7 +71,7 @@ fn every_form_of_a_history_has_the_verdict_of_the_definition() {
 }
 
 #[test]
-#[ignore = "takes a minute"]
+#[ignore = "long"]
 fn every_form_of_many_histories_has_the_verdict_of_the_definition() {
     compare_all(25..300);
 }

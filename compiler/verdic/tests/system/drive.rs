@@ -1,0 +1,19 @@
+//! `verdic drive`.
+//!
+//! `programs/` has small programs in Python, each with its model. The variable `VARIANT` selects what a
+//! program does differently, such as a mistake. `packages/` has servers around other people's packages, for
+//! the long and soak tests.
+
+mod databases;
+mod examples;
+mod failures;
+mod http;
+#[cfg(target_os = "linux")]
+mod leftovers;
+mod packages;
+mod postgres;
+mod redis;
+mod reports;
+mod stage;
+mod subtle;
+mod verdicts;

@@ -1,0 +1,154 @@
+//! A folder with copies of the programs, and the servers that they use.
+
+use std::ffi::OsString;
+use std::io::{BufRead, BufReader};
+use std::net::{Ipv4Addr, TcpStream};
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Stdio};
+
+use rustix::process::Signal;
+
+use crate::servers::postgres::Postgres;
+use crate::servers::{PATIENCE, Server, free_port, installed};
+use crate::{Ended, Folder};
+
+pub(super) struct Stage {
+    environment: Vec<(&'static str, OsString)>,
+    postgres: Option<Postgres>,
+    servers: Vec<Server>,
+    pub(super) folder: Folder,
+}
+
+impl Stage {
+    /// A stage without servers.
+    pub(super) fn new() -> Self {
+        // What the path has may be the script of a version manager, which takes longer than a run.
+        let mut python = Command::new(installed("python3", []));
+        let found = python.args(["-S", "-c", "import sys; print(sys.executable)"]).output();
+        let python = PathBuf::from(Ended::from(found.expect("it is installed")).out.trim());
+
+        let folder = Folder::new();
+        let first = [PathBuf::from(folder.path("venv/bin")), python.with_file_name("")];
+        let others = std::env::var_os("PATH").unwrap_or_default();
+        let path = std::env::join_paths(first.into_iter().chain(std::env::split_paths(&others)));
+        let environment = vec![
+            ("PATH", path.expect("no folder has a colon")),
+            ("VARIANT", OsString::new()),
+            ("PASSWORD", OsString::new()),
+        ];
+        let stage = Self { environment, postgres: None, servers: Vec::new(), folder };
+        stage.copy("programs");
+        stage
+    }
+
+    /// Copies the files of a folder that is beside this file.
+    pub(super) fn copy(&self, name: &str) {
+        let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/system/drive").join(name);
+        let entries = std::fs::read_dir(source).expect("the folder exists").flatten();
+        for entry in entries.filter(|entry| entry.path().is_file()) {
+            std::fs::copy(entry.path(), self.folder.0.path().join(entry.file_name())).expect("there is room");
+        }
+    }
+
+    /// Sets a variable for all later commands.
+    pub(super) fn set(&mut self, name: &'static str, value: impl Into<OsString>) {
+        self.environment.push((name, value.into()));
+    }
+
+    /// Adds PostgreSQL. `$PG_PORT` is its port, and `$PG` its URL without the password.
+    pub(super) fn with_postgres(mut self, password: Option<&str>) -> Self {
+        let postgres = Postgres::on_loopback(password);
+        self.set("PG_PORT", postgres.port.to_string());
+        self.set("PG", format!("postgres://app@127.0.0.1:{}/app", postgres.port));
+        self.postgres = Some(postgres);
+        self
+    }
+
+    /// The port of PostgreSQL.
+    pub(super) fn postgres_port(&self) -> u16 {
+        self.postgres.as_ref().expect("it was added").port
+    }
+
+    /// Adds a database to PostgreSQL. The user `app` owns it.
+    pub(super) fn create_database(&mut self, name: &str) {
+        let postgres = self.postgres.as_mut().expect("it was added");
+        postgres.connect().query(&format!("CREATE DATABASE {name} OWNER app"));
+    }
+
+    /// Adds Redis. `$REDIS` is its port.
+    pub(super) fn with_redis(mut self) -> Self {
+        let port = self.start_redis("");
+        self.set("REDIS", port.to_string());
+        self
+    }
+
+    /// Starts Redis, and returns its port. An empty password is none.
+    pub(super) fn start_redis(&mut self, password: &str) -> u16 {
+        let mut redis = self.program(installed("redis-server", []));
+        redis.args(["--bind", "127.0.0.1", "--save", "", "--requirepass", password, "--port"]);
+        self.serve(&mut redis)
+    }
+
+    /// Starts a server whose last argument is its port, and returns that.
+    pub(super) fn serve(&mut self, command: &mut Command) -> u16 {
+        let port = free_port();
+        let mut server = Server::start(command.arg(port.to_string()), Signal::KILL);
+        server.connect(|| TcpStream::connect((Ipv4Addr::LOCALHOST, port)).ok());
+        self.servers.push(server);
+        port
+    }
+
+    /// A command that runs in the folder, with the variables.
+    pub(super) fn program(&self, program: impl Into<OsString>) -> Command {
+        let program: OsString = program.into();
+        let mut command = Command::new(program);
+        command.current_dir(self.folder.0.path()).envs(self.environment.iter().cloned());
+        command.env_remove("RUST_BACKTRACE").stdin(Stdio::null());
+        command
+    }
+
+    /// Starts `verdic drive`. The line has its arguments, after any variables: `VARIANT=x a.verdi --restart`.
+    /// Unless it has `--patience`, there is enough for a busy machine.
+    pub(super) fn start(&self, line: &str) -> Child {
+        self.drive(line).spawn().expect("the binary was built for this test")
+    }
+
+    /// The command that [`Self::start`] starts.
+    pub(super) fn drive(&self, line: &str) -> Command {
+        let words: Vec<&str> = line.split(' ').collect();
+        let variables: Vec<(&str, &str)> = words.iter().map_while(|word| word.split_once('=')).collect();
+        let mut command = self.program(env!("CARGO_BIN_EXE_verdic"));
+        command.arg("drive").args(&words[variables.len()..]).envs(variables);
+        if !words.contains(&"--patience") {
+            command.args(["--patience", &PATIENCE.as_secs().to_string()]);
+        }
+        command.stdout(Stdio::piped()).stderr(Stdio::piped());
+        command
+    }
+
+    /// Runs `verdic drive` with a line as for [`Self::start`]. It must end as [`assert_ends`] says.
+    #[track_caller]
+    pub(super) fn assert(&self, line: &str, code: i32, parts: &[&str]) -> Ended {
+        assert_ends(self.start(line), code, parts)
+    }
+}
+
+/// Requires an exit code, and that the output has all the parts. Gaps and line ends count as one space.
+#[track_caller]
+pub(super) fn assert_ends(child: Child, code: i32, parts: &[&str]) -> Ended {
+    let ended = Ended::from(child.wait_with_output().expect("the binary ends"));
+    let printed = format!("{}{}", ended.out, ended.err);
+    assert_eq!(ended.code, code, "{printed}");
+    let words = printed.split_whitespace().collect::<Vec<_>>().join(" ");
+    for part in parts {
+        assert!(words.contains(part), "`{part}` is missing in\n{printed}");
+    }
+    ended
+}
+
+/// Waits until a drive shows some progress.
+#[track_caller]
+pub(super) fn await_progress(child: &mut Child, text: &str) {
+    let mut lines = BufReader::new(child.stderr.as_mut().expect("it is piped")).lines().map_while(Result::ok);
+    assert!(lines.any(|line| line.contains(text)), "the drive has ended without `{text}`");
+}

@@ -1,0 +1,238 @@
+//! `Cache` against Redis. What Redis answers becomes a Verdi test, which takes the same steps.
+
+use std::io::{BufRead, BufReader, Write};
+use std::os::unix::net::UnixStream;
+use std::path::Path;
+use std::process::Command;
+
+use rustix::process::Signal;
+
+use crate::servers::{PATIENCE, Server, installed};
+use crate::services::check;
+
+const KEYS: [i64; 2] = [1, 2];
+
+/// Times to live are whole hours, so that the time which a test takes does not show.
+const HOUR_S: i64 = 3600;
+
+/// The script with which the manual of Redis releases a lock.
+const DELETE_IF_EQUAL: &str =
+    "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end";
+
+const SYSTEM: &str = "
+use std.services.{Cache, Lifetime}
+
+type Call =
+  | Get(k: int)
+  | Set(k: int, v: int)
+  | SetIfAbsent(k: int, v: int)
+  | SetFor(k: int, v: int, hours: int)
+  | SetIfAbsentFor(k: int, v: int, hours: int)
+  | Delete(k: int)
+  | DeleteIfEqual(k: int, v: int)
+  | Increment(k: int, by: int)
+  | Expire(k: int, hours: int)
+  | TimeToLive(k: int)
+
+system Cached(persists: bool) {
+  node Redis = Cache<int, int>(persists: persists, counters: map[n: n for n in -9..=9])
+
+  node Client {
+    input Ask(request: Call)
+    state lifetime: Lifetime = NoEntry
+    on input Ask(Get(k)) { await Redis.Get(k) }
+    on input Ask(Set(k, v)) { await Redis.Set(k, v) }
+    on input Ask(SetIfAbsent(k, v)) { await Redis.SetIfAbsent(k, v) }
+    on input Ask(Delete(k)) { await Redis.Delete(k) }
+    on input Ask(DeleteIfEqual(k, v)) { await Redis.DeleteIfEqual(k, v) }
+    on input Ask(SetFor(k, v, hours)) { await Redis.SetFor(k, v, hours * 1h) }
+    on input Ask(SetIfAbsentFor(k, v, hours)) { await Redis.SetIfAbsentFor(k, v, hours * 1h) }
+    on input Ask(Increment(k, by)) { await Redis.Increment(k, by) }
+    on input Ask(Expire(k, hours)) { await Redis.Expire(k, hours * 1h) }
+    on input Ask(TimeToLive(k)) { lifetime := await Redis.TimeToLive(k) }
+  }
+}
+";
+
+#[derive(Clone, Copy, Debug)]
+enum Call {
+    Get(i64),
+    Set(i64, i64),
+    SetIfAbsent(i64, i64),
+    Delete(i64),
+    DeleteIfEqual(i64, i64),
+    SetFor(i64, i64, i64),
+    SetIfAbsentFor(i64, i64, i64),
+    Increment(i64, i64),
+    Expire(i64, i64),
+    TimeToLive(i64),
+}
+
+struct Redis {
+    stream: BufReader<UnixStream>,
+    _server: Server,
+}
+
+impl Redis {
+    fn start(program: &Path, folder: &Path, persists: bool) -> Self {
+        let socket = folder.join("socket");
+        let mut command = Command::new(program);
+        command.current_dir(folder).args(["--port", "0", "--save", "", "--unixsocket"]).arg(&socket);
+        command.args(["--appendfsync", "always", "--appendonly", if persists { "yes" } else { "no" }]);
+        let mut server = Server::start(command.args(["--maxmemory-policy", "volatile-random"]), Signal::KILL);
+        let stream = server.connect(|| {
+            let mut stream = UnixStream::connect(&socket).ok()?;
+            stream.set_read_timeout(Some(PATIENCE)).expect("it is not zero");
+            // A server that still loads its data answers with an error.
+            stream.write_all(b"DBSIZE\r\n").ok()?;
+            let mut stream = BufReader::new(stream);
+            let mut reply = String::new();
+            stream.read_line(&mut reply).ok()?;
+            reply.starts_with(':').then_some(stream)
+        });
+        Self { stream, _server: server }
+    }
+
+    /// Sends an inline command. Returns the text of the reply, unless it is nil.
+    fn ask(&mut self, command: &str) -> Option<String> {
+        self.stream.get_mut().write_all(format!("{command}\r\n").as_bytes()).expect("the server runs");
+        let mut lines = (&mut self.stream).lines().map(|line| line.expect("the server answers"));
+        match lines.next().expect("the server answers").split_at(1) {
+            ("$", "-1") => None,
+            ("$", _) => lines.next(),
+            ("+" | ":", text) => Some(text.to_owned()),
+            (_, error) => panic!("{command}: {error}"),
+        }
+    }
+
+    fn number(&mut self, command: &str) -> i64 {
+        self.ask(command).and_then(|text| text.parse().ok()).expect("the reply is an integer")
+    }
+
+    /// Makes a call. Returns the steps of a test that makes it too, and gets the same answer.
+    fn call(&mut self, call: Call) -> String {
+        let one = Some("1".to_owned());
+        let mut expectation = String::new();
+        let answer = match call {
+            Call::Get(k) => self.ask(&format!("GET {k}")).map_or("(None)".into(), |v| format!("(Some({v}))")),
+            Call::Set(k, v) => self.ask(&format!("SET {k} {v}")).map(|_| String::new()).expect("it is OK"),
+            Call::SetIfAbsent(k, v) => format!("({})", self.ask(&format!("SET {k} {v} NX")).is_some()),
+            Call::Delete(k) => format!("({})", self.ask(&format!("DEL {k}")) == one),
+            Call::DeleteIfEqual(k, v) => {
+                format!("({})", self.ask(&format!("EVAL \"{DELETE_IF_EQUAL}\" 1 {k} {v}")) == one)
+            }
+            Call::SetFor(k, v, hours) => self
+                .ask(&format!("SET {k} {v} EX {}", hours * HOUR_S))
+                .map(|_| String::new())
+                .expect("it is OK"),
+            Call::SetIfAbsentFor(k, v, hours) => {
+                format!("({})", self.ask(&format!("SET {k} {v} NX EX {}", hours * HOUR_S)).is_some())
+            }
+            Call::Increment(k, by) => format!("({})", self.number(&format!("INCRBY {k} {by}"))),
+            Call::Expire(k, hours) => {
+                format!("({})", self.ask(&format!("EXPIRE {k} {}", hours * HOUR_S)) == one)
+            }
+            Call::TimeToLive(k) => {
+                let lifetime = match self.number(&format!("TTL {k}")) {
+                    -2 => "NoEntry".to_owned(),
+                    -1 => "NoExpiry".to_owned(),
+                    left_s => format!("ExpiresIn({}h)", (left_s + HOUR_S / 2) / HOUR_S),
+                };
+                expectation = format!("expect Client.lifetime == {lifetime}\n");
+                String::new()
+            }
+        };
+        let request = format!("{call:?}");
+        let (name, _) = request.split_once('(').expect("every call has a key");
+        format!(
+            "input Ask({request}) at Client\n\
+             deliver {name} from Client to Redis\n\
+             deliver answer {name}{answer} from Redis to Client\n{expectation}"
+        )
+    }
+
+    fn read_all(&mut self) -> String {
+        KEYS.map(|key| self.call(Call::Get(key)) + &self.call(Call::TimeToLive(key))).concat()
+    }
+
+    /// Shortens the time to live that a key has, and waits until it is over.
+    fn outlive(&mut self, key: i64) -> String {
+        assert!(self.number(&format!("TTL {key}")) > 0);
+        self.ask(&format!("PEXPIRE {key} 1"));
+        while self.ask(&format!("GET {key}")).is_some() {
+            std::thread::yield_now();
+        }
+        format!("timeout expire_entries at Redis choosing {key}\n")
+    }
+
+    /// Makes memory so short that Redis evicts a key. Its policy evicts only keys that can expire.
+    fn evict(&mut self, key: i64) -> String {
+        self.ask(&format!("EXPIRE {key} 3600"));
+        self.ask("CONFIG SET maxmemory 1");
+        assert_eq!(self.ask(&format!("GET {key}")), None);
+        self.ask("CONFIG SET maxmemory 0");
+        format!("timeout evict at Redis choosing {key}\n")
+    }
+}
+
+fn assert_repeats(persists: bool, steps: &str) {
+    let program = format!("{SYSTEM}\ntest \"as Redis\" for Cached({persists}) under crash {{\n{steps}}}\n");
+    check(&program).unwrap_or_else(|report| panic!("{report}"));
+}
+
+#[test]
+#[ignore = "needs redis"]
+fn every_call_in_every_state_answers_as_redis() {
+    let program = installed("redis-server", []);
+    let folder = tempfile::tempdir().expect("there is room for a folder");
+    let mut redis = Redis::start(&program, folder.path(), false);
+    let mut steps = String::new();
+    for first in [Call::Delete(1), Call::Set(1, 7), Call::Set(1, 8), Call::SetFor(1, 7, 2)] {
+        for second in [Call::Delete(2), Call::SetFor(2, 7, 3)] {
+            for call in [
+                Call::Get(1),
+                Call::Set(1, 7),
+                Call::SetIfAbsent(1, 7),
+                Call::SetFor(1, 7, 1),
+                Call::SetIfAbsentFor(1, 7, 1),
+                Call::Delete(1),
+                Call::DeleteIfEqual(1, 7),
+                Call::Increment(1, 1),
+                Call::Increment(1, -8),
+                Call::Expire(1, 1),
+                Call::Expire(1, 0),
+            ] {
+                steps += &[first, second, call].map(|call| redis.call(call)).concat();
+                steps += &redis.read_all();
+            }
+        }
+    }
+    assert_repeats(false, &steps);
+}
+
+#[test]
+#[ignore = "needs redis"]
+fn expiry_evictions_and_crashes_lose_what_redis_loses() {
+    let program = installed("redis-server", []);
+    for persists in [false, true] {
+        let folder = tempfile::tempdir().expect("there is room for a folder");
+        let mut redis = Redis::start(&program, folder.path(), persists);
+        let mut steps = String::new();
+        for key in KEYS {
+            steps += &KEYS.map(|key| redis.call(Call::SetIfAbsent(key, 7))).concat();
+            steps += &redis.evict(key);
+            steps += &redis.read_all();
+        }
+        steps += &redis.call(Call::SetFor(2, 7, 1));
+        steps += &redis.outlive(2);
+        // Each of these is the last call before a crash.
+        for call in [Call::Increment(2, 1), Call::Expire(1, 2), Call::Set(2, 3), Call::Delete(2)] {
+            steps += &redis.call(call);
+            drop(redis);
+            redis = Redis::start(&program, folder.path(), persists);
+            steps += "crash Redis\nreboot Redis\n";
+            steps += &redis.read_all();
+        }
+        assert_repeats(persists, &steps);
+    }
+}
