@@ -83,8 +83,8 @@ pub struct Program {
     pub transformed: Option<TransformedSystem>,
     /// The messages of calls, if their tickets are used again.
     pub calls: Option<crate::Calls>,
-    /// For reports, the source of each place in [`FieldRole::Waits`], by its constructor: the wait, and then the
-    /// `await` of each proc that it is in, innermost first.
+    /// For reports, the source of each place in [`FieldRole::Waits`], by its constructor: the wait, and then
+    /// the `await` of each proc that it is in, innermost first.
     pub wait_spans: BTreeMap<u32, Vec<Span>>,
     /// If nodes choose how they begin: the rule that starts them. It leads from a world that is only there for the search to each first
     /// world, and sets the last variable of the network to `true`. Its step is not counted.

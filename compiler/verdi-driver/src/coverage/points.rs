@@ -203,6 +203,11 @@ impl Points {
         let (head, body) = (handler.span, handler.code.body.span);
         let counter = handler_counter(head, body);
         let guard = handler.guard.as_ref().map(|guard| guard.span);
+        let resumes = match handler.event {
+            hir::Event::Timeout(Some(timer)) => members.resume_timer() == Some(timer),
+            _ => false,
+        };
+
         self.heads.push((head, guard));
         self.functions.push(FunctionPoint {
             kind: FunctionKind::Handler,
@@ -211,7 +216,8 @@ impl Points {
             whole: head.to(body),
             counter: counter.clone(),
             trigger: Some(trigger(&handler.event)),
-            subject: subject(members, &handler.event),resumes: matches!(handler.event, hir::Event::Timeout(timer @ Some(_)) if timer == members.resume_timer()),
+            subject: subject(members, &handler.event),
+            resumes,
         });
         if let Some(guard) = &handler.guard {
             self.guard(guard, counter);

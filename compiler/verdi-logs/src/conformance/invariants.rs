@@ -188,5 +188,8 @@ fn reads_clocks(program: &Program, id: PropertyId) -> bool {
         }
     }
     let mut parts = functions.into_iter().flat_map(|func| Footprint::of(program, func).states);
-    parts.any(|(_, part)| matches!(part, StatePart::Field(kind, field) if program.kinds[kind].fields[field].role == FieldRole::Clock))
+    parts.any(|(_, part)| match part {
+        StatePart::Field(kind, field) => program.kinds[kind].fields[field].role == FieldRole::Clock,
+        StatePart::Timers => false,
+    })
 }

@@ -25,7 +25,7 @@
 use super::IndexedMachine;
 use super::footprint::{Footprint, StatePart};
 use verdi_core::{
-    Ambient, FAIRNESS, Fire, FuncId, LocalId, Operand, PacketStore, Program, Rule, RuleAction, RuleId,
+    Ambient, DataRole, Fire, FuncId, LocalId, Operand, PacketStore, Program, Rule, RuleAction, RuleId,
     Rvalue, StmtKind, TyId,
 };
 
@@ -78,7 +78,8 @@ impl<'a> Fusion<'a> {
 
 fn has_fair_message_handler(program: &Program) -> bool {
     let handlers = program.with_callees(program.kinds.values().filter_map(|kind| kind.on_message));
-    let is_fairness = |ty: TyId| program.types.as_data(ty).is_some_and(|(_, data)| data.name == FAIRNESS.0);
+    let is_fairness =
+        |ty: TyId| program.types.as_data(ty).is_some_and(|(_, data)| data.role == DataRole::Fairness);
     handlers
         .into_iter()
         .any(|func| program.functions[func].locals.values().any(|local| is_fairness(local.ty)))

@@ -289,7 +289,11 @@ impl NodeChecker<'_, '_> {
     fn field(&mut self, name: &ast::Name) {
         let fields = &self.checker.program.systems[self.system].members.kinds[self.kind].fields;
         let known: Vec<_> = fields.values().map(|field| (field.name.clone(), field.span)).collect();
-        let shown: Vec<_> = known.iter().filter(|(name, _)| !verdi_core::is_hidden(name)).cloned().collect();
+        let shown: Vec<_> = fields
+            .values()
+            .filter(|field| !field.role.is_hidden())
+            .map(|field| (field.name.clone(), field.span))
+            .collect();
         self.own(name, &shown, OfferKind::Field);
         let at = known.iter().position(|(known, _)| *known == name.text);
         self.checker.used.fields.extend(at.map(|at| (self.env.owner, self.kind, at as u32)));

@@ -12,6 +12,7 @@ use crate::hir::{
     Clocks, Code, CtorRef, ExprKind, NetworkId, Program, Rule, Subject, Test, TestStep, TestStepKind, Ty,
 };
 use smol_str::SmolStr;
+use verdi_core::TimerRole;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
 
@@ -243,8 +244,8 @@ impl<'a> Checker<'a> {
         if matches!(&*timer.text, "within" | "sleep") && self.diagnostics.iter().any(Diagnostic::is_error) {
             return None;
         }
-        let names: Vec<SmolStr> =
-            candidates.into_iter().map(name_of).filter(|it| !verdi_core::is_hidden(it)).collect();
+        let is_named = |at: &u32| members.timers[*at as usize].role != TimerRole::Resume;
+        let names: Vec<SmolStr> = candidates.into_iter().filter(is_named).map(name_of).collect();
         let message = format!("there is no timer `{}` there", timer.text);
         let report = Diagnostic::error(codes::V0212, timer.span, message);
         self.report(did_you_mean(report, timer.span, &timer.text, names.iter().map(SmolStr::as_str)));

@@ -11,14 +11,14 @@ const KEY_MAX: usize = 8;
 /// Patterns with their positions, by their keys. A key has the constructors of a pattern in preorder, up to its first
 /// wildcard or alternative. Two patterns can match the same value only if one's key begins with the other's.
 #[derive(Default)]
-pub(in crate::check) struct Earlier {
+pub(crate) struct Earlier {
     here: Vec<(usize, Pat)>,
     longer: IndexMap<Con, Self>,
 }
 
 impl Earlier {
     /// Adds a pattern, unless it has an error.
-    pub(in crate::check) fn add(&mut self, at: usize, pattern: &Pattern) {
+    pub(crate) fn add(&mut self, at: usize, pattern: &Pattern) {
         for pat in strip(pattern).into_iter().flat_map(alternatives) {
             let node = key(&pat).fold(&mut *self, |node, con| node.longer.entry(con.clone()).or_default());
             node.here.push((at, pat));
