@@ -6,6 +6,8 @@ mod commands;
 mod embedded;
 mod folders;
 mod http;
+#[path = "../../compiler/verdic/tests/system/ports.rs"]
+mod ports;
 mod slow;
 #[allow(dead_code, reason = "the program is for people as well")]
 #[path = "../../compiler/verdi-runtime/examples/store.rs"]

@@ -5,8 +5,8 @@ use crate::Emitter;
 use crate::names::labels;
 use crate::signature::Signature;
 use verdi_hir::Replicated;
-use verdi_hir::known;
 use verdi_hir::hir::{FnDef, FnId, FnRole, MachineOp, SystemId, Ty};
+use verdi_hir::known;
 
 impl Emitter<'_> {
     /// The signature of what a call of a function calls. For `S.apply` of the outermost machine, which only nodes call, this is the function

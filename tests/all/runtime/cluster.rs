@@ -2,8 +2,7 @@
 
 use crate::runtime::store::{Input, Output, Server, Store};
 use std::io::{Read, Write};
-use std::net::{TcpListener, TcpStream};
-use std::sync::atomic::{AtomicU32, Ordering};
+use std::net::TcpStream;
 use std::thread::JoinHandle;
 use std::time::Duration;
 use tempfile::TempDir;
@@ -121,17 +120,9 @@ impl Drop for Running {
     }
 }
 
-/// A free port. It is below those that the system uses for outgoing connections, because one of these could take the port of a node that
-/// is down.
+/// A port that no other test gets.
 pub(crate) fn free_port() -> u16 {
-    static NEXT: AtomicU32 = AtomicU32::new(0);
-    loop {
-        let next = std::process::id() * 512 + NEXT.fetch_add(1, Ordering::Relaxed);
-        let port = 10_000 + (next % 20_000) as u16;
-        if TcpListener::bind(("127.0.0.1", port)).is_ok() {
-            return port;
-        }
-    }
+    super::ports::free_ports(1)
 }
 
 /// Why a call by a client with this cluster file has no output.

@@ -44,6 +44,7 @@ const TESTED_ELSEWHERE: &[(Code, &str)] = &[
     (codes::V0761, "compiler/verdic/tests/cli/extern_machines.rs"),
     (codes::V0762, "compiler/verdic/tests/cli/upgrades.rs"),
     (codes::V0764, "compiler/verdic/tests/cli/overrides.rs"),
+    (codes::V0765, "compiler/verdic/tests/cli/raft_copies.rs"),
     (codes::V0763, "compiler/verdic/tests/cli/emit.rs"),
 ];
 

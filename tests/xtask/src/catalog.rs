@@ -17,6 +17,9 @@ pub(crate) use tools::{Tool, search_path};
 /// With another selection of crates, the dependencies would have other features, and be compiled again.
 const CRATES: [&str; 5] = ["--workspace", "--exclude", "verdi-bench", "--exclude", "xtask"];
 
+/// The executables that Cargo builds if nothing is named.
+const QUICK: [&str; 3] = ["verdic", "cli", "programs"];
+
 /// The executable that Cargo builds only if it is named.
 const SYSTEM: &str = "system";
 
@@ -41,6 +44,11 @@ impl Test {
     /// The name within the workspace: `all::sweep::generated::searches_agree`.
     pub(crate) fn id(&self) -> String {
         format!("{}::{}", self.executable.name, self.name)
+    }
+
+    /// Whether plain `cargo test` runs the test.
+    pub(crate) fn is_quick(&self) -> bool {
+        QUICK.contains(&self.executable.name.as_str()) && self.label == Label::default()
     }
 
     /// The module of the test, or the folder of its program.

@@ -38,6 +38,7 @@ mod new;
 mod overrides;
 mod prove;
 mod prove_arguments;
+mod raft_copies;
 mod requirements;
 mod run;
 mod shortcuts;

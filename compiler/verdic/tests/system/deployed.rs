@@ -1,7 +1,9 @@
 //! The store of the examples, as an operator runs it.
 
+mod examples;
 #[cfg(unix)]
 mod extern_machines;
+mod faults;
 #[cfg(unix)]
 mod tutorial;
 mod upgrades;
@@ -189,6 +191,7 @@ fn passes(name: &str, emit: &[&str], tests: &str, count: usize) -> Folder {
     folder.file(&inside("Cargo.toml"), folder.read(&inside("Cargo.toml")) + profile.as_str());
     std::fs::create_dir_all(folder.path(&inside("tests/store"))).expect("a new folder");
     folder.file(&inside("tests/store/mod.rs"), include_str!("deployed/store.rs"));
+    folder.file(&inside("tests/store/ports.rs"), include_str!("ports.rs"));
     folder.file(&inside("tests/operator.rs"), tests);
 
     let Ended { code, out, err } = cargo(&path, &["test", "--test", "operator"]);

@@ -17,11 +17,14 @@ mod history_limits;
 mod hosts;
 #[cfg(unix)]
 mod interrupts;
+mod large_models;
 mod large_programs;
 #[cfg(target_os = "linux")]
 mod limits;
 #[cfg(target_os = "linux")]
 mod lost_output;
+#[cfg(unix)]
+mod ports;
 #[cfg(unix)]
 mod prove_limits;
 #[cfg(unix)]

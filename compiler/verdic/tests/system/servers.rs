@@ -2,11 +2,8 @@
 
 pub(crate) mod postgres;
 
-use std::fs::{self, File};
-use std::net::{Ipv4Addr, TcpListener};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process};
@@ -23,21 +20,7 @@ pub(crate) fn installed(name: &str, folders: impl IntoIterator<Item = PathBuf>) 
 
 /// A port of loopback on which nothing listens, and which no other test gets.
 pub(crate) fn free_port() -> u16 {
-    // A locked file reserves each port until this process ends, also against other test processes.
-    static RESERVATIONS: Mutex<Vec<File>> = Mutex::new(Vec::new());
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("ports");
-    fs::create_dir_all(&folder).expect("the folder can be made");
-
-    // The system gives out only higher ports, so no other socket gets this one before its server does.
-    let first = 10_000 + (std::process::id() % 90 * 100) as u16;
-    for port in first..first + 1000 {
-        let file = File::create(folder.join(port.to_string())).expect("the folder can be written to");
-        if file.try_lock().is_ok() && TcpListener::bind((Ipv4Addr::LOCALHOST, port)).is_ok() {
-            RESERVATIONS.lock().expect("no thread panics with the lock").push(file);
-            return port;
-        }
-    }
-    panic!("no port is free")
+    crate::ports::free_ports(1)
 }
 
 /// A running server. It ends when this is dropped.

@@ -15,8 +15,9 @@ pub(crate) struct Tool {
 }
 
 const TOOLS: &[Tool] = &[
+    Tool { name: "bash", probe: "command -v bash" },
     Tool { name: "cvc5", probe: "command -v cvc5" },
-    Tool { name: "java", probe: "command -v javac" },
+    Tool { name: "java", probe: "command -v javac && ls /usr/share/java/postgresql.jar" },
     Tool { name: "node", probe: "command -v node" },
     Tool { name: "npm", probe: "command -v npm" },
     Tool { name: "postgresql", probe: "command -v initdb || ls /usr/lib/postgresql/*/bin/initdb" },

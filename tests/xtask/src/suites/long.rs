@@ -64,7 +64,7 @@ fn commands() -> Result<[Job; 3]> {
     let instructions = "cargo run --package verdi-bench -- instructions --verdic target/release/verdic";
     Ok([
         Job::shell("tests/semver", Vec::new()),
-        Job::shell("cargo test --release --workspace --exclude xtask --lib", Vec::new()),
+        Job::shell("cargo test --release -p verdi-bench -p verdi-tests -p verdic --lib", Vec::new()),
         Job::shell(instructions, vec![Tool::named("valgrind")?]),
     ])
 }

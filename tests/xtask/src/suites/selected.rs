@@ -15,6 +15,9 @@ pub(crate) struct Options {
     /// Leave out the tests whose names begin with this text
     #[arg(long, value_name = "PREFIX")]
     skip: Vec<String>,
+    /// Leave out the tests that `cargo test` runs
+    #[arg(long)]
+    skip_quick: bool,
     /// Build only this executable: all, cli, programs or system
     #[arg(long = "test", value_name = "NAME")]
     executables: Vec<String>,
@@ -51,7 +54,7 @@ impl Options {
         let id = test.id();
         let is_named = self.filters.is_empty() || self.filters.iter().any(|filter| id.contains(filter));
         let is_skipped = self.skip.iter().any(|prefix| id.starts_with(prefix));
-        test.label.tier == self.tier && is_named && !is_skipped
+        test.label.tier == self.tier && is_named && !is_skipped && !(self.skip_quick && test.is_quick())
     }
 }
 

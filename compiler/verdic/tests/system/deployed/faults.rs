@@ -31,9 +31,10 @@ impl Store {
     /// Emits a store with more state and outputs, which takes over from this one.
     fn successor(&self) -> Self {
         let mut text = fs::read_to_string(root().join(FILE)).expect("the example is text");
-        for (old, new) in
-            [("| Missing", "| Count(n: int) | Missing"), ("state values", "state writes: int = 0\nstate values")]
-        {
+        for (old, new) in [
+            ("| Missing", "| Count(n: int) | Missing"),
+            ("state values", "state writes: int = 0\nstate values"),
+        ] {
             assert!(text.contains(old), "{old}");
             text = text.replacen(old, new, 1);
         }

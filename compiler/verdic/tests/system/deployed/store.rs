@@ -2,7 +2,8 @@
 
 #![allow(dead_code, reason = "each crate uses a part")]
 
-use std::net::TcpListener;
+mod ports;
+
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
@@ -33,18 +34,8 @@ impl Store {
 
     /// A cluster file, and no nodes yet.
     pub fn new() -> Self {
-        // Each node uses three ports that follow one another. The tests run at the same time.
-        let is_free = |port| TcpListener::bind(("127.0.0.1", port)).is_ok();
-        // Lower ports belong to `servers::free_port`.
-        let first = (0..).map(|step| 20_000 + (std::process::id() * 97 + step * 11) as u16 % 12_000);
-        static TAKEN: std::sync::Mutex<Vec<u16>> = std::sync::Mutex::new(Vec::new());
-        let port = {
-            let mut taken = TAKEN.lock().unwrap();
-            let is_new = |port: &u16| taken.iter().all(|other| other.abs_diff(*port) >= 9);
-            let port = first.filter(is_new).find(|port| (*port..port + 9).all(is_free)).unwrap();
-            taken.push(port);
-            port
-        };
+        // Each node uses three ports that follow one another.
+        let port = ports::free_ports(9);
         let store = Self { folder: TempDir::new().unwrap(), nodes: [None, None, None] };
         store.succeeds(&["init", "--port", &port.to_string()]);
         store
