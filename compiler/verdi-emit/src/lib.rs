@@ -15,6 +15,7 @@ mod functions;
 mod ghosts;
 mod handlers;
 mod kinds;
+mod leadership;
 mod lines;
 mod literal;
 mod members;

@@ -24,7 +24,6 @@ impl Emitter<'_> {
             text.push_str(ELECTIONS);
             text.push_str(&self.extra_promises(kind, &extra));
         }
-        text.extend(self.leadership(kind, &replica));
         let mut text = fill(&text, &[("kind", self.names.kinds[&id].ty.as_str())]);
 
         // The reason comes last, because the user's words may look like a placeholder.
@@ -47,31 +46,15 @@ impl Emitter<'_> {
         fill(EXTRA_PROMISES, &[("vec", vec), ("promises", promises.join(", ").as_str())])
     }
 
-    /// The method that says who leads.
-    fn leadership(&mut self, kind: &Kind, replica: &Replica<'_>) -> Option<String> {
-        let found = replica.leadership().ok()?;
-        let leading = self.variant_path(found.leading)?;
-        Some(fill(
-            LEADERSHIP,
-            &[
-                ("role", place(kind, found.role).as_str()),
-                ("leading", leading.as_str()),
-                ("term", place(kind, found.term).as_str()),
-                ("leader", place(kind, found.leader).as_str()),
-                ("joining", place(kind, found.joining).as_str()),
-            ],
-        ))
-    }
-
     /// The path of a constructor, if it is the variant of an enum.
-    fn variant_path(&mut self, ctor: CtorRef) -> Option<String> {
+    pub(crate) fn variant_path(&mut self, ctor: CtorRef) -> Option<String> {
         let Shape::Variant(path, _) = self.shape(ctor) else { return None };
         Some(path)
     }
 }
 
 /// The expression for a field of the variable `node`.
-fn place(kind: &Kind, field: &Field) -> String {
+pub(crate) fn place(kind: &Kind, field: &Field) -> String {
     let owner = if field.durability == Durability::Durable { "node.durable" } else { "node" };
     let siblings = fields(kind, field.durability);
     let index = siblings.iter().take_while(|sibling| sibling.name != field.name).count();
@@ -137,18 +120,6 @@ const EXTRA_PROMISES: &str = "
 fn extra_promises(&self) -> <vec><verdi_runtime::process::Promise> {
     let Self::<kind>(node) = self;
     [<promises>].into()
-}
-";
-
-const LEADERSHIP: &str = "
-fn leadership(&self) -> verdi_runtime::process::Leadership<Node> {
-    let Self::<kind>(node) = self;
-    verdi_runtime::process::Leadership {
-        is_leader: Some(<role> == <leading>),
-        term: Some(<term>),
-        leader: <leader>,
-        joining: <joining>,
-    }
 }
 ";
 

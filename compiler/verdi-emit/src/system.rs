@@ -15,7 +15,7 @@ impl Emitter<'_> {
         let mut text = parameters.clone();
         text.push_str(&self.identity());
         text.push_str(&self.timer_type());
-        let methods = self.replicated_log().unwrap_or_default() + &self.source_of();
+        let methods = self.replicated_log().unwrap_or_default() + &self.leadership() + &self.source_of();
         text.push_str(&self.member(&parameters, &methods));
         self.module(
             "system",
@@ -251,7 +251,7 @@ impl Emitter<'_> {
     }
 
     /// Whether all values of a type are short and have no parts: numbers, nodes and constructors.
-    fn is_short(&self, ty: &Ty) -> bool {
+    pub(crate) fn is_short(&self, ty: &Ty) -> bool {
         match ty {
             Ty::Bool | Ty::Int | Ty::Time | Ty::Duration => true,
             Ty::Data(id, args) if self.program.builtin.option == Some(*id) => args.iter().all(is_node),

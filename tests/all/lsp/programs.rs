@@ -3,6 +3,7 @@
 use crate::lsp::client::Client;
 use serde_json::{Value, json};
 use std::path::PathBuf;
+use verdi_tests::assert_reached;
 
 fn examples() -> Vec<(PathBuf, String)> {
     let folder = verdi_tests::root().join("examples");

@@ -6,7 +6,7 @@ use verdi_tests::mutate::{Random, mutate};
 use verdi_tests::{laws, programs, right_programs, seeds};
 
 /// Checks a property on mutants of all programs. If it is violated, the message has the seed.
-fn check(property: fn(&str), mutants: usize) {
+fn check(property: fn(&str), mutants: u64) {
     let texts: Vec<String> = right_programs()
         .iter()
         .chain(&programs("tests/suite/errors"))
@@ -15,9 +15,9 @@ fn check(property: fn(&str), mutants: usize) {
         .collect();
     assert!(texts.len() > 10, "found only {} programs", texts.len());
     for seed in seeds(mutants) {
-        let mut random = Random::new(seed as u64);
+        let mut random = Random::new(seed);
         let donor = &texts[random.below(texts.len())];
-        let mutant = mutate(&texts[seed % texts.len()], donor, &mut random);
+        let mutant = mutate(&texts[seed as usize % texts.len()], donor, &mut random);
         let result = std::panic::catch_unwind(|| property(&mutant));
         assert!(result.is_ok(), "seed {seed} violates a property:\n{mutant}");
     }

@@ -1,4 +1,4 @@
-//! Runs the tests of the workspace, and checks the style of new code. `cargo xtask --help` lists the commands.
+//! Runs the tests of the workspace, and checks the style of new code.
 //!
 //! A *job* is one test and one shard, in a process of its own. [`catalog`] builds and lists the tests,
 //! [`suites`] turns them into jobs, and [`runner`] runs these.

@@ -1,9 +1,11 @@
 //! The declarations of `raft` that the runtime of a deployed node relies on.
 //!
 //! [`Replica`] has a method for each feature of the runtime. The emitter writes code for the features that
-//! match, and `verdic emit` warns about the rest. Additional fields, messages and constructors always match.
+//! match, and `verdic emit` warns about the rest. A copy may have additional declarations.
 
-use crate::hir::{CtorRef, Durability, Field, Kind, Members, Program, Span, StmtKind, Ty, TypeId, Variant};
+use crate::hir::{
+    Code, CtorRef, Durability, Field, Kind, Members, Program, Span, StmtKind, Ty, TypeId, Variant,
+};
 use crate::visit::{self, TreeNode};
 use smol_str::SmolStr;
 
@@ -13,6 +15,16 @@ pub const PRE_VOTE: &str = "pre_vote";
 pub const SNAPSHOT_EVERY: &str = "snapshot_every";
 /// The field with the members of the cluster.
 pub const MEMBERS: &str = "members";
+/// The field with the role of a node.
+pub const ROLE: &str = "role";
+/// The constructor for the role of a leader.
+pub const LEADING: &str = "Leader";
+/// The field with the current term.
+pub const TERM: &str = "term";
+/// The field with the leader that a node follows.
+pub const LEADER: &str = "leader";
+/// The field with the node that a leader is about to add.
+pub const JOINING: &str = "joining";
 
 /// The durable fields of the library's replica.
 const DURABLE: [&str; 6] = ["term", "voted", "snapshot", "log", "base", "reserved"];
@@ -33,20 +45,6 @@ impl Mismatch {
     fn new(span: Span, expected: impl Into<String>) -> Self {
         Self { span, expected: expected.into() }
     }
-}
-
-/// The fields that say who leads.
-pub struct Leadership<'a> {
-    /// The role of the replica.
-    pub role: &'a Field,
-    /// The constructor for the role of a leader.
-    pub leading: CtorRef,
-    /// The current term.
-    pub term: &'a Field,
-    /// The leader that the replica follows.
-    pub leader: &'a Field,
-    /// The replica that a leader is about to add.
-    pub joining: &'a Field,
 }
 
 /// The kind of node that `raft` declares, or a changed copy of it.
@@ -144,41 +142,40 @@ impl<'a> Replica<'a> {
     ///
     /// # Errors
     /// The first declaration that differs.
-    pub fn leadership(&self) -> Result<Leadership<'a>, Mismatch> {
-        let (role, roles) = self.state(None, "role", "Role", |ty| self.enumeration(ty))?;
-        let (leading, _) = self.constructor(roles, "Leader")?;
+    pub fn leadership(&self) -> Result<(), Mismatch> {
+        let (_, roles) = self.state(None, ROLE, "Role", |ty| self.enumeration(ty))?;
+        self.constructor(roles, LEADING)?;
         // The status that a node sends to operators has no values with parts.
         if let Some(ctor) = self.program.types[roles].ctors.iter().find(|ctor| !ctor.fields.is_empty()) {
             return Err(Mismatch::new(ctor.span, "a role without fields"));
         }
 
-        let (term, ()) = self.state(None, "term", "int", int)?;
-        let (leader, ()) = self.state(None, "leader", "Option<Replica>", |ty| self.optional_node(ty))?;
-        let (joining, ()) = self.state(None, "joining", "Option<Replica>", |ty| self.optional_node(ty))?;
-        Ok(Leadership { role, leading, term, leader, joining })
+        self.state(None, TERM, "int", int)?;
+        self.state(None, LEADER, "Option<Replica>", |ty| self.optional_node(ty))?;
+        self.state(None, JOINING, "Option<Replica>", |ty| self.optional_node(ty))?;
+        Ok(())
     }
 
     /// Matches the assertion that the leader has all committed entries. Returns its reason, however worded.
     ///
     /// # Errors
-    /// The proc `compare` is missing, or does not have exactly one assertion.
+    /// The proc `compare` is missing, or does not have exactly one assertion with a reason of its own.
     pub fn loss_assertion(&self) -> Result<SmolStr, Mismatch> {
         let mismatch = |span| Mismatch::new(span, "`proc compare` with one `assert`");
         let compare = self.kind.procs.values().find(|proc| proc.name == "compare");
         let compare = compare.ok_or_else(|| mismatch(self.kind.span))?;
 
-        let mut reasons: Vec<SmolStr> = Vec::new();
-        visit::preorder(&compare.code.body, |tree| {
-            if let TreeNode::Stmt(stmt) = tree
-                && let StmtKind::Assert(_, reason) = &stmt.kind
-            {
-                reasons.push(reason.clone());
-            }
-        });
-        match reasons.as_slice() {
-            [reason] => Ok(reason.clone()),
-            _ => Err(mismatch(compare.span)),
+        let [reason] =
+            <[SmolStr; 1]>::try_from(assertions(&compare.code)).map_err(|_| mismatch(compare.span))?;
+
+        // A fault has only its reason to tell it from that of another assertion.
+        let handlers = self.kind.handlers.iter().map(|handler| &handler.code);
+        let procs = self.kind.procs.values().filter(|proc| proc.span != compare.span).map(|proc| &proc.code);
+        let functions = self.program.fns.values().map(|function| &function.code);
+        if handlers.chain(procs).chain(functions).flat_map(assertions).any(|other| other == reason) {
+            return Err(Mismatch::new(compare.span, "an `assert` whose reason no other one has"));
         }
+        Ok(reason)
     }
 
     /// The type of the content of the log's entries.
@@ -249,6 +246,19 @@ impl<'a> Replica<'a> {
         let Ty::Data(id, args) = ty else { return None };
         args.first().filter(|_| self.program.builtin.option == Some(*id)).and_then(node)
     }
+}
+
+/// The reasons of the assertions in a body.
+fn assertions(code: &Code) -> Vec<SmolStr> {
+    let mut reasons = Vec::new();
+    visit::preorder(&code.body, |tree| {
+        if let TreeNode::Stmt(stmt) = tree
+            && let StmtKind::Assert(_, reason) = &stmt.kind
+        {
+            reasons.push(reason.clone());
+        }
+    });
+    reasons
 }
 
 /// What `matcher` finds in the type of a constructor's field.

@@ -97,7 +97,6 @@ fn each_lost_feature_has_a_warning() {
         ("election", "ballot", "`timer election`", "promises"),
         ("Members(replicas:", "Members(nodes:", "a field `replicas: Set<Replica>`", "last_change"),
         ("members", "voters", "`state members: List<Set<Replica>>`", "is_member"),
-        ("Leader", "Chief", "a constructor `Leader`", "leadership"),
         ("compare(", "contrast(", "`proc compare`", "is_loss_of_entries"),
     ];
     for (old, new, expected, lost) in changes {
@@ -130,4 +129,26 @@ fn a_system_that_only_shares_the_usual_names_has_no_warning() {
     let folder = Folder::new();
     let emitted = Emitted::from_file(&folder.file("own.verdi", MACHINE.replace("on input", fields)), "Echo");
     assert!(!emitted.warnings.contains("V0765"), "{}", emitted.warnings);
+}
+
+#[test]
+fn a_copy_without_the_role_of_a_leader_has_a_warning() {
+    Emitted::from_copy("Leader", "Chief").assert_warns("a constructor `Leader`");
+}
+
+#[test]
+fn another_assertion_is_not_taken_for_a_loss_of_entries() {
+    let reason = RAFT.split('"').find(|text| text.starts_with("the leader lacks")).expect("raft has it");
+    let emitted = Emitted::from_copy("a term has one leader", reason);
+    emitted.assert_warns("whose reason no other");
+    assert!(!emitted.has_method("is_loss_of_entries"));
+}
+
+#[test]
+fn any_system_with_roles_says_who_leads() {
+    let text =
+        MACHINE.replace("on input", "state role: Duty = Backup\non input") + "type Duty = Leader | Backup";
+    let folder = Folder::new();
+    let emitted = Emitted::from_file(&folder.file("own.verdi", text), "Echo");
+    assert!(emitted.system.contains("Some(node.role == Duty::Leader)"), "{}", emitted.system);
 }

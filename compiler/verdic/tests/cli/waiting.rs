@@ -112,3 +112,27 @@ fn wide_choices_hide_no_violation_that_is_near() {
         ended.out
     );
 }
+
+#[test]
+fn a_timer_is_not_confused_with_one_whose_name_it_ends_in() {
+    let program = r#"
+system Pulse {
+  node A {
+    input Go
+    state has_gone: bool = false
+    timer beat every 1s
+    timer heartbeat every 1s
+    on timeout beat { yield }
+    on timeout heartbeat {}
+    on input Go {
+      start heartbeat
+      has_gone := true
+    }
+  }
+  invariant stays: !A.has_gone
+}
+check "pulse" Pulse { under timed; bound input <= 1 }
+"#;
+    let ended = verdic(&["check", &Folder::new().file("pulse.verdi", program)]);
+    assert!(ended.says("starts heartbeat"), "{}{}", ended.out, ended.err);
+}

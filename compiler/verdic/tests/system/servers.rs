@@ -2,7 +2,7 @@
 
 pub(crate) mod postgres;
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 

@@ -10,7 +10,7 @@ use walkdir::WalkDir;
 use super::{MUTANT_VARIABLE, Mutant};
 use crate::repository::{self, read, root};
 
-/// Brings the copy up to date, and returns its folder. Files that are up to date stay, and so does their build.
+/// Brings the copy up to date, and returns its folder. Unchanged files are not compiled again.
 pub(crate) fn plant(mutants: &[Mutant]) -> Result<PathBuf> {
     let mut mutated = mutated_sources(mutants)?;
     let copy = root().join("target/mutants");

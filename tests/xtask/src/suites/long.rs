@@ -11,7 +11,7 @@ use crate::mutants;
 use crate::repository::{root, tree_hash};
 use crate::runner::{Job, Journal, MissingTool, Runner};
 
-/// These tests spend their time in Cargo and in other people's programs, and take no shards. So only CI runs them.
+/// CI's tests in these modules take no shards, and spend their time in other programs than `verdic`.
 const NOT_REPEATED: [&str; 2] = ["system::deployed::", "system::drive::"];
 
 pub(crate) fn run() -> Result<()> {
@@ -45,8 +45,8 @@ pub(crate) fn run() -> Result<()> {
     result
 }
 
-/// Runs the long tests, and those of CI. CI has the first shard of its tests on the release build, so here that
-/// shard has assertions and overflow checks.
+/// Runs the long tests, and those of CI. CI has the first shard of its tests on the release build, so here
+/// that shard has assertions and overflow checks.
 fn run_all_shards(runner: &mut Runner, release: &[Test], checked: &[Test]) -> Result<()> {
     let is_repeated = |test: &&Test| !NOT_REPEATED.iter().any(|module| test.id().starts_with(module));
     let long = release.iter().filter(|test| test.label.tier == Tier::Long);
