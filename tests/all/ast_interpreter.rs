@@ -140,5 +140,5 @@ fn both_agree_on_the_suite() {
     }
     assert_eq!(differences, Vec::<String>::new());
     assert!(unsupported.iter().all(|what| UNSUPPORTED.contains(&what.as_str())), "{unsupported:?}");
-    assert_reached("checks were compared", checks, 3);
+    assert_reached("checks that were compared", checks, 3);
 }

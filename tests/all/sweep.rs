@@ -73,11 +73,6 @@ impl Subject {
     fn compare(&self, comparisons: &[Comparison]) -> Tally {
         let mut tally = Tally::default();
         comparisons.iter().for_each(|compare| compare(self, &mut tally));
-        for (w, n) in &tally.0 {
-            if *n > 0 {
-                eprintln!("WITNESS {w} @ {}", self.place);
-            }
-        }
         tally
     }
 }
@@ -194,4 +189,11 @@ fn the_oracle_and_the_engines_agree_on_larger_checks() {
 fn engines_agree_on_larger_models() {
     sweep(&["examples"], models::of, 60_000, &[engines::compare_fast]);
     sweep(&["tests/suite/peers"], models::of, 200_000, &[engines::compare_fast]);
+}
+
+#[test]
+#[ignore = "soak"]
+fn searches_agree_on_larger_checks() {
+    let folders = ["examples", "tests/suite/lang", "tests/suite/net", "tests/suite/peers"];
+    sweep(&folders, models::of, 10_000, COMPARISONS);
 }

@@ -54,12 +54,17 @@ pub fn programs(folder: &str) -> Vec<PathBuf> {
 }
 
 /// Small programs that are in every shard. They reach cases that are too rare for a sample.
-const PINNED: &[&str] = &["examples/lock_server.verdi", "examples/lock_server_bug.verdi"];
+const PINNED: &[&str] =
+    &["examples/lock_server.verdi", "examples/lock_server_bug.verdi", "examples/two_phase_commit.verdi"];
+
+/// Programs on which a comparison takes minutes. Only the samples of a soak run have them.
+const SLOW: &[&str] = &["large_domain.verdi", "services_isolation.verdi", "services_queries.verdi"];
 
 /// This shard of the programs below a folder, and the folder's pinned programs.
 pub fn sample(folder: &str) -> Vec<PathBuf> {
     let pinned = PINNED.iter().filter(|path| Path::new(path).starts_with(folder));
     let mut paths = shard(programs(folder));
+    paths.retain(|path| verdi_sample::is_soak() || !SLOW.iter().any(|name| path.ends_with(name)));
     paths.extend(pinned.map(|path| root().join(path)));
     paths.sort();
     paths.dedup();

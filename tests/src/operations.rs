@@ -42,7 +42,12 @@ pub fn small_programs() -> Vec<(String, String)> {
         let (mut typed, mut fields, mut body, mut domains) =
             (Vec::new(), String::new(), String::new(), String::new());
         for (operand, param) in OPERANDS.iter().zip(op.info().params) {
-            let Type { name: ty, values, .. } = param.instance(types);
+            let Type { name: ty, mut values, .. } = param.instance(types);
+            // The solver can exclude nothing about the least integer, which nearly every collection has.
+            for collection in values.iter_mut().filter(|value| *value != LEAST) {
+                *collection = collection.replace(LEAST, "(-1)");
+            }
+
             typed.push(format!("{operand}: {ty}"));
             let _ = writeln!(fields, "state last_{operand}: {ty} = {}", values[0]);
             let _ = writeln!(body, "last_{operand} := {operand}");
@@ -72,6 +77,9 @@ fn instances() -> impl Iterator<Item = (Op, String, [SigTy; 2])> {
         kinds.map(move |(types, suffix)| (op, format!("{op:?}{suffix}"), types))
     })
 }
+
+/// The least integer, as an expression.
+const LEAST: &str = "(-9223372036854775807 - 1)";
 
 /// `xs[at] := x`, as an expression.
 const REPLACED: &str =
@@ -302,7 +310,7 @@ impl Instance for SigTy {
         let (name, form, values): (String, Form, Vec<String>) = match self {
             Self::Bool => ("bool".into(), Form::Bool, ["false", "true"].map(str::to_owned).into()),
             Self::Int => {
-                let values = ["0", "(-9223372036854775807 - 1)", "(-1)", "1", "2", "9223372036854775807"];
+                let values = ["0", LEAST, "(-1)", "1", "2", "9223372036854775807"];
                 ("int".into(), Form::Plain, values.map(str::to_owned).into())
             }
             Self::Str => {

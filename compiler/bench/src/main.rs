@@ -192,6 +192,9 @@ fn run_race(options: Race) -> Result<ExitCode> {
     Ok(if failures.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
+/// The exit code if a transition costs more than is recorded.
+const ABOVE_RECORD: u8 = 3;
+
 fn count_instructions(options: Instructions) -> Result<ExitCode> {
     if std::process::Command::new("valgrind").arg("--version").output().is_err() {
         writeln!(stdout(), "skipped: valgrind is not installed")?;
@@ -213,7 +216,7 @@ fn count_instructions(options: Instructions) -> Result<ExitCode> {
         let starts = beside((*start / 1000) as f64, start_before.map(|before| before / 1000.0));
         writeln!(stdout(), "{model}: {transitions} instructions a transition; {starts} thousand to start")?;
     }
-    Ok(if costs_more { ExitCode::FAILURE } else { ExitCode::SUCCESS })
+    Ok(if costs_more { ExitCode::from(ABOVE_RECORD) } else { ExitCode::SUCCESS })
 }
 
 /// A figure, and how it differs from the recorded one.

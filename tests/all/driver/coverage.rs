@@ -722,6 +722,6 @@ fn handlers_and_rules_are_those_that_a_walk_meets() {
                 handlers.filter(|handler| handler.ran == 0).count() + report.rules.len() - walked.fired.len();
         }
     }
-    assert_reached("checks are small", compared, 1);
-    assert_reached("handlers and rules have nothing to do", idle, 1);
+    assert_reached("checks that are small", compared, 1);
+    assert_reached("handlers and rules that have nothing to do", idle, 1);
 }

@@ -12,6 +12,7 @@ use verdi_hir::{Replicated, lower, may_answer};
 use verdi_interp::Interp;
 use verdi_machine::{Effect, Event, Machine, Model};
 use verdi_tests::mutate::Random;
+use verdi_tests::{assert_reached, seeds};
 
 /// The patterns and guards of handlers. `c` is the caller.
 const HEADS: &[&str] = &[
@@ -122,10 +123,9 @@ fn observe(session: &Session) -> Observed {
 
 #[test]
 fn generated_machines_do_no_more_than_their_analysis_says() {
-    let machines = 200;
     let mut answered_reads = 0;
     let mut deferring_machines = 0;
-    for seed in 0..machines {
+    for seed in seeds(1_600) {
         let mut random = Random::new(seed);
         let handler = |_| format!("on input {} {{ {} }}\n", random.pick(HEADS), random.pick(BODIES));
         let handlers: String = (0..2 + seed % 6).map(handler).collect();
@@ -137,7 +137,7 @@ fn generated_machines_do_no_more_than_their_analysis_says() {
         for read in &program.fns[apply].read_inputs {
             assert!(!observed.changing.contains(read), "input {read} is no read:\n{handlers}");
             assert!(!observed.deferring.contains(read), "input {read} defers:\n{handlers}");
-            answered_reads += u64::from(observed.answering.contains(read));
+            answered_reads += usize::from(observed.answering.contains(read));
         }
         for &input in &observed.answering {
             assert!(
@@ -146,12 +146,10 @@ fn generated_machines_do_no_more_than_their_analysis_says() {
             );
         }
         assert!(defers || observed.deferring.is_empty(), "the machine defers:\n{handlers}");
-        deferring_machines += u64::from(!observed.deferring.is_empty());
+        deferring_machines += usize::from(!observed.deferring.is_empty());
     }
-    assert!(
-        answered_reads > machines / 10 && deferring_machines > machines / 100,
-        "{answered_reads}, {deferring_machines}"
-    );
+    assert_reached("reads that are answered", answered_reads, 20);
+    assert_reached("machines that defer", deferring_machines, 2);
 }
 
 #[test]

@@ -54,7 +54,6 @@ impl Tally {
         for (seed, case, differences) in results.into_iter().flatten() {
             let features = case.features.iter().map(|feature| format!("systems with {feature}"));
             for name in features.chain(case.rulings.iter().map(category)).chain(["systems".to_owned()]) {
-                eprintln!("WITNESS {name} @ {seed}");
                 *tally.counts.entry(name).or_default() += 1;
             }
             if !differences.is_empty() {
@@ -134,7 +133,7 @@ fn differences(seed: u64, case: &Case) -> Vec<String> {
 }
 
 /// Seeds that are in every shard. They reach the rare rows of [`STRENGTH`].
-const PINNED_SEEDS: &[u64] = &[];
+const PINNED_SEEDS: &[u64] = &[131, 456];
 
 fn compare_generated(count: u64) {
     let seeds = [PINNED_SEEDS, &seeds(count)].concat();

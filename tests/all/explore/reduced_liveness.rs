@@ -113,16 +113,7 @@ impl Reached {
 
 /// Compares the searches for some seeds. `floors` has the least number of properties for each case.
 fn assert_generated(seeds: &[u64], text: impl Fn(u64) -> String + Sync, floors: &[(Reached, usize)]) {
-    let found = on_all_cores(seeds, |seed| {
-        let f = compare_each(&text(*seed));
-        for (c, _) in floors {
-            if f.iter().any(|it| c.is_in(it)) {
-                eprintln!("WITNESS {c:?} @ {seed}");
-            }
-        }
-        f
-    })
-    .concat();
+    let found = on_all_cores(seeds, |seed| compare_each(&text(*seed))).concat();
     for (case, floor) in floors {
         let count = found.iter().filter(|compared| case.is_in(compared)).count();
         assert_reached(&format!("{case:?}"), count, *floor);
@@ -144,13 +135,15 @@ fn generated_services_keep_their_verdicts() {
         (Reached::Swapped, 6),
         (Reached::DoubtedOnReducedGraph, 1),
     ];
-    assert_generated(&seeds(160), liveness::services, &floors);
+    let doubted_seed = 38;
+    assert_generated(&[seeds(160), vec![doubted_seed]].concat(), liveness::services, &floors);
 }
 
 #[test]
 fn generated_threads_and_loops_keep_their_verdicts() {
     let floors = [(Reached::Violated, 1), (Reached::Fused, 1), (Reached::Swapped, 1)];
-    assert_generated(&seeds(80), liveness::services_with_threads, &floors);
+    let fused_seed = 19;
+    assert_generated(&[seeds(80), vec![fused_seed]].concat(), liveness::services_with_threads, &floors);
 }
 
 /// A client that calls `First` and then runs `{rest}`. The server then steps twice by itself, and may get an

@@ -109,7 +109,7 @@ fn loops_over_nodes_fool_neither_the_analysis_nor_the_guard() {
 
 #[test]
 fn break_and_continue_fool_neither_the_analysis_nor_the_guard() {
-    compare_loops(0..200, with_jumps_in_loops);
+    compare_loops(seeds(1_600), with_jumps_in_loops);
 }
 
 fn compare_values(program: &Program) {

@@ -249,7 +249,8 @@ fn compare_mentions(name: &str, program: &Program) -> (usize, usize) {
 
 #[test]
 fn mentions_determine_parts_up_to_renaming() {
-    let mut all = (0, 0);
+    // Few programs have ties.
+    let mut all = compare_mentions("peers", &peers("peers: 3, tells: true, notes: true", "under async"));
     for folder in ["examples", "tests/suite/lang", "tests/suite/net", "tests/suite/transformers"] {
         for path in sample(folder) {
             for (title, program) in models::of(&path) {
@@ -290,7 +291,7 @@ fn random_systems_have_one_world_per_class() {
     // The systems of other seeds name their nodes.
     let seeds: Vec<u64> = seeds(400).iter().map(|seed| 2 * seed).collect();
     let compared = compare_random_systems(&seeds, systems::write_reducible);
-    assert_reached("systems have interchangeable nodes", compared, 1);
+    assert_reached("systems that have interchangeable nodes", compared, 1);
 }
 
 #[test]

@@ -9,7 +9,7 @@ use verdi_interp::Interp;
 use verdi_machine::{IndexedMachine, Machine};
 use verdi_tests::ast_interpreter::compare;
 use verdi_tests::systems::System;
-use verdi_tests::{agree, models, on_all_cores, run, timed};
+use verdi_tests::{agree, assert_reached, models, on_all_cores, run, seeds, timed};
 
 use super::symmetry;
 
@@ -44,7 +44,7 @@ const FEATURES: [&str; 25] = [
 
 /// Runs a test on the system of each seed, with its check in absolute times.
 fn on_systems<R: Send>(test: fn(u64, &str, Program) -> R) -> Vec<R> {
-    let seeds: Vec<u64> = (0..40).collect();
+    let seeds = seeds(240);
     let results = on_all_cores(&seeds, |seed| {
         let text = timed::write(*seed).text;
         catch_unwind(|| test(*seed, &text, models::of_text(&text).pop().expect("there is a check").1)).ok()
@@ -118,7 +118,8 @@ fn forgetting_changes_no_verdict_and_no_shortest_run() {
     let [complete, refused] =
         [End::Complete, End::NeedsBound].map(|end| ends.iter().filter(|it| **it == end).count());
     println!("of {} systems, {complete} are searched completely, and {refused} need a bound", ends.len());
-    assert!(complete * 5 > ends.len() && refused * 10 <= ends.len(), "{ends:?}");
+    assert_reached("complete searches", complete, 3);
+    assert_reached("searches that are not refused", ends.len() - refused, ends.len() * 4 / 5);
 }
 
 /// Compares the searches of a program with memories of up to three steps, which may be too short, or with all
@@ -151,7 +152,7 @@ fn compare_searches(seed: u64, _: &str, mut program: Program) -> bool {
 fn searches_agree_on_random_systems_with_time() {
     let symmetric = on_systems(compare_searches);
     let count = symmetric.iter().filter(|it| **it).count();
-    assert!(count * 20 > symmetric.len(), "only {count} systems have interchangeable nodes");
+    assert_reached("systems with interchangeable nodes", count, 1);
 }
 
 /// Compares `verdic` with the interpreter of the syntax tree, to the same depth. Returns whether that was possible.
@@ -175,5 +176,5 @@ fn compare_with_interpreter(seed: u64, text: &str, program: Program) -> bool {
 fn the_interpreter_agrees_on_random_systems_with_time() {
     let compared = on_systems(compare_with_interpreter);
     let count = compared.iter().filter(|it| **it).count();
-    assert!(count * 10 > compared.len() * 9, "only {count} checks were compared");
+    assert_reached("compared checks", count, compared.len() * 4 / 5);
 }

@@ -85,6 +85,8 @@ fn sources() -> Vec<Source> {
     let has_wait = |text: &str| ["await", "sleep", "yield", "spawn"].iter().any(|word| text.contains(word));
     let files = ["examples", "stdlib", "tests", "compiler/bench"].into_iter().flat_map(programs);
     let files = files.filter(|path| !shown(path).starts_with("tests/suite/errors"));
+    // The checks in this folder spend their time on proofs.
+    let files = files.filter(|path| !shown(path).starts_with("tests/proofs/by_hand"));
     let files = files.filter(|path| std::fs::read_to_string(path).is_ok_and(|text| has_wait(&text)));
     let blocks = book::blocks().into_iter().filter(|block| block.code.is_none() && has_wait(&block.text));
     let blocks = blocks.map(|block| Source::Book { place: block.place, text: block.text });
@@ -92,7 +94,7 @@ fn sources() -> Vec<Source> {
 }
 
 /// Compares the checks of a program whose systems wait.
-fn compare_source(source: &Source) -> Vec<Comparison> {
+fn compare_source(source: &Source, worlds_max: u64) -> Vec<Comparison> {
     let (place, session) = match source {
         Source::File(path) => (shown(path), Session::load(&Disk, std::slice::from_ref(path))),
         Source::Book { place, text } => (place.clone(), session_of(text)),
@@ -104,7 +106,7 @@ fn compare_source(source: &Source) -> Vec<Comparison> {
     for check in session.checks() {
         let prepared = prepare(&session, check, &lower::Options::default());
         if prepared.is_ok_and(|prepared| prepared.lowered.program.waits()) {
-            let compared = compare(&session, &check.title, 20_000);
+            let compared = compare(&session, &check.title, worlds_max);
             comparisons
                 .push(compared.map_err(|difference| format!("{place}: {}: {difference}", check.title)));
         }
@@ -113,9 +115,9 @@ fn compare_source(source: &Source) -> Vec<Comparison> {
 }
 
 /// Compares the checks of some programs, and returns how many were reduced.
-fn compare_sources(sources: &[Source]) -> usize {
+fn compare_sources(sources: &[Source], worlds_max: u64) -> usize {
     let compared = on_all_cores(sources, |source| {
-        on_large_stack(|| compare_source(source)).expect("the tool does not panic")
+        on_large_stack(|| compare_source(source, worlds_max)).expect("the tool does not panic")
     });
     let comparisons: Vec<Comparison> = compared.into_iter().flatten().collect();
     let differences: Vec<String> =
@@ -128,14 +130,20 @@ fn compare_sources(sources: &[Source]) -> usize {
 
 #[test]
 fn programs_that_wait_have_the_reports_of_the_full_search() {
-    let reduced = compare_sources(&shard_by(sources(), Source::key));
-    assert_reached("checks are reduced", reduced, 3);
+    let reduced = compare_sources(&shard_by(sources(), Source::key), 20_000);
+    assert_reached("checks that are reduced", reduced, 3);
+}
+
+#[test]
+#[ignore = "soak"]
+fn larger_programs_that_wait_have_the_reports_of_the_full_search() {
+    compare_sources(&shard_by(sources(), Source::key), 500_000);
 }
 
 /// Their claims cannot state bounds or lengths, so every shard compares them.
 #[test]
 fn corners_have_the_reports_of_the_full_search() {
     let corners: Vec<Source> = programs("tests/suite/reductions").into_iter().map(Source::File).collect();
-    let reduced = compare_sources(&corners);
+    let reduced = compare_sources(&corners, 20_000);
     assert!(reduced >= 10, "only {reduced} checks are reduced");
 }

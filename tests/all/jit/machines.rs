@@ -78,7 +78,7 @@ fn functions_without_parameters_agree() {
             }
         }
     }
-    assert_reached("functions were called", natively, 3);
+    assert_reached("functions that were called", natively, 3);
 }
 
 /// Every function compiles, even those that no random run calls.

@@ -197,6 +197,16 @@ fn compare_generated(write: fn(u64) -> String, seed_count: u64, steps: usize) {
     }
 }
 
+/// A shard has too few generated systems for the ratio that [`compare`] requires.
+#[test]
+#[ignore = "long"]
+fn most_false_claims_about_generated_systems_are_excluded() {
+    let writers: [fn(u64) -> String; 2] = [provable::write, |seed| systems::write_small(seed).text];
+    for write in writers {
+        compare(&Vec::from_iter((20..32).map(|seed| (format!("seed {seed}"), write(seed)))), 6);
+    }
+}
+
 #[test]
 fn programs_take_steps_that_the_translation_allows() {
     let texts = files(&["tests/suite/lang", "tests/suite/net"]).into_iter().chain(all_protocols());

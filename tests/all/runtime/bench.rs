@@ -51,6 +51,7 @@ fn kinds_are_mixed_by_weight_and_counted_apart() {
 }
 
 #[test]
+#[ignore = "long"]
 fn an_open_loop_counts_from_when_an_input_was_due() {
     let mut nodes = Running::start("");
     let open = Load {

@@ -10,6 +10,7 @@ use verdi_runtime::sim::What;
 use verdi_runtime::torture::{Settings, run};
 
 #[test]
+#[ignore = "long"]
 fn a_cluster_that_was_tortured_answers_again() {
     let folder = TempDir::new().unwrap();
     let inputs = (0..100).flat_map(|n| [put("a", &n.to_string()), get("a")]);

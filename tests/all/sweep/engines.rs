@@ -184,7 +184,7 @@ fn engines_agree_on_refinements() {
         assert_eq!(fast, refinements(&path, &title, EngineKind::Interp, 1), "{place}");
         compared += fast.len();
     }
-    assert_reached("refinements are claimed", compared, 1);
+    assert_reached("refinements that are claimed", compared, 1);
 }
 
 /// Checks that every kind of search has these verdicts.

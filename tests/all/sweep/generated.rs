@@ -30,6 +30,9 @@ const ANSWERS: [&str; 9] = [
     "NoDeadlock not found",
 ];
 
+/// Seeds that are in every shard. They have the rare ones of the [`ANSWERS`].
+const PINNED_SEEDS: &[u64] = &[114, 145];
+
 /// The features of handlers that wait and choose. At least one in fifty systems must have each.
 const WAITS: [&str; 21] = [
     "call with a guard",
@@ -84,7 +87,7 @@ fn subject(seed: u64, text: &str) -> Subject {
 
 #[test]
 fn searches_agree() {
-    let tally = sweep(&seeds(152), systems::write, |seed, text| {
+    let tally = sweep(&[PINNED_SEEDS, &seeds(152)].concat(), systems::write, |seed, text| {
         subject(seed, text).compare(&[ENGINES, &[shared::compare]].concat())
     });
     tally.require(&[(LARGE, 8), (shared::SHARED, 2)]);

@@ -77,7 +77,7 @@ fn what_nests_within_the_limit_is_accepted() {
 }
 
 #[test]
-fn long_lines_take_no_time_to_speak_of() {
+fn long_lines_are_parsed() {
     let n = LINE_BYTES;
     let many = |part: &str| part.repeat(n / part.len());
     let texts = [

@@ -108,7 +108,7 @@ fn mutants_that_the_compiler_accepts_have_no_errors() {
             taken += 1;
         }
     }
-    assert_reached("mutants were right", taken, 1);
+    assert_reached("mutants that were right", taken, 1);
 }
 
 #[test]

@@ -91,6 +91,11 @@ pub fn seeds(count: u64) -> Vec<u64> {
     SELECTED.seeds(count).into_iter().map(|seed| first + seed).collect()
 }
 
+/// Whether this is a round of a soak run, which has no budget.
+pub fn is_soak() -> bool {
+    *ROUND > 0
+}
+
 /// Requires that a sample has reached a case at least `floor` times. Without the case, a test would pass and
 /// show nothing. The seeds of a soak run are new, so they may miss a case.
 ///
@@ -99,11 +104,7 @@ pub fn seeds(count: u64) -> Vec<u64> {
 #[track_caller]
 pub fn assert_reached(what: &str, count: usize, floor: usize) {
     assert!(floor > 0, "{what}: a floor of 0 cannot fail; give every shard a program that reaches the case");
-    if env::var_os("CALIBRATE").is_some() {
-        eprintln!("FLOOR {what} = {count} / {floor}");
-        return;
-    }
-    assert!(count >= floor || *ROUND > 0, "{what}: {count} in this shard, but at least {floor} are required");
+    assert!(count >= floor || is_soak(), "{what}: {count} in this shard, but at least {floor} are required");
 }
 
 #[cfg(test)]

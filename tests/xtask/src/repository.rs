@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::time::SystemTime;
 use std::{env, fs};
 
 use anyhow::{Context, Result, ensure};
@@ -58,4 +59,23 @@ pub(crate) fn tree_hash() -> Result<String> {
     git(&["read-tree", "HEAD"])?;
     git(&["add", "--all"])?;
     Ok(git(&["write-tree"])?.trim().to_owned())
+}
+
+/// Files, with the times at which they were last changed.
+#[derive(Default)]
+pub(crate) struct Snapshot(Vec<(PathBuf, Option<SystemTime>)>);
+
+impl Snapshot {
+    pub(crate) fn of(files: impl IntoIterator<Item = PathBuf>) -> Self {
+        Self(files.into_iter().map(|file| (file.clone(), modified(&file))).collect())
+    }
+
+    /// A file that has been changed or removed since.
+    pub(crate) fn changed_file(&self) -> Option<&Path> {
+        self.0.iter().find(|(file, time)| modified(file) != *time).map(|(file, _)| file.as_path())
+    }
+}
+
+fn modified(file: &Path) -> Option<SystemTime> {
+    root().join(file).symlink_metadata().ok()?.modified().ok()
 }

@@ -139,7 +139,7 @@ fn a_copy_without_the_role_of_a_leader_has_a_warning() {
 #[test]
 fn another_assertion_is_not_taken_for_a_loss_of_entries() {
     let reason = RAFT.split('"').find(|text| text.starts_with("the leader lacks")).expect("raft has it");
-    let emitted = Emitted::from_copy("a term has one leader", reason);
+    let emitted = Emitted::from_copy(reason, "a term has one leader");
     emitted.assert_warns("whose reason no other");
     assert!(!emitted.has_method("is_loss_of_entries"));
 }

@@ -1,21 +1,22 @@
 //! The programs of the suite that are too large for the quick tests have their verdicts.
 
+use crate::common::root;
 use crate::verdic;
 
-fn assert_verdicts(name: &str, flags: &[&str]) {
-    let file = format!("tests/suite/large/{name}.verdi");
-    let ended = verdic(&[&["check", &file], flags].concat());
-    assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
-}
+/// Programs for the symbolic search and for random runs, whose tests check them.
+const CHECKED_ELSEWHERE: [&str; 2] = ["leases.verdi", "raft_everything.verdi"];
 
 #[test]
 #[ignore = "long"]
-fn raft_survives_every_fault() {
-    assert_verdicts("raft", &["--reduce"]);
-}
+fn large_programs_have_their_verdicts() {
+    for entry in root().join("tests/suite/large").read_dir().expect("the folder can be read") {
+        let path = entry.expect("the folder can be read").path();
+        if CHECKED_ELSEWHERE.iter().any(|name| path.ends_with(name)) {
+            continue;
+        }
 
-#[test]
-#[ignore = "long"]
-fn registers_on_quorums_have_their_verdicts() {
-    assert_verdicts("quorums", &[]);
+        let flags: &[&str] = if path.ends_with("raft.verdi") { &["--reduce"] } else { &[] };
+        let ended = verdic(&[&["check", &path.to_string_lossy()], flags].concat());
+        assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
+    }
 }

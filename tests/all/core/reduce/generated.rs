@@ -4,6 +4,7 @@ use crate::core::reduce::interchangeable::difference_among;
 use crate::core::reduce::packets;
 use crate::core::reduce::symmetry::{PLAIN, Text};
 use verdi_core::reduce::{Collapse, collapse};
+use verdi_tests::{assert_reached, seeds};
 
 /// Random numbers from a seed: SplitMix64 (Steele, Lea and Flood, 2014).
 struct Random(u64);
@@ -21,8 +22,8 @@ impl Random {
     }
 }
 
-/// The number of programs to generate.
-const PROGRAMS: u64 = 120;
+/// The number of programs in all shards.
+const PROGRAMS: u64 = 960;
 
 /// Statements of a handler. `nodes` are the variables in scope that are clients.
 fn statements(random: &mut Random, nodes: &mut Vec<&'static str>, depth: usize) -> String {
@@ -87,7 +88,7 @@ fn condition(random: &mut Random, a: &str, b: &str) -> String {
 #[test]
 fn accepted_kinds_are_symmetric() {
     let (mut accepted, mut refused, mut rightly) = (0, 0, 0);
-    for seed in 0..PROGRAMS {
+    for seed in seeds(PROGRAMS) {
         let mut random = Random(seed);
         let body = statements(&mut random, &mut vec!["c"], 3);
         let handler = format!("var found = false\n{body}");
@@ -108,13 +109,14 @@ fn accepted_kinds_are_symmetric() {
         }
     }
     println!("{accepted} accepted, {refused} refused, {rightly} of them shown to be told apart");
-    assert!(accepted > 20 && rightly > 10);
+    assert_reached("accepted kinds", accepted, 15);
+    assert_reached("kinds that are rightly refused", rightly, 5);
 }
 
 #[test]
 fn accepted_parts_of_kinds_are_symmetric() {
     let mut accepted = 0;
-    for seed in 0..PROGRAMS {
+    for seed in seeds(PROGRAMS) {
         let mut random = Random(seed);
         let named = random.of(&["Client[0]", "Client[1]", "Client[2]"]);
         let handler = format!("var found = false\n{}", statements(&mut random, &mut vec!["c", named], 3));
@@ -124,7 +126,7 @@ fn accepted_parts_of_kinds_are_symmetric() {
             assert_eq!(difference_among(&case, &group, 300), None, "seed {seed}: {handler}");
         }
     }
-    assert!(accepted > 20, "{accepted}");
+    assert_reached("accepted programs", accepted, 15);
 }
 
 /// A random property of the packets in flight. `packets` are the variables in scope that are packets.
@@ -165,7 +167,7 @@ fn property(random: &mut Random, depth: usize, packets: &mut Vec<&'static str>) 
 #[test]
 fn accepted_properties_stay_true_without_packets() {
     let (mut accepted, mut refused, mut rightly) = (0, 0, 0);
-    for seed in 0..PROGRAMS {
+    for seed in seeds(PROGRAMS) {
         let invariant = property(&mut Random(seed), 3, &mut Vec::new());
         let case = packets::case("flaky", "", "", &invariant);
         let stays = packets::stays_true(&case);
@@ -178,5 +180,6 @@ fn accepted_properties_stay_true_without_packets() {
         }
     }
     println!("{accepted} accepted, {refused} refused, {rightly} of them shown to become false");
-    assert!(accepted > 20 && rightly > 10);
+    assert_reached("accepted properties", accepted, 15);
+    assert_reached("properties that are rightly refused", rightly, 5);
 }

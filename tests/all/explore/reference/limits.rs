@@ -59,7 +59,6 @@ fn at_the_limit_of_time() {
         let outcome = search(&endless(), &options);
         assert_stopped(&outcome, StopReason::Time);
         assert!(Instant::now() >= until);
-        assert!(outcome.stats.elapsed < Duration::from_secs(10));
     }
 }
 

@@ -15,7 +15,7 @@ use crate::catalog::{Test, Tier, Tool, search_path};
 use crate::mutants::{MUTANT_VARIABLE, Mutant};
 use crate::repository::command;
 
-/// A job that takes this long hangs. It is killed, so that its suite ends.
+/// A job that takes this long hangs. It is killed with its children, so that its suite ends.
 const TIMEOUT: Duration = Duration::from_secs(45 * 60);
 
 /// The exit code of a test executable in which a test has failed.
@@ -141,6 +141,10 @@ impl Work {
                 command
                     .env(SHARD_VARIABLE, format!("{shard}/{SHARDS}"))
                     .env(ROUND_VARIABLE, round.to_string());
+                // Tests of the other tiers measure the time and the memory that users would see.
+                if test.label.tier == Tier::Ci {
+                    command.env("VERDI_VERIFY_IR", "1");
+                }
                 if *round > 0 {
                     command.env("PROPTEST_RNG_SEED", round.to_string());
                 }
@@ -165,7 +169,7 @@ fn wait_or_kill(mut child: Child, name: &str) -> Result<ResUse> {
         scope.spawn(move || {
             if ended.recv_timeout(TIMEOUT) == Err(RecvTimeoutError::Timeout) {
                 println!("{name} has not ended in {} minutes", TIMEOUT.as_secs() / 60);
-                let _ = command("sh").args(["-c", "kill -KILL \"$0\"", &pid]).status();
+                let _ = command("sh").args(["-c", "pkill -KILL -P \"$0\"; kill -KILL \"$0\"", &pid]).status();
             }
         });
         Ok(child.wait4()?)

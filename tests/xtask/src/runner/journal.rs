@@ -5,15 +5,18 @@ use std::fs::{self, File};
 use std::io::Write;
 use std::path::Path;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, bail};
 
 use super::job::Pass;
+use crate::repository::Snapshot;
 
 #[derive(Default)]
 pub(crate) struct Journal {
     passes: BTreeMap<String, Pass>,
     /// Has one line of JSON for each pass.
     file: Option<File>,
+    /// The files that the passes are about.
+    sources: Snapshot,
 }
 
 impl Journal {
@@ -28,7 +31,12 @@ impl Journal {
         }
         let lines = bytes.split(|byte| *byte == b'\n');
         let passes = lines.filter_map(|line| serde_json::from_slice(line).ok()).collect();
-        Ok(Self { passes, file: Some(file) })
+        Ok(Self { passes, file: Some(file), sources: Snapshot::default() })
+    }
+
+    /// Refuses further passes once one of these files changes, because tests read them while they run.
+    pub(crate) fn valid_for(self, sources: Snapshot) -> Self {
+        Self { sources, ..self }
     }
 
     pub(crate) fn len(&self) -> usize {
@@ -40,6 +48,10 @@ impl Journal {
     }
 
     pub(super) fn append(&mut self, job: &str, pass: Pass) -> Result<()> {
+        if let Some(changed) = self.sources.changed_file() {
+            bail!("{} has changed during the run: start again", changed.display());
+        }
+
         if let Some(file) = &mut self.file {
             writeln!(file, "{}", serde_json::to_string(&(job, pass))?)?;
         }
@@ -51,6 +63,19 @@ impl Journal {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn nothing_is_recorded_after_a_source_has_changed() -> Result<()> {
+        let source = tempfile::NamedTempFile::new()?;
+        let pass = Pass { processor_seconds: 1.5, is_sharded: false };
+        let mut journal = Journal::default().valid_for(Snapshot::of([source.path().to_owned()]));
+        journal.append("before", pass)?;
+
+        source.as_file().set_modified(std::time::UNIX_EPOCH)?;
+        assert!(journal.append("after", pass).is_err());
+        assert_eq!(journal.len(), 1);
+        Ok(())
+    }
 
     #[test]
     fn a_line_that_was_cut_short_costs_only_its_job() -> Result<()> {

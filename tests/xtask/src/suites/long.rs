@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result};
 use verdi_sample::SHARDS;
 
 use crate::catalog::{self, Test, Tier, Tool};
 use crate::mutants;
-use crate::repository::{root, tree_hash};
+use crate::repository::{Snapshot, files, root, tree_hash};
 use crate::runner::{Job, Journal, MissingTool, Runner};
 
 /// CI's tests in these modules take no shards, and spend their time in other programs than `verdic`.
@@ -20,29 +20,20 @@ pub(crate) fn run() -> Result<()> {
     let lock = File::create(folder.join("lock"))?;
     lock.try_lock().context("the long suite is already running")?;
 
+    let sources = Snapshot::of(files()?);
     let tree = tree_hash()?;
     let mutants = mutants::load()?;
     let release = catalog::build(root(), "release", &[])?;
     let checked = super::mutants::build(&mutants)?;
     let mutant_jobs = super::mutants::jobs(&mutants, &checked)?;
-    ensure!(tree_hash()? == tree, "files changed during the build: start again");
 
-    let path = folder.join(&tree);
-    let journal = Journal::open(&path)?;
-    let earlier_passes = fs::read(&path)?;
+    let journal = Journal::open(&folder.join(&tree))?.valid_for(sources);
     println!("{} jobs have already passed on the tree {tree}", journal.len());
 
     let mut runner = Runner::new(MissingTool::Fail, journal);
     run_all_shards(&mut runner, &release, &checked)?;
     runner.run(commands()?.into_iter().chain(mutant_jobs))?;
-
-    // The tests read their programs from the tree.
-    let result = runner.finish();
-    if tree_hash()? != tree {
-        fs::write(&path, earlier_passes)?;
-        bail!("files changed during the run, so its results do not count");
-    }
-    result
+    runner.finish()
 }
 
 /// Runs the long tests, and those of CI. CI has the first shard of its tests on the release build, so here

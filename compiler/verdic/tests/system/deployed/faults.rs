@@ -112,7 +112,7 @@ fn traces_reveal_a_changed_handler_that_clients_do_not_notice() {
 #[test]
 #[ignore = "long"]
 fn real_nodes_survive_faults_and_an_upgrade() {
-    Store::emit("tortured", &[FILE]).torture(&[1], "0.5");
+    Store::emit("tortured", &[FILE]).torture(&[2], "0.5");
 }
 
 #[test]

@@ -368,7 +368,7 @@ fn may_find_two_rows(programs: &[Vec<Statement>]) -> bool {
 fn compare_random(isolation: Isolation, count: usize, among: &[Statement], singles: &[Statement]) {
     let mut scheduler = Scheduler::start(isolation);
     // The generator of Knuth's MMIX.
-    let mut seed = 1_u64;
+    let mut seed = verdi_sample::seeds(verdi_sample::SHARDS)[0];
     let mut below = |limit: usize| {
         seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         (seed >> 33) as usize % limit
