@@ -178,8 +178,9 @@ impl Batch {
         let fs = Memory::new().with("copy.verdi", text.as_str());
         let session = Session::load(&fs, &[PathBuf::from("copy.verdi")]);
         assert!(!session.has_errors(), "{:?}", session.diagnostics);
+        let before = self.events;
         self.add(&session, "a copy of raft", None);
-        assert!(self.parts.iter().any(|part| part.modules.contains("fn extra_promises")));
+        assert_reached("events of the copy", self.events - before, 100);
     }
 
     /// Adds the program about the order of evaluation, whose random runs would end at its first fault.
@@ -409,6 +410,7 @@ fn emitted_operations_and_corner_cases_do_what_the_interpreter_does() {
     batch.add_operations();
     batch.add_order();
     batch.add_file("tests/suite/lang/emitted/clashes.verdi", 8);
+    batch.add_file("tests/suite/lang/emitted/guards.verdi", 8);
     batch.add_file("compiler/verdic/tests/system/deployed/clocks.verdi", 100);
     batch.run();
 }

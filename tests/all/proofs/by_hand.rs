@@ -72,7 +72,7 @@ fn proofs_that_cheat_are_not_accepted() {
 #[test]
 #[ignore = "needs z3"]
 fn z3_accepts_no_proof_that_cheats() {
-    assert_not_accepted(&shard(programs("tests/proofs/by_hand/false")), &with_z3());
+    assert_not_accepted(&programs("tests/proofs/by_hand/false"), &with_z3());
 }
 
 const LIMITED: &str = "

@@ -2,12 +2,15 @@
 //! this file too.
 
 use std::net::{Ipv4Addr, TcpListener, UdpSocket};
+use std::ops::Range;
 
-/// The first of `count` consecutive TCP ports on which nothing listens, and which no other test gets.
+/// The system gives only higher ports to outgoing connections, so none takes that of a node that is down.
+const PORTS: Range<u16> = 10_000..21_000;
+
+/// The first of `count` consecutive ports on which nothing listens, and which no other test gets.
 pub(crate) fn free_ports(count: u16) -> u16 {
-    // The system gives only higher ports to outgoing connections, so none takes that of a node that is down.
-    let start = 10_000 + (std::process::id() % 200 * 100) as u16;
-    for first in start..32_000 {
+    let start = PORTS.start + (std::process::id() % 100 * 100) as u16;
+    for first in start..PORTS.end - count {
         if let Some(reservations) = (first..first + count).map(reserve).collect::<Option<Vec<_>>>() {
             reservations.leak();
             return first;
@@ -16,8 +19,9 @@ pub(crate) fn free_ports(count: u16) -> u16 {
     panic!("no port is free")
 }
 
-/// A test reserves a TCP port by keeping the UDP port of the same number until its process ends.
+/// Each port has a twin above [`PORTS`]. A test reserves the port by holding the twin until its process ends.
 fn reserve(port: u16) -> Option<UdpSocket> {
-    let address = (Ipv4Addr::LOCALHOST, port);
-    UdpSocket::bind(address).ok().filter(|_| TcpListener::bind(address).is_ok())
+    let twin = UdpSocket::bind((Ipv4Addr::LOCALHOST, port - PORTS.start + PORTS.end)).ok()?;
+    TcpListener::bind((Ipv4Addr::LOCALHOST, port)).ok()?;
+    Some(twin)
 }
