@@ -22,9 +22,13 @@ function programs(folder) {
     .map((name) => join(path, name));
 }
 
-const PROGRAMS = ['examples', 'stdlib', 'tests/suite/contract', 'tests/suite/lang', 'tests/suite/net'].flatMap(
-  programs,
-);
+const PROGRAMS = [
+  'examples',
+  'stdlib',
+  'tests/suite/contract',
+  'tests/suite/lang',
+  'tests/suite/net',
+].flatMap(programs);
 
 /** The comments, strings, numbers, words and marks of a line, as far as its characters tell. */
 const WORDS =
