@@ -54,8 +54,12 @@ pub fn programs(folder: &str) -> Vec<PathBuf> {
 }
 
 /// Small programs that are in every shard. They reach cases that are too rare for a sample.
-const PINNED: &[&str] =
-    &["examples/lock_server.verdi", "examples/lock_server_bug.verdi", "examples/two_phase_commit.verdi"];
+const PINNED: &[&str] = &[
+    "examples/lock_server.verdi",
+    "examples/lock_server_bug.verdi",
+    "examples/two_phase_commit.verdi",
+    "tests/suite/net/fifo.verdi",
+];
 
 /// Programs on which a comparison takes minutes. Only the samples of a soak run have them.
 const SLOW: &[&str] = &["large_domain.verdi", "services_isolation.verdi", "services_queries.verdi"];
