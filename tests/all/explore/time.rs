@@ -118,8 +118,8 @@ fn forgetting_changes_no_verdict_and_no_shortest_run() {
     let [complete, refused] =
         [End::Complete, End::NeedsBound].map(|end| ends.iter().filter(|it| **it == end).count());
     println!("of {} systems, {complete} are searched completely, and {refused} need a bound", ends.len());
-    assert_reached("complete searches", complete, 3);
-    assert_reached("searches that are not refused", ends.len() - refused, ends.len() * 4 / 5);
+    assert_reached("complete searches", complete, ends.len() / 5);
+    assert_reached("searches that are not refused", ends.len() - refused, ends.len() * 9 / 10);
 }
 
 /// Compares the searches of a program with memories of up to three steps, which may be too short, or with all

@@ -44,8 +44,8 @@ fn compare_generated(write: fn(u64) -> String, seeds: &[u64]) {
     }
     let skipped = count(&comparisons, Compared::Skipped);
     let reduced = count(&comparisons, Compared::Reduced);
-    assert_reached("systems that are small enough", seeds.len() - skipped, seeds.len() * 2 / 3);
-    assert_reached("reduced systems", reduced, seeds.len() / 3);
+    assert_reached("systems that are small enough", seeds.len() - skipped, seeds.len() * 3 / 4);
+    assert_reached("reduced systems", reduced, seeds.len() / 2);
 }
 
 #[test]

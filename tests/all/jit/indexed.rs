@@ -225,7 +225,7 @@ fn worlds_agree() {
         worlds += pair.explore(WORLDS);
         pair.walk(40, 7);
     }
-    assert_reached("worlds", worlds, 500);
+    assert_reached("worlds", worlds, 4_000);
 }
 
 /// Adds a property that the distinct packets are in canonical order: `distinct == set(packets).to_list()`.
@@ -280,7 +280,7 @@ fn packets_are_in_order() {
             (expected, found) = next;
         }
     }
-    assert_reached("worlds with several packets", several, 10);
+    assert_reached("worlds with several packets", several, 20);
 }
 
 #[test]
@@ -342,7 +342,7 @@ fn renamings_agree() {
             renamed += 1;
         }
     }
-    assert_reached("renamed worlds", renamed, 30);
+    assert_reached("renamed worlds", renamed, 40);
 }
 
 fn rename(model: &impl IndexedModel, renaming: &[u32], world: &IndexedWorld) -> IndexedWorld {

@@ -44,7 +44,7 @@ fn agrees_with_the_machine_on_the_language() {
 fn agrees_with_the_machine_on_networks() {
     let (checks, worlds) = compare_folder("tests/suite/net", WORLDS_MAX);
     assert_reached("checks", checks, 1);
-    assert_reached("worlds", worlds, 10);
+    assert_reached("worlds", worlds, 50);
 }
 
 #[test]

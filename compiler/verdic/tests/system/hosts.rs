@@ -57,6 +57,13 @@ fn a_search_that_is_stopped_says_how_it_continues() {
 
 #[test]
 fn a_search_continues_when_a_lost_worker_is_back() {
+    // On a busy machine, the search may end before its worker is killed.
+    let is_lost = |_| search_and_restart_a_worker().contains("a worker was lost");
+    assert!((0..5).any(is_lost));
+}
+
+/// Returns the report, which must count all worlds.
+fn search_and_restart_a_worker() -> String {
     let folder = Folder::new();
     let mut workers = start(&folder, 2);
     let file = hosts(&folder, &[&workers[0].address, &workers[1].address]);
@@ -64,14 +71,16 @@ fn a_search_continues_when_a_lost_worker_is_back() {
     let search = std::thread::spawn(move || {
         check("2pc(8)", &["--hosts", &file, "--checkpoint", &save, "--checkpoint-every", "0.001"])
     });
+
     workers[1].line_with("searching");
     let address = workers[1].address.clone();
     drop(workers.pop());
     workers.push(Worker::start(&folder, &address));
+
     let ended = search.join().expect("it ends");
     assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
     assert!(ended.out.contains("1,745,408 worlds"), "{}", ended.out);
-    assert!(ended.out.contains("a worker was lost"), "{}", ended.out);
+    ended.out
 }
 
 /// Starts a search that takes minutes.

@@ -109,8 +109,8 @@ fn accepted_kinds_are_symmetric() {
         }
     }
     println!("{accepted} accepted, {refused} refused, {rightly} of them shown to be told apart");
-    assert_reached("accepted kinds", accepted, 15);
-    assert_reached("kinds that are rightly refused", rightly, 5);
+    assert_reached("accepted kinds", accepted, 20);
+    assert_reached("kinds that are rightly refused", rightly, 10);
 }
 
 #[test]
@@ -126,7 +126,7 @@ fn accepted_parts_of_kinds_are_symmetric() {
             assert_eq!(difference_among(&case, &group, 300), None, "seed {seed}: {handler}");
         }
     }
-    assert_reached("accepted programs", accepted, 15);
+    assert_reached("accepted programs", accepted, 20);
 }
 
 /// A random property of the packets in flight. `packets` are the variables in scope that are packets.
@@ -180,6 +180,6 @@ fn accepted_properties_stay_true_without_packets() {
         }
     }
     println!("{accepted} accepted, {refused} refused, {rightly} of them shown to become false");
-    assert_reached("accepted properties", accepted, 15);
-    assert_reached("properties that are rightly refused", rightly, 5);
+    assert_reached("accepted properties", accepted, 20);
+    assert_reached("properties that are rightly refused", rightly, 10);
 }
