@@ -52,7 +52,7 @@ test('labels name the event, the outputs, and the packets that never arrive', ()
     labels(step, step.step === 1 ? [second] : [], false).map(({ text }) => text),
   );
   assert.deepEqual(texts, [
-    ['input Go at A', 'send Hello to C'],
+    ['input Go at A', 'still in flight: Hello to C'],
     ['duplicate Hello  A → B'],
     ['Hello  A → B', 'output Done to caller 1'],
     ['drop Hello  A → B'],
@@ -96,7 +96,7 @@ test('a request and its answer are one row, with two level arrows', () => {
       'A line 9: B.Take → t1 choosing 3',
       'B._open[t1]: (absent) → Open',
       'A spawns index(3)',
-      'send Hello to C',
+      'still in flight: Hello to C',
     ],
   );
   assert.deepEqual(
@@ -135,5 +135,5 @@ test('two packets to one node are no broadcast', () => {
     [first, packet(1, 'A', 'B', 1)],
     false,
   );
-  assert.equal(sent[1]?.text, 'send Hello to B (2 packets)');
+  assert.equal(sent[1]?.text, 'still in flight: Hello to B (2 packets)');
 });

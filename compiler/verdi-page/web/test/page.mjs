@@ -106,3 +106,10 @@ export async function partsOf(page, name) {
     all.map(({ children: [text, value] }) => `${text.textContent} = ${value.textContent}`),
   );
 }
+
+/** The labels of one kind in the chart of a counterexample, as one line. */
+export async function chartLabels(page, kind) {
+  await panel(page, 'Run').locator('.verdict').waitFor();
+  const lines = await panel(page, 'Run').locator(`.labels .${kind}`).allInnerTexts();
+  return lines.map((line) => line.trim()).join(' ');
+}

@@ -16,6 +16,7 @@ import {
   assertLegible,
   backAndForth,
   button,
+  chartLabels,
   cursor,
   evaluate,
   example,
@@ -184,6 +185,15 @@ for (const [form, opened] of Object.entries({ served: explored, saved })) {
       await cursor(page, 4, 7);
       assert.match(await panel(page, 'World').innerText(), /t1: Open\([^]*locks: set\["a"]/);
     }));
+
+  test(`${form}: packets that never arrive are still in flight`, async () => {
+    for (const name of ['kv_raft_bug', 'two_phase_commit_bug']) {
+      await opened(browser, example(name), async (page, url) => {
+        await page.goto(url);
+        assert.match(await chartLabels(page, 'note'), /still in flight: \w+.* to \w+/);
+      });
+    }
+  });
 
   test(`${form}: labels cover nothing, in a wide window and in a narrow one`, async () => {
     for (const program of [recipe('database'), recipe('lease'), SELF_LOCK, example('kv_raft_bug')]) {

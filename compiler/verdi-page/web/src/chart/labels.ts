@@ -19,13 +19,13 @@ export function networkAct({ event, acts }: Step): Act | undefined {
 }
 
 /** One label for each message among some packets, so that a broadcast takes one line. The world lists these packets in full. */
-function byMessage(kind: Label['kind'], verb: string, packets: Packet[]): Label[] {
+function byMessage(kind: Label['kind'], prefix: string, packets: Packet[]): Label[] {
   return [...new Set(packets.map(({ body }) => body))].map((body) => {
     const receivers = packets.filter((packet) => packet.body === body).map(({ dst }) => dst);
     const { size } = new Set(receivers);
     const to = `${size > 1 ? `${size} nodes` : receivers[0]}${receivers.length > size ? ` (${receivers.length} packets)` : ''}`;
     const brief = body.length > BODY_MAX ? body.replace(/\(.*/, '(…)') : body;
-    return { kind, text: `${verb} ${body} to ${to}`, brief: `${verb} ${brief} to ${to}` };
+    return { kind, text: `${prefix} ${body} to ${to}`, brief: `${prefix} ${brief} to ${to}` };
   });
 }
 
@@ -50,7 +50,7 @@ export function labels(step: Step, pending: Packet[], withChanges: boolean): Lab
   }
   if (!networkAct(step)) {
     const lost = step.acts.flatMap(({ act, packet }) => (act === 'lose' && packet ? [packet] : []));
-    found.push(...byMessage('note', 'send', pending), ...byMessage('bad', 'drop', lost));
+    found.push(...byMessage('note', 'still in flight:', pending), ...byMessage('bad', 'drop', lost));
   }
   if (step.ignored) add('note', 'no handler takes it');
   if (step.unsent) add('bad', 'no such message was in flight');
