@@ -89,6 +89,8 @@ export function Steps({
   const [withIdle, setWithIdle] = useState(false);
   const { steps, heldBack } = frame.now.possible ?? { steps: [], heldBack: [] };
   const listed = choices(frame, wanted, withIdle);
+  // The filter does not count, so that no panel moves while the user types.
+  const isEmpty = choices(frame, () => true, withIdle).length === 0;
   const rules = [...new Set(listed.map(({ step }) => step.rule))];
   const body = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
@@ -99,7 +101,7 @@ export function Steps({
     Object.fromEntries(listed.flatMap(({ key, index }) => (key === null ? [] : [[key, () => take(index)]]))),
   );
   return (
-    <section class="steps panel" aria-label="Next steps">
+    <section class={`steps panel ${isEmpty ? 'empty' : ''}`} aria-label="Next steps">
       <div class="head">
         <h2>Next steps</h2>
         {steps.some(({ outcome }) => outcome === 'idle') ? (
@@ -116,7 +118,11 @@ export function Steps({
       <div ref={body} class="body" tabIndex={0} role="group" aria-label="Steps by rule">
         {listed.length === 0 ? (
           <p class="quiet">
-            {steps.length === 0 ? 'No step is possible here.' : 'All possible steps are filtered out.'}
+            {steps.length === 0
+              ? 'No step is possible here.'
+              : isEmpty
+                ? 'No step changes anything here.'
+                : 'No step matches the filter.'}
           </p>
         ) : null}
         {rules.map((rule) => (

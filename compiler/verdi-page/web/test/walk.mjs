@@ -268,6 +268,24 @@ for (const [form, opened] of Object.entries({ served: explored, saved })) {
     }));
 }
 
+test('the source takes the room of the next steps if there are none', async () => {
+  for (const name of ['database', 'threads']) {
+    await explored(browser, recipe(name), async (page, url) => {
+      const box = (name) => panel(page, name).boundingBox();
+      await page.goto(url);
+      await panel(page, 'Next steps').getByText('No step is possible here.').waitFor();
+      const [run, source] = [await box('Run'), await box('Source')];
+      assert.equal(source.width, run.width);
+      assert.ok(source.height > 240);
+      await assertFits(page);
+
+      await button(page, 'Previous').click();
+      await button(panel(page, 'Next steps'), /next in this run/).waitFor();
+      assert.deepEqual(await box('Run'), run);
+    });
+  }
+});
+
 test('another step branches the run, and the history of the browser undoes that', () =>
   explored(browser, LOCK_SERVER, async (page, url) => {
     await page.goto(url);
