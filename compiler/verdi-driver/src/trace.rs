@@ -46,6 +46,7 @@ pub(crate) use waiting::waiters;
 use serde_json::Value as Json;
 use std::borrow::Cow;
 use verdi_diagnostics::Span;
+use verdi_machine::Source;
 
 /// A run from the first world on.
 #[derive(Clone, Debug, Default)]
@@ -304,6 +305,8 @@ pub enum Act {
 pub struct Change {
     /// The position of the node; `None` for a variable of the network.
     pub node: Option<usize>,
+    /// The field or variable that contains the part, if it is known.
+    pub source: Option<Source>,
     /// The path to the part, such as `queue` or `next[Server]`.
     pub path: String,
     /// The value before the step.

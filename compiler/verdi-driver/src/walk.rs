@@ -9,6 +9,7 @@ mod formula;
 mod growth;
 mod opening;
 mod refinement;
+mod state_ids;
 mod step_text;
 mod test_text;
 mod view;

@@ -6,7 +6,7 @@ mod recorder;
 use crate::{Fault, Machine, World, env::WorldEnv};
 use recorder::Recorder;
 use smol_str::SmolStr;
-use verdi_core::{FieldId, KindId, ObserverId, Program, PropertyId, Span, TyId, Value, VarId, show};
+use verdi_core::{FieldId, KindId, NodeId, ObserverId, Program, PropertyId, Span, TyId, Value, VarId, show};
 
 /// The reason why a property does not hold in a world.
 #[derive(Clone, Debug)]
@@ -80,9 +80,23 @@ impl Machine {
         }
         None
     }
+
+    /// The reads that decide a part of a property in a world, whether the part is true or false.
+    pub fn part_reads(&self, property: PropertyId, part: usize, world: &World) -> Vec<Read> {
+        let func = self.program().properties[property].parts[part].func;
+        let mut recorder = Recorder::new(WorldEnv { tables: &self.tables, world });
+        // The reads before a fault count too.
+        let _ = self.engine().call(func, &[], &mut recorder);
+        recorder.finish().1
+    }
 }
 
 impl Source {
+    /// A field of a node.
+    pub fn field(program: &Program, node: u32, field: FieldId) -> Self {
+        Self::Field(node, program.nodes[NodeId::from_u32(node)].kind, field)
+    }
+
     /// The text of a value that it has.
     pub fn show(self, program: &Program, value: &Value) -> String {
         let list = |item: TyId| {

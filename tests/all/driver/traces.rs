@@ -14,7 +14,7 @@ fn step(rule: &str, event: Event) -> Step {
 }
 
 fn change(node: Option<usize>, path: &str, before: &str, after: &str) -> Change {
-    Change { node, path: path.into(), before: before.into(), after: after.into() }
+    Change { node, source: None, path: path.into(), before: before.into(), after: after.into() }
 }
 
 /// Every kind of step and act, in the lock server.

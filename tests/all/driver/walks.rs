@@ -224,6 +224,7 @@ fn a_fair_loop_that_violates_liveness_is_recognised() {
         ending["parts"],
         json!([{ "text": "Switch[0].lit", "truth": [false, false, true, false, true] }])
     );
+    assert_eq!(ending["reads"].as_array().map(Vec::len), Some(1));
 }
 
 #[test]

@@ -82,6 +82,12 @@ fn the_cells_of_a_ladder_have_their_runs() {
     let view = ask(&page, "walk", run).expect("it is possible");
     assert_eq!(view["properties"][0]["why"]["headline"], "mutual_exclusion fails");
     assert_eq!(json!(view["steps"].as_array().map(Vec::len)), row["cells"][3]["steps"]);
+
+    // The last step changes one of the two fields that the property reads.
+    let reads = view["properties"][0]["why"]["reads"].as_array().expect("it has reads");
+    let last = view["steps"].as_array().and_then(|steps| steps.last()).expect("it has steps");
+    assert_eq!(reads.len(), 2);
+    assert!(reads.contains(&last["changes"][0]["state"]));
 }
 
 #[test]

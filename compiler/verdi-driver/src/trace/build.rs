@@ -9,7 +9,9 @@ use super::printer::{ValuePrinter, fault_text, has_several_callers};
 use super::requests::Requests;
 use super::{Act, Change, Event, Fate, Layer, Packet, Step, Trace, inner, itf};
 use verdi_core::{Field, FieldRole, HIDDEN, Program, Shorthand, Span, TimerRole, TransformedSystem, TyId};
-use verdi_machine::{Choice, Effect, Event as MachineEvent, Fault, Machine, NodeEvent, PacketMove, World};
+use verdi_machine::{
+    Choice, Effect, Event as MachineEvent, Fault, Machine, NodeEvent, PacketMove, Source, World,
+};
 
 /// Builds a [`Trace`] step by step.
 pub struct Builder<'a> {
@@ -350,18 +352,19 @@ impl<'a> Builder<'a> {
                     (None, Some(name)) => internal_differences(self.printer(), field.ty, name, old, new),
                     (None, None) => continue,
                 };
-                out.extend(found.into_iter().map(|d| d.at(Some(node as usize))));
+                let source = Source::field(self.program, node, id);
+                out.extend(found.into_iter().map(|d| d.at(Some(node as usize), Some(source))));
             }
             if carried {
                 let path = TransformedSystem::INNER.trim_end_matches('.').to_owned();
                 let (before, after) = (FOLDED.to_owned(), FOLDED.to_owned());
-                out.push(Change { node: Some(node as usize), path, before, after });
+                out.push(Change { node: Some(node as usize), source: None, path, before, after });
             }
         }
         for (id, var) in self.program.network.vars.iter().filter(|(id, _)| !self.program.is_start_flag(*id)) {
             let found =
                 differences(self.printer(), var.ty, var.name.to_string(), before.var(id), after.var(id));
-            out.extend(found.into_iter().map(|d| d.at(None)));
+            out.extend(found.into_iter().map(|d| d.at(None, Some(Source::Var(id)))));
         }
         out
     }

@@ -4,6 +4,7 @@ use super::Change;
 use super::printer::{ValuePrinter, record};
 use std::collections::BTreeMap;
 use verdi_core::{DataStyle, Ty, TyId, Value};
+use verdi_machine::Source;
 
 /// Two values that are not longer than this together are shown in full.
 const WHOLE: usize = 64;
@@ -24,8 +25,8 @@ pub(super) struct Difference {
 
 impl Difference {
     /// The difference as a change of a node's state or, without a node, of a variable of the network.
-    pub(super) fn at(self, node: Option<usize>) -> Change {
-        Change { node, path: self.path, before: self.before, after: self.after }
+    pub(super) fn at(self, node: Option<usize>, source: Option<Source>) -> Change {
+        Change { node, source, path: self.path, before: self.before, after: self.after }
     }
 }
 

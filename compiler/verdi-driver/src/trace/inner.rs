@@ -7,7 +7,7 @@ use super::recorded::{Call, RecordingInterp};
 use super::{Act, Change, Event, Packet, Step, Trace};
 use std::sync::Arc;
 use verdi_core::{Context, InnerHandler, Program, TransformedSystem, Ty, TyId, Value, show};
-use verdi_machine::{Choice, Effect, Event as MachineEvent, Fault, Machine, NodeEvent, World};
+use verdi_machine::{Choice, Effect, Event as MachineEvent, Fault, Machine, NodeEvent, Source, World};
 
 /// The view of the innermost system, up to the first fault. A packet is in flight from when a handler sends it until a
 /// handler receives it.
@@ -132,7 +132,8 @@ impl<'a> InnerView<'a> {
             let Some((name, after)) = self.wrapped.innermost(field).zip(after) else { continue };
             let (old, new) = (before.node(ran.node).field(id), after.node(ran.node).field(id));
             let found = differences(self.printer(), field.ty, name.to_owned(), old, new);
-            changes.extend(found.into_iter().map(|d| d.at(Some(at))));
+            let source = Source::field(self.program, ran.node, id);
+            changes.extend(found.into_iter().map(|d| d.at(Some(at), Some(source))));
         }
         Some(Step { changes, ..Step::new(number, rule, event) })
     }
@@ -191,7 +192,9 @@ impl<'a> InnerView<'a> {
                 continue;
             }
             let name = self.wrapped.innermost(field).unwrap_or(&field.name).to_owned();
-            out.extend(differences(self.printer(), field.ty, name, before, after));
+            let found = differences(self.printer(), field.ty, name, before, after);
+            let source = Source::field(self.program, call.node, *id);
+            out.extend(found.into_iter().map(|d| d.at(at, Some(source))));
         }
         if let (InnerHandler::Apply, Some(result)) = (call.handled, &call.result)
             && let Ty::Data(id) = self.program.types.get(self.param(call, 0))
@@ -200,10 +203,11 @@ impl<'a> InnerView<'a> {
             let state = self.program.types.data(*id).ctors.first();
             let fields = state.map_or(&[][..], |state| &state.fields);
             for ((name, ty), (before, after)) in fields.iter().zip(before.iter().zip(after)) {
-                out.extend(differences(self.printer(), *ty, name.to_string(), before, after));
+                let found = differences(self.printer(), *ty, name.to_string(), before, after);
+                out.extend(found.into_iter().map(|d| d.at(at, None)));
             }
         }
-        out.into_iter().map(|d| d.at(at)).collect()
+        out
     }
 
     /// What a handler sent and output.

@@ -1,5 +1,6 @@
 //! What is wrong with a run as a whole: it ends in a fault, or it is a fair loop that violates a liveness property.
 
+use super::state_ids::reads_json;
 use super::{Followed, Walkable};
 use crate::check::evidence::trace_for;
 use crate::check::lasso::replay_lasso;
@@ -68,11 +69,20 @@ impl Walkable {
             let truth = run.worlds.iter().map(|world| self.machine.part_holds(property, part, world.as_ref()?).ok());
             json!({ "text": one_line(files.slice(info.parts[part].span)), "truth": truth.collect::<Vec<_>>() })
         });
+
+        let mut reads = Vec::new();
+        for world in run.worlds.iter().flatten() {
+            for part in case * count..(case + 1) * count {
+                reads.extend(self.machine.part_reads(property, part, world));
+            }
+        }
+
         let is_fair = |at: &usize| run.choices[at - 1].fairness(program) != Fairness::None;
         Some(json!({
             "headline": trace.ending.headline,
             "details": trace.ending.details,
             "waiting": ending_json(&trace.ending)["waiting"],
+            "reads": reads_json(&reads),
             "loop": back,
             "fair": (back + 1..run.worlds.len()).filter(is_fair).collect::<Vec<_>>(),
             "parts": parts.collect::<Vec<_>>(),

@@ -1,6 +1,7 @@
 //! A world with the steps that led to it and those that are possible, as JSON.
 
 use super::refinement::ClaimAt;
+use super::state_ids::{reads_json, with_state_ids};
 use super::step_text::step_text;
 use super::world::world_json;
 use super::{Followed, Path, Walkable};
@@ -32,7 +33,7 @@ impl Walkable {
         let trace = builder.finish(Layer::All);
         let inner = program.transformed.as_ref().and_then(|_| {
             let inner = trace_of(&self.machine, &run.choices, Layer::Inner);
-            inner.view.map(|view| steps_json(&view))
+            inner.view.map(|view| with_state_ids(steps_json(&view), &view))
         });
         let mut properties = self.properties(&run);
         properties.extend(claims.iter().map(ClaimAt::property));
@@ -99,7 +100,7 @@ impl Walkable {
     /// The steps as traces have them, with what only the page shows.
     fn steps(&self, trace: &Trace) -> Json {
         let files = &self.session.files;
-        let mut steps = shown_steps_json(trace);
+        let mut steps = with_state_ids(shown_steps_json(trace), trace);
         // The start is not always among them.
         for (json, (at, step)) in
             steps.as_array_mut().into_iter().flatten().rev().zip(trace.steps.iter().enumerate().rev())
@@ -169,13 +170,21 @@ impl Walkable {
 
     /// Why a property is violated after some steps of a run, if it is.
     fn why(&self, id: PropertyId, run: &Followed, steps: usize) -> Option<Json> {
-        let is_reach = self.machine.program().properties[id].kind == PropertyKind::Reach;
-        if is_reach || self.truth(id, run.worlds[steps].as_ref()?)? {
+        let kind = self.machine.program().properties[id].kind;
+        let world = run.worlds[steps].as_ref()?;
+        if kind == PropertyKind::Reach || self.truth(id, world)? {
             return None;
         }
         let run = Run { choices: run.choices[..steps].to_vec(), fault: None };
         let ending = explain_run(&self.machine, &self.session.files, id, &run)?;
-        Some(ending_json(&ending))
+
+        let mut json = ending_json(&ending);
+        if kind == PropertyKind::Invariant
+            && let Some(explanation) = self.machine.explain(id, world)
+        {
+            json["reads"] = reads_json(&explanation.reads);
+        }
+        Some(json)
     }
 
     /// The possible steps. For each, whether it changes anything, and which properties it makes false or reaches.

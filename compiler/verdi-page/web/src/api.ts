@@ -55,6 +55,12 @@ export interface Act {
   timer?: string;
 }
 
+/** A field of a node or, without a node, a variable of the network. Both numbers are positions in the program. */
+export interface StateId {
+  node: number | null;
+  index: number;
+}
+
 export interface Change {
   node: string | null;
   field: string;
@@ -62,6 +68,8 @@ export interface Change {
   after: string;
   /** Whether it changes what a service holds for a client, such as the locks of a transaction. */
   is_held?: boolean;
+  /** The field or variable that contains the changed part. */
+  state?: StateId | null;
 }
 
 export interface Step {
@@ -124,7 +132,9 @@ export interface Explanation {
   headline: string;
   details: string[];
   /** In a deadlock or a loop: the threads that wait. */
-  waiting?: { text: string; reasons: string[] }[] | null;
+  waiting?: { node: string; forever: boolean; text: string; reasons: string[] }[] | null;
+  /** The state that decided the value of the property. */
+  reads?: StateId[];
 }
 
 /** What is wrong with a run as a whole: a runtime error, or a loop that violates a liveness property. */

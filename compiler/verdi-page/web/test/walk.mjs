@@ -195,6 +195,23 @@ for (const [form, opened] of Object.entries({ served: explored, saved })) {
     }
   });
 
+  test(`${form}: the chart shows the changes that the failing property reads`, async () => {
+    const cases = [
+      [recipe('database'), /Db\.rows: map\[] → map\["wallet": 10]/, /\(absent\)/],
+      [LOCK_SERVER, /Client\[1]\.held: false → true/, /Server\.queue/],
+      [example('lock_server_live_bug'), /\.waits: false → true/, /Server\./],
+    ];
+    for (const [program, read, unread] of cases) {
+      await opened(browser, program, async (page, url) => {
+        await page.goto(url);
+        assert.match(await chartLabels(page, 'change'), read);
+        assert.doesNotMatch(await chartLabels(page, 'change'), unread);
+        await page.getByLabel('All changes').check();
+        assert.match(await chartLabels(page, 'change'), unread);
+      });
+    }
+  });
+
   test(`${form}: labels cover nothing, in a wide window and in a narrow one`, async () => {
     for (const program of [recipe('database'), recipe('lease'), SELF_LOCK, example('kv_raft_bug')]) {
       await opened(browser, program, async (page, url) => {

@@ -150,6 +150,7 @@ fn differing(
     before.iter().zip(after).filter(|(before, after)| before != after).map(
         move |((name, before), (_, after))| Change {
             node,
+            source: None,
             path: name.to_string(),
             before: before.clone(),
             after: after.clone(),

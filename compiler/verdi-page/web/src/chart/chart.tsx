@@ -2,7 +2,7 @@
 
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { reveal } from '../reveal.ts';
-import { headline, loopOf } from '../run/ending.ts';
+import { explanation, headline, loopOf } from '../run/ending.ts';
 import { duration } from '../run/time.ts';
 import type { Frame } from '../run/walk.ts';
 import { useWidth } from '../width.ts';
@@ -102,6 +102,7 @@ export function Chart({ frame, visit }: { frame: Frame; visit: (at: number) => v
     () =>
       layout(run.nodes, steps, room_px, {
         withChanges,
+        failure: explanation(run),
         hasFairSteps: fair.length > 0,
         loop: beforeLoop,
         spawned: run.spawned,
@@ -133,7 +134,7 @@ export function Chart({ frame, visit }: { frame: Frame; visit: (at: number) => v
         ) : null}
         <p class="options">
           {run.inner ? <Toggle label="Inner system only" checked={inner} set={setInner} /> : null}
-          <Toggle label="State changes" checked={withChanges} set={setWithChanges} />
+          <Toggle label="All changes" checked={withChanges} set={setWithChanges} />
         </p>
       </div>
       <div ref={body} class="body">

@@ -1,6 +1,7 @@
 // The text that a sequence chart shows for a step.
 
-import type { Act, Packet, Step } from '../api.ts';
+import type { Act, Explanation, Packet, Step } from '../api.ts';
+import { isRelevant } from './relevance.ts';
 
 /** A message that is longer than this is abbreviated in notes, if it does not fit on the line. */
 const BODY_MAX = 32;
@@ -33,14 +34,19 @@ function byMessage(kind: Label['kind'], prefix: string, packets: Packet[]): Labe
  * The labels of a step, beginning with its event. A packet is named by the step that receives or drops it. `pending` are the packets of this step
  * for which the run has no such step.
  */
-export function labels(step: Step, pending: Packet[], withChanges: boolean): Label[] {
+export function labels(
+  step: Step,
+  pending: Packet[],
+  withChanges: boolean,
+  failure: Explanation | null = null,
+): Label[] {
   const found: Label[] = [];
   const add = (kind: Label['kind'], text: string) => found.push({ kind, text });
   const isBad = step.event === 'crash' || networkAct(step)?.act === 'lose';
   // An arrow says that a packet is delivered.
   add(isBad ? 'bad' : step.event === 'folded' ? 'note' : 'event', step.text.replace(/^deliver /, ''));
-  // What a service holds for its clients is always shown.
-  for (const { node, field, before, after } of step.changes.filter(({ is_held }) => withChanges || is_held))
+  const changes = step.changes.filter((change) => withChanges || isRelevant(change, failure));
+  for (const { node, field, before, after } of changes)
     add('change', `${node === null ? '' : `${node}.`}${field}: ${before} → ${after}`);
   for (const { text, is_spawn } of step.threads ?? []) {
     if (is_spawn || withChanges) add(is_spawn ? 'note' : 'change', text);

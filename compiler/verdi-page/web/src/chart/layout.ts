@@ -1,7 +1,7 @@
 // Where the parts of a sequence chart are, in pixels. All labels are in a column to the right of the lanes, and each step has a row of its
 // own. So no label covers an arrow, a lane or another label.
 
-import type { Step } from '../api.ts';
+import type { Explanation, Step } from '../api.ts';
 import { timeAfter } from '../run/time.ts';
 import { CHARACTER_PX } from '../width.ts';
 import { type RowStep, withWholeCalls } from './calls.ts';
@@ -88,6 +88,8 @@ export interface Layout {
 
 export interface Options {
   withChanges?: boolean;
+  /** What is wrong with the run. The changes that explain it are always shown. */
+  failure?: Explanation | null;
   hasFairSteps?: boolean;
   /** The step after which a loop begins. */
   loop?: number | null;
@@ -142,7 +144,7 @@ export function layout(
   nodes: readonly string[],
   run: readonly Step[],
   room_px: number,
-  { withChanges = false, hasFairSteps = false, loop = null, spawned = [] }: Options = {},
+  { withChanges = false, failure = null, hasFairSteps = false, loop = null, spawned = [] }: Options = {},
 ): Layout {
   const steps = withWholeCalls(withoutTicks(run, loop), loop);
   const start_ms = timeAfter(steps, 0);
@@ -156,6 +158,7 @@ export function layout(
       step,
       pending.map(({ packet }) => packet),
       withChanges,
+      failure,
     );
   });
   const longest = texts.flat().reduce((most, { text }) => Math.max(most, text.length), LABEL_USUAL);
