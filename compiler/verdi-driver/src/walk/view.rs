@@ -100,6 +100,7 @@ impl Walkable {
     /// The steps as traces have them, with what only the page shows.
     fn steps(&self, trace: &Trace) -> Json {
         let files = &self.session.files;
+        let is_service = |node: usize| has_internals(self.machine.program().kind_of(node as u32));
         let mut steps = with_state_ids(shown_steps_json(trace), trace);
         // The start is not always among them.
         for (json, (at, step)) in
@@ -112,12 +113,20 @@ impl Walkable {
             json["is_answered"] =
                 trace.steps.get(at + 1).is_some_and(|next| step.is_answered_by(next)).into();
             for (json, change) in json["changes"].as_array_mut().into_iter().flatten().zip(&step.changes) {
-                let is_service = |node: usize| has_internals(self.machine.program().kind_of(node as u32));
                 let is_internal = change.path.starts_with('_') && change.node.is_some_and(is_service);
                 json["is_held"] = (is_internal && !change.adds_or_removes()).into();
             }
             json["choosing"] = step.choosing.clone().into();
-            let told = |change: &ThreadChange| json!({ "text": trace.thread_change(step, change), "is_spawn": change.fate == Fate::Spawned });
+            let told = |change: &ThreadChange| {
+                json!({
+                    "text": trace.thread_change(step, change),
+                    "node": trace.node(change.node),
+                    "thread": change.thread,
+                    "is_spawn": change.fate == Fate::Spawned,
+                    "is_end": matches!(change.fate, Fate::Ends | Fate::Lost),
+                    "in_service": is_service(change.node),
+                })
+            };
             json["threads"] = step.thread_changes.iter().map(told).collect();
             if let Some(moment) = &step.moment {
                 json["at_ms"] = (moment.at as f64 / 1000.0).into();

@@ -72,6 +72,19 @@ export interface Change {
   state?: StateId | null;
 }
 
+/** What a step does to a thread. A thread that is neither spawned nor ended has come to a wait. */
+export interface ThreadChange {
+  /** `App spawns index(3)`, `Upload waits at line 12`. */
+  text: string;
+  node: string;
+  thread: string;
+  is_spawn: boolean;
+  /** Whether the thread finishes, or is lost in a crash. */
+  is_end: boolean;
+  /** Whether the node is a service of the library, whose threads are the requests that it holds back. */
+  in_service: boolean;
+}
+
 export interface Step {
   step: number;
   rule: string;
@@ -93,8 +106,9 @@ export interface Step {
   is_answer?: boolean;
   /** Whether it brings a request, and the next step brings the answer. */
   is_answered?: boolean;
-  /** What it does to threads: `App spawns index(3)`, `Upload waits at line 12`. */
-  threads?: { text: string; is_spawn: boolean }[];
+  /** The thread that the step continues. */
+  thread?: string;
+  threads?: ThreadChange[];
   /** The wait that the step ends, and what its handler chose: ` (line 8) choosing 1`. */
   choosing?: string;
   /** The time of the run after this step. Only checks with clocks have it. */

@@ -4,7 +4,7 @@ import { flights } from '../src/chart/flights.ts';
 import { labels, wrap } from '../src/chart/labels.ts';
 import { layout, numbersOf } from '../src/chart/layout.ts';
 import { CHARACTER_PX } from '../src/width.ts';
-import { packet, step } from './steps.ts';
+import { packet, step, threadChange } from './steps.ts';
 
 const [first, second, copy] = [packet(0, 'A', 'B', 1), packet(1, 'A', 'C', 1), packet(2, 'A', 'B', 2)];
 
@@ -78,8 +78,8 @@ const CALL = [
     is_answer: true,
     text: 'A line 9: B.Take → t1',
     threads: [
-      { text: 'A spawns index(3)', is_spawn: true },
-      { text: 'start ends', is_spawn: false },
+      threadChange('index(3)', { text: 'A spawns index(3)', is_spawn: true }),
+      threadChange('start', { text: 'start ends', is_end: true }),
     ],
   }),
 ];

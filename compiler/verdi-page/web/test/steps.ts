@@ -1,6 +1,6 @@
 // Steps and packets for tests.
 
-import type { Packet, Step } from '../src/api.ts';
+import type { Packet, Step, ThreadChange } from '../src/api.ts';
 
 export const packet = (copy: number, src: string, dst: string, sent_in: number, body = 'Hello'): Packet => ({
   copy,
@@ -19,5 +19,16 @@ export const step = (number: number, fields: Partial<Step>): Step => ({
   handlers: [],
   acts: [],
   changes: [],
+  ...fields,
+});
+
+/** A change of a thread of node `A`. By default, the thread comes to a wait. */
+export const threadChange = (thread: string, fields: Partial<ThreadChange> = {}): ThreadChange => ({
+  text: '',
+  node: 'A',
+  thread,
+  is_spawn: false,
+  is_end: false,
+  in_service: false,
   ...fields,
 });

@@ -212,8 +212,36 @@ for (const [form, opened] of Object.entries({ served: explored, saved })) {
     }
   });
 
+  test(`${form}: threads have lanes, and a deadlock shows who took which lock`, async () => {
+    const names = (page) => page.locator('.names span').allInnerTexts();
+    await opened(browser, recipe('threads'), async (page, url) => {
+      await page.goto(url);
+      assert.equal(
+        await chartLabels(page, 'change'),
+        'Process.locked: set[] → set[0] Process.locked: set[0] → set[0, 1]',
+      );
+      assert.deepEqual(await names(page), ['Process', 'Transfer(0)', 'Transfer(1)']);
+      const [first, second, ...rest] = await page
+        .locator('.rows circle')
+        .evaluateAll((all) => all.map(({ cx }) => cx.baseVal.value));
+      assert.ok(first < second);
+      assert.deepEqual(rest, [first, second]);
+    });
+    await opened(browser, example('threads_bug'), async (page, url) => {
+      await page.goto(url);
+      await panel(page, 'Run').locator('.verdict').waitFor();
+      assert.deepEqual(await names(page), ['Server', 'Process', 'Request', '2nd Request']);
+    });
+  });
+
   test(`${form}: labels cover nothing, in a wide window and in a narrow one`, async () => {
-    for (const program of [recipe('database'), recipe('lease'), SELF_LOCK, example('kv_raft_bug')]) {
+    for (const program of [
+      recipe('database'),
+      recipe('lease'),
+      recipe('threads'),
+      SELF_LOCK,
+      example('kv_raft_bug'),
+    ]) {
       await opened(browser, program, async (page, url) => {
         await page.goto(url);
         await panel(page, 'Run').locator('.verdict').waitFor();

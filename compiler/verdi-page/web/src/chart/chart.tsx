@@ -52,20 +52,26 @@ function ChartRow({ row, numbers, tense, repeats, isFair, visit }: RowProps) {
   );
 }
 
-/** The names of the nodes. As stairs, each has a line of its own, from which its lifeline leads down. */
-function Names({ nodes, chart: { width, margin_px, lane_px, names } }: { nodes: string[]; chart: Layout }) {
+/** The names of the nodes and threads. As stairs, each has a line of its own, from which its lifeline leads down. */
+function Names({ chart: { width, margin_px, lane_px, names, owners } }: { chart: Layout }) {
   return (
     <div
       class={`names ${names}`}
       style={{ width: `${width}px`, paddingLeft: `${margin_px}px` }}
       aria-hidden="true"
     >
-      {nodes.map((node, at) => (
+      {owners.map(({ node, thread }, at) => (
         <div
-          key={node}
+          key={at}
           style={{ width: `${lane_px}px`, paddingTop: names === 'stairs' ? `${at * LINE_PX}px` : 0 }}
         >
-          <span>{node}</span>
+          {thread === null ? (
+            <span>{node}</span>
+          ) : (
+            <span class="thread" title={`${thread} at ${node}`}>
+              {thread}
+            </span>
+          )}
         </div>
       ))}
     </div>
@@ -138,7 +144,7 @@ export function Chart({ frame, visit }: { frame: Frame; visit: (at: number) => v
         </p>
       </div>
       <div ref={body} class="body">
-        <Names nodes={run.nodes} chart={chart} />
+        <Names chart={chart} />
         <div
           class="rows"
           style={{

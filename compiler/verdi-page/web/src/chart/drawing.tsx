@@ -49,7 +49,7 @@ function outline(arrow: Arrow): { shaft: string; head: string } {
 
 /** `cursor` is the last row that has happened. Later parts are faint, and the arrows that begin or end there are bold. */
 export function Drawing({
-  layout: { height, lanes, labels_left, rows, arrows },
+  layout: { height, lanes, bars, labels_left, rows, arrows },
   cursor,
 }: {
   layout: Layout;
@@ -60,6 +60,9 @@ export function Drawing({
   return (
     <svg width={labels_left} height={height} aria-hidden="true">
       <path class="lifelines" d={lanes.map((x) => `M${x},0V${height}`).join('')} />
+      {bars.map(({ x, top, bottom }, at) => (
+        <path key={at} class="lifetime" d={`M${x},${top}V${bottom}`} />
+      ))}
       <path
         class="leaders"
         d={rows

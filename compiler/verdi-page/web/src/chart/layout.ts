@@ -7,6 +7,7 @@ import { CHARACTER_PX } from '../width.ts';
 import { type RowStep, withWholeCalls } from './calls.ts';
 import { type Flight, flights } from './flights.ts';
 import { type Label, labels, networkAct, wrap } from './labels.ts';
+import { type Lane, type Lifetime, laneIndex, lanesOf, lifetimes, threadAt } from './lanes.ts';
 import { gaps, withoutTicks } from './scale.ts';
 
 /** The least width of the column with the numbers of the steps. */
@@ -24,6 +25,8 @@ const LANE_MAX_PX = 110;
 const NAME_CHARACTER_PX = 8.5;
 /** With more nodes than this, a line for each name would take too much of the panel. */
 const STAIRS_MAX = 5;
+/** Threads get no lanes of their own if the chart would have more lanes than this. */
+const LANES_MAX = 10;
 /** Lanes get narrower to leave up to this much room for labels. */
 const LABELS_PX = 400;
 /** They leave room for so many characters even if all labels are shorter, so that they rarely move while a run grows. */
@@ -68,6 +71,13 @@ export interface Arrow extends Flight {
   gap_x: number | null;
 }
 
+/** The part of a lifeline in which its thread exists. */
+export interface Bar {
+  x: number;
+  top: number;
+  bottom: number;
+}
+
 export interface Layout {
   width: number;
   height: number;
@@ -80,6 +90,9 @@ export interface Layout {
   names: 'beside' | 'stairs' | 'turned';
   /** The position of each lifeline. */
   lanes: number[];
+  /** The node or thread of each lifeline. */
+  owners: Lane[];
+  bars: Bar[];
   /** Where the labels begin. */
   labels_left: number;
   rows: Row[];
@@ -97,22 +110,29 @@ export interface Options {
   spawned?: readonly string[];
 }
 
-type LaneOf = (node: string) => number;
+/** The position of a node's lifeline or, if one of its threads runs in the step, of that thread's. */
+type LaneOf = (node: string, step?: Step | null) => number;
 
 const lostAt = (src: number, dst: number): number =>
   src === dst ? src - STUB.x : src + (dst - src) * LOST_AT;
 
-/** Where the event of a step is. */
-function place(step: Step, lane: LaneOf, margin_px: number): { x: number; hasDot: boolean } {
+/** Where the event of a step is. If the step drops a packet, `sender` is the step that sent it. */
+function place(
+  step: Step,
+  sender: Step | undefined,
+  lane: LaneOf,
+  margin_px: number,
+): { x: number; hasDot: boolean } {
   const act = networkAct(step);
   if (act?.packet && act.act === 'lose')
-    return { x: lostAt(lane(act.packet.src), lane(act.packet.dst)), hasDot: false };
+    return { x: lostAt(lane(act.packet.src, sender), lane(act.packet.dst)), hasDot: false };
   const node = step.node ?? (act?.packet ?? step.acts.find(({ act }) => act === 'send')?.packet)?.src;
-  return { x: node === undefined ? margin_px : lane(node), hasDot: node !== undefined };
+  return { x: node === undefined ? margin_px : lane(node, step), hasDot: node !== undefined };
 }
 
 function arrow(flight: Flight, rows: Row[], lane: LaneOf, lane_px: number): Arrow {
-  const [src, dst] = [lane(flight.packet.src), lane(flight.packet.dst)];
+  const src = lane(flight.packet.src, rows[flight.sent]?.step);
+  const dst = lane(flight.packet.dst, flight.fate === 'delivered' ? rows[flight.ended]?.step : null);
   const isOfCall = flight.fate === 'delivered' && rows[flight.ended]?.step?.request !== undefined;
   const shift = isOfCall ? (flight.isAnswer ? CALL_PX : -CALL_PX) : 0;
   const y = (row: number) => (rows[row]?.point.y ?? 0) + shift;
@@ -124,6 +144,15 @@ function arrow(flight: Flight, rows: Row[], lane: LaneOf, lane_px: number): Arro
   }[flight.fate];
   const isLong = flight.fate === 'delivered' && flight.ended > flight.sent + 1;
   return { ...flight, from, to, gap_x: isLong ? dst - ((dst < src ? -1 : 1) * lane_px) / 2 : null };
+}
+
+/** The bars of the threads that have lanes. */
+function bars(lives: Lifetime[], chart: Pick<Layout, 'owners' | 'lanes' | 'rows' | 'height'>): Bar[] {
+  const y = (row: number) => chart.rows[row]?.point.y ?? chart.height;
+  return lives.flatMap(({ node, thread, first, last }) => {
+    const x = chart.lanes[chart.owners.findIndex((it) => it.node === node && it.thread === thread)];
+    return x === undefined ? [] : [{ x, top: y(first), bottom: y(last) }];
+  });
 }
 
 /** How wide the lanes are if they share `room_px`, and how their names are written. */
@@ -162,14 +191,20 @@ export function layout(
     );
   });
   const longest = texts.flat().reduce((most, { text }) => Math.max(most, text.length), LABEL_USUAL);
+
+  const lives = lifetimes(steps);
+  const fitting = Math.floor((room_px - margin_px - GAP_PX - LABELS_MIN_PX) / LANE_MIN_PX);
+  const owners = lanesOf(nodes, lives, Math.min(LANES_MAX, fitting));
   const { lane_px, names } = lanesIn(
-    nodes,
+    owners.map(({ node, thread }) => thread ?? node),
     room_px - margin_px - Math.min(LABELS_PX, longest * CHARACTER_PX + 2 * GAP_PX),
   );
-  const lane: LaneOf = (node) => margin_px + lane_px * (nodes.indexOf(node) + 0.5);
-  const labels_left = margin_px + lane_px * nodes.length + GAP_PX;
+  const lanes = owners.map((_, at) => margin_px + lane_px * (at + 0.5));
+  const lane: LaneOf = (node, step) => lanes[laneIndex(owners, node, threadAt(node, step))] ?? margin_px;
+  const labels_left = margin_px + lane_px * lanes.length + GAP_PX;
   const width = Math.max(room_px, labels_left + LABELS_MIN_PX);
   const room = Math.floor((width - labels_left - GAP_PX) / CHARACTER_PX);
+
   const rows: Row[] = [];
   let height = 0;
   const add = (
@@ -197,7 +232,11 @@ export function layout(
     start.map((text) => ({ kind: 'note', text })),
   );
   const gaps_px = gaps(steps);
-  steps.forEach((step, at) => add(step, place(step, lane, margin_px), gaps_px[at] ?? 0, texts[at] ?? []));
+  for (const [at, step] of steps.entries()) {
+    const lost = all.find(({ fate, ended }) => fate === 'lost' && ended === at + 1);
+    add(step, place(step, lost && steps[lost.sent - 1], lane, margin_px), gaps_px[at] ?? 0, texts[at] ?? []);
+  }
+
   const arrows = all.map((flight) => arrow(flight, rows, lane, lane_px));
   return {
     width,
@@ -206,7 +245,9 @@ export function layout(
     margin_px,
     lane_px,
     names,
-    lanes: nodes.map(lane),
+    lanes,
+    owners,
+    bars: bars(lives, { owners, lanes, rows, height }),
     labels_left,
     rows,
     arrows,
