@@ -85,7 +85,7 @@ export function App() {
   const notice =
     lost === null || program.errors
       ? opening
-      : `The program has changed, and step ${lost} is no longer possible. The run now ends before it.`;
+      : `The program has changed, and step ${lost} is no longer possible. The run now ends before that step.`;
   return (
     <>
       <Header checks={program.checks} address={address} push={push} />
@@ -120,7 +120,7 @@ function Failure({ error, push }: { error: Error; push: Navigate }) {
           type="button"
           onClick={() => push(({ path }) => ({ path: path?.slice(0, error.possibleSteps) ?? [] }))}
         >
-          Keep the steps before it
+          Keep the earlier steps
         </button>
       ) : null}
     </div>

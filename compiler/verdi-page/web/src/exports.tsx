@@ -55,7 +55,7 @@ export function Exports({ run, properties, isStale, fail }: ExportsProps) {
       </button>
       <dialog ref={dialog} onClose={() => setTest(null)} aria-label="Test">
         <h2>A test that takes these steps</h2>
-        <p>Add it to the program. The test has been run and passes.</p>
+        <p>Add this test to your program. It has been run and passes.</p>
         <label>
           It expects{' '}
           <select value={property} onChange={(event) => write(event.currentTarget.value)}>

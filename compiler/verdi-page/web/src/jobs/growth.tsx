@@ -19,8 +19,8 @@ export function Causes({ check }: { check: number }) {
   if (!growth) return null;
   const most = Math.max(1, ...growth.parts.map((part) => part.values));
   return (
-    <section aria-label="What makes the search large">
-      <h3>What makes the search large</h3>
+    <section aria-label="What makes the state space large">
+      <h3>What makes the state space large</h3>
       <p class="quiet">
         {growth.complete
           ? `In all ${count(growth.worlds)} worlds`

@@ -50,7 +50,7 @@ export function JobState({ job, version, start, stop, what }: JobProps & { what:
       </p>
       {job && job.version !== version ? (
         <p class="open" role="status">
-          The program has changed since this was started.
+          The program has changed since this job started.
         </p>
       ) : null}
       {job?.running ? <Live progress={job.progress} /> : null}

@@ -43,7 +43,7 @@ export function LadderPanel({ show, ...state }: JobProps & { show: (run: Run) =>
     <main class="panel report">
       <h2>Which faults does the system tolerate?</h2>
       <p class="quiet">
-        Each network adds one kind of fault to the previous one. Click a number of steps to open that run.
+        Each network adds one kind of fault to the previous one. Click a step count to open that run.
       </p>
       <JobState {...state} what="Run the ladder" />
       {ladder ? (

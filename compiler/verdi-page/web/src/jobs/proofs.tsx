@@ -29,7 +29,7 @@ export function ProofsPanel(state: JobProps) {
                   <div class="induction">
                     <p class="quiet">
                       This step breaks the induction. The world before it may be unreachable; if so, add an
-                      invariant that excludes it.
+                      invariant that excludes that world.
                     </p>
                     <WorldLines
                       title="Before"

@@ -39,7 +39,7 @@ export function Results({
                   <th scope="row">{row.property}</th>
                   <td class={row.expected ? 'good' : 'bad'}>
                     {row.verdict}
-                    <small> {row.expected ? 'as expected' : 'not as expected'}</small>
+                    <small> {row.expected ? 'as expected' : 'unexpected'}</small>
                     {row.reason ? <p class="quiet">{row.reason}</p> : null}
                   </td>
                   <td>

@@ -150,7 +150,7 @@ function indexed(of: Value, index: Value): Value {
       ? entry(of, index)
       : sortOf(of) === 'list'
         ? elements(of)[Number(int(index))]
-        : refuse(`\`${of.text}\` has no index`);
+        : refuse(`\`${of.text}\` cannot be indexed`);
   if (!found) throw new Fault(`there is no element ${index.text}`);
   return found;
 }

@@ -93,6 +93,6 @@ export function answerFromFile<Q extends keyof Questions>(
       : name === 'evaluate'
         ? evaluationOf(file, question as Formula)
         : undefined;
-  if (!answer) throw new Error('This file has one run. Use verdic explore to see more.');
+  if (!answer) throw new Error('This file contains only one run. Use verdic explore to see others.');
   return answer as Questions[Q][1];
 }

@@ -66,7 +66,7 @@ export function Packets({
           </li>
         ))}
         {unlisted > 0 ? (
-          <li class="quiet">{unlisted} more are not listed. Use the filter to choose which are.</li>
+          <li class="quiet">{unlisted} more not shown. Use the filter to find a packet.</li>
         ) : null}
       </ul>
     </div>
