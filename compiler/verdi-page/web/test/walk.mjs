@@ -156,7 +156,7 @@ for (const [form, opened] of Object.entries({ served: explored, saved })) {
       await cursor(page, 8, 8);
       assert.equal(await panel(page, 'Run').locator('[aria-current] .number').innerText(), '7-8');
       assert.match(
-        await panel(page, 'Run').locator('[aria-current] .labels').innerText(),
+        (await panel(page, 'Run').locator('[aria-current] .event').allInnerTexts()).join(' '),
         /^Worker\[1] line 13:\s+Db\.Write\(1\)\s+→\s+done$/,
       );
       assert.match(
