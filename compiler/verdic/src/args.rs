@@ -1,4 +1,4 @@
-//! The command line as a whole: the commands, and tips for those that do not exist.
+//! The command line as a whole: the commands, and tips for common mistakes.
 
 use crate::commands::check::CheckArgs;
 use crate::commands::completions::CompletionsArgs;
@@ -21,10 +21,12 @@ use crate::commands::trace_check::TraceCommand;
 use crate::commands::watch::WatchArgs;
 use crate::commands::worker::WorkerArgs;
 use crate::console::{CANNOT_WRITE, flushed};
+use crate::files::is_program;
 use crate::options::{EXIT_CODES, OUTPUT, OutputArgs};
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Arg, ArgAction, CommandFactory, FromArgMatches, Parser, Subcommand};
 use std::path::Path;
+use verdi_driver::options::quote;
 
 /// Check distributed systems written in the Verdi language
 #[derive(Debug, Parser)]
@@ -54,7 +56,9 @@ impl Args {
             if !error.use_stderr() {
                 exit_with_help(&error);
             }
-            with_tip(error).exit()
+            let words: Vec<String> =
+                std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
+            with_tip(error, &words).exit()
         })
     }
 }
@@ -62,7 +66,7 @@ impl Args {
 /// The commands, by what people do with them.
 const GROUPS: [(&str, &[&str]); 4] = [
     ("Write a model", &["new", "guide", "fmt", "explain", "stdlib"]),
-    ("Find bugs, or show that there are none", &["check", "watch", "explore", "run", "drive", "prove"]),
+    ("Find bugs, or prove that there are none", &["check", "watch", "explore", "run", "drive", "prove"]),
     ("Deploy", &["emit", "simulate", "torture", "replay", "trace", "history"]),
     ("Set up", &["lsp", "worker", "completions", "man"]),
 ];
@@ -100,17 +104,89 @@ const ELSEWHERE: [(&[&str], &str); 6] = [
     (&["doc", "docs", "tutorial", "manual"], "`verdic guide` prints a cheat sheet of the language"),
 ];
 
-/// Adds what the user may have meant by a command that does not exist.
-fn with_tip(mut error: clap::Error) -> clap::Error {
-    let Some(ContextValue::String(name)) = error.get(ContextKind::InvalidSubcommand) else { return error };
-    let is_file = Path::new(name).extension().is_some_and(|extension| extension == "verdi");
-    let tip = match ELSEWHERE.iter().find(|(names, _)| names.contains(&&**name)) {
-        _ if is_file => format!("to check it, write `verdic check {name}`"),
-        Some((_, tip)) => (*tip).to_owned(),
-        None => return error,
+/// Options that users may guess, and the option that does the same here.
+const OPTION_SYNONYMS: [(&[&str], &str); 5] = [
+    (&["--network", "--net"], "under"),
+    (&["--threads", "--jobs"], "workers"),
+    (&["--max-depth"], "depth"),
+    (&["--max-states"], "max-worlds"),
+    (&["--max-memory"], "memory"),
+];
+
+/// Adds what the user may have meant. `words` is the command line without the name of the program.
+fn with_tip(mut error: clap::Error, words: &[String]) -> clap::Error {
+    let root = Args::command();
+    let mut command = &root;
+    for word in words {
+        command = command.find_subcommand(word).unwrap_or(command);
+    }
+
+    let tip = match error.kind() {
+        ErrorKind::InvalidSubcommand => command_tip(&error),
+        ErrorKind::UnknownArgument => {
+            model_tip(command, words).or_else(|| option_tip(&error, command, words))
+        }
+        ErrorKind::MissingRequiredArgument if command.get_name() == "replay" => {
+            Some("to replay a run in the model alone, use `verdic check FILE --replay TRACE`".to_owned())
+        }
+        ErrorKind::MissingRequiredArgument => model_tip(command, words),
+        _ => None,
     };
-    error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
+
+    if let Some(tip) = tip {
+        // Clap guesses by spelling, so it would also suggest `--as` for `--max-states`.
+        error.remove(ContextKind::SuggestedArg);
+        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
+    }
     error
+}
+
+/// The tip for a command that does not exist.
+fn command_tip(error: &clap::Error) -> Option<String> {
+    let Some(ContextValue::String(name)) = error.get(ContextKind::InvalidSubcommand) else { return None };
+    if is_program(Path::new(name)) {
+        return Some(format!("to check this file, use `verdic check {}`", quote(name)));
+    }
+
+    let (_, tip) = ELSEWHERE.iter().find(|(names, _)| names.contains(&name.as_str()))?;
+    Some((*tip).to_owned())
+}
+
+/// The tip for an unknown option, if the command has that option under another name.
+fn option_tip(error: &clap::Error, command: &clap::Command, words: &[String]) -> Option<String> {
+    let Some(ContextValue::String(given)) = error.get(ContextKind::InvalidArg) else { return None };
+    let (_, meant) = OPTION_SYNONYMS.iter().find(|(names, _)| names.contains(&given.as_str()))?;
+    if !command.get_arguments().any(|option| option.get_long() == Some(*meant)) {
+        return None;
+    }
+
+    Some(match option_value(given, words) {
+        Some(value) => format!("did you mean `--{meant} {}`?", quote(value)),
+        None => format!("did you mean `--{meant}`?"),
+    })
+}
+
+/// The value in `--option VALUE` or `--option=VALUE`.
+fn option_value<'w>(option: &str, words: &'w [String]) -> Option<&'w str> {
+    let index = words.iter().position(|word| word.split('=').next() == Some(option))?;
+    match words[index].split_once('=') {
+        Some((_, value)) => Some(value),
+        None => words.get(index + 1).map(String::as_str).filter(|next| !next.starts_with('-')),
+    }
+}
+
+/// The tip for a model that was given to a command that tests an emitted crate.
+fn model_tip(command: &clap::Command, words: &[String]) -> Option<String> {
+    if !matches!(command.get_name(), "simulate" | "torture") {
+        return None;
+    }
+
+    // A model is expected as the value of `--as` or `--traces`.
+    let pair = words.windows(2).find(|pair| {
+        let is_value = matches!(pair[0].as_str(), "--as" | "--traces") || pair[1].starts_with('-');
+        !is_value && is_program(Path::new(&pair[1]))
+    })?;
+    Some(format!("for random runs of a model, use `verdic check --simulate {}`", quote(&pair[1])))
 }
 
 /// The last flag of every command. Clap's own would have a heading to itself.
@@ -136,7 +212,9 @@ pub(crate) enum Command {
     Explore(ExploreArgs),
     /// Test a real program against its model
     ///
-    /// The processes of a `program` run unchanged. Their requests to PostgreSQL, Redis and HTTP are held and let go in the orders of a check.
+    /// This is model-based testing: it finds race conditions by replaying the model's interleavings against
+    /// your unmodified program. A proxy holds the program's PostgreSQL, Redis and HTTP requests, and releases
+    /// them in the order that the model chooses.
     Drive(Box<DriveArgs>),
     /// Prove invariants for any number of nodes, packets and steps
     Prove(ProveArgs),
@@ -146,17 +224,18 @@ pub(crate) enum Command {
     Emit(EmitArgs),
     /// Test an emitted crate in virtual time, with all kinds of faults
     ///
-    /// Whole clusters are simulated, and the histories that their clients see are checked against a state machine. For random runs
-    /// of the model itself, use `verdic check --simulate`.
+    /// Runs whole clusters in a deterministic simulation, and checks that the histories of their clients are
+    /// linearizable. For random runs of the model itself, use `verdic check --simulate`.
     Simulate(SimulateArgs),
     /// Test an emitted crate for real, with nodes killed and cut off
     ///
-    /// A real cluster runs here, and the history that its clients see is checked against a state machine.
+    /// Starts a real cluster on this machine, injects faults, and checks that the history of its clients is
+    /// linearizable.
     Torture(TortureArgs),
     /// Compare an emitted program with a run of the model
     ///
-    /// The program repeats the run, and the first event at which the two differ is shown. To see a saved run in the model alone, use
-    /// `verdic check --replay`.
+    /// Replays the run in the program, and shows the first event at which the program differs from the model.
+    /// To replay a saved run in the model alone, use `verdic check --replay`.
     Replay(ReplayArgs),
     /// Check the logs of a deployed system against its model
     #[command(subcommand)]
@@ -173,11 +252,12 @@ pub(crate) enum Command {
     Stdlib(StdlibArgs),
     /// Run the language server
     ///
-    /// Editors start it. How to set them up is in the book, under "In your editor".
+    /// Your editor starts the server. For the setup, see "In your editor" in the book.
     Lsp(LspArgs),
     /// Run a worker for distributed searches
     ///
-    /// `verdic check --hosts` shares large searches with workers.
+    /// To spread a large search over several machines, start a worker on each machine, and then use
+    /// `verdic check --hosts`.
     Worker(WorkerArgs),
     /// Print a script that completes commands in a shell
     Completions(CompletionsArgs),
@@ -205,8 +285,8 @@ mod tests {
         Args::command().debug_assert();
     }
 
-    /// The options of `check` that each of these accepts, although it does not search like a check. A new option of a
-    /// check must be used by them, or conflict with them.
+    /// The options of `check` that each of these accepts, although it does not search like a check. A new
+    /// option of a check must be used by them, or conflict with them.
     const ACCEPTED: [(&str, &str); 3] = [
         (
             "ladder",

@@ -1,7 +1,8 @@
 //! Emitted crates and their programs: how they are built, run and judged.
 //!
-//! `verdic simulate` and `verdic torture` run clusters of an emitted program. Two things are judged: the histories of the
-//! clients, against the machine that the system implements, and the events at the nodes, against the model of the system.
+//! `verdic simulate` and `verdic torture` run clusters of an emitted program. Two things are judged: the
+//! histories of the clients, against the machine that the system implements, and the events at the nodes,
+//! against the model of the system.
 
 use anyhow::{Context, anyhow, bail};
 use serde_json::Value as Json;
@@ -32,14 +33,15 @@ pub(crate) struct EmittedArgs {
     /// Folder of the crate that `verdic emit` wrote
     #[arg(value_name = "DIR")]
     folder: PathBuf,
-    /// Machine that clients should see, such as `examples/kv_raft.verdi:KV`
+    /// State machine to check client histories against, such as `kv_raft.verdi:KV`
     ///
-    /// It is written as for `verdic history`.
+    /// MACHINE has the same syntax as in `verdic history --as`.
     #[arg(long = "as", id = "machine", value_name = "MACHINE")]
     machine: String,
-    /// Check the events at the nodes against the model, too
+    /// Also check the nodes' event logs against the model
     ///
-    /// This is what `verdic trace check` does. FILE has the system of the crate; by default, it is the file that `--as` names.
+    /// Runs the same check as `verdic trace check`. FILE declares the crate's system, and defaults to the
+    /// file that `--as` names.
     #[arg(long, value_name = "FILE", num_args = 0..=1, require_equals = true)]
     traces: Option<Option<PathBuf>>,
     /// More arguments for the program (see its own `--help`)
@@ -120,7 +122,7 @@ impl<'a> Judge<'a> {
             Some(file) => {
                 let file = file.as_deref().or_else(|| file_of(machine).map(Path::new));
                 let file =
-                    file.context("`--as` names no file: name that of the system, as in `--traces=FILE`")?;
+                    file.context("`--as` names no file: pass the system's source file with `--traces=FILE`")?;
                 let system = ask(&program, None)?["system"].as_str().unwrap_or_default().to_owned();
                 Some(Model { file, system })
             }
@@ -153,7 +155,8 @@ impl<'a> Judge<'a> {
             let options = HistoryOptions { files, format: None, fail: None, memory, time };
             let (results, errors) =
                 check_histories(&mut session, program.clone(), &options, &SilentReporter)?;
-            // Other inputs mean that `--as` names another machine. Other answers are the fault of the cluster.
+            // Other inputs mean that `--as` names another machine. Other answers are the fault of the
+            // cluster.
             if !errors.iter().all(is_foreign_output) {
                 return Err(self.error("the history does not fit the machine", &session, &errors));
             }
@@ -171,7 +174,8 @@ impl<'a> Judge<'a> {
         Ok(verdicts)
     }
 
-    /// Decides whether the events at the nodes are a behaviour of the model. Runs whose history is wrong are skipped.
+    /// Decides whether the events at the nodes are a behaviour of the model. Runs whose history is wrong are
+    /// skipped.
     fn judge_events(
         &self,
         Model { file, system }: &Model<'_>,

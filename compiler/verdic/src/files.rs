@@ -41,8 +41,8 @@ pub(crate) fn folders(paths: &[PathBuf]) -> impl Iterator<Item = PathBuf> {
     entries.map(DirEntry::into_path).filter(|path| path.is_dir())
 }
 
-/// A path and everything below it, in the order of names. Hidden entries are left out, and so are the folders that tools
-/// mark as caches, such as Cargo's `target`. Links to folders are not followed.
+/// A path and everything below it, in the order of names. Hidden entries are left out, and so are the folders
+/// that tools mark as caches, such as Cargo's `target`. Links to folders are not followed.
 fn below(path: &Path) -> impl Iterator<Item = walkdir::Result<DirEntry>> + use<> {
     let is_left_out = |entry: &DirEntry| {
         entry.file_name().as_encoded_bytes().starts_with(b".")
@@ -54,12 +54,12 @@ fn below(path: &Path) -> impl Iterator<Item = walkdir::Result<DirEntry>> + use<>
         .filter_entry(move |entry| entry.depth() == 0 || !is_left_out(entry))
 }
 
-fn is_program(path: &Path) -> bool {
+pub(crate) fn is_program(path: &Path) -> bool {
     path.extension().is_some_and(|extension| extension == "verdi")
 }
 
-/// Makes sure that reports can be written without destroying a program or another input. A flag whose file name was
-/// forgotten takes that of the first program.
+/// Makes sure that reports can be written without destroying a program or another input. A flag whose file
+/// name was forgotten takes that of the first program.
 ///
 /// # Errors
 /// They cannot.

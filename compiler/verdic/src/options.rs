@@ -15,7 +15,8 @@ pub(crate) const EXIT_CODES: &str = "Exit codes:
   3  something could not be decided
   4  internal error";
 
-/// Lists an option under a late heading of the help. Clap puts a changed option, and so its heading, after the others.
+/// Lists an option under a late heading of the help. Clap puts a changed option, and so its heading, after
+/// the others.
 pub(crate) fn advanced(option: clap::Arg) -> clap::Arg {
     option.help_heading("Advanced")
 }
@@ -26,7 +27,7 @@ pub(crate) fn advanced(option: clap::Arg) -> clap::Arg {
 pub(crate) struct OutputArgs {
     /// When to use colours
     ///
-    /// `auto` uses them in a terminal, unless NO_COLOR is set.
+    /// `auto` uses colours in a terminal, unless NO_COLOR is set.
     #[arg(long, global = true, value_enum, default_value_t = Color::Auto, value_name = "WHEN", hide_short_help = true)]
     pub(crate) color: Color,
     /// Draw with ASCII characters only
@@ -59,7 +60,7 @@ pub(crate) struct TraceArgs {
     /// The file is a sequence chart in SVG.
     #[arg(long, value_name = "FILE.svg")]
     pub(crate) chart: Option<PathBuf>,
-    /// Layers that traces of a transformed system show
+    /// Layers of a transformed system to show in traces
     #[arg(long, value_enum, default_value_t, value_name = "LAYERS", hide_short_help = true)]
     pub(crate) layer: Layer,
 }
@@ -67,10 +68,10 @@ pub(crate) struct TraceArgs {
 /// The system that a command is about.
 #[derive(Debug, clap::Args)]
 pub(crate) struct SystemArgs {
-    /// File with the system
+    /// File that declares the system
     #[arg(value_name = "FILE")]
     pub(crate) file: PathBuf,
-    /// System, such as `LockServ(clients: 2)` [default: that of the first check]
+    /// System, such as `LockServ(clients: 2)` [default: the first check's system]
     #[arg(long, value_name = "EXPR")]
     pub(crate) system: Option<String>,
 }

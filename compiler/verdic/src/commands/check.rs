@@ -34,7 +34,7 @@ use verdi_driver::{CommandResult, Session, generic};
     mut_arg("print", advanced)
 )]
 pub(crate) struct CheckArgs {
-    /// Files to check, or folders with them
+    /// Files or folders to check
     #[arg(required_unless_present_any = ["history", "generic"], value_name = "FILE")]
     files: Vec<PathBuf>,
     #[command(flatten)]
@@ -54,18 +54,19 @@ pub(crate) struct CheckArgs {
 struct SubjectArgs {
     /// Check each property under ever harsher networks
     ///
-    /// The result is one table for the networks sync, async, flaky, busy and crash.
+    /// Shows which faults each property tolerates, in one table for the networks sync, async, flaky, busy and
+    /// crash.
     #[arg(
         long,
         conflicts_with_all = ["under", "replay", "print", "simulate", "swarm", "hosts", "disk", "checkpoint", "resume"]
     )]
     ladder: bool,
-    /// With `--ladder`, how often a fault can happen that the check lacks or excludes
+    /// With `--ladder`, how many times to allow each fault that the check lacks or excludes
     #[arg(long, value_name = "N", default_value_t = 1, requires = "ladder", hide_short_help = true)]
     faults: u64,
     /// Check that a transformer refines the most general system
     ///
-    /// The transformer is one of the standard library, or is declared in FILE.
+    /// Name a transformer from the standard library, such as `seq_num`, or one that FILE declares.
     #[arg(
         long,
         value_name = "TRANSFORMER",
@@ -104,7 +105,7 @@ struct ReportArgs {
     format: Option<Format>,
     /// Show in the source what ran and what never did
     ///
-    /// With a file, the result is written there for lcov instead.
+    /// `--coverage=FILE.info` writes the result to that file in lcov format instead.
     #[arg(
         long,
         value_name = "FILE.info",
@@ -150,7 +151,8 @@ pub(crate) fn run(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
     with_json_error(args.reports.json, console, check(args, console))
 }
 
-/// Prints the error of a command as JSON too, so that a program that reads the output finds an object in any case.
+/// Prints the error of a command as JSON too, so that a program that reads the output finds an object in any
+/// case.
 pub(super) fn with_json_error<T>(
     is_json: bool,
     console: &Console,
@@ -256,7 +258,8 @@ fn only_types(args: &CheckArgs, console: &Console, session: &Arc<Session>) -> an
     finish(args, console, session, found, Report::default())
 }
 
-/// Prints and writes the reports, and decides on the exit code. Errors are bad input, whatever else was found.
+/// Prints and writes the reports, and decides on the exit code. Errors are bad input, whatever else was
+/// found.
 fn finish(
     args: &CheckArgs,
     console: &Console,

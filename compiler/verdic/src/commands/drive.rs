@@ -16,7 +16,7 @@ use verdi_wire::{DriveOptions, Driven, drive, record, subjects};
 #[derive(Debug, clap::Args)]
 #[command(after_long_help = EXIT_CODES)]
 pub(crate) struct DriveArgs {
-    /// Files with the checks and the program
+    /// Files that declare the checks and the `program`
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
     #[command(flatten)]
@@ -31,13 +31,13 @@ pub(crate) struct DriveArgs {
 #[derive(Debug, clap::Args)]
 #[group(multiple = true, conflicts_with = "record")]
 struct ReportArgs {
-    /// Write the run that differs or is confirmed to a file
+    /// Write the run behind a `differs` or `confirmed` verdict to a file
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
     /// Format of `--out` [default: inferred from the file name]
     #[arg(long, value_enum, requires = "out", value_name = "FORMAT", hide_short_help = true)]
     format: Option<Format>,
-    /// Draw that run as a chart
+    /// Draw the run behind a `differs` or `confirmed` verdict as a sequence chart
     #[arg(long, value_name = "FILE.svg", hide_short_help = true)]
     chart: Option<PathBuf>,
     /// Print one JSON object instead of text

@@ -26,7 +26,8 @@ pub(crate) struct EmitArgs {
     system: SystemArgs,
     /// Folder to write the crate to
     ///
-    /// Files that an earlier `emit` wrote there are replaced. Your own files are kept: if one is in the way, nothing is written.
+    /// Files that an earlier `emit` wrote there are replaced. Your own files are kept: if `emit` would
+    /// overwrite one of them, it writes nothing.
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
     /// Name of the crate and its program [default: name of the folder]
@@ -35,14 +36,16 @@ pub(crate) struct EmitArgs {
     /// Folder of `verdi-runtime`, or `vendored` for a copy inside the crate
     #[arg(long, value_name = "DIR|vendored", default_value = "vendored")]
     runtime: String,
-    /// Folder of the crate that the nodes run now
+    /// Allow a rolling upgrade from the deployed crate in this folder
     ///
-    /// Then its nodes can be replaced one by one, even if the new program handles inputs differently.
+    /// You can then upgrade the running nodes one at a time, even if the new program handles inputs
+    /// differently.
     #[arg(long, value_name = "DIR")]
     upgrade_from: Option<PathBuf>,
-    /// Write a counterexample as a test of the crate
+    /// Add a counterexample as a regression test
     ///
-    /// TRACE is a file that `verdic check --out FILE --format json` wrote. This flag can be given several times.
+    /// TRACE is a file that `verdic check --out FILE --format json` wrote. This flag can be given several
+    /// times.
     #[arg(long = "test", value_name = "TRACE")]
     tests: Vec<PathBuf>,
 }
@@ -93,7 +96,7 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
     }
     let kept: Vec<&str> = kept.iter().map(|(path, _)| path.as_str()).filter(|path| *path != LOCK).collect();
     if !kept.is_empty() {
-        console.out(&format!("kept {}, which are yours\n", kept.join(" and ")));
+        console.out(&format!("kept your {}\n", kept.join(" and ")));
     }
     Ok(Exit::AsExpected)
 }
@@ -119,7 +122,7 @@ fn earlier(folder: &Path) -> anyhow::Result<Earlier> {
         let path = source.join(name);
         fs::read_to_string(&path).with_context(|| {
             format!(
-                "`{}` is no crate that `verdic emit` wrote: cannot read `{}`",
+                "`{}` is not a crate that `verdic emit` wrote: cannot read `{}`",
                 folder.display(),
                 path.display()
             )
@@ -139,7 +142,8 @@ fn earlier(folder: &Path) -> anyhow::Result<Earlier> {
 /// Names of files, with their text.
 type Files = Vec<(String, String)>;
 
-/// The tests of the crate: those of the file that are about its system, and the counterexamples of the command line.
+/// The tests of the crate: those of the file that are about its system, and the counterexamples of the
+/// command line.
 fn tests(session: &Session, check: &Check, name: &str, args: &EmitArgs) -> Result<Files, Error> {
     let source = args.system.file.file_name().unwrap_or_default().to_string_lossy();
     let tests = Regression::of_tests(session, check)?;
@@ -161,8 +165,8 @@ fn write(path: &Path, text: &str) -> anyhow::Result<()> {
     fs::write(path, text).with_context(|| format!("cannot write `{name}`"))
 }
 
-/// Formats a file with `rustfmt`, if it is installed; the text is readable without. `rustfmt` gets the text and not the path,
-/// because it would also format the modules that a file names, whoever wrote them.
+/// Formats a file with `rustfmt`, if it is installed; the text is readable without. `rustfmt` gets the text
+/// and not the path, because it would also format the modules that a file names, whoever wrote them.
 fn rustfmt(text: &str) -> Option<String> {
     let mut command = Command::new("rustfmt");
     command.args(["--edition", "2024"]).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());

@@ -13,16 +13,16 @@ use verdi_page::Page;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct ExploreArgs {
-    /// Files with checks, or folders with them
+    /// Files or folders that contain the checks
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
     /// Begin with the first check whose name contains this text
     #[arg(long, value_name = "TEXT")]
     check: Option<String>,
-    /// Use this system in the checks that `--check` selects, or else in all
+    /// Use this system in the checks that `--check` selects (in all checks, without `--check`)
     #[arg(long, value_name = "EXPR")]
     system: Option<String>,
-    /// Port of the page [default: 8033, or another one if it is taken]
+    /// Port to serve the debugger on [default: 8033, or a free port if 8033 is taken]
     #[arg(long, value_name = "N")]
     port: Option<u16>,
 }
@@ -48,7 +48,7 @@ pub(crate) fn run(args: &ExploreArgs, console: &Console) -> anyhow::Result<Exit>
     let page = Page::new(files, overrides, args.port)?;
     console.out(&format!("{}{first}\n", page.url()));
     console.check_out()?;
-    console.err("open this address in a browser; Ctrl-C ends\n");
+    console.err("open this address in a browser; press Ctrl-C to stop\n");
     while !is_interrupted() {
         std::thread::sleep(Duration::from_millis(100));
     }

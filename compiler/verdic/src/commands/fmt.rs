@@ -10,12 +10,12 @@ use verdi_driver::report::Exit;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct FmtArgs {
-    /// Files to format, folders with them, or `-` for standard input
+    /// Files or folders to format, or `-` for standard input
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
     /// List the files that are not formatted, and change nothing
     ///
-    /// The exit code is 1 if there are any.
+    /// The exit code is 1 if any file is not formatted.
     #[arg(long)]
     check: bool,
 }

@@ -18,18 +18,21 @@ use verdi_logs::histories::{
 #[derive(Debug, clap::Args)]
 #[command(after_long_help = EXIT_CODES)]
 pub(crate) struct HistoryArgs {
-    /// Files with what clients asked and were answered; `-` is standard input
+    /// Logs of client requests and responses; `-` is standard input
     #[arg(required = true, value_name = "LOG")]
     pub(super) logs: Vec<PathBuf>,
-    /// Machine that the histories are checked against
+    /// State machine to check the histories against
     ///
-    /// This is `Register`, `KV`, `Queue` or `Lock` of the standard library, `M.verdi`, or `M.verdi:NAME(args)`.
+    /// Use `Register`, `KV`, `Queue` or `Lock` from the standard library. For your own state machine, write
+    /// `M.verdi` or `M.verdi:NAME(args)`.
     #[arg(long = "as", value_name = "MACHINE")]
     pub(super) machine: String,
     /// Format of the histories [default: detected from the text]
     #[arg(long, value_enum, value_name = "FORMAT")]
     pub(super) history_format: Option<HistoryFormat>,
-    /// Meaning of a `fail` without a reason [default: `nothing`, but `answer` for a `cas` in logs like Porcupine's]
+    /// Meaning of a `fail` without a reason
+    ///
+    /// The default is `nothing`. For a `cas` in logs like Porcupine's, the default is `answer`.
     #[arg(long, value_enum, value_name = "MEANING", hide_short_help = true)]
     pub(super) history_fail: Option<Fail>,
     /// Maximum memory [default: 70 % of what is available]
@@ -49,7 +52,8 @@ pub(crate) fn run(args: &HistoryArgs, console: &Console) -> anyhow::Result<Exit>
     with_json_error(args.json, console, check(args, &[], console))
 }
 
-/// Checks the histories. A machine that names no file is one of the first of `programs`, or else of the library.
+/// Checks the histories. A machine that names no file is one of the first of `programs`, or else of the
+/// library.
 pub(super) fn check(args: &HistoryArgs, programs: &[PathBuf], console: &Console) -> anyhow::Result<Exit> {
     let options = HistoryOptions {
         files: args.logs.clone(),

@@ -14,7 +14,7 @@ pub(crate) struct LspArgs {
 
 pub(crate) fn run(_: &LspArgs, console: &Console) -> anyhow::Result<Exit> {
     if std::io::stdin().is_terminal() {
-        console.err("this is the language server, which editors start; Ctrl-D ends it\n");
+        console.err("this is the language server, which editors start; press Ctrl-D to stop it\n");
     }
     Ok(match verdi_lsp::serve_stdio()? {
         Ending::Orderly | Ending::Disconnected => Exit::AsExpected,

@@ -66,7 +66,8 @@ pub(crate) struct NewArgs {
     template: String,
     /// Write an example instead, such as `paxos`
     ///
-    /// An example is a file or a folder. It keeps its name unless you give FILE. `--example` without a name lists the examples.
+    /// An example is a file or a folder. The copy is named after the example unless you give FILE.
+    /// `--example` without a name lists the examples.
     #[arg(long, value_name = "NAME", value_parser = example_names())]
     #[arg(hide_possible_values = true, conflicts_with = "template")]
     example: Option<Option<String>>,
@@ -122,7 +123,7 @@ fn write_example(name: &str, destination: Option<&Path>, console: &Console) -> a
         |path: &Path, text: &str| path.is_file() && fs::read_to_string(path).is_ok_and(|old| old == text);
     if let Some((path, _)) = files.iter().find(|(path, text)| path.exists() && !is_written(path, text)) {
         bail!(
-            "`{}` exists already: choose another name, as in `verdic new my_{name} --example {name}`",
+            "`{}` already exists: choose another name, as in `verdic new my_{name} --example {name}`",
             path.display()
         );
     }
@@ -164,7 +165,7 @@ fn write_new(path: &Path, text: &str) -> anyhow::Result<()> {
 
     match File::create_new(path) {
         Err(error) if error.kind() == ErrorKind::AlreadyExists => {
-            bail!("`{}` exists already: choose another name", path.display())
+            bail!("`{}` already exists: choose another name", path.display())
         }
         file => file.and_then(|mut file| file.write_all(text.as_bytes())).with_context(failed),
     }

@@ -18,38 +18,39 @@ use verdi_driver::{Session, generic};
 #[derive(Debug, clap::Args)]
 #[command(after_long_help = EXIT_CODES)]
 pub(crate) struct ProveArgs {
-    /// Files with systems and checks, or folders of such files
+    /// Files or folders that contain the systems and checks
     #[arg(required_unless_present = "generic", value_name = "FILE")]
     files: Vec<PathBuf>,
-    /// Network to prove them under [default: those of the checks that expect no violation]
+    /// Network to prove the invariants under [default: the networks of the checks that expect no violation]
     #[arg(long, value_name = "NETWORK")]
     under: Option<String>,
-    /// Prove that a transformer is right around any system
+    /// Prove that a transformer is correct for all systems
     ///
-    /// The transformer is one of the standard library, or is declared in FILE.
+    /// Name a transformer from the standard library, such as `seq_num`, or one that FILE declares.
     #[arg(long, value_name = "TRANSFORMER", conflicts_with_all = ["under", "only", "write"])]
     generic: Option<String>,
     /// Prove only this invariant
     #[arg(long, value_name = "INVARIANT")]
     only: Option<String>,
-    /// Check only this claim of a proof by hand, as if the others were true
+    /// Check only this claim of a proof by hand, assuming that the other claims hold
     ///
-    /// CLAIM is the name of an invariant or a lemma, or the line of an `assert` or a `keeps`. Commas separate several.
+    /// CLAIM is the name of an invariant or a lemma, or the line of an `assert` or a `keeps`. Separate
+    /// several claims with commas.
     #[arg(long, value_name = "CLAIM", conflicts_with_all = ["only", "write", "certificates", "check_with"])]
     claim: Option<String>,
-    /// Add the invariants that were found to the file
+    /// Add the discovered invariants to the source file
     #[arg(long)]
     write: bool,
-    /// Keep the invariants and hints that were found in this folder, and begin with them next time
+    /// Cache the discovered invariants and hints in this folder, to speed up later proofs
     #[arg(long, value_name = "FOLDER")]
     cache: Option<PathBuf>,
-    /// Solver for the conditions that the built-in one leaves undecided
+    /// Solver for the verification conditions that the built-in solver cannot decide
     #[arg(long, value_enum, default_value_t, value_name = "SOLVER")]
     solver: SolverChoice,
-    /// Write each condition of the proofs in SMT-LIB to this folder
+    /// Write each verification condition to this folder as an SMT-LIB file
     #[arg(long, value_name = "FOLDER")]
     certificates: Option<PathBuf>,
-    /// Let this SMT solver, such as `z3` or `cvc5`, check each condition
+    /// Recheck each verification condition with this SMT solver, such as `z3` or `cvc5`
     #[arg(long, value_name = "SOLVER")]
     check_with: Option<String>,
     /// Maximum number of seconds for all proofs together
@@ -57,7 +58,8 @@ pub(crate) struct ProveArgs {
     time: Option<Duration>,
     /// Maximum memory [default: 70 % of what is available]
     ///
-    /// SIZE is written as `512M`, `4G` or a number of bytes. SMT solvers are other processes, and do not count.
+    /// SIZE is written as `512M`, `4G` or a number of bytes. External SMT solvers do not count towards the
+    /// limit.
     #[arg(long, value_name = "SIZE", value_parser = parse_size)]
     memory: Option<u64>,
     /// Print one JSON object instead of text
@@ -108,7 +110,7 @@ pub(crate) fn run(args: &ProveArgs, console: &Console) -> anyhow::Result<Exit> {
     if args.write {
         for (path, text) in with_found(&session, &reports)? {
             write_file(path.as_ref(), &text)?;
-            console.err(&format!("the invariants that were found are in `{path}`\n"));
+            console.err(&format!("added the discovered invariants to `{path}`\n"));
         }
     }
     Ok(exit)

@@ -19,10 +19,10 @@ use verdi_driver::session::Overrides;
 pub(crate) struct ReplayArgs {
     /// Counterexample that `verdic check --out FILE --format json` wrote
     ///
-    /// If this is a `.verdi` file instead, its tests are repeated.
+    /// Pass a `.verdi` file instead to replay the tests in that file.
     #[arg(value_name = "TRACE")]
     trace: PathBuf,
-    /// Source file of the counterexample [default: the one that it names]
+    /// Source file of the counterexample [default: the file named in TRACE]
     #[arg(value_name = "FILE")]
     file: Option<PathBuf>,
     /// Program that `cargo build` made from an emitted crate
@@ -40,7 +40,11 @@ pub(crate) fn run(args: &ReplayArgs, console: &Console) -> anyhow::Result<Exit> 
         (None, Some(text)) => serde_json::from_str::<Json>(text)
             .ok()
             .and_then(|trace| Some(trace["file"].as_str()?.into()))
-            .with_context(|| format!("`{name}` does not name its source file: give it after the trace"))?,
+            .with_context(|| {
+                format!(
+                    "`{name}` does not name its source file: pass the `.verdi` file as the second argument"
+                )
+            })?,
     };
     let about = ask(&args.binary, None)?;
     let system = about["system"].as_str().unwrap_or_default();

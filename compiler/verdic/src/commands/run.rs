@@ -27,10 +27,11 @@ pub(crate) struct RunArgs {
     system: SystemArgs,
     /// Use the system, network and bounds of a check
     ///
-    /// TEXT is part of the name of the check. Its domains are used, too. `--system` replaces its system.
+    /// Selects the check whose name contains TEXT. The run also uses that check's domains. Add `--system` to
+    /// run another system with the same settings.
     #[arg(long, value_name = "TEXT")]
     check: Option<String>,
-    /// Network [default: that of the check, or async]
+    /// Network [default: the check's network, or async]
     #[arg(long, value_name = "NETWORK")]
     under: Option<String>,
     /// Bound a rule, as in `drop=1` or `input=2/node`
@@ -48,12 +49,12 @@ pub(crate) struct RunArgs {
     /// Maximum memory of a random run [default: 70 % of what is available]
     #[arg(long, value_name = "SIZE", value_parser = parse_size, conflicts_with_all = ["script", "tests"])]
     memory: Option<u64>,
-    /// Maximum number of seconds of a random run
+    /// Maximum number of seconds for a random run
     #[arg(long, value_name = "SECONDS", value_parser = seconds, conflicts_with_all = ["script", "tests"])]
     time: Option<Duration>,
     /// Take the steps from a file, one per line
     ///
-    /// The file has the form of the body of a test.
+    /// Write the steps as in the body of a `test`.
     #[arg(long, value_name = "FILE")]
     script: Option<PathBuf>,
     /// Run the tests of the file, and nothing else

@@ -24,7 +24,7 @@ pub(crate) struct SimulateArgs {
     /// Number of clusters to run, each for 70 seconds of virtual time
     #[arg(long, value_name = "N", default_value_t = 100)]
     seeds: u64,
-    /// First seed
+    /// Seed of the first run
     #[arg(long, value_name = "SEED", default_value_t = 0)]
     from: u64,
     /// Number of clusters that run at the same time [default: one per core]
@@ -59,9 +59,11 @@ struct ProgramReport {
     answered: u64,
     unanswered: u64,
     failures: BTreeMap<String, u64>,
-    /// The seeds of runs in which a node stopped without a reason or the cluster did not recover, and what happened.
+    /// The seeds of runs in which a node stopped without a reason or the cluster did not recover, and what
+    /// happened.
     wrong: Vec<(u64, String)>,
-    /// The failures and commands of the last run, with their numbers. Programs of earlier versions do not say.
+    /// The failures and commands of the last run, with their numbers. Programs of earlier versions do not
+    /// say.
     #[serde(default)]
     steps: Vec<Step>,
 }
@@ -81,8 +83,9 @@ struct Work<'a> {
     judge: Judge<'a>,
     /// Where the program writes histories and event logs.
     folder: PathBuf,
-    /// The next seed. It is set to `end` when something is wrong, so that no batch begins after that. Batches that have begun
-    /// are finished, so the first seed with an error does not depend on the speed of the workers.
+    /// The next seed. It is set to `end` when something is wrong, so that no batch begins after that. Batches
+    /// that have begun are finished, so the first seed with an error does not depend on the speed of the
+    /// workers.
     next: AtomicU64,
     end: u64,
     /// The number of runs that one process of the program makes.
@@ -151,7 +154,8 @@ impl Work<'_> {
         }
     }
 
-    /// Leaves out as many steps of a run as possible while it still fails: first halves, in the end single steps.
+    /// Leaves out as many steps of a run as possible while it still fails: first halves, in the end single
+    /// steps.
     fn shrink(&self, seed: u64, what: &str, scratch: &Path, console: &Console) -> anyhow::Result<Failure> {
         let mut failure = Failure { seed, what: what.to_owned(), steps: None };
         if self.args.emitted.program_args.iter().any(|word| word.starts_with("--only")) {
@@ -186,7 +190,8 @@ impl Work<'_> {
         Ok(failure)
     }
 
-    /// Runs some seeds, with all their steps or `only` these, and leaves the files of those that fail in a folder.
+    /// Runs some seeds, with all their steps or `only` these, and leaves the files of those that fail in a
+    /// folder.
     fn run_batch(
         &self,
         from: u64,
@@ -204,14 +209,18 @@ impl Work<'_> {
             .output()
             .with_context(|| format!("cannot run `{}`", self.judge.program.display()))?;
         let report: ProgramReport = serde_json::from_slice(&output.stdout).with_context(|| {
-            format!("the program cannot simulate: {}", String::from_utf8_lossy(&output.stderr).trim_end())
+            format!(
+                "the emitted program could not run the simulation: {}",
+                String::from_utf8_lossy(&output.stderr).trim_end()
+            )
         })?;
         let file = |name: String| folder.join(name);
         let runs = (from..from + seeds).map(|seed| {
             Run::new(file(format!("{seed}.jsonl")), |node| file(format!("{seed}.{node}.events.jsonl")))
         });
         let runs: Vec<Run> = runs.collect();
-        let verdicts = on_large_stack(|| self.judge.judge(&runs)).context("the runs cannot be judged")??;
+        let verdicts =
+            on_large_stack(|| self.judge.judge(&runs)).context("cannot check the simulated runs")??;
         let (mut wrong, mut undecided) = (report.wrong.clone(), Vec::new());
         for ((seed, run), Verdict { exit, text }) in (from..).zip(&runs).zip(verdicts) {
             match exit {
@@ -246,7 +255,7 @@ fn report(args: &SimulateArgs, console: &Console, batches: &[Batch], failure: Op
         console.out(&format!("\nseed {seed}: {}\n", what.trim_end()));
         if let Some(steps) = steps.as_ref().filter(|steps| !steps.is_empty()) {
             console.out(&format!(
-                "it happens with only these steps:\n{}",
+                "these steps are enough to reproduce the failure:\n{}",
                 steps.iter().map(|(_, step)| format!("  {step}\n")).collect::<String>()
             ));
         }

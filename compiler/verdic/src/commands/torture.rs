@@ -14,23 +14,24 @@ use verdi_driver::report::Exit;
 pub(crate) struct TortureArgs {
     #[command(flatten)]
     emitted: EmittedArgs,
-    /// Duration of the failures, in minutes
+    /// How long to inject faults, in minutes
     #[arg(long, value_name = "MINUTES", default_value_t = 1.0)]
     minutes: f64,
-    /// Seed that determines the failures
+    /// Seed that determines the faults
     #[arg(long, value_name = "SEED", default_value_t = 0)]
     seed: u64,
     /// Number of clients
     #[arg(long, value_name = "N", default_value_t = 8)]
     clients: usize,
-    /// Folder of a crate that takes over from this one
+    /// Test a rolling upgrade to the crate in this folder
     ///
-    /// It was written with `verdic emit --upgrade-from`. During the test, it replaces the program of one node after the other.
+    /// Generate the new crate with `verdic emit --upgrade-from`. The test upgrades one node at a time.
     #[arg(long, value_name = "DIR", conflicts_with = "traces")]
     upgrade_to: Option<PathBuf>,
     /// Folder for the history, and for the data and logs of the nodes
     ///
-    /// The folder must not exist yet. Without this option, the files are kept only if something is wrong.
+    /// The folder must not exist yet. Without this option, the files are kept only if the test fails or is
+    /// inconclusive.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
 }
@@ -55,7 +56,7 @@ pub(crate) fn run(args: &TortureArgs, console: &Console) -> anyhow::Result<Exit>
     let history = out.join("history.jsonl");
     let errors = String::from_utf8_lossy(&output.stderr);
     if !history.is_file() {
-        bail!("the program cannot torture a cluster: {}", errors.trim_end());
+        bail!("the emitted program could not run the torture test: {}", errors.trim_end());
     }
     console.err(&errors);
     let mut exit = if output.status.success() { Exit::AsExpected } else { Exit::Failed };

@@ -19,7 +19,7 @@ use verdi_logs::conformance::{ConformanceOptions, check_logs, deployed_text};
 pub(crate) enum TraceCommand {
     /// Check the logs of a deployed system against its model
     ///
-    /// The result is whether the events are a behaviour of the model, and whether every invariant held.
+    /// Reports whether the model allows the logged events, and whether every invariant held.
     Check(TraceCheckArgs),
 }
 
@@ -30,15 +30,16 @@ pub(crate) struct TraceCheckArgs {
     system: SystemArgs,
     /// Event logs, one for each node
     ///
-    /// Older files of a log, such as `LOG.1`, are found next to it.
+    /// Rotated files next to a log, such as `LOG.1`, are found automatically.
     #[arg(required = true, value_name = "LOG")]
     logs: Vec<PathBuf>,
-    /// Network that says what packets and nodes may do
+    /// Network that defines which faults are allowed
     #[arg(long, value_name = "NETWORK", default_value = "crash")]
     under: String,
     /// Evaluate invariants after every Nth event
     ///
-    /// By default, they are evaluated after each of the first hundred events, and then less and less often.
+    /// By default, invariants are evaluated after each of the first hundred events, and then less and less
+    /// often.
     #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..))]
     every: Option<u64>,
     /// Maximum number of seconds

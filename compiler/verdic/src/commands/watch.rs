@@ -33,14 +33,15 @@ const INTERVAL: Duration = Duration::from_millis(100);
     mut_arg("symbolic", advanced)
 )]
 pub(crate) struct WatchArgs {
-    /// Files to check, or folders with them
+    /// Files or folders to check
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
     #[command(flatten)]
     options: CheckOptions,
 }
 
-/// Checks the files now and after every change, until it is interrupted. A change ends a search that still runs.
+/// Checks the files now and after every change, until it is interrupted. A change ends a search that still
+/// runs.
 pub(crate) fn run(args: &WatchArgs, console: &Console) -> anyhow::Result<Exit> {
     let mut known = Known::default();
     let mut exit = Exit::AsExpected;
@@ -65,7 +66,8 @@ pub(crate) fn run(args: &WatchArgs, console: &Console) -> anyhow::Result<Exit> {
                 }
             }
             console.check_out()?;
-            console.err(&console.err_style.paint(Paint::Faint, "waiting for changes; Ctrl-C ends\n"));
+            console
+                .err(&console.err_style.paint(Paint::Faint, "waiting for changes; press Ctrl-C to stop\n"));
         }
         while !watcher.has_changed() {
             if is_interrupted() {
@@ -129,15 +131,15 @@ impl Known {
             }
             console.out(text);
             for (property, was, is) in before.into_iter().flat_map(|before| changes(before, shown)) {
-                let line = format!("  changed: {property} was {was}, and is {is}\n");
+                let line = format!("  changed: {property} was {was}, and is now {is}\n");
                 console.out(&console.style.paint(Paint::Strong, &line));
             }
             console.out("\n");
         }
         let gone = self.0.keys().filter(|title| !now.iter().any(|(known, ..)| known == *title));
-        gone.for_each(|title| console.out(&format!("  gone: {}\n", printable(title))));
+        gone.for_each(|title| console.out(&format!("  removed: {}\n", printable(title))));
         if same > 0 {
-            console.out(&format!("{same} as before\n"));
+            console.out(&format!("{same} unchanged\n"));
         }
         if !now.is_empty() {
             console.out(&format!("{}\n", summary_line(report, &console.style)));

@@ -10,13 +10,13 @@ use verdi_driver::report::Exit;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct WorkerArgs {
-    /// Address at which the worker can be reached
+    /// Address to listen on
     #[arg(long, value_name = "ADDRESS", default_value = "127.0.0.1:7411")]
     listen: String,
-    /// File with the secret that all hosts share [default: the variable VERDI_SECRET]
+    /// File with the secret that all hosts share [default: the environment variable VERDI_SECRET]
     #[arg(long, value_name = "FILE")]
     secret_file: Option<PathBuf>,
-    /// Folder for the checkpoints of searches [default: a temporary one for this port]
+    /// Folder for the checkpoints of searches [default: a temporary folder for this port]
     #[arg(long, value_name = "DIR")]
     checkpoints: Option<PathBuf>,
     /// Number of search threads [default: one per core]

@@ -29,7 +29,7 @@ fn files_of_the_user_are_not_overwritten() {
         folder.file(&format!("booking/{file}"), "// mine");
     }
     folder.file("booking/src/machine.rs", "// not mine");
-    assert!(emit(&folder).contains("kept Cargo.toml and src/seats.rs, which are yours"));
+    assert!(emit(&folder).contains("kept your Cargo.toml and src/seats.rs"));
     assert_eq!(folder.read("booking/src/seats.rs"), "// mine");
     assert_eq!(folder.read("booking/Cargo.toml"), "// mine");
     assert!(folder.read("booking/src/machine.rs").contains("pub trait Seats"));

@@ -92,11 +92,50 @@ fn wrong_commands_lead_to_the_right_ones() {
         (vec!["a.verdi"], "`verdic check a.verdi`"),
         (vec!["test", "a.verdi"], "`verdic check FILE`"),
         (vec!["typecheck", "a.verdi"], "`verdic check --only-types FILE`"),
+        (vec!["simulate", "a.verdi"], "`verdic check --simulate a.verdi`"),
+        (vec!["simulate", "--runs", "3", "a.verdi"], "`verdic check --simulate a.verdi`"),
+        (vec!["--ascii", "torture", "a.verdi"], "`verdic check --simulate a.verdi`"),
+        (vec!["replay", "a.json"], "`verdic check FILE --replay TRACE`"),
     ];
     for (args, tip) in meant {
         let ended = verdic(&args);
         assert_eq!(ended.code, 2, "{args:?}");
         assert!(ended.err.contains(tip), "{args:?}: {}", ended.err);
+    }
+}
+
+#[test]
+fn wrong_options_lead_to_the_right_ones() {
+    let meant = [
+        (vec!["check", "a.verdi", "--network", "flaky"], "--under flaky"),
+        (vec!["run", "--network=flaky", "a.verdi"], "--under flaky"),
+        (vec!["trace", "check", "a.verdi", "--network"], "--under"),
+        (vec!["check", "a.verdi", "--threads", "--json"], "--workers"),
+        (vec!["check", "a.verdi", "--max-depth", "9"], "--depth 9"),
+        (vec!["check", "a.verdi", "--max-states", "9"], "--max-worlds 9"),
+        (vec!["prove", "a.verdi", "--max-memory", "1G"], "--memory 1G"),
+    ];
+    for (args, option) in meant {
+        let ended = verdic(&args);
+        assert_eq!(ended.code, 2, "{args:?}");
+        assert!(ended.err.contains(&format!("did you mean `{option}`?")), "{args:?}: {}", ended.err);
+        assert_eq!(ended.err.matches("tip:").count(), 1, "{args:?}: {}", ended.err);
+    }
+}
+
+#[test]
+fn tips_that_do_not_apply_are_left_out() {
+    let misleading = [
+        (vec!["fmt", "a.verdi", "--network", "flaky"], "--under"),
+        (vec!["simulate", "service"], "--simulate"),
+        (vec!["simulate", "--as", "a.verdi"], "--simulate"),
+        (vec!["simulate", "service", "--traces=a.verdi"], "--simulate"),
+        (vec!["emit", "a.verdi"], "--simulate"),
+    ];
+    for (args, tip) in misleading {
+        let ended = verdic(&args);
+        assert_eq!(ended.code, 2, "{args:?}");
+        assert!(!ended.err.contains(tip), "{args:?}: {}", ended.err);
     }
 }
 

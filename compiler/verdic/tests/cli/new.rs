@@ -72,7 +72,7 @@ fn an_example_can_be_written_again_unless_it_was_changed() {
     folder.file("mine/wallet.verdi", "// mine\n");
     std::fs::remove_file(folder.path("mine/wallet.py")).expect("it was written");
     let refused = write();
-    assert!(refused.code == 2 && refused.err.contains("exists already"), "{}", refused.err);
+    assert!(refused.code == 2 && refused.err.contains("already exists"), "{}", refused.err);
     assert_eq!(folder.read("mine/wallet.verdi"), "// mine\n");
     assert!(!Path::new(&folder.path("mine/wallet.py")).exists(), "nothing is written");
 }
@@ -82,7 +82,7 @@ fn no_file_is_replaced() {
     let folder = Folder::new();
     let path = folder.file("mine.verdi", "// mine\n");
     for (name, why) in
-        [("mine.verdi", "exists already"), ("mine", "exists already"), ("mine/", "is a folder")]
+        [("mine.verdi", "already exists"), ("mine", "already exists"), ("mine/", "is a folder")]
     {
         let ended = verdic(&["new", &folder.path(name)]);
         assert!(ended.code == 2 && ended.err.contains(why), "{name}: {}", ended.err);

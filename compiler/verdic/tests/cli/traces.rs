@@ -269,7 +269,7 @@ fn a_run_that_does_not_show_the_failure_has_a_note() {
     let file = folder.file("a.verdi", format!("{LAMP}{check}"));
     let ended = verdic(&["check", &file, "--out", &folder.path("run.txt")]);
     assert_eq!(ended.code, 1, "{}", ended.err);
-    assert!(ended.err.contains("what failed has no run, so this one is written: a known"), "{}", ended.err);
+    assert!(ended.err.contains("so another run is written instead: a known"), "{}", ended.err);
 }
 
 #[test]

@@ -109,7 +109,11 @@ fn a_program_without_a_place_for_the_data_cannot_take_over() {
         assert!(ended.err.contains("counter.verdi:"), "it points at the machine: {}", ended.err);
     }
     let ended = emit(&folder, &counter("1", ""), "two", Some("nowhere"));
-    assert!(ended.code == 2 && ended.err.contains("is no crate that `verdic emit` wrote"), "{}", ended.err);
+    assert!(
+        ended.code == 2 && ended.err.contains("is not a crate that `verdic emit` wrote"),
+        "{}",
+        ended.err
+    );
 }
 
 #[test]

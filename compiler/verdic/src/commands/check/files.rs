@@ -23,7 +23,7 @@ pub(crate) enum Format {
     Itf,
     /// A diagram for Markdown
     Mermaid,
-    /// A page that steps through the run, and needs no server
+    /// A standalone web page that steps through the run
     Html,
 }
 
@@ -112,8 +112,10 @@ pub(crate) fn write_trace(
         Origin::Test(test) => format!("{}: test failed", test.name),
     };
     if report.exit() == Exit::Failed && origin.urgency() > Urgency::FailedTest {
-        console
-            .err(&format!("note: what failed has no run, so this one is written: {}\n", printable(&title)));
+        console.err(&format!(
+            "note: the failure has no counterexample, so another run is written instead: {}\n",
+            printable(&title)
+        ));
     }
     write_run(files, console, session, report, (Run { trace, origin }, &title), wire)
 }

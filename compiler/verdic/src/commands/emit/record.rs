@@ -33,8 +33,8 @@ pub(super) fn updated(folder: &Path, files: &Files, own: &[String]) -> anyhow::R
     if !foreign.is_empty() && (list.is_some() || !is_emitted(folder)) {
         let more = if foreign.len() > NAMED_MAX { ", …" } else { "" };
         bail!(
-            "nothing was written, because it would replace files in `{}` that `verdic emit` did not write: {}{more}; \
-             move them away, or name another folder with `--out`",
+            "nothing was written, to avoid replacing files in `{}` that `verdic emit` did not write: \
+             {}{more}; move them away, or name another folder with `--out`",
             folder.display(),
             foreign[..foreign.len().min(NAMED_MAX)].join(", ")
         );
@@ -46,7 +46,8 @@ pub(super) fn updated(folder: &Path, files: &Files, own: &[String]) -> anyhow::R
     Ok(std::iter::once(HEAD).chain(ours).map(|line| format!("{line}\n")).collect())
 }
 
-/// The files that `--test` has written to a crate without a list: `tests/RUN/NODE.jsonl`, and `tests/RUN.rs` for these.
+/// The files that `--test` has written to a crate without a list: `tests/RUN/NODE.jsonl`, and `tests/RUN.rs`
+/// for these.
 fn recorded_runs(folder: &Path) -> Vec<String> {
     let files = |script: walkdir::DirEntry| {
         let node = script.file_name().to_str().filter(|name| name.ends_with(".jsonl"))?;
