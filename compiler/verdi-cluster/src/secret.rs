@@ -42,7 +42,7 @@ impl From<io::Error> for Refusal {
 impl fmt::Display for Refusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Stranger => f.write_str("it is no `verdic worker` of this version"),
+            Self::Stranger => f.write_str("it is not a `verdic worker` of this version"),
             Self::OtherSecret => f.write_str("it has another secret"),
             Self::Connection(error) if error.kind() == io::ErrorKind::UnexpectedEof => {
                 f.write_str("it closed the connection")

@@ -76,8 +76,12 @@ impl<R: Read> Decoded<R> {
         units.pop_if(|last| (0xd800..0xdc00).contains(last));
         self.raw.drain(..units.len() * 2);
         let text = String::from_utf16(&units).ok().filter(|_| has_more || self.raw.is_empty());
-        let wrong =
-            || io::Error::new(io::ErrorKind::InvalidData, "it begins as UTF-16, but does not continue so");
+        let wrong = || {
+            io::Error::new(
+                io::ErrorKind::InvalidData,
+                "it begins as UTF-16, but the rest is not valid UTF-16",
+            )
+        };
         text.map(String::into_bytes).ok_or_else(wrong)
     }
 }

@@ -314,7 +314,7 @@ impl<'a, 'w> Graph<'a, 'w> {
                     continue;
                 }
                 if seen.len() > EAGER_MAX {
-                    return Err(anyhow!("a thread of the model runs on and on, and never waits for a call; `drive` cannot hold it").into());
+                    return Err(anyhow!("a thread of the model keeps running and never waits for a call; `drive` cannot hold it").into());
                 }
                 target = self.ids.get(&key).copied();
                 if target.is_none() {

@@ -82,8 +82,8 @@ as `KV` in `raft(KV)`."#;
     V0522 "no invariant to prove" r#"`proves p` asks for a proof that `p` holds for any number of nodes. Only
 invariants and monitors can be proved. Write `holds p` to search for a run that violates a liveness property,
 `deadlock_free`, `linearizable` or `no_fault`."#;
-    V0523 "nothing for a bound to count" r#"A name after the rule of a bound says which of its firings count. It is a
-message if the rule draws a packet, an input if it draws one, a timer if it draws one, or a kind of node:
+    V0523 "nothing for a bound to count" r#"A bound can count just some firings of a rule, such as the drops of one message. After the
+rule, name a message if the rule draws a packet, an input if it draws one, a timer if it draws one, or a kind of node:
 
 ```verdi
 bound drop Ack <= 1
@@ -92,8 +92,8 @@ bound timeout election <= 2
 bound crash Worker <= 1
 ```"#;
     V0524 "no table of checks" r#"`check "…" S(n) for n in [2, 3] { … }` stands for one check for each value. The
-values are those of a list, set or map that needs no system, and there are between 1 and 1,000 combinations of
-them. Each has a name, or is a tuple with a name for each part: `for (n, quorum) in [(3, 2), (5, 3)]`."#;
+values must come from a list, set or map that does not depend on a system, and must give between 1 and 1,000
+checks. Bind each value to a name, or unpack a tuple: `for (n, quorum) in [(3, 2), (5, 3)]`."#;
     V0525 "a check cannot begin with this test" r#"`from "a test"` begins a check in the world in which a test of the same file ends:
 
 ```text
@@ -101,19 +101,26 @@ test "a leader is elected" for Cluster(3) under flaky { … }
 check "it stays the only one" Cluster(3) { under flaky; from "a leader is elected" }
 ```
 
-The test must pass, and have the system, the arguments and the network of the check. The check needs `clients` for all of its callers, and cannot have `refines`.
-With `linearizable`, no caller of the test may begin an operation while it has an open one."#;
+The check replays the steps of the test, so the two must agree:
+
+- The test must pass, and use the same system, arguments and network as the check.
+- With `clocks`, both need the same `tick`, `delay` and `late`. The check cannot have `skew`, because a test
+  begins with clocks that agree.
+- The check needs at least as many `clients` as the test has callers, and cannot have `refines`.
+- With `linearizable`, each caller in the test must get its answer before it begins another operation."#;
     V0526 "`clocks` cannot be used like this" r#"`clocks` lets time pass in a check or a test. In a test, it is the first line. Its arguments have labels:
 
 ```verdi
 clocks(tick: 1s, skew: 2s, delay: 3s, late: 1s)
 ```
 
-It adds the rules `tick` and `slip`, and `timeout` if the network fires no timers, so the network cannot have other rules of these names. A rule that
-fires a timer has to fire the one that it draws, always. With `delay`, each packet has an age: the network has to deliver and remove the packets that it
+The clause adds the rules `tick` and `slip`. If the network fires no timers, it also adds `timeout`. The network
+cannot have its own rules with the names of the added ones. A rule that
+fires a timer must always fire the timer that it draws. With `delay`, each packet has an age: the network has to deliver and remove the packets that it
 draws, and cannot keep packets in a set or in its variables. `refines` cannot be checked with `clocks`."#;
     V0527 "the tick does not divide a duration" r#"Time passes in steps of one tick, so every duration of a check and its system has to be a multiple of it.
-Leave out `tick:`, and the longest such step is taken. A shorter step shows more of what can happen in between, and has more worlds."#;
+If you leave out `tick:`, the longest tick that divides all durations is used. A shorter tick explores more
+interleavings, but makes the state space larger."#;
     V0528 "no time passes" r#"A system that reads `now` needs the clause `clocks` in each of its checks and tests:
 
 ```verdi
@@ -122,11 +129,12 @@ check "leases do not overlap" Lease() {
   clocks(skew: 1s)
 }
 ```"#;
-    V0529 "time needs a bound" r#"A check with `clocks` needs no bound on time, because it forgets instants that are too long ago to matter. That is
-impossible if a program compares such instants with each other, keeps them in a set or as keys of a map, or uses how long ago they are.
+    V0529 "time needs a bound" r#"A check with `clocks` needs no bound on time, because it forgets instants that are too old to matter. That is
+impossible if a program compares such instants with each other, keeps them in a set or as keys of a map, or computes with their age.
 
 Compare with `now` instead, as in `now - last > timeout`, or count with an `int`. Otherwise, limit the time that passes: `bound tick <= 10`."#;
-    V0530 "a `program` does not fit its system" r#"A `program` says for each kind of node what stands for it, and has the rules that fit this:
+    V0530 "a `program` does not fit its system" r#"A `program` tells `verdic drive` whether each node kind is a real process, a real server, or
+played by the model. The rules for a node kind must fit that role:
 
 ```text
 program "wallet" for Wallet {

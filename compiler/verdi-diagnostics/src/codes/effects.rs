@@ -94,8 +94,8 @@ proof Election {
 }
 ```
 
-`ghost` statements stand in handlers and procs, and `keeps` directly in the body of a loop. `requires`, `ensures`
-and `keeps invariants` stand directly in the body of a proc that does not wait."#;
+`ghost` statements belong in handlers and procs, and `keeps` directly in the body of a loop. `requires`, `ensures`
+and `keeps invariants` belong directly in the body of a proc that does not wait."#;
     V0419 "this cannot wait in this way" r#"A handler or proc of a system waits for the answer to a call, for a proc that waits, or for
 a condition. Each such place has `await`, since other events can happen there:
 

@@ -18,7 +18,7 @@ running cluster can be replaced one by one, although the new program handles inp
 run it, it applies inputs as the program in `DIR` does. For this, the program in `DIR` must contain a machine that a
 transformer such as `raft` replicates, and the new one must have a place for all its data: the machine can have more
 inputs, outputs and state, types can have more constructors, and there can be more nodes. Nothing can be removed, and
-no field can change its type. A machine without time cannot gain a clock or timers. If the machine is `extern`, only its
+no field can change its type. A state machine that uses no clock or timers cannot start using them. If the machine is `extern`, only its
 code can change.
 
 Without `--upgrade-from`, the new program is for a new cluster."#;

@@ -101,8 +101,8 @@ check "it is counted to the end" Counter() {
 ```
 "#;
     V0707 "requirement violated" r#"
-The system says with `requires` for which parameters it is right, and these arguments are none of them. Nothing was
-explored: what happens in such a system says nothing about it.
+These arguments violate a `requires` clause of the system. Nothing was explored, because the system is not meant
+to work with them.
 
 ```
 system Ring(ids: List<int> = [2, 3, 1]) {

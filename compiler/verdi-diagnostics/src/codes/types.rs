@@ -119,7 +119,7 @@ allowed."#;
 `timer patience after 150ms..300ms`."#;
     V0325 "default value not allowed" r#"Only parameters of systems and transformers can have default values.
 A call of a function or proc always gives all arguments."#;
-    V0326 "a timer cannot be started like this" r#"`start t` arms a timer with the duration of its declaration, so that has to have one. `start t after e` arms it
+    V0326 "a timer cannot be started like this" r#"`start t` arms a timer with the duration in its declaration, so the declaration must have a duration. `start t after e` arms it
 anew with any duration, unless it is periodic:
 
 ```verdi

@@ -25,7 +25,10 @@ invariant answered: forall r in Server.requests: r.answered   // and nothing is 
 ```
 
 Check that this is the collection you meant, and that the bounds and arguments of the check allow elements in
-it. A kind with 0 nodes gets this warning in any property that goes through it, also with `exists` or `count`.
+it.
+
+You also get this warning if a property ranges over a node kind that has no nodes, such as `Client` with
+`clients: 0`. In that case, it applies to `exists` and `count` as well as to `forall`.
 "#;
     V0732 "handler never ran" r#"
 No check ran this handler, although the networks of the checks allow events of its kind. What the handler does

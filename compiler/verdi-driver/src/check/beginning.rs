@@ -30,7 +30,7 @@ pub(super) fn begin(
             || program.clocks.as_ref().is_some_and(|it| it.skew > 0)
         {
             let note = "give both the same `tick`, `delay` and `late`, and no `skew`: a test begins with clocks that agree";
-            return Err(vec![refusal("this test has other clocks than the check").note(note)]);
+            return Err(vec![refusal("the clocks of this test differ from those of the check").note(note)]);
         }
         match play(session, lowered, Layer::All) {
             (TestOutcome::Failed { span, message, .. }, _) => {

@@ -66,9 +66,9 @@ pub(super) fn needs_bound(program: &Program, check: Span, forgotten: Option<Span
     let (place, why) = match (needs_all_instants, forgotten) {
         (Some((place, why)), _) => (*place, why.as_str()),
         (None, Some(place)) if place != clocks.span => {
-            (place, "this depends on instants that may be any time ago")
+            (place, "this depends on instants that may be arbitrarily old")
         }
-        (None, _) => (clocks.span, "a set or the keys of a map keep instants for any time"),
+        (None, _) => (clocks.span, "a set or the keys of a map keep instants indefinitely"),
     };
     let clause =
         format!("bound tick <= {}", (clocks.longest / clocks.step).saturating_add(1).saturating_mul(2));

@@ -28,7 +28,7 @@ fn text(note: &Note) -> String {
             )
         }
         Note::ClauseReduceOverridden => {
-            "the clause `reduce` gives way to `--symmetry` and `--collapse`".into()
+            "the clause `reduce` is overridden by `--symmetry` and `--collapse`".into()
         }
         Note::PorHasNoEffect => {
             "`--por` has no effect: there is no partial-order reduction, so this was the ordinary search"
@@ -118,7 +118,7 @@ fn text(note: &Note) -> String {
             "a worker was lost, and the search continued when it was back".into()
         }
         Note::Workers(Incident::WorkerLostRepeatedly) => {
-            "a worker was lost again and again: it may have too little memory".into()
+            "a worker was lost repeatedly: it may have too little memory".into()
         }
         Note::Workers(Incident::WorkerUnreachable(why)) => why.clone(),
 
@@ -134,7 +134,7 @@ fn text(note: &Note) -> String {
         ),
         Note::RestartedWithReduce => {
             "the memory was full, so the search began again with `--reduce`: the clause `reduce` \
-             would spare the first try"
+             would skip the first attempt"
                 .into()
         }
         Note::ReduceDidNotEnd(reason) => {
@@ -184,8 +184,7 @@ fn text(note: &Note) -> String {
              use `reaches` to confirm that the check gets far enough"
         ),
         Note::LivenessNotBegun => {
-            "liveness is decided after the search: with `--max-worlds 100000`, a violation is looked \
-             for in the first worlds"
+            "liveness is decided after the search: with `--max-worlds 100000`, verdic looks for a violation in the first 100,000 worlds"
                 .into()
         }
         Note::NeedsFairInputs { property, network, inputs } => format!(
@@ -195,7 +194,7 @@ fn text(note: &Note) -> String {
         ),
         Note::NeedsDisconnect { property } => format!(
             "`{property}` depends on the timer `disconnect`, which rolls back every transaction that stays \
-             open: a real database does so if the client has crashed, but waits forever for a living one"
+             open: a real database does so if the client has crashed, but waits forever for a client that is still running"
         ),
         Note::CrashesHideDeadlocks => {
             "`deadlock_free` holds wherever a node could crash or reboot, even if a bound forbids that: check \

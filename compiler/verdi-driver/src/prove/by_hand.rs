@@ -138,7 +138,7 @@ impl Attempt<'_, '_> {
             Some(required) => {
                 let (name, required) = (&self.system.name, one_line(session, required.body.span));
                 report.notes.push(format!(
-                    "The proof of `{name}` requires `{required}`, which is not known of these arguments."
+                    "The proof of `{name}` requires `{required}`, which is not known to hold for these arguments."
                 ));
                 report.properties.extend(self.rows(&wanted, |_| false));
             }
@@ -321,7 +321,7 @@ impl Attempt<'_, '_> {
         let (name, places) = (&self.system.name, Vec::from_iter(errors.iter().copied()));
         let lines = lines_of(&places, &self.prover.session.files, usize::MAX);
         format!(
-            "Under {}, around a machine without time, the handlers of `{name}` have no runtime error but an overflow or an exceeded limit{}.",
+            "Under {}, around a state machine that uses no clock or timers, the handlers of `{name}` have no runtime error but an overflow or an exceeded limit{}.",
             self.program.networks[self.network].name,
             lines.map(|lines| format!(", except perhaps at {lines}")).unwrap_or_default()
         )

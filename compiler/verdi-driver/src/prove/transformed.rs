@@ -45,7 +45,7 @@ pub(super) fn prove_transformed(prover: Prover<'_, '_>, target: &Target<'_>) -> 
     }
     if declared.machine && verdi_hir::is_timed(&inner.members) {
         return Ok(Carried::Nothing(Some(format!(
-            "The proof of `{}` is for machines without time.",
+            "The proof of `{}` covers only state machines that use no clock or timers.",
             declared.name
         ))));
     }
@@ -361,7 +361,7 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
         }
     }
     let subjects = match (transformer.machine, proof.timers) {
-        (true, _) => "machine without time",
+        (true, _) => "state machine without a clock or timers",
         (false, true) => "system",
         (false, false) => "system without timers",
     };
@@ -395,7 +395,7 @@ fn meaning_of_linearizable(transformer: &Transformer) -> String {
         format!(" Its inputs and outputs must not have the names of those of `{}`.", transformer.name);
     format!(
         "Each input is answered at most once, as by one {0} that takes it between the request and the answer.{1} An output that {0} defers is \
-         one that it gives in the same order of inputs. Nothing says that an answer comes, or that a deferred one comes only once.",
+         one that it gives in the same order of inputs. It is not proved that an answer arrives, or that a deferred answer arrives only once.",
         transformer.subject,
         if has_events { &names } else { "" }
     )

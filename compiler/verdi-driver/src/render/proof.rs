@@ -105,9 +105,9 @@ fn proof_text(files: &Files, report: &ProofReport, basis: Option<String>, style:
     }
     let end = match report.search {
         SearchEnd::Complete => None,
-        SearchEnd::Limit => Some("The search for invariants that help reached its limit."),
+        SearchEnd::Limit => Some("The search for supporting invariants reached its limit."),
         SearchEnd::NotTried => {
-            Some("Invariants that help are only searched for in systems that a file declares.")
+            Some("Supporting invariants are only searched for in systems that a file declares.")
         }
     };
     if report.is_refuted {
@@ -157,12 +157,12 @@ fn violation_text(files: &Files, violation: &Violation, style: &Style) -> String
         details.extend(fault.iter().map(|fault| format!("its evaluation fails: {fault}")));
         details.push(place(files, *span));
         out.push_str(&labelled("fails", &details, 6, style));
-        notes.extend(is_partial.then(|| "What is not shown is as at the start.".to_owned()));
+        notes.extend(is_partial.then(|| "State that is not shown has its initial value.".to_owned()));
     }
     notes.push(match failure.and_then(|it| it.excluded_by.first()) {
         _ if violation.event == ShownEvent::Start => "A check of this instance shows the violation.".to_owned(),
         Some(other) => format!("`{other}` excludes the world before this step, but the proof cannot rest on it."),
-        None => "No run to the world before this step is known. If there is none, an invariant that excludes it helps.".to_owned(),
+        None => "No run to the world before this step is known. If that world is unreachable, add an invariant that excludes it.".to_owned(),
     });
     lines(&mut out, &notes.join(" "), "      ", style);
     out

@@ -188,7 +188,7 @@ pub fn test_text(files: &Files, report: &TestReport, style: &Style) -> String {
     }
 }
 
-/// `3 checks: 2 as expected, 1 not; 4 tests passed`.
+/// `3 checks: 2 as expected, 1 failed; 4 tests passed`.
 pub fn summary_line(report: &Report, style: &Style) -> String {
     let mut parts = Vec::new();
     let rows = |check: &CheckReport, is_match: fn(&Row) -> bool| check.rows.iter().any(is_match);
@@ -205,7 +205,7 @@ pub fn summary_line(report: &Report, style: &Style) -> String {
             outcome.push(format!("{good} as expected"));
         }
         if failed > 0 {
-            outcome.push(format!("{failed} not as expected"));
+            outcome.push(format!("{failed} failed"));
         }
         if open > 0 {
             outcome.push(format!("{open} inconclusive"));

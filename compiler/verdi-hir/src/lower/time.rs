@@ -66,7 +66,7 @@ impl FunctionBuilder<'_, '_> {
     /// The instant in `S.init` of a timed machine. It is the same after every crash, so instants cannot be shifted.
     pub(super) fn fixed_instant(&mut self, span: Span, us: i64) -> Operand {
         if let Some(clocks) = &mut self.lowering.core.clocks {
-            let why = "this machine gets its time from a transformer, which may keep instants for any time";
+            let why = "this machine gets its time from a transformer, which may keep instants indefinitely";
             clocks.needs_all_instants.get_or_insert_with(|| (span, why.to_owned()));
             clocks.has_fixed_instant = true;
         }

@@ -116,7 +116,7 @@ pub(super) fn detect(text: &str) -> Result<HistoryFormat, Box<Diagnostic>> {
         Ok(HistoryFormat::Edn)
     } else if text.chars().all(is_space) {
         let report = Diagnostic::error(codes::V0741, rest_of_line(text, 0), "the history is empty")
-            .note("look at the program that was to record it: it wrote nothing");
+            .note("check that your test wrote to this file");
         Err(Box::new(report))
     } else {
         let report = Diagnostic::error(codes::V0741, rest_of_line(text, 0), "this is not a history")

@@ -153,7 +153,7 @@ impl<'a> Readings<'a> {
             format!("`fail` is read as {read} ({})", amount(fails as u64, "time")),
             format!("`--history-fail {flag}`"),
         );
-        noted(Some(format!("{read}; the verdict may be another one with {flag}")));
+        noted(Some(format!("{read}; the verdict may differ with {flag}")));
         let remembered_max = report.remembered.saturating_mul(2) + OTHER_MEANING_MAX;
         match is_linearizable(&self.search(&self.parts(Some(other))?, remembered_max)?.verdict) {
             None => {}

@@ -35,7 +35,7 @@ pub fn what_sees_dead_packets(program: &Program) -> Vec<Reason> {
                 see(property.span, format!("`{name}` asks whether a packet can be delivered"))
             }
             PropertyKind::LeadsTo | PropertyKind::Eventually(_) => {
-                see(property.span, format!("`{name}` is of runs, which need every step"));
+                see(property.span, format!("`{name}` is about whole runs, so it needs every step"));
             }
             PropertyKind::Invariant | PropertyKind::Reach => {
                 if property.parts.iter().any(|part| sees(part.func)) {

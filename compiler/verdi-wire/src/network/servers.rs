@@ -173,9 +173,9 @@ impl Network<'_, '_> {
             self.codec(server)
         } else {
             let name = self.hub.rules.name(server);
-            let user = user
-                .or_else(|| self.logins.get(&server)?.user.clone())
-                .ok_or_else(|| anyhow!("`drive` does not know as whom to log in at `{name}`; {LOGIN}"))?;
+            let user = user.or_else(|| self.logins.get(&server)?.user.clone()).ok_or_else(|| {
+                anyhow!("`drive` does not know which user to log in as at `{name}`; {LOGIN}")
+            })?;
             greetings.push(Query::sql("SELECT 1"));
             Box::new(Postgres::logging_in(Login { user, password, database: database.to_owned() }, &mut out))
         };

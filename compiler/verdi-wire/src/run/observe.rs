@@ -84,7 +84,7 @@ impl Run<'_, '_, '_> {
     fn silence(&self, explanation: &Explanation) -> String {
         let seconds = self.patience(explanation).as_secs_f64();
         if explanation.missing.is_empty() {
-            format!("a server is still at work after {seconds}s")
+            format!("a server is still busy after {seconds}s")
         } else {
             format!("nothing in {seconds}s")
         }

@@ -164,7 +164,7 @@ fn strangers_are_refused() {
     // The connection may be reset, because not all was read.
     let _ = stranger.read_to_end(&mut answer);
     assert!(answer.is_empty(), "{answer:?}");
-    assert!(worker.line_with("refused").contains("no `verdic worker`"));
+    assert!(worker.line_with("refused").contains("not a `verdic worker`"));
 
     let file = hosts(&folder, &[&worker.address]);
     folder.file("secret", "another secret for the tests");

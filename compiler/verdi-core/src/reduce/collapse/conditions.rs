@@ -162,7 +162,7 @@ impl<'a> Conditions<'a> {
                     continue;
                 }
                 PropertyKind::LeadsTo | PropertyKind::Eventually(_) => {
-                    self.refuse(span, format!("`{name}` is of runs, which need every step"));
+                    self.refuse(span, format!("`{name}` is about whole runs, so it needs every step"));
                     continue;
                 }
                 PropertyKind::Invariant => (Change::Decreasing, "all packets"),

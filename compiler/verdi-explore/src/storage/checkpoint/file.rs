@@ -56,7 +56,7 @@ impl fmt::Display for CheckpointError {
             Self::Differs { what, saved, current } => {
                 write!(f, "its {what} is another: {saved} there, {current} here")
             }
-            Self::Memory(worlds) => write!(f, "its {worlds} worlds do not fit into the memory there is"),
+            Self::Memory(worlds) => write!(f, "its {worlds} worlds do not fit into the available memory"),
         }
     }
 }

@@ -130,7 +130,7 @@ const NOTES: &[(&[&str], &str)] = &[
     ),
     (
         &["print", "println", "printf", "log", "echo", "Print", "PrintT"],
-        "there is nothing to print to: a counterexample shows every change, and `output` informs the outside world",
+        "Verdi has no `print`: runs show every change of state; use `output` to report a value",
     ),
     (
         &["oneOf", "oneof", "choose", "choice", "random", "randint", "CHOOSE"],
@@ -169,7 +169,7 @@ const NO_VALUES: &[(&[&str], &str)] = &[
     (&["pass", "skip"], "an empty block is written `{ }`"),
     (
         &["console", "System"],
-        "there is nothing to print to: a counterexample shows every change, and `output` informs the outside world",
+        "Verdi has no `print`: runs show every change of state; use `output` to report a value",
     ),
 ];
 
