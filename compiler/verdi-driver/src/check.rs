@@ -132,7 +132,7 @@ fn accept_one_violation(rows: &mut [Row]) {
 }
 
 fn too_many_first_worlds(found: TooManyFirstWorlds, check: &hir::Check) -> Diagnostic {
-    let message = format!("this check has at least {} first worlds", grouped(found.count));
+    let message = format!("this check has at least {} initial worlds", grouped(found.count));
     Diagnostic::error(codes::V0708, found.span, message)
         .label(found.cause)
         .also(check.span, "in this check")

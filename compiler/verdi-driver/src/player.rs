@@ -37,7 +37,7 @@ pub(crate) fn play(session: &Session, lowered: LoweredTest, layer: Layer) -> (Te
     first.iter().flat_map(|choices| choices.enabled.first()).for_each(|start| player.builder.step(start));
     if let Some(fault) = player.builder.trace().steps.first().and_then(|step| step.fault.clone()) {
         let span = lowered.steps.first().map_or(Span::default(), |step| step.span);
-        let message = format!("the first world cannot be computed: {fault}");
+        let message = format!("the initial world cannot be computed: {fault}");
         let outcome = TestOutcome::Failed { span, message, details: Vec::new() };
         return (outcome, player.builder.finish(layer));
     }

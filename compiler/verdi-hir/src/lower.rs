@@ -154,7 +154,7 @@ pub fn lower_check(
         None => lowering.define_start(),
     }
     if let (Some(_), Some(claim)) = (lowering.core.start, details.refinements.first()) {
-        let error = Diagnostic::error(codes::V0419, claim.span, "a refinement needs one first world");
+        let error = Diagnostic::error(codes::V0419, claim.span, "a refinement needs one initial world");
         return Err(vec![error.note(
             "give each field its first value with `=`, or check the properties of the transformed system",
         )]);

@@ -64,7 +64,7 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     (
         "requires",
         "requires condition",
-        "States a condition on the parameters, which is checked before the first world.",
+        "States a condition on the parameters, which is checked before the initial world.",
     ),
     (
         "message",

@@ -69,7 +69,7 @@ move these values, but not look inside them."#;
 handler. Each path through the rule can therefore have only one `input … at`, `deliver`, `timeout … at`,
 `crash` or `reboot`, and none of them can be in a loop. For two events, write two rules."#;
     V0417 "requirement about more than parameters" r#"`requires` states for which parameters a system is right.
-It is checked before there is a first world, so it can read the parameters of the system and name its nodes, but
+It is checked before there is an initial world, so it can read the parameters of the system and name its nodes, but
 not their state, the packets, the variables of the network or the trace:
 
 ```verdi

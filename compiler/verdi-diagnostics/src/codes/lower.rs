@@ -39,7 +39,7 @@ check "two keys" Store {
 }
 ```"#;
     V0724 "world read before it exists" r#"Arguments, bounds, domains and the inputs in the steps of a test
-are computed before the first world exists. They cannot read the state of a node, `packets` or `trace`. Write
+are computed before the initial world exists. They cannot read the state of a node, `packets` or `trace`. Write
 the value itself, or compare it in an `expect`."#;
     V0725 "variable missing in this network" r#"A property may read the variables of the network it is checked
 under, such as `down` of `crash`. This network does not declare the variable, so the property has no meaning

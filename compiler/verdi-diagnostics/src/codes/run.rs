@@ -116,8 +116,8 @@ check "equal numbers" Ring(ids: [2, 2, 1]) { under async }   // error
 
 Change the arguments. If the system is right for them, change the requirement.
 "#;
-    V0708 "too many first worlds" r#"
-A search begins by listing all first worlds. Each value that a node chooses at its start, and each clock that `skew`
+    V0708 "too many initial worlds" r#"
+A search begins by listing all initial worlds. Each value that a node chooses at its start, and each clock that `skew`
 lets begin at another time, multiplies their number. It must stay below 1,048,576. Nothing was explored.
 
 ```
@@ -130,6 +130,6 @@ check "a second of skew" Fleet { under async; clocks(tick: 1ms, skew: 1s) }   //
 ```
 
 Choose among fewer values, or use fewer nodes. With `clocks`, make `tick` as long as the durations of the system allow:
-with `tick: 500ms`, this check has 211 first worlds.
+with `tick: 500ms`, this check has 211 initial worlds.
 "#;
 }

@@ -48,17 +48,17 @@ rule heal(n in cut) when n.index > 100 { cut.remove(n) }
 Look at the guard, and at what the binders are drawn from. If a check excludes the rule on purpose, say so
 with `bound heal <= 0`.
 "#;
-    V0734 "goal reached in the first world" r#"
-`reaches` asks whether some world can be reached. Here, the first world already qualifies, before anything has
+    V0734 "goal reached in the initial world" r#"
+`reaches` asks whether some world can be reached. Here, the initial world already qualifies, before anything has
 happened, so the result says nothing about what the system does. Ask for something that is not true initially:
 
 ```verdi
 reaches released: !Client[0].held && Server.queue.is_empty() && trace.len() > 0
 ```
 "#;
-    V0735 "constraint is false in the first world" r#"
+    V0735 "constraint is false in the initial world" r#"
 Worlds in which a `constraint` is false are checked but not explored further. This constraint is false in the
-first world, so no other world was explored, and every verdict is about the first world alone. A constraint
+initial world, so no other world was explored, and every verdict is about the initial world alone. A constraint
 must be true in the worlds to explore:
 
 ```verdi

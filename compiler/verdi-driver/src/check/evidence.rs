@@ -63,7 +63,7 @@ pub(crate) fn explain_run(
 fn fault_headline(program: &Program, run: &Run, site: FaultSite, fault: &str) -> String {
     let site = match site {
         FaultSite::Step if run.choices.len() <= program.uncounted_steps() => {
-            "the first world cannot be computed".to_owned()
+            "the initial world cannot be computed".to_owned()
         }
         FaultSite::Step => "the last step has a runtime error".to_owned(),
         FaultSite::Rule(rule) => {

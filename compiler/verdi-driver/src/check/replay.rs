@@ -171,7 +171,7 @@ fn refusal_text(machine: &Machine, choices: &[Choice], at: usize, why: &Refusal)
     let program = machine.program();
     let reason = match why {
         Refusal::NoInitialWorld(fault) => {
-            return format!("the first world cannot be computed: {}", fault_text(fault));
+            return format!("the initial world cannot be computed: {}", fault_text(fault));
         }
         Refusal::Disabled => {
             "the rule cannot draw these values in this world, or its guard is false".to_owned()

@@ -29,7 +29,7 @@ pub(crate) fn verdict_of(program: &Program, outcome: &Outcome, id: PropertyId) -
         reason: Some(reason),
     };
     if property.kind != PropertyKind::NoFault && has_no_world(program, outcome) {
-        return undecided("the first world cannot be computed: see `no_fault`".into());
+        return undecided("the initial world cannot be computed: see `no_fault`".into());
     }
     if let Some(Answer::Unknown(why)) = answer {
         return undecided(unknown_reason(why, program));

@@ -193,12 +193,12 @@ pub fn check_warnings(check: &hir::Check, report: &CheckReport) -> Vec<Diagnosti
         if row.kind == Some(PropertyKind::Reach) && row.verdict == Verdict::Reached && at_once {
             let message =
                 format!("`{}` is true before anything happens, so reaching it shows nothing", row.property);
-            out.push(Diagnostic::warning(codes::V0734, row.span, message).label("true in the first world"));
+            out.push(Diagnostic::warning(codes::V0734, row.span, message).label("true in the initial world"));
         }
     }
     let stays = report.work.distinct == 1 && report.limits.contains(&Limit::Constraint);
     if let (Some(constraint), true) = (check.constraints.first(), stays) {
-        let message = "this constraint is false in the first world, so nothing was explored";
+        let message = "this constraint is false in the initial world, so nothing was explored";
         out.push(
             Diagnostic::warning(codes::V0735, constraint.body.span, message)
                 .label("false before anything happens"),

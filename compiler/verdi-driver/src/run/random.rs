@@ -104,7 +104,7 @@ impl RandomRun<'_> {
             Ok(walk) => walk,
             Err(fault) => {
                 self.record_runtime_error();
-                return Ok(format!("the first world cannot be computed: {}", fault_text(&fault)));
+                return Ok(format!("the initial world cannot be computed: {}", fault_text(&fault)));
             }
         };
 

@@ -241,7 +241,7 @@ impl<'l, 'a> FunctionBuilder<'l, 'a> {
         if self.context != Context::World {
             self.lowering.diagnostics.push(
                 Diagnostic::error(codes::V0724, span, "the world cannot be read here")
-                    .label("this is computed before the first world exists"),
+                    .label("this is computed before the initial world exists"),
             );
         }
     }

@@ -388,7 +388,7 @@ fn fire(
 fn start(machine: &Machine, starts: &[Start]) -> anyhow::Result<(Vec<NodeEvent>, World)> {
     match machine.logged_start(starts) {
         Ok(started) => Ok(started),
-        Err(fault) => bail!("the first world cannot be computed: {}", fault_text(&fault)),
+        Err(fault) => bail!("the initial world cannot be computed: {}", fault_text(&fault)),
     }
 }
 

@@ -24,7 +24,7 @@ impl TooManyFirstWorlds {
 
     pub(super) fn into_fault(self) -> Fault {
         let detail = format_smolstr!(
-            "there are at least {} first worlds, which is too many: {}",
+            "there are at least {} initial worlds, which is too many: {}",
             self.count,
             self.cause
         );

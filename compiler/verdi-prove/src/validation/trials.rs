@@ -171,7 +171,7 @@ impl<'t> Trials<'t> {
                 log.effects.iter().flat_map(|it| it.fields()).any(|it| !it.as_list().is_empty());
             if !(has_effects && self.instance.lift.is_some()) {
                 let answer = self.comparison.start(&self.instance.observed(&world));
-                self.note(&log.edges, answer, || "the first world".to_owned(), &world)?;
+                self.note(&log.edges, answer, || "the initial world".to_owned(), &world)?;
             }
             self.corpus.push(Draft::of(machine, &world));
         }

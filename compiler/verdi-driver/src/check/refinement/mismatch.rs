@@ -20,7 +20,7 @@ pub(crate) fn ending(
 ) -> Ending {
     let (of, network) = (&refinement.subject.name, &refinement.network);
     let headline = match run.choices.is_empty() {
-        true => format!("the first world does not correspond to the first world of {of}"),
+        true => format!("the initial world does not correspond to the initial world of {of}"),
         false => {
             format!(
                 "{step} does not correspond to any sequence of up to {STEPS_MAX} steps of {of} under {network}"

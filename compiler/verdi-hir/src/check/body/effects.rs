@@ -9,7 +9,7 @@ use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
 
 /// How to correct a requirement that is about more than parameters.
-pub(crate) const REQUIREMENT_NOTE: &str = "a requirement is about the parameters and is checked before the first world; \
+pub(crate) const REQUIREMENT_NOTE: &str = "a requirement is about the parameters and is checked before the initial world; \
      write an `invariant` for what must hold in every world";
 
 impl Context {
