@@ -46,7 +46,7 @@ fn the_clause_reduce_is_the_flag() {
     let (clause, flag) = (check(&notices(3, "reduce"), &[]), check(&notices(3, ""), &["--reduce"]));
     assert_eq!((clause.code, results(&clause), notes(&clause)), (0, results(&flag), notes(&flag)));
     assert_ne!(results(&clause), results(&check(&notices(3, ""), &[])));
-    assert!(notes(&check(&notices(3, "reduce"), &["--symmetry", "off"])).contains("`reduce` gives way"));
+    assert!(notes(&check(&notices(3, "reduce"), &["--symmetry", "off"])).contains("`reduce` is overridden"));
 }
 
 #[test]
