@@ -69,7 +69,7 @@ move these values, but not look inside them."#;
 handler. Each path through the rule can therefore have only one `input … at`, `deliver`, `timeout … at`,
 `crash` or `reboot`, and none of them can be in a loop. For two events, write two rules."#;
     V0417 "requirement about more than parameters" r#"`requires` states for which parameters a system is right.
-It is checked before there is a first world, so it can read the parameters of the system and name its nodes, but
+It is checked before there is an initial world, so it can read the parameters of the system and name its nodes, but
 not their state, the packets, the variables of the network or the trace:
 
 ```verdi
@@ -94,8 +94,8 @@ proof Election {
 }
 ```
 
-`ghost` statements stand in handlers and procs, and `keeps` directly in the body of a loop. `requires`, `ensures`
-and `keeps invariants` stand directly in the body of a proc that does not wait."#;
+`ghost` statements belong in handlers and procs, and `keeps` directly in the body of a loop. `requires`, `ensures`
+and `keeps invariants` belong directly in the body of a proc that does not wait."#;
     V0419 "this cannot wait in this way" r#"A handler or proc of a system waits for the answer to a call, for a proc that waits, or for
 a condition. Each such place has `await`, since other events can happen there:
 

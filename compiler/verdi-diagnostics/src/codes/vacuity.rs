@@ -25,7 +25,10 @@ invariant answered: forall r in Server.requests: r.answered   // and nothing is 
 ```
 
 Check that this is the collection you meant, and that the bounds and arguments of the check allow elements in
-it. A kind with 0 nodes gets this warning in any property that goes through it, also with `exists` or `count`.
+it.
+
+You also get this warning if a property ranges over a node kind that has no nodes, such as `Client` with
+`clients: 0`. In that case, it applies to `exists` and `count` as well as to `forall`.
 "#;
     V0732 "handler never ran" r#"
 No check ran this handler, although the networks of the checks allow events of its kind. What the handler does
@@ -45,17 +48,17 @@ rule heal(n in cut) when n.index > 100 { cut.remove(n) }
 Look at the guard, and at what the binders are drawn from. If a check excludes the rule on purpose, say so
 with `bound heal <= 0`.
 "#;
-    V0734 "goal reached in the first world" r#"
-`reaches` asks whether some world can be reached. Here, the first world already qualifies, before anything has
+    V0734 "goal reached in the initial world" r#"
+`reaches` asks whether some world can be reached. Here, the initial world already qualifies, before anything has
 happened, so the result says nothing about what the system does. Ask for something that is not true initially:
 
 ```verdi
 reaches released: !Client[0].held && Server.queue.is_empty() && trace.len() > 0
 ```
 "#;
-    V0735 "constraint is false in the first world" r#"
+    V0735 "constraint is false in the initial world" r#"
 Worlds in which a `constraint` is false are checked but not explored further. This constraint is false in the
-first world, so no other world was explored, and every verdict is about the first world alone. A constraint
+initial world, so no other world was explored, and every verdict is about the initial world alone. A constraint
 must be true in the worlds to explore:
 
 ```verdi

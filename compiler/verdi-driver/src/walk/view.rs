@@ -1,6 +1,7 @@
 //! A world with the steps that led to it and those that are possible, as JSON.
 
 use super::refinement::ClaimAt;
+use super::state_ids::{reads_json, with_state_ids};
 use super::step_text::step_text;
 use super::world::world_json;
 use super::{Followed, Path, Walkable};
@@ -32,7 +33,7 @@ impl Walkable {
         let trace = builder.finish(Layer::All);
         let inner = program.transformed.as_ref().and_then(|_| {
             let inner = trace_of(&self.machine, &run.choices, Layer::Inner);
-            inner.view.map(|view| steps_json(&view))
+            inner.view.map(|view| with_state_ids(steps_json(&view), &view))
         });
         let mut properties = self.properties(&run);
         properties.extend(claims.iter().map(ClaimAt::property));
@@ -99,7 +100,8 @@ impl Walkable {
     /// The steps as traces have them, with what only the page shows.
     fn steps(&self, trace: &Trace) -> Json {
         let files = &self.session.files;
-        let mut steps = shown_steps_json(trace);
+        let is_service = |node: usize| has_internals(self.machine.program().kind_of(node as u32));
+        let mut steps = with_state_ids(shown_steps_json(trace), trace);
         // The start is not always among them.
         for (json, (at, step)) in
             steps.as_array_mut().into_iter().flatten().rev().zip(trace.steps.iter().enumerate().rev())
@@ -111,12 +113,20 @@ impl Walkable {
             json["is_answered"] =
                 trace.steps.get(at + 1).is_some_and(|next| step.is_answered_by(next)).into();
             for (json, change) in json["changes"].as_array_mut().into_iter().flatten().zip(&step.changes) {
-                let is_service = |node: usize| has_internals(self.machine.program().kind_of(node as u32));
                 let is_internal = change.path.starts_with('_') && change.node.is_some_and(is_service);
                 json["is_held"] = (is_internal && !change.adds_or_removes()).into();
             }
             json["choosing"] = step.choosing.clone().into();
-            let told = |change: &ThreadChange| json!({ "text": trace.thread_change(step, change), "is_spawn": change.fate == Fate::Spawned });
+            let told = |change: &ThreadChange| {
+                json!({
+                    "text": trace.thread_change(step, change),
+                    "node": trace.node(change.node),
+                    "thread": change.thread,
+                    "is_spawn": change.fate == Fate::Spawned,
+                    "is_end": matches!(change.fate, Fate::Ends | Fate::Lost),
+                    "in_service": is_service(change.node),
+                })
+            };
             json["threads"] = step.thread_changes.iter().map(told).collect();
             if let Some(moment) = &step.moment {
                 json["at_ms"] = (moment.at as f64 / 1000.0).into();
@@ -169,13 +179,21 @@ impl Walkable {
 
     /// Why a property is violated after some steps of a run, if it is.
     fn why(&self, id: PropertyId, run: &Followed, steps: usize) -> Option<Json> {
-        let is_reach = self.machine.program().properties[id].kind == PropertyKind::Reach;
-        if is_reach || self.truth(id, run.worlds[steps].as_ref()?)? {
+        let kind = self.machine.program().properties[id].kind;
+        let world = run.worlds[steps].as_ref()?;
+        if kind == PropertyKind::Reach || self.truth(id, world)? {
             return None;
         }
         let run = Run { choices: run.choices[..steps].to_vec(), fault: None };
         let ending = explain_run(&self.machine, &self.session.files, id, &run)?;
-        Some(ending_json(&ending))
+
+        let mut json = ending_json(&ending);
+        if kind == PropertyKind::Invariant
+            && let Some(explanation) = self.machine.explain(id, world)
+        {
+            json["reads"] = reads_json(&explanation.reads);
+        }
+        Some(json)
     }
 
     /// The possible steps. For each, whether it changes anything, and which properties it makes false or reaches.

@@ -55,6 +55,12 @@ export interface Act {
   timer?: string;
 }
 
+/** A field of a node or, without a node, a variable of the network. Both numbers are positions in the program. */
+export interface StateId {
+  node: number | null;
+  index: number;
+}
+
 export interface Change {
   node: string | null;
   field: string;
@@ -62,6 +68,21 @@ export interface Change {
   after: string;
   /** Whether it changes what a service holds for a client, such as the locks of a transaction. */
   is_held?: boolean;
+  /** The field or variable that contains the changed part. */
+  state?: StateId | null;
+}
+
+/** What a step does to a thread. A thread that is neither spawned nor ended has come to a wait. */
+export interface ThreadChange {
+  /** `App spawns index(3)`, `Upload waits at line 12`. */
+  text: string;
+  node: string;
+  thread: string;
+  is_spawn: boolean;
+  /** Whether the thread finishes, or is lost in a crash. */
+  is_end: boolean;
+  /** Whether the node is a service of the library, whose threads are the requests that it holds back. */
+  in_service: boolean;
 }
 
 export interface Step {
@@ -85,8 +106,9 @@ export interface Step {
   is_answer?: boolean;
   /** Whether it brings a request, and the next step brings the answer. */
   is_answered?: boolean;
-  /** What it does to threads: `App spawns index(3)`, `Upload waits at line 12`. */
-  threads?: { text: string; is_spawn: boolean }[];
+  /** The thread that the step continues. */
+  thread?: string;
+  threads?: ThreadChange[];
   /** The wait that the step ends, and what its handler chose: ` (line 8) choosing 1`. */
   choosing?: string;
   /** The time of the run after this step. Only checks with clocks have it. */
@@ -124,7 +146,9 @@ export interface Explanation {
   headline: string;
   details: string[];
   /** In a deadlock or a loop: the threads that wait. */
-  waiting?: { text: string; reasons: string[] }[] | null;
+  waiting?: { node: string; forever: boolean; text: string; reasons: string[] }[] | null;
+  /** The state that decided the value of the property. */
+  reads?: StateId[];
 }
 
 /** What is wrong with a run as a whole: a runtime error, or a loop that violates a liveness property. */

@@ -4,7 +4,7 @@ import { flights } from '../src/chart/flights.ts';
 import { labels, wrap } from '../src/chart/labels.ts';
 import { layout, numbersOf } from '../src/chart/layout.ts';
 import { CHARACTER_PX } from '../src/width.ts';
-import { packet, step } from './steps.ts';
+import { packet, step, threadChange } from './steps.ts';
 
 const [first, second, copy] = [packet(0, 'A', 'B', 1), packet(1, 'A', 'C', 1), packet(2, 'A', 'B', 2)];
 
@@ -52,7 +52,7 @@ test('labels name the event, the outputs, and the packets that never arrive', ()
     labels(step, step.step === 1 ? [second] : [], false).map(({ text }) => text),
   );
   assert.deepEqual(texts, [
-    ['input Go at A', 'send Hello to C'],
+    ['input Go at A', 'still in flight: Hello to C'],
     ['duplicate Hello  A → B'],
     ['Hello  A → B', 'output Done to caller 1'],
     ['drop Hello  A → B'],
@@ -78,8 +78,8 @@ const CALL = [
     is_answer: true,
     text: 'A line 9: B.Take → t1',
     threads: [
-      { text: 'A spawns index(3)', is_spawn: true },
-      { text: 'start ends', is_spawn: false },
+      threadChange('index(3)', { text: 'A spawns index(3)', is_spawn: true }),
+      threadChange('start', { text: 'start ends', is_end: true }),
     ],
   }),
 ];
@@ -96,7 +96,7 @@ test('a request and its answer are one row, with two level arrows', () => {
       'A line 9: B.Take → t1 choosing 3',
       'B._open[t1]: (absent) → Open',
       'A spawns index(3)',
-      'send Hello to C',
+      'still in flight: Hello to C',
     ],
   );
   assert.deepEqual(
@@ -135,5 +135,5 @@ test('two packets to one node are no broadcast', () => {
     [first, packet(1, 'A', 'B', 1)],
     false,
   );
-  assert.equal(sent[1]?.text, 'send Hello to B (2 packets)');
+  assert.equal(sent[1]?.text, 'still in flight: Hello to B (2 packets)');
 });

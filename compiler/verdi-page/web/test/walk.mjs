@@ -16,6 +16,7 @@ import {
   assertLegible,
   backAndForth,
   button,
+  chartLabels,
   cursor,
   evaluate,
   example,
@@ -155,7 +156,7 @@ for (const [form, opened] of Object.entries({ served: explored, saved })) {
       await cursor(page, 8, 8);
       assert.equal(await panel(page, 'Run').locator('[aria-current] .number').innerText(), '7-8');
       assert.match(
-        await panel(page, 'Run').locator('[aria-current] .labels').innerText(),
+        (await panel(page, 'Run').locator('[aria-current] .event').allInnerTexts()).join(' '),
         /^Worker\[1] line 13:\s+Db\.Write\(1\)\s+→\s+done$/,
       );
       assert.match(
@@ -185,8 +186,62 @@ for (const [form, opened] of Object.entries({ served: explored, saved })) {
       assert.match(await panel(page, 'World').innerText(), /t1: Open\([^]*locks: set\["a"]/);
     }));
 
+  test(`${form}: packets that never arrive are still in flight`, async () => {
+    for (const name of ['kv_raft_bug', 'two_phase_commit_bug']) {
+      await opened(browser, example(name), async (page, url) => {
+        await page.goto(url);
+        assert.match(await chartLabels(page, 'note'), /still in flight: \w+.* to \w+/);
+      });
+    }
+  });
+
+  test(`${form}: the chart shows the changes that the failing property reads`, async () => {
+    const cases = [
+      [recipe('database'), /Db\.rows: map\[] → map\["wallet": 10]/, /\(absent\)/],
+      [LOCK_SERVER, /Client\[1]\.held: false → true/, /Server\.queue/],
+      [example('lock_server_live_bug'), /\.waits: false → true/, /Server\./],
+    ];
+    for (const [program, read, unread] of cases) {
+      await opened(browser, program, async (page, url) => {
+        await page.goto(url);
+        assert.match(await chartLabels(page, 'change'), read);
+        assert.doesNotMatch(await chartLabels(page, 'change'), unread);
+        await page.getByLabel('All changes').check();
+        assert.match(await chartLabels(page, 'change'), unread);
+      });
+    }
+  });
+
+  test(`${form}: threads have lanes, and a deadlock shows who took which lock`, async () => {
+    const names = (page) => page.locator('.names span').allInnerTexts();
+    await opened(browser, recipe('threads'), async (page, url) => {
+      await page.goto(url);
+      assert.equal(
+        await chartLabels(page, 'change'),
+        'Process.locked: set[] → set[0] Process.locked: set[0] → set[0, 1]',
+      );
+      assert.deepEqual(await names(page), ['Process', 'Transfer(0)', 'Transfer(1)']);
+      const [first, second, ...rest] = await page
+        .locator('.rows circle')
+        .evaluateAll((all) => all.map(({ cx }) => cx.baseVal.value));
+      assert.ok(first < second);
+      assert.deepEqual(rest, [first, second]);
+    });
+    await opened(browser, example('threads_bug'), async (page, url) => {
+      await page.goto(url);
+      await panel(page, 'Run').locator('.verdict').waitFor();
+      assert.deepEqual(await names(page), ['Server', 'Process', 'Request', '2nd Request']);
+    });
+  });
+
   test(`${form}: labels cover nothing, in a wide window and in a narrow one`, async () => {
-    for (const program of [recipe('database'), recipe('lease'), SELF_LOCK, example('kv_raft_bug')]) {
+    for (const program of [
+      recipe('database'),
+      recipe('lease'),
+      recipe('threads'),
+      SELF_LOCK,
+      example('kv_raft_bug'),
+    ]) {
       await opened(browser, program, async (page, url) => {
         await page.goto(url);
         await panel(page, 'Run').locator('.verdict').waitFor();
@@ -257,6 +312,24 @@ for (const [form, opened] of Object.entries({ served: explored, saved })) {
       );
     }));
 }
+
+test('the source takes the room of the next steps if there are none', async () => {
+  for (const name of ['database', 'threads']) {
+    await explored(browser, recipe(name), async (page, url) => {
+      const box = (name) => panel(page, name).boundingBox();
+      await page.goto(url);
+      await panel(page, 'Next steps').getByText('No step is possible here.').waitFor();
+      const [run, source] = [await box('Run'), await box('Source')];
+      assert.equal(source.width, run.width);
+      assert.ok(source.height > 240);
+      await assertFits(page);
+
+      await button(page, 'Previous').click();
+      await button(panel(page, 'Next steps'), /next in this run/).waitFor();
+      assert.deepEqual(await box('Run'), run);
+    });
+  }
+});
 
 test('another step branches the run, and the history of the browser undoes that', () =>
   explored(browser, LOCK_SERVER, async (page, url) => {

@@ -2,7 +2,7 @@
 
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { reveal } from '../reveal.ts';
-import { headline, loopOf } from '../run/ending.ts';
+import { explanation, headline, loopOf } from '../run/ending.ts';
 import { duration } from '../run/time.ts';
 import type { Frame } from '../run/walk.ts';
 import { useWidth } from '../width.ts';
@@ -52,20 +52,26 @@ function ChartRow({ row, numbers, tense, repeats, isFair, visit }: RowProps) {
   );
 }
 
-/** The names of the nodes. As stairs, each has a line of its own, from which its lifeline leads down. */
-function Names({ nodes, chart: { width, margin_px, lane_px, names } }: { nodes: string[]; chart: Layout }) {
+/** The names of the nodes and threads. As stairs, each has a line of its own, from which its lifeline leads down. */
+function Names({ chart: { width, margin_px, lane_px, names, owners } }: { chart: Layout }) {
   return (
     <div
       class={`names ${names}`}
       style={{ width: `${width}px`, paddingLeft: `${margin_px}px` }}
       aria-hidden="true"
     >
-      {nodes.map((node, at) => (
+      {owners.map(({ node, thread }, at) => (
         <div
-          key={node}
+          key={at}
           style={{ width: `${lane_px}px`, paddingTop: names === 'stairs' ? `${at * LINE_PX}px` : 0 }}
         >
-          <span>{node}</span>
+          {thread === null ? (
+            <span>{node}</span>
+          ) : (
+            <span class="thread" title={`${thread} at ${node}`}>
+              {thread}
+            </span>
+          )}
         </div>
       ))}
     </div>
@@ -102,6 +108,7 @@ export function Chart({ frame, visit }: { frame: Frame; visit: (at: number) => v
     () =>
       layout(run.nodes, steps, room_px, {
         withChanges,
+        failure: explanation(run),
         hasFairSteps: fair.length > 0,
         loop: beforeLoop,
         spawned: run.spawned,
@@ -133,11 +140,11 @@ export function Chart({ frame, visit }: { frame: Frame; visit: (at: number) => v
         ) : null}
         <p class="options">
           {run.inner ? <Toggle label="Inner system only" checked={inner} set={setInner} /> : null}
-          <Toggle label="State changes" checked={withChanges} set={setWithChanges} />
+          <Toggle label="All changes" checked={withChanges} set={setWithChanges} />
         </p>
       </div>
       <div ref={body} class="body">
-        <Names nodes={run.nodes} chart={chart} />
+        <Names chart={chart} />
         <div
           class="rows"
           style={{
