@@ -471,10 +471,11 @@ fn many_more_emitted_handlers_do() {
 #[test]
 #[ignore = "long"]
 fn emitted_handlers_that_wait_or_read_clocks_do() {
+    let count = if verdi_sample::is_soak() { 64 } else { 24 };
     let generated: [Generated; 3] = [
-        (systems::write_with_waits, "waiting", 60),
-        (systems::write_with_threads, "threaded", 60),
-        (timed::write, "timed", 60),
+        (systems::write_with_waits, "waiting", count),
+        (systems::write_with_threads, "threaded", count),
+        (timed::write, "timed", count),
     ];
     batch(&["tests/suite/contract", "tests/suite/applications"], &generated).run();
 }

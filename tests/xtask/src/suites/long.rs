@@ -30,25 +30,27 @@ pub(crate) fn run() -> Result<()> {
     let journal = Journal::open(&folder.join(&tree))?.valid_for(sources);
     println!("{} jobs have already passed on the tree {tree}", journal.len());
 
+    // CI has the first shard of its tests on the release build, so here that shard has overflow checks.
+    let is_repeated = |test: &&Test| !NOT_REPEATED.iter().any(|module| test.id().starts_with(module));
+    let of_ci = Vec::from_iter(checked.iter().filter(|test| test.label.tier == Tier::Ci).filter(is_repeated));
+    let long = Vec::from_iter(release.iter().filter(|test| test.label.tier == Tier::Long));
+
+    // A fix empties the journal, so the jobs that CI never runs, which fail most often, come first.
     let mut runner = Runner::new(MissingTool::Fail, journal);
-    run_all_shards(&mut runner, &release, &checked)?;
     runner.run(commands()?.into_iter().chain(mutant_jobs))?;
+    run_all_shards(&mut runner, &long, &release)?;
+    run_all_shards(&mut runner, &of_ci, &release)?;
     runner.finish()
 }
 
-/// Runs the long tests, and those of CI. CI has the first shard of its tests on the release build, so here
-/// that shard has assertions and overflow checks.
-fn run_all_shards(runner: &mut Runner, release: &[Test], checked: &[Test]) -> Result<()> {
-    let is_repeated = |test: &&Test| !NOT_REPEATED.iter().any(|module| test.id().starts_with(module));
-    let long = release.iter().filter(|test| test.label.tier == Tier::Long);
-    let of_ci = checked.iter().filter(|test| test.label.tier == Tier::Ci).filter(is_repeated);
-    let first: Vec<&Test> = long.chain(of_ci).collect();
-    runner.run(first.iter().map(|test| Job::test(test, 1)))?;
+/// Runs the first shard of some tests, and then their other shards on the release build.
+fn run_all_shards(runner: &mut Runner, tests: &[&Test], release: &[Test]) -> Result<()> {
+    runner.run(tests.iter().map(|test| Job::test(test, 1)))?;
 
-    let sharded = first.into_iter().filter(|test| runner.is_sharded(&Job::test(test, 1)));
-    let sharded: BTreeSet<String> = sharded.map(Test::id).collect();
-    let tests: Vec<&Test> = release.iter().filter(|test| sharded.contains(&test.id())).collect();
-    runner.run((2..=SHARDS).flat_map(|shard| tests.iter().map(move |test| Job::test(test, shard))))
+    let sharded = tests.iter().filter(|test| runner.is_sharded(&Job::test(test, 1)));
+    let ids: BTreeSet<String> = sharded.map(|test| test.id()).collect();
+    let sharded: Vec<&Test> = release.iter().filter(|test| ids.contains(&test.id())).collect();
+    runner.run((2..=SHARDS).flat_map(|shard| sharded.iter().map(move |test| Job::test(test, shard))))
 }
 
 fn commands() -> Result<[Job; 3]> {

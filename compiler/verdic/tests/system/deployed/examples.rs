@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 
-use verdi_sample::shard;
+use verdi_sample::{is_soak, shard};
 
 use super::{cargo, emit_crate};
 use crate::Folder;
@@ -32,6 +32,7 @@ fn assert_clean(name: &str, emit: &[&str]) {
     }
 }
 
+/// Each system takes a build, so only a soak run emits more than one of an example.
 #[test]
 #[ignore = "long"]
 fn emitted_examples_have_no_warnings_and_pass_their_tests() {
@@ -41,9 +42,10 @@ fn emitted_examples_have_no_warnings_and_pass_their_tests() {
         let text = fs::read_to_string(&path).expect("an example is text");
 
         // Without `--system`, the subject of the first check is emitted.
-        assert_clean(&name, &[&file]);
-        for system in tested_systems(&text) {
-            assert_clean(&name, &[&file, "--system", system]);
+        let tested = tested_systems(&text).into_iter().map(|system| vec![&*file, "--system", system]);
+        let systems_max = if is_soak() { usize::MAX } else { 1 };
+        for emit in tested.chain([vec![&*file]]).take(systems_max) {
+            assert_clean(&name, &emit);
         }
     }
 }

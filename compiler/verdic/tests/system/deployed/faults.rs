@@ -61,7 +61,8 @@ impl Store {
     }
 
     fn simulate(&self, seeds: u32) {
-        self.assert_exit(0, "simulate", &["--traces", "--seeds", &seeds.to_string()]);
+        self.assert_exit(0, "simulate", &["--seeds", &seeds.to_string()]);
+        self.assert_exit(0, "simulate", &["--traces", "--seeds", &(seeds / 5).to_string()]);
 
         let fewer = (seeds / 20).to_string();
         let one_client = ["--seeds", &fewer, "--", "--clients", "1"];
