@@ -219,9 +219,9 @@ pub struct CheckOptions {
     /// counts only the worlds that were visited.
     #[arg(long, conflicts_with_all = ["symmetry", "collapse"], help_heading = SEARCH)]
     pub reduce: bool,
-    /// Visit and count every world, also of a system that waits
+    /// Visit and count every world, even if the system uses `await`
     ///
-    /// By default, a large search of such a system leaves out worlds that no claim can tell from others. This flag
+    /// By default, a large search of such a system leaves out worlds that make no difference to any claim. This flag
     /// also overrides the clause `reduce`.
     #[arg(long, conflicts_with = "reduce", help_heading = SEARCH, hide_short_help = true)]
     pub no_reduce: bool,

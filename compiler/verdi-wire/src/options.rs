@@ -16,16 +16,16 @@ pub struct DriveOptions {
     /// Bound a rule, as in `drop=1` or `input=2/node`
     #[arg(long = "bound", value_name = "RULE=N[/node]")]
     pub bounds: Vec<BoundFlag>,
-    /// Hold nothing, and print what passes as draft rules
+    /// Forward all requests at once, and print them as draft rules
     #[arg(long)]
     pub record: bool,
-    /// Stop after so many seconds, and fill the rest with random runs
+    /// Run for this many seconds; any time left goes to random runs
     #[arg(long, value_name = "SECONDS", value_parser = seconds)]
     pub time: Option<Duration>,
     /// Seed of the random runs
     #[arg(long, value_name = "N", default_value_t = 0)]
     pub seed: u64,
-    /// How a `within` of the model is made to end
+    /// How to force a timeout (`within` in the model)
     #[arg(long, value_enum, value_name = "HOW", default_value_t)]
     pub timeouts: Timeouts,
     /// Seconds to wait for what the model expects
