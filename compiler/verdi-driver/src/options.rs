@@ -221,8 +221,8 @@ pub struct CheckOptions {
     pub reduce: bool,
     /// Visit and count every world, even if the system uses `await`
     ///
-    /// By default, a large search of such a system leaves out worlds that make no difference to any claim. This flag
-    /// also overrides the clause `reduce`.
+    /// By default, a large search of such a system leaves out worlds that make no difference to any claim.
+    /// This flag also overrides the clause `reduce`.
     #[arg(long, conflicts_with = "reduce", help_heading = SEARCH, hide_short_help = true)]
     pub no_reduce: bool,
     /// Seed of random runs and bitstate searches

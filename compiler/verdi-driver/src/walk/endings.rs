@@ -82,7 +82,7 @@ impl Walkable {
             "headline": trace.ending.headline,
             "details": trace.ending.details,
             "waiting": ending_json(&trace.ending)["waiting"],
-            "reads": reads_json(&reads),
+            "reads": reads_json(program, &reads),
             "loop": back,
             "fair": (back + 1..run.worlds.len()).filter(is_fair).collect::<Vec<_>>(),
             "parts": parts.collect::<Vec<_>>(),

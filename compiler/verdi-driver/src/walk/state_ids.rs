@@ -1,7 +1,9 @@
-//! Ids of fields and network variables, by which the page matches what a step changed with what a property read.
+//! Ids of fields and network variables, by which the page matches the changes of steps with the reads of
+//! properties.
 
 use crate::trace::Trace;
 use serde_json::{Value as Json, json};
+use verdi_core::Program;
 use verdi_machine::{Read, Source};
 
 fn state_id(source: Source) -> Option<Json> {
@@ -13,10 +15,11 @@ fn state_id(source: Source) -> Option<Json> {
 }
 
 /// The ids of the fields and variables that were read, without repetition.
-pub(super) fn reads_json(reads: &[Read]) -> Json {
+pub(super) fn reads_json(program: &Program, reads: &[Read]) -> Json {
     let mut sources: Vec<Source> = Vec::new();
     for read in reads {
-        if !sources.contains(&read.source) {
+        let is_hidden = matches!(read.source, Source::Var(var) if program.is_start_flag(var));
+        if !is_hidden && !sources.contains(&read.source) {
             sources.push(read.source);
         }
     }

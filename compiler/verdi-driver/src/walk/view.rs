@@ -191,7 +191,7 @@ impl Walkable {
         if kind == PropertyKind::Invariant
             && let Some(explanation) = self.machine.explain(id, world)
         {
-            json["reads"] = reads_json(&explanation.reads);
+            json["reads"] = reads_json(self.machine.program(), &explanation.reads);
         }
         Some(json)
     }

@@ -46,6 +46,7 @@ pub(crate) fn run(args: &ReplayArgs, console: &Console) -> anyhow::Result<Exit> 
                 )
             })?,
     };
+
     let about = ask(&args.binary, None)?;
     let system = about["system"].as_str().unwrap_or_default();
     let session = Session::load_for(&Disk, std::slice::from_ref(&file), &Overrides::deployed(Some(system)));
@@ -53,6 +54,7 @@ pub(crate) fn run(args: &ReplayArgs, console: &Console) -> anyhow::Result<Exit> 
     if session.has_errors() {
         return Ok(Exit::BadInput);
     }
+
     let check = session.main_check()?;
     let runs = match &trace {
         Some(text) => Regression::of_trace(&session, check, text).map(|run| vec![run]),
@@ -65,6 +67,7 @@ pub(crate) fn run(args: &ReplayArgs, console: &Console) -> anyhow::Result<Exit> 
     if runs.is_empty() {
         bail!("`{}` has no tests of `{system}`, which the program runs", file.display());
     }
+
     let mut exit = Exit::AsExpected;
     for run in &runs {
         exit = exit.max(repeat(&args.binary, run, console)?);

@@ -96,7 +96,7 @@ fn explore_serves_its_page() {
 #[test]
 fn a_forgotten_command_or_ending_is_suggested() {
     let ended = verdic(&["examples/lock_server.verdi"]);
-    assert!(ended.err.contains("write `verdic check examples/lock_server.verdi`"), "{}", ended.err);
+    assert!(ended.err.contains("use `verdic check examples/lock_server.verdi`"), "{}", ended.err);
     let ended = verdic(&["check", "examples/lock_server"]);
     assert!(ended.err.contains("did you mean `examples/lock_server.verdi`?"), "{}", ended.err);
 }
