@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -13,23 +13,12 @@ export const verdic = process.env.VERDIC ?? join(root, 'target/release/verdic');
 const executablePath =
   process.env.CHROMIUM ?? execFileSync('which', ['chromium'], { encoding: 'utf8' }).trim();
 
-const dist = join(root, 'compiler/verdi-page/web/dist');
-
 export const launch = () => chromium.launch({ executablePath });
 
 /** Replaces the script and the style that `verdic` embeds by those in `dist`, so that a change of the page needs no build of `verdic`. */
 async function serveDist(route) {
-  const path = join(dist, new URL(route.request().url()).pathname);
+  const path = join(root, 'compiler/verdi-page/web/dist', new URL(route.request().url()).pathname);
   await route.fulfill({ response: await route.fetch(), path });
-}
-
-/** Replaces the script and the style of a saved page by the files in `dist`. */
-function embedDist(html) {
-  const [style, script] = ['style.css', 'app.js'].map((name) => readFileSync(join(dist, name), 'utf8'));
-  const page = readFileSync(html, 'utf8')
-    .replace(/(?<=<style>)[^]*?(?=<\/style>)/, () => style)
-    .replace(/(?<=<script type="module">)[^]*?(?=<\/script>)/, () => script);
-  writeFileSync(html, page);
 }
 
 /** Writes a program to a file, and calls `visit` with a page of 1280 by 800 pixels and that file. The page must log no errors. */
@@ -81,7 +70,6 @@ export const saved = (browser, program, visit, { command = 'check', flags = [], 
     });
     assert.ok(status === 0 || status === 1, stderr);
     rmSync(file);
-    embedDist(html);
     const [url, loaded] = [pathToFileURL(html).href, new Set()];
     page.on('request', (request) => loaded.add(request.url().replace(/#.*/, '')));
     await visit(page, url);
