@@ -195,20 +195,17 @@ check "successors" Picks {
 }
 "#;
 
-fn growing(name: &str, title: &str) -> Program {
-    let file = test_folder(name).join("growing.verdi");
-    fs::write(&file, GROWING).expect("the file can be written");
-    models::of(&file).into_iter().find(|(name, _)| name == title).expect("the check is there").1
+fn growing(title: &str) -> Program {
+    models::of_text(GROWING).into_iter().find(|(name, _)| name == title).expect("the check is there").1
 }
 
 #[test]
 fn worlds_on_disk_are_repacked_when_the_layout_changes() {
     let options = Options { count_all: true, ..Options::default() };
-    let in_memory = compare_in_little_memory("states", growing("states", "states"), &options, &[1 << 18]);
+    let in_memory = compare_in_little_memory("states", growing("states"), &options, &[1 << 18]);
     assert_eq!(in_memory.stats.distinct, 70_u128.pow(3));
     assert!(matches!(&in_memory.answers[0], Answer::Found(run) if run.choices.len() == 66));
-    let in_memory =
-        compare_in_little_memory("copies", growing("copies", "copies"), &options, &[1 << 18, 1 << 20]);
+    let in_memory = compare_in_little_memory("copies", growing("copies"), &options, &[1 << 18, 1 << 20]);
     // For each sender, the notes that it has not sent yet, and those in flight.
     assert_eq!(in_memory.stats.distinct, (35 * 34 / 2_u128).pow(2));
 }
@@ -216,18 +213,17 @@ fn worlds_on_disk_are_repacked_when_the_layout_changes() {
 #[test]
 fn a_search_continues_when_worlds_outgrow_their_words() {
     let options = Options { count_all: true, ..Options::default() };
-    let in_memory = compare_in_little_memory("late", growing("late", "late"), &options, &[1 << 18]);
+    let in_memory = compare_in_little_memory("late", growing("late"), &options, &[1 << 18]);
     assert!(in_memory.stats.fingerprints);
     assert_eq!(in_memory.stats.distinct, 300 * 300 + 1);
     assert!(matches!(&in_memory.answers[0], Answer::Found(run) if run.choices.len() == 599));
-    let with_two =
-        search(&Machine::new(Interp::new(growing("late", "late"))), &Options { workers: 2, ..options });
+    let with_two = search(&Machine::new(Interp::new(growing("late"))), &Options { workers: 2, ..options });
     assert_eq!(timeless(&with_two), timeless(&in_memory));
 }
 
 #[test]
 fn a_world_may_have_more_successors_than_a_small_table_has_room_for() {
-    let (path, program) = (test_folder("wide"), growing("successors", "successors"));
+    let (path, program) = (test_folder("wide"), growing("successors"));
     // The search ends at the world in which the last number was picked. Every world has 14,000 successors.
     let background = program.properties.iter().filter(|(_, property)| property.kind == PropertyKind::NoFault);
     let options = Options { background: background.map(|(id, _)| id).collect(), ..Options::default() };
