@@ -58,7 +58,7 @@ export function labels(
     const lost = step.acts.flatMap(({ act, packet }) => (act === 'lose' && packet ? [packet] : []));
     found.push(...byMessage('note', 'still in flight:', pending), ...byMessage('bad', 'drop', lost));
   }
-  if (step.ignored) add('note', 'ignored: no handler matches');
+  if (step.ignored) add('note', 'ignored: no handler takes it');
   if (step.unsent) add('bad', 'no such message was in flight');
   if (step.fault) add('bad', step.fault);
   return found;
