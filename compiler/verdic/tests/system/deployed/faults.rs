@@ -60,9 +60,9 @@ impl Store {
         assert_eq!(code, expected, "{args:?}\n{out}{err}");
     }
 
-    fn simulate(&self, seeds: u32) {
+    fn simulate(&self, seeds: u32, traced_seeds: u32) {
         self.assert_exit(0, "simulate", &["--seeds", &seeds.to_string()]);
-        self.assert_exit(0, "simulate", &["--traces", "--seeds", &(seeds / 5).to_string()]);
+        self.assert_exit(0, "simulate", &["--traces", "--seeds", &traced_seeds.to_string()]);
 
         let fewer = (seeds / 20).to_string();
         let one_client = ["--seeds", &fewer, "--", "--clients", "1"];
@@ -86,7 +86,7 @@ impl Store {
 #[ignore = "long"]
 fn simulations_pass_unless_the_runtime_is_careless() {
     let store = Store::emit("simulated", &[FILE]);
-    store.simulate(100);
+    store.simulate(100, 20);
 
     // Messages leave a node before the disk has the data that they depend on.
     store.assert_exit(1, "simulate", &["--seeds", "1000", "--", "--hasty"]);
@@ -120,6 +120,6 @@ fn real_nodes_survive_faults_and_an_upgrade() {
 #[ignore = "soak"]
 fn many_clusters_survive_their_faults() {
     let store = Store::emit("soaked", &[FILE]);
-    store.simulate(1_000);
+    store.simulate(1_000, 1_000);
     store.torture(&verdi_sample::seeds(72), "1");
 }
