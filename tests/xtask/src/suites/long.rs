@@ -35,7 +35,7 @@ pub(crate) fn run() -> Result<()> {
     let of_ci = Vec::from_iter(checked.iter().filter(|test| test.label.tier == Tier::Ci).filter(is_repeated));
     let long = Vec::from_iter(release.iter().filter(|test| test.label.tier == Tier::Long));
 
-    // A fix empties the journal, so the jobs that CI never runs, which fail most often, come first.
+    // A fix empties the journal, so the jobs that CI never runs come first.
     let mut runner = Runner::new(MissingTool::Fail, journal);
     runner.run(commands()?.into_iter().chain(mutant_jobs))?;
     run_all_shards(&mut runner, &long, &release)?;
