@@ -1,12 +1,11 @@
 //! Replays a trace on the check that it is from, and decides the check's properties on that run.
 
 mod file;
+mod verdicts;
 
 pub(crate) use file::add_overrides;
 pub use file::{TraceFile, test_trace_file, trace_file};
 
-use super::evidence::trace_for;
-use super::lasso::replay_lasso;
 use super::prepare::{Prepared, lowering_options, prepare};
 use super::refinement;
 use super::verdict::bound_text;
@@ -14,16 +13,17 @@ use crate::Error;
 use crate::notes::Note;
 use crate::options::CheckOptions;
 use crate::reporter::Reporter;
-use crate::results::{CheckReport, Row, Verdict, Work};
+use crate::results::{CheckReport, Row, Work};
 use crate::session::{Session, select_checks};
-use crate::trace::{Layer, choice_from, describe, fault_text, trace_of};
+use crate::trace::{choice_from, describe, fault_text};
 use anyhow::{anyhow, bail};
-use verdi_core::{Expect, Program, PropertyId, PropertyKind, Span, Value};
+use verdi_core::{Program, PropertyKind, Value};
 use verdi_diagnostics::codes;
 use verdi_explore::{FaultSite, Run};
 use verdi_hir::{hir, lower};
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Fault, Machine, Model, Refusal, World};
+use verdicts::Judge;
 
 /// A trace and the check that it is from.
 #[derive(Debug)]
@@ -134,7 +134,7 @@ fn begins_with(program: &Program, choice: &Choice, saved: &Choice) -> bool {
     choice.args.len() >= saved.args.len() && choice.args.iter().zip(&saved.args).enumerate().all(is_same)
 }
 
-/// Replays a trace and reports which properties its last world violates or reaches.
+/// Replays a trace and reports which properties any of its worlds violates or reaches.
 ///
 /// # Errors
 /// A step is not possible.
@@ -147,19 +147,16 @@ pub fn replay(
 ) -> Result<CheckReport, Error> {
     let ReplayedRun { machine, run, network, refinements } = replay_steps(session, check, file, options)?;
     reporter.done();
-    let refinements = refinements.iter();
-    let violated =
-        refinements.filter_map(|claim| refinement::replay(&machine, claim, &run, options.layer)).collect();
+
+    let claims = refinements.iter();
+    let mut rows: Vec<Row> =
+        claims.filter_map(|claim| refinement::replay(&machine, claim, &run, options.layer)).collect();
+    let back = file.back.map(|back| back + machine.program().uncounted_steps());
+    Judge::new(&machine, &session.files, &run, back, options.layer).add_rows(check, &mut rows);
+
     Ok(CheckReport {
         assumptions: super::time::assumptions(machine.program()),
-        rows: rows(
-            session,
-            &machine,
-            &run,
-            file.back.map(|back| back + machine.program().uncounted_steps()),
-            options.layer,
-            violated,
-        ),
+        rows,
         work: Work { transitions: run.choices.len() as u128, ..Work::default() },
         notes: vec![Note::Replayed { steps: file.steps.len() }],
         ..CheckReport::new(check, session.file_of(check.span), &network, options)
@@ -214,79 +211,4 @@ pub(crate) fn fault_in(machine: &Machine, world: &World) -> Option<(Fault, Fault
             faults.next().map(|(rule, fault)| (fault, FaultSite::Rule(rule)))
         }
     })
-}
-
-/// Adds a row for each property that the run violates or reaches. If there are no rows then, adds one that says so.
-fn rows(
-    session: &Session,
-    machine: &Machine,
-    run: &Run,
-    back: Option<usize>,
-    layer: Layer,
-    mut rows: Vec<Row>,
-) -> Vec<Row> {
-    let world = if run.fault.is_some() { None } else { last_world(machine, &run.choices) };
-    let fault = run.fault.clone().or_else(|| fault_in(machine, world.as_ref()?));
-    let faulted = Run { choices: run.choices.clone(), fault };
-    for (id, property) in &machine.program().properties {
-        let lasso =
-            back.and_then(|back| replay_lasso(machine, &session.files, id, &run.choices, back, layer));
-        let (verdict, trace) = match lasso {
-            Some((_, trace)) => (Verdict::Violated, trace),
-            None => {
-                let shown = if property.kind == PropertyKind::NoFault { &faulted } else { run };
-                let Some(verdict) = last_verdict(machine, id, &faulted, world.as_ref()) else { continue };
-                (verdict, trace_for(machine, &session.files, id, shown, layer))
-            }
-        };
-        let expected = (verdict == Verdict::Violated) == (property.expect == Expect::Violates);
-        rows.push(Row { trace: Some(trace), ..Row::new(property, verdict, expected) });
-    }
-    if rows.is_empty() {
-        rows.push(nothing_fails(machine, run, back.is_some(), layer));
-    }
-    rows
-}
-
-fn last_world(machine: &Machine, choices: &[Choice]) -> Option<World> {
-    let mut world = machine.initial().ok()?;
-    for choice in choices {
-        world = machine.step(&world, choice).after.ok()?;
-    }
-    Some(world)
-}
-
-/// Whether the last world of a run violates or reaches a property. A property whose evaluation faults is undecided: the
-/// fault violates only `no_fault`.
-fn last_verdict(machine: &Machine, id: PropertyId, run: &Run, world: Option<&World>) -> Option<Verdict> {
-    let is = |world, expected| machine.holds(id, world).is_ok_and(|holds| holds == expected);
-    match (machine.program().properties[id].kind, world) {
-        (PropertyKind::NoFault, _) => run.fault.is_some().then_some(Verdict::Violated),
-        (PropertyKind::Invariant, Some(world)) => is(world, false).then_some(Verdict::Violated),
-        (PropertyKind::Reach, Some(world)) => is(world, true).then_some(Verdict::Reached),
-        (PropertyKind::NoDeadlock, Some(world)) => {
-            super::time::ends_in_deadlock(machine, &run.choices, world).then_some(Verdict::Violated)
-        }
-        (PropertyKind::LeadsTo | PropertyKind::Eventually(_), _) | (_, None) => None,
-    }
-}
-
-/// The row of a run that violates and reaches nothing.
-fn nothing_fails(machine: &Machine, run: &Run, is_infinite: bool, layer: Layer) -> Row {
-    let mut trace = trace_of(machine, &run.choices, layer);
-    trace.ending.headline = match is_infinite {
-        true => "no property fails on this infinite run, or the run is not fair".to_owned(),
-        false => "no property fails here".to_owned(),
-    };
-    Row {
-        property: "replay".into(),
-        kind: None,
-        expect: Expect::Holds,
-        verdict: Verdict::Sampled,
-        expected: true,
-        reason: None,
-        time_stops: false,
-        trace: Some(trace),
-        span: Span::default(),
-    }
 }

@@ -8,8 +8,8 @@ use crate::options::EngineKind;
 use crate::trace::{Ending, Layer, Trace, list, trace_of};
 use std::sync::Arc;
 use verdi_core::Program;
-use verdi_explore::{Among, Coverage, Go, Options, Outcome, Stats, StopReason};
-use verdi_machine::{Choice, Machine};
+use verdi_explore::{Among, Coverage, Go, Options, Outcome, Stats, StopReason, find_standstill_in_run};
+use verdi_machine::{Choice, IndexedMachine, Machine, Model, World};
 use verdi_search::Searcher;
 
 /// Why it is not certain that time goes on in every run.
@@ -40,6 +40,16 @@ impl Standstill {
         match options.budget.spend(search).map_err(StopReason::from).flatten() {
             Ok(run) => run.map(Self::After),
             Err(reason) => Some(Self::Undecided(reason)),
+        }
+    }
+
+    /// Decides whether time stops in a run that ends in the world `last`.
+    pub(in crate::check) fn in_run(machine: &Machine, run: &[Choice], last: &World) -> Option<Self> {
+        machine.program().clocks.as_ref().filter(|clocks| clocks.late.is_some() || clocks.delay.is_some())?;
+        match find_standstill_in_run(&IndexedMachine::new(machine), run) {
+            Ok(length) => length.map(|length| Self::After(run[..length].to_vec())),
+            // Many steps that are due at once exhaust the search too, although time goes on after them.
+            Err(reason) => machine.may_stand_still(last).then_some(Self::Undecided(reason)),
         }
     }
 

@@ -1,0 +1,161 @@
+//! Decides the properties of a check in every world of a replayed run.
+
+use super::fault_in;
+use crate::check::evidence::trace_for;
+use crate::check::lasso::replay_lasso;
+use crate::check::search::implicit_no_fault;
+use crate::check::time::forgetful_runs;
+use crate::check::time::standstill::Standstill;
+use crate::results::{Row, Verdict};
+use crate::trace::{Layer, Trace, trace_of};
+use std::cell::OnceCell;
+use verdi_core::{Expect, PropertyId, PropertyKind, Span};
+use verdi_diagnostics::Files;
+use verdi_explore::Run;
+use verdi_hir::hir;
+use verdi_machine::{Machine, Model, World};
+
+/// A run with its worlds.
+pub(super) struct Judge<'a> {
+    machine: &'a Machine,
+    files: &'a Files,
+    run: &'a Run,
+    /// For an infinite run: the number of choices before its cycle.
+    back: Option<usize>,
+    layer: Layer,
+    /// The world after each number of choices, up to a fault.
+    worlds: Vec<World>,
+    /// The machines that forget instants, each with its version of `worlds`.
+    forgetful: OnceCell<Vec<(Machine, Vec<World>)>>,
+}
+
+impl<'a> Judge<'a> {
+    pub(super) fn new(
+        machine: &'a Machine,
+        files: &'a Files,
+        run: &'a Run,
+        back: Option<usize>,
+        layer: Layer,
+    ) -> Self {
+        let mut choices = run.choices.iter();
+        let next = |world: &World| machine.step(world, choices.next()?).after.ok();
+        let worlds = std::iter::successors(machine.initial().ok(), next).collect();
+        Self { machine, files, run, back, layer, worlds, forgetful: OnceCell::new() }
+    }
+
+    /// Adds a row for each property that the run violates or reaches, or that a stop of time leaves undecided.
+    pub(super) fn add_rows(&self, check: &hir::Check, rows: &mut Vec<Row>) {
+        let program = self.machine.program();
+        // As in a search, the implicit `no_fault` is undecided only if it is the only property.
+        let implicit = implicit_no_fault(program, check).filter(|_| program.properties.len() > 1);
+
+        let mut open = Vec::new();
+        for (id, property) in &program.properties {
+            if let Some((verdict, trace)) = self.finding(id) {
+                let expected = (verdict == Verdict::Violated) == (property.expect == Expect::Violates);
+                rows.push(Row { trace: Some(trace), ..Row::new(property, verdict, expected) });
+            } else if Some(id) != implicit {
+                open.push(id);
+            }
+        }
+        self.add_standstill(&open, rows);
+
+        // If nothing fails, the report shows the whole run.
+        let steps = self.run.choices.len() - program.uncounted_steps();
+        let ends_early = |row: &Row| row.trace.as_ref().is_some_and(|trace| trace.len() < steps);
+        if rows.iter().all(|row| row.verdict == Verdict::Reached && ends_early(row)) {
+            rows.insert(0, self.nothing_fails());
+        }
+    }
+
+    /// The verdict on a property that the run violates or reaches, and the shortest prefix that shows it.
+    fn finding(&self, id: PropertyId) -> Option<(Verdict, Trace)> {
+        let Self { machine, files, run, layer, .. } = *self;
+        let kind = machine.program().properties[id].kind;
+        if kind.is_live() {
+            let (_, trace) = replay_lasso(machine, files, id, &run.choices, self.back?, layer)?;
+            return Some((Verdict::Violated, trace));
+        }
+
+        // The world before the nodes have started is no world of the system.
+        let mut positions = machine.program().uncounted_steps()..self.worlds.len();
+        let is_no_fault = kind == PropertyKind::NoFault;
+        let prefix = match positions.find(|at| self.is_found_at(id, *at)) {
+            Some(at) => Run {
+                choices: run.choices[..at].to_vec(),
+                fault: if is_no_fault { fault_in(machine, &self.worlds[at]) } else { None },
+            },
+            None if is_no_fault && run.fault.is_some() => run.clone(),
+            None => return None,
+        };
+
+        let verdict = if kind == PropertyKind::Reach { Verdict::Reached } else { Verdict::Violated };
+        Some((verdict, trace_for(machine, files, id, &prefix, layer)))
+    }
+
+    /// Whether the world at a position violates or reaches a property. A fault in the evaluation of a property
+    /// violates only `no_fault`.
+    fn is_found_at(&self, id: PropertyId, at: usize) -> bool {
+        let world = &self.worlds[at];
+        match self.machine.program().properties[id].kind {
+            PropertyKind::Invariant => self.machine.holds(id, world) == Ok(false),
+            PropertyKind::Reach => self.machine.holds(id, world) == Ok(true),
+            PropertyKind::NoFault => fault_in(self.machine, world).is_some(),
+            PropertyKind::NoDeadlock => self.is_deadlock(at),
+            PropertyKind::LeadsTo | PropertyKind::Eventually(_) => false,
+        }
+    }
+
+    /// Whether the world at a position is a deadlock. With endless time, ticks go on in a deadlock, but change
+    /// nothing that is remembered.
+    fn is_deadlock(&self, at: usize) -> bool {
+        let forgetful = self.forgetful.get_or_init(|| {
+            let runs = forgetful_runs(self.machine, &self.run.choices[..self.worlds.len() - 1]);
+            let with_worlds = runs.filter_map(|(machine, choices)| {
+                let worlds = verdi_explore::replay(&machine, &choices).ok()?;
+                Some((machine, worlds))
+            });
+            with_worlds.collect()
+        });
+
+        let is_dead = |machine: &Machine, world: &World| machine.is_dead(world, &machine.choices(world));
+        is_dead(self.machine, &self.worlds[at])
+            || forgetful.iter().any(|(machine, worlds)| is_dead(machine, &worlds[at]))
+    }
+
+    /// If time stops in the run, adds a row for each property without a finding. The first row shows the run.
+    fn add_standstill(&self, open: &[PropertyId], rows: &mut Vec<Row>) {
+        let Some(last) = self.worlds.last().filter(|_| !open.is_empty()) else { return };
+        let Some(standstill) = Standstill::in_run(self.machine, &self.run.choices, last) else { return };
+
+        let mut trace = standstill.trace(self.machine, self.layer);
+        for &id in open {
+            rows.push(Row {
+                reason: Some(standstill.reason()),
+                time_stops: matches!(standstill, Standstill::After(_)),
+                trace: trace.take(),
+                ..Row::new(&self.machine.program().properties[id], Verdict::Inconclusive, false)
+            });
+        }
+    }
+
+    /// The row of a run that violates nothing.
+    fn nothing_fails(&self) -> Row {
+        let mut trace = trace_of(self.machine, &self.run.choices, self.layer);
+        trace.ending.headline = match self.back {
+            Some(_) => "no property fails on this infinite run, or the run is not fair".to_owned(),
+            None => "no property fails in this run".to_owned(),
+        };
+        Row {
+            property: "replay".into(),
+            kind: None,
+            expect: Expect::Holds,
+            verdict: Verdict::Sampled,
+            expected: true,
+            reason: None,
+            time_stops: false,
+            trace: Some(trace),
+            span: Span::default(),
+        }
+    }
+}
