@@ -3,7 +3,7 @@
 mod names;
 mod recorder;
 
-use crate::{Fault, Machine, World, env::WorldEnv};
+use crate::{Env, Fault, Machine, World, env::WorldEnv};
 use recorder::Recorder;
 use smol_str::SmolStr;
 use verdi_core::{FieldId, KindId, NodeId, ObserverId, Program, PropertyId, Span, TyId, Value, VarId, show};
@@ -79,6 +79,11 @@ impl Machine {
             return Some(Explanation { part: at, span: part.span, bindings, reads, fault });
         }
         None
+    }
+
+    /// Lends the environment in which World functions read a world, so that a caller can trace them.
+    pub fn with_env<T>(&self, world: &World, evaluate: impl FnOnce(&mut dyn Env) -> T) -> T {
+        evaluate(&mut WorldEnv { tables: &self.tables, world })
     }
 
     /// The reads that decide a part of a property in a world, whether the part is true or false.

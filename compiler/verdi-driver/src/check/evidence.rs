@@ -1,14 +1,16 @@
 //! Explains the last world of a run: which part of a property fails there, what its quantifiers drew, and which values
 //! it read.
 
+mod conjunct;
 pub(super) mod observers;
 
 use crate::trace::{Ending, Layer, Trace, fault_text, trace_of, waiters};
+use conjunct::{Call, Conjunct, false_conjunct};
 use verdi_core::{Program, PropertyId, PropertyKind, Span, show};
 use verdi_diagnostics::Files;
 use verdi_explore::{FaultSite, Run};
 use verdi_machine::{Explanation, Machine, Model, Source, World};
-use verdi_syntax::one_line;
+use verdi_syntax::{free_names, one_line};
 
 /// The most values that are listed.
 const READS_MAX: usize = 12;
@@ -94,7 +96,7 @@ pub fn explain_world(machine: &Machine, files: &Files, property: PropertyId, wor
         PropertyKind::NoFault | PropertyKind::LeadsTo | PropertyKind::Eventually(_) => Ending::default(),
         PropertyKind::Invariant => match machine.explain(property, world) {
             Some(explanation) => {
-                let mut details = facts(machine, files, info.parts.len(), &explanation);
+                let mut details = facts(machine, files, property, world, &explanation);
                 details.push(place(files, explanation.span));
                 Ending::new(format!("{name} fails"), details)
             }
@@ -104,19 +106,17 @@ pub fn explain_world(machine: &Machine, files: &Files, property: PropertyId, wor
     }
 }
 
-/// Why an invariant with a number of parts fails: what its quantifiers drew, and which values it read.
+/// Why an invariant fails in a world: the false part, what quantifiers drew, and the values that were read.
 pub(crate) fn facts(
     machine: &Machine,
     files: &Files,
-    parts: usize,
+    property: PropertyId,
+    world: &World,
     explanation: &Explanation,
 ) -> Vec<String> {
     let program = machine.program();
-    let mut details = Vec::new();
-    let source = one_line(files.slice(explanation.span));
-    if parts > 1 && !source.is_empty() {
-        details.push(format!("the part that fails: {source}"));
-    }
+    let mut details = failing_part(machine, files, property, world, explanation);
+
     let bindings: Vec<String> = explanation
         .bindings
         .iter()
@@ -126,6 +126,7 @@ pub(crate) fn facts(
     if !bindings.is_empty() {
         details.push(format!("for {}", bindings.join(", ")));
     }
+
     let is_shown = |source| match source {
         Source::Field(_, kind, field) => program.kinds[kind].fields[field].shown_name().is_some(),
         Source::Var(var) => !program.is_start_flag(var),
@@ -148,6 +149,44 @@ pub(crate) fn facts(
         details.push(format!("its evaluation fails: {}", fault_text(fault)));
     }
     details
+}
+
+/// Names the innermost conjunct that is false, and the call that it is in.
+fn failing_part(
+    machine: &Machine,
+    files: &Files,
+    property: PropertyId,
+    world: &World,
+    explanation: &Explanation,
+) -> Vec<String> {
+    let parts = &machine.program().properties[property].parts;
+    let whole_part = (parts.len() > 1).then_some(Conjunct { span: explanation.span, call: None });
+    let found = false_conjunct(machine, files, parts[explanation.part].func, world).or(whole_part);
+    let Some(Conjunct { span, call }) = found.filter(|it| !files.slice(it.span).is_empty()) else {
+        return Vec::new();
+    };
+
+    let source = one_line(files.slice(span));
+    let mut lines = vec![format!("the part that fails: {source}")];
+    lines.extend(call.map(|call| call_text(machine.program(), files, &call, &source)));
+    lines
+}
+
+/// A call, with the parameters that a conjunct of its function mentions: `in fits(n.used), where size = 4`.
+fn call_text(program: &Program, files: &Files, call: &Call, conjunct: &str) -> String {
+    let mentioned = free_names(conjunct);
+    let params = program.functions[call.func].locals.values().zip(&call.args);
+    let values: Vec<String> = params
+        .filter(|(param, _)| mentioned.contains(&param.name.as_str()))
+        .map(|(param, value)| format!("{} = {}", param.name, show(program, param.ty, value)))
+        .collect();
+
+    let source = one_line(files.slice(call.span));
+    if values.is_empty() {
+        format!("in {source}")
+    } else {
+        format!("in {source}, where {}", values.join(", "))
+    }
 }
 
 fn source_name(program: &Program, source: Source) -> String {
