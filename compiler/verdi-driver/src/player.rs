@@ -113,10 +113,9 @@ impl Player<'_> {
         match self.machine.holds(property, &world) {
             Ok(true) => Ok(()),
             Ok(false) => {
-                let parts = self.machine.program().properties[property].parts.len();
                 let explanation = self.machine.explain(property, &world);
                 let details = explanation
-                    .map(|it| facts(self.machine, &self.session.files, parts, &it))
+                    .map(|it| facts(self.machine, &self.session.files, property, &world, &it))
                     .unwrap_or_default();
                 Err((format!("this does not hold: {source}"), details))
             }

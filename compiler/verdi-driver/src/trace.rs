@@ -9,6 +9,7 @@ mod calls;
 mod choice;
 mod describe;
 mod diff;
+mod elide;
 mod flight;
 mod handles;
 mod inner;

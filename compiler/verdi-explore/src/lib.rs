@@ -57,7 +57,7 @@ pub use refinement::RefinementModel;
 pub use reorder::reorder;
 pub use replay::{ReplayError, ReplayFailure, replay, step};
 pub use shrink::{CachedModel, shrink, shrink_within};
-pub use standstill::{Among, find_standstill};
+pub use standstill::{Among, find_standstill, find_standstill_in_run};
 pub use storage::checkpoint::{
     CheckpointError, Checkpoints, LevelFiles, OLDEST_VERSION, SavedLevel, SearchIdentity, digest,
 };

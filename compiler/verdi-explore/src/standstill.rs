@@ -16,7 +16,7 @@ use verdi_machine::{Choice, IndexedModel, IndexedWorld, TimeFlow};
 const RUNS: u64 = 16;
 const STEPS: u64 = 400;
 
-/// The most worlds that follow one of a random run. There may be no end to them.
+/// The most worlds that follow one of a random or replayed run. There may be no end to them.
 const SAMPLED_WORLDS_MAX: u64 = 100_000;
 
 /// The worlds in which a stop of time is looked for.
@@ -55,6 +55,37 @@ pub fn find_standstill(
     };
     match found {
         Continue(run) => Ok(run.map(|run| run.into_iter().map(|choice| model.choice(choice)).collect())),
+        Break(reason) => Err(reason),
+    }
+}
+
+/// The length of the shortest prefix of a run after which time stops, if there is one. The run counts up to
+/// its first fault or limit of the check.
+///
+/// # Errors
+/// Too many worlds follow the run without a tick.
+pub fn find_standstill_in_run(model: &dyn IndexedModel, run: &[Choice]) -> Result<Option<usize>, StopReason> {
+    let Ok(sampler) = Sampler::new(model) else { return Ok(None) };
+    let options = Options::default();
+    let mut go_on = |_: &Stats| Go::On;
+    let mut search = Search {
+        model,
+        sampler,
+        predicates: PredicateCache::new(model.shape()),
+        progress: Progress::new(&options, &mut go_on),
+        worlds_max: SAMPLED_WORLDS_MAX,
+        memory_max: u64::MAX,
+    };
+
+    let mut worlds = vec![search.sampler.world().clone()];
+    for (depth, choice) in run.iter().enumerate() {
+        let mut next = search.successors(&worlds[depth], depth as u64).worlds.into_iter();
+        let Some((_, after)) = next.find(|(id, _)| model.choice(*id) == *choice) else { break };
+        worlds.push(after);
+    }
+
+    match search.first_stop(&worlds) {
+        Continue(length) => Ok(length),
         Break(reason) => Err(reason),
     }
 }
@@ -109,26 +140,34 @@ impl Search<'_> {
         Continue(None)
     }
 
-    /// Time stops in all worlds that follow one in which it does, so it is enough to ask the last one of a run.
     fn at_random(&mut self) -> ControlFlow<StopReason, Option<Vec<u32>>> {
         for number in 0..RUNS {
             let (mut run, worlds) = self.random_run(number)?;
-            let mut length = run.len();
-            if !self.stops(&worlds[length], length as u64)? {
-                continue;
+            if let Some(length) = self.first_stop(&worlds)? {
+                run.truncate(length);
+                return Continue(Some(run));
             }
-            let mut too_short = 0;
-            while too_short < length {
-                let middle = too_short.midpoint(length);
-                match self.stops(&worlds[middle], middle as u64)? {
-                    true => length = middle,
-                    false => too_short = middle + 1,
-                }
-            }
-            run.truncate(length);
-            return Continue(Some(run));
         }
         Continue(None)
+    }
+
+    /// The position of the first world of a run in which time stops. Time also stops in all later worlds, so
+    /// a binary search finds it.
+    fn first_stop(&mut self, worlds: &[IndexedWorld]) -> ControlFlow<StopReason, Option<usize>> {
+        let mut length = worlds.len() - 1;
+        if !self.stops(&worlds[length], length as u64)? {
+            return Continue(None);
+        }
+
+        let mut too_short = 0;
+        while too_short < length {
+            let middle = too_short.midpoint(length);
+            match self.stops(&worlds[middle], middle as u64)? {
+                true => length = middle,
+                false => too_short = middle + 1,
+            }
+        }
+        Continue(Some(length))
     }
 
     /// The choices and worlds of a run that ticks in about half of the worlds in which it can.

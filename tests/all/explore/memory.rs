@@ -167,7 +167,8 @@ fn steps_of_replayed_lasso(text: &str, worlds_max: u64) -> usize {
     let file = replay::trace_file(check, row).to_string();
     let again = replay_trace(&session, &file, &CheckOptions::default(), &mut SilentReporter);
     let again = again.expect("the steps are possible").report;
-    assert_eq!(again.checks[0].rows[0].verdict, Verdict::Violated, "{file}");
+    let replayed = again.checks[0].rows.iter().find(|row| row.property == "alive");
+    assert_eq!(replayed.map(|row| row.verdict), Some(Verdict::Violated), "{file}");
     // The first step of a trace is the start.
     row.trace.as_ref().expect("it is violated").steps.len() - 1
 }

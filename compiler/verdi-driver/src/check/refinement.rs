@@ -122,16 +122,24 @@ pub(super) fn stopped(refinement: &Refinement, reason: StopReason) -> Refinement
     }
 }
 
-/// The row for a refinement claim that the last step of a replayed run violates. `None` if it does not.
+/// The row for a refinement claim that a replayed run violates, with the run up to the violation.
 pub(super) fn replay(machine: &Machine, refinement: &Refinement, run: &Run, layer: Layer) -> Option<Row> {
     let subject_machine = Machine::new(Interp::new(refinement.subject.clone()));
     let refining = refining(machine, &subject_machine, refinement);
-    last_world(&refining, run)?.broken.then(|| {
-        let mut trace = trace_of(machine, &run.choices, layer);
-        trace.ending = ending("the last step", machine, &refining, run, refinement);
-        let expected = refinement.expect == Expect::Violates;
-        Row { trace: Some(trace), ..Row::new(&claim(refinement), Verdict::Violated, expected) }
-    })
+
+    let mut world = refining.initial().ok()?;
+    let mut length = 0;
+    while !world.broken {
+        let Fired::World(after) = refining.fire(&world, run.choices.get(length)?) else { return None };
+        world = after;
+        length += 1;
+    }
+
+    let prefix = Run { choices: run.choices[..length].to_vec(), fault: None };
+    let mut trace = trace_of(machine, &prefix.choices, layer);
+    trace.ending = ending("the last step", machine, &refining, &prefix, refinement);
+    let expected = refinement.expect == Expect::Violates;
+    Some(Row { trace: Some(trace), ..Row::new(&claim(refinement), Verdict::Violated, expected) })
 }
 
 /// The world at the end of a run. `None` if the first world or a step fails.

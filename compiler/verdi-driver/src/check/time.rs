@@ -19,7 +19,7 @@ use verdi_core::{Clocks, Micros, Program, PropertyId, PropertyKind, Span, TimerR
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::{Answer, Outcome, Run};
 use verdi_interp::Interp;
-use verdi_machine::{Choice, Machine, Model, World};
+use verdi_machine::{Choice, Machine, Model};
 use witness::{Undecided, is_undecided};
 
 /// A program with endless time as it is searched for loops: with each memory that is the same at all sites,
@@ -151,16 +151,6 @@ pub(crate) fn forgetful_runs(
         let own = translate((machine, run), &forgetful, &|_| true)?;
         Some((forgetful, own))
     })
-}
-
-/// Whether the last world of a run is a deadlock. With endless time, ticks go on in one, but change nothing that is remembered.
-pub(crate) fn ends_in_deadlock(machine: &Machine, run: &[Choice], last: &World) -> bool {
-    let is_dead = |machine: &Machine, world: &World| machine.is_dead(world, &machine.choices(world));
-    is_dead(machine, last)
-        || forgetful_runs(machine, run).any(|(forgetful, own)| {
-            let worlds = verdi_explore::replay(&forgetful, &own).unwrap_or_default();
-            worlds.last().is_some_and(|world| is_dead(&forgetful, world))
-        })
 }
 
 /// What the verdicts of a program assume about time.

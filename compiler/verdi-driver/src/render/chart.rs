@@ -21,7 +21,7 @@ const ROOMY: usize = 16;
 /// The least width of the column for changes of state.
 const MARGIN: usize = 30;
 
-/// About how many lines a label may take in that column.
+/// About how many lines a label or a change may take in that column.
 const ASIDE_LINES_MAX: usize = 3;
 
 /// A chart of a trace.
@@ -239,12 +239,28 @@ impl Chart<'_> {
 
     /// Adds the step's number on the left and its changes of state on the right.
     fn join(&self, row: &Row<'_>, canvases: &[Canvas]) -> String {
-        let changes =
-            if self.layout.margin > 0 { self.trace.changes(&row.step.abridged()) } else { Vec::new() };
+        let changes = if self.layout.margin > 0 { self.change_lines(&row.step) } else { Vec::new() };
         match canvases {
             [] if row.at > 0 => self.lines(&row.numbers, &[self.canvas(true)], changes),
             _ => self.lines(&row.numbers, canvases, changes),
         }
+    }
+
+    /// The changes of a step as lines of the margin. A change that is too long loses its unchanged parts, and
+    /// is wrapped if that is not enough.
+    fn change_lines(&self, step: &Step) -> Vec<String> {
+        let fits = |text: &str| width(&shown_line(text, &self.style)) <= self.layout.margin;
+        let step = step.abridged().elided(|change| !fits(&self.trace.change(change)));
+
+        let mut lines = Vec::new();
+        for change in self.trace.changes(&step) {
+            let room = if fits(&change) { self.layout.margin } else { self.layout.margin - 2 };
+            let text = shorten(&shown_line(&change, &self.style), ASIDE_LINES_MAX * room, self.style.ascii);
+            let mut parts = wrap(&text, room).into_iter();
+            lines.extend(parts.next());
+            lines.extend(parts.map(|part| format!("  {part}")));
+        }
+        lines
     }
 
     /// Drawn rows between the gutter and the margin. Labels come first in the margin, each beside its row. Without a
@@ -263,9 +279,7 @@ impl Chart<'_> {
             lines.push((canvas, if margin > 0 { parts.next() } else { None }));
             lines.extend(parts.map(|part| (if margin > 0 { &lanes } else { &nothing }, Some(part))));
         }
-        let mut changes = changes.iter().map(|change| {
-            (shorten(&shown_line(change, &self.style), margin, self.style.ascii), Paint::Faint)
-        });
+        let mut changes = changes.into_iter().map(|change| (change, Paint::Faint));
         for (_, text) in lines.iter_mut().filter(|(_, text)| text.is_none()) {
             *text = changes.next();
         }

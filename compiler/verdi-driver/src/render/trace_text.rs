@@ -88,7 +88,8 @@ struct Effect {
 
 /// The effects of a step. Short ones are joined into one line.
 fn effects(trace: &Trace, step: &Step, room: usize, style: &Style) -> Vec<Effect> {
-    let all = trace.effects(step).into_iter().map(|text| shown_line(&text, style));
+    let step = step.clone().elided(|change| change.value_width() > room);
+    let all = trace.effects(&step).into_iter().map(|text| shown_line(&text, style));
     let changes = step.changes.len() + step.thread_changes.len();
     // A fault is the last effect.
     let fault = step.fault.as_ref().map(|_| all.len() - 1);

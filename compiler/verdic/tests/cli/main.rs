@@ -19,6 +19,7 @@ mod disk;
 #[cfg(unix)]
 mod drive;
 mod emit;
+mod evidence;
 mod explain;
 mod extern_machines;
 mod files;
@@ -39,6 +40,7 @@ mod overrides;
 mod prove;
 mod prove_arguments;
 mod raft_copies;
+mod replays;
 mod requirements;
 mod run;
 mod shortcuts;

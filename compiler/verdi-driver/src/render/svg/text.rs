@@ -98,7 +98,8 @@ pub(super) fn of_step(trace: &Trace, step: &Step) -> Vec<Line> {
             Act::StartTimer(..) | Act::StopTimer(..) => None,
         };
     let acts = step.acts.iter().filter_map(told).collect();
-    let mut effects = trace.effects(&Step { acts, fault: None, ..step.abridged() });
+    let shown = step.abridged().elided(|change| change.value_width() > COLUMNS_MAX);
+    let mut effects = trace.effects(&Step { acts, fault: None, ..shown });
     if effects.len() > EFFECTS_MAX {
         let more = effects.split_off(EFFECTS_MAX - 1).len();
         effects.push(format!("and {more} more"));
