@@ -20,8 +20,8 @@ impl BodyChecker<'_, '_> {
     pub(crate) fn cond(&mut self, e: &ast::Expr) -> Expr {
         match &e.kind {
             ast::ExprKind::Binary(BinaryOp::And, _, a, b) => {
-                let a = self.operand(a, BinaryOp::And);
-                let b = self.operand(b, BinaryOp::And);
+                let (a, ghost) = self.tracking_ghost(|body| body.operand(a, BinaryOp::And));
+                let b = self.right_operand(b, BinaryOp::And, ghost);
                 make(e.span, Ty::Bool, ExprKind::And(Box::new(a), Box::new(b)))
             }
             ast::ExprKind::Is(subject, pattern) => self.is(e, subject, pattern),
@@ -38,6 +38,15 @@ impl BodyChecker<'_, '_> {
 
     fn operand(&mut self, e: &ast::Expr, op: BinaryOp) -> Expr {
         self.check_cond(e, format_args!("an operand of `{}`", op.symbol()))
+    }
+
+    /// Checks an operand that short-circuiting may skip. `ghost` is where the left operand read ghost state.
+    fn right_operand(&mut self, e: &ast::Expr, op: BinaryOp, ghost: Option<Span>) -> Expr {
+        let control = self.ghost_control;
+        self.ghost_control = control.or(ghost);
+        let operand = self.operand(e, op);
+        self.ghost_control = control;
+        operand
     }
 
     #[inline(never)]
@@ -58,14 +67,14 @@ impl BodyChecker<'_, '_> {
         b: &ast::Expr,
     ) -> Expr {
         self.scopes.push(Scope::default());
-        let left = Box::new(self.operand(a, op));
+        let (left, ghost) = self.tracking_ghost(|body| body.operand(a, op));
         if op == BinaryOp::Or {
             self.scopes.pop();
             self.scopes.push(Scope::default());
         }
-        let right = Box::new(self.operand(b, op));
+        let right = self.right_operand(b, op, ghost);
         self.scopes.pop();
-        make(span, Ty::Bool, kind(left, right))
+        make(span, Ty::Bool, kind(Box::new(left), Box::new(right)))
     }
 
     /// Whether `<` and the like are defined for a type.
