@@ -4,7 +4,7 @@ mod lines;
 
 use super::index::Index;
 use super::points::{Points, system_of};
-use super::report::{Branch, CoverageReport, Function, RuleCount, Side, Traffic, TrafficKind};
+use super::report::{Branch, CoverageReport, Function, FunctionKind, RuleCount, Side, Traffic, TrafficKind};
 use super::rules::{is_ruled_out, rules, triggers};
 use super::tally::{Exploration, RuleTally, Tally, TriggerSupport};
 use crate::session::Session;
@@ -178,7 +178,16 @@ impl CoverageCollector {
     }
 
     fn add_regions(&mut self, index: &Index) {
-        for (span, ran) in lines::regions(index, &self.points, &self.heads) {
+        let mut regions = lines::regions(index, &self.points, &self.heads);
+
+        // The return of a proc that waits has the span of its name. A proc can run and never return.
+        for point in self.points.functions.iter().filter(|point| point.kind == FunctionKind::Proc) {
+            if let Some(ran) = regions.get_mut(&point.span).filter(|ran| **ran == 0) {
+                *ran = index.count(&point.counter).unwrap_or(0);
+            }
+        }
+
+        for (span, ran) in regions {
             *self.regions.entry(span).or_default() += ran;
         }
         for point in self.points.functions.iter().filter(|point| self.heads.contains_key(&point.span)) {
