@@ -14,6 +14,7 @@ use verdi_diagnostics::{Diagnostic, codes};
 mod beginning;
 mod bounds;
 mod branch;
+mod choose;
 mod claims;
 mod clocks;
 mod collect;
@@ -77,6 +78,9 @@ pub struct Options {
     /// A request whose guard is false is delivered, and waits in its node. The logs of deployed nodes have
     /// such events: of all without a transformer, and of those that earlier releases emitted.
     pub keeps_requests: bool,
+    /// `resume` tests the conditions of all threads of a node before it chooses one, as emitted code does.
+    /// Logs and scripts identify the chosen thread by its position among the threads that are ready.
+    pub tests_all_conditions: bool,
     /// Is called before each function is lowered. It may abandon the work by unwinding the stack.
     pub poll: Option<fn()>,
 }
@@ -140,6 +144,7 @@ pub fn lower_check(
     lowering.define_clocks(check.clocks.as_ref(), options.clocks, slips);
     (lowering.time.is_real, lowering.time.is_recorded) = (options.recorded_clocks, options.recorded_clocks);
     lowering.keeps_requests = options.keeps_requests;
+    lowering.tests_all_conditions = options.tests_all_conditions;
     lowering.define_surroundings(network, &check.ordered);
     lowering.without.clone_from(&options.without);
     lowering.replaced_bounds.clone_from(&options.bounds);
@@ -167,7 +172,8 @@ pub fn lower_check(
     Ok(LoweredCheck { program, notes: details.notes, refinements: details.refinements, probes })
 }
 
-/// Lowers a test and its steps.
+/// Lowers a test and its steps. Numbered tickets are for deployed nodes, and imply
+/// [`Options::tests_all_conditions`].
 ///
 /// # Errors
 /// If the value of an argument or input is not allowed.
@@ -183,6 +189,7 @@ pub fn lower_test(
     let network = declared(test.network);
     let program = &*crate::waits::with_tickets(program, &test.subject, network, tickets);
     let mut lowering = Lowering::new(program, &test.subject, &test.subject_text, evaluate)?;
+    lowering.tests_all_conditions = tickets == crate::Tickets::Numbered;
     lowering.define_clocks(test.clocks.as_ref(), ClockArguments::default(), true);
     lowering.with_steps(network, &test.steps, test.span)
 }
@@ -259,6 +266,8 @@ struct Lowering<'a> {
     has_liveness: bool,
     /// See [`Options::keeps_requests`].
     keeps_requests: bool,
+    /// See [`Options::tests_all_conditions`].
+    tests_all_conditions: bool,
     /// See [`Options::poll`].
     poll: Option<fn()>,
     /// See [`Options::without`].
@@ -321,6 +330,7 @@ impl<'a> Lowering<'a> {
             names: FxHashMap::default(),
             has_liveness: false,
             keeps_requests: false,
+            tests_all_conditions: false,
             poll: None,
             without: Vec::new(),
             replaced_bounds: Vec::new(),

@@ -102,10 +102,7 @@ impl<'a> FunctionBuilder<'_, 'a> {
                 self.fit(value, ty)
             }
             ExprKind::Block(..) => self.unfitted(expr),
-            ExprKind::Choose(list) => {
-                let (list, ty) = (self.expr(list), self.ty(&expr.ty));
-                self.assign(span, ty, Rvalue::Choose(list))
-            }
+            ExprKind::Choose(list) => self.choose(expr, list),
             ExprKind::Waiting(node) => self.waiting(span, node),
             // Waits and what only transformers have are replaced by now, and a program with errors is never lowered.
             ExprKind::Wait(..)

@@ -38,6 +38,7 @@ pub fn lower_system(
     lowering.time.is_real = true;
     // A type that only the disabled step needs would change the number that identifies the protocol.
     lowering.keeps_requests = true;
+    lowering.tests_all_conditions = true;
     lowering.define_kinds(&inputs);
     let system = lowering.system;
     let mut ty_args: Vec<_> = lowering.ty_args.iter().map(|(param, ty)| (*param, ty.clone())).collect();
