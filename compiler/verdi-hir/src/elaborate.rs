@@ -11,6 +11,7 @@
 mod advance;
 mod deferred;
 mod effects;
+mod late_answers;
 mod lift;
 mod machine;
 mod mapper;
@@ -159,6 +160,8 @@ enum GeneratedFn {
     LiftedState,
     /// The packets of the lifted world.
     LiftedPackets,
+    /// Filters a list of lifted packets: it removes the answers that nobody waits for.
+    WithoutLateAnswers,
     /// `S.init`.
     Init,
     /// `S.apply(state, input, caller)`.
@@ -341,6 +344,7 @@ impl Elaboration<'_> {
             GeneratedFn::InnerState => self.add_inner_state(),
             GeneratedFn::LiftedState => self.add_lifted_state(),
             GeneratedFn::LiftedPackets => self.add_lifted_packets(),
+            GeneratedFn::WithoutLateAnswers => self.add_without_late_answers(),
             GeneratedFn::Init => self.add_init(),
             GeneratedFn::Apply => self.add_apply(),
             GeneratedFn::Start => self.add_start(),

@@ -276,9 +276,7 @@ impl Mapper<'_, '_> {
             }
             (ExprKind::Field(field), Origin::Subject) => self.subject_field(field),
             (ExprKind::Now(node), Origin::Subject) => self.subject_now(node),
-            (ExprKind::Packets, Origin::Subject) => {
-                self.elaboration.call(GeneratedFn::LiftedPackets, Vec::new())
-            }
+            (ExprKind::Packets, Origin::Subject) => self.elaboration.subject_packets(span),
             (ExprKind::Trace, Origin::Subject) => self.subject_trace(span),
             (ExprKind::Monitor(at, field), Origin::Subject) => {
                 ExprKind::Monitor(at + self.elaboration.transformer.members.monitors.len() as u32, field)
