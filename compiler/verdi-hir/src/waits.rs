@@ -56,6 +56,9 @@ pub(crate) const HANDLER_PLACES_MAX: usize = 2_000;
 /// The most places at which all handlers of a system can wait.
 pub(crate) const SYSTEM_PLACES_MAX: usize = 20_000;
 
+/// The name of the rule that ends `yield` and `await until`, and begins threads.
+pub(crate) const RESUME: &str = "resume";
+
 /// The name of the type of tickets, and of its constructor.
 const TICKET: &str = "#Ticket";
 
@@ -103,7 +106,7 @@ impl System {
         let timer = Expr { span, ty: Ty::Timer, kind: ExprKind::Make(CtorRef::Timer(timer), Vec::new()) };
         let body = build::block(span, vec![Stmt { span, kind: StmtKind::Fire(Fire::Timeout { timer, at }) }]);
         Some(Rule {
-            name: "resume".into(),
+            name: RESUME.into(),
             span,
             doc: String::new(),
             fairness: Fairness::Weak,

@@ -339,6 +339,9 @@ impl Points {
         for var in &network.vars {
             self.code(&var.init.body, CodeRole::Action);
         }
+        for guard in &network.resume_guards {
+            self.code(&guard.body, CodeRole::Action);
+        }
         for rule in &network.rules {
             self.synthetic.insert(rule.span);
             for code in rule.domains.iter().chain(&rule.guards).chain([&rule.body]) {

@@ -7,6 +7,7 @@ pub(super) mod constants;
 mod domains;
 mod enumerable;
 mod forwarding;
+mod halting;
 mod handlers;
 pub(super) mod instances;
 pub(super) mod lints;

@@ -23,6 +23,8 @@ pub struct Network {
     pub vars: Vec<NetVar>,
     /// Its rules, inherited ones first.
     pub rules: Vec<Rule>,
+    /// Its restrictions of the rule [`resume`](super::System::resume), each with the node as its parameter.
+    pub resume_guards: Vec<Code>,
 }
 
 /// A variable of a network.

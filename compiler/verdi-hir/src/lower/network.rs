@@ -21,8 +21,12 @@ impl<'a> Lowering<'a> {
             let init = self.add_function(&var.name, Context::Pure, &var.init, Some(ty));
             self.core.network.vars.push(core::Var { name: var.name.clone(), ty, init });
         }
-        for rule in network.rules.iter().chain(&self.hir.systems[self.system].resume) {
-            let rule = self.rule(rule);
+        for rule in &network.rules {
+            let rule = self.rule(rule, &rule.guards);
+            self.core.network.rules.push(rule);
+        }
+        if let Some(resume) = &self.hir.systems[self.system].resume {
+            let rule = self.rule(resume, &network.resume_guards);
             self.core.network.rules.push(rule);
         }
     }
@@ -58,7 +62,7 @@ impl<'a> Lowering<'a> {
             || all > 0 && nested.any(|it| matches!(it.kind, StmtKind::Return(_)))
     }
 
-    pub(super) fn rule(&mut self, rule: &'a hir::Rule) -> core::Rule {
+    pub(super) fn rule(&mut self, rule: &'a hir::Rule, guards: &'a [Code]) -> core::Rule {
         let mut binders = Vec::new();
         for ((name, ty), domain) in rule.binders.iter().zip(&rule.domains) {
             let ty = self.ty(ty);
@@ -70,7 +74,7 @@ impl<'a> Lowering<'a> {
             name: rule.name.clone(),
             span: rule.span,
             fairness: rule.fairness,
-            guard: self.guard(rule, &binders),
+            guard: self.guard(rule, guards, &binders),
             acts_on: acts_on(rule),
             binders,
             body,
@@ -87,9 +91,14 @@ impl<'a> Lowering<'a> {
     }
 
     /// One function for the guard of a rule and all restrictions of it.
-    fn guard(&mut self, rule: &'a hir::Rule, binders: &[core::RuleBinder]) -> Option<FuncId> {
+    fn guard(
+        &mut self,
+        rule: &'a hir::Rule,
+        guards: &'a [Code],
+        binders: &[core::RuleBinder],
+    ) -> Option<FuncId> {
         let fired = self.time.clause.and_then(|_| super::clocks::fired_timer(rule));
-        if rule.guards.is_empty() && fired.is_none() {
+        if guards.is_empty() && fired.is_none() {
             return None;
         }
         let mut builder = FunctionBuilder::new(self, Context::World);
@@ -99,7 +108,7 @@ impl<'a> Lowering<'a> {
                 let [node, timer] = positions.map(|at| Operand::Local(params[at]));
                 builder.leave_unless_due(rule.span, (node, timer), fails);
             }
-            for guard in &rule.guards {
+            for guard in guards {
                 builder.enter(guard);
                 for (variable, local) in guard.params.iter().zip(&params) {
                     builder.bind(*variable, *local);

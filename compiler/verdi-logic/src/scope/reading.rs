@@ -87,6 +87,7 @@ fn expressions<'p>(translator: &Translator<'p>) -> Vec<&'p Expr> {
     let mut codes: Vec<_> = program.fns.values().map(|it| &it.code).collect();
     codes.extend(arguments.iter().flatten().copied().chain(&system.members.requires));
     codes.extend(network.vars.iter().map(|it| &it.init));
+    codes.extend(&network.resume_guards);
     codes.extend(network.rules.iter().flat_map(|it| it.domains.iter().chain(&it.guards).chain([&it.body])));
     codes.extend(system.members.properties.iter().filter_map(|it| match &it.kind {
         PropertyKind::Invariant { code, .. } => Some(code),

@@ -246,6 +246,9 @@ impl Erase {
             self.visit_ty(network.span, &mut var.ty);
             self.visit_code(&mut var.init);
         }
+        for guard in &mut network.resume_guards {
+            self.visit_code(guard);
+        }
         for rule in &mut network.rules {
             let parts = rule.domains.iter_mut().chain(&mut rule.guards).chain([&mut rule.body]);
             parts.for_each(|code| self.visit_code(code));

@@ -31,6 +31,10 @@ impl Allowed {
         if !has_variables(to, from) {
             return refuse(from.span, "a variable that only the subject's network has");
         }
+        if !has_resume_guards(to, from) || !from.resume_guards.iter().all(|it| reads_only_ends(&it.body)) {
+            return refuse(from.span, "a restriction of `resume` that the transformed system may not obey");
+        }
+
         let mut allowed =
             Self { messages: true, inputs: true, timeouts: true, reboots: true, packet_rules: Vec::new() };
         for rule in &to.rules {
@@ -99,7 +103,15 @@ pub(super) fn gives_all_inputs(network: &Network) -> bool {
 /// Whether every step that a network allows is one that the `other` allows, too.
 pub fn is_within(network: &Network, other: &Network) -> bool {
     let has_twin = |rule: &Rule| other.rules.iter().any(|twin| is_same_rule(twin, rule));
+    if !has_resume_guards(network, other) {
+        return false;
+    }
     network.packets == other.packets && has_variables(network, other) && network.rules.iter().all(has_twin)
+}
+
+/// Whether a network has all restrictions of `resume` that another one has.
+fn has_resume_guards(network: &Network, other: &Network) -> bool {
+    other.resume_guards.iter().all(|guard| network.resume_guards.iter().any(|own| is_same(own, guard)))
 }
 
 /// Whether a network has the variables of another one.

@@ -183,7 +183,11 @@ impl<'p> Translator<'p> {
             self.cases.notes.drawn.push(values);
             args.push(element);
         }
-        for guard in &rule.guards {
+
+        let crate::Problem { system, network, .. } = self.problem;
+        let is_resume = system.resume.is_some() && position == network.rules.len();
+        let guards = if is_resume { &network.resume_guards } else { &rule.guards };
+        for guard in guards {
             let holds = self.call(guard, args.clone(), Vec::new()).term();
             self.assume(holds);
         }

@@ -248,14 +248,17 @@ impl Checker<'_> {
         if let Some(clocks) = &scope.clocks {
             offers.extend(clocks.rules.iter().map(|rule| plain(&rule.name, OfferKind::Rule, "of `clocks`")));
         }
-        if let Some(resume) = scope.system.and_then(|id| self.program.systems[id].resume.as_ref()) {
-            offers.push(plain(
-                &resume.name,
-                OfferKind::Rule,
-                "ends a `yield` or an `await until`, or begins a thread",
-            ));
-        }
         self.offer(offers);
+        if scope.system.is_some_and(|id| self.program.systems[id].resume.is_some()) {
+            self.offer_resume(name);
+        }
+    }
+
+    pub(crate) fn offer_resume(&mut self, name: &ast::Name) {
+        if self.is_cursor(name.span) {
+            let detail = "ends a `yield` or an `await until`, or begins a thread";
+            self.offer(vec![plain(crate::waits::RESUME, OfferKind::Rule, detail)]);
+        }
     }
 
     /// Offers the names of the messages and the calls of a system.

@@ -7,6 +7,7 @@ use crate::check::resolve::collect::DeclaredNetwork;
 use crate::check::resolve::owner::Owner;
 use crate::check::resolve::suggest::did_you_mean;
 use crate::hir::{Code, Expr, ExprKind, NetVar, Network, NetworkId, Rule, Stmt, StmtKind, Ty};
+use crate::waits::RESUME;
 use smol_str::SmolStr;
 use verdi_core::{Fairness, PacketStore};
 use verdi_diagnostics::{Diagnostic, Span, codes};
@@ -92,6 +93,7 @@ impl<'a> Checker<'a> {
             let base: Network = self.program.networks[base].clone();
             let own = &mut self.program.networks[id];
             (own.packets, own.vars, own.rules) = (base.packets, base.vars, base.rules);
+            own.resume_guards = base.resume_guards;
             own.fns.extend(base.fns);
         }
         self.packet_store(id, decl);
@@ -265,21 +267,28 @@ impl<'a> Checker<'a> {
 
     fn restrict(&mut self, id: NetworkId, module: usize, decl: &'a ast::RestrictDecl) {
         self.offer_rules(&decl.rule, id, &[]);
+        self.offer_resume(&decl.rule);
+
         let rules = &self.program.networks[id].rules;
-        let Some(at) = self.rule_position(id, &decl.rule.text) else {
-            let known: Vec<SmolStr> = rules.iter().map(|rule| rule.name.clone()).collect();
-            let message = format!("the network has no rule `{}` to restrict", decl.rule.text);
-            let report = Diagnostic::error(codes::V0502, decl.rule.span, message);
-            self.report(did_you_mean(
-                report,
-                decl.rule.span,
-                &decl.rule.text,
-                known.iter().map(SmolStr::as_str),
-            ));
-            return;
+        let position = self.rule_position(id, &decl.rule.text);
+        let drawn = match position {
+            Some(at) => {
+                let drawn = rules[at].binders.clone();
+                let declaration = rules[at].span;
+                self.refer(decl.rule.span, declaration);
+                drawn
+            }
+            None if decl.rule.text == RESUME => vec![("n".into(), Ty::Node)],
+            None => {
+                let known = rules.iter().map(|rule| rule.name.as_str()).chain([RESUME]);
+                let message = format!("the network has no rule `{}` to restrict", decl.rule.text);
+                let report = Diagnostic::error(codes::V0502, decl.rule.span, message);
+                let report = did_you_mean(report, decl.rule.span, &decl.rule.text, known);
+                self.report(report);
+                return;
+            }
         };
-        let (drawn, declaration) = (rules[at].binders.clone(), rules[at].span);
-        self.refer(decl.rule.span, declaration);
+
         if drawn.len() != decl.binders.len() {
             let names = drawn.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(", ");
             let message = format!("the rule `{}` draws ({names}): name each of them", decl.rule.text);
@@ -293,7 +302,12 @@ impl<'a> Checker<'a> {
             .map(|(name, (_, ty))| (name.text.clone(), name.span, ty))
             .collect();
         let code = self.rule_code(id, module, &binders, |body| body.guard(&decl.guard));
-        self.program.networks[id].rules[at].guards.push(code);
+
+        let network = &mut self.program.networks[id];
+        match position {
+            Some(at) => network.rules[at].guards.push(code),
+            None => network.resume_guards.push(code),
+        }
     }
 }
 

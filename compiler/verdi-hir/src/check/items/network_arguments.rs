@@ -105,6 +105,9 @@ impl<'a> Checker<'a> {
             let codes = rule.domains.iter_mut().chain(&mut rule.guards).chain([&mut rule.body]);
             codes.for_each(|code| copies.visit_code(code));
         }
+        for guard in &mut network.resume_guards {
+            copies.visit_code(guard);
+        }
         network.name = name;
         let copy = self.program.networks.push(network);
         let heads =

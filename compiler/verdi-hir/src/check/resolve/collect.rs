@@ -317,6 +317,7 @@ impl<'a> Checker<'a> {
             packets: PacketStore::Bag,
             vars: Vec::new(),
             rules: Vec::new(),
+            resume_guards: Vec::new(),
         });
         let known =
             self.modules[module].networks.get(&decl.name.text).map(|id| self.program.networks[*id].span);
