@@ -160,6 +160,7 @@ pub fn check_logs(
         tickets: verdi_hir::Tickets::Numbered,
         recorded_clocks: true,
         keeps_requests: true,
+        tests_all_conditions: true,
         ..lowering
     };
     let prepared = prepare(session, check, &lowering)?;

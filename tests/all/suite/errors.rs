@@ -39,6 +39,8 @@ const TESTED_ELSEWHERE: &[(Code, &str)] = &[
     (codes::V0742, "compiler/verdic/tests/cli/codes.rs"),
     (codes::V0743, "compiler/verdic/tests/cli/trace_check.rs"),
     (codes::V0744, "compiler/verdic/tests/cli/histories/doubts.rs"),
+    // Variants of a network.
+    (codes::V0532, "compiler/verdic/tests/cli/halting.rs"),
     // Emission.
     (codes::V0760, "compiler/verdic/tests/cli/codes.rs"),
     (codes::V0761, "compiler/verdic/tests/cli/extern_machines.rs"),

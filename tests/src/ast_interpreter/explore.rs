@@ -250,7 +250,13 @@ impl CheckModel<'_> {
         }
         let added = |rule, drawn| Firing { rule, drawn, locals: Vec::new() };
         for node in (0..world.nodes.len()).filter(|node| world.nodes[*node].waits_for(End::Resume)) {
-            self.enable(world, &added(Rule::Resume, vec![Value::Node(node)]), &mut found)?;
+            let firing = added(Rule::Resume, vec![Value::Node(node)]);
+            match self.passes_restrictions(&mut evaluator, "resume", &firing) {
+                Ok(true) => self.enable(world, &firing, &mut found)?,
+                Ok(false) => {}
+                Err(Stop::Fault(_)) => found.faults = true,
+                Err(other) => return Err(other),
+            }
         }
         if self.system.clocks.is_some() && !found.is_urgent {
             self.enable(world, &added(Rule::Tick, Vec::new()), &mut found)?;
@@ -354,7 +360,16 @@ impl CheckModel<'_> {
         {
             return Ok(false);
         }
-        for (at, restriction) in self.system.network.restrictions(&rule.name.text) {
+        self.passes_restrictions(evaluator, &rule.name.text, firing)
+    }
+
+    fn passes_restrictions<'s>(
+        &'s self,
+        evaluator: &mut Evaluator<'s>,
+        rule: &str,
+        firing: &Firing,
+    ) -> Outcome<bool> {
+        for (at, restriction) in self.system.network.restrictions(&rule.into()) {
             evaluator.frame.namespace = Namespace::Network(at);
             let names = restriction.binders.iter().map(|name| name.text.clone());
             evaluator.locals = names.zip(firing.drawn.iter().cloned()).collect();

@@ -151,4 +151,10 @@ for `index`, the position of the node in its kind. A command and its `env` also 
 `{Replica[1]}`. The command of a timer knows `{chosen}`.
 
 Braces around anything but a name are text. To write a name in braces as text, split it: `"{" ++ "print}"`."#;
+    V0532 "the threads of a halted node go on" r#"The network keeps packets, and inputs or timeouts, from some nodes
+without crashing them. It does not restrict `resume`, the rule that begins spawned threads and ends `yield`
+and `await until`. So these threads keep running, and a check may pass only because they finish their work.
+
+Add a restriction such as `restrict resume(n) when n not in halted`. If the threads should go on, write
+`restrict resume(n) when true`."#;
 }

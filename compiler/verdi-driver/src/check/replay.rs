@@ -74,10 +74,9 @@ pub(crate) fn replay_steps(
     session: &Session,
     check: &hir::Check,
     file: &TraceFile,
-    options: &CheckOptions,
+    lowering: &verdi_hir::lower::Options,
 ) -> Result<ReplayedRun, Error> {
-    let lowering = lowering_options(session, options)?;
-    let Prepared { lowered, network, .. } = prepare(session, check, &lowering)?;
+    let Prepared { lowered, network, .. } = prepare(session, check, lowering)?;
     let program = match file.back {
         Some(_) => super::time::for_infinite_runs(lowered.program),
         None => lowered.program,
@@ -145,7 +144,8 @@ pub fn replay(
     options: &CheckOptions,
     reporter: &mut dyn Reporter,
 ) -> Result<CheckReport, Error> {
-    let ReplayedRun { machine, run, network, refinements } = replay_steps(session, check, file, options)?;
+    let lowering = lowering_options(session, options)?;
+    let ReplayedRun { machine, run, network, refinements } = replay_steps(session, check, file, &lowering)?;
     reporter.done();
 
     let claims = refinements.iter();

@@ -33,7 +33,7 @@ pub fn random(
     steps: usize,
 ) -> Result<Option<String>, Vec<Diagnostic>> {
     let lowering = lowering_options(session, &CheckOptions::default()).unwrap_or_default();
-    let lowering = lower::Options { tickets: Tickets::Numbered, ..lowering };
+    let lowering = lower::Options { tickets: Tickets::Numbered, tests_all_conditions: true, ..lowering };
     // Emitted nodes begin at their start.
     let check = &hir::Check { from: None, ..check.clone() };
     let machine = Machine::new(Interp::new(prepare(session, check, &lowering)?.lowered.program));
@@ -49,7 +49,8 @@ pub fn of_trace(
     session: &Session,
     TracedCheck { file, check, options }: &TracedCheck<'_>,
 ) -> Result<String, Error> {
-    let replayed = replay_steps(session, check, file, options)?;
+    let lowering = lower::Options { tests_all_conditions: true, ..lowering_options(session, options)? };
+    let replayed = replay_steps(session, check, file, &lowering)?;
     Ok(of_choices(&replayed.machine, replayed.run.choices))
 }
 

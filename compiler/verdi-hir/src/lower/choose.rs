@@ -33,10 +33,15 @@ impl<'a> FunctionBuilder<'_, 'a> {
         self.assign(choice.span, ty, Rvalue::Choose(candidates))
     }
 
-    /// Whether a block tests the condition of an `await until` that may have a runtime error.
+    /// Whether a block tests the condition of an `await until` that may have a runtime error. The
+    /// library's conditions have none, although the analysis cannot show that.
     fn calls_fallible_condition(&self, block: &Block) -> bool {
         let program = &self.lowering.core;
-        let is_condition = |func: &FuncId| program.functions[*func].role == FunctionRole::WaitCondition;
+        let is_condition = |func: &FuncId| {
+            let function = &program.functions[*func];
+            function.role == FunctionRole::WaitCondition
+                && !self.lowering.hir.library_files.contains(&function.span.file)
+        };
         block.walk().filter_map(Stmt::callee).filter(is_condition).any(|func| may_fault(program, func))
     }
 

@@ -118,7 +118,7 @@ impl<'a> FunctionBuilder<'_, 'a> {
     }
 
     /// Chooses from nothing.
-    fn disable_step(&mut self, span: Span) {
+    pub(super) fn disable_step(&mut self, span: Span) {
         let bool = self.lowering.core.special.bool;
         let list = self.lowering.list_of(bool);
         let nothing = self.constant(list, Value::list(Vec::new()));

@@ -283,12 +283,9 @@ impl Threads for IndexedMachine<'_> {
         // Each step has to depend on one chain of quiet ones at most, so a chain ends where it comes to another
         // thread: no message or request arrives quietly, and no answer is sent quietly.
         let joins = step.entry == Entry::Message || sent.iter().any(|packet| self.is_answer(*packet));
-        // A fault in the condition of one wait keeps its timer from ending any other.
-        let may_be_stopped =
-            code.has_faulty_condition && step.ends.is_some() && matches!(event, Event::Timeout(_));
         // Otherwise there might be no end to the threads that could begin before a crash.
         let is_endless = matches!(step.entry, Entry::Input(_)) && firing.counters.is_empty();
-        if !may_be_quiet || joins || may_be_stopped || is_endless {
+        if !may_be_quiet || joins || is_endless {
             return (cause, None);
         }
         let quiet = self.quiet_at_node(all, vars, &step, update.state.unwrap_or(state));

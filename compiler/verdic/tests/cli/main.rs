@@ -19,12 +19,15 @@ mod disk;
 #[cfg(unix)]
 mod drive;
 mod emit;
+mod endless_procs;
 mod evidence;
 mod explain;
 mod extern_machines;
 mod files;
 mod fmt;
+mod ghost_control;
 mod guide;
+mod halting;
 mod help;
 mod histories;
 mod ladder;

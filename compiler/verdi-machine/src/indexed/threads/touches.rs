@@ -5,10 +5,10 @@
 
 use crate::NodeState;
 use std::collections::{BTreeMap, BTreeSet};
-use verdi_core::reduce::{Reason, may_fault};
+use verdi_core::reduce::Reason;
 use verdi_core::{
-    Ambient, Block, Durability, FieldId, FieldRole, FuncId, Function, FunctionRole, Kind, KindId, Label,
-    LocalId, NodeAction, Op, Operand, Program, Rvalue, StmtKind, Ty, TyId,
+    Ambient, Block, Durability, FieldId, FieldRole, FuncId, Function, Kind, KindId, Label, LocalId,
+    NodeAction, Op, Operand, Program, Rvalue, StmtKind, Ty, TyId,
 };
 
 /// The most places that are analysed. Each takes a pass over the handlers of all.
@@ -75,8 +75,6 @@ pub(super) struct KindCode {
     pub(super) timers: Vec<Parts>,
     /// The fields that a crash keeps.
     pub(super) lasting: Parts,
-    /// Whether the condition of some `await until` may fault.
-    pub(super) has_faulty_condition: bool,
 }
 
 impl KindCode {
@@ -91,16 +89,7 @@ impl KindCode {
             (0..).zip(&program.timers).map(|(at, it)| if it.ends_waits() { 0 } else { timer_bit(at) });
         let kept = kind.fields.iter().filter(|(_, field)| field.durability != Durability::Volatile);
         let lasting = kept.fold(0, |all, (field, _)| all | field_bit(field));
-        let is_condition = |func: &FuncId| program.functions[*func].role == FunctionRole::WaitCondition;
-        let mut conditions = program.with_callees(kind.on_timeout).into_iter().filter(is_condition);
-        let has_faulty_condition = conditions.any(|func| may_fault(program, func));
-        let mut code = Self {
-            entries: BTreeMap::new(),
-            fields,
-            timers: timers.collect(),
-            lasting,
-            has_faulty_condition,
-        };
+        let mut code = Self { entries: BTreeMap::new(), fields, timers: timers.collect(), lasting };
 
         let place = kind.own_field(FieldRole::Waits).and_then(|field| {
             match program.types.get(kind.fields[field].ty) {
