@@ -22,7 +22,7 @@ use crate::{Choice, Engine, Fault, NodeEvent, NodeState, PacketMove, Spending, S
 use chooser::Chooser;
 pub use first_worlds::TooManyFirstWorlds;
 use observers::{LinearizableObservers, linearizable_observers};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use verdi_core::{FuncId, Program};
 use verdi_values::Value;
 
@@ -31,6 +31,7 @@ pub struct Machine {
     engine: Arc<dyn Engine>,
     pub(crate) tables: Tables,
     budget: Arc<Spending>,
+    deadlock_tables: OnceLock<deadlock::DeadlockTables>,
 }
 
 /// The values that are computed once for a program.
@@ -90,7 +91,7 @@ impl Machine {
             initial_fault: None,
         };
         tables.initial_fault = tables.prepare(&*engine).err();
-        Self { engine, tables, budget: Spending::current() }
+        Self { engine, tables, budget: Spending::current(), deadlock_tables: OnceLock::new() }
     }
 
     /// The budget for lists of steps: that of the work which has made the machine.

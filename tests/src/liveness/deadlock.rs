@@ -1,53 +1,108 @@
-//! Whether a world is a deadlock: nothing can change, even if all timers are due.
+//! Whether a world is a deadlock: runs without inputs change only countdowns and ages.
 //!
-//! Where a handler waits, an input is no change if it is ignored or only starts another handler that cannot
-//! go on, even if a bound holds it back.
+//! Where a handler waits, an input is no change if it is ignored or only starts handlers that end up blocked,
+//! even if a bound holds it back. The judge does not know for how long a search remembers instants, so it has
+//! a sufficient condition and a necessary one.
 
-use super::family::{Rule, System};
+use super::family::{Room, Rule, System};
 use super::steps::{Fate, Step};
-use super::world::World;
+use super::world::{Node, Stream, World};
+use std::collections::HashSet;
 
 /// How many inputs the judge looks ahead. A search may rely on one being enough.
-const INPUTS_MAX: usize = 2;
+const INPUTS_AHEAD: usize = 2;
 
-/// The two ends of what the book leaves open.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Reading {
-    /// It is a change if something ages, if an input sends a message or a request that is taken, or if it
-    /// exceeds `bound packets`.
-    Strict,
-    /// None of this is a change, as long as nothing follows from it.
-    Generous,
+/// How many worlds the judge searches for a change.
+const WORLDS_AHEAD: usize = 500;
+
+/// Whether a search must report a world: nothing changes even if all timers are due, nothing ages, and each
+/// handler that an input starts is blocked at once.
+pub(super) fn must_be_deadlock(system: &System, world: &World) -> bool {
+    Question { system }.is_frozen(world, INPUTS_AHEAD)
 }
 
-pub(super) fn is_deadlock(system: &System, world: &World, reading: Reading) -> bool {
-    Question { system, reading }.is_frozen(world, INPUTS_MAX)
+/// Whether a search may report a world: no run shows progress, if instants are ignored.
+pub(super) fn may_be_deadlock(system: &System, world: &World) -> bool {
+    let question = Question { system };
+    let before = Timeless::of(world);
+    let changes_nothing = |step: &Step| match step.fate {
+        Fate::HeldBack => question.only_loses_or_copies(step.rule),
+        Fate::Possible | Fate::Outside => Timeless::of(&step.after) == before,
+    };
+    let only_adds_waits = |step: &Step| {
+        let after = Timeless::of(&step.after);
+        after.nodes == before.nodes && after.waits.len() > before.waits.len()
+    };
+    let is_in_vain = |input: &Step| {
+        if world.waits.is_empty() {
+            return changes_nothing(input);
+        }
+        let is_harmless = |step: &Step| step.fate != Fate::Possible || only_adds_waits(step);
+        Timeless::of(&input.after) == before
+            || (only_adds_waits(input) && question.all_steps_ahead(&input.after, &is_harmless))
+    };
+
+    question.all_steps_ahead(world, &changes_nothing)
+        && world.steps(system).iter().filter(|step| step.rule == Rule::Input).all(is_in_vain)
 }
 
-/// Whether nothing changes in a world if no timer becomes due. Where time stops, none does.
-pub(super) fn is_halted(system: &System, world: &World) -> bool {
-    let question = Question { system, reading: Reading::Generous };
-    let before = question.with_timers_due(world);
-    world.steps(system).iter().all(|step| question.is_no_change(&before, step, 0))
+/// A world without its instants, countdowns, numbers and bounds.
+#[derive(PartialEq)]
+struct Timeless {
+    nodes: Vec<Node>,
+    packets: Vec<Stream>,
+    /// The node, handler and place of each wait.
+    waits: Vec<[usize; 3]>,
+    is_cut: bool,
+}
+
+impl Timeless {
+    fn of(world: &World) -> Self {
+        let nodes = world.nodes.iter().map(|node| Node {
+            kept: 0,
+            timers: node.timers.iter().map(|due| due.and(Some(0))).collect(),
+            ..*node
+        });
+        let mut packets: Vec<Stream> = world.packets.iter().map(|packet| packet.stream).collect();
+        packets.sort_unstable();
+        let mut waits: Vec<[usize; 3]> =
+            world.waits.iter().map(|it| [it.frame.node, it.frame.handler, it.frame.place]).collect();
+        waits.sort_unstable();
+        Self { nodes: nodes.collect(), packets, waits, is_cut: world.is_cut }
+    }
 }
 
 struct Question<'a> {
     system: &'a System,
-    reading: Reading,
 }
 
 impl Question<'_> {
+    /// Whether all steps of the runs without inputs are harmless, as far as the judge looks.
+    fn all_steps_ahead(&self, first: &World, is_harmless: &dyn Fn(&Step) -> bool) -> bool {
+        let mut seen = HashSet::new();
+        let mut stack = vec![first.clone()];
+        while let Some(world) = stack.pop() {
+            for mut step in world.steps(self.system).into_iter().filter(|step| step.rule != Rule::Input) {
+                if !is_harmless(&step) {
+                    return false;
+                }
+                if Timeless::of(&step.after) == Timeless::of(&world) {
+                    step.after.used.clone_from(&world.used);
+                }
+                let after = step.after.normalized(self.system);
+                if step.fate == Fate::Possible && seen.len() < WORLDS_AHEAD && seen.insert(after.clone()) {
+                    stack.push(after);
+                }
+            }
+        }
+        true
+    }
+
     /// Whether nothing changes in a world, nor after so many inputs that only start handlers.
     fn is_frozen(&self, world: &World, inputs: usize) -> bool {
         let world = self.with_timers_due(world);
-        if !world.steps(self.system).iter().all(|step| self.is_no_change(&world, step, inputs)) {
-            return false;
-        }
-        if self.system.clocks.is_none() {
-            return true;
-        }
-        let later = world.after_tick(self.system);
-        self.is_same(&world, &later) || (self.reading == Reading::Generous && self.is_frozen(&later, inputs))
+        world.steps(self.system).iter().all(|step| self.is_no_change(&world, step, inputs))
+            && (self.system.clocks.is_none() || self.is_same(&world, &world.after_tick(self.system)))
     }
 
     fn is_no_change(&self, world: &World, step: &Step, inputs: usize) -> bool {
@@ -59,27 +114,24 @@ impl Question<'_> {
                     || (self.only_starts_handler(world, step)
                         && (inputs == 0 || self.is_frozen(&step.after, inputs - 1)))
             }
-            (Rule::Deliver, Fate::Possible) if inputs < INPUTS_MAX && self.only_adds_wait(world, step) => {
-                self.is_frozen(&step.after, inputs)
-            }
-            // Losing or copying a request that is not taken helps only what is queued behind it.
-            (Rule::Drop | Rule::Duplicate, Fate::HeldBack) => !self.system.network.is_fifo,
-            (_, Fate::HeldBack | Fate::Outside) => false,
+            (rule, Fate::HeldBack) => self.only_loses_or_copies(rule),
+            (_, Fate::Outside) => false,
             (_, Fate::Possible) => self.is_same(world, &step.after),
         }
     }
 
-    /// Whether the request of a handler that an input has started only starts another one.
-    fn only_adds_wait(&self, world: &World, delivery: &Step) -> bool {
-        self.reading == Reading::Generous
-            && delivery.after.waits.len() > world.waits.len()
-            && self.with_timers_due(&delivery.after).nodes == world.nodes
+    /// Losing or copying a request that is not taken helps only what is queued behind it.
+    fn only_loses_or_copies(&self, rule: Rule) -> bool {
+        matches!(rule, Rule::Drop | Rule::Duplicate) && !self.system.network.is_fifo
     }
 
     fn only_starts_handler(&self, world: &World, input: &Step) -> bool {
         let waits_before_it_sends = input.after.waits.iter().any(|wait| wait.number == world.next);
+        let counts_packets = matches!(self.system.network.room, Room::Guard(_));
         self.with_timers_due(&input.after).nodes == world.nodes
-            && (self.reading == Reading::Generous || (waits_before_it_sends && input.fate != Fate::Outside))
+            && waits_before_it_sends
+            && input.fate != Fate::Outside
+            && (!counts_packets || input.after.packets.len() <= world.packets.len())
     }
 
     /// Whether `after` differs from a world whose timers are due only in countdowns and in the bounds.

@@ -29,7 +29,8 @@ pub(crate) struct DeadlockCheck {
 enum Activity {
     /// Nothing.
     Idle,
-    /// One is held back, or changes what may be no more than a countdown or one more wait. The world may be stuck.
+    /// One is held back, or changes what may be no more than a countdown, an age or one more wait. The world
+    /// may be stuck.
     Faint,
     /// One faults, or changes more.
     Busy,
@@ -101,6 +102,9 @@ impl DeadlockCheck {
             Ok(outcomes) if only_starts_handler(model, firing, state, &outcomes) => {
                 Some(Effect { certain: Activity::Faint, updates: Arc::default(), are_too_many: false })
             }
+            Ok(outcomes) if model.shape().has_clocks && changes_field(model, firing, state, &outcomes) => {
+                Some(Effect { certain: Activity::Busy, updates: Arc::default(), are_too_many: false })
+            }
             Ok(outcomes) => Effect::of(model.shape(), outcomes),
             Err(_) => Some(Effect { certain: Activity::Busy, updates: Arc::default(), are_too_many: true }),
         };
@@ -155,7 +159,7 @@ impl DeadlockCheck {
         let of_update = |update: &Update| {
             let mut after = world.clone();
             self.mover.apply(model, &mut after, firing.target, update);
-            difference(world, &after)
+            difference(model, world, &after)
         };
         match effect.certain >= self.enough {
             true => effect.certain,
@@ -197,6 +201,13 @@ fn only_starts_handler(model: &dyn IndexedModel, firing: &Firing, state: u32, ou
         && outcomes.iter().any(|it| it.update != Ok(Update::default()))
 }
 
+/// Whether a firing can change more of its node than waits and countdowns.
+fn changes_field(model: &dyn IndexedModel, firing: &Firing, state: u32, outcomes: &[Outcome]) -> bool {
+    let Some(node) = firing.target else { return false };
+    let mut states = outcomes.iter().filter_map(|outcome| outcome.update.as_ref().ok()?.state);
+    states.any(|after| !model.differ_only_in_waits(node, state, after))
+}
+
 /// Whether a choice is an input of a system whose handlers can wait.
 fn is_input(model: &dyn IndexedModel, choice: u32) -> bool {
     let rules = &model.shape().input_rules;
@@ -220,14 +231,24 @@ fn certain(shape: &Shape, update: &Update) -> Activity {
     }
 }
 
-fn difference(before: &IndexedWorld, after: &IndexedWorld) -> Activity {
+fn difference(model: &dyn IndexedModel, before: &IndexedWorld, after: &IndexedWorld) -> Activity {
     if before.packets != after.packets {
-        Activity::Busy
+        if may_differ_only_in_ages(model, before, after) { Activity::Faint } else { Activity::Busy }
     } else if (&before.nodes, before.vars) != (&after.nodes, after.vars) {
         Activity::Faint
     } else {
         Activity::Idle
     }
+}
+
+/// Whether there are clocks, and two worlds have equally many packets between each pair of nodes.
+fn may_differ_only_in_ages(model: &dyn IndexedModel, one: &IndexedWorld, other: &IndexedWorld) -> bool {
+    let ends = |world: &IndexedWorld| {
+        let mut ends: Vec<(u32, u32)> = world.packets.iter().map(|packet| model.ends(*packet)).collect();
+        ends.sort_unstable();
+        ends
+    };
+    model.shape().has_clocks && one.packets.len() == other.packets.len() && ends(one) == ends(other)
 }
 
 /// The activity of the rules that read whole worlds.
@@ -238,8 +259,8 @@ fn of_world_rules(model: &dyn IndexedModel, world: &IndexedWorld) -> Activity {
         false => Activity::Idle,
     };
     let of_move = |(choice, after): &(u32, Result<IndexedWorld, Fault>)| match after {
-        Ok(after) if is_input(model, *choice) => difference(world, after).min(Activity::Faint),
-        Ok(after) => difference(world, after),
+        Ok(after) if is_input(model, *choice) => difference(model, world, after).min(Activity::Faint),
+        Ok(after) => difference(model, world, after),
         Err(_) => Activity::Busy,
     };
     moves.moves.iter().map(of_move).fold(besides, Ord::max)

@@ -1,143 +1,152 @@
 //! Deadlocks in which something seems to be left to do: a request that is never taken could be lost, an idle
-//! timer counts down, or an input could start one more handler that waits in vain.
+//! timer counts down, or an input could start one more thread that waits in vain.
+//!
+//! A world is *still* if all runs without inputs change only countdowns and the ages of packets. A still world
+//! is a deadlock if no input changes it. Where a thread waits, inputs are tried beyond their bounds, and may
+//! also be *in vain*. That is so if, in all runs that follow the input without a further one,
+//!
+//! - no field, declared timer or variable of the network changes, and there is no output or runtime error;
+//! - there are always more threads than before, not counting those that serve calls;
+//!
+//! and if one of these runs reaches a still world. One input suffices, because threads that change no field
+//! cannot affect each other. The exception is a network that relates packets to each other, so there an input
+//! that sends is never in vain.
+
+mod lookahead;
 
 use super::Machine;
 use super::event::sends_output;
-use crate::{Choice, Model, NodeState, World};
-use verdi_core::{FieldRole, Fire, Operand, PacketStore, RuleAction, RuleId, Stmt, StmtKind};
+use crate::{Choice, Choices, Footprint, Model, NodeState, World};
+use lookahead::StillnessCache;
+use std::sync::Arc;
+use verdi_core::{
+    Ambient, CtorRole, FieldRole, Fire, FuncId, Operand, PacketStore, Program, Rule, RuleAction, RuleId,
+    Rvalue, Stmt, StmtKind, Ty, Value,
+};
 
-/// A handler that an input has started counts as able to go on if time still changes it after so many ticks.
-const TICKS_MAX: usize = 1 << 12;
-
-/// Likewise if it starts more handlers than this, by requests.
-const CALLS_MAX: usize = 4;
-
-/// How often an input that sends packets is repeated.
-const INPUTS_MAX: usize = 32;
+/// What the test for deadlocks keeps between worlds.
+pub(super) struct DeadlockTables {
+    input_rules: Vec<RuleId>,
+    other_rules: Vec<RuleId>,
+    /// Whether some rule looks at packets other than the one that it draws.
+    relates_packets: bool,
+    stillness: StillnessCache,
+}
 
 impl Machine {
-    /// Whether a program can have such deadlocks.
+    /// The most worlds that the test for deadlocks searches ahead. A larger search counts as progress.
+    pub const DEADLOCK_WORLDS_MAX: usize = 20_000;
+
+    /// Whether a program can have [stuck](Model::is_stuck) worlds.
     pub(crate) fn may_get_stuck(&self) -> bool {
         self.tables.chooses || self.tables.time.is_some() || self.program().waits()
     }
 
-    /// Whether nothing but countdowns changes in a world, even if all timers are due. Where a handler waits,
-    /// inputs may also start others that cannot go on. Handlers cannot read waits, so what is true of one
-    /// input is true of any number.
+    /// The choices of a world if inputs had no bounds. [`Self::step`] can take each of them in that world: a
+    /// counter that is used up stays at zero.
+    pub fn choices_with_unbounded_inputs(&self, world: &World) -> Choices {
+        self.choices(&self.without_bounds_on_inputs(world))
+    }
+
+    /// Whether a world is still, and each input changes nothing or is in vain.
     pub(super) fn is_frozen(&self, world: &World) -> bool {
-        let world = self.with_timers_due(world.clone());
-        if self.after_tick(&world).is_none_or(|after| !after.has_same_system_state(&world)) {
+        let has_threads = self.places_of_threads(world).next().is_some();
+        let unbounded = self.without_bounds_on_inputs(world);
+        let rules = self.deadlock_tables().input_rules.iter().copied();
+        let inputs = self.choices_of(if has_threads { &unbounded } else { world }, rules);
+        if self.hides_progress(&inputs) {
             return false;
         }
-        if self.waits(&world) == 0 {
-            return self.is_still(&world, &|choice| self.changes_nothing(&world, choice));
-        }
-        let world = self.without_bounds_on_inputs(world);
-        self.is_still(&world, &|choice| match self.is_input(choice.rule) {
-            true => self.after_only_waits(&world, choice).is_some_and(|after| {
-                let sends = after.packet_count() > world.packet_count();
-                self.stays_still(after.clone(), CALLS_MAX) && (!sends || self.piles_up_in_vain(after, choice))
-            }),
-            false => self.changes_nothing(&world, choice),
-        })
-    }
 
-    /// Whether only inputs can change a world, however much time passes. So many requests in a row may start
-    /// handlers that wait as well.
-    fn stays_still(&self, world: World, calls: usize) -> bool {
-        let mut world = self.without_bounds_on_inputs(world);
-        for _ in 0..TICKS_MAX {
-            let goes_on = |after: World| calls > 0 && self.stays_still(after, calls - 1);
-            let is_still = self.is_still(&world, &|choice| self.is_in_vain(&world, choice, &goes_on));
-            let Some(after) = self.after_tick(&world).filter(|_| is_still) else { break };
-            if after.has_same_system_state(&world) {
-                return true;
+        // Most worlds are decided by the first step of an input, so all searches come afterwards.
+        let mut started = Vec::new();
+        for (done, input) in inputs.enabled.iter().enumerate() {
+            self.budget().poll(done);
+            let Some(after) = self.after_quiet_step(&unbounded, input) else { return false };
+            if self.differ_only_in_time(world, &after) {
+                continue;
             }
-            world = after;
-        }
-        false
-    }
-
-    /// Whether it does not help to repeat an input. A rule may wait for a number of packets.
-    fn piles_up_in_vain(&self, mut world: World, input: &Choice) -> bool {
-        for _ in 0..INPUTS_MAX {
-            let is_enabled = self.choices(&world).enabled.contains(input);
-            let Some(after) = self.after_only_waits(&world, input).filter(|_| is_enabled) else { break };
-            world = after;
-            if !self.is_still(&world, &|choice| self.is_in_vain(&world, choice, &|_| true)) {
+            if !has_threads || !self.only_adds_threads(world, &after) {
                 return false;
             }
+            started.push(after);
         }
-        true
+
+        self.is_still(&unbounded) && started.into_iter().all(|after| self.ends_blocked(world, after))
     }
 
-    /// Whether a step is an input, changes nothing, or only starts a handler that waits and leads to a world that
-    /// `is_blocked` accepts.
-    fn is_in_vain(&self, world: &World, choice: &Choice, is_blocked: &dyn Fn(World) -> bool) -> bool {
-        self.is_input(choice.rule)
-            || self.after_only_waits(world, choice).is_some_and(|after| {
-                after.has_same_system_state(world)
-                    || self.waits(&after) > self.waits(world) && is_blocked(after)
-            })
-    }
-
-    /// Whether every step of a world is harmless, apart from the tick.
-    fn is_still(&self, world: &World, is_harmless: &dyn Fn(&Choice) -> bool) -> bool {
-        let (program, mut choices) = (self.program(), self.choices(world));
-        choices.enabled.retain(|choice| program.clocks.as_ref().is_none_or(|it| it.tick != choice.rule));
-        // Inputs take longest.
-        choices.enabled.sort_by_cached_key(|choice| self.is_input(choice.rule));
-        choices.faults.is_empty()
-            && choices.held_back.iter().all(|bound| self.only_loses_or_copies(program.bounds[*bound].rule))
-            && choices.enabled.iter().all(is_harmless)
-    }
-
-    /// The world after a step, if that changes nothing but waits, countdowns and packets.
-    fn after_only_waits(&self, world: &World, choice: &Choice) -> Option<World> {
-        self.after_quiet_step(world, choice).filter(|after| {
-            let mut nodes = 0..world.node_count();
-            after.vars.value == world.vars.value
-                && nodes.all(|node| self.differ_only_in_waits(node, world.node(node), after.node(node)))
+    fn deadlock_tables(&self) -> &DeadlockTables {
+        self.deadlock_tables.get_or_init(|| {
+            let rules = &self.program().network.rules;
+            let (input_rules, other_rules): (Vec<RuleId>, Vec<RuleId>) =
+                rules.keys().partition(|rule| self.is_input(*rule));
+            let relates_packets = rules.values().any(|rule| reads_other_packets(self.program(), rule));
+            DeadlockTables { input_rules, other_rules, relates_packets, stillness: StillnessCache::default() }
         })
     }
 
-    fn changes_nothing(&self, world: &World, choice: &Choice) -> bool {
-        self.after_quiet_step(world, choice).is_some_and(|after| after.has_same_system_state(world))
+    /// Whether a runtime error or a bound keeps a step that might be progress from being listed.
+    fn hides_progress(&self, choices: &Choices) -> bool {
+        let is_harmless = |bound: &usize| self.only_loses_or_copies(self.program().bounds[*bound].rule);
+        !choices.faults.is_empty() || !choices.held_back.iter().all(is_harmless)
     }
 
-    /// The world after a tick, even if a timer that is due keeps that from being among the choices.
-    fn after_tick(&self, world: &World) -> Option<World> {
-        match &self.program().clocks {
-            Some(clocks) => self.after_quiet_step(world, &Choice { rule: clocks.tick, args: Vec::new() }),
-            None => Some(world.clone()),
-        }
-    }
-
-    /// The world after a step, with all timers due. `None` if the step faults or has an output.
+    /// The world after a step. `None` if the step faults or has an output.
     fn after_quiet_step(&self, world: &World, choice: &Choice) -> Option<World> {
         let mut after = world.clone();
         let (_, ran, result) = self.run_rule(&mut after, choice);
-        (result.is_ok() && !sends_output(&ran)).then(|| self.with_timers_due(after))
+        (result.is_ok() && !sends_output(&ran)).then_some(after)
     }
 
     pub(crate) fn is_input(&self, rule: RuleId) -> bool {
         self.program().fires(rule, |fire| matches!(fire, Fire::Input { .. }))
     }
 
-    fn without_bounds_on_inputs(&self, mut world: World) -> World {
-        let remaining = std::sync::Arc::make_mut(&mut world.remaining);
-        self.tables.bounds.lift(remaining, |rule| self.is_input(rule));
+    fn without_bounds_on_inputs(&self, world: &World) -> World {
+        let input_rules = &self.deadlock_tables().input_rules;
+        let mut world = world.clone();
+        self.tables.bounds.lift(Arc::make_mut(&mut world.remaining), |rule| input_rules.contains(&rule));
         world
     }
 
-    /// The number of handlers that wait.
-    fn waits(&self, world: &World) -> usize {
-        let at = |node: u32| -> usize {
-            let fields =
-                self.program().kind_of(node).fields.iter().filter(|(_, it)| it.role == FieldRole::Waits);
-            fields.map(|(id, _)| world.node(node).field(id).as_map().len()).sum()
+    /// For each thread, the role of the place at which it waits.
+    fn places_of_threads<'a>(&'a self, world: &'a World) -> impl Iterator<Item = &'a CtorRole> {
+        let program = self.program();
+        let maps = (0..world.node_count()).flat_map(move |node| {
+            let fields = program.kind_of(node).fields.iter().filter(|(_, it)| it.role == FieldRole::Waits);
+            fields.filter_map(move |(id, field)| {
+                let Ty::Map(_, wait_ty) = *program.types.get(field.ty) else { return None };
+                Some((program.types.as_data(wait_ty)?.1, world.node(node).field(id).as_map()))
+            })
+        });
+        maps.flat_map(|(places, waits)| {
+            waits.iter().map(move |(_, it)| &places.ctors[it.tag() as usize].role)
+        })
+    }
+
+    /// Whether `after` has more threads than `before`, and differs in nothing that other threads could notice.
+    fn only_adds_threads(&self, before: &World, after: &World) -> bool {
+        let threads =
+            |world: &World| self.places_of_threads(world).filter(|it| **it != CtorRole::PlaceInCall).count();
+        let keeps_fields = |node: u32| self.differ_only_in_waits(node, before.node(node), after.node(node));
+        before.vars.value == after.vars.value
+            && (0..before.node_count()).all(keeps_fields)
+            && threads(after) > threads(before)
+            && (!self.deadlock_tables().relates_packets || after.packet_count() <= before.packet_count())
+    }
+
+    /// Whether the nodes, packets and variables of two worlds are equal apart from countdowns and ages.
+    fn differ_only_in_time(&self, one: &World, other: &World) -> bool {
+        let is_same_node = |node: u32| {
+            let [one, other] = [one, other].map(|world| world.node(node));
+            let mut fields = self.program().kind_of(node).fields.iter();
+            one.armed() == other.armed()
+                && fields.all(|(id, field)| field.role.holds_countdowns() || one.field(id) == other.field(id))
         };
-        (0..world.node_count()).map(at).sum()
+        one.packet_count() == other.packet_count()
+            && one.vars.value == other.vars.value
+            && (0..one.node_count()).all(is_same_node)
+            && one.packets().iter().map(without_age).eq(other.packets().iter().map(without_age))
     }
 
     /// Whether two states of a node are equal apart from its handlers that wait, and its countdowns.
@@ -165,5 +174,25 @@ impl Machine {
         store != PacketStore::Fifo
             && !program.passes_time(id)
             && program.functions[rule.body].body.walk().all(is_harmless)
+    }
+}
+
+/// The source, destination and body of a packet.
+fn without_age(packet: &Value) -> &[Value] {
+    &packet.fields()[..3]
+}
+
+/// Whether a rule reads the packets in flight for anything but to draw one of them.
+fn reads_other_packets(program: &Program, rule: &Rule) -> bool {
+    let domains = rule.binders.iter().map(|binder| binder.domain);
+    let functions = domains.chain(rule.guard).chain([rule.body]);
+    let readers: Vec<FuncId> = functions.filter(|func| Footprint::of(program, *func).reads_packets).collect();
+    match readers[..] {
+        [] => false,
+        [reader] => !matches!(
+            program.functions[reader].sole_value(),
+            Some(Rvalue::Read(Ambient::Packets | Ambient::DistinctPackets | Ambient::Heads))
+        ),
+        _ => true,
     }
 }

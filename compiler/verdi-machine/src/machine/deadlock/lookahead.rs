@@ -1,0 +1,186 @@
+//! Searches the runs without inputs that follow a world, up to the first sign of progress.
+
+use crate::{Choice, Machine, NodeState, World};
+use indexmap::IndexMap;
+use indexmap::map::Entry;
+use rustc_hash::{FxBuildHasher, FxHashMap};
+use std::sync::{Arc, PoisonError, RwLock};
+use verdi_values::{List, Value};
+
+/// The [`StillnessCache`] is emptied when it has more worlds than this.
+const CACHED_WORLDS_MAX: usize = 1 << 16;
+
+/// The parts of a world on which its steps depend, apart from inputs. They are values and not ids, because a
+/// machine [may have no ids](Machine::without_keys).
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct Key {
+    nodes: Vec<Arc<NodeState>>,
+    packets: List,
+    vars: Arc<Vec<Value>>,
+    remaining: Arc<[u32]>,
+}
+
+impl Key {
+    fn of(world: &World) -> Self {
+        Self {
+            nodes: world.nodes.iter().map(|node| Arc::clone(&node.value)).collect(),
+            packets: world.packets(),
+            vars: Arc::clone(&world.vars.value),
+            remaining: Arc::clone(&world.remaining),
+        }
+    }
+}
+
+/// Which worlds are still. Without it, each world of a long countdown would search the rest of that countdown.
+#[derive(Default)]
+pub(super) struct StillnessCache(RwLock<FxHashMap<Key, bool>>);
+
+impl StillnessCache {
+    fn get(&self, key: &Key) -> Option<bool> {
+        self.0.read().unwrap_or_else(PoisonError::into_inner).get(key).copied()
+    }
+
+    fn insert<'a>(&self, keys: impl Iterator<Item = &'a Key>, is_still: bool) {
+        let mut known = self.0.write().unwrap_or_else(PoisonError::into_inner);
+        if known.len() > CACHED_WORLDS_MAX {
+            known.clear();
+        }
+        known.extend(keys.map(|key| (key.clone(), is_still)));
+    }
+}
+
+/// A search ahead of one world.
+struct Lookahead<'a> {
+    machine: &'a Machine,
+    /// The worlds in the order in which they were found.
+    found: IndexMap<Key, Found, FxBuildHasher>,
+}
+
+struct Found {
+    world: World,
+    /// The position of the world from which it was reached.
+    parent: Option<usize>,
+}
+
+/// Why a search has ended early.
+enum Stop {
+    Progress,
+    TooManyWorlds,
+}
+
+impl Machine {
+    /// Whether all runs without inputs change only countdowns and the ages of packets.
+    pub(super) fn is_still(&self, world: &World) -> bool {
+        let mut search = Lookahead::new(self, world.clone());
+        if self.program().clocks.is_none() {
+            return search.expand(0, &|_| false).is_ok();
+        }
+
+        // The search is depth first, because a change usually comes at the end of a countdown.
+        let cache = &self.deadlock_tables().stillness;
+        let mut stack = vec![0];
+        while let Some(at) = stack.pop() {
+            let first_new = search.found.len();
+            let result = match cache.get(search.key(at)) {
+                Some(true) => Ok(()),
+                Some(false) => Err(Stop::Progress),
+                None => search.expand(at, &|_| false),
+            };
+            if let Err(stop) = result {
+                match stop {
+                    // One step is not worth an entry.
+                    Stop::Progress if at == 0 => {}
+                    Stop::Progress => cache.insert(search.path_to(at), false),
+                    Stop::TooManyWorlds => cache.insert(search.found.keys(), false),
+                }
+                return false;
+            }
+            stack.extend(first_new..search.found.len());
+        }
+
+        cache.insert(search.found.keys(), true);
+        true
+    }
+
+    /// Whether the input that has led from `before` to `after` is in vain, given that its own step is.
+    pub(super) fn ends_blocked(&self, before: &World, after: World) -> bool {
+        let mut search = Lookahead::new(self, after);
+        let mut at = 0;
+        while at < search.found.len() {
+            if search.expand(at, &|world| self.only_adds_threads(before, world)).is_err() {
+                return false;
+            }
+            at += 1;
+        }
+        search.found.values().rev().any(|found| self.is_still(&found.world))
+    }
+
+    /// Whether a step adds more packets than the check allows, or can add copies without an end.
+    fn overfills_network(&self, before: &World, choice: &Choice, after: &World) -> bool {
+        after.packet_count() > before.packet_count()
+            && (self.has_too_many_packets(choice, after)
+                || after.remaining == before.remaining && !self.program().fires(choice.rule, |_| true))
+    }
+}
+
+impl<'a> Lookahead<'a> {
+    fn new(machine: &'a Machine, world: World) -> Self {
+        Self { machine, found: IndexMap::from_iter([(Key::of(&world), Found { world, parent: None })]) }
+    }
+
+    fn key(&self, at: usize) -> &Key {
+        self.found.get_index(at).map_or_else(|| unreachable!("no world is removed"), |(key, _)| key)
+    }
+
+    /// The keys of a world and of its ancestors.
+    fn path_to(&self, at: usize) -> impl Iterator<Item = &Key> {
+        std::iter::successors(Some(at), move |at| self.found[*at].parent).map(move |at| self.key(at))
+    }
+
+    /// Adds the successors of the world at a position. A successor that differs in more than countdowns and
+    /// ages is progress, unless `is_harmless` accepts it.
+    fn expand(&mut self, at: usize, is_harmless: &dyn Fn(&World) -> bool) -> Result<(), Stop> {
+        let machine = self.machine;
+        let world = self.found[at].world.clone();
+        let choices = machine.choices_of(&world, machine.deadlock_tables().other_rules.iter().copied());
+        if machine.hides_progress(&choices) {
+            return Err(Stop::Progress);
+        }
+
+        // Without `late`, a timer that is due can fire at any later time, so restarting it enables nothing
+        // new. Following only the tick avoids all combinations of countdowns.
+        let without_late = machine.program().clocks.as_ref().filter(|clocks| clocks.late.is_none());
+        let tick_suffices =
+            without_late.is_some_and(|it| choices.enabled.iter().any(|step| step.rule == it.tick));
+
+        for (done, choice) in choices.enabled.iter().enumerate() {
+            machine.budget().poll(done);
+            let mut after = machine.after_quiet_step(&world, choice).ok_or(Stop::Progress)?;
+            if machine.differ_only_in_time(&world, &after) {
+                if tick_suffices && !machine.program().passes_time(choice.rule) {
+                    continue;
+                }
+                // An idle step must not use up its bound, which would then count as progress.
+                after.remaining = Arc::clone(&world.remaining);
+            } else if !is_harmless(&after) || machine.overfills_network(&world, choice, &after) {
+                return Err(Stop::Progress);
+            }
+            self.add(after, at)?;
+        }
+        Ok(())
+    }
+
+    fn add(&mut self, world: World, parent: usize) -> Result<(), Stop> {
+        let count = self.found.len();
+        let Entry::Vacant(entry) = self.found.entry(Key::of(&world)) else { return Ok(()) };
+        if count == Machine::DEADLOCK_WORLDS_MAX {
+            if let Some(milestones) = self.machine.engine().milestones() {
+                milestones.reach_deadlock_limit();
+            }
+            return Err(Stop::TooManyWorlds);
+        }
+        self.machine.budget().poll(count);
+        entry.insert(Found { world, parent: Some(parent) });
+        Ok(())
+    }
+}
