@@ -8,6 +8,9 @@ use std::hash::Hash;
 /// Up to so many elements are compared with each other. More are hashed.
 const FEW: usize = 8;
 
+/// After so many runs, the remaining ones are [counted](Alternatives::is_counting) before they are made.
+const RUNS_BEFORE_COUNT: usize = 1 << 12;
+
 /// The state of a depth-first enumeration. A run repeats the elements of the last one as far as they stay, and then takes first elements.
 ///
 /// An element is a row of items: one value, or the words of one.
@@ -20,15 +23,28 @@ pub struct Alternatives<T> {
     depth: usize,
     runs: usize,
     is_put_off: bool,
+    count: Option<Count<T>>,
+}
+
+/// A count of the runs that is in progress.
+#[derive(Debug)]
+struct Count<T> {
+    /// The runs that it has skipped.
+    skipped: usize,
+    /// The state in which the enumeration resumes.
+    items: Vec<T>,
+    lists: Vec<OpenList>,
 }
 
 /// The list of a `choose`.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct OpenList {
     /// Where the element that is taken begins among the items, its length, and how many elements follow it.
     at: usize,
     width: usize,
     left: usize,
+    /// The number of distinct elements.
+    len: usize,
     /// The fuel that it took to make the list and choose from it.
     fuel: u64,
 }
@@ -39,7 +55,7 @@ pub struct TooManyAlternatives;
 
 impl<T> Default for Alternatives<T> {
     fn default() -> Self {
-        Self { items: Vec::new(), lists: Vec::new(), depth: 0, runs: 0, is_put_off: false }
+        Self { items: Vec::new(), lists: Vec::new(), depth: 0, runs: 0, is_put_off: false, count: None }
     }
 }
 
@@ -48,6 +64,7 @@ impl<T: Clone + Hash + Eq> Alternatives<T> {
     pub fn restart(&mut self) {
         self.items.clear();
         self.lists.clear();
+        self.count = None;
         (self.depth, self.runs, self.is_put_off) = (0, 0, false);
     }
 
@@ -72,7 +89,7 @@ impl<T: Clone + Hash + Eq> Alternatives<T> {
             };
             let distinct =
                 (0..len).filter(is_new).inspect(|at| self.items.extend_from_slice(element(*at))).count();
-            self.lists.push(OpenList { at, width, left: distinct - 1, fuel });
+            self.lists.push(OpenList { at, width, left: distinct - 1, len: distinct, fuel });
         }
         self.repeat().map(|(element, _)| element)
     }
@@ -82,25 +99,70 @@ impl<T: Clone + Hash + Eq> Alternatives<T> {
         self.is_put_off
     }
 
+    /// Whether [`Self::repeat`] has an answer.
+    pub(crate) fn can_repeat(&self) -> bool {
+        self.depth < self.lists.len()
+    }
+
+    /// Whether this run only serves to count the runs, so that its result must be discarded. The count takes
+    /// one element of each innermost list, and assumes one run for each other element. This lower bound
+    /// refuses most steps with too many alternatives early.
+    pub fn is_counting(&self) -> bool {
+        self.count.is_some()
+    }
+
     /// Prepares for the next run. Returns whether there is one.
     ///
     /// # Errors
     /// There are too many.
     pub fn advance(&mut self, budget: &Spending) -> Result<bool, TooManyAlternatives> {
-        if self.runs + 1 >= FIRINGS_MAX {
+        self.depth = 0;
+        self.is_put_off = false;
+        self.runs += 1;
+        budget.poll(self.runs);
+
+        if self.runs >= RUNS_BEFORE_COUNT && self.advance_count()? {
+            return Ok(true);
+        }
+        let has_next = self.take_next_element();
+        if has_next && self.runs == FIRINGS_MAX { Err(TooManyAlternatives) } else { Ok(has_next) }
+    }
+
+    /// Begins, continues or ends the count. Returns whether the next run belongs to it.
+    fn advance_count(&mut self) -> Result<bool, TooManyAlternatives> {
+        if self.runs == RUNS_BEFORE_COUNT {
+            self.count = Some(Count { skipped: 0, items: self.items.clone(), lists: self.lists.clone() });
+        }
+        let Some(mut count) = self.count.take() else { return Ok(false) };
+
+        if let Some(innermost) = self.lists.iter_mut().rfind(|list| list.len > 1) {
+            count.skipped += std::mem::take(&mut innermost.left);
+        }
+        if self.runs + count.skipped > FIRINGS_MAX {
             return Err(TooManyAlternatives);
         }
-        (self.depth, self.runs, self.is_put_off) = (0, self.runs + 1, false);
-        budget.poll(self.runs);
+
+        if self.take_next_element() {
+            self.count = Some(count);
+        } else {
+            self.items = count.items;
+            self.lists = count.lists;
+            self.runs = RUNS_BEFORE_COUNT;
+        }
+        Ok(self.is_counting())
+    }
+
+    /// Moves to the next element of the innermost list that has one. Returns whether there is such a list.
+    fn take_next_element(&mut self) -> bool {
         while let Some(list) = self.lists.last_mut() {
             if list.left > 0 {
                 self.items.truncate(list.at + (1 + list.left) * list.width);
                 (list.at, list.left) = (list.at + list.width, list.left - 1);
-                return Ok(true);
+                return true;
             }
             self.lists.pop();
         }
-        Ok(false)
+        false
     }
 }
 
@@ -112,7 +174,7 @@ mod tests {
     fn all<T>(run: impl Fn(&mut Alternatives<u32>) -> Option<T>) -> Result<Vec<T>, TooManyAlternatives> {
         let (mut alternatives, mut found) = (Alternatives::default(), Vec::new());
         loop {
-            found.extend(run(&mut alternatives));
+            found.extend(run(&mut alternatives).filter(|_| !alternatives.is_counting()));
             if !alternatives.advance(&Spending::default())? {
                 return Ok(found);
             }
@@ -157,10 +219,28 @@ mod tests {
     }
 
     #[test]
-    fn too_many_are_refused() {
+    fn the_count_neither_loses_nor_repeats_a_run() {
+        let list: Vec<u32> = (0..100).collect();
+        let numbers = all(|it| Some(one_of(it, &list)? * 100 + one_of(it, &list)?));
+        assert_eq!(numbers, Ok(Vec::from_iter(0..10_000)));
+    }
+
+    #[test]
+    fn the_limit_itself_is_allowed() {
         let list: Vec<u32> = (0..1024).collect();
-        let pairs =
-            all(|alternatives| one_of(alternatives, &list).and(one_of(alternatives, &list)).map(drop));
+        let pairs = all(|it| one_of(it, &list).and(one_of(it, &list)).map(drop));
+        assert_eq!(pairs.map(|pairs| pairs.len()), Ok(FIRINGS_MAX));
+    }
+
+    #[test]
+    fn too_many_are_refused_early() {
+        let list: Vec<u32> = (0..1025).collect();
+        let runs = std::cell::Cell::new(0);
+        let pairs = all(|it| {
+            runs.set(runs.get() + 1);
+            one_of(it, &list).and(one_of(it, &list)).map(drop)
+        });
         assert_eq!(pairs, Err(TooManyAlternatives));
+        assert!(runs.get() < 2 * RUNS_BEFORE_COUNT);
     }
 }

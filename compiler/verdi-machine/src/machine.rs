@@ -19,7 +19,7 @@ use crate::bounds::Bounds;
 use crate::env::{PureEnv, RuleEnv, WorldEnv};
 use crate::intern::Interner;
 use crate::{Choice, Engine, Fault, NodeEvent, NodeState, PacketMove, Spending, Step, World};
-use chooser::Chooser;
+use chooser::{Chooser, ListCache};
 pub use first_worlds::TooManyFirstWorlds;
 use observers::{LinearizableObservers, linearizable_observers};
 use std::sync::{Arc, OnceLock};
@@ -31,6 +31,7 @@ pub struct Machine {
     engine: Arc<dyn Engine>,
     pub(crate) tables: Tables,
     budget: Arc<Spending>,
+    list_cache: ListCache,
     deadlock_tables: OnceLock<deadlock::DeadlockTables>,
 }
 
@@ -91,7 +92,13 @@ impl Machine {
             initial_fault: None,
         };
         tables.initial_fault = tables.prepare(&*engine).err();
-        Self { engine, tables, budget: Spending::current(), deadlock_tables: OnceLock::new() }
+        Self {
+            engine,
+            tables,
+            budget: Spending::current(),
+            list_cache: ListCache::default(),
+            deadlock_tables: OnceLock::new(),
+        }
     }
 
     /// The budget for lists of steps: that of the work which has made the machine.

@@ -1,8 +1,11 @@
 //! The values that handlers choose. A firing runs again for each sequence of them.
 
+mod cache;
+
 use super::Machine;
 use super::draw::FIRINGS_MAX;
 use crate::{Alternatives, Choice, Fault, TooManyFirstWorlds, World};
+pub(crate) use cache::{CachedLists, ListCache};
 use smol_str::format_smolstr;
 use verdi_core::{FaultKind, RuleId, TyId, Value};
 
@@ -44,6 +47,11 @@ impl<'a> Chooser<'a> {
         Self { logged: positions, ..Self::first() }
     }
 
+    /// See [`crate::Env::can_repeat_choice`].
+    pub(crate) fn can_repeat(&self) -> bool {
+        self.alternatives.as_ref().is_some_and(|alternatives| alternatives.can_repeat())
+    }
+
     /// See [`crate::Env::repeat_choice`].
     pub(crate) fn repeat(&mut self, ty: TyId) -> Option<(Value, u64)> {
         let (element, fuel) = self.alternatives.as_mut()?.repeat()?;
@@ -68,11 +76,9 @@ impl<'a> Chooser<'a> {
         let is_unsaid =
             self.takes_first && self.given.first().is_some_and(|next| Choice::untyped(next).0 != ty);
         if !is_unsaid && let Some(next) = self.given.split_off_first() {
-            // Most long lists are sorted.
             let wanted = Choice::untyped(next).1;
-            let guess = Some(among.partition_point(|value| value < wanted));
-            let guess = guess.filter(|at| among.get(*at) == Some(wanted));
-            return guess.or_else(|| among.iter().position(|value| value == wanted));
+            return position_if_sorted(among, wanted)
+                .or_else(|| among.iter().position(|value| value == wanted));
         }
         self.takes_first.then(|| self.logged.split_off_first().map_or(0, |position| *position as usize))
     }
@@ -81,6 +87,11 @@ impl<'a> Chooser<'a> {
     pub(crate) fn force(&mut self) {
         self.is_forced = true;
     }
+}
+
+/// Finds a value by binary search, since most long lists are sorted. In other lists it may miss the value.
+fn position_if_sorted(among: &[Value], wanted: &Value) -> Option<usize> {
+    Some(among.partition_point(|value| value < wanted)).filter(|at| among.get(*at) == Some(wanted))
 }
 
 impl Machine {
@@ -95,7 +106,7 @@ impl Machine {
             let mut chooser = Chooser { alternatives: Some(&mut alternatives), ..Chooser::default() };
             let result = run(&mut chooser);
             let Chooser { chosen, is_forced, .. } = chooser;
-            if is_forced || !alternatives.is_put_off() {
+            if !alternatives.is_counting() && (is_forced || !alternatives.is_put_off()) {
                 found.push((chosen, result));
             }
             if !alternatives.advance(self.budget()).ok()? {

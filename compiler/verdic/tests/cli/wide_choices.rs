@@ -1,0 +1,36 @@
+//! A `choose` among many values takes linear time. In quadratic time, each of these tests would take minutes.
+
+use crate::{Folder, verdic};
+
+/// Checks in both engines that a node with these members has so many worlds.
+fn assert_worlds(members: &str, worlds: u64) {
+    let text = format!(
+        "system Lottery {{ node Drum {{ {members} }}; invariant small: Drum.ball <= 65536 }}
+        check \"all\" Lottery {{ under async; bound input <= 1 }}"
+    );
+    let folder = Folder::new();
+    let file = folder.file("lottery.verdi", &text);
+    for engine in ["jit", "interp"] {
+        let report = verdic(&["check", &file, "--json", "--engine", engine]).json();
+        assert_eq!(report["checks"][0]["distinct"], worlds, "{engine}");
+    }
+}
+
+#[test]
+fn a_handler_chooses_among_65536_values() {
+    let members = "input Draw; state ball: int = 0
+        on input Draw when ball == 0 { choose n in [65536 - k for k in 0..65536]; ball := n }";
+    assert_worlds(members, 65_537);
+}
+
+#[test]
+fn a_field_starts_with_65536_values() {
+    assert_worlds("state ball: int in 0..65536", 65_536);
+}
+
+#[test]
+fn a_long_list_depends_on_earlier_choices() {
+    let members = "state ball: int = 0
+        on start { choose low in [0, 100, 1000]; choose n in low..low + 200; ball := n }";
+    assert_worlds(members, 500);
+}
