@@ -4,8 +4,8 @@
 //! code where a run repeats a list of the last one.
 
 use crate::walk::is_closed;
-use crate::{Function, LocalId, Operand, Program, Rvalue, Stmt, StmtKind};
-use std::collections::BTreeMap;
+use crate::{Function, LocalId, Op, Operand, Program, Rvalue, Stmt, StmtKind};
+use std::collections::{BTreeMap, BTreeSet};
 use std::iter::once;
 
 impl Function {
@@ -30,6 +30,24 @@ impl Function {
                     && only_computes(program, code)
                 {
                     found.insert(list, chosen);
+                }
+            }
+        }
+        found
+    }
+
+    /// The lists in which comprehensions collect their elements: temporaries that begin empty, and change
+    /// only by [`Op::ListPush`]. Such a push copies nothing, so it costs no fuel for the elements.
+    pub fn accumulators(&self) -> BTreeSet<LocalId> {
+        let emptied = self.body.walk().filter_map(Stmt::empties);
+        let mut found: BTreeSet<LocalId> =
+            emptied.filter(|list| self.locals[*list].name.is_empty()).collect();
+        for stmt in self.body.walk().filter(|stmt| stmt.empties().is_none()) {
+            let Some(local) = stmt.assigns() else { continue };
+            match &stmt.kind {
+                StmtKind::Assign(_, Rvalue::Op(Op::ListPush, args)) if args[0] == Operand::Local(local) => {}
+                _ => {
+                    found.remove(&local);
                 }
             }
         }

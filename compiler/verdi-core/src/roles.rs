@@ -90,6 +90,8 @@ pub enum CtorRole {
     Release,
     /// A place in the source at which a handler waits.
     Place,
+    /// A place at which the thread that serves a call waits.
+    PlaceInCall,
     /// The place at which a thread waits for its first step in the proc of this name.
     Spawn(SmolStr),
 }

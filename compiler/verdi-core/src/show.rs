@@ -113,7 +113,8 @@ impl<'a> DisplayValue<'a> {
             return write!(f, ": {}", self.part(*ty, value));
         }
         // The place of a wait is not a name.
-        f.write_str(if matches!(ctor.role, CtorRole::Place | CtorRole::Spawn(_)) { " (" } else { "(" })?;
+        let is_place = matches!(ctor.role, CtorRole::Place | CtorRole::PlaceInCall | CtorRole::Spawn(_));
+        f.write_str(if is_place { " (" } else { "(" })?;
         commas(f, shown(), |f, ((label, ty), field)| {
             if !label.is_empty() {
                 write!(f, "{label}: ")?;

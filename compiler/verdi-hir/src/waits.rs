@@ -300,6 +300,9 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
     members.wait_spans = shared.spans;
     members.has_loops = shared.has_loops;
     members.unlimited_waits = shared.unlimited.into_iter().collect();
+    for place in shared.described.iter().filter(|place| matches!(place.origin, ThreadOrigin::Call(_))) {
+        shared.places[place.ctor as usize].role = CtorRole::PlaceInCall;
+    }
     // A type needs a constructor.
     let nowhere = shared.places.is_empty().then(|| Variant {
         name: "Nowhere".into(),

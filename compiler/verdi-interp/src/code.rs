@@ -1,3 +1,4 @@
+use std::collections::BTreeSet;
 use verdi_core::{FieldId, FuncId, LocalId, NodeAction, Operand, RuleAction, Rvalue, Span};
 
 /// The instructions of a function. The last one is a [`Instr::Return`].
@@ -10,6 +11,8 @@ pub(crate) struct Code {
     pub(crate) stmts: Vec<u32>,
     /// The locals that each instruction reads for the last time; see [`crate::last`].
     pub(crate) last: Vec<Vec<LocalId>>,
+    /// See [`verdi_core::Function::accumulators`].
+    pub(crate) accumulators: BTreeSet<LocalId>,
 }
 
 /// In place of a statement, for instructions that come from none.

@@ -18,6 +18,7 @@ pub(crate) fn flatten(program: &Program, func: FuncId, milestones: Option<&Miles
     }
     layout.add(function.span, NO_STMT, Instr::Return(None));
     last::find(program, function, &mut layout.code);
+    layout.code.accumulators = function.accumulators();
     layout.code
 }
 

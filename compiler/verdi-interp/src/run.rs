@@ -111,7 +111,7 @@ impl<'a, F: Tracer> Run<'a, F> {
     fn step(&mut self, instr: &Instr, span: Span) -> Result<Flow, Fault> {
         match instr {
             Instr::Assign(local, Rvalue::Op(op, args)) => {
-                let value = self.op(*op, args, span)?;
+                let value = self.op(*local, *op, args, span)?;
                 self.set(*local, value);
             }
             Instr::Assign(local, value) => {
@@ -314,7 +314,7 @@ impl<'a, F: Tracer> Run<'a, F> {
         Ok(())
     }
 
-    fn op(&mut self, op: Op, operands: &[Operand], span: Span) -> Result<Value, Fault> {
+    fn op(&mut self, dest: LocalId, op: Op, operands: &[Operand], span: Span) -> Result<Value, Fault> {
         let mut args: [Value; PARAMS_MAX] = [const { Value::Bool(false) }; PARAMS_MAX];
         for (arg, operand) in args.iter_mut().zip(operands) {
             *arg = self.read(*operand);
@@ -322,7 +322,9 @@ impl<'a, F: Tracer> Run<'a, F> {
         self.release();
         if op.info().walks {
             let elements: usize = args.iter().map(Value::size).sum();
-            self.fuel = self.fuel.saturating_sub((elements / FUEL_CHUNK) as u64);
+            if elements >= FUEL_CHUNK && !self.interp.code(self.current.func).accumulators.contains(&dest) {
+                self.fuel = self.fuel.saturating_sub((elements / FUEL_CHUNK) as u64);
+            }
         }
         ops::eval(self.program, op, &mut args).map_err(|kind| {
             let key = operands.get(1).map(|operand| self.ty(*operand));

@@ -24,7 +24,7 @@ use cranelift_codegen::ir::{self, Block, InstBuilder, MemFlagsData, SigRef, Stac
 use cranelift_entity::{EntitySet, PrimaryMap};
 use cranelift_frontend::FunctionBuilder;
 use place::Place;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::{FuncId, Function, Label, LocalId, Operand, TyId};
 
 /// The words of a value.
@@ -40,6 +40,8 @@ struct Emit<'a, 'b> {
     places: PrimaryMap<LocalId, Place>,
     /// The locals whose collections may be scratch objects.
     scratchy: EntitySet<LocalId>,
+    /// See [`Function::accumulators`].
+    accumulators: BTreeSet<LocalId>,
     /// See [`Function::candidate_lists`]. While the code of one is compiled, `after_choice` is the block that follows its `choose`.
     candidate_lists: BTreeMap<LocalId, LocalId>,
     after_choice: Option<Block>,

@@ -183,7 +183,9 @@ impl Engine for Jit {
     }
 
     fn call(&self, func: FuncId, args: &[Value], env: &mut dyn Env) -> Result<Option<Value>, Fault> {
+        // Compiled code would make the list of a `choose`, only to leave the choice to the interpreter.
         if !env.observes_loops()
+            && !env.can_repeat_choice()
             && let Some(result) = self.call_natively(func, args, env)
         {
             return result;

@@ -49,6 +49,8 @@ pub(crate) struct Arg {
 pub(crate) enum Helper {
     /// A primitive operation.
     Op(Op),
+    /// [`Op::ListPush`] on one of the [`accumulators`](verdi_core::Function::accumulators).
+    Accumulate,
     /// Makes a list of the arguments.
     List,
     /// Puts a value in a box: the constructor at this position with the arguments as fields. Faults if it nests too
@@ -122,6 +124,7 @@ impl<'a> Run<'a> {
                 }
                 self.op(op)
             }
+            Helper::Accumulate => self.list_push(),
             Helper::List => self.list_of(),
             Helper::Box(tag) => self.boxed(tag),
             Helper::Choose => {

@@ -125,6 +125,10 @@ pub trait Env {
     fn repeat_choice(&mut self, _ty: verdi_core::TyId) -> Option<(Value, u64)> {
         None
     }
+    /// Node: whether [`Self::repeat_choice`] is likely to save the call from making a list.
+    fn can_repeat_choice(&self) -> bool {
+        false
+    }
     /// Node, Rule: whether the call only finds out what a step can choose. Such a trial is no part of a run.
     fn is_trial(&self) -> bool {
         false

@@ -413,7 +413,7 @@ pub trait IndexedModel: Sync {
     /// How many of the packets of a queue stay ahead of a new one.
     fn place_in_queue(&self, queue: &[u32], packet: u32) -> usize;
 
-    /// See [`crate::Model::is_stuck`]. It is slow, so rule out worlds first in which a step changes the packets.
+    /// See [`crate::Model::is_stuck`]. It is slow, so first rule out worlds with obvious progress.
     fn is_stuck(&self, world: &IndexedWorld) -> bool;
 
     /// See [`crate::Model::may_stand_still`]. It is slow, so ask only where time [may stop](TimeFlow::MayStop).

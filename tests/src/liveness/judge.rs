@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::deadlock::{Reading, is_deadlock, is_halted};
+use super::deadlock::{may_be_deadlock, must_be_deadlock};
 use super::fair::FairRun;
 use super::family::{Atom, Claim, Fairness, Form, Rule, System};
 use super::graph::{Graph, closure};
@@ -161,15 +161,14 @@ impl<'a> Judge<'a> {
     /// later, so that is certain only where these ticks can happen.
     fn deadlock(&self) -> BTreeSet<Verdict> {
         let (system, graph) = (self.system, self.graph);
-        let is_dead = |at: usize, reading: Reading| is_deadlock(system, &graph.vertices[at].world, reading);
+        let world = |at: usize| &graph.vertices[at].world;
         let bounds_timeouts = system.network.bounds.iter().any(|(rule, _)| *rule == Rule::Timeout);
         let can_wait = system.clocks.is_none() || !bounds_timeouts;
-        if can_wait && graph.has(|at| !self.time_stops[at] && is_dead(at, Reading::Strict)) {
+        if can_wait && graph.has(|at| !self.time_stops[at] && must_be_deadlock(system, world(at))) {
             return BTreeSet::from([Verdict::Violated]);
         }
         let mut allowed = self.pass(None);
-        let is_stuck = |at: usize| self.time_stops[at] && is_halted(system, &graph.vertices[at].world);
-        if graph.has(|at| is_dead(at, Reading::Generous) || is_stuck(at)) {
+        if graph.has(|at| may_be_deadlock(system, world(at))) {
             allowed.insert(Verdict::Violated);
         }
         allowed

@@ -55,6 +55,7 @@ pub(crate) fn emit(
         b,
         places,
         scratchy: place::scratchy(shared, function),
+        accumulators: function.accumulators(),
         candidate_lists: function.candidate_lists(&shared.program),
         after_choice: None,
         ctx,

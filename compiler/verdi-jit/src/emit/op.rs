@@ -73,7 +73,8 @@ impl Emit<'_, '_> {
     fn helped(&mut self, dest: LocalId, op: Op, args: &[Operand]) -> Words {
         let in_place = args.first() == Some(&Operand::Local(dest)) && !args[1..].contains(&args[0]);
         let (args, ty) = (self.plain_args(args), self.function.locals[dest].ty);
-        self.call_helper(Helper::Op(op), &args, ty, in_place)
+        let helper = if self.accumulators.contains(&dest) { Helper::Accumulate } else { Helper::Op(op) };
+        self.call_helper(helper, &args, ty, in_place)
     }
 
     fn is_scalar(&self, operand: Operand) -> bool {

@@ -152,10 +152,12 @@ impl CompiledMachine<'_> {
         loop {
             batch.context.chooser.chosen.clear();
             batch.context.chooser.chosen.push(at.choice.into());
-            if self.run(at, batch).is_some() {
+            let has_ended = self.run(at, batch).is_some();
+            let alternatives = &batch.context.chooser.alternatives;
+            if has_ended && !alternatives.is_counting() {
                 let choice = self.choice_id(&batch.context.chooser.chosen);
                 outcomes.push(Outcome { choice, update: Ok(self.finish(at, batch)) });
-            } else if at.is_forced || !batch.context.chooser.alternatives.is_put_off() {
+            } else if !has_ended && (at.is_forced || !alternatives.is_put_off()) {
                 return Ok(None);
             } else {
                 batch.before = None;

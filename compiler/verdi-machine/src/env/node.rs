@@ -1,4 +1,4 @@
-use crate::machine::chooser::Chooser;
+use crate::machine::chooser::{CachedLists, Chooser};
 use crate::{Effect, Env, NodeState};
 use std::sync::Arc;
 use verdi_core::{FieldId, Value};
@@ -11,11 +11,17 @@ pub(crate) struct NodeEnv<'a, 'c> {
     state: Arc<NodeState>,
     effects: Vec<Effect>,
     chooser: &'a mut Chooser<'c>,
+    lists: Option<CachedLists<'a>>,
 }
 
 impl<'a, 'c> NodeEnv<'a, 'c> {
     pub(crate) fn new(node: u32, caller: u32, state: Arc<NodeState>, chooser: &'a mut Chooser<'c>) -> Self {
-        Self { node, caller, state, effects: Vec::new(), chooser }
+        Self { node, caller, state, effects: Vec::new(), chooser, lists: None }
+    }
+
+    /// Lets the handler use the lists that earlier runs of its event have chosen from.
+    pub(crate) fn with_lists(self, lists: Option<CachedLists<'a>>) -> Self {
+        Self { lists, ..self }
     }
 
     /// The state and the effects of the handler.
@@ -26,11 +32,21 @@ impl<'a, 'c> NodeEnv<'a, 'c> {
 
 impl Env for NodeEnv<'_, '_> {
     fn choose(&mut self, ty: verdi_core::TyId, among: &[Value], fuel: u64) -> Option<Value> {
-        self.chooser.choose(ty, among, fuel)
+        match &mut self.lists {
+            Some(lists) => lists.choose(self.chooser, ty, among, fuel),
+            None => self.chooser.choose(ty, among, fuel),
+        }
     }
 
     fn repeat_choice(&mut self, ty: verdi_core::TyId) -> Option<(Value, u64)> {
-        self.chooser.repeat(ty)
+        match &mut self.lists {
+            Some(lists) => lists.repeat(self.chooser),
+            None => self.chooser.repeat(ty),
+        }
+    }
+
+    fn can_repeat_choice(&self) -> bool {
+        self.chooser.can_repeat() || self.lists.as_ref().is_some_and(CachedLists::can_repeat)
     }
 
     fn is_trial(&self) -> bool {

@@ -1,7 +1,7 @@
 //! Deadlocks in which something seems to be left to do: a request that is never taken could be lost, an idle
 //! timer counts down, or an input could start one more thread that waits in vain.
 //!
-//! A world is *still* if all runs without inputs change only countdowns and the ages of packets. A still world
+//! A world is *still* if all runs without inputs change only countdowns and packet ages. A still world
 //! is a deadlock if no input changes it. Where a thread waits, inputs are tried beyond their bounds, and may
 //! also be *in vain*. That is so if, in all runs that follow the input without a further one,
 //!
@@ -124,7 +124,7 @@ impl Machine {
         })
     }
 
-    /// Whether `after` has more threads than `before`, and differs in nothing that other threads could notice.
+    /// Whether `after` has more threads than `before`, and differs in nothing that a thread could notice.
     fn only_adds_threads(&self, before: &World, after: &World) -> bool {
         let threads =
             |world: &World| self.places_of_threads(world).filter(|it| **it != CtorRole::PlaceInCall).count();

@@ -91,9 +91,10 @@ impl Machine {
     ) -> Result<Reaction, Fault> {
         let kind = self.program().kind_of(node);
         let caller = if let Event::Input { caller, .. } = event { *caller } else { 0 };
+        let lists = self.list_cache.of_event(node, event, &state, chooser);
         self.before_handler(node, event, &mut state)?;
         let (func, args) = handler(kind, event);
-        let mut env = NodeEnv::new(node, caller, state, chooser);
+        let mut env = NodeEnv::new(node, caller, state, chooser).with_lists(lists);
         if self.tables.chooses {
             for id in self.fields_chosen_at(node, event) {
                 let value = super::result(self.engine(), kind.fields[id].init, &[], &mut env)?;

@@ -209,25 +209,6 @@ impl Machine {
         Ok(())
     }
 
-    /// The same world, except that every armed timer has just become due.
-    pub(super) fn with_timers_due(&self, mut world: World) -> World {
-        let due = Value::from(Countdown { left: 0, slack: 0, over: 0 });
-        for (slot, node) in world.nodes.iter_mut().zip(0..) {
-            let kind = self.program().kind_of(node);
-            if countdowns(kind, &slot.value, FieldRole::Countdowns)
-                .iter()
-                .any(|(_, countdown)| *countdown != due)
-            {
-                let mut state = NodeState::clone(&slot.value);
-                change_countdowns(kind, &mut state, FieldRole::Countdowns, |entries| {
-                    entries.iter_mut().for_each(|(_, countdown)| countdown.clone_from(&due));
-                });
-                *slot = self.tables.interner.state(state);
-            }
-        }
-        world
-    }
-
     /// Whether a packet is as old as it may be.
     pub(crate) fn is_old(&self, packet: &Value) -> bool {
         let delay = self.program().clocks.as_ref().and_then(|clocks| clocks.delay);

@@ -57,6 +57,7 @@ mod upgrades;
 mod users_text;
 mod verdicts;
 mod waiting;
+mod wide_choices;
 mod workbench;
 mod worker;
 

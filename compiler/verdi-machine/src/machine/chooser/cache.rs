@@ -1,7 +1,7 @@
 //! Caches the long lists of `choose` for steps whose values are given.
 //!
 //! A search takes one step for each element of such a list. If each step made the list again, that would take
-//! quadratic time. A list depends only on the node, its state, the event, and what the event has chosen so far.
+//! quadratic time. A list depends only on the node, its state, the event, and the earlier choices in it.
 
 use super::{Chooser, position_if_sorted};
 use crate::machine::draw::FIRINGS_MAX;

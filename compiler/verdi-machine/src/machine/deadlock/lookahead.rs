@@ -31,7 +31,7 @@ impl Key {
     }
 }
 
-/// Which worlds are still. Without it, each world of a long countdown would search the rest of that countdown.
+/// Which worlds are still. Without it, each world of a long countdown would search to its end again.
 #[derive(Default)]
 pub(super) struct StillnessCache(RwLock<FxHashMap<Key, bool>>);
 
