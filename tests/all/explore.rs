@@ -6,6 +6,7 @@ mod judge;
 mod memory;
 mod reduced_liveness;
 mod reference;
+mod settled;
 mod shortcuts;
 mod symmetry;
 mod time;

@@ -83,6 +83,7 @@ pub fn count(engine: &dyn Engine, worlds_max: u64) -> Result<Option<Counts>, Fau
                 PropertyKind::Reach => holds == Some(true),
                 PropertyKind::NoDeadlock => expanded && stuck,
                 PropertyKind::NoFault | PropertyKind::LeadsTo | PropertyKind::Eventually(_) => false,
+                PropertyKind::SettledInvariant | PropertyKind::SettledReach => false,
             };
             counts.found[id.as_u32() as usize] =
                 counts.found[id.as_u32() as usize].or(found.then_some(depth));

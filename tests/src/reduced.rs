@@ -1,10 +1,11 @@
 //! Compares what a check reports with all reductions and with none.
 
+use verdi_diagnostics::{Diagnostic, Files};
 use verdi_driver::commands::{check_all, replay_trace};
 use verdi_driver::notes::Note;
 use verdi_driver::options::CheckOptions;
 use verdi_driver::report::{CheckReport, Row, Verdict};
-use verdi_driver::{Session, SilentReporter, replay};
+use verdi_driver::{Reporter, Session, SilentReporter, replay};
 use verdi_explore::Asymmetry;
 
 /// The most worlds of a reduced search that is repeated with several threads.
@@ -33,7 +34,7 @@ pub fn compare(session: &Session, title: &str, worlds_max: u64) -> Result<Compar
         tests: false,
         ..CheckOptions::default()
     };
-    let full =
+    let (full, expected) =
         report(session, &CheckOptions { no_reduce: true, worlds_max: Some(worlds_max), ..options.clone() })?;
     let is_stopped = |row: &Row| row.reason.as_ref().is_some_and(|reason| reason.contains("limit on worlds"));
     if full.work.distinct >= u128::from(worlds_max) || full.rows.iter().any(is_stopped) {
@@ -42,9 +43,9 @@ pub fn compare(session: &Session, title: &str, worlds_max: u64) -> Result<Compar
 
     // A search that ends early may have come further in another order.
     let options = CheckOptions { reduce: true, worlds_max: Some(10 * worlds_max), ..options };
-    let reduced = report(session, &options)?;
-    same_facts(&full, &reduced, "the reduced search")?;
-    // The run of an inconclusive row leads to a stop of time, which a replay does not look for.
+    let (reduced, found) = report(session, &options)?;
+    same_facts(&expected, &found, "the reduced search")?;
+    // The run of an inconclusive row leads to a stop of time, and shows no property.
     for row in reduced.rows.iter().filter(|row| row.trace.is_some() && row.verdict != Verdict::Inconclusive) {
         replay_run(session, &reduced, row)?;
     }
@@ -52,8 +53,8 @@ pub fn compare(session: &Session, title: &str, worlds_max: u64) -> Result<Compar
     let is_complete =
         |row: &Row| matches!(row.verdict, Verdict::Exhaustive | Verdict::Bounded | Verdict::Unreached);
     if reduced.work.distinct <= THREADED_WORLDS_MAX && reduced.rows.iter().any(is_complete) {
-        let threaded = report(session, &CheckOptions { workers: Some(3), ..options })?;
-        same_facts(&full, &threaded, "the reduced search with three threads")?;
+        let (threaded, found) = report(session, &CheckOptions { workers: Some(3), ..options })?;
+        same_facts(&expected, &found, "the reduced search with three threads")?;
         let [one, three] = [&reduced, &threaded].map(|check| (check.work.distinct, check.work.transitions));
         if one != three {
             return Err(format!(
@@ -64,15 +65,27 @@ pub fn compare(session: &Session, title: &str, worlds_max: u64) -> Result<Compar
     Ok(if reduced.work.distinct < full.work.distinct { Compared::Reduced } else { Compared::Unreduced })
 }
 
-fn report(session: &Session, options: &CheckOptions) -> Result<CheckReport, String> {
-    let found = check_all(session, options, &mut SilentReporter).map_err(|why| format!("{why:#}"))?;
-    let first = found.report.checks.into_iter().next();
-    first.ok_or_else(|| format!("the check is rejected: {:?}", found.diagnostics))
+/// The warnings of a check, such as those about missing witnesses.
+struct Warnings(Vec<String>);
+
+impl Reporter for Warnings {
+    fn warn(&mut self, _files: &Files, warning: Diagnostic) {
+        self.0.push(format!("{}: {}", warning.code, warning.message));
+    }
 }
 
-fn same_facts(full: &CheckReport, other: &CheckReport, name: &str) -> Result<(), String> {
-    let expected = facts(full);
-    let found = facts(other);
+/// The report of a check, and its facts with its warnings.
+fn report(session: &Session, options: &CheckOptions) -> Result<(CheckReport, Vec<String>), String> {
+    let mut warnings = Warnings(Vec::new());
+    let found = check_all(session, options, &mut warnings).map_err(|why| format!("{why:#}"))?;
+    let first = found.report.checks.into_iter().next();
+    let report = first.ok_or_else(|| format!("the check is rejected: {:?}", found.diagnostics))?;
+
+    let facts = [facts(&report), warnings.0].concat();
+    Ok((report, facts))
+}
+
+fn same_facts(expected: &[String], found: &[String], name: &str) -> Result<(), String> {
     if expected == found {
         return Ok(());
     }
@@ -81,8 +94,8 @@ fn same_facts(full: &CheckReport, other: &CheckReport, name: &str) -> Result<(),
     };
     Err(format!(
         "only the full search says{}\nonly {name} says{}",
-        only(&expected, &found),
-        only(&found, &expected)
+        only(expected, found),
+        only(found, expected)
     ))
 }
 

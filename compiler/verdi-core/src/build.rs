@@ -39,6 +39,7 @@ impl Program {
             observers: PrimaryMap::new(),
             transformed: None,
             calls: None,
+            restarted_timers: Default::default(),
             wait_spans: Default::default(),
             start: None,
             prefix: None,

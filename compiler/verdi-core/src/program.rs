@@ -5,7 +5,7 @@ use crate::{
 use cranelift_entity::{PrimaryMap, entity_impl};
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A kind of node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Deserialize, Serialize)]
@@ -56,6 +56,8 @@ pub struct Program {
     pub nodes: PrimaryMap<NodeId, NodeInfo>,
     /// The timers of all kinds. The value of a timer is the constructor of `special.timer` at its position.
     pub timers: Vec<Timer>,
+    /// The timers that some `start … after` sets anew. Without clocks, the code does not show this.
+    pub restarted_timers: BTreeSet<u32>,
     /// The network, whose rules are all that can happen.
     pub network: Network,
     /// The properties to check.
@@ -427,6 +429,11 @@ pub enum PropertyKind {
     LeadsTo,
     /// On every fair run, its part holds so often. With binders, it has such a part for each combination of their values.
     Eventually(Eventuality),
+    /// It holds in every *settled* world: wherever fair steps other than inputs lead from such a world, they can
+    /// lead back.
+    SettledInvariant,
+    /// It holds in some settled world.
+    SettledReach,
 }
 
 /// How often a condition has to be true on a run.
@@ -471,6 +478,26 @@ impl PropertyKind {
         self.case_parts().is_some()
     }
 
+    /// Whether it is about settled worlds only.
+    pub fn is_settled(self) -> bool {
+        matches!(self, Self::SettledInvariant | Self::SettledReach)
+    }
+
+    /// Whether it is decided on the graph of all worlds and steps, after the search for the other properties.
+    pub fn needs_graph(self) -> bool {
+        self.is_live() || self.is_settled()
+    }
+
+    /// Whether it claims that some world exists.
+    pub fn is_reach(self) -> bool {
+        matches!(self, Self::Reach | Self::SettledReach)
+    }
+
+    /// Whether one world in which it is false can violate it.
+    pub fn is_invariant(self) -> bool {
+        matches!(self, Self::Invariant | Self::SettledInvariant)
+    }
+
     /// The number of parts of a liveness property for each combination of its binders' values; `None` for other
     /// properties.
     pub fn case_parts(self) -> Option<usize> {
@@ -478,6 +505,7 @@ impl PropertyKind {
             Self::LeadsTo => Some(2),
             Self::Eventually(_) => Some(1),
             Self::Invariant | Self::Reach | Self::NoDeadlock | Self::NoFault => None,
+            Self::SettledInvariant | Self::SettledReach => None,
         }
     }
 }

@@ -14,6 +14,7 @@
 //! | `V072x` | values of parameters, bounds and domains |
 //! | `V073x` | claims and code that no check tests |
 //! | `V074x` | machines and histories |
+//! | `V075x` | passes that may mislead |
 //! | `V076x` | emission |
 //! | `V08xx` | files |
 
@@ -27,6 +28,7 @@ mod histories;
 mod lints;
 mod lower;
 mod names;
+mod passes;
 mod run;
 mod syntax;
 mod types;
@@ -40,6 +42,7 @@ pub use histories::*;
 pub use lints::*;
 pub use lower::*;
 pub use names::*;
+pub use passes::*;
 pub use run::*;
 pub use syntax::*;
 pub use types::*;

@@ -3,12 +3,13 @@
 //! `prepare` lowers a check to a closed program, and `request` says what the flags ask of its search. `decide` makes one `attempt` after the
 //! other: `plan` and `reductions` say what it may leave out, `search` runs it, and `second_opinion` and `time` say whether it has to begin again.
 //! `verdict` turns the outcome into verdicts; `evidence` and `lasso` explain counterexamples, and `size` says why a search is large.
-//! `never` and `unclaimed` say what a pass does not cover.
+//! `never`, `unclaimed` and `follow_ups` say what a pass does not cover.
 
 mod attempt;
 mod beginning;
 pub(crate) mod decide;
 pub(crate) mod evidence;
+pub(crate) mod follow_ups;
 pub mod generic;
 pub(crate) mod lasso;
 pub(crate) mod never;
@@ -21,6 +22,7 @@ pub(crate) mod request;
 pub(crate) mod rules;
 pub(crate) mod search;
 mod second_opinion;
+pub(crate) mod settled;
 pub(crate) mod size;
 pub(crate) mod time;
 mod unbounded;
@@ -52,7 +54,15 @@ use verdi_interp::Interp;
 use verdi_machine::{Budget, Machine, MemoryLimit, Meter, TooManyFirstWorlds};
 use verdict::{PropertyVerdict, limits, verdict_of};
 
-/// Runs one check, apart from its proofs, and also returns the program that was searched. `options` are only repeated in the report.
+/// A check that has run.
+pub(crate) struct Checked {
+    pub(crate) report: CheckReport,
+    pub(crate) program: Arc<Program>,
+    /// `None` if there was no search, or only that of a refinement.
+    pub(crate) result: Option<SearchResult>,
+}
+
+/// Runs one check, apart from its proofs. `options` are only repeated in the report.
 ///
 /// # Errors
 /// See [`Error`].
@@ -63,7 +73,7 @@ pub(crate) fn run(
     request: &Request,
     options: &CheckOptions,
     reporter: &mut dyn Reporter,
-) -> Result<(CheckReport, Arc<Program>), Error> {
+) -> Result<Checked, Error> {
     let Prepared { lowered, network, notes } = prepared;
     let mut report = CheckReport::new(check, session.file_of(check.span), &network, options);
     report.assumptions = time::assumptions(&lowered.program);
@@ -87,7 +97,7 @@ pub(crate) fn run(
     let mut remaining = Arc::clone(&program);
     refinements.iter().for_each(|refinement| refinement.drop_carried(Arc::make_mut(&mut remaining)));
     let implicit = implicit_no_fault(&remaining, check);
-    let mut clocks = None;
+    let mut searched = None;
     if let Some(refinement) = refinements.iter().find(|it| it.decides_all(&remaining, implicit)) {
         refinement.report_carried(&remaining, &mut report);
     } else if budget.is_interrupted() {
@@ -100,14 +110,14 @@ pub(crate) fn run(
         let result = decide_properties(search, &remaining, &reductions, reporter)?;
         add_results(session, &result, implicit, request.layer, &mut report);
         report.notes.extend(never::notes(session, check, &result, &report.rows));
-        clocks = result.forgetful.and_then(|machine| machine.program().clocks.clone());
+        searched = Some(result);
     }
     refinements.into_iter().for_each(|refinement| refinement.add_to_report(&program, &mut report));
     accept_one_violation(&mut report.rows);
-    if clocks.is_some() {
-        Arc::make_mut(&mut program).clocks = clocks;
+    if let Some(forgetful) = searched.as_ref().and_then(|result| result.forgetful.as_ref()) {
+        Arc::make_mut(&mut program).clocks.clone_from(&forgetful.program().clocks);
     }
-    Ok((report, program))
+    Ok(Checked { report, program, result: searched })
 }
 
 /// The rules that are known to make the number of worlds infinite. Looking for them may take half of the memory.
@@ -197,6 +207,10 @@ pub(crate) fn row(session: &Session, result: &SearchResult, id: PropertyId, laye
     let property = &machine.program().properties[id];
     let found_nothing =
         matches!(verdict, Verdict::Exhaustive | Verdict::Bounded | Verdict::Sampled | Verdict::Unreached);
+    if result.lacks_initial_world && (found_nothing || verdict == Verdict::Inconclusive) {
+        let reason = Some("an initial world has a runtime error: see `no_fault`".to_owned());
+        return Row { reason, ..Row::new(property, Verdict::Inconclusive, false) };
+    }
     if let Some(standstill) = result.standstill.as_ref().filter(|_| found_nothing) {
         let (reason, trace) = (Some(standstill.reason()), standstill.trace(machine, layer));
         let time_stops = matches!(standstill, time::standstill::Standstill::After(_));
@@ -207,7 +221,7 @@ pub(crate) fn row(session: &Session, result: &SearchResult, id: PropertyId, laye
     let trace = match &outcome.answers[id.as_u32() as usize] {
         Answer::Found(run) => Some(trace_for(machine, &session.files, id, run, layer)),
         Answer::Lasso(lasso) => {
-            let searched = result.looping.as_ref().or(result.forgetful.as_ref()).unwrap_or(machine);
+            let searched = result.graph.looping.as_ref().or(result.forgetful.as_ref()).unwrap_or(machine);
             Some(trace_of_lasso(searched, &session.files, id, lasso, layer))
         }
         Answer::NotFound | Answer::Unknown(_) => None,

@@ -1,10 +1,11 @@
 //! The commands: one function for each thing that `verdic check` and `verdic run --tests` do with a session.
 
+use crate::check::follow_ups::FollowUp;
 use crate::check::prepare::{abandoned, bound_options, lowering_options, prepare};
 use crate::check::replay::{TracedCheck, find_traced_check, replay};
 use crate::check::request::Request;
-use crate::check::{self, search, unclaimed};
-use crate::coverage::{check_warnings, record_checks, warnings};
+use crate::check::{self, Checked, search, unclaimed};
+use crate::coverage::{Witnesses, check_warnings, record_checks, warnings};
 use crate::options::CheckOptions;
 use crate::prove::prove_claims;
 use crate::report::Report;
@@ -13,6 +14,8 @@ use crate::run::run_test;
 use crate::session::{Session, select_checks};
 use crate::trace::Layer;
 use crate::{Error, ladder};
+use std::collections::BTreeSet;
+use std::sync::Arc;
 use verdi_diagnostics::Diagnostic;
 use verdi_hir::lower;
 
@@ -42,10 +45,14 @@ pub fn check_all(
     let checks = select_checks(session, options.check.as_deref())?;
     let general = Request::new(options, reporter);
     search::validate(&general, checks.len())?;
+
+    let mut witnesses = Witnesses::new(session);
+    let mut doubts = Vec::new();
     for rows in checks.chunk_by(|a, b| a.span == b.span) {
         let mut ended = Vec::new();
         for check in rows {
-            let request = Request::new(options, reporter).for_check(check);
+            let watched = Some(Arc::clone(&witnesses.points));
+            let request = Request { watched, ..Request::new(options, reporter).for_check(check) };
             let prepared = match request.base.budget.spend(|| prepare(session, check, &lowering)) {
                 Ok(prepared) => prepared.map_err(Error::from),
                 Err(limit) => {
@@ -57,9 +64,15 @@ pub fn check_all(
             match prepared
                 .and_then(|prepared| check::run(session, check, prepared, &request, options, reporter))
             {
-                Ok((mut report, program)) => {
+                Ok(Checked { mut report, program, result }) => {
                     let budget = &request.base.budget;
                     prove_claims(session, check, lowering.network, &program, budget, &mut report, reporter)?;
+                    witnesses.add(&program, result.as_ref(), &report.rows);
+                    if let Some(result) = &result {
+                        let pass =
+                            FollowUp { session, check, lowering: &lowering, request: &request, result };
+                        doubts.extend(pass.warnings(&mut report, reporter));
+                    }
                     runs.push((*check, program, report.work));
                     ended.push((*check, report));
                 }
@@ -83,12 +96,14 @@ pub fn check_all(
     if let Some(warning) = unclaimed::warning(session, reports) {
         reporter.warn(&session.files, warning);
     }
-    let collector = record_checks(session, options, runs, reporter);
-    for warning in warnings(session, &collector) {
+    // Several checks may cast the same doubt.
+    let mut known = BTreeSet::new();
+    doubts.retain(|it| known.insert((it.primary.span, it.message.clone())));
+    for warning in warnings(session, &witnesses).into_iter().chain(doubts) {
         reporter.warn(&session.files, warning);
     }
     if options.coverage {
-        result.report.coverage = Some(collector.finish(session));
+        result.report.coverage = Some(record_checks(session, options, runs, reporter).finish(session));
     }
     if options.tests && options.check.is_none() && !general.base.budget.is_interrupted() {
         run_tests(session, options.layer, &mut result, reporter);

@@ -41,6 +41,15 @@ pub enum Note {
         gaps: Vec<Gap>,
         cause: Option<Cause>,
     },
+    DeadlockLimit,
+    HangsUndecided(StopReason),
+    RestartsUndecided {
+        property: String,
+        timers: String,
+    },
+    ShorterTickUndecided {
+        tick: String,
+    },
 
     // Reductions that were used.
     CountedAsOne(Swapped),

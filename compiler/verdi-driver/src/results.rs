@@ -170,6 +170,8 @@ pub enum Limit {
     Domain,
     /// `only`, with these inputs.
     Only(Vec<SmolStr>),
+    /// A runtime error, after which a run does not go on.
+    RuntimeError,
 }
 
 impl Limit {
@@ -186,6 +188,7 @@ impl Display for Limit {
             Self::Packets(most) => write!(f, "packets <= {most}"),
             Self::Depth(most) => write!(f, "depth <= {most}"),
             Self::Constraint => f.write_str("constraint"),
+            Self::RuntimeError => f.write_str("a runtime error"),
             Self::Domain => f.write_str("domain"),
             Self::Only(inputs) => write!(f, "only {}", inputs.join(" and ")),
         }

@@ -4,6 +4,7 @@ mod answers;
 mod deadlock_check;
 mod observers;
 mod predicates;
+mod premises;
 mod sequences;
 mod tally;
 mod view;

@@ -7,7 +7,7 @@
 //! | `symbolic` | the same worlds, in sets that differ only in their packets; it takes over from `bfs` where it is faster |
 //! | `random` | seeded random runs, and the walk behind `verdic run` |
 //! | `bitstate` | several incomplete searches that store three bits for each world |
-//! | `liveness` | fair cycles, for properties of infinite runs |
+//! | `liveness` | fair cycles, for properties of infinite runs; settled worlds; threads that hang |
 //! | `standstill` | a world in which time stops forever |
 //! | `refinement` | whether every step of a system is a step of another system |
 //! | `shrink` | a shorter run that shows the same |
@@ -43,7 +43,10 @@ mod vec_map;
 
 pub use bfs::{expected_collisions, explore_indexed, explore_with_checkpoints, renaming_count};
 pub use bitstate::{SwarmCoverage, SwarmOptions, swarm_indexed};
-pub use liveness::{Doubt, Doubted, LivenessOutcome, LivenessQuestion, explore_liveness};
+pub use liveness::{
+    Doubt, Doubted, Hang, HangQuestion, LivenessOutcome, LivenessQuestion, Settling, explore_liveness,
+    find_hang,
+};
 pub use options::{DeadPacketUse, Options, Order, SymbolicUse, WaitReduction};
 pub use outcome::*;
 pub use plan::{Feature, LeftOut, Plan};

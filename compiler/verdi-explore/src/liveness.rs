@@ -13,22 +13,30 @@
 //! A run may also stop forever if no fair step is enabled. So each world has an implicit self-loop.
 //!
 //! A large search first tries to show on a smaller graph that all properties hold (`reduced`).
+//!
+//! The same graph has the settled worlds (`own_steps`, `settled`), and the threads that hang in them (`hangs`).
 
 mod build;
 mod fair;
 mod fingerprint;
 mod graph;
+mod hangs;
 mod labeller;
 mod labels;
 mod lasso;
 mod numbers;
+mod own_steps;
 mod pending;
 mod record;
 mod reduced;
+mod settled;
 mod suspects;
 #[cfg(test)]
 mod tests;
 mod truth;
+
+pub use hangs::{Hang, HangQuestion, find_hang};
+pub use settled::Settling;
 
 use crate::progress::Go;
 use crate::progress::Progress;
@@ -44,10 +52,10 @@ use suspects::{OBLIGATIONS_MAX, Suspects};
 use verdi_core::{Eventuality, Fairness, PropertyId, PropertyKind};
 use verdi_machine::{Choice, IndexedModel, Predicate, Promise};
 
-/// The results for the properties of infinite runs.
-#[derive(Clone, Debug)]
+/// The results for the properties of infinite runs and of settled worlds.
+#[derive(Clone, Debug, Default)]
 pub struct LivenessOutcome {
-    /// An answer for each of them, by id; never [`Answer::Found`].
+    /// An answer for each of them, by id.
     pub answers: Vec<(PropertyId, Answer)>,
     /// Properties that hold, but not under one of the [doubts](LivenessQuestion::doubts).
     pub doubted: Vec<Doubted>,
@@ -56,6 +64,10 @@ pub struct LivenessOutcome {
     pub has_forgotten: bool,
     /// Properties `p ~> q` whose `p` is true in no world.
     pub vacuous: Vec<PropertyId>,
+    /// The liveness properties for whose goals some run has to wait.
+    pub awaited: Vec<PropertyId>,
+    /// The settled worlds, if a property is about them.
+    pub settling: Settling,
     /// The first fault of such a property.
     pub fault: Option<Run>,
     /// Why not all worlds were checked for faults, if a property may fault.
@@ -88,6 +100,8 @@ pub struct LivenessQuestion<'a> {
     pub ticks_max: Option<u64>,
     /// The probable number of worlds without reductions. Room is made for them in advance. It may be too low.
     pub expected: u64,
+    /// Whether the graph keeps its worlds, and has no reductions. Properties of settled worlds imply this.
+    pub keeps_worlds: bool,
 }
 
 /// Some fair firings that a real system may never take.
@@ -103,8 +117,9 @@ pub struct Doubt<'a> {
 /// must have no bound on ticks.
 ///
 /// A firing that a bound on its rule holds back is not enabled. The other limits of a check are *horizons*: the
-/// constraint, the bounds on depth, packets and ticks, and a bound on a step that time waits for. The runs
-/// beyond them are not explored. If a run gets there while a property is pending, the answer is unknown.
+/// constraint, the bounds on depth, packets and ticks, a bound on a step that time waits for, and runtime
+/// errors. The runs beyond them are not explored. If a run gets there while a property is pending, the
+/// answer is unknown.
 pub fn explore_liveness(
     model: &dyn IndexedModel,
     question: LivenessQuestion<'_>,
@@ -113,6 +128,9 @@ pub fn explore_liveness(
 ) -> LivenessOutcome {
     let mut progress = Progress::new(options, progress);
     progress.begin_phase(Phase::Liveness);
+    let has_settled = model.shape().properties.iter().any(|kind| kind.is_settled());
+    let question = LivenessQuestion { keeps_worlds: question.keeps_worlds || has_settled, ..question };
+
     let groups = reductions::groups(options);
     let guard = SymmetryGuard::new(model, groups, options);
     if let Some(reductions) = Reductions::of(guard.model(), groups, question, options) {
@@ -143,13 +161,15 @@ fn decide(
 ) -> LivenessOutcome {
     // Even a part of the graph may have a counterexample.
     progress.grant_grace(evaluated.stopped);
-    let is_live = |property: PropertyId| model.shape().properties[property.as_u32() as usize].is_live();
-    let may_fault = |predicate: &Predicate| predicate.faults && predicate.property.is_some_and(is_live);
+    let is_own = |property: PropertyId| model.shape().properties[property.as_u32() as usize].needs_graph();
+    let may_fault = |predicate: &Predicate| predicate.faults && predicate.property.is_some_and(is_own);
     let mut outcome = LivenessOutcome {
         answers: Vec::new(),
         doubted: Vec::new(),
         has_forgotten: evaluated.has_forgotten,
         vacuous: Vec::new(),
+        awaited: awaited(model, &evaluated),
+        settling: Settling::default(),
         fault: evaluated.fault.as_ref().map(|(property, world, fault)| {
             let labels = evaluated.graph.path_to(*world).into_iter();
             Run {
@@ -192,8 +212,22 @@ fn decide(
             }
         }
     }
+
+    if question.keeps_worlds {
+        settled::decide(model, &evaluated, &mut outcome, &mut progress);
+    }
     outcome.stats.elapsed = progress.elapsed();
     outcome
+}
+
+/// See [`LivenessOutcome::awaited`].
+fn awaited(model: &dyn IndexedModel, evaluated: &EvaluatedGraph) -> Vec<PropertyId> {
+    let shape = model.shape();
+    let properties = (0..).map(PropertyId::from_u32).zip(&shape.properties);
+    properties
+        .filter(|(id, kind)| evaluated.is_awaited(*id, **kind, shape.start.is_some()))
+        .map(|(id, _)| id)
+        .collect()
 }
 
 /// The answer to a property, and whether its trigger is true in some world. `None` if it is not one of infinite runs.

@@ -1,5 +1,5 @@
 use std::time::Duration;
-use verdi_core::{Program, PropertyId, PropertyKind};
+use verdi_core::{FaultKind, Program, PropertyId, PropertyKind};
 use verdi_machine::{Choice, Exhausted, Fault};
 
 /// The result of a search.
@@ -80,7 +80,7 @@ pub struct Lasso {
 pub enum Unknown {
     /// Not all worlds were visited.
     Stopped(StopReason),
-    /// On some run, the property could still come true beyond the limits of the check.
+    /// On some run, the property could still come true beyond the limits of the check or a runtime error.
     Leaves,
     /// Its evaluation faults in some world.
     Faults,
@@ -137,12 +137,40 @@ pub struct Limits {
     /// Whether `late` or `delay` [may forbid](verdi_machine::Model::may_stand_still) every further tick in some world.
     /// [`find_standstill`](crate::find_standstill) decides whether they do.
     pub time_may_stop: bool,
+    /// The most serious runtime error at which a run ended.
+    pub error: Option<ErrorHorizon>,
+}
+
+/// A runtime error that hides the worlds behind it. Later variants are more serious.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ErrorHorizon {
+    /// An error of the program.
+    Program,
+    /// The checker's limit on the size of a value, or on the outcomes of a step.
+    SizeLimit,
+    /// The checker's limit on the work of a step.
+    WorkLimit,
+}
+
+impl ErrorHorizon {
+    /// All variants. Checkpoints and other processes refer to their positions.
+    pub(crate) const ALL: [Self; 3] = [Self::Program, Self::SizeLimit, Self::WorkLimit];
+
+    /// What a fault hides. A run goes on after that of a property.
+    pub fn of(fault: &Fault, site: FaultSite) -> Option<Self> {
+        match (site, fault.kind) {
+            (FaultSite::Property(_), _) => None,
+            (_, FaultKind::TooLarge) => Some(Self::SizeLimit),
+            (_, FaultKind::OutOfFuel) => Some(Self::WorkLimit),
+            _ => Some(Self::Program),
+        }
+    }
 }
 
 impl Limits {
     /// Whether no limit forbade a step.
     pub fn none(&self) -> bool {
-        self.held_back.is_empty() && !(self.packets || self.depth || self.constraint)
+        self.held_back.is_empty() && self.error.is_none() && !(self.packets || self.depth || self.constraint)
     }
 }
 
@@ -249,6 +277,8 @@ pub enum Phase {
     Liveness,
     /// Looking for a world in which time stops.
     Standstill,
+    /// Looking for threads that hang.
+    Hangs,
     /// Waiting until another process can be reached again.
     Reconnect,
 }

@@ -6,7 +6,7 @@ use Feature::*;
 /// A property of a model, or something that is wanted of its search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Feature {
-    /// The model has a liveness property.
+    /// The model has a liveness property, or one of settled worlds.
     Liveness,
     /// Its worlds have the history of inputs and outputs.
     History,

@@ -7,8 +7,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use verdi_core::PropertyId;
 use verdi_machine::{
-    Choice, Fault, Firings, Guard, IndexedModel, IndexedWorld, Outcome, Predicate, Renaming, Shape,
-    StepRelation, Storage, Tickets, Update, WorldMoves,
+    Choice, Fault, Firings, Guard, IndexedModel, IndexedWorld, Inspection, Outcome, Predicate, Renaming,
+    Shape, StepRelation, Storage, Tickets, Update, WorldMoves,
 };
 
 /// A model with one more predicate: whether all steps from a world are allowed.
@@ -154,6 +154,10 @@ impl<S: StepRelation> IndexedModel for RefinementModel<'_, S> {
 
     fn open(&self, trace: u32) -> u64 {
         self.model.open(trace)
+    }
+
+    fn inspection(&self) -> &dyn Inspection {
+        self.model.inspection()
     }
 
     fn promises(&self) -> &dyn verdi_machine::Promises {

@@ -262,7 +262,7 @@ struct Lowering<'a> {
     monitors: std::collections::BTreeMap<u32, core::ObserverId>,
     /// How many functions have each name.
     names: FxHashMap<SmolStr, u32>,
-    /// Whether the check has a liveness property.
+    /// Whether the check has a liveness property, or one that says `settled`.
     has_liveness: bool,
     /// See [`Options::keeps_requests`].
     keeps_requests: bool,

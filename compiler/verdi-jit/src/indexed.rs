@@ -28,8 +28,8 @@ use states::WordStates;
 use std::sync::Arc;
 use verdi_core::Value;
 use verdi_machine::{
-    BadSave, Choice, Fault, Firing, Firings, Guard, IndexedMachine, IndexedModel, IndexedWorld, Machine,
-    Mentions, Outcome, Renaming, Shape, States, Storage, Tickets, Update, WorldMoves, WorldPart,
+    BadSave, Choice, Fault, Firing, Firings, Guard, IndexedMachine, IndexedModel, IndexedWorld, Inspection,
+    Machine, Mentions, Outcome, Renaming, Shape, States, Storage, Tickets, Update, WorldMoves, WorldPart,
 };
 
 /// The indexed model of a machine, accelerated by native code. Everything that has no native implementation,
@@ -247,6 +247,10 @@ impl IndexedModel for CompiledMachine<'_> {
 
     fn open(&self, trace: u32) -> u64 {
         self.indexed.open(trace)
+    }
+
+    fn inspection(&self) -> &dyn Inspection {
+        &self.indexed
     }
 
     fn promises(&self) -> &dyn verdi_machine::Promises {

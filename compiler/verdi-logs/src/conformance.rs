@@ -94,6 +94,8 @@ pub struct ConformanceReport {
     pub skipped: Vec<String>,
     /// The invariants that read clocks, which are not checked: a log has the time of a node only at its own events.
     pub skipped_for_clocks: Vec<String>,
+    /// The invariants that say `settled`, which are not checked: a log does not say what else could happen.
+    pub skipped_as_settled: Vec<String>,
 }
 
 /// An event that the model cannot repeat.

@@ -255,6 +255,11 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
         "Declares an observer of inputs, outputs and steps. It has its own state, and is violated if an `assert` in it fails.",
     ),
     ("step", "on step { … }", "The handler of a monitor that runs after every step."),
+    (
+        "settled",
+        "settled ==> …",
+        "Restricts a claim to the worlds in which the system has finished all that it can finish without further inputs or faults.",
+    ),
     ("trace", "trace", "The inputs and outputs of the run so far."),
     (
         "network extends",

@@ -25,6 +25,7 @@ mod env;
 mod firings;
 mod footprint;
 mod fusion;
+mod inspection;
 mod machine;
 mod machine_ids;
 mod mover;
@@ -48,6 +49,7 @@ pub use dead_packets::what_sees_dead_packets;
 pub use firings::Script;
 pub use footprint::{Footprint, NodeRef, StatePart};
 pub use fusion::Fusion;
+pub use inspection::{Inspection, WaitingThread};
 pub use machine::IndexedMachine;
 pub use mover::Mover;
 pub use numbers::{NumberedWait, Numbers, Renumberer};
@@ -58,7 +60,7 @@ pub use threads::{Cause, Quiet, Threads, what_prevents_lazy_steps};
 pub use tickets::{Release, Ticket, Tickets};
 pub use views::{Renaming, Storage};
 
-use crate::{Choice, Fault, TimeFlow};
+use crate::{Choice, Fault, PartPremises, TimeFlow};
 use std::ops::Range;
 use std::sync::Arc;
 use verdi_core::{PacketStore, PropertyId, PropertyKind, RuleId};
@@ -114,6 +116,8 @@ pub struct Shape {
     /// Everything that is evaluated in worlds: the parts of all properties, grouped by property, then
     /// `constraint`, `observer_reads` and `guards`.
     pub predicates: Vec<Predicate>,
+    /// The predicates whose premises are recorded, each with these.
+    pub premises: Vec<(u32, PartPremises)>,
     /// The predicate of the check's constraint.
     pub constraint: Option<u32>,
     /// The predicate that stands for everything that observers read of worlds. It exists if observers read
@@ -406,6 +410,9 @@ pub trait IndexedModel: Sync {
 
     /// Which parts of worlds have which tickets.
     fn tickets(&self) -> &dyn Tickets;
+
+    /// What ids stand for.
+    fn inspection(&self) -> &dyn Inspection;
 
     /// What fairness is owed to.
     fn promises(&self) -> &dyn Promises;

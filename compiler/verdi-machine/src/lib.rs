@@ -30,6 +30,7 @@ mod packets;
 mod refinement;
 mod replay;
 mod sequential;
+mod settled;
 mod world;
 
 pub use alternatives::{Alternatives, TooManyAlternatives};
@@ -41,15 +42,15 @@ pub use explain::{Binding, Explanation, Read, Source};
 pub use hash::{Encoding, hash_words, splitmix64};
 pub use indexed::{
     BadSave, Cause, Component, Ending, Firing, Firings, Footprint, Fusion, Guard, IndexedMachine,
-    IndexedModel, IndexedWorld, Mentions, Mover, Needs, NodeRef, NumberedWait, Numbers, Outcome, PacketOp,
-    Predicate, Promise, Promises, Quiet, Release, Renaming, Renumberer, Script, Shape, StatePart, States,
-    Storage, Threads, Ticket, Tickets, Update, WorldMoves, WorldPart, what_prevents_lazy_steps,
-    what_sees_dead_packets,
+    IndexedModel, IndexedWorld, Inspection, Mentions, Mover, Needs, NodeRef, NumberedWait, Numbers, Outcome,
+    PacketOp, Predicate, Promise, Promises, Quiet, Release, Renaming, Renumberer, Script, Shape, StatePart,
+    States, Storage, Threads, Ticket, Tickets, Update, WaitingThread, WorldMoves, WorldPart,
+    what_prevents_lazy_steps, what_sees_dead_packets,
 };
 pub use machine::{Machine, TooManyFirstWorlds};
 pub use memory::resident_bytes;
-pub use milestones::{Milestone, Milestones};
-pub use model::{Choice, Choices, Event, Fired, Model, NodeEvent, PacketMove, Step, TimeFlow};
+pub use milestones::{Milestone, Milestones, PartPremises, PremiseStatus, StmtId};
+pub use model::{Choice, Choices, Event, Fired, Model, NodeEvent, PacketMove, Step, StepClass, TimeFlow};
 pub use refinement::{IndexedRefinement, Mismatch, RefinementMachine, RefinementWorld, StepRelation};
 pub use replay::{NotEnabled, Refusal};
 pub use sequential::{Applied, Sequential};

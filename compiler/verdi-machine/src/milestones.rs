@@ -7,12 +7,19 @@
 //! A search also computes steps that it does not take, such as those that a bound holds back. The flags are
 //! therefore an over-approximation: a milestone whose flag is not set is in no run that was explored.
 
+mod premises;
+
+pub use premises::{PartPremises, PremiseStatus};
+
+use premises::Premises;
+use rustc_hash::FxHashMap;
+use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use verdi_core::{
-    Context, FieldRole, FuncId, Function, KindId, NodeAction, Op, Operand, Program, RuleId, Rvalue, Span,
-    Stmt, StmtKind, TyId, Value,
+    Context, FieldRole, FuncId, Function, KindId, NodeAction, NodeId, Op, Operand, Program, RuleId, Rvalue,
+    Span, Stmt, StmtKind, TyId, Value,
 };
 
 /// Something that can happen in a run. A wait is given by its source, which all its copies share.
@@ -32,8 +39,34 @@ pub enum Milestone {
     GuardHeld(RuleId),
     /// The body of a rule comes to its end.
     RuleRan(RuleId),
-    /// An operation that has to be linearizable begins while another is open. No statement stands for this.
+    /// A statement that is watched runs.
+    Ran(StmtId),
+
+    // No statement stands for the rest. The machine records them.
+    /// An operation that has to be linearizable begins while another is open.
     Overlap,
+    /// An operation that has to be linearizable is answered.
+    OperationAnswered,
+    /// Time passes.
+    Tick,
+    /// A node of a kind crashes.
+    Crashed(KindId),
+    /// Too many worlds follow one to tell whether it is a deadlock.
+    DeadlockLimit,
+}
+
+/// A statement of a program.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct StmtId {
+    /// Its function.
+    pub func: FuncId,
+    /// Its position in the [walk](verdi_core::Block::walk) of the function's body.
+    pub position: usize,
+}
+
+thread_local! {
+    /// Whether this thread is inside [`Milestones::unrecorded`].
+    static IS_UNRECORDED: Cell<bool> = const { Cell::new(false) };
 }
 
 /// What the returns of a function mean.
@@ -55,13 +88,18 @@ pub struct Milestones {
     resuming: BTreeSet<FuncId>,
     /// The position of the flag of each milestone.
     positions: BTreeMap<Milestone, usize>,
+    /// The positions of the flags of watched statements, by the addresses of the statements in `program`.
+    watched: FxHashMap<usize, usize>,
+    /// The other milestones that watched statements stand for, with the positions of their flags.
+    implied: Vec<(Milestone, usize)>,
+    premises: Option<Premises>,
     /// Each is 0 or 1.
     flags: Box<[AtomicU64]>,
 }
 
 impl Milestones {
-    /// The milestones of a program, none of them passed.
-    pub fn new(program: Arc<Program>) -> Self {
+    /// The milestones of a program, none of them passed. Each statement in `watched` is one too.
+    pub fn new(program: Arc<Program>, watched: &BTreeSet<StmtId>) -> Self {
         let fields = program.kinds.values().flat_map(|kind| kind.fields.values());
         let wait_maps = fields.filter(|field| field.role == FieldRole::Waits).map(|field| field.ty).collect();
         let resuming = program.functions.iter().filter(|(_, function)| chooses_ticket(&program, function));
@@ -71,16 +109,54 @@ impl Milestones {
             wait_maps,
             resuming,
             positions: BTreeMap::new(),
+            watched: FxHashMap::default(),
+            implied: Vec::new(),
+            premises: None,
             flags: Box::default(),
             program,
         };
-        let mut all = BTreeSet::from([Milestone::Overlap]);
+
+        let mut all = BTreeSet::from([
+            Milestone::Overlap,
+            Milestone::OperationAnswered,
+            Milestone::Tick,
+            Milestone::DeadlockLimit,
+        ]);
+        all.extend(milestones.program.kinds.keys().map(Milestone::Crashed));
+        all.extend(watched.iter().copied().map(Milestone::Ran));
         for (func, function) in &milestones.program.functions {
             all.extend(function.body.walk().filter_map(|stmt| milestones.at(func, stmt)));
         }
         milestones.flags = all.iter().map(|_| AtomicU64::new(0)).collect();
         milestones.positions = all.into_iter().zip(0..).collect();
+        milestones.locate_watched();
         milestones
+    }
+
+    fn locate_watched(&mut self) {
+        for (func, function) in &self.program.functions {
+            for (position, stmt) in function.body.walk().enumerate() {
+                if let Some(&flag) = self.positions.get(&Milestone::Ran(StmtId { func, position })) {
+                    self.watched.insert(std::ptr::from_ref(stmt).addr(), flag);
+                    self.implied.extend(self.at(func, stmt).map(|milestone| (milestone, flag)));
+                }
+            }
+        }
+    }
+
+    /// Runs code of the interpreter that is part of no run, such as a look beyond the limits of a check.
+    /// Its results must not enter the caches of a search, which would then never record them.
+    pub fn unrecorded<T>(work: impl FnOnce() -> T) -> T {
+        /// Work that runs out of its budget unwinds the stack.
+        struct Restore(bool);
+        impl Drop for Restore {
+            fn drop(&mut self) {
+                IS_UNRECORDED.set(self.0);
+            }
+        }
+
+        let _restore = Restore(IS_UNRECORDED.replace(true));
+        work()
     }
 
     /// The program.
@@ -127,9 +203,11 @@ impl Milestones {
         }
     }
 
-    /// The position of the flag that an engine sets before it runs a statement, if there is one.
+    /// The position of the flag that an engine sets before it runs a statement, if there is one. The
+    /// statement must be borrowed from [`Self::program`].
     pub fn flag_at(&self, func: FuncId, stmt: &Stmt) -> Option<usize> {
-        self.positions.get(&self.at(func, stmt)?).copied()
+        let watched = self.watched.get(&std::ptr::from_ref(stmt).addr());
+        watched.or_else(|| self.positions.get(&self.at(func, stmt)?)).copied()
     }
 
     /// The flag at a position. Compiled code sets it by storing 1.
@@ -140,21 +218,44 @@ impl Milestones {
     /// Sets the flag at a position. All threads share the flags, so one that is set is only read.
     #[inline]
     pub fn set_flag(&self, position: usize) {
-        let flag = &self.flags[position];
-        if flag.load(Ordering::Relaxed) == 0 {
-            flag.store(1, Ordering::Relaxed);
+        if !self.is_set(position) && !IS_UNRECORDED.get() {
+            self.flags[position].store(1, Ordering::Relaxed);
         }
     }
 
-    /// Records that operations have overlapped.
-    pub(crate) fn note_overlap(&self) {
-        self.set_flag(self.positions[&Milestone::Overlap]);
+    #[inline]
+    fn is_set(&self, position: usize) -> bool {
+        self.flags[position].load(Ordering::Relaxed) != 0
+    }
+
+    /// Records a milestone that no statement stands for.
+    pub(crate) fn record(&self, milestone: Milestone) {
+        self.set_flag(self.positions[&milestone]);
+    }
+
+    /// Records [`Milestone::DeadlockLimit`], although the steps that lead to it are unrecorded.
+    pub(crate) fn reach_deadlock_limit(&self) {
+        self.flags[self.positions[&Milestone::DeadlockLimit]].store(1, Ordering::Relaxed);
     }
 
     /// The milestones that were passed so far.
     pub fn passed(&self) -> BTreeSet<Milestone> {
-        let passed = self.positions.iter().filter(|(_, at)| self.flags[**at].load(Ordering::Relaxed) != 0);
-        passed.map(|(milestone, _)| *milestone).collect()
+        let own = self.positions.iter().map(|(milestone, flag)| (*milestone, *flag));
+        let all = own.chain(self.implied.iter().copied());
+        all.filter(|(_, flag)| self.is_set(*flag)).map(|(milestone, _)| milestone).collect()
+    }
+}
+
+impl crate::Machine {
+    /// Records a milestone that no statement stands for, if the engine records any.
+    pub(crate) fn record(&self, milestone: Milestone) {
+        if let Some(milestones) = self.engine().milestones() {
+            milestones.record(milestone);
+        }
+    }
+
+    pub(crate) fn record_crash(&self, node: u32) {
+        self.record(Milestone::Crashed(self.program().nodes[NodeId::from_u32(node)].kind));
     }
 }
 

@@ -1,6 +1,6 @@
-use crate::{Effect, Fault};
+use crate::{Effect, Fault, Milestones};
 use std::hash::Hash;
-use verdi_core::{Fairness, Program, PropertyId, PropertyKind, RuleId, Ty, TyId, Value};
+use verdi_core::{Fairness, Fire, Program, PropertyId, PropertyKind, RuleId, Ty, TyId, Value};
 
 /// A firing of a rule. A run is stored as its choices alone: the same choice in the same world leads to the
 /// same successor in every engine.
@@ -31,6 +31,17 @@ impl Choice {
     /// That, or the fairness of its rule.
     pub fn fairness(&self, program: &Program) -> Fairness {
         self.own_fairness(program).unwrap_or(program.network.rules[self.rule].fairness)
+    }
+
+    /// Who causes its step.
+    pub fn class(&self, program: &Program) -> StepClass {
+        if program.fires(self.rule, |fire| matches!(fire, Fire::Input { .. })) {
+            StepClass::Input
+        } else if self.fairness(program) == Fairness::None {
+            StepClass::Fault
+        } else {
+            StepClass::Own
+        }
     }
 
     /// A chosen value as an element of [`Self::args`].
@@ -91,6 +102,17 @@ impl Choice {
         }
         firing
     }
+}
+
+/// Who causes a step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StepClass {
+    /// The system: the step is fair, and no input.
+    Own,
+    /// A client.
+    Input,
+    /// Neither of them: the step may never happen.
+    Fault,
 }
 
 fn add_packets<'a>(program: &Program, ty: TyId, value: &'a Value, found: &mut Vec<&'a Value>) {
@@ -171,6 +193,12 @@ pub trait Model {
 
     /// The enabled firings of a world.
     fn choices(&self, world: &Self::World) -> Choices;
+
+    /// Whether anything is enabled in a world that is not expanded, or would be without the bounds.
+    fn has_steps(&self, world: &Self::World) -> bool {
+        let Choices { enabled, held_back, faults } = Milestones::unrecorded(|| self.choices(world));
+        !(enabled.is_empty() && held_back.is_empty() && faults.is_empty())
+    }
 
     /// The result of a firing.
     fn fire(&self, world: &Self::World, choice: &Choice) -> Fired<Self::World>;

@@ -2,17 +2,21 @@
 //!
 //! The reference search is generic. Here it is compiled with optimizations, which its callers do without.
 
+mod metered;
 pub mod recording;
+
+pub use metered::MeteredEngine;
 
 use clap::ValueEnum;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use verdi_core::{Program, PropertyId};
 use verdi_explore::{
-    Among, CachedModel, CheckpointError, Checkpoints, Go, LevelFiles, LivenessOutcome, LivenessQuestion,
-    Options, Outcome, Peers, RefinementModel, Run, SamplingOptions, Stats, StopReason, SwarmCoverage,
-    SwarmOptions, explore, explore_if_small, explore_indexed, explore_liveness, explore_with_checkpoints,
-    explore_with_peers, find_standstill, nearest_worlds, sample_indexed, shrink_within, swarm_indexed,
+    Among, CachedModel, CheckpointError, Checkpoints, Go, Hang, HangQuestion, LevelFiles, LivenessOutcome,
+    LivenessQuestion, Options, Outcome, Peers, RefinementModel, Run, SamplingOptions, Stats, StopReason,
+    SwarmCoverage, SwarmOptions, explore, explore_if_small, explore_indexed, explore_liveness,
+    explore_with_checkpoints, explore_with_peers, find_hang, find_standstill, nearest_worlds, sample_indexed,
+    shrink_within, swarm_indexed,
 };
 use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
@@ -211,6 +215,19 @@ impl<'p> Searcher<'p> {
                 find_standstill(&IndexedMachine::new(&self.machine), among, options, progress)
             }
         }
+    }
+
+    /// A thread that hangs; see [`find_hang`].
+    ///
+    /// # Errors
+    /// A limit of the search came first.
+    pub fn hang(
+        &self,
+        question: HangQuestion<'_>,
+        options: &Options,
+        progress: Progress<'_>,
+    ) -> Result<Option<Hang>, StopReason> {
+        find_hang(&self.compiled(), question, options, progress)
     }
 
     /// The search for fair cycles that violate liveness properties; see [`explore_liveness`].

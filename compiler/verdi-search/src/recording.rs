@@ -26,19 +26,13 @@ pub struct RecordingEngine {
     bases: Vec<u32>,
     /// The functions that dispatch inputs and messages to handlers.
     takers: BTreeSet<FuncId>,
-    /// Whether equal calls count once.
-    distinct: bool,
-    /// The most statements to record. The last call may exceed it.
-    statements_max: u64,
     tally: Mutex<Tally>,
 }
 
 #[derive(Debug, Default)]
 struct Tally {
-    /// The fingerprints of all calls so far, if equal calls count once.
-    known: Option<HashSet<u128>>,
-    /// The number of recorded statements.
-    statements: u64,
+    /// The fingerprints of all calls so far.
+    known: HashSet<u128>,
     /// Empty buffers to reuse.
     spare: Vec<ExecutedStatements>,
     counts: Counts,
@@ -47,15 +41,6 @@ struct Tally {
 impl RecordingEngine {
     /// Counts the distinct calls.
     pub fn new(program: impl Into<Arc<Program>>) -> Self {
-        Self::with(program.into(), Some(HashSet::new()), u64::MAX)
-    }
-
-    /// Counts all calls, and stops counting after `statements_max` statements.
-    pub fn brief(program: impl Into<Arc<Program>>, statements_max: u64) -> Self {
-        Self::with(program.into(), None, statements_max)
-    }
-
-    fn with(program: Arc<Program>, known: Option<HashSet<u128>>, statements_max: u64) -> Self {
         let interp = Interp::new(program);
         let program = interp.program();
         let (bases, sites) = bases(program);
@@ -71,14 +56,8 @@ impl RecordingEngine {
             answered: vec![0; functions],
             tried: BTreeMap::new(),
         };
-        let distinct = known.is_some();
-        let tally = Mutex::new(Tally { known, statements: 0, spare: Vec::new(), counts });
-        Self { bases, takers, distinct, statements_max, tally, interp }
-    }
-
-    /// The number of statements that may still be recorded; `None` if the maximum is exceeded.
-    pub fn statements_left(&self) -> Option<u64> {
-        self.statements_max.checked_sub(self.tally().statements)
+        let tally = Mutex::new(Tally { counts, ..Tally::default() });
+        Self { bases, takers, tally, interp }
     }
 
     fn tally(&self) -> MutexGuard<'_, Tally> {
@@ -89,13 +68,6 @@ impl RecordingEngine {
     pub fn counts(&self) -> Counts {
         self.tally().counts.clone()
     }
-
-    /// A buffer for the statements of a call; `None` if no more are recorded.
-    fn begin(&self) -> Option<Steps<'_>> {
-        let mut tally = self.tally();
-        let may = tally.statements <= self.statements_max;
-        may.then(|| Steps { bases: &self.bases, executed: tally.spare.pop().unwrap_or_default() })
-    }
 }
 
 impl Engine for RecordingEngine {
@@ -104,9 +76,9 @@ impl Engine for RecordingEngine {
     }
 
     fn call(&self, func: FuncId, args: &[Value], env: &mut dyn Env) -> Result<Option<Value>, Fault> {
-        let Some(mut steps) = self.begin() else { return self.interp.call(func, args, env) };
+        let mut steps = Steps { bases: &self.bases, executed: self.tally().spare.pop().unwrap_or_default() };
         let is_trial = env.is_trial();
-        let mut reads = RecordingEnv::new(self.distinct, func, args, env);
+        let mut reads = RecordingEnv::new(func, args, env);
         let result = self.interp.call_traced(func, args, &mut reads, &mut steps);
         let answered = matches!(&result, Ok(Some(value)) if is_something(value));
         let (key, mut happened) = reads.finish();
@@ -115,7 +87,6 @@ impl Engine for RecordingEngine {
             happened.push(CountedEvent::Taken(func, args[1].tag()));
         }
         let mut tally = self.tally();
-        tally.statements += steps.executed.ran.len() as u64;
         if is_trial {
             let is_put_off = matches!(&result, Err(fault) if fault.kind == FaultKind::NothingToChoose);
             *tally.counts.tried.entry(func).or_default() |= !is_put_off;
@@ -144,11 +115,7 @@ impl Engine for RecordingEngine {
 impl Tally {
     /// Whether no earlier call was equal.
     fn is_new(&mut self, key: u128) -> bool {
-        match &mut self.known {
-            None => true,
-            Some(known) if known.len() >= CALLS_MAX => !known.contains(&key),
-            Some(known) => known.insert(key),
-        }
+        if self.known.len() >= CALLS_MAX { !self.known.contains(&key) } else { self.known.insert(key) }
     }
 }
 

@@ -53,7 +53,15 @@ pub fn drive(
     let watch = Watch::new(reporter, options.time.map(|time| time.saturating_sub(began.elapsed())));
     let program = instance.machine.program();
     let is_finite = |row: &Row| {
-        matches!(row.kind, Some(PropertyKind::Invariant | PropertyKind::NoDeadlock | PropertyKind::NoFault))
+        matches!(
+            row.kind,
+            Some(
+                PropertyKind::Invariant
+                    | PropertyKind::SettledInvariant
+                    | PropertyKind::NoDeadlock
+                    | PropertyKind::NoFault
+            )
+        )
     };
     let property = |row: &Row| {
         program.properties.iter().find(|(_, it)| it.name == row.property && is_finite(row)).map(|(id, _)| id)

@@ -380,6 +380,10 @@ impl<'a, 'w> Graph<'a, 'w> {
         for &property in self.watched.iter().filter(|_| has_started || place.is_none()) {
             let fails = match (program.properties[property].kind, place.map(|place| &place.world)) {
                 (PropertyKind::Invariant, Some(world)) => self.machine.holds(property, world) == Ok(false),
+                (PropertyKind::SettledInvariant, Some(world)) => {
+                    self.machine.holds(property, world) == Ok(false)
+                        && self.machine.is_settled(world) == Some(true)
+                }
                 (PropertyKind::NoDeadlock, Some(world)) => {
                     self.machine.is_dead(world, &self.machine.choices(world))
                 }

@@ -7,8 +7,7 @@ use verdi_diagnostics::render::{Style, width};
 use verdi_diagnostics::{Diagnostic, Files};
 use verdi_driver::commands::{check_all, core_of};
 use verdi_driver::coverage::{
-    Branch, CoverageCollector, CoverageReport, Exploration, FunctionKind, Mark, RuleState, StatementBudget,
-    record,
+    Branch, CoverageCollector, CoverageReport, Exploration, FunctionKind, Mark, RuleState, record,
 };
 use verdi_driver::fs::{Disk, Memory};
 use verdi_driver::options::CheckOptions;
@@ -472,57 +471,23 @@ fn another_check_may_show_what_one_does_not() {
 }
 
 #[test]
-fn a_check_of_which_nothing_was_seen_forbids_to_tell() {
-    // So many steps that a second search would take too long.
+fn a_large_check_has_the_warnings_of_a_small_one() {
     let large = "\ncheck \"large\" Shop(clients: 4) { under busy\n bound input <= 2 per node\n bound duplicate <= 2\n bound depth <= 9 }";
-    assert_eq!(warned(&format!("{DEAD}{HOLDS}{large}")), []);
-    let other = "\nsystem Other { message Never\n node A { input Go\n on input Go { }\n on message Never { } }\n\
-        node B { state idle: bool = true\n on start { if !idle { send Never to A } } } }\n\
-        check \"other\" Other { under async\n bound input <= 1 }";
-    let codes: Vec<String> =
-        warned(&format!("{DEAD}{large}{other}")).into_iter().map(|(code, _)| code).collect();
-    assert_eq!(codes, ["V0732"], "of the small system");
-}
-
-#[test]
-fn what_takes_long_is_not_run_twice() {
-    // Few steps, but each counts to a million.
-    let slow = "system Slow { message Never\n node A { input Go\n state n: int = 0\n state idle: bool = true\n\
-        on start { if !idle { send Never to A } }\n on input Go { for i in 0..100000 { n := n + 1 } }\n on message Never { } }\n\
-        invariant told: !A.idle ==> A.n > 0 }\n\
-        check \"slow\" Slow { under async\n bound input <= 9\n violates small }\n";
-    let slow = slow.replace("invariant told", "invariant small: A.n < 500000\n invariant told");
-    let whole = slow.replace("violates small", "violates small\n holds told");
-    assert_eq!(warned(&whole), []);
-    let asked = CheckOptions { coverage: true, ..CheckOptions::default() };
-    let (_, _, warnings) = run(&whole, &asked);
-    assert_eq!(warnings.len(), 2, "{warnings:?}");
-    let (_, report, _) = run(&slow, &asked);
-    assert!(report.is_some_and(|report| report.partial == ["slow"]), "it ends with the violation");
-    let mut little = 10;
-    let session = Session::load(&Memory::new().with("a.verdi", &*slow), &[PathBuf::from("a.verdi")]);
-    let Ok(programs) = core_of(&session, &CheckOptions::default()) else { panic!("it is well formed") };
-    let (_, program) = programs[0].clone();
-    let budget = StatementBudget::Limited { statements: &mut little, is_enough: &|_| false };
-    assert!(record(program, &Options::default(), budget, &mut |_| Go::On).is_none());
-    assert_eq!(little, 0);
-}
-
-#[test]
-fn the_second_search_ends_when_it_has_counted_enough() {
-    let endless = "system Endless { node A { input Up\n state n: int = 0\n on input Up { n := n + 1 } }\n\
-        invariant counts: A.n >= 0 }\n\
-        check \"endless\" Endless { under async\n holds counts }\n";
-    let session = Session::load(&Memory::new().with("a.verdi", endless), &[PathBuf::from("a.verdi")]);
-    let Ok(programs) = core_of(&session, &CheckOptions::default()) else { panic!("it is well formed") };
-    let (mut statements, questions) = (u64::MAX, std::cell::Cell::new(0));
-    let budget = StatementBudget::Limited {
-        statements: &mut statements,
-        is_enough: &|_| questions.replace(questions.get() + 1) >= 3,
+    let of_claims = |check: &str| {
+        let mut warnings = warned(&format!("{DEAD}{check}"));
+        warnings.retain(|(code, _)| code == "V0730" || code == "V0731");
+        warnings
     };
-    let recorded = record(programs[0].1.clone(), &Options::default(), budget, &mut |_| Go::On);
-    assert!(matches!(recorded, Some((_, false))));
-    assert_eq!(statements, u64::MAX, "what is left for later checks does not depend on the clock");
+    assert_ne!(of_claims(large), []);
+    assert_eq!(of_claims(large), of_claims(HOLDS));
+}
+
+#[test]
+fn a_search_that_was_stopped_has_no_warnings() {
+    let stopped = CheckOptions { worlds_max: Some(2), coverage: true, ..CheckOptions::default() };
+    let (_, report, warnings) = run(&format!("{DEAD}{HOLDS}"), &stopped);
+    assert!(warnings.iter().all(|warning| warning.code.name() == "V0736"), "{warnings:?}");
+    assert_eq!(report.map(|report| report.partial.len()), Some(1));
 }
 
 #[test]
@@ -692,8 +657,7 @@ fn handlers_and_rules_are_those_that_a_walk_meets() {
             }
             let Some(walked) = walk(&program) else { continue };
             let options = Options { count_all: true, ..Options::default() };
-            let recorded = record(program.clone(), &options, StatementBudget::Unlimited, &mut |_| Go::On);
-            let Some((counts, whole)) = recorded else { panic!("there was no limit") };
+            let (counts, whole) = record(program.clone(), &options, &mut |_| Go::On);
             assert!(whole, "{title}");
             let mut collector = CoverageCollector::new(&session);
             collector.add(&session, check, &program, Exploration::Whole(&counts));

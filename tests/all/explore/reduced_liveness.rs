@@ -60,6 +60,7 @@ fn compare(text: &str, program: &Program) -> Option<Compared> {
             answer,
             outcome.doubted.len(),
             outcome.vacuous.clone(),
+            outcome.awaited.clone(),
             outcome.fault.is_some(),
             outcome.has_forgotten,
         )

@@ -1,5 +1,5 @@
 //! The reductions for systems that wait change no verdict, no bound that it names, no note on what never
-//! happened, and no length of a shortest run.
+//! happened, no witness, and no length of a shortest run.
 
 use std::path::PathBuf;
 use verdi_driver::Session;

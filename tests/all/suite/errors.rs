@@ -41,6 +41,14 @@ const TESTED_ELSEWHERE: &[(Code, &str)] = &[
     (codes::V0744, "compiler/verdic/tests/cli/histories/doubts.rs"),
     // Variants of a network.
     (codes::V0532, "compiler/verdic/tests/cli/halting.rs"),
+    // Passes that say little, each beside its correction.
+    (codes::V0424, "compiler/verdic/tests/cli/passes/settled.rs"),
+    (codes::V0738, "compiler/verdic/tests/cli/passes/witnesses.rs"),
+    (codes::V0739, "compiler/verdic/tests/cli/passes/witnesses.rs"),
+    (codes::V0750, "compiler/verdic/tests/cli/passes/threads.rs"),
+    (codes::V0751, "compiler/verdic/tests/cli/passes/threads.rs"),
+    (codes::V0752, "compiler/verdic/tests/cli/passes/time.rs"),
+    (codes::V0753, "compiler/verdic/tests/cli/passes/time.rs"),
     // Emission.
     (codes::V0760, "compiler/verdic/tests/cli/codes.rs"),
     (codes::V0761, "compiler/verdic/tests/cli/extern_machines.rs"),

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use smol_str::SmolStr;
 use verdi_syntax::ast::{
-    Arg, CheckDecl, Clause, ClauseKind, Expr, Item, MonitorDecl, Name, NodeItem, PropertyDecl, PropertyKind,
-    SystemItem,
+    Arg, CheckDecl, Clause, ClauseKind, Expr, ExprKind, Item, MonitorDecl, Name, NodeItem, PropertyDecl,
+    PropertyKind, SystemItem,
 };
 
 use super::constructors::{data, product};
@@ -124,7 +124,7 @@ impl<'a> CheckModel<'a> {
                 names.iter().for_each(|name| self.add_named(name));
             }
             ClauseKind::Reaches(name, e) => {
-                let kind = PredicateKind::Reaches(e);
+                let kind = if says_settled(e) { PredicateKind::Other } else { PredicateKind::Reaches(e) };
                 self.predicates.push(Predicate { name: name.text.clone(), layer: 0, kind });
             }
             ClauseKind::Linearizable(machine) => {
@@ -174,7 +174,9 @@ impl<'a> CheckModel<'a> {
 
     fn add(&mut self, layer: usize, claim: Claim<'a>) {
         let kind = match claim {
-            Claim::Property(PropertyDecl { kind: PropertyKind::Invariant { body, .. }, .. }) => {
+            Claim::Property(PropertyDecl { kind: PropertyKind::Invariant { body, .. }, .. })
+                if !says_settled(body) =>
+            {
                 PredicateKind::Invariant(body)
             }
             Claim::Property(_) => PredicateKind::Other,
@@ -318,4 +320,14 @@ fn inputs(
         all.push(found);
     }
     Ok(all)
+}
+
+/// Whether a claim is about settled worlds, which no single world decides.
+fn says_settled(claim: &Expr) -> bool {
+    match &claim.kind {
+        ExprKind::Binary(_, _, left, right) => says_settled(left) || says_settled(right),
+        ExprKind::Quantifier(_, _, body) => says_settled(body),
+        ExprKind::Name(name) => name.text == "settled",
+        _ => false,
+    }
 }

@@ -133,6 +133,8 @@ impl Program {
             let kind = match property.kind {
                 PropertyKind::Invariant => "invariant",
                 PropertyKind::Reach => "reach",
+                PropertyKind::SettledInvariant => "settled invariant",
+                PropertyKind::SettledReach => "settled reach",
                 PropertyKind::NoDeadlock => "no deadlock",
                 PropertyKind::NoFault => "no fault",
                 PropertyKind::LeadsTo => "leads to",

@@ -157,4 +157,16 @@ proc index(file: int) { await Search.Add(file) }
 ```
 
 The thread has no result. To make a call or to run a block in the background, put it into a `proc`."#;
+    V0424 "`settled` cannot be used here" r#"A world is settled if the system has finished all that it can finish
+without further inputs or faults. That depends on everything that can follow the world, so only the search of a
+check can tell. The word restricts a whole invariant or `reaches` claim to such worlds:
+
+```verdi
+invariant all_done: settled ==> Worker.done == Shop.sent
+reaches lost: settled && Worker.done < Shop.sent
+```
+
+It cannot be negated, and functions, monitors, liveness properties, constraints, tests and proofs cannot use it.
+In a test, take the steps that finish the work, and then `expect` the condition alone.
+"#;
 }

@@ -6,7 +6,7 @@ codes! {
     V0730 "implication never applies" r#"
 An invariant of the form `a ==> b` says nothing about worlds in which `a` is false. Here, `a` was false every
 time it was evaluated, in every world that the checks reach. The invariant holds, but it would hold for any
-`b`.
+`b`. You also get this warning if `a` is true only before any field of a node has changed.
 
 ```verdi
 invariant no_loss: forall c in Client: c.acked ==> c.id in Server.log   // and nothing ever sets `acked`
@@ -14,7 +14,8 @@ invariant no_loss: forall c in Client: c.acked ==> c.id in Server.log   // and n
 
 Either the left side is not what you meant, or the program cannot make it true, or the bounds of the check are
 too small for that. To show that it can be true, add `reaches acked: exists c in Client: c.acked` to a check.
-If the point is that `a` never happens, write `!a`.
+If the point is that `a` never happens, write `!a`. To claim something of the worlds in which all work is done,
+write `settled ==> b`. No world is settled while a bound keeps the system from a step, such as a retry.
 "#;
     V0731 "quantifier over an empty collection" r#"
 `forall x in xs: p` is true if `xs` is empty. Here, `xs` was empty in every world in which the property was
@@ -96,5 +97,25 @@ check "the account is sound" Bank {
 ```
 
 Add it to `holds` in a check of its system, or remove it. A check that names no property claims all of them.
+"#;
+    V0738 "claim was never put to the test" r#"
+The claim holds, but nothing happened that could have violated it:
+
+- No run had to wait for the goal of a liveness property. `eventually p` holds at once if `p` is true initially.
+  To claim that `p` becomes true again after each change, write `always eventually p`.
+- An `assert` of a monitor never ran.
+- No operation of a `linearizable` claim was answered.
+
+Look for a guard that is never true, or for a bound that ends the runs too early.
+"#;
+    V0739 "time never passed" r#"
+The check has `clocks`, but none of its runs has a tick, so no timer or `sleep` ever became due. With `late` or
+`delay`, time waits for steps that are due. A thread that keeps yielding then stops it:
+
+```verdi
+while !expired { yield }   // write `await until expired`, or `sleep`
+```
+
+A bound on such a step, or a `constraint`, can have the same effect.
 "#;
 }

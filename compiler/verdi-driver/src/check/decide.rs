@@ -153,14 +153,14 @@ fn keep_findings(outcome: &mut Outcome, other: &Outcome, is_kept: impl Fn(&Run) 
 
 /// Turns the result for a program that forgets instants into one for the same program that does not.
 fn with_all_instants(result: SearchResult, program: &Arc<Program>) -> SearchResult {
-    let SearchResult { machine: forgetful, mut outcome, mut standstill, notes, recording, .. } = result;
+    let SearchResult { machine: forgetful, mut outcome, mut standstill, .. } = result;
     let machine = Machine::new(Interp::new(Arc::clone(program)));
     time::restore_instants(&forgetful, &machine, &mut outcome);
     if let Some(Standstill::After(run)) = &mut standstill {
         *run = time::translate((&forgetful, run), &machine, &|_| true)
             .unwrap_or_else(|| unreachable!("this is no run if no instant is forgotten: {run:?}"));
     }
-    SearchResult { machine, forgetful: Some(forgetful), looping: None, standstill, outcome, notes, recording }
+    SearchResult { machine, forgetful: Some(forgetful), standstill, outcome, ..result }
 }
 
 #[cfg(test)]

@@ -54,7 +54,10 @@ pub(crate) fn explain_run(
     }
     let mut ending = explain_world(machine, files, property, &world);
     ending.details.extend(observers::operations(machine, property, &steps, before.as_ref()));
-    if machine.program().properties[property].kind == PropertyKind::NoDeadlock {
+    if matches!(
+        machine.program().properties[property].kind,
+        PropertyKind::NoDeadlock | PropertyKind::SettledInvariant
+    ) {
         // A step that changes nothing may still be a round of a thread.
         let settled = machine.choices(&world).enabled.is_empty().then_some(run.choices.len());
         ending.waiting = waiters(machine, files, &run.choices, settled);
@@ -85,7 +88,9 @@ pub fn explain_world(machine: &Machine, files: &Files, property: PropertyId, wor
     let info = &program.properties[property];
     let name = &info.name;
     match info.kind {
-        PropertyKind::Reach => Ending::new(format!("{name} is reached"), Vec::new()),
+        PropertyKind::Reach | PropertyKind::SettledReach => {
+            Ending::new(format!("{name} is reached"), Vec::new())
+        }
         PropertyKind::NoDeadlock => {
             let what = match machine.choices(world).enabled.is_empty() {
                 true => "no rule is enabled here",
@@ -94,11 +99,12 @@ pub fn explain_world(machine: &Machine, files: &Files, property: PropertyId, wor
             Ending::new(format!("deadlock: {what}"), Vec::new())
         }
         PropertyKind::NoFault | PropertyKind::LeadsTo | PropertyKind::Eventually(_) => Ending::default(),
-        PropertyKind::Invariant => match machine.explain(property, world) {
+        PropertyKind::Invariant | PropertyKind::SettledInvariant => match machine.explain(property, world) {
             Some(explanation) => {
                 let mut details = facts(machine, files, property, world, &explanation);
                 details.push(place(files, explanation.span));
-                Ending::new(format!("{name} fails"), details)
+                let world = if info.kind.is_settled() { " in this settled world" } else { "" };
+                Ending::new(format!("{name} fails{world}"), details)
             }
             None => observers::explain_failure(machine, files, property, world)
                 .unwrap_or_else(|| Ending::new(format!("{name} fails"), Vec::new())),

@@ -4,11 +4,11 @@
 //! others that are worth mentioning: `live` tells it what constants switch off, and `events` what the check
 //! excludes.
 
-mod events;
+pub(super) mod events;
 mod gaps;
 mod live;
 
-use super::search::{Recording, SearchResult};
+use super::search::SearchResult;
 use crate::notes::{Cause, Gap, Note};
 use crate::results::Row;
 use crate::session::Session;
@@ -17,25 +17,31 @@ use std::collections::BTreeSet;
 use verdi_core::{Program, PropertyKind, Ty};
 use verdi_explore::{Coverage, Limits};
 use verdi_hir::hir;
-use verdi_machine::{Milestone, Milestones};
+use verdi_machine::{Milestone, Milestones, StmtId};
 
 /// What is known of the milestones after a search.
-struct Record<'a> {
-    milestones: &'a Milestones,
-    passed: BTreeSet<Milestone>,
+pub(crate) struct Record<'a> {
+    pub(crate) milestones: &'a Milestones,
+    pub(crate) passed: BTreeSet<Milestone>,
+    /// The premises that were true in a world that has changed.
+    pub(crate) after_change: BTreeSet<Milestone>,
     /// Those whose flags may depend on the threads. They count neither as passed nor as missed.
     unknown: BTreeSet<Milestone>,
 }
 
 impl<'a> Record<'a> {
-    fn new(recording: &'a Recording) -> Self {
+    /// `None` if the search has recorded nothing.
+    pub(crate) fn of(result: &'a SearchResult) -> Option<Self> {
+        let recording = result.recording.as_ref()?;
         let milestones: &Milestones = &recording.milestones;
         let program = milestones.program();
         let mut unknown = BTreeSet::new();
         if recording.tries_packets {
             for func in program.with_callees(program.kinds.values().filter_map(|kind| kind.on_message)) {
-                let stmts = program.functions[func].body.walk();
-                unknown.extend(stmts.filter_map(|stmt| milestones.at(func, stmt)));
+                for (position, stmt) in program.functions[func].body.walk().enumerate() {
+                    unknown.extend(milestones.at(func, stmt));
+                    unknown.insert(Milestone::Ran(StmtId { func, position }));
+                }
             }
             for (id, rule) in &program.network.rules {
                 if rule.binders.iter().any(|binder| binder.ty == program.special.packet) {
@@ -43,26 +49,33 @@ impl<'a> Record<'a> {
                 }
             }
         }
-        Self { milestones, passed: &milestones.passed() - &unknown, unknown }
+
+        let mut passed = &milestones.passed() - &unknown;
+        let mut after_change = milestones.passed_after_change();
+        if let Some(of_graph) = &result.graph.milestones {
+            passed.extend(of_graph.passed().into_iter().filter(|it| matches!(it, Milestone::Ran(_))));
+            after_change.extend(of_graph.passed_after_change());
+        }
+        Some(Self { milestones, passed, after_change, unknown })
     }
 
-    fn has_missed(&self, milestone: Milestone) -> bool {
+    pub(crate) fn has_missed(&self, milestone: Milestone) -> bool {
         !self.passed.contains(&milestone) && !self.unknown.contains(&milestone)
     }
 }
 
 /// A note for each cause of what never happened. `rows` are the verdicts of the search.
 pub(super) fn notes(session: &Session, check: &hir::Check, result: &SearchResult, rows: &[Row]) -> Vec<Note> {
-    let (Some(recording), Coverage::Complete(limits)) = (&result.recording, &result.outcome.coverage) else {
+    let (Some(record), Coverage::Complete(limits)) = (Record::of(result), &result.outcome.coverage) else {
         return Vec::new();
     };
-    let program: &Program = recording.milestones.program();
+    let program: &Program = record.milestones.program();
     let passes = || rows.iter().filter(|row| row.verdict.is_pass());
     // A handler that faults has run, but has not come to its milestone.
     if passes().next().is_none() || result.outcome.has_fault(program) {
         return Vec::new();
     }
-    let record = Record::new(recording);
+
     let mut found = Vec::new();
     let linearizable = program.observers.values().filter(|observer| observer.specification().is_some());
     let mut linearizable = linearizable.map(|observer| &program.properties[observer.property]);
@@ -76,9 +89,7 @@ pub(super) fn notes(session: &Session, check: &hir::Check, result: &SearchResult
             (_, Some(_)) => {}
         }
     }
-    if is_repeatable(program, limits) {
-        found.extend(gaps::find(session, check, &record));
-    }
+    found.extend(gaps::find(session, check, &record));
     let general = tight_bounds(program, limits);
     let mut by_cause: IndexMap<Option<Cause>, IndexSet<Gap>> = IndexMap::new();
     for (gap, cause) in found {
@@ -88,7 +99,9 @@ pub(super) fn notes(session: &Session, check: &hir::Check, result: &SearchResult
         gaps: gaps.into_iter().collect(),
         cause,
     };
-    by_cause.into_iter().map(note).collect()
+    let is_deadlock_free = passes().any(|row| row.kind == Some(PropertyKind::NoDeadlock));
+    let is_cut = is_deadlock_free && record.passed.contains(&Milestone::DeadlockLimit);
+    by_cause.into_iter().map(note).chain(is_cut.then_some(Note::DeadlockLimit)).collect()
 }
 
 /// The note for a check that claims `linearizable` and has no clause `clients`. It needs no search.
@@ -106,14 +119,7 @@ fn callers(program: &Program) -> usize {
     invocations.map(|invocation| invocation.fields()[0].as_caller()).collect::<BTreeSet<u32>>().len()
 }
 
-/// Whether the search runs the same code with any number of threads. In worlds that it does not expand, it
-/// only runs code until it knows that they have a step.
-fn is_repeatable(program: &Program, limits: &Limits) -> bool {
-    let seeks_deadlocks = program.properties.values().any(|it| it.kind == PropertyKind::NoDeadlock);
-    !(limits.constraint || limits.depth && seeks_deadlocks)
-}
-
-/// The bounds other than 0 that have prevented steps, if there are any.
+/// The bounds other than 0 that have prevented steps, or else the constraint if it has.
 fn tight_bounds(program: &Program, limits: &Limits) -> Option<Cause> {
     let bounds = limits.held_back.iter().map(|at| &program.bounds[*at]).filter(|bound| bound.limit > 0);
     let rules = bounds.map(|bound| {
@@ -123,5 +129,6 @@ fn tight_bounds(program: &Program, limits: &Limits) -> Option<Cause> {
     let mut names: IndexSet<String> = rules.collect();
     names.extend(limits.packets.then(|| "packets".to_owned()));
     names.extend(limits.depth.then(|| "depth".to_owned()));
-    (!names.is_empty()).then(|| Cause::Bounds(names.into_iter().collect()))
+    let bounds = (!names.is_empty()).then(|| Cause::Bounds(names.into_iter().collect()));
+    bounds.or(limits.constraint.then_some(Cause::Constraint))
 }

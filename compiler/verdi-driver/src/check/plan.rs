@@ -34,7 +34,7 @@ pub(super) fn requested(request: &Request, wanted: Wanted) -> [(Feature, bool); 
 
 /// The features of the search of a program.
 pub(super) fn features(program: &Program, request: &Request, wanted: Wanted) -> Vec<(Feature, bool)> {
-    let has_liveness = program.properties.values().any(|property| property.kind.is_live());
+    let has_liveness = program.properties.values().any(|property| property.kind.needs_graph());
     let of_program = [
         (Feature::Liveness, has_liveness),
         (Feature::History, program.keeps_trace),
@@ -63,9 +63,14 @@ pub(super) fn conflict(plan: &Plan, program: &Program, span: Span) -> Option<Dia
     let error =
         Diagnostic::error(codes::V0706, span, cannot_be_combined(plan.conflict()?)).label("in this check");
     let is_live = plan.conflict()?.obstacle == Feature::Liveness;
-    let live = program.properties.values().find(|property| is_live && property.kind.is_live());
+    let live = program.properties.values().find(|property| is_live && property.kind.needs_graph());
     Some(live.into_iter().fold(error, |error, live| {
-        error.also(live.span, format!("`{}` is a claim about whole runs", live.name))
+        let why = if live.kind.is_settled() {
+            "says `settled`, which depends on all that can follow"
+        } else {
+            "is a claim about whole runs"
+        };
+        error.also(live.span, format!("`{}` {why}", live.name))
     }))
 }
 

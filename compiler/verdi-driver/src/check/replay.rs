@@ -194,6 +194,8 @@ pub(crate) fn fault_in(machine: &Machine, world: &World) -> Option<(Fault, Fault
     let properties = machine.program().properties.iter().find_map(|(id, property)| {
         let fault = match property.kind {
             PropertyKind::Invariant | PropertyKind::Reach => machine.holds(id, world).err(),
+            // Whether their errors count depends on what follows the world.
+            PropertyKind::SettledInvariant | PropertyKind::SettledReach => None,
             PropertyKind::NoFault
             | PropertyKind::NoDeadlock
             | PropertyKind::LeadsTo

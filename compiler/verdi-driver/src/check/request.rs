@@ -1,5 +1,6 @@
 //! What the flags ask of the search of a check. They are resolved here, once; nothing that searches sees a flag.
 
+use crate::coverage::Points;
 use crate::limits::{budget, default_limit};
 use crate::notes::Note;
 use crate::options::{
@@ -7,6 +8,7 @@ use crate::options::{
 };
 use crate::reporter::Reporter;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
 use verdi_explore::{Options, Order, SamplingOptions, SymbolicUse, WaitReduction};
 use verdi_hir::hir::Check;
@@ -30,6 +32,10 @@ pub(crate) struct Request {
     pub(crate) depth: Option<u64>,
     /// Notes on flags and clauses that have no effect.
     pub(crate) notes: Vec<Note>,
+    /// The places for which the search records witnesses, if anyone asks for them.
+    pub(crate) watched: Option<Arc<Points>>,
+    /// Whether anyone reads what would make the search smaller.
+    pub(crate) wants_advice: bool,
 }
 
 /// The search that explores the worlds.
@@ -153,7 +159,19 @@ impl Request {
         let storage =
             Storage { disk, hosts, save_to: checkpoint, save_every: checkpoint_every, resume_from: resume };
         let notes = Vec::from_iter((por != PorUse::Off).then_some(Note::PorHasNoEffect));
-        Self { method, engine, reductions, storage, base, layer, bounds, depth, notes }
+        Self {
+            method,
+            engine,
+            reductions,
+            storage,
+            base,
+            layer,
+            bounds,
+            depth,
+            notes,
+            watched: None,
+            wants_advice: true,
+        }
     }
 
     /// Adds what the clauses of a check ask for. Flags come first.

@@ -9,6 +9,7 @@ mod recording;
 mod shrinking;
 mod swarm;
 
+pub(crate) use liveness::{GraphFindings, is_disconnect};
 pub(crate) use recording::Recording;
 
 use super::reductions::Reductions;
@@ -50,8 +51,10 @@ pub(crate) struct SearchResult {
     pub(crate) machine: Machine,
     /// The engine for the program that was searched instead, if that forgets instants. Lassos are runs of this one.
     pub(crate) forgetful: Option<Machine>,
-    /// The engine whose runs the lassos are, if the check has a bound on ticks.
-    pub(crate) looping: Option<Machine>,
+    /// What the graph of all steps has shown besides answers.
+    pub(crate) graph: GraphFindings,
+    /// Whether a runtime error has replaced an initial world.
+    pub(crate) lacks_initial_world: bool,
     /// Why no property can be said to hold, although the search found nothing. Its run is one of `machine`.
     pub(crate) standstill: Option<Standstill>,
     /// The answers. Their runs are runs of `machine`.
@@ -110,9 +113,9 @@ impl Search<'_> {
             Ok((Outcome::stopped(program.properties.len(), limit.into(), stats), Vec::new()))
         })?;
         let machine = Machine::new(Interp::new(Arc::clone(program)));
-        let (mut live, mut standstill) = (liveness::Decided::default(), None);
+        let (mut live, mut standstill) = (GraphFindings::default(), None);
         if time::undecided(&machine, &outcome).is_none() {
-            live = liveness::decide(reduced, request.engine, &options, &mut outcome, &mut progress);
+            live = liveness::decide(reduced, request, &options, &mut outcome, &mut progress);
             standstill = Standstill::find(program, &outcome, request.engine, &options, &mut progress);
         }
         reporter.done();
@@ -127,14 +130,20 @@ impl Search<'_> {
         notes.extend(time::standstill::notes(program, &outcome.coverage));
         notes.extend(hidden_deadlocks(program, &outcome));
         notes.extend(method_notes);
-        notes.extend(live.notes.into_iter().filter(|_| standstill.is_none()));
-        notes.extend(adviser.notes(&outcome));
+        notes.extend(live.notes.drain(..).filter(|_| standstill.is_none()));
+        if request.wants_advice {
+            notes.extend(adviser.notes(&outcome));
+        }
         notes.extend((outcome.stats.on_disk > 0).then_some(Note::OnDisk { worlds: outcome.stats.on_disk }));
         notes.extend(checkpoint::note(&request.storage, &checkpoints, outcome.is_stopped()));
+
+        let has_error = || machine.initial_worlds().any(|world| world.is_err());
+        let lacks_initial_world = outcome.has_fault(program) && !outcome.is_stopped() && has_error();
         Ok(SearchResult {
             machine,
             forgetful: None,
-            looping: live.looping,
+            graph: live,
+            lacks_initial_world,
             standstill,
             outcome,
             notes,
@@ -196,7 +205,8 @@ impl Search<'_> {
 
 /// Whether a check claims that there is a finite run that answers a property.
 fn is_expected_run(property: &Property) -> bool {
-    !property.kind.is_live() && (property.kind == PropertyKind::Reach) == (property.expect == Expect::Holds)
+    !property.kind.needs_graph()
+        && (property.kind == PropertyKind::Reach) == (property.expect == Expect::Holds)
 }
 
 /// A note for each `--bound` on a rule that the check lacks. It is no error, because the flag is for all checks and networks.
@@ -219,7 +229,7 @@ fn hidden_deadlocks(program: &Program, outcome: &Outcome) -> Option<Note> {
 }
 
 /// The title for progress reports: that of the check, and what the search does at the moment.
-fn phase_title(title: &str, program: &Program, phase: Phase) -> String {
+pub(super) fn phase_title(title: &str, program: &Program, phase: Phase) -> String {
     let retrace = |id: PropertyId| {
         let property = &program.properties[id];
         let found = if property.kind == PropertyKind::Reach { "reached" } else { "violated" };
@@ -231,6 +241,7 @@ fn phase_title(title: &str, program: &Program, phase: Phase) -> String {
             .map_or_else(|| format!("{title}: a step has a runtime error; reconstructing the run"), retrace),
         Phase::Liveness => format!("{title}: liveness"),
         Phase::Standstill => format!("{title}: can time stop?"),
+        Phase::Hangs => format!("{title}: does a thread hang?"),
         Phase::Reconnect => format!("{title}: waiting for a worker that was lost"),
     }
 }

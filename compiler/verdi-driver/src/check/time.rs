@@ -51,7 +51,7 @@ pub(super) fn ticks_max(program: &Program) -> Option<u64> {
 /// on beyond it.
 pub(crate) fn for_infinite_runs(mut program: Program) -> Program {
     if let Some(clocks) = &program.clocks
-        && program.properties.values().any(|property| property.kind.is_live())
+        && program.properties.values().any(|property| property.kind.needs_graph())
     {
         program.bounds.retain(|bound| bound.rule != clocks.tick);
     }
@@ -116,8 +116,8 @@ pub(super) fn restore_instants(forgetful: &Machine, exact: &Machine, outcome: &m
             Answer::Found(run) => {
                 let kind = program.properties[id].kind;
                 let shows_it = |world: &_| match kind {
-                    PropertyKind::Invariant | PropertyKind::Reach if run.fault.is_none() => {
-                        exact.holds(id, world) == Ok(kind == PropertyKind::Reach)
+                    _ if (kind.is_invariant() || kind.is_reach()) && run.fault.is_none() => {
+                        exact.holds(id, world) == Ok(kind.is_reach())
                     }
                     _ => true,
                 };

@@ -8,7 +8,7 @@ use verdi_core::{
     RuleId, Selection, Selector, StmtKind, TimerRole,
 };
 use verdi_machine::{Choice, Fired, Footprint, Machine, Model, PacketMove, World};
-use verdi_search::recording::RecordingEngine;
+use verdi_search::MeteredEngine;
 
 /// In so many worlds near the first one, a firing is looked for that can be repeated forever, by running so many statements.
 const WORLDS_MAX: usize = 1_000;
@@ -28,7 +28,7 @@ pub(super) fn endless_rules(program: &Arc<Program>, stop: &dyn Fn() -> bool) -> 
     if candidates.is_empty() {
         return candidates;
     }
-    let engine = Arc::new(RecordingEngine::brief(Arc::clone(program), STATEMENTS_MAX));
+    let engine = Arc::new(MeteredEngine::new(Arc::clone(program)));
     let machine = Machine::new(Arc::clone(&engine));
     let mut worlds: IndexMap<_, World> =
         machine.initial().into_iter().map(|world| (machine.key(&world), world)).collect();
@@ -40,7 +40,7 @@ pub(super) fn endless_rules(program: &Arc<Program>, stop: &dyn Fn() -> bool) -> 
             continue;
         }
         for choice in machine.choices(&world).enabled {
-            if engine.statements_left().is_none() || stop() {
+            if engine.statements() > STATEMENTS_MAX || stop() {
                 break 'worlds;
             }
             if candidates.contains(&choice.rule)
@@ -111,7 +111,7 @@ pub(super) fn rules_to_bound(program: &Program) -> Vec<RuleId> {
 /// Whether a bound on all firings of a rule leaves alone what the check relies on: deliveries, the timeouts
 /// that liveness needs or time waits for, the ends of waits, and the timers of nodes from a library.
 pub(super) fn may_be_bounded(program: &Program, rule: RuleId) -> bool {
-    let is_live = program.properties.values().any(|property| property.kind.is_live());
+    let is_live = program.properties.values().any(|property| property.kind.needs_graph());
     let clocks = program.clocks.as_ref();
     if program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. })) {
         let is_spared = |kind: &Kind, timer: u32| {

@@ -4,7 +4,7 @@ use super::rules::limit_that_waits_for;
 use crate::notes::stop_reason;
 use crate::results::{Limit, Verdict};
 use verdi_core::{Bound, Expect, Program, PropertyId, PropertyKind};
-use verdi_explore::{Answer, Coverage, FaultSite, Outcome, Run, Unknown};
+use verdi_explore::{Answer, Coverage, ErrorHorizon, Outcome, Unknown};
 
 /// The verdict on a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -19,7 +19,7 @@ pub(crate) struct PropertyVerdict {
 /// The verdict on one property of a program that was searched.
 pub(crate) fn verdict_of(program: &Program, outcome: &Outcome, id: PropertyId) -> PropertyVerdict {
     let property = &program.properties[id];
-    let is_reach = property.kind == PropertyKind::Reach;
+    let is_reach = property.kind.is_reach();
     let answer = outcome.answers.get(id.as_u32() as usize);
     let found_without_run = outcome.untraced.contains(&id);
     let found = found_without_run || matches!(answer, Some(Answer::Found(_) | Answer::Lasso(_)));
@@ -28,11 +28,11 @@ pub(crate) fn verdict_of(program: &Program, outcome: &Outcome, id: PropertyId) -
         expected: false,
         reason: Some(reason),
     };
-    if property.kind != PropertyKind::NoFault && has_no_world(program, outcome) {
-        return undecided("the initial world cannot be computed: see `no_fault`".into());
+    if let Some(limit) = error_horizon(outcome).and_then(checker_limit).filter(|_| !found) {
+        return undecided(format!("a step exceeds the checker's limit on {limit}: see `no_fault`"));
     }
     if let Some(Answer::Unknown(why)) = answer {
-        return undecided(unknown_reason(why, program));
+        return undecided(unknown_reason(why, program, outcome));
     }
     let verdict = if found {
         if is_reach { Verdict::Reached } else { Verdict::Violated }
@@ -87,36 +87,55 @@ fn time_hides_deadlocks(program: &Program) -> bool {
         .any(|clocks| clocks.slip.is_some() || program.bounds_on(clocks.tick).next().is_some())
 }
 
-/// Whether computing the first world faulted, so that the search visited nothing.
-fn has_no_world(program: &Program, outcome: &Outcome) -> bool {
+/// The most serious runtime error at which a run of the search ended.
+fn error_horizon(outcome: &Outcome) -> Option<ErrorHorizon> {
     let found = outcome.answers.iter().filter_map(|answer| match answer {
         Answer::Found(run) => Some(run),
         Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_) => None,
     });
-    // If the nodes choose how they start, all ways must have faulted.
-    let start = if outcome.stats.distinct <= 1 { program.uncounted_steps() } else { 0 };
-    let is_first = |run: &Run| run.choices.len() <= start && matches!(run.fault, Some((_, FaultSite::Step)));
-    found.chain(&outcome.fault).any(is_first)
+    let faults = found.chain(&outcome.fault).filter_map(|run| run.fault.as_ref());
+    let shown = faults.filter_map(|(fault, site)| ErrorHorizon::of(fault, *site)).max();
+    match &outcome.coverage {
+        Coverage::Complete(limits) => limits.error.max(shown),
+        Coverage::Decided | Coverage::Sampled | Coverage::Stopped(_) => shown,
+    }
 }
 
-/// Why a liveness property is undecided.
-fn unknown_reason(why: &Unknown, program: &Program) -> String {
+/// What the checker limits, if an error is not the program's own.
+fn checker_limit(error: ErrorHorizon) -> Option<&'static str> {
+    match error {
+        ErrorHorizon::Program => None,
+        ErrorHorizon::SizeLimit => Some("the size of a value or the number of choices"),
+        ErrorHorizon::WorkLimit => Some("the work of one handler"),
+    }
+}
+
+/// Why a property that needs the graph of all steps is undecided.
+fn unknown_reason(why: &Unknown, program: &Program, outcome: &Outcome) -> String {
     match why {
         Unknown::Stopped(reason) => stop_reason(*reason),
         Unknown::Faults => "it has a runtime error in some world: see `no_fault`".to_owned(),
-        Unknown::Leaves => {
-            let is_horizon = |bound: &&Bound| {
-                program.clocks.as_ref().is_some_and(|clocks| clocks.tick == bound.rule)
-                    || limit_that_waits_for(program, bound).is_some()
-            };
-            let bounds = program.bounds.iter().filter(is_horizon);
-            let bounds =
-                bounds.map(|bound| Limit::Bound { text: bound_text(program, bound), is_on_slips: false });
-            let limits =
-                Limit::list(&Vec::from_iter(bounds.chain(other_limits(program).into_iter().flatten())));
-            format!("some runs on which it is not yet true continue beyond {limits}")
-        }
+        Unknown::Leaves => match &horizons(program, outcome)[..] {
+            [] | [Limit::RuntimeError] => {
+                "some runs on which it is not yet true end in a runtime error: see `no_fault`".to_owned()
+            }
+            limits => {
+                format!("some runs on which it is not yet true continue beyond {}", Limit::list(limits))
+            }
+        },
     }
+}
+
+/// The limits beyond which runs would go on. The other bounds only disable steps.
+pub(crate) fn horizons(program: &Program, outcome: &Outcome) -> Vec<Limit> {
+    let is_horizon = |bound: &&Bound| {
+        program.clocks.as_ref().is_some_and(|clocks| clocks.tick == bound.rule)
+            || limit_that_waits_for(program, bound).is_some()
+    };
+    let bounds = program.bounds.iter().filter(is_horizon);
+    let bounds = bounds.map(|bound| Limit::Bound { text: bound_text(program, bound), is_on_slips: false });
+    let error = error_horizon(outcome).map(|_| Limit::RuntimeError);
+    bounds.chain(other_limits(program).into_iter().flatten()).chain(error).collect()
 }
 
 /// The limits of a check that prevented steps, written like its clauses.
@@ -134,6 +153,7 @@ pub(crate) fn limits(program: &Program, coverage: &Coverage) -> Vec<Limit> {
         constraint.filter(|_| limits.constraint),
         program.domain_limited.then_some(Limit::Domain),
         (!program.only_inputs.is_empty()).then(|| Limit::Only(program.only_inputs.clone())),
+        limits.error.map(|_| Limit::RuntimeError),
     ];
     bounds.chain(others.into_iter().flatten()).collect()
 }
@@ -158,7 +178,7 @@ pub(crate) fn bound_text(program: &Program, bound: &Bound) -> String {
 mod tests {
     use super::*;
     use verdi_core::{Property, Span};
-    use verdi_explore::{Limits, Stats, StopReason};
+    use verdi_explore::{Limits, Run, Stats, StopReason};
 
     fn outcome(found: bool, coverage: Coverage) -> Outcome {
         let run = Run { choices: Vec::new(), fault: None };

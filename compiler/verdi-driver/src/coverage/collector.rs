@@ -5,28 +5,43 @@ mod lines;
 use super::index::Index;
 use super::points::{Points, system_of};
 use super::report::{Branch, CoverageReport, Function, FunctionKind, RuleCount, Side, Traffic, TrafficKind};
-use super::rules::{is_ruled_out, rules, triggers};
-use super::tally::{Exploration, RuleTally, Tally, TriggerSupport};
+use super::rules::rules;
 use crate::session::Session;
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::{FuncId, Program};
 use verdi_diagnostics::Span;
 use verdi_hir::hir;
-use verdi_search::recording::CountedEvent;
+use verdi_search::recording::{CountedEvent, Counts};
+
+/// How much of a check the second search explored.
+#[derive(Clone, Copy, Debug)]
+pub enum Exploration<'a> {
+    /// All worlds.
+    Whole(&'a Counts),
+    /// Some worlds.
+    Partly(&'a Counts),
+    /// No world.
+    Nothing,
+}
+
+impl<'a> Exploration<'a> {
+    fn counts(self) -> Option<&'a Counts> {
+        match self {
+            Self::Whole(counts) | Self::Partly(counts) => Some(counts),
+            Self::Nothing => None,
+        }
+    }
+}
 
 /// Adds up what the checks of a session run.
 pub struct CoverageCollector {
-    pub(super) points: Points,
+    points: Points,
     heads: BTreeMap<Span, Option<Span>>,
     regions: BTreeMap<Span, u64>,
-    pub(super) functions: Vec<Tally>,
-    pub(super) trigger_support: Vec<TriggerSupport>,
+    /// How often each function ran; `None` if no check contains it.
+    functions: Vec<Option<u64>>,
     branches: Vec<Vec<Option<u64>>>,
-    /// How often each implication was evaluated, and how often its left side was true.
-    pub(super) implications: Vec<(Tally, u64)>,
-    /// How often each `forall` drew from a collection, and how often the collection had elements.
-    pub(super) draws: Vec<(Tally, u64)>,
-    pub(super) rules: BTreeMap<(String, Span), RuleTally>,
+    rules: BTreeMap<(String, Span), RuleCount>,
     traffic: BTreeMap<Span, Traffic>,
     partial: Vec<String>,
 }
@@ -38,11 +53,8 @@ impl CoverageCollector {
         Self {
             heads: points.heads.iter().copied().collect(),
             regions: BTreeMap::new(),
-            functions: vec![Tally::default(); points.functions.len()],
-            trigger_support: vec![TriggerSupport::default(); points.functions.len()],
+            functions: vec![None; points.functions.len()],
             branches: points.branches.iter().map(|branch| vec![None; branch.sides.len()]).collect(),
-            implications: vec![Default::default(); points.implications.len()],
-            draws: vec![Default::default(); points.draws.len()],
             rules: BTreeMap::new(),
             traffic: BTreeMap::new(),
             partial: Vec::new(),
@@ -62,52 +74,18 @@ impl CoverageCollector {
         if !matches!(explored, Exploration::Whole(_)) {
             self.partial.push(check.title.to_string());
         }
-        self.add_tallies(&index, program, explored);
+        self.add_functions(&index);
+        self.add_rules(program, explored);
         self.add_branches(&index);
         self.add_traffic(session, check, program, explored);
         self.add_regions(&index);
     }
 
-    /// Adds only the counts of a check that warnings depend on.
-    pub(super) fn add_for_warnings(&mut self, program: &Program, explored: Exploration<'_>) {
-        let index = Index::new(program, &self.points, explored.counts());
-        self.add_tallies(&index, program, explored);
-    }
-
-    fn add_tallies(&mut self, index: &Index, program: &Program, explored: Exploration<'_>) {
-        self.add_functions(index, program, explored);
-        let (implications, draws) = (self.points.implications.iter(), self.points.draws.iter());
-        for ((tally, applied), point) in self.implications.iter_mut().zip(implications) {
-            tally.add(index.count(&point.evaluated), explored, true);
-            *applied += index.count(&point.applied).unwrap_or(0);
-        }
-        for ((tally, drawn), point) in self.draws.iter_mut().zip(draws) {
-            tally.add(index.count(&point.evaluated), explored, true);
-            *drawn += index.count(&point.drawn).unwrap_or(0);
-        }
-        self.add_rules(program, explored);
-    }
-
-    fn add_functions(&mut self, index: &Index, program: &Program, explored: Exploration<'_>) {
-        let (possible, triggers) = (triggers(program, false), triggers(program, true));
-        let inhabited = program.kinds.values().filter(|kind| !kind.nodes.is_empty());
-        let handlers: BTreeSet<Span> =
-            inhabited.flat_map(|kind| kind.handlers.iter().map(|handler| handler.span)).collect();
-        for ((tally, support), point) in
-            self.functions.iter_mut().zip(&mut self.trigger_support).zip(&self.points.functions)
-        {
-            let is_possible = point
-                .trigger
-                .is_none_or(|trigger| triggers.contains(&trigger) && handlers.contains(&point.span));
-            let ran = index.count(&point.counter);
-            if ran.is_some() {
-                let never = point.trigger.filter(|trigger| !possible.contains(trigger));
-                match never.filter(|_| handlers.contains(&point.span)) {
-                    Some(_) => _ = support.denied.insert(program.network.name.to_string()),
-                    None => support.given = true,
-                }
+    fn add_functions(&mut self, index: &Index) {
+        for (total, point) in self.functions.iter_mut().zip(&self.points.functions) {
+            if let Some(ran) = index.count(&point.counter) {
+                *total = Some(total.unwrap_or(0) + ran);
             }
-            tally.add(ran, explored, is_possible);
         }
     }
 
@@ -122,20 +100,19 @@ impl CoverageCollector {
     }
 
     fn add_rules(&mut self, program: &Program, explored: Exploration<'_>) {
-        for (id, count) in rules(program, explored.counts()) {
+        for count in rules(program, explored.counts()) {
             let key = (count.network.clone(), count.span);
             let (fired, state) = (count.fired, count.state);
-            let known = self.rules.entry(key).or_insert_with(|| RuleTally {
-                count: RuleCount { bounds: Vec::new(), fired: 0, ..count.clone() },
-                tally: Tally::default(),
-                is_own: self.points.is_own_rule(program, id),
+            let known = self.rules.entry(key).or_insert_with(|| RuleCount {
+                bounds: Vec::new(),
+                fired: 0,
+                ..count.clone()
             });
-            known.tally.add(Some(fired), explored, !is_ruled_out(program, id));
-            known.count.fired += fired;
-            known.count.state = known.count.state.max(state);
+            known.fired += fired;
+            known.state = known.state.max(state);
             for bound in count.bounds {
-                if !known.count.bounds.contains(&bound) {
-                    known.count.bounds.push(bound);
+                if !known.bounds.contains(&bound) {
+                    known.bounds.push(bound);
                 }
             }
         }
@@ -200,8 +177,8 @@ impl CoverageCollector {
     /// The finished report.
     pub fn finish(self, session: &Session) -> CoverageReport {
         let mut functions: Vec<Function> = Vec::new();
-        for (point, tally) in self.points.functions.iter().zip(&self.functions) {
-            if let Some(ran) = tally.ran {
+        for (point, total) in self.points.functions.iter().zip(&self.functions) {
+            if let Some(ran) = *total {
                 let (name, kind) = (point.name.clone(), point.kind);
                 functions.push(Function { kind, name, span: point.span, whole: point.whole, ran });
             }
@@ -212,7 +189,7 @@ impl CoverageCollector {
             files: lines::files(session, &self.regions, &functions, &branches),
             functions,
             branches,
-            rules: self.rules.into_values().map(|rule| rule.count).collect(),
+            rules: self.rules.into_values().collect(),
             traffic: self.traffic.into_values().collect(),
             partial: self.partial,
         }

@@ -9,8 +9,9 @@ use super::points::Points;
 use super::source::CountSource;
 use smol_str::SmolStr;
 use std::collections::{BTreeMap, BTreeSet};
-use verdi_core::{Context, Function, Program, Span};
+use verdi_core::{Context, FuncId, Function, Program, Span};
 use verdi_hir::hir::WaitFor;
+use verdi_machine::StmtId;
 use verdi_search::recording::{Class, Counts, Site, sites};
 
 /// The statements of a program with their counts.
@@ -145,7 +146,9 @@ impl Index {
             CountSource::Within(span) => self.firsts(*span).map(|entry| entry.ran).reduce(|a, b| a + b),
             CountSource::Tried(span) => self.firsts(*span).map(|entry| entry.tried).reduce(|a, b| a + b),
             CountSource::Most(span) => self.firsts(*span).map(|entry| entry.ran).max(),
-            CountSource::Assign(span, nth) => self.nth_assign(*span, *nth),
+            CountSource::Assign(span, nth) => {
+                self.nth_assigns(*span, *nth).map(|entry| entry.ran).reduce(|a, b| a + b)
+            }
             CountSource::Return(span) => {
                 self.exactly(*span, Class::Return).map(|entry| entry.ran).reduce(|a, b| a + b)
             }
@@ -156,6 +159,28 @@ impl Index {
             CountSource::Nodes(kind) => self.nodes.get(kind).copied(),
             CountSource::Less(all, part) => Some(self.count(all)?.saturating_sub(self.count(part)?)),
             CountSource::First(counters) => counters.iter().find_map(|counter| self.count(counter)),
+        }
+    }
+
+    /// The statements one of which runs if a place in the source does. There are none for a count that is fixed
+    /// or computed.
+    pub(super) fn statements(&self, counter: &CountSource) -> Vec<StmtId> {
+        let id = |entry: &Entry| StmtId { func: FuncId::from_u32(entry.func), position: entry.position };
+        match counter {
+            CountSource::Within(span) | CountSource::Tried(span) | CountSource::Most(span) => {
+                self.firsts(*span).map(id).collect()
+            }
+            CountSource::Assign(span, nth) => self.nth_assigns(*span, *nth).map(id).collect(),
+            CountSource::Return(span) => self.exactly(*span, Class::Return).map(id).collect(),
+            CountSource::Elements(span) => {
+                let first_of_body = |entry: &Entry| StmtId { position: entry.position + 1, ..id(entry) };
+                self.exactly(*span, Class::Loop).map(first_of_body).collect()
+            }
+            CountSource::First(counters) => {
+                let first = counters.iter().find(|counter| self.count(counter).is_some());
+                first.map(|counter| self.statements(counter)).unwrap_or_default()
+            }
+            CountSource::Claimed(_) | CountSource::Nodes(_) | CountSource::Less(..) => Vec::new(),
         }
     }
 
@@ -188,14 +213,14 @@ impl Index {
         firsts.into_values()
     }
 
-    fn nth_assign(&self, span: Span, nth: usize) -> Option<u64> {
+    /// The nth assignment with a span, in each copy.
+    fn nth_assigns(&self, span: Span, nth: usize) -> impl Iterator<Item = &Entry> {
         let mut seen: BTreeMap<CopyId, usize> = BTreeMap::new();
-        let assigns = self.exactly(span, Class::Assign).filter(|entry| {
+        self.exactly(span, Class::Assign).filter(move |entry| {
             let seen = seen.entry(self.copy(entry, span)).or_default();
             *seen += 1;
             *seen == nth + 1
-        });
-        assigns.map(|entry| entry.ran).reduce(|a, b| a + b)
+        })
     }
 
     fn exactly(&self, span: Span, class: Class) -> impl Iterator<Item = &Entry> {

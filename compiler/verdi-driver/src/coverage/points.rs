@@ -1,5 +1,6 @@
 //! Finds the places to count in the typed program.
 
+pub(super) mod claims;
 mod walk;
 
 use super::report::{FunctionKind, Mark};
@@ -11,15 +12,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
 use verdi_core::{FileId, Program, RuleId, Span};
 use verdi_hir::hir::{
-    self, ClaimKind, Code, CtorRef, Event, Expr, ExprKind, PatternKind, PropertyKind, Subject, SystemId,
-    WaitFor,
+    self, ClaimKind, Code, CtorRef, Event, Expr, PatternKind, PropertyKind, Subject, SystemId, WaitFor,
 };
-use verdi_hir::visit::{TreeNode, Visitor, preorder};
+use verdi_hir::visit::Visitor;
 use walk::{CodeRole, Walk};
 
 /// The places to count in a session.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Points {
+pub(crate) struct Points {
     /// The files of the library. Reports do not mention their code.
     library: BTreeSet<FileId>,
     pub(super) functions: Vec<FunctionPoint>,
@@ -28,7 +28,7 @@ pub(super) struct Points {
     pub(super) heads: Vec<(Span, Option<Span>)>,
     /// Spans of code that lowering adds: names, whole declarations, and bindings of elements.
     pub(super) synthetic: BTreeSet<Span>,
-    /// The formulas of liveness properties. They are evaluated after the search, which nothing counts.
+    /// The claims that are decided on the graph of all steps. Nothing counts their evaluations.
     pub(super) uncounted: Vec<Span>,
     /// Every `await`, `sleep` and `yield`, with what it waits for. A proc that is spawned waits at its name.
     pub(super) waits: BTreeMap<Span, WaitFor>,
@@ -36,8 +36,9 @@ pub(super) struct Points {
     pub(super) loops: BTreeSet<Span>,
     /// The guards of calls and the conditions of `await until`. If one is false, its step is not enabled.
     pub(super) enabling: BTreeSet<Span>,
-    pub(super) implications: Vec<Implication>,
-    pub(super) draws: Vec<DrawPoint>,
+    pub(super) claims: Vec<claims::ClaimPoint>,
+    /// The first `settled` of each invariant that has one, by the span of the invariant.
+    pub(super) settled: BTreeMap<Span, Span>,
 }
 
 /// A handler, proc, function or invariant.
@@ -77,41 +78,6 @@ pub(super) struct SidePoint {
     pub(super) mark: Mark,
 }
 
-/// `a ==> b` in an invariant.
-#[derive(Clone, Debug)]
-pub(super) struct Implication {
-    /// The left side.
-    pub(super) left: Span,
-    /// How often the implication was evaluated.
-    pub(super) evaluated: CountSource,
-    /// How often the left side was true.
-    pub(super) applied: CountSource,
-}
-
-/// `forall x in xs: p` in a property, a binder of a liveness property, or a kind that a property goes
-/// through.
-#[derive(Clone, Debug)]
-pub(super) struct DrawPoint {
-    /// The collection or the filter.
-    pub(super) source: Span,
-    pub(super) evaluated: CountSource,
-    pub(super) drawn: CountSource,
-    pub(super) kind: DrawKind,
-}
-
-/// What the source of a [`DrawPoint`] is.
-#[derive(Clone, Copy, Debug)]
-pub(super) enum DrawKind {
-    /// A collection of a `forall`.
-    Collection,
-    /// The filter of a `forall`.
-    Filter,
-    /// The collection of a binder of a liveness property.
-    Binder,
-    /// A kind in an `exists`, a `count` or the like.
-    Nodes,
-}
-
 impl Points {
     pub(super) fn new(session: &Session) -> Self {
         let library = session.files.ids().filter(|file| session.is_library(*file)).collect();
@@ -129,8 +95,9 @@ impl Points {
                 points.call(members, call);
             }
             for property in &system.members.properties {
-                points.property(&system.members, property);
+                points.property(property);
             }
+            points.add_claims(program, &system.members);
         }
         for network in program.networks.values() {
             points.network(network);
@@ -160,8 +127,8 @@ impl Points {
         functions.retain(|it| self.is_own(it.span) && known_functions.insert((it.span, it.whole, it.kind)));
         branches.retain(|it| self.is_own(it.span) && known_branches.insert((it.span, it.word)));
         (self.functions, self.branches) = (functions, branches);
-        let mut known_draws = BTreeSet::new();
-        self.draws.retain(|it| known_draws.insert(it.source));
+        let mut known_claims = BTreeSet::new();
+        self.claims.retain(|it| known_claims.insert((it.property, it.source, it.need)));
     }
 
     fn function(&mut self, kind: FunctionKind, name: String, span: Span, code: &Code) {
@@ -261,61 +228,14 @@ impl Points {
         self.code(guard, CodeRole::Action);
     }
 
-    fn property(&mut self, members: &hir::Members, property: &hir::Property) {
-        let (binders, premise, goal) = match &property.kind {
-            PropertyKind::Invariant { code, .. } => {
-                self.invariant(property, code);
-                return self.draws_of_nodes(members, property, code);
+    fn property(&mut self, property: &hir::Property) {
+        match &property.kind {
+            PropertyKind::Invariant { code, .. } => self.invariant(property, code),
+            PropertyKind::Settled { code, .. }
+            | PropertyKind::LeadsTo(_, _, code)
+            | PropertyKind::Eventually(_, _, code) => {
+                self.uncounted.push(property.span.to(code.body.span));
             }
-            PropertyKind::LeadsTo(binders, premise, goal) => (binders, Some(premise), goal),
-            PropertyKind::Eventually(_, binders, goal) => (binders, None, goal),
-        };
-        self.uncounted.push(property.span.to(goal.body.span));
-        for domain in &binders.domains {
-            self.draw_of_nodes(members, property, &domain.body, DrawKind::Binder);
-        }
-        for code in premise.into_iter().chain([goal]) {
-            self.draws_of_nodes(members, property, code);
-        }
-    }
-
-    /// The places at which some code of a property goes through the nodes of a kind.
-    fn draws_of_nodes(&mut self, members: &hir::Members, property: &hir::Property, code: &Code) {
-        preorder(&code.body, |node| {
-            let TreeNode::Expr(expr) = node else { return };
-            let (clauses, kind) = match &expr.kind {
-                ExprKind::Quantifier(true, clauses, _) => (clauses, DrawKind::Collection),
-                ExprKind::Quantifier(false, clauses, _)
-                | ExprKind::Comprehension(_, clauses)
-                | ExprKind::MapComprehension(_, _, clauses)
-                | ExprKind::Fold(_, _, clauses)
-                | ExprKind::Count(clauses) => (clauses, DrawKind::Nodes),
-                _ => return,
-            };
-            for (_, source) in &clauses.binders {
-                self.draw_of_nodes(members, property, source, kind);
-            }
-        });
-    }
-
-    /// Adds a point if `source` is a kind in one of the user's properties. The number of its nodes is known
-    /// even where code is not counted.
-    fn draw_of_nodes(
-        &mut self,
-        members: &hir::Members,
-        property: &hir::Property,
-        source: &Expr,
-        kind: DrawKind,
-    ) {
-        if let ExprKind::Nodes(Some(id)) = source.kind
-            && let Some(declared) = members.kinds.get(id)
-            && self.is_own(property.span)
-        {
-            let evaluated = CountSource::Claimed(property.span);
-            // In a transformed system, the kind may have another name. Then it does not count as empty.
-            let drawn =
-                CountSource::First(vec![CountSource::Nodes(declared.name.clone()), evaluated.clone()]);
-            self.draws.push(DrawPoint { source: source.span, evaluated, drawn, kind });
         }
     }
 
@@ -353,8 +273,10 @@ impl Points {
     fn check(&mut self, check: &hir::Check) {
         self.synthetic.insert(check.span);
         for claim in &check.claims {
-            if let ClaimKind::Reaches(_, code) = &claim.kind {
-                self.code(&code.body, CodeRole::Query);
+            match &claim.kind {
+                ClaimKind::Reaches(_, code) => self.code(&code.body, CodeRole::Claim),
+                ClaimKind::ReachesSettled(..) => self.uncounted.push(claim.span),
+                _ => {}
             }
         }
     }
@@ -385,17 +307,5 @@ fn subject(members: &hir::Members, event: &Event) -> Option<SmolStr> {
             }
             _ => None,
         },
-    }
-}
-
-/// Whether an expression depends only on literals and the parameters of the system.
-fn is_fixed(expr: &Expr) -> bool {
-    match &expr.kind {
-        ExprKind::Int(_) | ExprKind::Bool(_) | ExprKind::Str(_) | ExprKind::Param(_) | ExprKind::Nodes(_) => {
-            true
-        }
-        ExprKind::Op(_, args) | ExprKind::Tuple(args) | ExprKind::List(args) => args.iter().all(is_fixed),
-        ExprKind::And(a, b) | ExprKind::Or(a, b) => is_fixed(a) && is_fixed(b),
-        _ => false,
     }
 }

@@ -29,9 +29,9 @@ pub(super) fn trigger(event: &hir::Event) -> Trigger {
 }
 
 /// The rules of a program, apart from its hidden first step. Without counts, none was ever enabled.
-pub(super) fn rules(program: &Program, counts: Option<&Counts>) -> Vec<(RuleId, RuleCount)> {
+pub(super) fn rules(program: &Program, counts: Option<&Counts>) -> Vec<RuleCount> {
     let rules = program.network.rules.iter().filter(|(id, _)| program.start != Some(*id));
-    rules.map(|(id, rule)| (id, rule_count(program, counts, id, rule))).collect()
+    rules.map(|(id, rule)| rule_count(program, counts, id, rule)).collect()
 }
 
 fn rule_count(program: &Program, counts: Option<&Counts>, id: RuleId, rule: &Rule) -> RuleCount {

@@ -1,52 +1,32 @@
 //! Warnings about vacuous claims and about code that no check runs.
 
-use super::collector::CoverageCollector;
-use super::index::Index;
-use super::points::{DrawKind, FunctionPoint};
-use super::report::{FunctionKind, RuleState};
-use super::rules::{self, Trigger};
-use super::source::CountSource;
+use super::index::covers;
+use super::points::FunctionPoint;
+use super::rules::Trigger;
+use super::witnesses::{Need, Status, Witnesses};
 use crate::results::{CheckReport, Limit, Verdict};
 use crate::session::Session;
 use crate::trace::Trace;
-use verdi_core::{Program, PropertyKind};
+use verdi_core::{PropertyKind, Span};
 use verdi_diagnostics::{Code, Diagnostic, codes};
 use verdi_hir::hir;
-use verdi_search::recording::Counts;
 
 /// The most warnings with the same code.
 const EACH_MAX: usize = 3;
 
 /// The warnings about all checks together.
-pub fn warnings(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic> {
+pub(crate) fn warnings(session: &Session, witnesses: &Witnesses) -> Vec<Diagnostic> {
+    let mut all = claims(session, witnesses);
+    all.extend(handlers(session, witnesses));
+    all.extend(rules(witnesses));
+    all.extend(unsupported_handlers(session, witnesses));
+    all.sort_by_key(|warning| warning.code.to_string());
+
     let mut out = Vec::new();
-    push_first(&mut out, codes::V0730, implications(session, collector));
-    push_first(&mut out, codes::V0731, draws(session, collector));
-    push_first(&mut out, codes::V0732, handlers(session, collector));
-    push_first(&mut out, codes::V0733, rules(collector));
-    push_first(&mut out, codes::V0736, unsupported_handlers(session, collector));
+    for same in all.chunk_by(|one, next| one.code == next.code) {
+        push_first(&mut out, same[0].code, same.to_vec());
+    }
     out
-}
-
-/// Whether everything in a program whose absence is warned of has happened: in earlier checks, or according to these counts.
-pub(super) fn rules_out_warnings(earlier: &CoverageCollector, program: &Program, counts: &Counts) -> bool {
-    let points = &earlier.points;
-    let index = Index::new(program, points, Some(counts));
-    let happened = |before: u64, place: &CountSource, event: &CountSource| {
-        before > 0 || index.count(place).is_none() || index.count(event) > Some(0)
-    };
-    let mut implications = points.implications.iter().zip(&earlier.implications);
-    let mut draws = points.draws.iter().zip(&earlier.draws);
-    let mut handlers = points.functions.iter().zip(&earlier.functions).filter(|(point, _)| is_handler(point));
-    handlers.all(|(point, tally)| happened(tally.ran.unwrap_or(0), &point.counter, &point.counter))
-        && implications.all(|(point, (_, applied))| happened(*applied, &point.evaluated, &point.applied))
-        && draws.all(|(point, (_, drawn))| happened(*drawn, &point.evaluated, &point.drawn))
-        && (rules::rules(program, Some(counts)).iter())
-            .all(|(id, rule)| rule.state != RuleState::NeverEnabled || !points.is_own_rule(program, *id))
-}
-
-fn is_handler(point: &FunctionPoint) -> bool {
-    point.kind == FunctionKind::Handler
 }
 
 /// Adds the first warnings of a list. The last of them mentions the number of others.
@@ -60,60 +40,84 @@ fn push_first(out: &mut Vec<Diagnostic>, code: Code, all: Vec<Diagnostic>) {
     }
 }
 
-fn implications(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic> {
-    let counted = collector.points.implications.iter().zip(&collector.implications);
-    let vacuous =
-        counted.filter(|(_, (tally, applied))| tally.is_known() && tally.ran > Some(0) && *applied == 0);
-    vacuous
-        .map(|(point, _)| {
-            let left = one_line(session, point.left);
-            Diagnostic::warning(
-                codes::V0730,
-                point.left,
-                format!("`{left}` is never true, so this claims nothing"),
-            )
-            .label("never true in any world that the checks reach")
-        })
-        .collect()
+fn claims(session: &Session, witnesses: &Witnesses) -> Vec<Diagnostic> {
+    let is_missing =
+        |source: Span, need: Need| witnesses.claims.get(&(source, need)) == Some(&Status::Missing);
+    let mut out = Vec::new();
+    for &(source, need) in witnesses.claims.keys() {
+        let is_implied = need == Need::PremiseAfterChange && is_missing(source, Need::Premise);
+        if !is_missing(source, need) || is_implied {
+            continue;
+        }
+
+        let mut warning = missing_witness(need, source, &one_line(session, source));
+        let settled =
+            witnesses.unsettled_by.iter().find(|(word, limits)| covers(source, **word) && !limits.is_empty());
+        if let Some((_, limits)) = settled {
+            let limits = Vec::from_iter(limits.iter().map(String::as_str)).join(", ");
+            warning = warning.note(format!(
+                "a world is not settled if a step that the system would still take is prevented by {limits}"
+            ));
+        }
+        out.push(warning);
+    }
+    out
 }
 
-fn draws(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic> {
-    let counted = collector.points.draws.iter().zip(&collector.draws);
-    let empty = counted.filter(|(_, (tally, drawn))| tally.is_known() && tally.ran > Some(0) && *drawn == 0);
-    empty
-        .filter(|(point, _)| !session.is_library(point.source.file))
-        .map(|(point, _)| {
-            let source = one_line(session, point.source);
-            let (message, label) = match point.kind {
-                DrawKind::Collection => (
-                    format!("`{source}` is always empty, so this `forall` claims nothing"),
-                    "nothing is drawn here",
-                ),
-                DrawKind::Filter => (
-                    format!("`{source}` is never true, so this `forall` claims nothing"),
-                    "no element passes this filter",
-                ),
-                DrawKind::Binder => (
-                    format!("`{source}` is always empty, so this property claims nothing"),
-                    "nothing is drawn here",
-                ),
-                DrawKind::Nodes => (
-                    format!("`{source}` is always empty, so this claims nothing about its nodes"),
-                    "nothing is drawn here",
-                ),
-            };
-            Diagnostic::warning(codes::V0731, point.source, message).label(label)
-        })
-        .collect()
+fn missing_witness(need: Need, source: Span, text: &str) -> Diagnostic {
+    let warning =
+        |code: Code, message: String, label: &str| Diagnostic::warning(code, source, message).label(label);
+    let empty = |consequence: &str| {
+        warning(codes::V0731, format!("`{text}` is always empty, so {consequence}"), "nothing is drawn here")
+    };
+    let unawaited = |label: &str| {
+        warning(codes::V0738, format!("no run has to wait for `{text}`, so it claims nothing"), label)
+    };
+
+    match need {
+        Need::Premise | Need::SettledWorld => warning(
+            codes::V0730,
+            format!("`{text}` is never true, so this claims nothing"),
+            "never true in any world that the checks reach",
+        ),
+        Need::PremiseAfterChange => warning(
+            codes::V0730,
+            format!("`{text}` is true only before anything happens"),
+            "true only where all fields have their initial values",
+        ),
+        Need::Element => empty("this `forall` claims nothing"),
+        Need::Binder => empty("this property claims nothing"),
+        Need::Node => empty("this claims nothing about its nodes"),
+        Need::Filter => warning(
+            codes::V0731,
+            format!("`{text}` is never true, so this `forall` claims nothing"),
+            "no element passes this filter",
+        ),
+        Need::InitialWait => unawaited("its goal is true before anything happens")
+            .note("`always eventually` claims that the goal becomes true again"),
+        Need::TriggeredWait => unawaited("no world has its left side without its right side"),
+        Need::Wait => unawaited("its goal is true in every world"),
+        Need::Assertion => {
+            warning(codes::V0738, "this `assert` of a monitor never ran".into(), "no check comes here")
+        }
+        Need::Answer => warning(
+            codes::V0738,
+            "no operation was answered, so this claims nothing".into(),
+            "a history without answers is always linearizable",
+        ),
+        Need::Tick => warning(codes::V0739, "time never passed in this check".into(), "no run has a tick"),
+    }
 }
 
-fn handlers(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic> {
-    let counted = collector.points.functions.iter().zip(&collector.functions);
-    let idle = counted.filter(|(point, tally)| {
+fn handlers(session: &Session, witnesses: &Witnesses) -> Vec<Diagnostic> {
+    let counted = witnesses.points.functions.iter().zip(&witnesses.handlers);
+    let idle = counted.filter(|(point, (status, _))| {
         // The subject of a transformer has a hidden timer even if it only has guarded calls, which never use
         // it.
-        let is_shown = is_handler(point) && !point.resumes;
-        is_shown && tally.is_idle() && !is_explained(session, point) && !is_offered(session, point)
+        *status == Status::Missing
+            && !point.resumes
+            && !is_explained(session, point)
+            && !is_offered(session, point)
     });
     idle.map(|(point, _)| {
         Diagnostic::warning(codes::V0732, point.span, format!("`{}` never ran", point.name))
@@ -123,11 +127,11 @@ fn handlers(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic>
 }
 
 /// Handlers for events that none of the checks' networks cause.
-fn unsupported_handlers(session: &Session, collector: &CoverageCollector) -> Vec<Diagnostic> {
-    let counted = collector.points.functions.iter().zip(&collector.trigger_support);
+fn unsupported_handlers(session: &Session, witnesses: &Witnesses) -> Vec<Diagnostic> {
+    let counted =
+        witnesses.points.functions.iter().zip(witnesses.handlers.iter().map(|(_, support)| support));
     let denied = counted.filter(|(point, chance)| {
-        is_handler(point)
-            && !chance.given
+        !chance.given
             && !chance.denied.is_empty()
             && !is_explained(session, point)
             && !is_offered(session, point)
@@ -169,28 +173,23 @@ fn is_explained(session: &Session, handler: &FunctionPoint) -> bool {
     })
 }
 
-fn rules(collector: &CoverageCollector) -> Vec<Diagnostic> {
-    let idle = collector
-        .rules
-        .values()
-        .filter(|rule| rule.count.state == RuleState::NeverEnabled && rule.tally.is_idle() && rule.is_own);
-    idle.map(|rule| {
-        let count = &rule.count;
-        let message = format!("the rule `{}` of `{}` could never fire", count.name, count.network);
-        Diagnostic::warning(codes::V0733, count.span, message)
+fn rules(witnesses: &Witnesses) -> Vec<Diagnostic> {
+    let idle = witnesses.rules.iter().filter(|(_, status)| **status == Status::Missing);
+    idle.map(|((network, span, name), _)| {
+        Diagnostic::warning(codes::V0733, *span, format!("the rule `{name}` of `{network}` could never fire"))
             .label("not enabled in any world that the checks reach")
     })
     .collect()
 }
 
 /// The warnings about one check.
-pub fn check_warnings(check: &hir::Check, report: &CheckReport) -> Vec<Diagnostic> {
+pub(crate) fn check_warnings(check: &hir::Check, report: &CheckReport) -> Vec<Diagnostic> {
     let mut out = Vec::new();
     for row in &report.rows {
         // One of several first worlds does show something.
         let is_chosen = |trace: &Trace| trace.steps.iter().any(|step| !step.choosing.is_empty());
         let at_once = row.trace.as_ref().is_some_and(|trace| trace.is_empty() && !is_chosen(trace));
-        if row.kind == Some(PropertyKind::Reach) && row.verdict == Verdict::Reached && at_once {
+        if row.kind.is_some_and(PropertyKind::is_reach) && row.verdict == Verdict::Reached && at_once {
             let message =
                 format!("`{}` is true before anything happens, so reaching it shows nothing", row.property);
             out.push(Diagnostic::warning(codes::V0734, row.span, message).label("true in the initial world"));
@@ -208,6 +207,6 @@ pub fn check_warnings(check: &hir::Check, report: &CheckReport) -> Vec<Diagnosti
 }
 
 /// Source text on one line.
-fn one_line(session: &Session, span: verdi_diagnostics::Span) -> String {
+fn one_line(session: &Session, span: Span) -> String {
     verdi_syntax::one_line(session.files.slice(span))
 }

@@ -135,7 +135,7 @@ fn doubt_deadlocks(run: &mut CheckReport, program: &Program) {
 }
 
 fn is_live(row: &Row) -> bool {
-    row.kind.is_some_and(PropertyKind::is_live)
+    row.kind.is_some_and(PropertyKind::needs_graph)
 }
 
 /// Whether the search found a run that violates or reaches the property.

@@ -132,7 +132,7 @@ pub(super) fn measure(climb: Climb<'_>, reporter: &mut dyn Reporter) -> anyhow::
     {
         let mut probe = Probe { climb, clocks, strain, reporter, results: BTreeMap::new() };
         for (id, property) in
-            program.properties.iter().filter(|(id, it)| is_claimed(*id) && it.kind != PropertyKind::Reach)
+            program.properties.iter().filter(|(id, it)| is_claimed(*id) && !it.kind.is_reach())
         {
             found.push((id, probe.tolerance(id.as_u32() as usize, &property.name, most)?));
         }

@@ -43,6 +43,8 @@ pub enum Cause {
     OneCaller,
     /// The bounds on these have prevented steps.
     Bounds(Vec<String>),
+    /// The constraint has prevented steps.
+    Constraint,
 }
 
 /// The text of a note on some gaps.
@@ -63,6 +65,7 @@ fn advice(cause: &Cause) -> String {
         }
         Cause::NoInnerTimeouts => ": the transformer needs `on timeout inner t`".into(),
         Cause::ShortTime(argument) => format!("; a longer `{argument}` may change that"),
+        Cause::Constraint => "; a weaker `constraint` may change that".into(),
         Cause::OneCaller => ": there is one caller; add `clients 2`".into(),
         Cause::Bounds(bounds) if bounds.len() > BOUNDS_MAX => "; larger bounds may change that".into(),
         Cause::Bounds(bounds) => {

@@ -196,6 +196,23 @@ fn text(note: &Note) -> String {
             "`{property}` depends on the timer `disconnect`, which rolls back every transaction that stays \
              open: a real database does so if the client has crashed, but waits forever for a client that is still running"
         ),
+        Note::DeadlockLimit => format!(
+            "some worlds count as no deadlock only because more than {} worlds follow them",
+            grouped(verdi_machine::Machine::DEADLOCK_WORLDS_MAX as u64)
+        ),
+        Note::HangsUndecided(StopReason::Worlds) => {
+            "this check is too large to tell whether single threads hang; try it with smaller bounds".into()
+        }
+        Note::HangsUndecided(reason) => {
+            format!("{} before it could tell whether single threads hang", stop_reason(*reason))
+        }
+        Note::RestartsUndecided { property, timers } => format!(
+            "`{property}` assumes that {timers} fires even if it is restarted again and again; a short search \
+             with `clocks` could not tell whether that matters"
+        ),
+        Note::ShorterTickUndecided { tick } => {
+            format!("a short search could not tell whether this also holds with `tick: {tick}`")
+        }
         Note::CrashesHideDeadlocks => {
             "`deadlock_free` holds wherever a node could crash or reboot, even if a bound forbids that: check \
              it under a network without crashes"
@@ -288,7 +305,7 @@ pub(crate) fn stop_reason(reason: StopReason) -> String {
 /// What the user knows a feature as.
 pub(crate) fn feature_name(feature: Feature) -> &'static str {
     match feature {
-        Feature::Liveness => "a liveness property",
+        Feature::Liveness => "a liveness property or `settled`",
         Feature::History => "a property that reads `trace`",
         Feature::WorldRules => "a rule that reads the world",
         Feature::Waits => "`await`, `choose`, `ordered` or a fair handler",

@@ -235,7 +235,9 @@ impl Attempt<'_, '_> {
                 ),
                 PropertyKind::Invariant { .. } if is_proved(&it.name) => ProofVerdict::Proved,
                 PropertyKind::Invariant { .. } => ProofVerdict::Inconclusive(None),
-                PropertyKind::LeadsTo(..) | PropertyKind::Eventually(..) => return None,
+                PropertyKind::Settled { .. } | PropertyKind::LeadsTo(..) | PropertyKind::Eventually(..) => {
+                    return None;
+                }
             };
             Some(ProofRow { name: it.name.clone(), verdict })
         });

@@ -61,7 +61,7 @@ pub(super) fn is_timeless(program: &Program, system: &System, network: &Network)
     }
     code.extend(system.members.properties.iter().filter_map(|it| match &it.kind {
         PropertyKind::Invariant { code, .. } => Some(&code.body),
-        PropertyKind::LeadsTo(..) | PropertyKind::Eventually(..) => None,
+        PropertyKind::Settled { .. } | PropertyKind::LeadsTo(..) | PropertyKind::Eventually(..) => None,
     }));
     let mut reads_clock = false;
     preorder_with_calls(program, code, |it| {

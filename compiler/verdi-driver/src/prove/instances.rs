@@ -137,7 +137,8 @@ fn search_instance(
     request.base.budget.until = watch.budget().until;
     request.base.budget.interrupt = Arc::clone(&watch.budget().interrupt);
     let prepared = check::prepare::prepare(session, &check, &lowering).ok()?;
-    let (report, _) = check::run(session, &check, prepared, &request, &options, &mut watch).ok()?;
+    let check::Checked { report, .. } =
+        check::run(session, &check, prepared, &request, &options, &mut watch).ok()?;
     Some(report)
 }
 

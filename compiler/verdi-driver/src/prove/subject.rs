@@ -254,6 +254,7 @@ fn properties(members: &hir::Members) -> impl Iterator<Item = (&SmolStr, Propert
     let declared = (0..).zip(&members.properties).map(|(position, property)| {
         let provable = match property.kind {
             PropertyKind::Invariant { .. } => Provable::Yes,
+            PropertyKind::Settled { ref words, .. } => Provable::No(words[0], "`settled`"),
             PropertyKind::LeadsTo(..) | PropertyKind::Eventually(..) => {
                 Provable::No(property.span, "a liveness property")
             }

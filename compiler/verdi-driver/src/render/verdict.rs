@@ -37,8 +37,16 @@ pub fn verdict_text(row: &Row, report: &CheckReport) -> String {
 /// The limits that have prevented steps, as the end of a sentence: ` within input <= 2`. Empty if there are none.
 pub fn within(report: &CheckReport) -> String {
     // The assumptions about time name the slips.
-    let limits =
-        report.limits.iter().filter(|limit| !matches!(limit, Limit::Bound { is_on_slips: true, .. }));
+    let limits = report
+        .limits
+        .iter()
+        .filter(|limit| !matches!(limit, Limit::Bound { is_on_slips: true, .. } | Limit::RuntimeError));
     let limits = Limit::list(limits);
-    if limits.is_empty() { limits } else { format!(" within {limits}") }
+
+    match (limits.is_empty(), report.limits.contains(&Limit::RuntimeError)) {
+        (true, false) => limits,
+        (true, true) => " up to a runtime error".to_owned(),
+        (false, false) => format!(" within {limits}"),
+        (false, true) => format!(" within {limits}, up to a runtime error"),
+    }
 }

@@ -177,7 +177,10 @@ impl RandomRun<'_> {
     fn check_world(&mut self) {
         let Some(world) = self.builder.world().cloned() else { return };
         for (id, property) in &self.machine.program().properties {
-            if !matches!(property.kind, PropertyKind::Invariant | PropertyKind::Reach) {
+            // A run keeps no other worlds, so it knows that one is settled only if no own step changes it.
+            let applies = matches!(property.kind, PropertyKind::Invariant | PropertyKind::Reach)
+                || property.kind.is_settled() && self.machine.is_quiescent(&world);
+            if !applies {
                 continue;
             }
             match (property.kind, self.machine.holds(id, &world)) {
@@ -186,13 +189,15 @@ impl RandomRun<'_> {
                         format!("`{}` has a runtime error: {}", property.name, fault_text(&fault));
                     self.record_runtime_error();
                 }
-                (PropertyKind::Invariant, Ok(false)) => {
+                (PropertyKind::Invariant | PropertyKind::SettledInvariant, Ok(false)) => {
                     if self.ending.headline.is_empty() {
                         self.ending = explain_world(self.machine, &self.session.files, id, &world);
                     }
                     self.record(property, Verdict::Violated);
                 }
-                (PropertyKind::Reach, Ok(true)) => self.record(property, Verdict::Reached),
+                (PropertyKind::Reach | PropertyKind::SettledReach, Ok(true)) => {
+                    self.record(property, Verdict::Reached)
+                }
                 (_, Ok(_)) => {}
             }
         }

@@ -158,16 +158,26 @@ impl Walkable {
             PropertyKind::Invariant | PropertyKind::Reach => self.machine.holds(id, world).ok(),
             PropertyKind::NoDeadlock => Some(!self.machine.is_dead(world, &self.machine.choices(world))),
             PropertyKind::NoFault | PropertyKind::LeadsTo | PropertyKind::Eventually(_) => None,
+            PropertyKind::SettledInvariant | PropertyKind::SettledReach => None,
         }
+    }
+
+    /// Whether a property is true after some steps of a run. Unlike [`Self::truth`], this looks ahead for `settled`.
+    fn truth_after(&self, id: PropertyId, run: &Followed, steps: usize) -> Option<bool> {
+        let world = run.worlds[steps].as_ref()?;
+        if self.machine.program().properties[id].kind.is_settled() && self.machine.has_started(world) {
+            return crate::check::settled::value_after(&self.machine, id, &run.choices[..steps], world)?.ok();
+        }
+        self.truth(id, world)
     }
 
     fn properties(&self, run: &Followed) -> Vec<Json> {
         let properties = self.machine.program().properties.iter().filter_map(|(id, property)| {
-            let truth: Vec<_> = run.worlds.iter().map(|world| self.truth(id, world.as_ref()?)).collect();
+            let truth: Vec<_> = (0..run.worlds.len()).map(|steps| self.truth_after(id, run, steps)).collect();
             truth.iter().any(Option::is_some).then(|| {
                 json!({
                     "name": property.name.as_str(),
-                    "reach": property.kind == PropertyKind::Reach,
+                    "reach": property.kind.is_reach(),
                     "source": self.source_of(&property.name),
                     "truth": truth,
                     "why": self.why(id, run, run.choices.len()),
@@ -181,14 +191,14 @@ impl Walkable {
     fn why(&self, id: PropertyId, run: &Followed, steps: usize) -> Option<Json> {
         let kind = self.machine.program().properties[id].kind;
         let world = run.worlds[steps].as_ref()?;
-        if kind == PropertyKind::Reach || self.truth(id, world)? {
+        if kind.is_reach() || self.truth_after(id, run, steps)? {
             return None;
         }
         let run = Run { choices: run.choices[..steps].to_vec(), fault: None };
         let ending = explain_run(&self.machine, &self.session.files, id, &run)?;
 
         let mut json = ending_json(&ending);
-        if kind == PropertyKind::Invariant
+        if kind.is_invariant()
             && let Some(explanation) = self.machine.explain(id, world)
         {
             json["reads"] = reads_json(self.machine.program(), &explanation.reads);

@@ -386,7 +386,7 @@ struct ExpansionContext<'a> {
 impl ExpansionContext<'_> {
     fn step_builder(&self) -> StepBuilder<'_> {
         // The search for dead packets looks at the effects of steps, and keeps what it has learned.
-        let only_counts = self.shared.skips_successors && !self.keeps_steps;
+        let only_counts = self.shared.only_counts() && !self.keeps_steps;
         StepBuilder {
             memo: self.memo,
             shape: self.shape,

@@ -63,6 +63,7 @@ mod tests {
             fault: None,
             held_back: Vec::new(),
             time_may_stop: false,
+            error: None,
             packets: false,
             depth: false,
             constraint: false,

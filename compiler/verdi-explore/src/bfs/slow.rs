@@ -98,7 +98,6 @@ pub(super) trait SlowPath {
         if !local.meets(self.shared(), self.model(), &firing.needs, &self.view(current)) {
             return Ok(());
         }
-        local.enabled = true;
         if self.is_held_back(local, current, firing) {
             return Ok(());
         }
@@ -159,7 +158,6 @@ pub(super) trait SlowPath {
         }
         let kinds = &self.shared().properties;
         let local = Self::local(sink);
-        local.enabled |= !moves.held_back.is_empty() || !moves.moves.is_empty();
         for bound in moves.held_back {
             local.note_held_back(bound);
         }

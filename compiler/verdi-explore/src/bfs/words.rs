@@ -46,7 +46,7 @@ use layout::{Census, Layout};
 use sleep::SleepSets;
 use std::io;
 use verdi_core::PacketStore;
-use verdi_machine::{IndexedWorld, Shape};
+use verdi_machine::{IndexedWorld, PremiseStatus, Shape};
 
 /// A search over packed worlds.
 pub(super) struct Words<'a> {
@@ -92,6 +92,10 @@ impl<'a> Words<'a> {
         let of_properties =
             self.reads.iter().zip(&self.shape.predicates).filter(|(_, it)| it.property.is_some());
         let packets = self.layout.packets.iter().chain(&self.layout.queues);
+        let reads_any = of_properties.fold(0, |all, (reads, _)| all | *reads);
+        let is_unconfirmed =
+            self.shape.premises.iter().any(|(_, it)| it.status() == PremiseStatus::Unconfirmed);
+
         ExpansionContext {
             memo: self.memo,
             queues: &self.memo.queues,
@@ -100,7 +104,8 @@ impl<'a> Words<'a> {
             slots: self.table.slots(),
             sleep_sets: &self.sleep_sets,
             reads: &self.reads,
-            reads_any: of_properties.fold(0, |all, (reads, _)| all | *reads),
+            reads_any,
+            checked_bits: if is_unconfirmed { u64::MAX } else { reads_any },
             packet_bits: packets.fold(0, |all, field| all | field.mask()),
             is_set: self.shape.packets == PacketStore::Set,
             has_observers: self.shape.observer_reads.is_some(),

@@ -41,12 +41,6 @@ pub(crate) struct WorkerState {
     pub(crate) transitions: u64,
     /// How many worlds the current one stands for.
     weight: u64,
-    /// Whether anything is enabled in the current world.
-    pub(crate) enabled: bool,
-    /// Whether the check's constraint keeps the current world from being expanded.
-    pub(crate) constrained: bool,
-    /// Whether the constraint has forbidden a step in an earlier level.
-    pub(crate) is_constraint_felt: bool,
     /// The bounds that [`Self::note_all_held_back`] has recorded.
     held_back: u64,
     pub(crate) conditions: Conditions,
@@ -68,9 +62,6 @@ impl WorkerState {
             current: 0,
             transitions: 0,
             weight: 1,
-            enabled: false,
-            constrained: false,
-            is_constraint_felt: false,
             held_back: 0,
             conditions: Conditions::new(shape),
             queues: QueueCache::default(),
@@ -157,21 +148,18 @@ impl WorkerState {
 
     #[inline]
     pub(crate) fn note_held_back(&mut self, bound: u32) {
-        if !self.constrained {
-            self.tally.note_held_back(bound);
-        }
+        self.tally.note_held_back(bound);
     }
 
     /// Records that time may stop, if that is so in the current world.
     pub(crate) fn note_standstill(&mut self, may_stand_still: impl FnOnce() -> bool) {
-        self.tally.time_may_stop = self.tally.time_may_stop || !self.constrained && may_stand_still();
+        self.tally.time_may_stop = self.tally.time_may_stop || may_stand_still();
     }
 
     /// Records that some bounds, a bit for each, hold back enabled firings.
     #[inline(always)]
     pub(crate) fn note_all_held_back(&mut self, bounds: u64) {
-        self.enabled |= bounds != 0;
-        if bounds & !self.held_back != 0 && !self.constrained {
+        if bounds & !self.held_back != 0 {
             self.held_back |= bounds;
             (0..u64::BITS)
                 .filter(|bound| bounds >> bound & 1 == 1)
@@ -179,16 +167,9 @@ impl WorkerState {
         }
     }
 
-    /// Whether the steps of the current world make no difference: the constraint excludes it, and is known to forbid some step.
-    #[inline(always)]
-    pub(crate) fn is_settled(&self) -> bool {
-        self.constrained && self.is_constraint_felt
-    }
-
     /// Takes over what all workers have found.
     pub(crate) fn sync_with(&mut self, tally: &Tally) {
         self.predicates.sync_with(tally);
-        self.is_constraint_felt = tally.constraint;
     }
 
     /// Whether the current world meets what a firing needs. A fault of its guard is recorded.
@@ -208,11 +189,8 @@ impl WorkerState {
 
     /// Records that a guard or a domain faults in the current world.
     pub(crate) fn rule_fault(&mut self, kinds: &[PropertyKind], rule: RuleId, fault: Fault) {
-        self.enabled = true;
-        if !self.constrained {
-            let finding = Finding { fault: Some((fault, FaultSite::Rule(rule))), ..self.finding(None) };
-            self.tally.fault(kinds, &finding);
-        }
+        let finding = Finding { fault: Some((fault, FaultSite::Rule(rule))), ..self.finding(None) };
+        self.tally.fault(kinds, &finding);
     }
 
     /// Records that a step from the current world faults.
@@ -222,6 +200,7 @@ impl WorkerState {
     }
 
     /// Begins to expand a world, after asking the check's constraint. Returns whether it excludes the world.
+    /// The steps of such a world must not be listed, because that would record their milestones.
     #[inline(always)]
     pub(crate) fn begin_world(
         &mut self,
@@ -248,7 +227,10 @@ impl WorkerState {
         view: &impl WorldView,
     ) -> bool {
         let constrained = !is_allowed && self.is_excluded(shared, model, view);
-        (self.transitions, self.enabled, self.constrained) = (0, false, constrained);
+        if constrained && !self.tally.constraint {
+            self.tally.constraint = model.inspection().has_steps(&view.indexed());
+        }
+        self.transitions = 0;
         constrained
     }
 
@@ -278,10 +260,6 @@ impl WorkerState {
         model: &dyn IndexedModel,
         view: &impl WorldView,
     ) {
-        if self.constrained {
-            self.tally.constraint |= self.enabled;
-            return;
-        }
         if shared.skips_successors {
             self.tally.depth |= self.transitions > 0;
         } else {
@@ -337,6 +315,12 @@ const FULL_CHUNKS_FROM: u64 = 1 << 16;
 const CHUNK_DIVISOR_MAX: u64 = 16;
 
 impl SharedState {
+    /// Whether handlers need not run in this level. The search for deadlocks would run some of them, and so
+    /// make the milestones depend on the order of ids.
+    pub(crate) fn only_counts(&self) -> bool {
+        self.skips_successors && !self.properties.contains(&PropertyKind::NoDeadlock)
+    }
+
     /// The size of the next level's chunks, given their full size. Those of small levels are smaller, so that all workers end together.
     pub(crate) fn chunk_size(&self, full: usize) -> usize {
         full / (FULL_CHUNKS_FROM / self.worlds_per_worker.max(1))

@@ -3,6 +3,7 @@
 
 use super::answers::AnswerCache;
 use super::deadlock_check::DeadlockCheck;
+use super::premises::PremiseCheck;
 use super::tally::{Finding, Tally};
 use super::view::WorldView;
 use crate::FaultSite;
@@ -22,13 +23,14 @@ pub(crate) struct PredicateCache {
     constraint: Option<usize>,
     /// Given as long as an unanswered property asks for deadlocks.
     deadlock_check: Option<DeadlockCheck>,
+    premises: PremiseCheck,
 }
 
 /// A property that is evaluated in worlds.
 #[derive(Debug)]
 struct CheckedProperty {
     property: usize,
-    kind: PropertyKind,
+    is_invariant: bool,
     /// The positions of its predicates in `caches`.
     predicates: Range<usize>,
     /// Whether a predicate faulted in some world. A fault hides the answers of the later predicates, so from then on all of
@@ -42,8 +44,18 @@ struct CheckedProperty {
 }
 
 impl PredicateCache {
+    /// Evaluates the properties of all worlds.
     pub(crate) fn new(shape: &Shape) -> Self {
-        let evaluated = |kind: &PropertyKind| matches!(kind, PropertyKind::Invariant | PropertyKind::Reach);
+        Self::of_kinds(shape, PropertyKind::Invariant, PropertyKind::Reach)
+    }
+
+    /// Evaluates the properties of settled worlds.
+    pub(crate) fn for_settled_worlds(shape: &Shape) -> Self {
+        Self::of_kinds(shape, PropertyKind::SettledInvariant, PropertyKind::SettledReach)
+    }
+
+    fn of_kinds(shape: &Shape, invariant: PropertyKind, reach: PropertyKind) -> Self {
+        let evaluated = |kind: &PropertyKind| [invariant, reach].contains(kind);
         let properties = shape.properties.iter().enumerate().filter(|(_, kind)| evaluated(kind));
         let predicates_of = |property: usize| {
             let of =
@@ -54,12 +66,20 @@ impl PredicateCache {
         let checked = |(property, kind): (usize, &PropertyKind)| {
             let predicates = predicates_of(property);
             let may_fault = shape.predicates[predicates.clone()].iter().any(|predicate| predicate.faults);
-            CheckedProperty { property, kind: *kind, predicates, faulted: false, may_fault, answered: false }
+            CheckedProperty {
+                property,
+                is_invariant: *kind == invariant,
+                predicates,
+                faulted: false,
+                may_fault,
+                answered: false,
+            }
         };
         Self {
             caches: shape.predicates.iter().map(AnswerCache::new).collect(),
             properties: properties.map(checked).collect(),
             kinds: shape.properties.clone(),
+            premises: PremiseCheck::new(shape, invariant),
             constraint: shape.constraint.map(|predicate| predicate as usize),
             deadlock_check: shape
                 .properties
@@ -89,6 +109,9 @@ impl PredicateCache {
             checked.answered = answered(checked.property);
             checked.faulted |= tally.undecided[checked.property];
         }
+
+        let open = self.properties.iter().filter(|checked| !checked.answered);
+        self.premises.retain(|predicate| open.clone().any(|checked| checked.predicates.contains(&predicate)));
     }
 
     /// The approximate size in bytes.
@@ -138,7 +161,8 @@ impl PredicateCache {
         self.deadlock_check.as_mut().is_some_and(|deadlock_check| deadlock_check.is_dead(model, view))
     }
 
-    /// Evaluates the properties in a new world, and records the results in the tally. Returns whether there are any.
+    /// Evaluates the properties in a new world, and records the results in the tally. Returns whether
+    /// there are any, or a premise has yet to be confirmed in worlds that properties cannot tell from this one.
     ///
     /// `same` says of a predicate whether everything it reads is as in the predecessor. There, no unanswered property was
     /// violated or reached.
@@ -159,7 +183,7 @@ impl PredicateCache {
                 continue;
             }
             // All predicates of an invariant held in the predecessor, so those with the same inputs still do.
-            let skips = checked.kind == PropertyKind::Invariant && !checked.faulted && !checked.answered;
+            let skips = checked.is_invariant && !checked.faulted && !checked.answered;
             let mut holds = Ok(true);
             for at in checked.predicates.clone().filter(|at| !(skips && same(*at))) {
                 holds = self.caches[at].evaluate(at, model, view);
@@ -167,7 +191,7 @@ impl PredicateCache {
                     break;
                 }
             }
-            let violates = checked.kind == PropertyKind::Invariant;
+            let violates = checked.is_invariant;
             has_found |= !matches!(holds, Ok(holds) if holds == violates);
             match holds {
                 Ok(holds) if holds == violates => {}
@@ -183,6 +207,16 @@ impl PredicateCache {
                 }
             }
         }
-        has_found
+        self.confirm_premises(model, view) || has_found
+    }
+
+    /// Tries the unconfirmed premises in a world. Returns whether there were any.
+    #[inline]
+    pub(crate) fn confirm_premises(&mut self, model: &dyn IndexedModel, view: &impl WorldView) -> bool {
+        let is_pending = self.premises.is_pending();
+        if is_pending {
+            self.premises.confirm(model, view, &mut self.caches);
+        }
+        is_pending
     }
 }

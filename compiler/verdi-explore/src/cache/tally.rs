@@ -1,4 +1,4 @@
-use crate::{FaultSite, Limits};
+use crate::{ErrorHorizon, FaultSite, Limits};
 use verdi_core::PropertyKind;
 use verdi_machine::{Fault, Shape};
 
@@ -38,6 +38,8 @@ pub(crate) struct Tally {
     pub(crate) constraint: bool,
     /// See [`Limits::time_may_stop`].
     pub(crate) time_may_stop: bool,
+    /// See [`Limits::error`].
+    pub(crate) error: Option<ErrorHorizon>,
 }
 
 impl Tally {
@@ -67,6 +69,26 @@ impl Tally {
             }
         }
         self.fault.get_or_insert_with(|| finding.clone());
+        self.error =
+            self.error.max(finding.fault.as_ref().and_then(|(fault, site)| ErrorHorizon::of(fault, *site)));
+    }
+
+    /// The faults as a number, for checkpoints and other processes. Releases up to 0.2.0 wrote 1 for any fault.
+    pub(crate) fn fault_code(&self) -> u32 {
+        match (&self.fault, self.error) {
+            (None, _) => 0,
+            (Some(_), Some(error)) => 1 + error as u32,
+            (Some(_), None) => u32::MAX,
+        }
+    }
+
+    /// The inverse of [`Self::fault_code`]. Where the fault happened remains unknown.
+    pub(crate) fn with_fault_code(self, code: u32) -> Self {
+        Self {
+            fault: (code != 0).then_some(Finding { world: 0, choice: None, fault: None }),
+            error: code.checked_sub(1).and_then(|position| ErrorHorizon::ALL.get(position as usize).copied()),
+            ..self
+        }
     }
 
     /// Records a deadlock.
@@ -103,6 +125,7 @@ impl Tally {
         self.depth |= other.depth;
         self.constraint |= other.constraint;
         self.time_may_stop |= other.time_may_stop;
+        self.error = self.error.max(other.error);
     }
 
     /// Whether anything was found.
@@ -139,6 +162,7 @@ impl Tally {
             depth: self.depth,
             constraint: self.constraint,
             time_may_stop: self.time_may_stop,
+            error: self.error,
         }
     }
 }

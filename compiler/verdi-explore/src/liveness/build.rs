@@ -9,7 +9,7 @@ use super::fingerprint::Fingerprint;
 use super::graph::{Edge, EvaluatedGraph, Graph, HORIZON, NOWHERE, OUTSIDE, UNKNOWN};
 use super::labeller::Labeller;
 use super::numbers::Numbers;
-use super::record::{Record, append};
+use super::record::{Record, Records, append};
 use super::reduced::reductions::Reductions;
 use super::truth::{Change, Evaluator};
 use crate::bfs::{Deltas, ListedWorlds, NONE, RecordLayout, WorldSteps, prefetch};
@@ -35,7 +35,7 @@ pub(super) fn keeps_all_self_loops(model: &dyn IndexedModel) -> bool {
 /// Builds the graph of the worlds within the limits. Also returns what has labelled and reduced it.
 pub(super) fn build<'a>(
     model: &'a dyn IndexedModel,
-    LivenessQuestion { ticks_max, expected, .. }: LivenessQuestion<'_>,
+    LivenessQuestion { ticks_max, expected, keeps_worlds, .. }: LivenessQuestion<'_>,
     options: &Options,
     reductions: Option<Reductions<'a>>,
     progress: &mut Progress<'_>,
@@ -67,6 +67,7 @@ pub(super) fn build<'a>(
             graph: Graph::new(room, shape.tick.is_some()),
             truth: properties.iter().map(|_| Vec::with_capacity(room)).collect(),
             everywhere: Default::default(),
+            worlds: keeps_worlds.then(|| Records::new(RecordLayout::new(shape))),
             properties,
             faulted: Vec::new(),
             fault: None,
@@ -206,6 +207,9 @@ impl Builder<'_> {
                     self.expand(&mut sampler, &current, steps, deep);
                     if self.reductions.is_some() {
                         self.reduce(record, first);
+                    }
+                    if let Some(worlds) = &mut self.evaluated.worlds {
+                        worlds.push(record);
                     }
                     self.evaluated.graph.end_world();
                     at += record.words.len();
@@ -409,10 +413,10 @@ impl Builder<'_> {
     fn add_fault(&mut self, label: u32, fault: &Fault) {
         self.evaluated.has_faults = true;
         self.evaluated.has_forgotten |= fault.detail == UNDECIDED;
-        self.evaluated.graph.push_edge(Edge { label, to: NOWHERE });
+        self.add_outside(label);
     }
 
-    /// Adds a step that a limit of the check forbids.
+    /// Adds a step that a limit of the check or a runtime error prevents.
     fn add_outside(&mut self, label: u32) {
         self.evaluated.graph.push_edge(Edge { label, to: OUTSIDE });
     }
@@ -505,6 +509,7 @@ impl Builder<'_> {
 
     fn bytes(&self) -> u64 {
         let worlds = self.numbers.len() as u64 * (SEARCHED_BYTES + self.evaluated.truth.len() as u64);
+        let worlds = worlds + self.evaluated.worlds.as_ref().map_or(0, Records::bytes);
         // The level that is being expanded is about as large as the next one.
         let levels = 2 * (4 * self.next.records.capacity() + 24 * self.next.worlds.capacity()) as u64;
         let levels =

@@ -1,6 +1,6 @@
 //! The parts of the graph in which a fair run may stay forever.
 
-use super::graph::{Graph, IDENTITY, UNKNOWN};
+use super::graph::{Edge, Graph, IDENTITY, UNKNOWN};
 use super::labels::{ComponentFairness, Labels};
 use super::reduced::follow::Follower;
 use crate::StopReason;
@@ -27,18 +27,13 @@ impl FairComponents {
         progress: &mut Progress<'_>,
     ) -> ControlFlow<StopReason, Self> {
         let knows = |world: &u32| graph.edges(*world).iter().all(|edge| edge.label != UNKNOWN);
-        let mut search = CycleSearch {
-            graph,
-            components: vec![NONE; graph.len()],
-            owner: vec![0; graph.len()],
-            index: vec![0; graph.len()],
-            promises: PromiseUses::new(graph),
-        };
+        let mut search = CycleSearch::new(graph);
         let mut remaining: Vec<Vec<u32>> = vec![worlds.iter().copied().filter(knows).collect()];
         let (mut owner, mut found) = (0, 0);
         while let Some(among) = remaining.pop() {
             owner += 1;
-            let (worlds, ends) = search.components(&among, owner, progress)?;
+            let (worlds, ends) =
+                search.components(&among, owner, |_| true, |world| graph.has_to_leave(world), progress)?;
             for component in ends.windows(2).map(|ends| &worlds[ends[0] as usize..ends[1] as usize]) {
                 match search.judge_component(component, follower.as_deref_mut(), progress)? {
                     ComponentFairness::Fair => {
@@ -67,6 +62,31 @@ impl FairComponents {
     }
 }
 
+/// The strongly connected components of some edges, among some worlds, that none of these edges leaves. Each is
+/// sorted, and so is their list.
+pub(super) fn bottom_components(
+    graph: &Graph,
+    among: &[u32],
+    follows: impl Fn(&Edge) -> bool,
+    progress: &mut Progress<'_>,
+) -> ControlFlow<StopReason, Vec<Vec<u32>>> {
+    let targets = |world: u32| graph.edges(world).iter().filter(|edge| follows(edge)).map(|edge| edge.to);
+    let is_transient = |world: u32| targets(world).any(|to| to != world);
+    let (mut worlds, ends) =
+        CycleSearch::new(graph).components(among, 1, &follows, is_transient, progress)?;
+
+    let mut found = Vec::new();
+    for ends in ends.windows(2) {
+        let component = &mut worlds[ends[0] as usize..ends[1] as usize];
+        component.sort_unstable();
+        if component.iter().flat_map(|world| targets(*world)).all(|to| component.binary_search(&to).is_ok()) {
+            found.push(component.to_vec());
+        }
+    }
+    found.sort_unstable();
+    ControlFlow::Continue(found)
+}
+
 struct CycleSearch<'g> {
     graph: &'g Graph,
     components: Vec<u32>,
@@ -79,14 +99,27 @@ struct CycleSearch<'g> {
 
 const DONE: u32 = u32::MAX;
 
-impl CycleSearch<'_> {
+impl<'g> CycleSearch<'g> {
+    fn new(graph: &'g Graph) -> Self {
+        Self {
+            graph,
+            components: vec![NONE; graph.len()],
+            owner: vec![0; graph.len()],
+            index: vec![0; graph.len()],
+            promises: PromiseUses::new(graph),
+        }
+    }
+
     /// The strongly connected components among some worlds: the algorithm of Tarjan ("Depth-first search and
     /// linear graph algorithms", 1972), without recursion. Returns their worlds, and the borders between them.
-    /// Single worlds that a fair run has to leave are left out: most components are such.
+    /// It takes only the edges that it `follows`. Single worlds that are transient are left out: most
+    /// components are such.
     fn components(
         &mut self,
         among: &[u32],
         owner: u32,
+        follows: impl Fn(&Edge) -> bool,
+        is_transient: impl Fn(u32) -> bool,
         progress: &mut Progress<'_>,
     ) -> ControlFlow<StopReason, (Vec<u32>, Vec<u32>)> {
         for &world in among {
@@ -114,7 +147,7 @@ impl CycleSearch<'_> {
                 let edges = self.graph.edges(*world);
                 if let Some(edge) = edges.get(*next) {
                     *next += 1;
-                    if self.owner.get(edge.to as usize) == Some(&owner) {
+                    if self.owner.get(edge.to as usize) == Some(&owner) && follows(edge) {
                         match self.index[edge.to as usize] {
                             0 => enter = Some(edge.to),
                             DONE => {}
@@ -131,7 +164,7 @@ impl CycleSearch<'_> {
                 if low == self.index[world as usize] {
                     let start = stack.iter().rposition(|on| *on == world).unwrap_or(0);
                     stack[start..].iter().for_each(|world| self.index[*world as usize] = DONE);
-                    if start + 1 < stack.len() || !self.graph.has_to_leave(world) {
+                    if start + 1 < stack.len() || !is_transient(world) {
                         found.extend_from_slice(&stack[start..]);
                         borders.push(found.len() as u32);
                     }

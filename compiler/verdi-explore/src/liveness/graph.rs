@@ -2,6 +2,7 @@
 
 use super::labels::Labels;
 use super::pending::Obligation;
+use super::record::{Record, Records};
 use crate::vec_map::entry_or;
 use crate::{Stats, StopReason};
 use std::cell::OnceCell;
@@ -9,10 +10,10 @@ use std::ops::Range;
 use verdi_core::{Eventuality, Fairness, PropertyId, PropertyKind};
 use verdi_machine::Fault;
 
-/// The target of steps that are not explored because of a limit of the check.
+/// The target of steps that are not explored because of a limit of the check or a runtime error.
 pub(super) const OUTSIDE: u32 = u32::MAX;
 
-/// The target of steps that fault.
+/// The target of steps whose worlds have no number.
 pub(super) const NOWHERE: u32 = u32::MAX - 1;
 
 /// The label of an edge that stands for a faulting guard or domain: what is enabled there is unknown.
@@ -227,6 +228,8 @@ impl Graph {
 /// The graph, with the values of the predicates in its worlds.
 pub(super) struct EvaluatedGraph {
     pub(super) graph: Graph,
+    /// The expanded worlds, if they were asked for.
+    pub(super) worlds: Option<Records>,
     /// For each predicate of a property of infinite runs, its value in each world; `None` if it faults.
     pub(super) truth: Vec<Vec<Option<bool>>>,
     /// The values of the predicate `true`, once they are needed.
@@ -247,6 +250,30 @@ pub(super) struct EvaluatedGraph {
 }
 
 impl EvaluatedGraph {
+    /// An expanded world, in a graph that keeps them.
+    pub(super) fn world(&self, number: u32) -> Record<'_> {
+        self.worlds
+            .as_ref()
+            .unwrap_or_else(|| unreachable!("the question has asked for the worlds"))
+            .get(number)
+    }
+
+    /// Whether some run has to wait for the goal of a liveness property. `has_start`: whether world 0 only
+    /// leads to the initial worlds.
+    pub(super) fn is_awaited(&self, property: PropertyId, kind: PropertyKind, has_start: bool) -> bool {
+        let worlds = u32::from(has_start)..self.graph.len() as u32;
+        let obligations = self.obligations(property, kind);
+        obligations.iter().any(|it| match kind {
+            PropertyKind::Eventually(Eventuality::Once) if has_start => {
+                self.graph.edges(0).iter().any(|edge| it.is_pending(edge.to))
+            }
+            PropertyKind::Eventually(Eventuality::Forever) => {
+                worlds.clone().any(|world| it.is_pending(world))
+            }
+            _ => worlds.clone().any(|world| it.is_triggered(world)),
+        })
+    }
+
     /// The obligation of each case of a property of infinite runs.
     pub(super) fn obligations(&self, property: PropertyId, kind: PropertyKind) -> Vec<Obligation<'_>> {
         let Some(each) = kind.case_parts() else { return Vec::new() };

@@ -66,6 +66,33 @@ impl WorldView for Record<'_> {
     }
 }
 
+/// Records by their numbers.
+#[derive(Debug)]
+pub(super) struct Records {
+    layout: RecordLayout,
+    words: Vec<u32>,
+    starts: Vec<usize>,
+}
+
+impl Records {
+    pub(super) fn new(layout: RecordLayout) -> Self {
+        Self { layout, words: Vec::new(), starts: Vec::new() }
+    }
+
+    pub(super) fn push(&mut self, record: Record<'_>) {
+        self.starts.push(self.words.len());
+        self.words.extend_from_slice(record.words);
+    }
+
+    pub(super) fn get(&self, number: u32) -> Record<'_> {
+        Record::first_of(self.layout, &self.words[self.starts[number as usize]..])
+    }
+
+    pub(super) fn bytes(&self) -> u64 {
+        (self.words.capacity() * size_of::<u32>() + self.starts.capacity() * size_of::<usize>()) as u64
+    }
+}
+
 /// Appends the record of a world.
 pub(super) fn append(world: &IndexedWorld, words: &mut Vec<u32>) {
     let IndexedWorld { nodes, vars, trace, remaining, packets } = world;

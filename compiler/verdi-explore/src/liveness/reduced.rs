@@ -84,6 +84,8 @@ pub(super) fn prove<'a>(
         doubted,
         has_forgotten: false,
         vacuous: vacuous.map(|(property, _)| *property).collect(),
+        awaited: super::awaited(model, &evaluated),
+        settling: Default::default(),
         fault: None,
         stopped: None,
         is_reduced: true,

@@ -15,8 +15,8 @@ use renamings::{Renaming, renamings};
 use std::sync::atomic::{AtomicU8, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use verdi_machine::{
-    Choice, Fault, Firings, Guard, IndexedModel, IndexedWorld, Outcome, Shape, Storage, Tickets, Update,
-    WorldMoves, hash_words, splitmix64,
+    Choice, Fault, Firings, Guard, IndexedModel, IndexedWorld, Inspection, Outcome, Shape, Storage, Tickets,
+    Update, WorldMoves, hash_words, splitmix64,
 };
 
 /// Questions of a sort are repeated under all renamings until there have been this many repetitions.
@@ -174,6 +174,10 @@ impl IndexedModel for SymmetryGuard<'_> {
         let after = self.model.observe(world, events);
         self.under(self.sample(&self.traces), |renamed| renamed.observe(world, events, after));
         after
+    }
+
+    fn inspection(&self) -> &dyn Inspection {
+        self.model.inspection()
     }
 
     fn promises(&self) -> &dyn verdi_machine::Promises {

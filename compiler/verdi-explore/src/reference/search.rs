@@ -5,7 +5,7 @@ use crate::progress::Progress;
 use crate::reference::properties::PropertyChecker;
 use crate::reference::visited::{Insertion, ParentLink, Visit, VisitedSet, WORLDS_MAX, WorldId};
 use crate::replay::retrace;
-use crate::{Coverage, FaultSite, Limits, Options, Order, Outcome, Stats, StopReason};
+use crate::{Coverage, ErrorHorizon, FaultSite, Limits, Options, Order, Outcome, Stats, StopReason};
 use std::collections::{BTreeSet, VecDeque};
 use std::ops::ControlFlow;
 use verdi_machine::{Budget, Choice, Choices, Exhausted, Fault, Fired, Model};
@@ -137,13 +137,12 @@ impl<'a, M: Model> ReferenceSearch<'a, M> {
             self.fault(entry.id, fault, FaultSite::Constraint, None);
             false
         });
-        let choices = self.model.choices(&entry.world);
-        let is_quiet =
-            choices.enabled.is_empty() && choices.held_back.is_empty() && choices.faults.is_empty();
         if !expandable {
-            self.limits.constraint |= !is_quiet;
+            self.limits.constraint = self.limits.constraint || self.model.has_steps(&entry.world);
             return None;
         }
+
+        let choices = self.model.choices(&entry.world);
         self.held_back.extend(&choices.held_back);
         self.limits.time_may_stop = self.limits.time_may_stop || self.model.may_stand_still(&entry.world);
         for (rule, fault) in &choices.faults {
@@ -172,6 +171,7 @@ impl<'a, M: Model> ReferenceSearch<'a, M> {
     }
 
     fn fault(&mut self, at: WorldId, fault: Fault, site: FaultSite, step: Option<&Choice>) {
+        self.limits.error = self.limits.error.max(ErrorHorizon::of(&fault, site));
         self.checker.fault(fault, site, || {
             let mut choices = retrace(self.model, &self.visited.path(at));
             choices.extend(step.cloned());

@@ -33,7 +33,14 @@ impl Evidence {
             (None, PropertyKind::Invariant) => Self::Violated(property),
             (None, PropertyKind::Reach) => Self::Reached(property),
             (None, PropertyKind::NoDeadlock) => Self::Deadlock,
-            (None, PropertyKind::NoFault | PropertyKind::LeadsTo | PropertyKind::Eventually(_)) => {
+            (
+                None,
+                PropertyKind::NoFault
+                | PropertyKind::LeadsTo
+                | PropertyKind::Eventually(_)
+                | PropertyKind::SettledInvariant
+                | PropertyKind::SettledReach,
+            ) => {
                 return None;
             }
         };

@@ -178,6 +178,8 @@ pub(crate) struct BodyChecker<'c, 'a> {
     /// Expressions written as in another language that were reported, in order.
     pub(crate) corrections: Vec<foreign::Correction>,
     pub(crate) ghost: GhostCode,
+    /// Where the body says `settled`. `None` if it must not.
+    pub(crate) settled_words: Option<Vec<Span>>,
     /// The number of diagnostics before this body.
     reported: usize,
 }
@@ -187,6 +189,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
         let reported = checker.diagnostics.len();
         Self {
             holes: false,
+            settled_words: None,
             ghost: GhostCode::default(),
             corrections: Vec::new(),
             reported,

@@ -18,6 +18,7 @@ mod node;
 mod property;
 pub(super) mod recursion;
 mod services;
+mod settled;
 mod subject;
 pub(super) mod table;
 mod template;

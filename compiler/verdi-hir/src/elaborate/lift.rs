@@ -44,7 +44,9 @@ impl Elaboration<'_> {
 
     fn property(&mut self, origin: Origin, property: &mut Property) {
         match &mut property.kind {
-            PropertyKind::Invariant { code, .. } => self.world_code(origin, code),
+            PropertyKind::Invariant { code, .. } | PropertyKind::Settled { code, .. } => {
+                self.world_code(origin, code)
+            }
             PropertyKind::Eventually(_, binders, code) => {
                 self.binders(origin, binders);
                 self.world_code(origin, code);

@@ -51,7 +51,7 @@ impl Elaboration<'_> {
         }
         for property in &members.properties {
             match &property.kind {
-                PropertyKind::Invariant { code, .. } => codes.push(code),
+                PropertyKind::Invariant { code, .. } | PropertyKind::Settled { code, .. } => codes.push(code),
                 PropertyKind::Eventually(_, binders, code) => {
                     codes.extend(binders.domains.iter().chain([code]))
                 }

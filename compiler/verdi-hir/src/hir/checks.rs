@@ -210,6 +210,8 @@ pub enum ClaimKind {
     Violates(PropertyRef),
     /// `reaches name: e`.
     Reaches(SmolStr, Code),
+    /// `reaches name: settled && e`. The code has `true` for the word.
+    ReachesSettled(SmolStr, Code),
     /// `deadlock free`.
     DeadlockFree,
     /// `refines S under n`, or `violates refines S under n`.

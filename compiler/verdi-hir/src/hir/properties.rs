@@ -17,6 +17,13 @@ pub struct Property {
     pub kind: PropertyKind,
 }
 
+impl Property {
+    /// Whether it is about settled worlds only.
+    pub fn is_settled(&self) -> bool {
+        matches!(self.kind, PropertyKind::Settled { .. })
+    }
+}
+
 /// See [`Property`].
 #[derive(Clone, Debug)]
 #[allow(clippy::large_enum_variant, reason = "a program has few properties")]
@@ -26,6 +33,13 @@ pub enum PropertyKind {
         /// Whether it is claimed to be preserved by every step.
         inductive: bool,
         /// A `bool`.
+        code: Code,
+    },
+    /// An invariant with `settled` on its left side.
+    Settled {
+        /// Where that word is.
+        words: Vec<Span>,
+        /// What holds in every settled world: the invariant, with `true` for the word.
         code: Code,
     },
     /// `p ~> q`.

@@ -195,7 +195,9 @@ impl Members {
             (0..).zip(&self.monitors).map(|(at, it)| (&it.name, PropertyRef::Monitor(at), &it.holds));
         monitors.chain((0..).zip(&self.properties).filter_map(|(at, it)| match &it.kind {
             super::PropertyKind::Invariant { code, .. } => Some((&it.name, PropertyRef::Property(at), code)),
-            super::PropertyKind::LeadsTo(..) | super::PropertyKind::Eventually(..) => None,
+            super::PropertyKind::Settled { .. }
+            | super::PropertyKind::LeadsTo(..)
+            | super::PropertyKind::Eventually(..) => None,
         }))
     }
 

@@ -96,6 +96,10 @@ impl<'a> Lowering<'a> {
                 let parts = vec![self.property_part(name, code, &code.body)];
                 self.add_property(name, claim.span, PropertyKind::Reach, Expect::Holds, parts);
             }
+            ClaimKind::ReachesSettled(name, code) => {
+                let parts = vec![self.property_part(name, code, &code.body)];
+                self.add_property(name, claim.span, PropertyKind::SettledReach, Expect::Holds, parts);
+            }
             ClaimKind::DeadlockFree => {
                 self.built_in_property(PropertyKind::NoDeadlock, Expect::Holds, claim.span)
             }
@@ -131,7 +135,10 @@ impl<'a> Lowering<'a> {
                                 property.name
                             ));
                         }
-                        self.invariant(property, code, expect);
+                        self.invariant(property, PropertyKind::Invariant, code, expect);
+                    }
+                    hir::PropertyKind::Settled { code, .. } => {
+                        self.invariant(property, PropertyKind::SettledInvariant, code, expect);
                     }
                     hir::PropertyKind::LeadsTo(binders, p, q) => {
                         self.liveness(property, (PropertyKind::LeadsTo, expect), binders, &[p, q]);
@@ -144,10 +151,10 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    fn invariant(&mut self, property: &'a hir::Property, code: &'a Code, expect: Expect) {
+    fn invariant(&mut self, property: &'a hir::Property, kind: PropertyKind, code: &'a Code, expect: Expect) {
         let mut parts = Vec::new();
         self.conjuncts(&property.name, code, &code.body, &mut parts);
-        self.add_property(&property.name, property.span, PropertyKind::Invariant, expect, parts);
+        self.add_property(&property.name, property.span, kind, expect, parts);
     }
 
     /// Splits a conjunction, so that a report can point at the part that fails. A part that binds variables for those

@@ -302,7 +302,9 @@ impl<'a> Lowering<'a> {
             self.time.durations.entry(us).or_default();
         }
         let claims = members.properties.iter().flat_map(|property| match &property.kind {
-            hir::PropertyKind::Invariant { code, .. } | hir::PropertyKind::Eventually(_, _, code) => {
+            hir::PropertyKind::Invariant { code, .. }
+            | hir::PropertyKind::Settled { code, .. }
+            | hir::PropertyKind::Eventually(_, _, code) => {
                 vec![&code.body]
             }
             hir::PropertyKind::LeadsTo(_, trigger, goal) => vec![&trigger.body, &goal.body],

@@ -66,6 +66,10 @@ impl Lowering<'_> {
 
 impl<'a> FunctionBuilder<'_, 'a> {
     pub(super) fn countdown(&mut self, span: Span, timer: u32, change: &'a Countdown) {
+        if matches!(change, Countdown::Set(_)) {
+            self.lowering.core.restarted_timers.insert(timer);
+        }
+
         let mut operands = change.operands();
         // Without clocks, a literal must not add the type of durations: deployed nodes know each other by their types.
         operands.retain(|it| self.lowering.has_clocks() || !matches!(it.kind, ExprKind::Duration(_)));

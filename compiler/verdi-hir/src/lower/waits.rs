@@ -5,7 +5,7 @@ use super::function::FunctionBuilder;
 use crate::hir::{self, Check, ClaimKind, Expr, Kind, PropertyRef, SystemId};
 use verdi_core::{
     self as core, Ambient, Block, Context, CtorRole, DataRole, Fairness, FieldRole, FuncId, Op, Operand,
-    PropertyKind, RuleAction, Rvalue, Span, Stmt, StmtKind, TyId, Value,
+    RuleAction, Rvalue, Span, Stmt, StmtKind, TyId, Value,
 };
 use verdi_diagnostics::{Diagnostic, codes};
 
@@ -48,6 +48,9 @@ impl<'a> Lowering<'a> {
         self.has_liveness = (0..)
             .zip(properties)
             .any(|(at, it)| is_claimed(at) && !matches!(it.kind, hir::PropertyKind::Invariant { .. }));
+        self.has_liveness |=
+            check.claims.iter().any(|claim| matches!(claim.kind, ClaimKind::ReachesSettled(..)));
+
         let inner = |system: &SystemId| self.hir.systems[*system].transformed.map(|(_, subject)| subject);
         let kinds = std::iter::successors(inner(&self.system), inner)
             .flat_map(|it| self.hir.systems[it].members.kinds.values());
@@ -62,7 +65,7 @@ impl<'a> Lowering<'a> {
             let error = Diagnostic::error(codes::V0419, handler.span, message);
             self.diagnostics.push(
                 error
-                    .also(check.span, "this check has a liveness property")
+                    .also(check.span, "a claim of this check depends on fairness")
                     .note("declare the fairness in the network"),
             );
         }
@@ -105,9 +108,10 @@ impl<'a> Lowering<'a> {
         self.core.depth_max = self.core.depth_max.map(|depth| depth.saturating_add(1));
 
         // Nothing is found in the world before the start.
-        let parts = self.core.properties.values().flat_map(|property| {
-            property.parts.iter().map(|part| (part.func, property.kind == PropertyKind::Invariant))
-        });
+        let parts =
+            self.core.properties.values().flat_map(|property| {
+                property.parts.iter().map(|part| (part.func, property.kind.is_invariant()))
+            });
         let tests: Vec<(FuncId, bool)> = parts.chain(self.core.constraint.map(|func| (func, true))).collect();
         for (func, value) in tests {
             let value = Operand::Const(self.constant(bool, Value::Bool(value)));

@@ -91,7 +91,7 @@ fn expressions<'p>(translator: &Translator<'p>) -> Vec<&'p Expr> {
     codes.extend(network.rules.iter().flat_map(|it| it.domains.iter().chain(&it.guards).chain([&it.body])));
     codes.extend(system.members.properties.iter().filter_map(|it| match &it.kind {
         PropertyKind::Invariant { code, .. } => Some(code),
-        PropertyKind::LeadsTo(..) | PropertyKind::Eventually(..) => None,
+        PropertyKind::Settled { .. } | PropertyKind::LeadsTo(..) | PropertyKind::Eventually(..) => None,
     }));
     let mut guards = Vec::new();
     for monitor in &system.members.monitors {

@@ -52,6 +52,8 @@ pub(super) struct Invariants {
     pub(super) skipped: Vec<String>,
     /// The invariants that read clocks.
     pub(super) skipped_for_clocks: Vec<String>,
+    /// The invariants that say `settled`.
+    pub(super) skipped_as_settled: Vec<String>,
 }
 
 impl Invariants {
@@ -79,6 +81,8 @@ impl Invariants {
             .collect();
         let (skipped, all): (Vec<_>, Vec<_>) =
             all.into_iter().partition(|invariant| invariant.reads.reads_trace);
+        let settled = program.properties.values().filter(|it| it.kind == PropertyKind::SettledInvariant);
+
         let names = skipped.iter().map(|invariant| program.properties[invariant.id].name.to_string());
         let (timed, all): (Vec<_>, Vec<_>) = all.into_iter().partition(|it| reads_clocks(program, it.id));
         let engine = Arc::new(Jit::new(program.clone()));
@@ -91,6 +95,7 @@ impl Invariants {
             last: 0,
             is_sampled: false,
             skipped: names.collect(),
+            skipped_as_settled: settled.map(|it| it.name.to_string()).collect(),
             skipped_for_clocks: timed.iter().map(|it| program.properties[it.id].name.to_string()).collect(),
             all,
             violations: Vec::new(),

@@ -149,6 +149,7 @@ impl<'a> ModelRun<'a> {
         self.report.worlds_checked = self.invariants.worlds;
         self.report.violations.append(&mut self.invariants.violations);
         self.report.undecided.append(&mut self.invariants.undecided);
+        self.report.skipped_as_settled = self.invariants.skipped_as_settled;
         self.report.skipped = self.invariants.skipped;
         self.report.skipped_for_clocks = self.invariants.skipped_for_clocks;
         Ok(self.report)

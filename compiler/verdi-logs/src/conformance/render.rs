@@ -63,6 +63,13 @@ pub fn deployed_text(report: &ConformanceReport, style: &Style) -> String {
             &[],
         );
     }
+    if !report.skipped_as_settled.is_empty() {
+        let what = format!(
+            "{}: a log does not show whether a world is settled",
+            report.skipped_as_settled.join(", ")
+        );
+        line(Paint::Faint, "left out", &what, &[]);
+    }
     if !report.skipped.is_empty() {
         let what = format!("{}: the whole history is not stored", report.skipped.join(", "));
         line(

@@ -34,7 +34,10 @@ pub fn what_sees_dead_packets(program: &Program) -> Vec<Reason> {
             PropertyKind::NoDeadlock => {
                 see(property.span, format!("`{name}` asks whether a packet can be delivered"))
             }
-            PropertyKind::LeadsTo | PropertyKind::Eventually(_) => {
+            PropertyKind::LeadsTo
+            | PropertyKind::Eventually(_)
+            | PropertyKind::SettledInvariant
+            | PropertyKind::SettledReach => {
                 see(property.span, format!("`{name}` is about whole runs, so it needs every step"));
             }
             PropertyKind::Invariant | PropertyKind::Reach => {

@@ -205,6 +205,10 @@ impl IndexedMachine<'_> {
             Some(known) => known,
             None => self.scripts.insert(key, self.script(choice_id, vars, values)),
         };
+        if let Some((node, Event::Crash)) = script.event {
+            self.machine.record_crash(node);
+        }
+
         let target = script.event.as_ref().map(|(node, _)| *node);
         let needs = Needs { waits_for, guard: self.guard(position, &choice, choice_id) };
         Firing { id, choice: choice_id, target, counters, needs }

@@ -9,8 +9,8 @@ use super::table::{Memo, Scripts, Table};
 use super::threads::Analysis;
 use super::traces::TraceTables;
 use super::{
-    Firings, Guard, IndexedModel, IndexedWorld, Outcome, Promises, Renaming, Shape, Storage, Tickets, Update,
-    WorldMoves,
+    Firings, Guard, IndexedModel, IndexedWorld, Inspection, Outcome, Promises, Renaming, Shape, Storage,
+    Tickets, Update, WorldMoves,
 };
 use crate::bounds::Bounds;
 use crate::machine::order::stays_ahead;
@@ -80,6 +80,12 @@ impl<'m> IndexedMachine<'m> {
         }
         shape.guards = (shapes.len() - guards.len()) as u32..shapes.len() as u32;
         shape.predicates = shapes;
+        for (id, predicate) in (0..).zip(&predicates) {
+            if let Evaluator::Function(part) = predicate.evaluator {
+                shape.premises.extend(machine.premises_of(part).map(|premises| (id, premises)));
+            }
+        }
+
         shape.constraint = position(|evaluator| matches!(evaluator, Evaluator::Constraint(_)));
         shape.observer_reads = position(|evaluator| matches!(evaluator, Evaluator::ObserverReads));
         let vars = Table::default();
@@ -153,6 +159,7 @@ fn shape(program: &Program, bounds: &Bounds) -> Shape {
         tick: program.clocks.as_ref().map(|clocks| clocks.tick),
         properties: program.properties.values().map(|property| property.kind).collect(),
         predicates: Vec::new(),
+        premises: Vec::new(),
         constraint: None,
         observer_reads: None,
         guards: 0..0,
@@ -213,6 +220,10 @@ impl IndexedModel for IndexedMachine<'_> {
     }
 
     fn tickets(&self) -> &dyn Tickets {
+        self
+    }
+
+    fn inspection(&self) -> &dyn Inspection {
         self
     }
 

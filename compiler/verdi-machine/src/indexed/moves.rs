@@ -124,6 +124,9 @@ impl Expansion<'_> {
                 Ok((true, false)) => self.add_firing(rule, firing),
                 Ok((true, true)) if self.is_held_back(firing) => {}
                 Ok((true, true)) => {
+                    if !std::mem::replace(&mut self.cache.has_ticked, true) {
+                        self.indexed.machine.record(crate::Milestone::Tick);
+                    }
                     let after = self.after_time(firing);
                     self.found.moves.push((firing.choice, after));
                 }

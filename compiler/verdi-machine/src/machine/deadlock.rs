@@ -16,7 +16,7 @@ mod lookahead;
 
 use super::Machine;
 use super::event::sends_output;
-use crate::{Choice, Choices, Footprint, Model, NodeState, World};
+use crate::{Choice, Choices, Footprint, NodeState, World};
 use lookahead::StillnessCache;
 use std::sync::Arc;
 use verdi_core::{
@@ -37,15 +37,9 @@ impl Machine {
     /// The most worlds that the test for deadlocks searches ahead. A larger search counts as progress.
     pub const DEADLOCK_WORLDS_MAX: usize = 20_000;
 
-    /// Whether a program can have [stuck](Model::is_stuck) worlds.
+    /// Whether a program can have [stuck](crate::Model::is_stuck) worlds.
     pub(crate) fn may_get_stuck(&self) -> bool {
         self.tables.chooses || self.tables.time.is_some() || self.program().waits()
-    }
-
-    /// The choices of a world if inputs had no bounds. [`Self::step`] can take each of them in that world: a
-    /// counter that is used up stays at zero.
-    pub fn choices_with_unbounded_inputs(&self, world: &World) -> Choices {
-        self.choices(&self.without_bounds_on_inputs(world))
     }
 
     /// Whether a world is still, and each input changes nothing or is in vain.

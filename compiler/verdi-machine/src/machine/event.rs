@@ -146,7 +146,10 @@ impl Machine {
                     Arc::make_mut(state).disarm(*timer);
                 }
             }
-            Event::Crash => crash(kind, Arc::make_mut(state), fresh),
+            Event::Crash => {
+                self.record_crash(node);
+                crash(kind, Arc::make_mut(state), fresh);
+            }
             // An initial state has exactly the `every` timers armed.
             Event::Reboot => fresh.armed.iter().for_each(|timer| Arc::make_mut(state).arm(*timer)),
         }

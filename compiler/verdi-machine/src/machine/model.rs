@@ -1,6 +1,6 @@
 use super::Machine;
 use super::event::sends_output;
-use crate::{Choice, Choices, Fault, Fired, Model, TimeFlow, World};
+use crate::{Choice, Choices, Fault, Fired, Milestones, Model, PremiseStatus, TimeFlow, World};
 use verdi_core::{PropertyId, PropertyKind};
 
 impl Machine {
@@ -10,6 +10,19 @@ impl Machine {
         program
             .packets_max
             .is_some_and(|max| after.packet_count() > max && program.start != Some(choice.rule))
+    }
+
+    /// The worlds in which runs begin, and the runtime errors that replace some of them.
+    pub fn initial_worlds(&self) -> impl Iterator<Item = Result<World, Fault>> + use<'_> {
+        let (ready, starts) = match self.initial() {
+            Ok(world) if !self.has_started(&world) => {
+                let Choices { enabled, faults, .. } = self.choices(&world);
+                let faults = faults.into_iter().map(|(_, fault)| Err(fault)).collect();
+                (faults, Some(enabled.into_iter().map(move |choice| self.step(&world, &choice).after)))
+            }
+            only => (vec![only], None),
+        };
+        ready.into_iter().chain(starts.into_iter().flatten())
     }
 
     /// Whether one part of a property holds in a world.
@@ -74,11 +87,11 @@ impl Model for Machine {
     }
 
     fn is_stuck(&self, world: &World) -> bool {
-        self.may_get_stuck() && self.is_frozen(world)
+        self.may_get_stuck() && Milestones::unrecorded(|| self.is_frozen(world))
     }
 
     fn may_stand_still(&self, world: &World) -> bool {
-        self.time_flow(world) == TimeFlow::MayStop && !self.finds_relief(world)
+        self.time_flow(world) == TimeFlow::MayStop && !Milestones::unrecorded(|| self.finds_relief(world))
     }
 
     fn expandable(&self, world: &World) -> Result<bool, Fault> {
@@ -94,6 +107,9 @@ impl Model for Machine {
         for part in &self.program().properties[property].parts {
             if !self.evaluate(world, part.func, &[])?.as_bool() {
                 return Ok(false);
+            }
+            if self.premises_of(part.func).is_some_and(|it| it.status() == PremiseStatus::Unconfirmed) {
+                self.confirm_premises(part.func, world);
             }
         }
         Ok(self.failure(world, property).is_none())

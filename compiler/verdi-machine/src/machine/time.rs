@@ -314,6 +314,7 @@ impl Machine {
     pub(super) fn pass_time(&self, world: &mut World, choice: &Choice, may_shift: bool) -> Result<(), Fault> {
         let aging = self.aging(Slip::of(choice), |node| self.clock(world, node).filter(|_| may_shift));
         let (Some(clocks), Some(aging)) = (&self.program().clocks, aging) else { return Ok(()) };
+        self.record(crate::Milestone::Tick);
         self.count_pauses(world, clocks.step, clocks.late.unwrap_or(0));
         aging.world(world)
     }

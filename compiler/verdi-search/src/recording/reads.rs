@@ -10,8 +10,7 @@ use verdi_machine::{Effect, Env, Fault};
 /// values do the same.
 pub(super) struct RecordingEnv<'a> {
     env: &'a mut dyn Env,
-    /// `None` if nobody needs to identify equal calls.
-    read: Option<RefCell<Bytes>>,
+    read: RefCell<Bytes>,
     happened: Vec<CountedEvent>,
 }
 
@@ -44,9 +43,8 @@ impl Bytes {
 }
 
 impl<'a> RecordingEnv<'a> {
-    /// `is_keyed`: whether to record what identifies the call.
-    pub(super) fn new(is_keyed: bool, func: FuncId, args: &[Value], env: &'a mut dyn Env) -> Self {
-        let reads = Self { env, read: is_keyed.then(RefCell::default), happened: Vec::new() };
+    pub(super) fn new(func: FuncId, args: &[Value], env: &'a mut dyn Env) -> Self {
+        let reads = Self { env, read: RefCell::default(), happened: Vec::new() };
         reads.note(&func);
         reads.note(&args);
         reads
@@ -54,13 +52,11 @@ impl<'a> RecordingEnv<'a> {
 
     /// A fingerprint of what the call read, and the events that it caused.
     pub(super) fn finish(self) -> (u128, Vec<CountedEvent>) {
-        (self.read.map_or(0, |read| read.borrow().fingerprint()), self.happened)
+        (self.read.borrow().fingerprint(), self.happened)
     }
 
     fn note(&self, what: &impl Hash) {
-        if let Some(read) = &self.read {
-            what.hash(&mut *read.borrow_mut());
-        }
+        what.hash(&mut *self.read.borrow_mut());
     }
 
     fn read(&self, value: Value) -> Value {

@@ -40,6 +40,7 @@ mod many_waits;
 mod never;
 mod new;
 mod overrides;
+mod passes;
 mod prove;
 mod prove_arguments;
 mod raft_copies;

@@ -161,7 +161,10 @@ impl<'a> Conditions<'a> {
                     );
                     continue;
                 }
-                PropertyKind::LeadsTo | PropertyKind::Eventually(_) => {
+                PropertyKind::LeadsTo
+                | PropertyKind::Eventually(_)
+                | PropertyKind::SettledInvariant
+                | PropertyKind::SettledReach => {
                     self.refuse(span, format!("`{name}` is about whole runs, so it needs every step"));
                     continue;
                 }

@@ -8,7 +8,7 @@ use verdi_machine::{Milestone, Milestones};
 
 /// An event at a node. Inputs, messages and timers are given by their positions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Event {
+pub(in crate::check) enum Event {
     Start,
     Input(u32),
     Message(u32),
@@ -113,7 +113,7 @@ fn compared_timer(program: &Program, stmt: &Stmt) -> Option<u32> {
 
 /// Whether a check lets an event happen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Support {
+pub(in crate::check) enum Support {
     Allowed,
     /// Every rule that causes it has the bound 0 for it.
     Excluded,
@@ -122,7 +122,7 @@ pub(super) enum Support {
 }
 
 /// Whether a check lets an event happen at the nodes of a kind.
-pub(super) fn support(program: &Program, kind: KindId, event: Event) -> Support {
+pub(in crate::check) fn support(program: &Program, kind: KindId, event: Event) -> Support {
     let of = |causes: &dyn Fn(RuleId) -> bool| {
         let rules: Vec<RuleId> = program.network.rules.keys().filter(|rule| causes(*rule)).collect();
         let is_excluded = |rule: &RuleId| {

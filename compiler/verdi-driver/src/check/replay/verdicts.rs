@@ -4,16 +4,21 @@ use super::fault_in;
 use crate::check::evidence::trace_for;
 use crate::check::lasso::replay_lasso;
 use crate::check::search::implicit_no_fault;
+use crate::check::settled;
 use crate::check::time::forgetful_runs;
 use crate::check::time::standstill::Standstill;
 use crate::results::{Row, Verdict};
 use crate::trace::{Layer, Trace, trace_of};
-use std::cell::OnceCell;
+use std::cell::{OnceCell, RefCell};
+use std::collections::BTreeMap;
 use verdi_core::{Expect, PropertyId, PropertyKind, Span};
 use verdi_diagnostics::Files;
-use verdi_explore::Run;
+use verdi_explore::{FaultSite, Run};
 use verdi_hir::hir;
-use verdi_machine::{Machine, Model, World};
+use verdi_machine::{Fault, Machine, Model, World};
+
+/// See [`settled::value_after`].
+type SettledValue = Option<Result<bool, Fault>>;
 
 /// A run with its worlds.
 pub(super) struct Judge<'a> {
@@ -27,6 +32,8 @@ pub(super) struct Judge<'a> {
     worlds: Vec<World>,
     /// The machines that forget instants, each with its version of `worlds`.
     forgetful: OnceCell<Vec<(Machine, Vec<World>)>>,
+    /// The values of the claims about settled worlds, by the position of the world.
+    settled_values: RefCell<BTreeMap<(PropertyId, usize), SettledValue>>,
 }
 
 impl<'a> Judge<'a> {
@@ -40,7 +47,16 @@ impl<'a> Judge<'a> {
         let mut choices = run.choices.iter();
         let next = |world: &World| machine.step(world, choices.next()?).after.ok();
         let worlds = std::iter::successors(machine.initial().ok(), next).collect();
-        Self { machine, files, run, back, layer, worlds, forgetful: OnceCell::new() }
+        Self {
+            machine,
+            files,
+            run,
+            back,
+            layer,
+            worlds,
+            forgetful: OnceCell::new(),
+            settled_values: RefCell::default(),
+        }
     }
 
     /// Adds a row for each property that the run violates or reaches, or that a stop of time leaves undecided.
@@ -54,6 +70,11 @@ impl<'a> Judge<'a> {
             if let Some((verdict, trace)) = self.finding(id) {
                 let expected = (verdict == Verdict::Violated) == (property.expect == Expect::Violates);
                 rows.push(Row { trace: Some(trace), ..Row::new(property, verdict, expected) });
+            } else if self.settled_values.borrow().iter().any(|((of, _), value)| *of == id && value.is_none())
+            {
+                let reason =
+                    Some("too many worlds follow this run to tell whether it has settled".to_owned());
+                rows.push(Row { reason, ..Row::new(property, Verdict::Inconclusive, false) });
             } else if Some(id) != implicit {
                 open.push(id);
             }
@@ -83,13 +104,13 @@ impl<'a> Judge<'a> {
         let prefix = match positions.find(|at| self.is_found_at(id, *at)) {
             Some(at) => Run {
                 choices: run.choices[..at].to_vec(),
-                fault: if is_no_fault { fault_in(machine, &self.worlds[at]) } else { None },
+                fault: if is_no_fault { self.fault_at(at) } else { None },
             },
             None if is_no_fault && run.fault.is_some() => run.clone(),
             None => return None,
         };
 
-        let verdict = if kind == PropertyKind::Reach { Verdict::Reached } else { Verdict::Violated };
+        let verdict = if kind.is_reach() { Verdict::Reached } else { Verdict::Violated };
         Some((verdict, trace_for(machine, files, id, &prefix, layer)))
     }
 
@@ -100,10 +121,24 @@ impl<'a> Judge<'a> {
         match self.machine.program().properties[id].kind {
             PropertyKind::Invariant => self.machine.holds(id, world) == Ok(false),
             PropertyKind::Reach => self.machine.holds(id, world) == Ok(true),
-            PropertyKind::NoFault => fault_in(self.machine, world).is_some(),
+            PropertyKind::SettledInvariant => self.settled_value(id, at) == Some(Ok(false)),
+            PropertyKind::SettledReach => self.settled_value(id, at) == Some(Ok(true)),
+            PropertyKind::NoFault => self.fault_at(at).is_some(),
             PropertyKind::NoDeadlock => self.is_deadlock(at),
             PropertyKind::LeadsTo | PropertyKind::Eventually(_) => false,
         }
+    }
+
+    fn settled_value(&self, id: PropertyId, at: usize) -> SettledValue {
+        let find = || settled::value_after(self.machine, id, &self.run.choices[..at], &self.worlds[at]);
+        self.settled_values.borrow_mut().entry((id, at)).or_insert_with(find).clone()
+    }
+
+    fn fault_at(&self, at: usize) -> Option<(Fault, FaultSite)> {
+        let mut settled = self.machine.program().properties.iter().filter(|(_, it)| it.kind.is_settled());
+        fault_in(self.machine, &self.worlds[at]).or_else(|| {
+            settled.find_map(|(id, _)| Some((self.settled_value(id, at)?.err()?, FaultSite::Property(id))))
+        })
     }
 
     /// Whether the world at a position is a deadlock. With endless time, ticks go on in a deadlock, but change

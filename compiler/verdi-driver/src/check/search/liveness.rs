@@ -1,64 +1,88 @@
-//! Decides liveness properties, after the search for all others.
+//! Decides liveness properties and those of settled worlds, after the search for all others.
 
+use super::recording::milestones_of;
+use crate::check::follow_ups::restarted_timers;
+use crate::check::request::Request;
 use crate::check::time;
 use crate::notes::Note;
 use crate::options::EngineKind;
 use crate::trace::{is_ignored, list};
+use std::cell::LazyCell;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use verdi_core::{Expect, Fairness, FieldRole, Fire, Program, PropertyId, PropertyKind};
 use verdi_explore::{
-    Answer, Coverage, Doubt, Doubted, Go, LivenessOutcome, LivenessQuestion, Options, Outcome, Stats,
-    StopReason, Unknown, replay,
+    Answer, Coverage, Doubt, Doubted, Go, LivenessOutcome, LivenessQuestion, Options, Outcome, Run, Settling,
+    Stats, StopReason, Unknown, replay,
 };
 use verdi_interp::Interp;
-use verdi_machine::{Choice, Machine, Model};
+use verdi_machine::{Choice, Machine, Milestones, Model, World};
 use verdi_search::Searcher;
 
 /// What the search for liveness has found besides its answers.
 #[derive(Default)]
-pub(super) struct Decided {
+pub(crate) struct GraphFindings {
     /// For the reader of the verdicts.
     pub(super) notes: Vec<Note>,
     /// The engine whose runs the lassos are, if that is not the program's own.
-    pub(super) looping: Option<Machine>,
+    pub(crate) looping: Option<Machine>,
+    /// The liveness properties for whose goals some run has to wait.
+    pub(crate) awaited: Vec<PropertyId>,
+    pub(crate) settling: Settling,
+    /// What the properties of settled worlds have run, if there are any.
+    pub(crate) milestones: Option<Arc<Milestones>>,
+    /// The properties that hold only if timers fire that the program may restart, each with these timers.
+    pub(crate) needs_timers: Vec<(PropertyId, BTreeSet<u32>)>,
 }
 
-/// The position of the doubt about inputs. The other one is about `disconnect`.
+/// The positions of the doubts about inputs and about restarted timers. The other one is about `disconnect`.
 const INPUTS: usize = 0;
+const RESTARTS: usize = 2;
 
 /// Adds the answers for liveness properties to an outcome.
 pub(super) fn decide(
     program: &Arc<Program>,
-    engine: EngineKind,
+    request: &Request,
     options: &Options,
     outcome: &mut Outcome,
     progress: &mut dyn FnMut(&Stats) -> Go,
-) -> Decided {
-    let live = program.properties.iter().filter(|(_, property)| property.kind.is_live());
+) -> GraphFindings {
+    let live = program.properties.iter().filter(|(_, property)| property.kind.needs_graph());
     let live: Vec<PropertyId> = live.map(|(id, _)| id).collect();
     if live.is_empty() {
-        return Decided::default();
+        return GraphFindings::default();
     }
     if let Coverage::Stopped(reason @ (StopReason::Time | StopReason::Interrupted)) = outcome.coverage {
         for id in live {
             outcome.answers[id.as_u32() as usize] = Answer::Unknown(Unknown::Stopped(reason));
         }
-        return Decided { notes: vec![Note::LivenessNotBegun], looping: None };
+        return GraphFindings { notes: vec![Note::LivenessNotBegun], ..GraphFindings::default() };
     }
+
+    let restarted = if request.watched.is_some() { restarted_timers(program) } else { BTreeSet::new() };
     let doubts = [
         Doubt { covers: &|firing| is_fair_by_input_rule(program, firing), holds_time: false },
         Doubt { covers: &|firing| is_disconnect(program, firing), holds_time: is_punctual(program) },
+        Doubt {
+            covers: &|firing| timer_of(program, firing).is_some_and(|it| restarted.contains(&it)),
+            holds_time: false,
+        },
     ];
     let ticks_max = time::ticks_max(program);
     let expected = u64::try_from(outcome.stats.distinct).unwrap_or(u64::MAX);
-    let question = LivenessQuestion { doubts: &doubts, ticks_max, expected };
+    let question = LivenessQuestion { doubts: &doubts, ticks_max, expected, keeps_worlds: false };
     // A reduced search can only show that all properties hold. The interpreter gives a second opinion,
     // without shortcuts.
     let expects_loop = live.iter().any(|id| program.properties[*id].expect != Expect::Holds);
-    let visits_all = options.visits_all || expects_loop || engine == EngineKind::Interp;
+    let visits_all = options.visits_all || expects_loop || request.engine == EngineKind::Interp;
     let options = &Options { visits_all, ..options.clone() };
+
+    let has_settled = live.iter().any(|id| program.properties[*id].kind.is_settled());
+    let mut milestones = None;
     let mut search = |searched: &Arc<Program>| {
-        let search = || Searcher::new(searched).liveness(engine, question, options, progress);
+        milestones = has_settled.then(|| milestones_of(searched, request));
+        let searcher = || milestones.as_ref().map_or_else(|| Searcher::new(searched), Searcher::recording);
+        let search = || searcher().liveness(request.engine, question, options, progress);
         options.budget.spend(search).unwrap_or_else(|limit| stopped(&live, limit.into()))
     };
     let (searched, mut result) = match ticks_max {
@@ -73,31 +97,66 @@ pub(super) fn decide(
         }
     };
     let machine = Machine::new(Interp::new(searched));
-    if let Some(fault) = result.fault.as_mut().filter(|_| ticks_max.is_some()) {
-        let exact = time::with_all_instants(machine.program());
-        fault.choices = time::translate((&machine, &fault.choices), &exact, &|_| true)
-            .unwrap_or_else(|| unreachable!("this is no run if no instant is forgotten: {fault:?}"));
+    if ticks_max.is_some() {
+        restore_instants(&machine, &mut result);
     }
-    let doubted: Vec<Note> = result.doubted.iter().map(|doubted| doubt_note(&machine, doubted)).collect();
+
+    let (by_restarts, others): (Vec<&Doubted>, Vec<_>) =
+        result.doubted.iter().partition(|it| it.doubt == RESTARTS);
+    let doubted: Vec<Note> = others.into_iter().map(|doubted| doubt_note(&machine, doubted)).collect();
+    let needs_timers =
+        by_restarts.into_iter().map(|it| (it.property, unfired_timers(&machine, it, &restarted))).collect();
+    let awaited = std::mem::take(&mut result.awaited);
+    let settling = std::mem::take(&mut result.settling);
+
     let mut notes = merge(program, outcome, result);
     let mut answers = live.iter().map(|id| &outcome.answers[id.as_u32() as usize]);
     if answers.any(is_stopped) && !outcome.is_stopped() {
         notes.extend(crate::check::size::bounds_note(program));
     }
     notes.extend(doubted);
-    Decided { notes, looping: ticks_max.map(|_| machine) }
+    GraphFindings { notes, looping: ticks_max.map(|_| machine), awaited, settling, milestones, needs_timers }
+}
+
+/// Turns the finite runs of a machine that forgets instants into runs of one that does not.
+fn restore_instants(forgetful: &Machine, result: &mut LivenessOutcome) {
+    let exact = LazyCell::new(|| time::with_all_instants(forgetful.program()));
+    let restore = |run: &mut Run, is_end: &dyn Fn(&World) -> bool| {
+        run.choices = time::translate((forgetful, &run.choices), &exact, is_end)
+            .unwrap_or_else(|| unreachable!("this is no run if no instant is forgotten: {run:?}"));
+    };
+
+    if let Some(run) = &mut result.fault {
+        restore(run, &|_| true);
+    }
+    for (id, answer) in &mut result.answers {
+        if let Answer::Found(run) = answer {
+            restore(run, &|world| {
+                exact.holds(*id, world) == Ok(exact.program().properties[*id].kind.is_reach())
+            });
+        }
+    }
+}
+
+/// The timer that a firing draws.
+fn timer_of(program: &Program, firing: &Choice) -> Option<u32> {
+    let mut drawn = program.network.rules[firing.rule].binders.iter().zip(&firing.args);
+    drawn.find(|(binder, _)| binder.ty == program.special.timer).map(|(_, timer)| timer.tag())
+}
+
+/// Those of some timers that could fire in a world of a loop; all of them if none could.
+fn unfired_timers(machine: &Machine, doubted: &Doubted, timers: &BTreeSet<u32>) -> BTreeSet<u32> {
+    let worlds = replay(machine, &doubted.run).unwrap_or_default();
+    let enabled = worlds.last().map(|world| machine.choices(world).enabled).unwrap_or_default();
+    let armed = enabled.iter().filter_map(|choice| timer_of(machine.program(), choice)).collect();
+    Some(timers & &armed).filter(|unfired| !unfired.is_empty()).unwrap_or_else(|| timers.clone())
 }
 
 fn stopped(live: &[PropertyId], reason: StopReason) -> LivenessOutcome {
     LivenessOutcome {
         answers: live.iter().map(|id| (*id, Answer::Unknown(Unknown::Stopped(reason)))).collect(),
-        doubted: Vec::new(),
-        has_forgotten: false,
-        vacuous: Vec::new(),
-        fault: None,
         stopped: Some(reason),
-        is_reduced: false,
-        stats: Stats::default(),
+        ..LivenessOutcome::default()
     }
 }
 
@@ -114,14 +173,12 @@ fn is_fair_by_input_rule(program: &Program, firing: &Choice) -> bool {
 
 /// Whether a firing is the timeout by which the library's `Database` ends a transaction. That cannot tell a client
 /// that has crashed from one that has forgotten to commit.
-fn is_disconnect(program: &Program, firing: &Choice) -> bool {
+pub(crate) fn is_disconnect(program: &Program, firing: &Choice) -> bool {
     let rule = &program.network.rules[firing.rule];
-    let mut drawn = rule.binders.iter().zip(&firing.args);
     let is_library_node =
         |node: u32| program.kind_of(node).fields.values().any(|it| it.role == FieldRole::Internal);
-    drawn.any(|(binder, timer)| {
-        binder.ty == program.special.timer && program.timers[timer.tag() as usize].name == "disconnect"
-    }) && rule.acts_on.is_some_and(|acts_on| is_library_node(acts_on.node(&firing.args)))
+    timer_of(program, firing).is_some_and(|timer| program.timers[timer as usize].name == "disconnect")
+        && rule.acts_on.is_some_and(|acts_on| is_library_node(acts_on.node(&firing.args)))
 }
 
 /// Whether time waits for timers.

@@ -1,6 +1,7 @@
 //! Where a search records which code it has run.
 
 use crate::check::request::Request;
+use crate::coverage;
 use std::sync::Arc;
 use verdi_core::Program;
 use verdi_explore::{DeadPacketUse, Options};
@@ -14,12 +15,20 @@ pub(crate) struct Recording {
     pub(crate) tries_packets: bool,
 }
 
+/// The milestones of a program, with those of the witnesses that a request asks for.
+pub(super) fn milestones_of(program: &Arc<Program>, request: &Request) -> Arc<Milestones> {
+    Arc::new(match &request.watched {
+        Some(points) => coverage::milestones(program, points),
+        None => Milestones::new(Arc::clone(program), &Default::default()),
+    })
+}
+
 impl Recording {
     /// `None` unless all code that the search needs runs in this process, from the first world on.
     pub(super) fn of(program: &Arc<Program>, request: &Request, options: &Options) -> Option<Self> {
         let is_whole = request.storage.hosts.is_none() && request.storage.resume_from.is_none();
         (is_whole && request.is_exhaustive()).then(|| Self {
-            milestones: Arc::new(Milestones::new(Arc::clone(program))),
+            milestones: milestones_of(program, request),
             tries_packets: request.is_fast() && options.dead_packets != DeadPacketUse::Keep,
         })
     }

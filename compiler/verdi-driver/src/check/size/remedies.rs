@@ -14,7 +14,7 @@ use crate::notes::Note;
 use crate::options::CollapseUse;
 use std::cell::OnceCell;
 use std::sync::Arc;
-use verdi_core::{Bound, Expect, Program, PropertyKind, RuleId, reduce};
+use verdi_core::{Bound, Expect, Program, RuleId, reduce};
 use verdi_explore::{
     Answer, Checkpoints, Coverage, DeadPacketUse, Go, Options, Outcome, SymbolicUse, WaitReduction,
 };
@@ -76,7 +76,7 @@ impl Trial {
     /// Whether it has a run for each `reaches` and `violates`. It never has one for a claim about whole runs.
     fn has_expected_runs(&self) -> bool {
         self.program.properties.values().zip(&self.outcome.answers).all(|(property, answer)| {
-            let expects_run = (property.kind == PropertyKind::Reach) == (property.expect == Expect::Holds);
+            let expects_run = property.kind.is_reach() == (property.expect == Expect::Holds);
             !expects_run || matches!(answer, Answer::Found(_))
         })
     }

@@ -195,7 +195,7 @@ impl<'a> Witness<'a> {
         // A property that a short run answers is not evaluated on longer ones.
         let is_evaluated = |property: &Property| {
             !self.is_stretched
-                || property.kind.is_live()
+                || property.kind.needs_graph()
                 || (property.kind == PropertyKind::Reach) != (property.expect == Expect::Holds)
         };
         let mut properties = forgetful.program().properties.iter().filter(|(_, it)| is_evaluated(it));

@@ -1,6 +1,6 @@
 //! Finds the places to count within expressions and statements.
 
-use super::{BranchPoint, DrawKind, DrawPoint, Implication, Points, SidePoint, is_fixed};
+use super::{BranchPoint, Points, SidePoint};
 use crate::coverage::report::Mark;
 use crate::coverage::source::CountSource;
 use verdi_core::Span;
@@ -12,10 +12,8 @@ use verdi_hir::visit::Visitor;
 pub(super) enum CodeRole {
     /// It acts: every branch should be taken.
     Action,
-    /// It is an invariant: it should be evaluated, but its parts need not become false.
+    /// It is a claim: it should be evaluated, but its parts need not become false.
     Claim,
-    /// It is a `reaches` claim: the world that it describes may not exist.
-    Query,
 }
 
 /// Collects the places to count in a piece of code.
@@ -30,13 +28,8 @@ impl Visitor for Walk<'_> {
             ExprKind::Comprehension(_, clauses)
             | ExprKind::Fold(_, _, clauses)
             | ExprKind::MapComprehension(_, _, clauses)
+            | ExprKind::Quantifier(_, clauses, _)
             | ExprKind::Count(clauses) => self.binders(clauses),
-            ExprKind::Quantifier(is_forall, clauses, property) => {
-                if *is_forall && self.role == CodeRole::Claim {
-                    self.draws(expr.span, clauses, property);
-                }
-                self.binders(clauses);
-            }
             ExprKind::And(left, right) => self.logic(expr.span, "&&", left, right, Mark::NeverHolds),
             ExprKind::Or(left, right) => self.logic(expr.span, "||", left, right, Mark::AlwaysHolds),
             ExprKind::Implies(left, right) => self.logic(expr.span, "==>", left, right, Mark::NeverHolds),
@@ -89,34 +82,6 @@ impl Walk<'_> {
         self.points.synthetic.extend(clauses.binders.iter().map(|(pattern, _)| pattern.span));
     }
 
-    /// For `forall x in xs, y in ys if p`: one point for each collection, and one for the filter.
-    fn draws(&mut self, span: Span, clauses: &Clauses, property: &Expr) {
-        let mut evaluated = CountSource::Within(span);
-        for (_, source) in &clauses.binders {
-            let drawn = CountSource::Elements(source.span);
-            // The library may have kinds and ranges that are empty with the usual arguments.
-            if !is_fixed(source) || self.points.is_own(source.span) {
-                let (evaluated, drawn) = (evaluated.clone(), drawn.clone());
-                self.points.draws.push(DrawPoint {
-                    source: source.span,
-                    evaluated,
-                    drawn,
-                    kind: DrawKind::Collection,
-                });
-            }
-            evaluated = drawn;
-        }
-        if let Some(filter) = &clauses.filter {
-            let drawn = CountSource::Within(property.span);
-            self.points.draws.push(DrawPoint {
-                source: filter.span,
-                evaluated,
-                drawn,
-                kind: DrawKind::Filter,
-            });
-        }
-    }
-
     fn logic(&mut self, span: Span, word: &'static str, left: &Expr, right: &Expr, mark: Mark) {
         // Lowering assigns the value of the right side to the result, after the initial assignment.
         let kept = CountSource::Assign(span, 1);
@@ -124,12 +89,8 @@ impl Walk<'_> {
         // If the right side waits, the assignment is missing.
         let counter = match self.role {
             CodeRole::Action => CountSource::First(vec![CountSource::Within(right.span), kept]),
-            CodeRole::Claim | CodeRole::Query => kept,
+            CodeRole::Claim => kept,
         };
-        if is_implies && self.role == CodeRole::Claim && !is_fixed(left) && !is_false(right) {
-            let (evaluated, applied) = (CountSource::Assign(span, 0), counter.clone());
-            self.points.implications.push(Implication { left: left.span, evaluated, applied });
-        }
         if is_implies || self.role == CodeRole::Action {
             let sides = vec![SidePoint { span: left.span, counter, mark }];
             self.points.branches.push(BranchPoint { word, span: left.span, sides });
@@ -150,9 +111,4 @@ impl Walk<'_> {
         ];
         self.points.branches.push(BranchPoint { word: "if", span: tested, sides });
     }
-}
-
-/// `a ==> false` claims that `a` is never true.
-fn is_false(expr: &Expr) -> bool {
-    matches!(expr.kind, ExprKind::Bool(false))
 }

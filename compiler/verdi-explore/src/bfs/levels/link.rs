@@ -106,7 +106,8 @@ impl Results {
             omitted,
             answers,
             undecided,
-            fault,
+            fault: _,
+            error: _,
             held_back,
             packets,
             depth,
@@ -115,10 +116,11 @@ impl Results {
         } = &self.tally;
         let Elsewhere { visited, queue, bytes } = self.elsewhere;
         let interruption = self.interruption.map_or(0, |interruption| u64::from(number(interruption)) + 1);
-        let small = [*dead_packets, visited, queue, bytes, interruption].map(u64::to_le_bytes);
+        let small = [*dead_packets, visited, queue, bytes, interruption, self.tally.fault_code().into()]
+            .map(u64::to_le_bytes);
         let large = [*transitions, *omitted].map(u128::to_le_bytes);
         let flags = answers.iter().map(Option::is_some).chain(undecided.iter().copied());
-        let flags = flags.chain([fault.is_some(), *packets, *depth, *constraint, *time_may_stop, self.saves]);
+        let flags = flags.chain([*packets, *depth, *constraint, *time_may_stop, self.saves]);
         let flags = flags.chain(held_back.iter().copied());
         small.into_iter().flatten().chain(large.into_iter().flatten()).chain(flags.map(u8::from)).collect()
     }
@@ -126,7 +128,7 @@ impl Results {
     /// Reads what [`Self::to_bytes`] wrote and the kind of the message. Only the existence of findings is known.
     fn from_bytes(shape: &Shape, message: &[u8]) -> Option<Self> {
         let (&RESULTS, message) = message.split_last()? else { return None };
-        let (numbers, rest) = message.split_at_checked(5 * size_of::<u64>())?;
+        let (numbers, rest) = message.split_at_checked(6 * size_of::<u64>())?;
         let (transitions, rest) = rest.split_first_chunk()?;
         let (omitted, flags) = rest.split_first_chunk()?;
         let mut numbers = numbers.as_chunks().0.iter().map(|number| u64::from_le_bytes(*number));
@@ -145,7 +147,7 @@ impl Results {
         for undecided in &mut tally.undecided {
             *undecided = flags.next()?;
         }
-        tally.fault = found(flags.next()?);
+        tally = tally.with_fault_code(next()? as u32);
         (tally.packets, tally.depth, tally.constraint) = (flags.next()?, flags.next()?, flags.next()?);
         tally.time_may_stop = flags.next()?;
         let saves = flags.next()?;

@@ -88,7 +88,7 @@ impl ExpansionContext<'_> {
                 } else {
                     Admission::Excluded
                 };
-            if !self.needs_steps(worker, admission) {
+            if admission != Admission::Allowed {
                 worlds.push((admission, Totals::default()));
                 continue;
             }
@@ -96,16 +96,6 @@ impl ExpansionContext<'_> {
             if listing.is_full() || self.shared.cuts_batch(&mut worker.local, done + worlds.len(), poll) {
                 break;
             }
-        }
-    }
-
-    /// Whether the steps of a world make any difference.
-    #[inline(always)]
-    fn needs_steps(&self, worker: &Worker, admission: Admission) -> bool {
-        match admission {
-            Admission::Allowed => true,
-            Admission::Excluded => !worker.local.is_constraint_felt || self.symmetry.counts_all,
-            Admission::Skipped => false,
         }
     }
 
@@ -171,9 +161,6 @@ impl ExpansionContext<'_> {
         let view = RecordView { context: self, record };
         let constrained =
             worker.local.begin_allowed(admission == Admission::Allowed, self.shared, self.memo.model, &view);
-        if !self.needs_steps(worker, admission) {
-            return worker.local.end_world(self.shared, self.memo.model, &view);
-        }
         let skips_successors = self.shared.skips_successors || constrained;
         let counts_all = self.symmetry.counts_all;
         if self.is_symmetric && (counts_all || !skips_successors) {
@@ -187,6 +174,10 @@ impl ExpansionContext<'_> {
         if counts_all {
             worker.local.set_weight(self.class_fingerprinter().class_size(&worker.symmetry));
         }
+        if constrained {
+            return;
+        }
+
         if let Some(dead) = self.dead {
             worker.dead.begin_world(dead, self.layout, record);
         }
@@ -194,7 +185,6 @@ impl ExpansionContext<'_> {
             renumberer.has_numbers(self.memo.model, &record[self.layout.node(0)..self.layout.vars()])
         });
         let current = CurrentWorld { record, offset, fingerprint, skips_successors, builds_successors };
-        worker.local.enabled = totals.transitions > 0;
         worker.local.note_all_held_back(totals.held_back);
         if self.memo.lazy().is_some() && !skips_successors {
             self.take_lazily(worker, current, steps);

@@ -260,6 +260,8 @@ impl ExpansionContext<'_> {
             if goal == Goal::Crash && quiet.lasts { u64::from(*node) << 1 | 1 } else { u64::from(at) << 1 };
         let key = || fingerprints::of_record(self.layout, record).wrapping_add(splitmix64(follows));
         if length == 0 || chains.known.insert(key()) {
+            // No property sees a quiet step, but it may be the first one that changes a field.
+            local.predicates.confirm_premises(self.memo.model, &RecordView { context: self, record });
             chains.longer.chains.push((path, at));
             chains.longer.records.extend_from_slice(record);
         }

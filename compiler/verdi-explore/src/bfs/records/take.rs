@@ -80,17 +80,14 @@ impl ExpansionContext<'_> {
         match delta.kind {
             StepKind::Slow => return self.take_slow_step(worker, current, delta.choice),
             StepKind::SelfLoop => {
-                worker.local.enabled = true;
                 worker.local.transitions += 1;
                 return;
             }
             StepKind::HeldBack => {
-                worker.local.enabled = true;
                 return worker.local.note_held_back(delta.bound.into());
             }
             StepKind::Plain => {}
         }
-        worker.local.enabled = true;
         if delta.counter != NONE && current.record[self.layout.counter(delta.counter as usize)] == 0 {
             let bound = delta.bound.into();
             worker.local.note_held_back(bound);

@@ -177,18 +177,11 @@ impl ExpansionContext<'_> {
     #[inline(always)]
     fn expand_world(&self, worker: &mut Worker, word: u64) -> Result<(), Halted> {
         let view = PackedView { context: self, word };
-        let constrained = worker.sink.local.begin_world(self.shared, self.memo.model, &view);
-        if worker.sink.local.is_settled() {
-            worker.sink.local.end_world(self.shared, self.memo.model, &view);
+        if worker.sink.local.begin_world(self.shared, self.memo.model, &view) {
             return Ok(());
         }
         let (present, full) = self.layout.present_and_full(word);
-        let current = CurrentWorld {
-            word,
-            present,
-            full,
-            skips_successors: self.shared.skips_successors || constrained,
-        };
+        let current = CurrentWorld { word, present, full, skips_successors: self.shared.skips_successors };
         let vars = self.layout.vars.get(word);
         let Worker { rows, sink, usage, .. } = worker;
         let is_only_at_nodes = rows.only_at_nodes(vars).is_some_and(|known| present & !known == 0);
@@ -232,7 +225,7 @@ impl ExpansionContext<'_> {
             layout: self.layout,
             sleep_sets: self.sleep_sets,
             group,
-            only_counts: self.shared.skips_successors,
+            only_counts: self.shared.only_counts(),
         };
         let learned = builder.learn(rows, vars, current.word, current.present);
         learned.map_err(|overflow| sink.halt_for(overflow))
@@ -269,7 +262,6 @@ impl ExpansionContext<'_> {
             }
         }
         sink.local.transitions += u64::from(steps);
-        sink.local.enabled |= steps > 0;
         if outline.extra > 0 {
             self.take_extra(rows, sink, outline.extra, current)?;
         }
@@ -290,12 +282,10 @@ impl ExpansionContext<'_> {
         let extra = rows.extra(at);
         self.keep_order(rows, sink);
         for held in extra.held_back.iter().filter(|held| held.always || current.present & held.packets != 0) {
-            sink.local.enabled = true;
             sink.local.note_held_back(held.bound);
         }
         let self_loops = extra.idles.iter().filter(|bit| current.present & **bit != 0).count();
         sink.local.transitions += self_loops as u64;
-        sink.local.enabled |= self_loops > 0;
         for (_, delta) in extra.steps.iter().filter(|(bit, _)| current.present & *bit != 0) {
             self.take_step(rows, sink, current, delta)?;
         }
@@ -327,7 +317,6 @@ impl ExpansionContext<'_> {
         delta: &Delta,
         events: &[u32],
     ) -> Result<(), Halted> {
-        sink.local.enabled = true;
         let (effect, asleep) = &rows.effects[delta.effect as usize];
         if effect.cond != 0 && current.word & effect.cond == 0 {
             sink.local.note_held_back(u32::from(effect.bound));

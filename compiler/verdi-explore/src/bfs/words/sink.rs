@@ -214,7 +214,7 @@ impl ExpansionContext<'_> {
         self.push_worlds(sink, new, &number);
         for (at, &Successor { word, changed, .. }) in new.iter().enumerate() {
             let read = word & self.reads_any;
-            if !sink.checked.contains(read) && changed & self.reads_any != 0 {
+            if !sink.checked.contains(read) && changed & self.checked_bits != 0 {
                 let view = PackedView { context: self, word };
                 let same = |predicate: usize| changed & self.reads[predicate] == 0;
                 if !sink.local.check_world(self.shared, self.memo.model, &view, number(at), same) {

@@ -33,6 +33,7 @@ impl<'a> Reductions<'a> {
         let has_horizon = question.ticks_max.is_some() || model.shape().depth_max.is_some();
         if options.visits_all
             || has_horizon
+            || question.keeps_worlds
             || options.worlds_max.is_some_and(|max| max <= options.large_from)
         {
             return None;

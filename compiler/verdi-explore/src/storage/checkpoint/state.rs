@@ -85,7 +85,7 @@ fn save_tally(tally: &Tally, out: &mut WordWriter) -> io::Result<()> {
     out.flags(&tally.undecided)?;
     out.word(tally.held_back.len() as u64)?;
     out.flags(&tally.held_back)?;
-    out.flags(&[tally.fault.is_some(), tally.packets, tally.depth, tally.constraint])
+    out.numbers(&[tally.fault_code(), tally.packets.into(), tally.depth.into(), tally.constraint.into()])
 }
 
 fn load_tally(shape: &Shape, from: &mut WordReader) -> Result<Tally, CheckpointError> {
@@ -97,21 +97,26 @@ fn load_tally(shape: &Shape, from: &mut WordReader) -> Result<Tally, CheckpointE
     let undecided = from.flags(properties)?;
     let bounds = from.count(2)?;
     let held_back = from.flags(bounds)?;
-    let rest = from.flags(4)?;
-    Ok(Tally {
+    let [faults, packets, depth, constraint] = from.numbers()?[..] else {
+        return Err(CheckpointError::Damaged);
+    };
+
+    let tally = Tally {
         transitions,
         // A search with a checkpoint visits all worlds that it counts, with all packets.
         omitted: 0,
         dead_packets: 0,
         answers,
         undecided,
-        fault: found(rest[0]),
+        fault: None,
+        error: None,
         held_back,
-        packets: rest[1],
-        depth: rest[2],
-        constraint: rest[3],
+        packets: packets != 0,
+        depth: depth != 0,
+        constraint: constraint != 0,
         time_may_stop,
-    })
+    };
+    Ok(tally.with_fault_code(faults))
 }
 
 /// Ends the checkpoint of a search that counts worlds which it leaves out: with their number, and the upper halves of the counts that this

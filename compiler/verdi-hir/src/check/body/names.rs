@@ -116,10 +116,18 @@ impl BodyChecker<'_, '_> {
             "trace" => self.trace(span),
             "nodes" if self.in_network() => make(span, Ty::List(Box::new(Ty::Node)), ExprKind::Nodes(None)),
             "inner" => self.inner_state(span),
+            "settled" if self.means_settled(name) => self.settled(span),
             _ => {
                 self.constant(name).or_else(|| self.now(name)).unwrap_or_else(|| self.not_a_value(name, hint))
             }
         }
+    }
+
+    /// Whether `settled` is the built-in word. Where that is not allowed, the name of a field is more likely meant.
+    fn means_settled(&self, name: &ast::Name) -> bool {
+        let is_claim = matches!(self.env.context, Context::World | Context::Fn | Context::Monitor);
+        self.find_fn(&name.text).is_none()
+            && (self.settled_words.is_some() || is_claim && self.foreign_field(&name.text).is_none())
     }
 
     /// Whether this is a rule, or the initial value of a network's variable.

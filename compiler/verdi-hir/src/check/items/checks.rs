@@ -1,8 +1,10 @@
 //! Checks: assumptions, bounds, and what is expected.
 
+use super::settled::SettledClaim;
 use super::table::Table;
 use crate::check::Checker;
-use crate::check::body::{Context, Env};
+use crate::check::body::summaries::BodyId;
+use crate::check::body::{BodyChecker, Context, Env};
 use crate::check::resolve::index::List;
 use crate::check::resolve::owner::Owner;
 use crate::check::resolve::suggest::{did_you_mean, listed};
@@ -319,8 +321,10 @@ impl<'a> Checker<'a> {
             match invariant {
                 Some(name) => check.proves.push(name),
                 None => {
-                    let message =
-                        format!("`{}` is not an invariant or a monitor, so it cannot be proved", name.text);
+                    let is_settled = matches!((scope.system, &property), (Some(system), PropertyRef::Property(at))
+                        if self.program.systems[system].members.properties[*at as usize].is_settled());
+                    let why = if is_settled { "says `settled`" } else { "is not an invariant or a monitor" };
+                    let message = format!("`{}` {why}, so it cannot be proved", name.text);
                     let report = Diagnostic::error(codes::V0522, name.span, message);
                     self.report(report.note("to search for a violation, write `holds` instead of `proves`"));
                 }
@@ -338,11 +342,17 @@ impl<'a> Checker<'a> {
         e: &ast::Expr,
     ) {
         self.capital(name, "property", false);
-        let code = self.const_code(scope.world(), e, &Ty::Bool, "a `reaches` claim");
+        let env = scope.world();
+        let id = env.network.map_or(BodyId::Other(env.context.class()), BodyId::CheckCode);
+        let mut body = BodyChecker::new(self, env);
+        let (expr, settled) =
+            body.claimed_condition(SettledClaim::Reaches, e, format_args!("a `reaches` claim"));
+        let code = body.finish(id, Vec::new(), expr);
+
         let taken = check
             .claims
             .iter()
-            .any(|claim| matches!(&claim.kind, ClaimKind::Reaches(n, _) if *n == name.text));
+            .any(|claim| matches!(&claim.kind, ClaimKind::Reaches(n, _) | ClaimKind::ReachesSettled(n, _) if *n == name.text));
         let property = scope.system.is_some_and(|id| {
             self.program.systems[id].members.properties.iter().any(|property| property.name == name.text)
         });
@@ -350,7 +360,8 @@ impl<'a> Checker<'a> {
             let message = format!("the name `{}` is already taken", name.text);
             self.report(Diagnostic::error(codes::V0205, name.span, message));
         }
-        check.claims.push(Claim { span, kind: ClaimKind::Reaches(name.text.clone(), code) });
+        let kind = if settled.is_empty() { ClaimKind::Reaches } else { ClaimKind::ReachesSettled };
+        check.claims.push(Claim { span, kind: kind(name.text.clone(), code) });
     }
 
     fn symmetric(&mut self, scope: &CheckScope, check: &mut Check, name: &ast::Name) {
@@ -426,6 +437,7 @@ impl<'a> Checker<'a> {
                 ClaimKind::Holds(property) => (property, true),
                 ClaimKind::Violates(property) => (property, false),
                 ClaimKind::Reaches(..)
+                | ClaimKind::ReachesSettled(..)
                 | ClaimKind::DeadlockFree
                 | ClaimKind::Refines(..)
                 | ClaimKind::Linearizable(_) => continue,

@@ -13,6 +13,13 @@ use verdi_syntax::ast;
 
 const ARGUMENTS: [&str; 4] = ["tick", "skew", "delay", "late"];
 
+impl Clocks {
+    /// The clause without arguments.
+    pub fn bare(span: Span) -> Self {
+        Self { span, tick: None, skew: None, delay: None, late: None, rules: Box::new(rules(span)) }
+    }
+}
+
 impl Checker<'_> {
     pub(crate) fn clocks(&mut self, scope: &CheckScope, span: Span, args: &[ast::Arg]) -> Clocks {
         if let Some(arg) = args.iter().find(|arg| arg.label.is_none()) {
@@ -30,7 +37,7 @@ impl Checker<'_> {
             let what = format!("`{}` of `clocks`", ARGUMENTS[at]);
             given[at].map(|arg| self.const_code(scope.constant(), &arg.value, &Ty::Duration, &what))
         });
-        Clocks { span, tick, skew, delay, late, rules: Box::new(rules(span)) }
+        Clocks { tick, skew, delay, late, ..Clocks::bare(span) }
     }
 
     /// The arguments of a line of a test, if it is the clause `clocks`.

@@ -1,5 +1,6 @@
 //! Properties, monitors and requirements.
 
+use super::settled::SettledClaim;
 use crate::check::Checker;
 use crate::check::body::build::{error, make};
 use crate::check::body::summaries::BodyId;
@@ -76,7 +77,7 @@ impl<'a> Checker<'a> {
         let mut claim = |e: &ast::Expr| self.claim(env.clone(), at, e, (&decl.name.text, &binders));
         let kind = match &decl.kind {
             ast::PropertyKind::Invariant { inductive, body } => {
-                PropertyKind::Invariant { inductive: *inductive, code: claim(body) }
+                self.invariant(env, at, &decl.name, body, *inductive)
             }
             ast::PropertyKind::LeadsTo(p, q) => {
                 let p = claim(p);
@@ -96,6 +97,29 @@ impl<'a> Checker<'a> {
         if let Some(members) = self.members_mut(owner) {
             members.properties.push(property);
         }
+    }
+
+    fn invariant(
+        &mut self,
+        env: Env,
+        at: u32,
+        name: &ast::Name,
+        e: &ast::Expr,
+        inductive: bool,
+    ) -> PropertyKind {
+        let id = BodyId::Property(env.owner, at);
+        let mut body = BodyChecker::new(self, env);
+        let (expr, words) =
+            body.claimed_condition(SettledClaim::Invariant, e, format_args!("the property `{}`", name.text));
+        let code = body.finish(id, Vec::new(), expr);
+
+        let Some(&word) = words.first() else { return PropertyKind::Invariant { inductive, code } };
+        if inductive {
+            let report =
+                Diagnostic::error(codes::V0424, word, "a proof cannot tell whether a world is settled");
+            self.report(report.note("remove `inductive`"));
+        }
+        PropertyKind::Settled { words, code }
     }
 
     /// The binders of a liveness property, and their names with spans and types for its bodies.

@@ -51,6 +51,8 @@ pub(super) type Outcomes = Result<Arc<[Outcome]>, Box<Fault>>;
 
 #[derive(Default)]
 pub(super) struct Cache {
+    /// Whether the milestone of the first tick is recorded.
+    pub(super) has_ticked: bool,
     pub(super) mover: Mover,
     /// By variables.
     pub(super) has_started: FxHashMap<u32, bool>,

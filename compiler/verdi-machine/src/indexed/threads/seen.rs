@@ -26,7 +26,11 @@ impl Seen {
             let who = format!("`{}`", property.name);
             match property.kind {
                 // Another search decides liveness.
-                PropertyKind::NoFault | PropertyKind::LeadsTo | PropertyKind::Eventually(_) => {}
+                PropertyKind::NoFault
+                | PropertyKind::LeadsTo
+                | PropertyKind::Eventually(_)
+                | PropertyKind::SettledInvariant
+                | PropertyKind::SettledReach => {}
                 PropertyKind::NoDeadlock => {
                     return Err(refusal(property.span, &who, "asks which steps are left"));
                 }

@@ -11,7 +11,7 @@
 //! linearizable.
 
 use crate::world::ObserverState;
-use crate::{Effect, Engine, Event, Fault, Machine, Milestones, Model, NodeState};
+use crate::{Effect, Engine, Event, Fault, Machine, Milestone, Milestones, Model, NodeState};
 use smol_str::format_smolstr;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -100,7 +100,7 @@ impl LinearizableObserver {
             if let Some(milestones) = &self.milestones
                 && !open_callers(state).is_empty()
             {
-                milestones.note_overlap();
+                milestones.record(Milestone::Overlap);
             }
             let opened = configurations.map(|mut configuration| {
                 configuration.open.entry(caller).or_insert_with(|| Value::data(PENDING, vec![body.clone()]));
@@ -112,6 +112,10 @@ impl LinearizableObserver {
         if !open_callers(state).contains(&caller) {
             return Ok(state.clone());
         }
+        if let Some(milestones) = &self.milestones {
+            milestones.record(Milestone::OperationAnswered);
+        }
+
         let mut matching = BTreeSet::new();
         for configuration in configurations {
             self.after_answer(configuration, caller, &body, &mut matching)?;

@@ -26,6 +26,7 @@ fn shape(packets: PacketStore) -> Shape {
         guards: 0..0,
         properties: Vec::new(),
         predicates: Vec::new(),
+        premises: Vec::new(),
         constraint: None,
         observer_reads: None,
     }

@@ -107,6 +107,9 @@ impl BodyChecker<'_, '_> {
         if matches!(context, Context::World | Context::Monitor) {
             word("trace", Ty::List(Box::new(Ty::Event)));
         }
+        if self.settled_words.is_some() {
+            word("settled", Ty::Bool);
+        }
         if context == Context::Rule {
             word("nodes", Ty::List(Box::new(Ty::Node)));
         }

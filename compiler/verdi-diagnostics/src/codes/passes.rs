@@ -1,0 +1,45 @@
+//! `V075x`: passes that may mislead.
+
+use super::codes;
+
+codes! {
+    V0750 "a crash ends a loop for good" r#"
+A crash ends all threads of its node, and `on start` does not run again. Here it ended a thread in a `loop`, and
+the node has no `on reboot`. The check therefore says nothing about a worker that is restarted, which may repeat
+what it was doing:
+
+```verdi
+on start { spawn work() }
+on reboot { spawn work() }
+```
+
+If the real node does not restart the thread either, say so with an empty `on reboot {}`.
+"#;
+    V0751 "a thread hangs" r#"
+`deadlock free` holds as long as anything can still happen, such as a heartbeat, a fault, or the timer
+`disconnect` of a `Database`. But a run without faults leads to a world from which one thread never gets beyond
+its wait, even with as many more inputs as the check allows. Often it waits for a lock that is never released.
+
+A worker that waits for work is not reported: that is the first wait of a `loop` or of a timer's handler. A
+thread that needs many more inputs, such as one at a large barrier, is. Raise `bound input` in that case.
+"#;
+    V0752 "liveness relies on a timer that is restarted" r#"
+Without `clocks`, a timer that stays armed fires eventually. A real one does not if it is restarted again and
+again before it is due:
+
+```verdi
+on timeout edit { dirty := true; start flush after 3s }   // every edit puts the flush off
+```
+
+The property fails once time is modelled. Add `clocks` to the check to see the run. If the timer fires in time
+in practice, state that with `clocks(late: …)`.
+"#;
+    V0753 "a shorter tick shows a violation" r#"
+Time passes in ticks. Unless `tick:` says otherwise, a tick is the greatest duration that divides all those of
+the program. A strict comparison of instants may need a moment between two ticks, so a check that passes is
+repeated with half the tick. That search has found a violation.
+
+Add the `tick:` of the warning to `clocks` to see the run. If your system really acts only on whole ticks, give
+its tick instead.
+"#;
+}

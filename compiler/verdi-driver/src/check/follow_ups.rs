@@ -1,0 +1,44 @@
+//! Looks for what a true pass may hide. The results are warnings and notes; no verdict changes.
+
+mod places;
+mod threads;
+mod time;
+
+pub(super) use time::restarted_timers;
+
+use super::request::Request;
+use super::search::SearchResult;
+use crate::reporter::Reporter;
+use crate::results::{CheckReport, Row, Verdict};
+use crate::session::Session;
+use verdi_diagnostics::Diagnostic;
+use verdi_hir::{hir, lower};
+
+/// A check whose search has ended.
+#[derive(Clone, Copy)]
+pub(crate) struct FollowUp<'a> {
+    pub(crate) session: &'a Session,
+    pub(crate) check: &'a hir::Check,
+    pub(crate) lowering: &'a lower::Options,
+    pub(crate) request: &'a Request,
+    pub(crate) result: &'a SearchResult,
+}
+
+impl FollowUp<'_> {
+    /// The warnings about the passes of a report. What remains undecided is added to its notes.
+    pub(crate) fn warnings(self, report: &mut CheckReport, reporter: &mut dyn Reporter) -> Vec<Diagnostic> {
+        if !report.rows.iter().any(is_pass) {
+            return Vec::new();
+        }
+        let mut warnings = self.lost_loops();
+        warnings.extend(self.hang(report, reporter));
+        warnings.extend(self.restarts(report));
+        warnings.extend(self.coarse_tick(report));
+        warnings
+    }
+}
+
+/// Whether a complete search has found no violation.
+fn is_pass(row: &Row) -> bool {
+    matches!(row.verdict, Verdict::Exhaustive | Verdict::Bounded)
+}

@@ -1,0 +1,242 @@
+//! Looks for threads that hang. No verdict rests on this.
+//!
+//! A thread is a *suspect* if it is busy throughout a settled component that is reached without faults. It hangs
+//! if no run without faults takes it beyond the waits that it repeats there, even with more inputs.
+
+use super::LivenessQuestion;
+use super::build::build;
+use super::graph::{Edge, EvaluatedGraph, Graph};
+use super::own_steps::OwnSteps;
+use crate::cache::{IndexedView, PredicateCache, WorldView};
+use crate::progress::{Go, Progress};
+use crate::{Options, Phase, Stats, StepOutcome, StopReason};
+use indexmap::{IndexMap, IndexSet};
+use rustc_hash::{FxBuildHasher, FxHashMap};
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow::{self, Break, Continue};
+use verdi_machine::{Choice, IndexedModel, IndexedWorld, StepClass, TimeFlow, WaitingThread};
+
+/// What a search for threads that hang has to know of the program.
+#[derive(Clone, Copy)]
+pub struct HangQuestion<'a> {
+    /// The places at which a thread is neither idle nor serves a call. Places have the same number if they
+    /// belong to the same handler or spawned proc.
+    pub busy_places: &'a BTreeMap<u32, usize>,
+    /// The positions of the bounds on inputs.
+    pub input_bounds: &'a [usize],
+    /// The choices that count as faults although they are fair.
+    pub is_fault: &'a dyn Fn(&Choice) -> bool,
+}
+
+/// A thread that hangs.
+#[derive(Clone, Debug)]
+pub struct Hang {
+    /// A run to a world in which it does.
+    pub run: Vec<Choice>,
+    /// Its node.
+    pub node: u32,
+    /// The place at which it waits in that world.
+    pub place: u32,
+}
+
+/// The first thread that is found to hang. The limit on worlds applies to the graph, and once more to the
+/// searches with more inputs.
+///
+/// # Errors
+/// A limit of the search came first.
+pub fn find_hang(
+    model: &dyn IndexedModel,
+    question: HangQuestion<'_>,
+    options: &Options,
+    progress: &mut dyn FnMut(&Stats) -> Go,
+) -> Result<Option<Hang>, StopReason> {
+    let Some(steps) = OwnSteps::new(model, question.is_fault) else { return Ok(None) };
+    let mut progress = Progress::new(options, progress);
+    progress.begin_phase(Phase::Hangs);
+    let with_worlds = LivenessQuestion { keeps_worlds: true, ..LivenessQuestion::default() };
+    let (evaluated, ..) = build(model, with_worlds, options, None, &mut progress);
+
+    let mut search = HangSearch {
+        model,
+        question,
+        steps,
+        predicates: PredicateCache::new(model.shape()),
+        busy: FxHashMap::default(),
+        worlds_left: options.worlds_max.unwrap_or(u64::MAX),
+    };
+    match search.run(&evaluated, &mut progress) {
+        Continue(None) => evaluated.stopped.map_or(Ok(None), Err),
+        Continue(found) => Ok(found),
+        Break(reason) => Err(reason),
+    }
+}
+
+/// Some threads of a node that go through the same waits forever, unless an input helps.
+#[derive(Debug)]
+struct Suspect {
+    node: u32,
+    waits: BTreeSet<WaitingThread>,
+    threads: usize,
+    /// Where one of them waits in the first world of the component.
+    place: u32,
+}
+
+struct HangSearch<'a> {
+    model: &'a dyn IndexedModel,
+    question: HangQuestion<'a>,
+    steps: OwnSteps<'a>,
+    predicates: PredicateCache,
+    /// The busy threads, by node and state.
+    busy: FxHashMap<(u32, u32), Vec<WaitingThread>>,
+    worlds_left: u64,
+}
+
+impl HangSearch<'_> {
+    fn run(
+        &mut self,
+        evaluated: &EvaluatedGraph,
+        progress: &mut Progress<'_>,
+    ) -> ControlFlow<StopReason, Option<Hang>> {
+        let graph = &evaluated.graph;
+        let parents = reached_without_faults(graph, self.steps.classes_in(graph));
+        let healthy: Vec<u32> =
+            parents.keys().copied().filter(|world| (*world as usize) < graph.len()).collect();
+
+        for component in self.steps.settled_components(evaluated, &healthy, progress)? {
+            // If time waits for a fault, a thread that sleeps is not to blame.
+            let mut edges = component.iter().flat_map(|world| graph.edges(*world));
+            if graph.labels.has_clocks && !edges.any(|edge| graph.labels.is_tick(edge.label)) {
+                continue;
+            }
+
+            for suspect in self.suspects(evaluated, &component) {
+                if self.has_way_out(&suspect, evaluated.world(component[0]).indexed(), progress)? {
+                    continue;
+                }
+                let steps = std::iter::successors(parents[&component[0]], |(world, _)| parents[world]);
+                let mut run: Vec<Choice> =
+                    steps.map(|(_, label)| self.model.choice(graph.labels.choice(label))).collect();
+                run.reverse();
+                return Continue(Some(Hang { run, node: suspect.node, place: suspect.place }));
+            }
+        }
+        Continue(None)
+    }
+
+    fn busy_threads(&mut self, node: u32, state: u32) -> &[WaitingThread] {
+        self.busy.entry((node, state)).or_insert_with(|| {
+            let mut threads = self.model.inspection().waiting(node, state);
+            threads.retain(|thread| self.question.busy_places.contains_key(&thread.place));
+            threads
+        })
+    }
+
+    /// Each thread that stays at one wait in a component, and the threads of each handler that go round without
+    /// ever ending or becoming idle.
+    fn suspects(&mut self, evaluated: &EvaluatedGraph, component: &[u32]) -> Vec<Suspect> {
+        let handlers = self.question.busy_places;
+        let mut suspects = Vec::new();
+        for node in 0..self.model.shape().kinds.len() as u32 {
+            let states: IndexSet<u32, FxBuildHasher> =
+                component.iter().map(|world| evaluated.world(*world).state(node)).collect();
+            let by_state: Vec<Vec<WaitingThread>> =
+                states.iter().map(|state| self.busy_threads(node, *state).to_vec()).collect();
+            let stays = |thread: &WaitingThread| by_state.iter().all(|threads| threads.contains(thread));
+
+            for thread in &by_state[0] {
+                let is_alike = |other: &WaitingThread| match stays(thread) {
+                    true => other == thread,
+                    false => handlers[&other.place] == handlers[&thread.place],
+                };
+                let mut waits: BTreeSet<WaitingThread> = by_state.iter().flatten().copied().collect();
+                waits.retain(is_alike);
+
+                let threads = count_at(&waits, &by_state[0]);
+                if by_state.iter().all(|others| count_at(&waits, others) == threads) {
+                    suspects.push(Suspect { node, waits, threads, place: thread.place });
+                }
+            }
+        }
+        suspects
+    }
+
+    /// Whether some run from a world takes a suspect beyond its waits, or meets a horizon. Each bound on inputs
+    /// allows as many again, and at least one.
+    fn has_way_out(
+        &mut self,
+        suspect: &Suspect,
+        mut first: IndexedWorld,
+        progress: &mut Progress<'_>,
+    ) -> ControlFlow<StopReason, bool> {
+        let shape = self.model.shape();
+        for (counter, remaining) in first.remaining.iter_mut().enumerate() {
+            if self.question.input_bounds.contains(&(shape.counter_bounds[counter] as usize)) {
+                *remaining = remaining.saturating_add(shape.counters[counter].max(1));
+            }
+        }
+
+        let mut worlds: IndexSet<IndexedWorld, FxBuildHasher> = IndexSet::from_iter([first]);
+        let mut next = 0;
+        while let Some(world) = worlds.get_index(next) {
+            progress.poll()?;
+            let Some(successors) = self.successors(world) else { return Continue(true) };
+            for after in successors {
+                let threads = self.busy_threads(suspect.node, after.nodes[suspect.node as usize]);
+                if count_at(&suspect.waits, threads) < suspect.threads {
+                    return Continue(true);
+                }
+                self.worlds_left = self.worlds_left.saturating_sub(worlds.insert(after).into());
+            }
+            if self.worlds_left == 0 {
+                return Break(StopReason::Worlds);
+            }
+            next += 1;
+        }
+        Continue(false)
+    }
+
+    /// The worlds after each step that is no fault. `None` at a horizon.
+    fn successors(&mut self, world: &IndexedWorld) -> Option<Vec<IndexedWorld>> {
+        let steps = &mut self.steps;
+        if self.predicates.expandable(self.model, &IndexedView(world)) != Ok(true)
+            || steps.is_held_back(world)
+        {
+            return None;
+        }
+        steps.sampler.set_world(world);
+        steps.sampler.find_enabled();
+
+        let mut successors = Vec::new();
+        let mut goes_on = steps.sampler.time_flow() == TimeFlow::Passes;
+        for step in 0..steps.sampler.enabled().len() {
+            let class = steps.class(steps.sampler.enabled()[step].choice);
+            goes_on |= class == StepClass::Own;
+            if class != StepClass::Fault {
+                let StepOutcome::Moved(_) = steps.sampler.take(step) else { return None };
+                successors.push(steps.sampler.world().clone());
+                steps.sampler.set_world(world);
+            }
+        }
+        (goes_on && steps.sampler.faults().is_empty()).then_some(successors)
+    }
+}
+
+fn count_at(waits: &BTreeSet<WaitingThread>, threads: &[WaitingThread]) -> usize {
+    threads.iter().filter(|thread| waits.contains(thread)).count()
+}
+
+/// By world: its predecessor on a shortest run without faults, and the label of the step from there.
+fn reached_without_faults(
+    graph: &Graph,
+    class: impl Fn(&Edge) -> StepClass,
+) -> IndexMap<u32, Option<(u32, u32)>, FxBuildHasher> {
+    let mut parents = IndexMap::from_iter([(0, None)]);
+    let mut next = 0;
+    while let Some((&world, _)) = parents.get_index(next) {
+        for edge in graph.edges(world).iter().filter(|edge| class(edge) != StepClass::Fault) {
+            parents.entry(edge.to).or_insert(Some((world, edge.label)));
+        }
+        next += 1;
+    }
+    parents
+}

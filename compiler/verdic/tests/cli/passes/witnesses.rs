@@ -1,0 +1,133 @@
+use super::check;
+
+const SEARCHES: [&[&str]; 5] = [
+    &["--no-reduce", "--workers", "1"],
+    &["--workers", "4"],
+    &["--reduce"],
+    &["--symbolic", "on"],
+    &["--engine", "interp"],
+];
+
+#[track_caller]
+fn assert_warnings(text: &str, codes: &[&str]) {
+    for flags in SEARCHES {
+        check(text, flags).assert_passes_with(codes);
+    }
+}
+
+/// A clerk that files letters, and then dozes forever.
+fn office(claim: &str) -> String {
+    format!(
+        "system Office {{
+           node Archive {{ state filed: int = 0; state lost: Set<int> = set[]; on call File {{ filed += 1 }} }}
+           node Clerk {{
+             input Letter
+             state letters: int = 0
+             on input Letter {{ letters += 1; await Archive.File; loop {{ sleep 1s }} }}
+           }}
+           {claim}
+         }}
+         check \"office\" Office {{ under timed; bound input <= 2 }}"
+    )
+}
+
+#[test]
+fn the_left_side_of_an_implication_must_be_true_after_a_change() {
+    assert_warnings(&office("invariant i: Archive.filed > 5 ==> Clerk.letters == 7"), &["V0730"]);
+    assert_warnings(&office("invariant i: Archive.filed == 2 ==> Clerk.letters == 2"), &[]);
+
+    let at_first = office("invariant i: waiting(Clerk) == 0 ==> Archive.filed == 0");
+    assert_warnings(&at_first, &["V0730"]);
+    check(&at_first, &[]).assert_says("true only before anything happens");
+}
+
+#[test]
+fn a_change_that_the_claim_does_not_read_is_a_witness() {
+    assert_warnings(&office("invariant i: Archive.filed == 0 ==> Archive.lost.is_empty()"), &[]);
+
+    let packed = "system Switches {
+      node A { input Up; state up: bool = false; state was_up: bool = false; on input Up { up := true; was_up := true } }
+      node B { input Down; state down: bool = false; on input Down { down := true } }
+      invariant i: !A.up ==> !A.was_up
+    }
+    check \"switches\" Switches { under async }";
+    assert_warnings(packed, &[]);
+    assert_warnings(&packed.replace("down := true", "down := false"), &["V0730"]);
+}
+
+#[test]
+fn no_initial_world_is_a_change() {
+    let text = "system Dice {
+      node Die { input Roll; state eyes: int in 1..4; on input Roll { eyes := 6 } }
+      invariant i: Die.eyes == 2 ==> Die.eyes > 0
+      liveness l: eventually Die.eyes > 0
+    }
+    check \"dice\" Dice { under async }";
+    assert_warnings(text, &["V0730", "V0738"]);
+}
+
+#[test]
+fn quantifiers_and_claimed_functions_need_witnesses() {
+    assert_warnings(&office("invariant i: forall n in Archive.lost: n > 9"), &["V0731"]);
+    assert_warnings(
+        &office("fn ok(): bool { Archive.filed > 5 ==> Clerk.letters == 7 }\n invariant i: ok()"),
+        &["V0730"],
+    );
+}
+
+#[test]
+fn some_run_must_wait_for_the_goal_of_a_liveness_property() {
+    for (claim, codes) in [
+        ("eventually Archive.filed == Clerk.letters", &["V0738"][..]),
+        ("always eventually Archive.filed == Clerk.letters", &[]),
+        ("eventually always Archive.filed >= 0", &["V0738"]),
+        ("Archive.filed > 0 ~> Clerk.letters > 0", &["V0738"]),
+        ("Clerk.letters > 0 ~> Archive.filed > 0", &[]),
+    ] {
+        assert_warnings(&office(&format!("liveness l: {claim}")), codes);
+    }
+}
+
+#[test]
+fn monitors_must_assert_and_operations_must_be_answered() {
+    let text = "system Echo { node Wall { input Shout; output Back(n: int); on input Shout { output Back(1) } } }
+    system Padded {
+      node Wall { input Shout; output Back(n: int); state hard: bool = false; on input Shout { if hard { output Back(1) } } }
+      monitor Soft { on output Back(n) { assert n == 1; if n > 5 { assert false } } }
+    }
+    check \"echo\" Padded { under async; clients 2; linearizable as Echo }";
+    assert_warnings(text, &["V0738"; 2]);
+    assert_warnings(&text.replace("bool = false", "bool = true"), &[]);
+}
+
+#[test]
+fn time_must_pass_and_a_constraint_keeps_the_notes() {
+    let text = "system Kettle {
+      node Cook {
+        input Look
+        state looks: int = 0
+        state boils: bool = false
+        on start { spawn watch(); sleep 2s; boils := true }
+        on input Look { looks += 1 }
+        proc watch() { while !boils { yield } }
+      }
+    }
+    check \"kettle\" Kettle { under timed; clocks(late: 0s); constraint Cook.looks < 2 }";
+    assert_warnings(text, &["V0739"]);
+    check(text, &[]).assert_says("`sleep 2s` (line 6) never ended");
+    assert_warnings(&text.replace("yield", "sleep 1s"), &[]);
+}
+
+#[test]
+fn a_handler_beyond_the_constraint_has_not_run() {
+    let text = "system Stairs {
+      node Walker {
+        input Step | Jump
+        state height: int = 0
+        on input Step { height += 1 }
+        on input Jump when height == 2 { choose next in [0, 1]; height := next }
+      }
+    }
+    check \"stairs\" Stairs { under async; constraint Walker.height < 2 }";
+    assert_warnings(text, &["V0732"]);
+}
