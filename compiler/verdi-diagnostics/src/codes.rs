@@ -91,6 +91,7 @@ impl Code {
             lower::TABLE,
             vacuity::TABLE,
             histories::TABLE,
+            passes::TABLE,
             emission::TABLE,
             driver::TABLE,
         ]

@@ -67,7 +67,7 @@ pub fn check_all(
                 Ok(Checked { mut report, program, result }) => {
                     let budget = &request.base.budget;
                     prove_claims(session, check, lowering.network, &program, budget, &mut report, reporter)?;
-                    witnesses.add(&program, result.as_ref(), &report.rows);
+                    witnesses.add(&program, result.as_ref(), &report);
                     if let Some(result) = &result {
                         let pass =
                             FollowUp { session, check, lowering: &lowering, request: &request, result };

@@ -255,7 +255,20 @@ impl Climb<'_> {
     /// A row for each property of a search.
     fn rows(self, result: &SearchResult) -> Vec<Row> {
         let properties = result.machine.program().properties.keys();
-        properties.map(|id| row(self.session, result, id, self.request.layer)).collect()
+        let mut rows: Vec<Row> =
+            properties.map(|id| row(self.session, result, id, self.request.layer)).collect();
+
+        // A ladder adds bounds and shows no warnings, so it must not count a pass that may have tested nothing.
+        let limits = &result.graph.unsettled_by;
+        for row in rows.iter_mut().filter(|row| row.kind == Some(verdi_core::PropertyKind::SettledInvariant))
+        {
+            if row.verdict.is_pass() && !limits.is_empty() {
+                row.verdict = Verdict::Inconclusive;
+                row.expected = false;
+                row.reason = Some(format!("some runs do not settle within {}", limits.join(", ")));
+            }
+        }
+        rows
     }
 
     /// Searches the check with some options, so that the command in the report repeats the search. Also

@@ -41,7 +41,13 @@ pub enum Note {
         gaps: Vec<Gap>,
         cause: Option<Cause>,
     },
+    Unsettled {
+        limits: Vec<String>,
+    },
     DeadlockLimit,
+    HangsBeyond {
+        limits: Vec<String>,
+    },
     HangsUndecided(StopReason),
     RestartsUndecided {
         property: String,

@@ -44,8 +44,8 @@ mod vec_map;
 pub use bfs::{expected_collisions, explore_indexed, explore_with_checkpoints, renaming_count};
 pub use bitstate::{SwarmCoverage, SwarmOptions, swarm_indexed};
 pub use liveness::{
-    Doubt, Doubted, Hang, HangQuestion, LivenessOutcome, LivenessQuestion, Settling, explore_liveness,
-    find_hang,
+    Doubt, Doubted, Hang, HangQuestion, HangsUnknown, LivenessOutcome, LivenessQuestion, Settling,
+    explore_liveness, find_hang,
 };
 pub use options::{DeadPacketUse, Options, Order, SymbolicUse, WaitReduction};
 pub use outcome::*;

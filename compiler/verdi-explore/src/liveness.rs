@@ -35,7 +35,7 @@ mod suspects;
 mod tests;
 mod truth;
 
-pub use hangs::{Hang, HangQuestion, find_hang};
+pub use hangs::{Hang, HangQuestion, HangsUnknown, find_hang};
 pub use settled::Settling;
 
 use crate::progress::Go;

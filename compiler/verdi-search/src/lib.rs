@@ -12,9 +12,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use verdi_core::{Program, PropertyId};
 use verdi_explore::{
-    Among, CachedModel, CheckpointError, Checkpoints, Go, Hang, HangQuestion, LevelFiles, LivenessOutcome,
-    LivenessQuestion, Options, Outcome, Peers, RefinementModel, Run, SamplingOptions, Stats, StopReason,
-    SwarmCoverage, SwarmOptions, explore, explore_if_small, explore_indexed, explore_liveness,
+    Among, CachedModel, CheckpointError, Checkpoints, Go, Hang, HangQuestion, HangsUnknown, LevelFiles,
+    LivenessOutcome, LivenessQuestion, Options, Outcome, Peers, RefinementModel, Run, SamplingOptions, Stats,
+    StopReason, SwarmCoverage, SwarmOptions, explore, explore_if_small, explore_indexed, explore_liveness,
     explore_with_checkpoints, explore_with_peers, find_hang, find_standstill, nearest_worlds, sample_indexed,
     shrink_within, swarm_indexed,
 };
@@ -220,13 +220,13 @@ impl<'p> Searcher<'p> {
     /// A thread that hangs; see [`find_hang`].
     ///
     /// # Errors
-    /// A limit of the search came first.
+    /// See [`HangsUnknown`].
     pub fn hang(
         &self,
         question: HangQuestion<'_>,
         options: &Options,
         progress: Progress<'_>,
-    ) -> Result<Option<Hang>, StopReason> {
+    ) -> Result<Option<Hang>, HangsUnknown> {
         find_hang(&self.compiled(), question, options, progress)
     }
 

@@ -55,6 +55,8 @@ fn assert_replays(place: &str, machine: &Machine, outcome: &Outcome) {
                 PropertyKind::NoDeadlock
                 | PropertyKind::NoFault
                 | PropertyKind::LeadsTo
+                | PropertyKind::SettledInvariant
+                | PropertyKind::SettledReach
                 | PropertyKind::Eventually(_) => {}
             }
         }

@@ -1,4 +1,4 @@
-//! `V075x`: passes that may mislead.
+//! Codes of passes that may mislead.
 
 use super::codes;
 

@@ -15,7 +15,7 @@ use crate::session::Session;
 use indexmap::{IndexMap, IndexSet};
 use std::collections::BTreeSet;
 use verdi_core::{Program, PropertyKind, Ty};
-use verdi_explore::{Coverage, Limits};
+use verdi_explore::{Coverage, Limits, Options};
 use verdi_hir::hir;
 use verdi_machine::{Milestone, Milestones, StmtId};
 
@@ -37,10 +37,13 @@ impl<'a> Record<'a> {
         let program = milestones.program();
         let mut unknown = BTreeSet::new();
         if recording.tries_packets {
+            // A small search has one thread, so a handler that nothing has run is the same every time.
+            let stats = &result.outcome.stats;
+            let may_vary = stats.dead_packets > 0 || stats.distinct > Options::default().parents_max.into();
             for func in program.with_callees(program.kinds.values().filter_map(|kind| kind.on_message)) {
                 for (position, stmt) in program.functions[func].body.walk().enumerate() {
                     unknown.extend(milestones.at(func, stmt));
-                    unknown.insert(Milestone::Ran(StmtId { func, position }));
+                    unknown.extend(may_vary.then_some(Milestone::Ran(StmtId { func, position })));
                 }
             }
             for (id, rule) in &program.network.rules {
@@ -53,7 +56,16 @@ impl<'a> Record<'a> {
         let mut passed = &milestones.passed() - &unknown;
         let mut after_change = milestones.passed_after_change();
         if let Some(of_graph) = &result.graph.milestones {
-            passed.extend(of_graph.passed().into_iter().filter(|it| matches!(it, Milestone::Ran(_))));
+            // That search also takes steps that bounds forbid.
+            let settled = program.properties.values().filter(|property| property.kind.is_settled());
+            let claims =
+                program.with_callees(settled.flat_map(|property| &property.parts).map(|part| part.func));
+            passed.extend(
+                of_graph
+                    .passed()
+                    .into_iter()
+                    .filter(|it| matches!(it, Milestone::Ran(stmt) if claims.contains(&stmt.func))),
+            );
             after_change.extend(of_graph.passed_after_change());
         }
         Some(Self { milestones, passed, after_change, unknown })

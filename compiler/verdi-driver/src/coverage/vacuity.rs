@@ -46,20 +46,22 @@ fn claims(session: &Session, witnesses: &Witnesses) -> Vec<Diagnostic> {
     let mut out = Vec::new();
     for &(source, need) in witnesses.claims.keys() {
         let is_implied = need == Need::PremiseAfterChange && is_missing(source, Need::Premise);
-        if !is_missing(source, need) || is_implied {
-            continue;
+        if is_missing(source, need) && !is_implied {
+            out.push(missing_witness(need, source, &one_line(session, source)));
         }
+    }
 
-        let mut warning = missing_witness(need, source, &one_line(session, source));
-        let settled =
-            witnesses.unsettled_by.iter().find(|(word, limits)| covers(source, **word) && !limits.is_empty());
-        if let Some((_, limits)) = settled {
-            let limits = Vec::from_iter(limits.iter().map(String::as_str)).join(", ");
-            warning = warning.note(format!(
-                "a world is not settled if a step that the system would still take is prevented by {limits}"
-            ));
+    for (word, check) in &witnesses.never_settled {
+        let warning =
+            Diagnostic::warning(codes::V0730, *word, "`settled` is never true, so this claims nothing");
+        out.push(warning.label(format!("no world of \"{check}\" is settled")));
+    }
+
+    for (word, limits) in witnesses.unsettled_by.iter().filter(|(_, limits)| !limits.is_empty()) {
+        let limits = Vec::from_iter(limits.iter().map(String::as_str)).join(", ");
+        for warning in out.iter_mut().filter(|warning| covers(warning.primary.span, *word)) {
+            warning.notes.push(format!("a step that the system would still take is prevented by {limits}"));
         }
-        out.push(warning);
     }
     out
 }
@@ -75,15 +77,15 @@ fn missing_witness(need: Need, source: Span, text: &str) -> Diagnostic {
     };
 
     match need {
-        Need::Premise | Need::SettledWorld => warning(
+        Need::Premise => warning(
             codes::V0730,
             format!("`{text}` is never true, so this claims nothing"),
             "never true in any world that the checks reach",
         ),
         Need::PremiseAfterChange => warning(
             codes::V0730,
-            format!("`{text}` is true only before anything happens"),
-            "true only where all fields have their initial values",
+            format!("`{text}` is true only where all fields have their initial values"),
+            "true only before anything happens, or after all is undone",
         ),
         Need::Element => empty("this `forall` claims nothing"),
         Need::Binder => empty("this property claims nothing"),
@@ -99,6 +101,9 @@ fn missing_witness(need: Need, source: Span, text: &str) -> Diagnostic {
         Need::Wait => unawaited("its goal is true in every world"),
         Need::Assertion => {
             warning(codes::V0738, "this `assert` of a monitor never ran".into(), "no check comes here")
+        }
+        Need::MonitorHandler => {
+            warning(codes::V0738, "this handler of a monitor never ran".into(), "no check has its event")
         }
         Need::Answer => warning(
             codes::V0738,

@@ -10,8 +10,7 @@ use super::rules::{is_ruled_out, triggers};
 use super::source::CountSource;
 use crate::check::never::Record;
 use crate::check::search::SearchResult;
-use crate::check::verdict::{bound_text, horizons};
-use crate::results::Row;
+use crate::results::CheckReport;
 use crate::session::Session;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -27,8 +26,6 @@ pub(super) enum Need {
     Premise,
     /// It is true in a world whose declared fields differ from those of every initial world.
     PremiseAfterChange,
-    /// Some world is settled.
-    SettledWorld,
     /// The collection of a `forall` has an element.
     Element,
     /// An element passes the filter of a `forall`.
@@ -45,6 +42,8 @@ pub(super) enum Need {
     Wait,
     /// An `assert` of a monitor runs.
     Assertion,
+    /// The handler of a monitor runs that may come to an `assert false`.
+    MonitorHandler,
     /// An operation of `linearizable` is answered.
     Answer,
     /// Time passes.
@@ -79,6 +78,9 @@ pub(crate) struct Witnesses {
     pub(super) claims: BTreeMap<(Span, Need), Status>,
     /// By the place of a `settled`: the limits that have kept worlds from being settled.
     pub(super) unsettled_by: BTreeMap<Span, BTreeSet<String>>,
+    /// The place of a `settled`, and the title of a check without a settled world. That depends on the bounds
+    /// of a check, so no other check supplies this witness.
+    pub(super) never_settled: Vec<(Span, String)>,
     /// For each of [`Points::functions`].
     pub(super) handlers: Vec<(Status, TriggerSupport)>,
     /// The user's rules, by the name of the network, and the place and name of the rule.
@@ -115,7 +117,7 @@ struct Evidence<'a> {
     /// `None` if the search has recorded nothing, or was stopped.
     record: Option<Record<'a>>,
     is_complete: bool,
-    rows: &'a [Row],
+    report: &'a CheckReport,
 }
 
 impl Evidence<'_> {
@@ -161,7 +163,7 @@ impl Evidence<'_> {
     }
 
     fn passes(&self, property: Span) -> bool {
-        self.rows.iter().any(|row| row.span == property && row.verdict.is_pass())
+        self.report.rows.iter().any(|row| row.span == property && row.verdict.is_pass())
     }
 }
 
@@ -173,20 +175,21 @@ impl Witnesses {
             points,
             claims: BTreeMap::new(),
             unsettled_by: BTreeMap::new(),
+            never_settled: Vec::new(),
             handlers,
             rules: BTreeMap::new(),
         }
     }
 
-    /// Adds the witnesses of a check. `rows` are its verdicts.
-    pub(crate) fn add(&mut self, program: &Program, result: Option<&SearchResult>, rows: &[Row]) {
+    /// Adds the witnesses of a check.
+    pub(crate) fn add(&mut self, program: &Program, result: Option<&SearchResult>, report: &CheckReport) {
         let result = result.filter(|result| !result.outcome.is_stopped());
         let record = result.and_then(Record::of);
         let program = record.as_ref().map_or(program, |record| record.milestones.program());
         let is_complete =
             result.is_some_and(|result| matches!(result.outcome.coverage, Coverage::Complete(_)));
         let evidence =
-            Evidence { program, index: Index::new(program, &self.points, None), record, is_complete, rows };
+            Evidence { program, index: Index::new(program, &self.points, None), record, is_complete, report };
 
         self.add_claims(&evidence);
         self.add_clauses(&evidence);
@@ -231,17 +234,11 @@ impl Witnesses {
         let program = evidence.program;
         for (id, property) in &program.properties {
             let passes = evidence.passes(property.span) && self.points.is_own(property.span);
-            if let Some(&word) = self.points.settled.get(&property.span) {
-                self.merge(
-                    word,
-                    Need::SettledWorld,
-                    evidence.found_if(result.graph.settling.worlds > 0, passes),
-                );
-                let machine = result.graph.looping.as_ref().map_or(program, |it| it.program());
-                let bounds =
-                    result.graph.settling.bounds.iter().map(|at| bound_text(machine, &machine.bounds[*at]));
-                let horizons = horizons(program, &result.outcome).into_iter().map(|limit| limit.to_string());
-                self.unsettled_by.entry(word).or_default().extend(bounds.chain(horizons));
+            if let Some(&word) = self.points.settled.get(&property.span).filter(|_| passes) {
+                self.unsettled_by.entry(word).or_default().extend(result.graph.unsettled_by.iter().cloned());
+                if !result.graph.has_settled_world {
+                    self.never_settled.push((word, evidence.report.name.clone()));
+                }
             }
 
             let need = match property.kind {
@@ -268,7 +265,7 @@ impl Witnesses {
         }
 
         if let Some(clocks) = program.clocks.as_ref().filter(|clocks| !program.never_fires(clocks.tick)) {
-            let passes = evidence.rows.iter().any(|row| row.verdict.is_pass());
+            let passes = evidence.report.rows.iter().any(|row| row.verdict.is_pass());
             self.merge(clocks.span, Need::Tick, evidence.status(&[Milestone::Tick], passes));
         }
     }

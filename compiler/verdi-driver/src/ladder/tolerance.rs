@@ -13,7 +13,7 @@ use smol_str::SmolStr;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use verdi_core::{
-    Ambient, Clocks, FieldRole, Micros, Program, PropertyKind, Rvalue, SLIP, StmtKind, TimerRole,
+    Ambient, Clocks, FieldRole, Micros, Program, Rvalue, SLIP, StmtKind, TimerRole,
 };
 
 /// A way in which time can be hostile.

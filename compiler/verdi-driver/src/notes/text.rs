@@ -196,6 +196,8 @@ fn text(note: &Note) -> String {
             "`{property}` depends on the timer `disconnect`, which rolls back every transaction that stays \
              open: a real database does so if the client has crashed, but waits forever for a client that is still running"
         ),
+Note::Unsettled { limits } => format!("`settled` says nothing about the runs that are cut short by {}", limits.join(", ")),
+Note::HangsBeyond { limits } => format!("single threads may hang in the runs that are cut short by {}", limits.join(", ")),
         Note::DeadlockLimit => format!(
             "some worlds count as no deadlock only because more than {} worlds follow them",
             grouped(verdi_machine::Machine::DEADLOCK_WORLDS_MAX as u64)

@@ -14,6 +14,9 @@ pub fn verdict_text(row: &Row, report: &CheckReport) -> String {
         // A row about a whole run says nothing about a property.
         verdict if row.kind.is_none() => verdict.name().into(),
         Verdict::Proved => "holds for any number of nodes".into(),
+        Verdict::Exhaustive if row.kind == Some(PropertyKind::SettledInvariant) => {
+            "holds in every settled world".into()
+        }
         Verdict::Exhaustive if is_live => "holds on every fair run".into(),
         Verdict::Exhaustive if is_about_errors => "no runtime error in any reachable world".into(),
         Verdict::Exhaustive => "holds in every reachable world".into(),

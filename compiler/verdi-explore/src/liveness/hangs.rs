@@ -39,17 +39,26 @@ pub struct Hang {
     pub place: u32,
 }
 
+/// Why a thread may hang although none was found to.
+#[derive(Clone, Debug)]
+pub enum HangsUnknown {
+    /// A limit of the search came first.
+    Stopped(StopReason),
+    /// The bounds at these positions keep some runs from settling.
+    Bounds(BTreeSet<usize>),
+}
+
 /// The first thread that is found to hang. The limit on worlds applies to the graph, and once more to the
 /// searches with more inputs.
 ///
 /// # Errors
-/// A limit of the search came first.
+/// None was found, but not all runs were followed until they settle.
 pub fn find_hang(
     model: &dyn IndexedModel,
     question: HangQuestion<'_>,
     options: &Options,
     progress: &mut dyn FnMut(&Stats) -> Go,
-) -> Result<Option<Hang>, StopReason> {
+) -> Result<Option<Hang>, HangsUnknown> {
     let Some(steps) = OwnSteps::new(model, question.is_fault) else { return Ok(None) };
     let mut progress = Progress::new(options, progress);
     progress.begin_phase(Phase::Hangs);
@@ -64,10 +73,11 @@ pub fn find_hang(
         busy: FxHashMap::default(),
         worlds_left: options.worlds_max.unwrap_or(u64::MAX),
     };
-    match search.run(&evaluated, &mut progress) {
-        Continue(None) => evaluated.stopped.map_or(Ok(None), Err),
-        Continue(found) => Ok(found),
-        Break(reason) => Err(reason),
+    match (search.run(&evaluated, &mut progress), evaluated.stopped) {
+        (Continue(Some(hang)), _) => Ok(Some(hang)),
+        (Break(reason), _) | (_, Some(reason)) => Err(HangsUnknown::Stopped(reason)),
+        (Continue(None), None) if search.steps.bounds.is_empty() => Ok(None),
+        (Continue(None), None) => Err(HangsUnknown::Bounds(search.steps.bounds)),
     }
 }
 

@@ -8,7 +8,7 @@ use crate::progress::Progress;
 use crate::{Answer, Run, StopReason, Unknown};
 use std::ops::ControlFlow;
 use verdi_core::{PropertyId, UNDECIDED};
-use verdi_machine::IndexedModel;
+use verdi_machine::{IndexedModel, StepClass};
 
 /// How the runs of a model settle.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -17,6 +17,8 @@ pub struct Settling {
     pub worlds: usize,
     /// The bounds that have kept other worlds from being settled, by their positions.
     pub bounds: Vec<usize>,
+    /// Whether an own step leads beyond a horizon.
+    pub meets_horizon: bool,
 }
 
 /// Adds the answers for the properties of settled worlds to an outcome.
@@ -86,5 +88,13 @@ fn evaluate(
             tally,
         );
     }
-    ControlFlow::Continue(Settling { worlds: settled.len(), bounds: steps.bounds.into_iter().collect() })
+
+    let class = steps.classes_in(graph);
+    let mut edges = within.iter().flat_map(|world| graph.edges(*world));
+    let meets_horizon = edges.any(|edge| graph.is_outside(edge.to) && class(edge) == StepClass::Own);
+    ControlFlow::Continue(Settling {
+        worlds: settled.len(),
+        meets_horizon,
+        bounds: steps.bounds.into_iter().collect(),
+    })
 }

@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use verdi_core::{Bound, Context, Durability, Fairness, FieldRole, KindId, Program, PropertyKind, Span};
 use verdi_diagnostics::{Diagnostic, codes};
-use verdi_explore::{Go, Hang, HangQuestion, Options, Stats};
+use verdi_explore::{Go, Hang, HangQuestion, HangsUnknown, Options, Stats};
 use verdi_machine::{Machine, Milestone};
 use verdi_search::Searcher;
 
@@ -45,10 +45,14 @@ impl FollowUp<'_> {
                 places(self.session, program).into_values().filter(|place| begun.contains(&place.span));
             let loops = places.filter_map(|place| place.unrestarted_loop);
             if let Some(lost) = loops.filter(|span| !self.session.is_library(span.file)).min() {
-                let message = format!("nothing starts this loop again after a crash of `{}`", kind.name);
+                let message =
+                    format!("no `on reboot` starts this loop again after a crash of `{}`", kind.name);
                 let warning =
                     Diagnostic::warning(codes::V0750, lost, message).label("a crash ends its thread");
-                warnings.push(warning.note("`on start` runs only once; start the thread in `on reboot` too"));
+                warnings
+                    .push(warning.note(
+                        "start the thread in `on reboot`, or write `on reboot {}` if this is intended",
+                    ));
             }
         }
         warnings
@@ -83,12 +87,17 @@ impl FollowUp<'_> {
         };
         let found = options.budget.spend(|| Searcher::new(&program).hang(question, &options, &mut progress));
         reporter.done();
-        match found.unwrap_or_else(|limit| Err(limit.into())) {
+        match found.unwrap_or_else(|limit| Err(HangsUnknown::Stopped(limit.into()))) {
             Ok(hang) => Some(
                 self.hang_warning(machine, &hang?, &input_bounds)
                     .also(claim, "this holds because other steps remain possible"),
             ),
-            Err(reason) => {
+            Err(HangsUnknown::Bounds(bounds)) => {
+                let limits = bounds.iter().map(|at| bound_text(&program, &program.bounds[*at])).collect();
+                report.notes.push(Note::HangsBeyond { limits });
+                None
+            }
+            Err(HangsUnknown::Stopped(reason)) => {
                 report.notes.push(Note::HangsUndecided(reason));
                 None
             }

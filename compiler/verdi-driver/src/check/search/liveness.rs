@@ -4,9 +4,11 @@ use super::recording::milestones_of;
 use crate::check::follow_ups::restarted_timers;
 use crate::check::request::Request;
 use crate::check::time;
+use crate::check::verdict::{bound_text, horizons};
 use crate::notes::Note;
 use crate::options::EngineKind;
 use crate::trace::{is_ignored, list};
+use indexmap::IndexSet;
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -28,7 +30,9 @@ pub(crate) struct GraphFindings {
     pub(crate) looping: Option<Machine>,
     /// The liveness properties for whose goals some run has to wait.
     pub(crate) awaited: Vec<PropertyId>,
-    pub(crate) settling: Settling,
+    pub(crate) has_settled_world: bool,
+    /// The limits that keep some runs from settling.
+    pub(crate) unsettled_by: Vec<String>,
     /// What the properties of settled worlds have run, if there are any.
     pub(crate) milestones: Option<Arc<Milestones>>,
     /// The properties that hold only if timers fire that the program may restart, each with these timers.
@@ -107,7 +111,8 @@ pub(super) fn decide(
     let needs_timers =
         by_restarts.into_iter().map(|it| (it.property, unfired_timers(&machine, it, &restarted))).collect();
     let awaited = std::mem::take(&mut result.awaited);
-    let settling = std::mem::take(&mut result.settling);
+    let has_settled_world = result.settling.worlds > 0;
+    let unsettled_by = unsettled_by(program, machine.program(), outcome, &result.settling);
 
     let mut notes = merge(program, outcome, result);
     let mut answers = live.iter().map(|id| &outcome.answers[id.as_u32() as usize]);
@@ -115,7 +120,37 @@ pub(super) fn decide(
         notes.extend(crate::check::size::bounds_note(program));
     }
     notes.extend(doubted);
-    GraphFindings { notes, looping: ticks_max.map(|_| machine), awaited, settling, milestones, needs_timers }
+    let is_open = |id: &PropertyId| {
+        program.properties[*id].kind.is_settled() && outcome.answers[id.as_u32() as usize] == Answer::NotFound
+    };
+    if !unsettled_by.is_empty() && live.iter().any(is_open) {
+        notes.push(Note::Unsettled { limits: unsettled_by.clone() });
+    }
+
+    GraphFindings {
+        notes,
+        looping: ticks_max.map(|_| machine),
+        awaited,
+        has_settled_world,
+        unsettled_by,
+        milestones,
+        needs_timers,
+    }
+}
+
+/// The limits of a program that keep some runs from settling. `searched` is the program of the graph.
+fn unsettled_by(
+    program: &Program,
+    searched: &Program,
+    outcome: &Outcome,
+    settling: &Settling,
+) -> Vec<String> {
+    let mut limits: IndexSet<String> =
+        settling.bounds.iter().map(|at| bound_text(searched, &searched.bounds[*at])).collect();
+    if settling.meets_horizon {
+        limits.extend(horizons(program, outcome).iter().map(ToString::to_string));
+    }
+    limits.into_iter().collect()
 }
 
 /// Turns the finite runs of a machine that forgets instants into runs of one that does not.

@@ -138,20 +138,24 @@ impl ClaimWalk<'_> {
         }
     }
 
-    /// The `assert`s of a monitor's handler. `assert false` claims that it never runs.
+    /// The `assert`s of a monitor's handler. `assert false` claims that it never runs, so it needs only the
+    /// conditions around it to be tested.
     fn assertions(&mut self, body: &Expr) {
+        let is_unconditional = |span: Span| matches!(&body.kind, ExprKind::Block(stmts, _) if stmts.iter().any(|it| it.span == span));
+        let mut tests = Vec::new();
+        let mut has_denial = false;
         preorder(body, |node| {
-            if let TreeNode::Stmt(Stmt { kind: StmtKind::Assert(condition, _), span }) = node
-                && !is_fixed(condition)
-            {
-                self.add(
-                    Need::Assertion,
-                    *span,
-                    CountSource::Claimed(self.property),
-                    CountSource::Within(*span),
-                );
-            }
+            let TreeNode::Stmt(Stmt { kind: StmtKind::Assert(condition, _), span }) = node else { return };
+            tests.extend((!is_fixed(condition)).then_some((Need::Assertion, *span)));
+            has_denial |= is_false(condition) && !is_unconditional(*span);
         });
+
+        if tests.is_empty() && has_denial {
+            tests.push((Need::MonitorHandler, body.span));
+        }
+        for (need, span) in tests {
+            self.add(need, span, CountSource::Claimed(self.property), CountSource::Within(span));
+        }
     }
 }
 

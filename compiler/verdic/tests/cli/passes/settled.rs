@@ -113,3 +113,16 @@ fn proofs_and_tests_refuse_it() {
     let proof = verdic(&["prove", &folder.file("a.verdi", text)]);
     assert!(proof.code != 0 && proof.says("`settled`"), "{}{}", proof.out, proof.err);
 }
+
+#[test]
+fn no_other_check_and_no_ladder_hides_that_nothing_settles() {
+    let bounded = mailer(0, ALL_SENT, "bound timeout <= 3");
+    let both =
+        format!("{bounded}\ncheck \"bug\" Mailer {{ under timed; bound input <= 1; violates all_sent }}");
+    check(&both, &[]).assert_passes_with(&["V0730"]);
+    check(&both, &[]).assert_says("runs that are cut short by timeout <= 3");
+
+    let folder = Folder::new();
+    let ladder = verdic(&["check", &folder.file("a.verdi", bounded.replace("<= 2", "<= 1")), "--ladder"]);
+    assert!(ladder.says("some runs do not settle within timeout <= 3"), "{}", ladder.out);
+}

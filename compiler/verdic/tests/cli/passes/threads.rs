@@ -27,6 +27,8 @@ fn a_thread_hangs_while_others_go_on() {
             check(&hotel(take, "has_key := true", clauses), &[]).assert_passes_with(&[]);
         }
     }
+    check(&hotel("await until has_key", "", "deadlock free; bound timeout <= 2"), &[])
+        .assert_says("single threads may hang");
     check(&hotel("await until has_key", "", ""), &[]).assert_passes_with(&[]);
 }
 

@@ -97,6 +97,7 @@ fn monitors_must_assert_and_operations_must_be_answered() {
     }
     check \"echo\" Padded { under async; clients 2; linearizable as Echo }";
     assert_warnings(text, &["V0738"; 2]);
+    assert_warnings(&text.replace("assert n == 1;", ""), &["V0738"; 2]);
     assert_warnings(&text.replace("bool = false", "bool = true"), &[]);
 }
 
