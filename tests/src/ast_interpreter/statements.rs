@@ -62,7 +62,13 @@ impl<'a> Evaluator<'a> {
         match &stmt.kind {
             StmtKind::AwaitUntil(e) => {
                 self.wait(Some((End::Resume, Deadline::default())), None)?;
-                if !self.value(e)?.as_bool()? {
+                let is_ready = self.value(e);
+                if is_ready.is_err() {
+                    // Time does not wait for a thread whose condition faults.
+                    self.is_urgent = false;
+                    self.resumed = None;
+                }
+                if !is_ready?.as_bool()? {
                     return Err(Stop::Disabled);
                 }
             }

@@ -77,16 +77,23 @@ struct Question<'a> {
 }
 
 impl Question<'_> {
-    /// Whether all steps of the runs without inputs are harmless, as far as the judge looks.
+    /// Whether all steps of the runs without inputs are harmless, as far as the judge looks. With `late`,
+    /// these runs include the inputs that only restart timers.
     fn all_steps_ahead(&self, first: &World, is_harmless: &dyn Fn(&Step) -> bool) -> bool {
         let mut seen = HashSet::new();
         let mut stack = vec![first.clone()];
         while let Some(world) = stack.pop() {
-            for mut step in world.steps(self.system).into_iter().filter(|step| step.rule != Rule::Input) {
+            for mut step in world.steps(self.system) {
+                let is_idle = Timeless::of(&step.after) == Timeless::of(&world);
+                let may_reorder_timers =
+                    is_idle && step.fate == Fate::Possible && self.system.late().is_some();
+                if step.rule == Rule::Input && !may_reorder_timers {
+                    continue;
+                }
                 if !is_harmless(&step) {
                     return false;
                 }
-                if Timeless::of(&step.after) == Timeless::of(&world) {
+                if is_idle {
                     step.after.used.clone_from(&world.used);
                 }
                 let after = step.after.normalized(self.system);

@@ -1,9 +1,10 @@
 //! Deadlocks in which something seems to be left to do: a request that is never taken could be lost, an idle
 //! timer counts down, or an input could start one more thread that waits in vain.
 //!
-//! A world is *still* if all runs without inputs change only countdowns and packet ages. A still world
-//! is a deadlock if no input changes it. Where a thread waits, inputs are tried beyond their bounds, and may
-//! also be *in vain*. That is so if, in all runs that follow the input without a further one,
+//! The *runs ahead* of a world have no inputs, except for those that change only countdowns. A world is
+//! *still* if these runs change only countdowns and packet ages. A still world is a deadlock if no input
+//! changes it. Where a thread waits, inputs are tried beyond their bounds, and may also be *in vain*. That is
+//! so if, in all runs ahead of the world after the input,
 //!
 //! - no field, declared timer or variable of the network changes, and there is no output or runtime error;
 //! - there are always more threads than before, not counting those that serve calls;

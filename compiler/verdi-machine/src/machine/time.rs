@@ -4,13 +4,17 @@ use super::Machine;
 use super::aging::Slip;
 use super::chooser::Chooser;
 use super::draw::draw;
+use super::event::handler;
 use crate::env::NodeEnv;
-use crate::{Choice, Event, Fault, NodeState, World};
+use crate::{Choice, Env, Event, Fault, NodeState, World};
 use std::sync::{Arc, OnceLock};
 use verdi_core::{
     ActsOn, Countdown, Durability, FaultKind, Field, FieldRole, Fire, Kind, Micros, Operand, Program, Rule,
-    RuleId, Value,
+    RuleId, TimerRole, Value,
 };
+
+/// The fields of a node that hold countdowns.
+const COUNTDOWN_ROLES: [FieldRole; 3] = [FieldRole::Countdowns, FieldRole::Deadlines, FieldRole::Pauses];
 
 /// The tables for the passing of time.
 #[derive(Debug)]
@@ -209,6 +213,25 @@ impl Machine {
         Ok(())
     }
 
+    /// A copy of a world in which all countdowns are due. They are past their limit, so none holds time.
+    pub(super) fn with_countdowns_due(&self, world: &World) -> World {
+        let late = self.program().clocks.as_ref().and_then(|clocks| clocks.late);
+        let over = late.map_or(0, |late| late.saturating_add(1));
+        let due = Value::from(Countdown { left: 0, slack: 0, over });
+
+        let mut world = world.clone();
+        for node in 0..world.node_count() {
+            let mut state = world.node(node).clone();
+            for role in COUNTDOWN_ROLES {
+                change_countdowns(self.program().kind_of(node), &mut state, role, |entries| {
+                    entries.iter_mut().for_each(|(_, countdown)| countdown.clone_from(&due));
+                });
+            }
+            world.nodes[node as usize] = self.tables.interner.state(state);
+        }
+        world
+    }
+
     /// Whether a packet is as old as it may be.
     pub(crate) fn is_old(&self, packet: &Value) -> bool {
         let delay = self.program().clocks.as_ref().and_then(|clocks| clocks.delay);
@@ -218,9 +241,7 @@ impl Machine {
     /// The timers and the tickets of waits that are as late as they may be.
     pub(crate) fn at_limit<'a>(&'a self, node: u32, state: &'a NodeState) -> impl Iterator<Item = &'a Value> {
         let late = self.program().clocks.as_ref().and_then(|clocks| clocks.late);
-        let fields = [FieldRole::Countdowns, FieldRole::Deadlines, FieldRole::Pauses]
-            .into_iter()
-            .filter(move |_| late.is_some());
+        let fields = COUNTDOWN_ROLES.into_iter().filter(move |_| late.is_some());
         let entries = fields.flat_map(move |role| countdowns(self.program().kind_of(node), state, role));
         let is_at_limit = move |countdown: Countdown| countdown.is_over() && Some(countdown.over) == late;
         entries.filter(move |(_, countdown)| is_at_limit(Countdown::of(countdown))).map(|(key, _)| key)
@@ -281,12 +302,39 @@ impl Machine {
             meant.map(move |args| Choice { rule: id, args })
         });
         firings.filter(|firing| !self.overtakes(world, firing)).flat_map(move |firing| {
-            let found = self.outcomes(|chooser| self.run_body(&mut world.clone(), &firing, chooser).1);
-            found.into_iter().flatten().filter_map(move |(chosen, ran)| {
+            let found = self.outcomes(|chooser| self.run_body(&mut world.clone(), &firing, chooser));
+            found.into_iter().flatten().filter_map(move |(chosen, (_, ran, result))| {
                 let ran = ran.first()?;
+                if result.is_err() && self.keeps_waiting(ran.node, world.node(ran.node), &ran.event, &chosen)
+                {
+                    return None;
+                }
                 Some((firing.choosing(&chosen), self.as_pending(&firing, &chosen, ran.node, &ran.event)?))
             })
         })
+    }
+
+    /// Whether an event that faults is a `resume` whose condition faults, so that its wait does not end. Its
+    /// thread is then not ready, and time does not wait for it.
+    pub(crate) fn keeps_waiting(
+        &self,
+        node: u32,
+        state: &NodeState,
+        event: &Event,
+        chosen: &[Value],
+    ) -> bool {
+        let program = self.program();
+        let kind = program.kind_of(node);
+        let is_resume =
+            matches!(*event, Event::Timeout(it) if program.timers[it as usize].role == TimerRole::Resume);
+        let Some(pauses) = kind.own_field(FieldRole::Pauses).filter(|_| is_resume) else { return false };
+        let (Some(func), args) = handler(kind, event) else { return false };
+
+        // The span of the fault does not tell, because a condition may share functions with other code.
+        let mut chooser = Chooser::new(chosen);
+        chooser.is_trial = true;
+        let mut env = NodeEnv::new(node, 0, Arc::new(state.clone()), &mut chooser);
+        self.engine().call(func, &args, &mut env).is_err() && env.field(pauses) == *state.field(pauses)
     }
 
     /// The step of a firing with this event and these chosen values, if its rule can keep time from passing.

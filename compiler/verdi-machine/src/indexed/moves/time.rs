@@ -166,6 +166,7 @@ impl Expansion<'_> {
                 let chosen = &indexed.choices.get(outcome.choice).args[drawn.args.len()..];
                 let pending = machine.as_pending(&drawn, chosen, *node, event);
                 pending.is_some_and(|pending| machine.holds_time(&pending, &values))
+                    && (outcome.update.is_ok() || !machine.keeps_waiting(*node, &values, event, chosen))
             });
             let flows = urgent.map(|outcome| match outcome.update {
                 Ok(update) if !relieves(indexed, *node, state, &update) => TimeFlow::MayStop,

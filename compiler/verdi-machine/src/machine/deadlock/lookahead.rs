@@ -1,16 +1,17 @@
-//! Searches the runs without inputs that follow a world, up to the first sign of progress.
+//! Searches the runs ahead of a world, up to the first sign of progress.
 
 use crate::{Choice, Machine, NodeState, World};
 use indexmap::IndexMap;
 use indexmap::map::Entry;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use std::sync::{Arc, PoisonError, RwLock};
+use verdi_core::RuleId;
 use verdi_values::{List, Value};
 
 /// The [`StillnessCache`] is emptied when it has more worlds than this.
 const CACHED_WORLDS_MAX: usize = 1 << 16;
 
-/// The parts of a world on which its steps depend, apart from inputs. They are values and not ids, because a
+/// The parts of a world on which the runs ahead depend. They are values and not ids, because a
 /// machine [may have no ids](Machine::without_keys).
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct Key {
@@ -69,15 +70,20 @@ enum Stop {
 }
 
 impl Machine {
-    /// Whether all runs without inputs change only countdowns and the ages of packets.
+    /// Whether all runs ahead change only countdowns and the ages of packets.
     pub(super) fn is_still(&self, world: &World) -> bool {
         let mut search = Lookahead::new(self, world.clone());
-        if self.program().clocks.is_none() {
-            return search.expand(0, &|_| false).is_ok();
+        let Some(clocks) = &self.program().clocks else { return search.expand(0, &|_| false).is_ok() };
+
+        let cache = &self.deadlock_tables().stillness;
+        if let Some(known) = cache.get(search.key(0)) {
+            return known;
+        }
+        if self.is_still_with_any_countdowns(world, clocks.tick) {
+            return true;
         }
 
         // The search is depth first, because a change usually comes at the end of a countdown.
-        let cache = &self.deadlock_tables().stillness;
         let mut stack = vec![0];
         while let Some(at) = stack.pop() {
             let first_new = search.found.len();
@@ -100,6 +106,25 @@ impl Machine {
 
         cache.insert(search.found.keys(), true);
         true
+    }
+
+    /// A sufficient test that needs no search: no step is progress even if every countdown is due.
+    fn is_still_with_any_countdowns(&self, world: &World, tick: RuleId) -> bool {
+        let due = self.with_countdowns_due(world);
+        let choices = self.choices_of(&due, self.deadlock_tables().other_rules.iter().copied());
+        !self.hides_progress(&choices)
+            && choices.enabled.iter().any(|step| step.rule == tick)
+            && choices.enabled.iter().enumerate().all(|(done, step)| {
+                self.budget().poll(done);
+                self.after_idle_step(&due, step).is_some()
+            })
+    }
+
+    /// The world after a step, if the step changes only countdowns and ages. It uses up no bound.
+    fn after_idle_step(&self, world: &World, choice: &Choice) -> Option<World> {
+        let mut after = self.after_quiet_step(world, choice)?;
+        after.remaining = Arc::clone(&world.remaining);
+        self.differ_only_in_time(world, &after).then_some(after)
     }
 
     /// Whether the input that has led from `before` to `after` is in vain, given that its own step is.
@@ -166,6 +191,24 @@ impl<'a> Lookahead<'a> {
                 return Err(Stop::Progress);
             }
             self.add(after, at)?;
+        }
+
+        if machine.program().clocks.as_ref().is_some_and(|clocks| clocks.late.is_some()) {
+            self.follow_idle_inputs(&world, at)?;
+        }
+        Ok(())
+    }
+
+    /// Adds the worlds after inputs that change only countdowns. With `late`, such an input can let a timer
+    /// fire that is otherwise always restarted in time.
+    fn follow_idle_inputs(&mut self, world: &World, at: usize) -> Result<(), Stop> {
+        let machine = self.machine;
+        let inputs = machine.choices_of(world, machine.deadlock_tables().input_rules.iter().copied());
+        for (done, input) in inputs.enabled.iter().enumerate() {
+            machine.budget().poll(done);
+            if let Some(after) = machine.after_idle_step(world, input) {
+                self.add(after, at)?;
+            }
         }
         Ok(())
     }
