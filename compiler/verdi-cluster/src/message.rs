@@ -8,7 +8,7 @@ use std::net::TcpStream;
 use std::path::Path;
 use std::time::Duration;
 use verdi_core::{Program, PropertyId};
-use verdi_explore::{LevelFiles, OLDEST_VERSION, Options, SavedLevel, SearchIdentity, digest};
+use verdi_explore::{Checkpoints, LevelFiles, OLDEST_VERSION, Options, SavedLevel, SearchIdentity, digest};
 
 /// The maximum size of a message in bytes. The largest part is the program.
 const SIZE_MAX: u64 = 1 << 30;
@@ -76,7 +76,9 @@ impl Job {
         let text =
             format!("{OLDEST_VERSION} {revision} {:?} {:?} {}", self.options, self.anchors, self.program);
         let of = format!("{} of {}", self.index, self.workers.len() + 1);
-        vec![("search".to_owned(), digest(&text)), ("process".to_owned(), of)]
+        let mut identity = vec![("search".to_owned(), digest(&text)), ("process".to_owned(), of)];
+        identity.extend(Checkpoints::deadlock_revision(&self.program));
+        identity
     }
 }
 

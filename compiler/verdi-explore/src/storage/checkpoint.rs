@@ -19,6 +19,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 pub(crate) use stream::{Checksum, WordReader, WordWriter};
+use verdi_core::{Program, PropertyKind};
 
 /// The maximum share of the time that is spent on writing: one part in this number.
 const COST: u32 = 10;
@@ -29,6 +30,9 @@ pub type SearchIdentity = Vec<(String, String)>;
 
 /// The version of `verdic` in an identity: the first one whose checkpoints this one can resume.
 pub const OLDEST_VERSION: &str = "0.1.0";
+
+/// The name of [`Checkpoints::deadlock_revision`] in an identity.
+const DEADLOCK_REVISION: &str = "definition of deadlock";
 
 /// A short text that distinguishes a text from every other.
 pub fn digest(text: &str) -> String {
@@ -80,6 +84,15 @@ impl Checkpoints {
             failure: None,
             written: false,
         }
+    }
+
+    /// The entry of an identity for a program in which version 0.2.0 could miss deadlocks. A resumed search
+    /// does not judge the saved worlds again, so it would miss them too.
+    pub fn deadlock_revision(program: &Program) -> Option<(String, String)> {
+        let seeks_deadlocks = program.properties.values().any(|it| it.kind == PropertyKind::NoDeadlock);
+        let has_deadlines = program.clocks.as_ref().is_some_and(|it| it.late.is_some() || it.delay.is_some());
+        let is_affected = seeks_deadlocks && (program.waits() || has_deadlines);
+        is_affected.then(|| (DEADLOCK_REVISION.to_owned(), "2".to_owned()))
     }
 
     /// Those of a search that visits the same worlds as one that is saved, but writes nothing.

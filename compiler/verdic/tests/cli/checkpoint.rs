@@ -76,6 +76,22 @@ fn searches_that_a_release_saved_in_wide_words_can_be_resumed() {
 }
 
 #[test]
+fn searches_that_a_release_checked_differently_must_start_again() {
+    let folder = "compiler/verdic/tests/cli/checkpoints";
+    let program = format!("{folder}/outdated.verdi");
+    for (name, why) in [("condition", "checks it differently"), ("deadlock", "may have missed a deadlock")] {
+        let check = |flags: &[&str]| verdic(&[&["check", &program, "--check", name], flags].concat());
+        let refused = check(&["--resume", &format!("{folder}/outdated_{name}.saved")]);
+        assert!(refused.code == 2 && refused.err.contains(why), "{name}: {}", refused.err);
+
+        let again = Folder::new();
+        let file = again.path("saved");
+        assert_eq!(check(&["--max-worlds", "5", "--checkpoint", &file]).code, 3, "{name}");
+        assert_eq!(check(&["--resume", &file]).code, 0, "{name}");
+    }
+}
+
+#[test]
 fn unusable_checkpoints_are_rejected() {
     let folder = Folder::new();
     let file = folder.path("search");

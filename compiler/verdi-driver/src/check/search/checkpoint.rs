@@ -6,6 +6,9 @@ use anyhow::{anyhow, bail};
 use verdi_core::Program;
 use verdi_explore::{CheckpointError, Checkpoints, OLDEST_VERSION, Options, digest};
 
+/// The name of the digest of Core in the identity of a search.
+const PROGRAM: &str = "program";
+
 /// Checks that a command which saves or resumes a search has only one.
 ///
 /// # Errors
@@ -55,13 +58,16 @@ pub(super) fn open(
         ("network", network.to_owned()),
         ("list of bounds", if bounds.is_empty() { "as the check says".to_owned() } else { bounds.join(" ") }),
         ("depth", depth),
-        ("program", digest(&program.to_string())),
+        (PROGRAM, digest(&program.to_string())),
         ("symmetry", format!("{:?}", options.symmetric)),
         // Version 0.1.0 had partial-order reduction. A search that used it cannot go on.
         ("--por", "off".to_owned()),
         ("--count-all", if options.count_all { "on" } else { "off" }.to_owned()),
     ];
-    let mut checkpoints = Checkpoints::new(marks.map(|(what, value)| (what.to_owned(), value)).to_vec());
+    let mut identity = marks.map(|(what, value)| (what.to_owned(), value)).to_vec();
+    identity.extend(Checkpoints::deadlock_revision(program));
+
+    let mut checkpoints = Checkpoints::new(identity);
     if let Some(file) = &storage.save_to {
         checkpoints = checkpoints.save_to(file, storage.save_every);
     }
@@ -74,6 +80,14 @@ pub(super) fn open(
 /// The error for a file that a search cannot be resumed from.
 pub(super) fn cannot_resume(storage: &Storage, why: &CheckpointError) -> anyhow::Error {
     let file = storage.resume_from.as_deref().unwrap_or_else(|| "".as_ref());
+    let why = match why {
+        CheckpointError::Differs { what, .. } if what == PROGRAM => {
+            "either the program has changed, or this release checks it differently than the one that saved \
+             the search: start again without `--resume`"
+                .to_owned()
+        }
+        _ => why.to_string(),
+    };
     anyhow!("cannot resume from `{}`: {why}", file.display())
 }
 

@@ -1,7 +1,7 @@
 //! The file of a checkpoint: its header, how it is replaced, and why it is rejected.
 
-use super::SearchIdentity;
 use super::stream::{WordReader, WordWriter};
+use super::{DEADLOCK_REVISION, SearchIdentity};
 use std::ffi::OsString;
 use std::fmt;
 use std::fs::{self, File};
@@ -53,6 +53,10 @@ impl fmt::Display for CheckpointError {
                 write!(f, "it has form {form} of checkpoints, and this version of verdic reads form {FORMAT}")
             }
             Self::Damaged => f.write_str("it is damaged: its checksum is wrong"),
+            Self::Differs { what, .. } if what == DEADLOCK_REVISION => f.write_str(
+                "it is from a release that checks `deadlock free` differently, so its search may have missed \
+                 a deadlock: start again without `--resume`",
+            ),
             Self::Differs { what, saved, current } => {
                 write!(f, "its {what} is another: {saved} there, {current} here")
             }
