@@ -110,10 +110,16 @@ pub(crate) fn replay_steps(
 /// stays valid if the program or the library gains a choice.
 fn complete_choices(machine: &Machine, choices: &mut [Choice]) {
     let Ok(mut world) = machine.initial() else { return };
-    for choice in choices {
-        let mut enabled = machine.choices(&world).enabled.into_iter();
-        let found = enabled.find(|it| it.rule == choice.rule && begins_with(machine.program(), it, choice));
-        let Some(complete) = found else { return };
+    let count = choices.len();
+    for (at, choice) in choices.iter_mut().enumerate() {
+        let mut candidates = machine.choices(&world).enabled;
+        candidates.retain(|it| it.rule == choice.rule && begins_with(machine.program(), it, choice));
+
+        // Traces of earlier releases do not name the thread of a `resume` that faults in a condition.
+        let is_last_resume = at + 1 == count && machine.program().is_resume(choice.rule);
+        let faulting = candidates.iter().find(|it| is_last_resume && machine.step(&world, it).after.is_err());
+        let Some(complete) = faulting.or(candidates.first()).cloned() else { return };
+
         let after = machine.step(&world, &complete).after;
         *choice = complete;
         let Ok(after) = after else { return };

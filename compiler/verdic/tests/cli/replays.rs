@@ -59,3 +59,22 @@ fn a_run_in_which_time_stops_is_inconclusive() {
     let repaired = folder.file("repaired.verdi", program.replace("yield", "sleep 1s"));
     assert_prints(&verdic(&["check", &repaired, "--replay", &trace]), 0, "no property fails");
 }
+
+#[test]
+fn a_last_resume_without_a_thread_takes_the_one_that_faults() {
+    let folder = Folder::new();
+    let program = "system S { node A {
+          state items: List<int> = []
+          on start { spawn idle(); spawn watch() }
+          proc watch() { await until items[0] > 0 }
+          proc idle() { yield; yield }
+        } }
+        check \"c\" S { under async }";
+    let file = folder.file("a.verdi", program);
+    assert_prints(&verdic(&["check", &file, "--out", &folder.path("run.json")]), 1, "no_fault  in 2 steps");
+
+    let mut trace: serde_json::Value = serde_json::from_str(&folder.read("run.json")).expect("it is JSON");
+    trace["steps"][1]["args"] = serde_json::json!(["A"]);
+    let old = folder.file("old.json", trace.to_string());
+    assert_prints(&verdic(&["check", &file, "--replay", &old]), 1, "no_fault  in 2 steps");
+}
