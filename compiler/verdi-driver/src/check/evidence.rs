@@ -179,11 +179,14 @@ fn failing_part(
 }
 
 /// A call, with the parameters that a conjunct of its function mentions: `in fits(n.used), where size = 4`.
+/// A parameter is left out if a variable has its name, because the conjunct may mean that variable.
 fn call_text(program: &Program, files: &Files, call: &Call, conjunct: &str) -> String {
     let mentioned = free_names(conjunct);
-    let params = program.functions[call.func].locals.values().zip(&call.args);
+    let locals = &program.functions[call.func].locals;
+    let is_unique = |name: &str| locals.values().filter(|local| local.name == name).count() == 1;
+    let params = locals.values().zip(&call.args);
     let values: Vec<String> = params
-        .filter(|(param, _)| mentioned.contains(&param.name.as_str()))
+        .filter(|(param, _)| mentioned.contains(&param.name.as_str()) && is_unique(&param.name))
         .map(|(param, value)| format!("{} = {}", param.name, show(program, param.ty, value)))
         .collect();
 

@@ -4,6 +4,7 @@
 //! the values in full.
 
 use super::{Change, Step};
+use std::collections::BTreeSet;
 use verdi_core::Field;
 use verdi_diagnostics::render::width;
 
@@ -37,7 +38,9 @@ impl Change {
 fn changed_parts(before: &str, after: &str) -> [String; 2] {
     match (Group::split(before), Group::split(after)) {
         (Some(old), Some(new)) if old.opening == new.opening => {
-            changed_items(&old.items, &new.items).map(|mut items| {
+            let is_unordered = old.opening.ends_with("set[") || old.opening.ends_with("map[");
+            let changed = if is_unordered { changed_members } else { changed_items };
+            changed(&old.items, &new.items).map(|mut items| {
                 items.dedup_by(|one, other| one.as_str() == ELLIPSIS && other.as_str() == ELLIPSIS);
                 format!("{}{}{}", old.opening, items.join(", "), old.closing)
             })
@@ -45,6 +48,24 @@ fn changed_parts(before: &str, after: &str) -> [String; 2] {
         _ if before.ends_with('"') && after.ends_with('"') => changed_characters(before, after),
         _ => [before.to_owned(), after.to_owned()],
     }
+}
+
+/// The items of two sets or maps, with an ellipsis for each item that both have, at whatever position.
+fn changed_members(old: &[&str], new: &[&str]) -> [Vec<String>; 2] {
+    let [mut before, mut after] = [(old, new), (new, old)].map(|(items, others)| {
+        let others: BTreeSet<&str> = others.iter().copied().collect();
+        let shown = items.iter().map(|&item| if others.contains(item) { ELLIPSIS } else { item });
+        shown.map(str::to_owned).collect::<Vec<String>>()
+    });
+
+    if old.len() == new.len() {
+        let removed = before.iter_mut().filter(|item| item.as_str() != ELLIPSIS);
+        let added = after.iter_mut().filter(|item| item.as_str() != ELLIPSIS);
+        for (removed, added) in removed.zip(added) {
+            [*removed, *added] = changed_parts(removed, added);
+        }
+    }
+    [before, after]
 }
 
 /// Two lists of items, with an ellipsis for each item that has stayed.
@@ -142,6 +163,8 @@ mod tests {
             ("(1, 2, 3)", "(0, 2, 4)", "(1, …, 3) → (0, …, 4)"),
             ("[1, 1]", "[1, 1, 1]", "[…] → […, 1]"),
             ("[1, 2, 3]", "[1, 3]", "[…, 2, …] → […]"),
+            ("Some(set[0, 1, 2])", "Some(set[1, 2, 3])", "Some(set[0, …]) → Some(set[…, 3])"),
+            ("map[0: 5, 1: 6]", "map[1: 6, 2: 7, 3: 8]", "map[0: 5, …] → map[…, 2: 7, 3: 8]"),
             ("map[]", "map[N[0]: 1]", "map[] → map[N[0]: 1]"),
             ("map[N[0]: (1, 2)]", "map[N[0]: (1, 3)]", "map[N[0]: (…, 2)] → map[N[0]: (…, 3)]"),
             (r#"("é\", (", 1)"#, r#"("é\", (", 2)"#, "(…, 1) → (…, 2)"),

@@ -52,6 +52,13 @@ fn a_conjunct_of_a_function_comes_with_its_call() {
 }
 
 #[test]
+fn a_shadowed_parameter_is_not_shown() {
+    let system = POOLS.replace("CLAIM", "fits(N[0].used)").replace("{ size", "{ let size = size + 7; size");
+    let out = report(&system);
+    assert!(out.contains("in fits(N[0].used)") && !out.contains("where size"), "{out}");
+}
+
+#[test]
 fn the_list_and_the_chart_show_the_changed_part_of_a_long_value() {
     let system = "system S {
       node A {
