@@ -429,8 +429,8 @@ pub enum PropertyKind {
     LeadsTo,
     /// On every fair run, its part holds so often. With binders, it has such a part for each combination of their values.
     Eventually(Eventuality),
-    /// It holds in every *settled* world: wherever fair steps other than inputs lead from such a world, they can
-    /// lead back.
+    /// It holds in every *settled* world: wherever fair steps other than inputs lead from such a world, they
+    /// can lead back.
     SettledInvariant,
     /// It holds in some settled world.
     SettledReach,

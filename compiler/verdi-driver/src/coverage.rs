@@ -8,8 +8,8 @@
 //! `points` finds the places to count in the typed program. `index` maps the counts of Core's statements to them, by
 //! source spans.
 //!
-//! Warnings need no second search. The main search watches a few statements (`witnesses`), and `vacuity` warns
-//! of those that never ran.
+//! Warnings need no second search. The main search watches a few statements (`witnesses`), and `vacuity`
+//! warns of those that never ran.
 
 mod collector;
 mod index;

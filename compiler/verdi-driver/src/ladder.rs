@@ -258,7 +258,8 @@ impl Climb<'_> {
         let mut rows: Vec<Row> =
             properties.map(|id| row(self.session, result, id, self.request.layer)).collect();
 
-        // A ladder adds bounds and shows no warnings, so it must not count a pass that may have tested nothing.
+        // A ladder adds bounds and shows no warnings, so it must not count a pass that may have tested
+        // nothing.
         let limits = &result.graph.unsettled_by;
         for row in rows.iter_mut().filter(|row| row.kind == Some(verdi_core::PropertyKind::SettledInvariant))
         {

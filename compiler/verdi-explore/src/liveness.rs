@@ -14,7 +14,8 @@
 //!
 //! A large search first tries to show on a smaller graph that all properties hold (`reduced`).
 //!
-//! The same graph has the settled worlds (`own_steps`, `settled`), and the threads that hang in them (`hangs`).
+//! The same graph has the settled worlds (`own_steps`, `settled`), and the threads that hang in them
+//! (`hangs`).
 
 mod build;
 mod fair;

@@ -30,8 +30,8 @@ impl From<Fault> for Obstacle {
 }
 
 impl Machine {
-    /// Whether, wherever [own steps](StepClass::Own) lead from a world, own steps can lead back. `None` if that
-    /// depends on too many worlds, or on an instant that was forgotten.
+    /// Whether, wherever [own steps](StepClass::Own) lead from a world, own steps can lead back. `None` if
+    /// that depends on too many worlds, or on an instant that was forgotten.
     ///
     /// This is Tarjan's algorithm, up to the first component that it completes.
     pub fn is_settled(&self, world: &World) -> Option<bool> {

@@ -5,8 +5,8 @@ use verdi_core::PropertyId;
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Fault, Machine, Model, World};
 
-/// The value of a claim about settled worlds in `world`, at which `run` ends. `None` if it depends on too many
-/// other worlds.
+/// The value of a claim about settled worlds in `world`, at which `run` ends. `None` if it depends on too
+/// many other worlds.
 pub(crate) fn value_after(
     machine: &Machine,
     id: PropertyId,

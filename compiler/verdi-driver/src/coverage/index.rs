@@ -162,8 +162,8 @@ impl Index {
         }
     }
 
-    /// The statements one of which runs if a place in the source does. There are none for a count that is fixed
-    /// or computed.
+    /// The statements one of which runs if a place in the source does. There are none for a count that is
+    /// fixed or computed.
     pub(super) fn statements(&self, counter: &CountSource) -> Vec<StmtId> {
         let id = |entry: &Entry| StmtId { func: FuncId::from_u32(entry.func), position: entry.position };
         match counter {

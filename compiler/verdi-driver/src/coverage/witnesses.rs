@@ -1,7 +1,7 @@
 //! Collects the witnesses that the searches of all checks have found.
 //!
-//! A claim needs a *witness*: something that put it to the test. A handler or a rule needs to run. Witnesses are
-//! [milestones](Milestones) of the main search, so they cost no second search and change no reduction.
+//! A claim needs a *witness*: something that put it to the test. A handler or a rule needs to run. Witnesses
+//! are [milestones](Milestones) of the main search, so they cost no second search and change no reduction.
 
 use super::index::Index;
 use super::points::{FunctionPoint, Points};

@@ -162,7 +162,8 @@ impl Walkable {
         }
     }
 
-    /// Whether a property is true after some steps of a run. Unlike [`Self::truth`], this looks ahead for `settled`.
+    /// Whether a property is true after some steps of a run. Unlike [`Self::truth`], this looks ahead for
+    /// `settled`.
     fn truth_after(&self, id: PropertyId, run: &Followed, steps: usize) -> Option<bool> {
         let world = run.worlds[steps].as_ref()?;
         if self.machine.program().properties[id].kind.is_settled() && self.machine.has_started(world) {

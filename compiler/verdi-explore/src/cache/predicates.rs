@@ -162,7 +162,8 @@ impl PredicateCache {
     }
 
     /// Evaluates the properties in a new world, and records the results in the tally. Returns whether
-    /// there are any, or a premise has yet to be confirmed in worlds that properties cannot tell from this one.
+    /// there are any, or a premise has yet to be confirmed in worlds that properties cannot tell from this
+    /// one.
     ///
     /// `same` says of a predicate whether everything it reads is as in the predecessor. There, no unanswered property was
     /// violated or reached.

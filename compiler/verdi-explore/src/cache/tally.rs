@@ -73,7 +73,8 @@ impl Tally {
             self.error.max(finding.fault.as_ref().and_then(|(fault, site)| ErrorHorizon::of(fault, *site)));
     }
 
-    /// The faults as a number, for checkpoints and other processes. Releases up to 0.2.0 wrote 1 for any fault.
+    /// The faults as a number, for checkpoints and other processes. Releases up to 0.2.0 wrote 1 for any
+    /// fault.
     pub(crate) fn fault_code(&self) -> u32 {
         match (&self.fault, self.error) {
             (None, _) => 0,

@@ -62,8 +62,8 @@ impl FairComponents {
     }
 }
 
-/// The strongly connected components of some edges, among some worlds, that none of these edges leaves. Each is
-/// sorted, and so is their list.
+/// The strongly connected components of some edges, among some worlds, that none of these edges leaves. Each
+/// is sorted, and so is their list.
 pub(super) fn bottom_components(
     graph: &Graph,
     among: &[u32],

@@ -1,7 +1,7 @@
 //! Looks for threads that hang. No verdict rests on this.
 //!
-//! A thread is a *suspect* if it is busy throughout a settled component that is reached without faults. It hangs
-//! if no run without faults takes it beyond the waits that it repeats there, even with more inputs.
+//! A thread is a *suspect* if it is busy throughout a settled component that is reached without faults. It
+//! hangs if no run without faults takes it beyond the waits that it repeats there, even with more inputs.
 
 use super::LivenessQuestion;
 use super::build::build;
@@ -141,8 +141,8 @@ impl HangSearch<'_> {
         })
     }
 
-    /// Each thread that stays at one wait in a component, and the threads of each handler that go round without
-    /// ever ending or becoming idle.
+    /// Each thread that stays at one wait in a component, and the threads of each handler that go round
+    /// without ever ending or becoming idle.
     fn suspects(&mut self, evaluated: &EvaluatedGraph, component: &[u32]) -> Vec<Suspect> {
         let handlers = self.question.busy_places;
         let mut suspects = Vec::new();
@@ -170,8 +170,8 @@ impl HangSearch<'_> {
         suspects
     }
 
-    /// Whether some run from a world takes a suspect beyond its waits, or meets a horizon. Each bound on inputs
-    /// allows as many again, and at least one.
+    /// Whether some run from a world takes a suspect beyond its waits, or meets a horizon. Each bound on
+    /// inputs allows as many again, and at least one.
     fn has_way_out(
         &mut self,
         suspect: &Suspect,

@@ -18,8 +18,8 @@ pub trait Inspection {
     /// See [`Model::has_steps`].
     fn has_steps(&self, world: &IndexedWorld) -> bool;
 
-    /// Returns whether the declared fields of a world differ from those of every initial world. If so, records
-    /// which [premises](super::Shape::premises) of a predicate are true in the world.
+    /// Returns whether the declared fields of a world differ from those of every initial world. If so,
+    /// records which [premises](super::Shape::premises) of a predicate are true in the world.
     fn confirm_premises(&self, predicate: u32, world: &IndexedWorld) -> bool;
 
     /// Who causes the step of a choice.

@@ -1,9 +1,10 @@
 //! Whether the left side of each `==>` in a claim is true after something has happened.
 //!
-//! A *premise* is a watched statement that runs if such a left side is true. A world has *changed* if its declared
-//! fields differ from those of every initial world. Searches cache the values of claims, so the flag of a premise
-//! does not say in which worlds it was true. While a premise is true somewhere but not yet in a world that has
-//! changed, its claim is therefore evaluated once more in such worlds, by an engine with flags of its own.
+//! A *premise* is a watched statement that runs if such a left side is true. A world has *changed* if its
+//! declared fields differ from those of every initial world. Searches cache the values of claims, so the flag
+//! of a premise does not say in which worlds it was true. While a premise is true somewhere but not yet in a
+//! world that has changed, its claim is therefore evaluated once more in such worlds, by an engine with flags
+//! of its own.
 
 use super::{Milestone, Milestones, StmtId};
 use crate::env::WorldEnv;

@@ -12,8 +12,8 @@ pub(super) struct Place {
     pub(super) span: Span,
     /// Places have the same number if they belong to the same handler or spawned proc.
     pub(super) root: usize,
-    /// Whether the thread is neither idle nor serves a call. It is *idle* at the first wait of a `loop` or of a
-    /// timer's handler, outside any `for`, unless it is the handler of an input or message.
+    /// Whether the thread is neither idle nor serves a call. It is *idle* at the first wait of a `loop` or of
+    /// a timer's handler, outside any `for`, unless it is the handler of an input or message.
     pub(super) is_busy: bool,
     /// The `loop` that the thread is in, if nothing would begin that again after a crash.
     pub(super) unrestarted_loop: Option<Span>,

@@ -141,7 +141,8 @@ fn begun_waits(record: &Record<'_>, kind: KindId) -> BTreeSet<Span> {
     begun.collect()
 }
 
-/// The search for hangs follows no fault. Bounds of 0 keep the worlds after the commonest ones out of its graph.
+/// The search for hangs follows no fault. Bounds of 0 keep the worlds after the commonest ones out of its
+/// graph.
 fn without_crashes_and_drops(program: &Program) -> Program {
     let mut healthy = program.clone();
     for (id, rule) in program.network.rules.iter().filter(|(_, rule)| rule.fairness == Fairness::None) {

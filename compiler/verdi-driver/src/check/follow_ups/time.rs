@@ -1,5 +1,5 @@
-//! Repeats a check with more exact time: with `clocks` if it relies on a timer that is restarted, and with half
-//! the tick if it compares instants.
+//! Repeats a check with more exact time: with `clocks` if it relies on a timer that is restarted, and with
+//! half the tick if it compares instants.
 
 use super::{FollowUp, is_pass};
 use crate::check::prepare::prepare;
@@ -138,8 +138,8 @@ impl Reporter for Unobserved {
     }
 }
 
-/// The declared timers whose time one step may begin anew, in a program without clocks: by `start … after`, or by
-/// `stop` and `start`. Such a timer stays armed, so fairness lets it fire.
+/// The declared timers whose time one step may begin anew, in a program without clocks: by `start … after`,
+/// or by `stop` and `start`. Such a timer stays armed, so fairness lets it fire.
 pub(in crate::check) fn restarted_timers(program: &Program) -> BTreeSet<u32> {
     if program.clocks.is_some() {
         return BTreeSet::new();

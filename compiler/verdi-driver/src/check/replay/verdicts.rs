@@ -59,7 +59,8 @@ impl<'a> Judge<'a> {
         }
     }
 
-    /// Adds a row for each property that the run violates or reaches, or that a stop of time leaves undecided.
+    /// Adds a row for each property that the run violates or reaches, or that a stop of time leaves
+    /// undecided.
     pub(super) fn add_rows(&self, check: &hir::Check, rows: &mut Vec<Row>) {
         let program = self.machine.program();
         // As in a search, the implicit `no_fault` is undecided only if it is the only property.
@@ -114,8 +115,8 @@ impl<'a> Judge<'a> {
         Some((verdict, trace_for(machine, files, id, &prefix, layer)))
     }
 
-    /// Whether the world at a position violates or reaches a property. A fault in the evaluation of a property
-    /// violates only `no_fault`.
+    /// Whether the world at a position violates or reaches a property. A fault in the evaluation of a
+    /// property violates only `no_fault`.
     fn is_found_at(&self, id: PropertyId, at: usize) -> bool {
         let world = &self.worlds[at];
         match self.machine.program().properties[id].kind {
@@ -141,8 +142,8 @@ impl<'a> Judge<'a> {
         })
     }
 
-    /// Whether the world at a position is a deadlock. With endless time, ticks go on in a deadlock, but change
-    /// nothing that is remembered.
+    /// Whether the world at a position is a deadlock. With endless time, ticks go on in a deadlock, but
+    /// change nothing that is remembered.
     fn is_deadlock(&self, at: usize) -> bool {
         let forgetful = self.forgetful.get_or_init(|| {
             let runs = forgetful_runs(self.machine, &self.run.choices[..self.worlds.len() - 1]);

@@ -24,7 +24,8 @@ pub(super) struct ExpansionContext<'a> {
     pub(super) reads: &'a [u64],
     /// The bits that any property reads.
     pub(super) reads_any: u64,
-    /// A new world is checked if its step changes one of these bits. While a premise is unconfirmed, all count.
+    /// A new world is checked if its step changes one of these bits. While a premise is unconfirmed, all
+    /// count.
     pub(super) checked_bits: u64,
     /// The bits of the packets in flight.
     pub(super) packet_bits: u64,

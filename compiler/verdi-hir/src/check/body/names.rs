@@ -123,7 +123,8 @@ impl BodyChecker<'_, '_> {
         }
     }
 
-    /// Whether `settled` is the built-in word. Where that is not allowed, the name of a field is more likely meant.
+    /// Whether `settled` is the built-in word. Where that is not allowed, the name of a field is more likely
+    /// meant.
     fn means_settled(&self, name: &ast::Name) -> bool {
         let is_claim = matches!(self.env.context, Context::World | Context::Fn | Context::Monitor);
         self.find_fn(&name.text).is_none()

@@ -1,8 +1,8 @@
 //! The word `settled` in claims.
 //!
-//! Whether a world is settled depends on all that can follow it, so no code computes that. The word may stand only
-//! where it restricts a whole claim to settled worlds. The claim then has a kind of its own, and `true` for the
-//! word.
+//! Whether a world is settled depends on all that can follow it, so no code computes that. The word may stand
+//! only where it restricts a whole claim to settled worlds. The claim then has a kind of its own, and `true`
+//! for the word.
 
 use crate::check::body::BodyChecker;
 use crate::check::body::build::{error, make};

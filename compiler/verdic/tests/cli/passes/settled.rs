@@ -1,7 +1,8 @@
 use super::check;
 use crate::{Folder, verdic};
 
-/// A mailer that forwards each letter after a pause, beside a heartbeat. Its outbox counts a letter as `weight`.
+/// A mailer that forwards each letter after a pause, beside a heartbeat. Its outbox counts a letter as
+/// `weight`.
 fn mailer(weight: u32, claim: &str, clauses: &str) -> String {
     format!(
         "system Mailer {{
