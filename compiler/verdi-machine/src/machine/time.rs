@@ -232,6 +232,20 @@ impl Machine {
         world
     }
 
+    /// A copy of a world whose declared timers have the countdowns that they have in `other`.
+    pub(super) fn with_timers_of(&self, world: &World, other: &World) -> World {
+        let mut world = world.clone();
+        for node in 0..world.node_count() {
+            let kind = self.program().kind_of(node);
+            let mut state = world.node(node).clone();
+            change_countdowns(kind, &mut state, FieldRole::Countdowns, |entries| {
+                *entries = countdowns(kind, other.node(node), FieldRole::Countdowns).to_vec();
+            });
+            world.nodes[node as usize] = self.tables.interner.state(state);
+        }
+        world
+    }
+
     /// Whether a packet is as old as it may be.
     pub(crate) fn is_old(&self, packet: &Value) -> bool {
         let delay = self.program().clocks.as_ref().and_then(|clocks| clocks.delay);

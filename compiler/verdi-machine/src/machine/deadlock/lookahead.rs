@@ -116,15 +116,8 @@ impl Machine {
             && choices.enabled.iter().any(|step| step.rule == tick)
             && choices.enabled.iter().enumerate().all(|(done, step)| {
                 self.budget().poll(done);
-                self.after_idle_step(&due, step).is_some()
+                self.after_quiet_step(&due, step).is_some_and(|after| self.differ_only_in_time(&due, &after))
             })
-    }
-
-    /// The world after a step, if the step changes only countdowns and ages. It uses up no bound.
-    fn after_idle_step(&self, world: &World, choice: &Choice) -> Option<World> {
-        let mut after = self.after_quiet_step(world, choice)?;
-        after.remaining = Arc::clone(&world.remaining);
-        self.differ_only_in_time(world, &after).then_some(after)
     }
 
     /// Whether the input that has led from `before` to `after` is in vain, given that its own step is.
@@ -200,14 +193,16 @@ impl<'a> Lookahead<'a> {
     }
 
     /// Adds the worlds after inputs that change only countdowns. With `late`, such an input can let a timer
-    /// fire that is otherwise always restarted in time.
+    /// fire that is otherwise always restarted in time. Threads that the input starts are left out, because
+    /// they would pile up without an end.
     fn follow_idle_inputs(&mut self, world: &World, at: usize) -> Result<(), Stop> {
         let machine = self.machine;
         let inputs = machine.choices_of(world, machine.deadlock_tables().input_rules.iter().copied());
         for (done, input) in inputs.enabled.iter().enumerate() {
             machine.budget().poll(done);
-            if let Some(after) = machine.after_idle_step(world, input) {
-                self.add(after, at)?;
+            let Some(after) = machine.after_quiet_step(world, input) else { continue };
+            if machine.differ_only_in_time(world, &after) || machine.only_adds_threads(world, &after) {
+                self.add(machine.with_timers_of(world, &after), at)?;
             }
         }
         Ok(())
