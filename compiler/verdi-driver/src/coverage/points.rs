@@ -1,5 +1,6 @@
 //! Finds the places to count in the typed program.
 
+mod choices;
 pub(super) mod claims;
 mod walk;
 
@@ -36,6 +37,8 @@ pub(crate) struct Points {
     pub(super) loops: BTreeSet<Span>,
     /// The guards of calls and the conditions of `await until`. If one is false, its step is not enabled.
     pub(super) enabling: BTreeSet<Span>,
+    /// By the head of a handler that begins with choices: the rest of its body.
+    after_choices: BTreeMap<Span, Span>,
     pub(super) claims: Vec<claims::ClaimPoint>,
     /// The first `settled` of each invariant that has one, by the span of the invariant.
     pub(super) settled: BTreeMap<Span, Span>,
@@ -175,6 +178,7 @@ impl Points {
             _ => false,
         };
 
+        self.add_choices(head, &handler.code.body);
         self.heads.push((head, guard));
         self.functions.push(FunctionPoint {
             kind: FunctionKind::Handler,
@@ -195,6 +199,7 @@ impl Points {
     fn call(&mut self, members: &hir::Members, call: &hir::Call) {
         let (head, body) = (call.span, call.code.body.span);
         let counter = handler_counter(head, body);
+        self.add_choices(head, &call.code.body);
         self.heads.push((head, call.guard.as_ref().map(|guard| guard.span)));
         self.functions.push(FunctionPoint {
             kind: FunctionKind::Handler,

@@ -90,9 +90,10 @@ pub(crate) struct Witnesses {
 /// The milestones of a program, with the statements that the witnesses at `points` need.
 pub(crate) fn milestones(program: &Arc<Program>, points: &Points) -> Milestones {
     let index = Index::new(program, points, None);
-    let of_handlers = points.functions.iter().filter(|point| is_handler(point)).map(|point| &point.counter);
+    let handlers = points.functions.iter().filter(|point| is_handler(point));
+    let of_handlers: Vec<CountSource> = handlers.map(|point| points.witness_of(point)).collect();
     let of_claims = points.claims.iter().flat_map(|point| [&point.evaluated, &point.witness]);
-    let watched = of_handlers.chain(of_claims).flat_map(|source| index.statements(source)).collect();
+    let watched = of_handlers.iter().chain(of_claims).flat_map(|source| index.statements(source)).collect();
 
     let implications = points.claims.iter().filter(|point| point.need == Need::Premise);
     let premises = implications.flat_map(|point| index.statements(&point.witness));
@@ -290,7 +291,7 @@ impl Witnesses {
             }
 
             let is_possible = point.trigger.is_none_or(|trigger| is_outermost && of_check.contains(&trigger));
-            *status = evidence.status_at(&point.counter, is_possible).max(*status);
+            *status = evidence.status_at(&self.points.witness_of(point), is_possible).max(*status);
         }
     }
 

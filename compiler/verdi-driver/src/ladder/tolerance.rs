@@ -12,9 +12,7 @@ use crate::trace::Trace;
 use smol_str::SmolStr;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use verdi_core::{
-    Ambient, Clocks, FieldRole, Micros, Program, Rvalue, SLIP, StmtKind, TimerRole,
-};
+use verdi_core::{Ambient, Clocks, FieldRole, Micros, Program, Rvalue, SLIP, StmtKind, TimerRole};
 
 /// A way in which time can be hostile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

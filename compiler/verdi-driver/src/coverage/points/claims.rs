@@ -146,15 +146,17 @@ impl ClaimWalk<'_> {
         let mut has_denial = false;
         preorder(body, |node| {
             let TreeNode::Stmt(Stmt { kind: StmtKind::Assert(condition, _), span }) = node else { return };
-            tests.extend((!is_fixed(condition)).then_some((Need::Assertion, *span)));
+            tests.extend((!is_fixed(condition)).then_some(*span));
             has_denial |= is_false(condition) && !is_unconditional(*span);
         });
 
         if tests.is_empty() && has_denial {
-            tests.push((Need::MonitorHandler, body.span));
+            // The code that selects the handler has the span of the whole body.
+            let inside = CountSource::Within(Span { start: body.span.start + 1, ..body.span });
+            self.add(Need::MonitorHandler, body.span, CountSource::Claimed(self.property), inside);
         }
-        for (need, span) in tests {
-            self.add(need, span, CountSource::Claimed(self.property), CountSource::Within(span));
+        for span in tests {
+            self.add(Need::Assertion, span, CountSource::Claimed(self.property), CountSource::Within(span));
         }
     }
 }
