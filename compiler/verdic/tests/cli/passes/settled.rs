@@ -98,7 +98,7 @@ fn the_word_must_restrict_a_whole_claim() {
 
 #[test]
 fn a_declared_name_hides_the_word() {
-    let text = format!("const settled: bool = true\n{}", mailer(1, ALL_SENT, ""));
+    let text = format!("let settled = true\n{}", mailer(1, ALL_SENT, ""));
     assert_eq!(check(&text, &[]).verdicts(), ["violated"]);
 }
 

@@ -36,7 +36,7 @@ fn a_thread_hangs_while_others_go_on() {
 fn more_inputs_and_idle_workers_are_no_hang() {
     let text = "use std.services.{Broker}
     system Ferry {
-      node Queue = Broker<int>()
+      node Queue = Broker<int>(ordered: true)
       node Pier {
         input Board
         state aboard: int = 0

@@ -35,7 +35,7 @@ fn only_an_entry_that_is_renewed_may_never_expire() {
     }
     check \"sessions\" Sessions { under timed }";
     check(text, &[]).assert_passes_with(&["V0752"]);
-    check(&text.replace("Expire(1, 3s)", "SetIfAbsentFor(1, 2, 3s)"), &[]).assert_passes_with(&[]);
+    check(&text.replace("Expire(1, 3s)", "Expire(2, 3s)"), &[]).assert_passes_with(&[]);
 }
 
 #[test]
