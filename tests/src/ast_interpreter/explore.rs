@@ -21,6 +21,10 @@ pub struct Findings {
     pub answers: Vec<Answer>,
     /// The lengths of the runs to the first faults that the search finds.
     pub faults: BTreeSet<usize>,
+    /// Whether a fault ends some run. A run goes on after the fault of a property.
+    pub has_error_horizon: bool,
+    /// Whether one of the initial worlds faults.
+    pub start_faults: bool,
     /// The number of distinct worlds, 0 if the first one faults.
     pub worlds: usize,
     /// Whether worlds are distinguished by the histories of operations. `verdic` then has fewer worlds.
@@ -63,9 +67,9 @@ impl Findings {
         match (answer.found, answer.reaches) {
             (Some(steps), true) => format!("reached in {steps} steps"),
             (Some(steps), false) => format!("violated in {steps} steps"),
-            (None, _) if answer.faults || self.worlds == 0 => "inconclusive".to_owned(),
+            (None, _) if answer.faults || self.worlds == 0 || self.start_faults => "inconclusive".to_owned(),
             (None, true) => "unreached".to_owned(),
-            (None, false) if self.held_back.is_empty() => "exhaustive".to_owned(),
+            (None, false) if self.held_back.is_empty() && !self.has_error_horizon => "exhaustive".to_owned(),
             (None, false) => "bounded".to_owned(),
         }
     }
@@ -125,12 +129,15 @@ impl CheckModel<'_> {
                 other => visited.insert(World { remaining: remaining.clone(), ..other? }),
             };
         }
+        findings.start_faults = !faults.is_empty();
+
+        let mut property_faults = BTreeSet::new();
         let mut frontier: VecDeque<_> = visited.iter().map(|first| (first.clone(), 0)).collect();
         let mut expanded = Vec::new();
         while let Some((world, depth)) = frontier.pop_front() {
             for (predicate, answer) in self.predicates.iter().zip(&mut findings.answers) {
                 if self.answer(predicate, answer, &world, depth)? {
-                    faults.insert((depth, depth));
+                    property_faults.insert((depth, depth));
                 }
             }
             for next in self.expand(&world, depth, &mut findings.held_back, &mut faults)? {
@@ -150,6 +157,9 @@ impl CheckModel<'_> {
                 Some(expanded.iter().rev().map(|(world, depth)| (world.visible(), *depth)).collect());
         }
         findings.worlds = visited.len();
+
+        findings.has_error_horizon = !faults.is_empty();
+        faults.extend(property_faults);
         let first = faults.first().map(|(found_at, _)| *found_at);
         findings.faults = faults
             .into_iter()

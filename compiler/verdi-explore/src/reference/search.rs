@@ -79,7 +79,10 @@ impl<'a, M: Model> ReferenceSearch<'a, M> {
     fn search(&mut self) -> ControlFlow<Coverage> {
         match self.model.initial() {
             Ok(initial) => self.insert(initial, ParentLink { parent: None.into(), ordinal: 0 }, 0)?,
-            Err(fault) => self.checker.fault(fault, FaultSite::Step, Vec::new),
+            Err(fault) => {
+                self.limits.error = ErrorHorizon::of(&fault, FaultSite::Step);
+                self.checker.fault(fault, FaultSite::Step, Vec::new);
+            }
         }
         while let Some(entry) = self.pop() {
             self.visit(&entry)?;

@@ -3,11 +3,15 @@
 use crate::explore::reference::graph::{Destination, Graph, choice, fault};
 use crate::explore::reference::{breadth_first, depth_first, found, search};
 use verdi_core::{PropertyId, PropertyKind, RuleId};
-use verdi_explore::{Answer, Coverage, FaultSite, Limits, Run};
+use verdi_explore::{Answer, Coverage, ErrorHorizon, FaultSite, Limits, Run};
 
 /// 0 → 1 → 2, with the property that nothing faults, and an invariant that holds.
 fn chain() -> Graph {
     Graph::of(3, &[(0, 1), (1, 2)]).with(PropertyKind::NoFault, &[]).with(PropertyKind::Invariant, &[])
+}
+
+fn up_to_error() -> Limits {
+    Limits { error: Some(ErrorHorizon::Program), ..Limits::default() }
 }
 
 fn to_world_one(what: FaultSite) -> Option<Run> {
@@ -28,7 +32,7 @@ fn of_a_step() {
     assert_eq!(answers(&graph), vec![Some(run); 2]);
     let outcome = search(&graph, &breadth_first());
     assert_eq!((outcome.stats.distinct, outcome.stats.transitions), (2, 1));
-    assert_eq!(outcome.coverage, Coverage::Complete(Limits::default()));
+    assert_eq!(outcome.coverage, Coverage::Complete(up_to_error()));
 }
 
 #[test]
@@ -47,7 +51,7 @@ fn of_the_constraint() {
     assert_eq!(answers(&graph), vec![to_world_one(FaultSite::Constraint); 2]);
     let outcome = search(&graph, &breadth_first());
     assert_eq!(outcome.stats.distinct, 2);
-    assert_eq!(outcome.coverage, Coverage::Complete(Limits { constraint: true, ..Limits::default() }));
+    assert_eq!(outcome.coverage, Coverage::Complete(Limits { constraint: true, ..up_to_error() }));
 }
 
 #[test]

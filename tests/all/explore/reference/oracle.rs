@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use verdi_core::{PropertyId, PropertyKind};
-use verdi_explore::{FaultSite, Limits, Run};
+use verdi_explore::{ErrorHorizon, FaultSite, Limits, Run};
 use verdi_machine::{Choices, Fired, Model};
 
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -36,6 +36,7 @@ pub(crate) fn oracle<M: Model<World: Ord>>(model: &M) -> Expected {
     let mut level: BTreeSet<M::World> = model.initial().into_iter().collect();
     if level.is_empty() {
         answer(&|_, kind| kind == PropertyKind::NoFault, 0);
+        all.limits.error = Some(ErrorHorizon::Program);
     }
     let mut depth = 0;
     while !level.is_empty() {
@@ -60,6 +61,7 @@ pub(crate) fn oracle<M: Model<World: Ord>>(model: &M) -> Expected {
             let expandable = model.expandable(world);
             if expandable.is_err() || (expandable == Ok(true) && !faults.is_empty()) {
                 answer(&|_, kind| kind == PropertyKind::NoFault, depth + 1);
+                all.limits.error = Some(ErrorHorizon::Program);
             }
             if expandable != Ok(true) {
                 all.limits.constraint |= !is_quiet;
@@ -81,7 +83,10 @@ pub(crate) fn oracle<M: Model<World: Ord>>(model: &M) -> Expected {
                         next.insert(to);
                     }
                     Fired::TooManyPackets => all.limits.packets = true,
-                    Fired::Fault(_) => answer(&|_, kind| kind == PropertyKind::NoFault, depth + 1),
+                    Fired::Fault(_) => {
+                        answer(&|_, kind| kind == PropertyKind::NoFault, depth + 1);
+                        all.limits.error = Some(ErrorHorizon::Program);
+                    }
                 }
             }
         }
