@@ -1,10 +1,10 @@
 //! Deadlocks in which something seems to be left to do: a request that is never taken could be lost, an idle
 //! timer counts down, or an input could start one more thread that waits in vain.
 //!
-//! The *runs ahead* of a world have no inputs, except for those that change only countdowns. A world is
-//! *still* if these runs change only countdowns and packet ages. A still world is a deadlock if no input
-//! changes it. Where a thread waits, inputs are tried beyond their bounds, and may also be *in vain*. That is
-//! so if, in all runs ahead of the world after the input,
+//! The *runs ahead* of a world have no inputs. With `late`, they include the restarts of timers by inputs
+//! that change no field. A world is *still* if these runs change only countdowns and packet ages. A still
+//! world is a deadlock if no input changes it. Where a thread waits, inputs are tried beyond their bounds,
+//! and may also be *in vain*. That is so if, in all runs ahead of the world after the input,
 //!
 //! - no field, declared timer or variable of the network changes, and there is no output or runtime error;
 //! - there are always more threads than before, not counting those that serve calls;
