@@ -41,6 +41,7 @@ mod slow;
 pub(crate) mod space;
 mod steps;
 pub(crate) mod visited;
+mod wide;
 pub(crate) mod word;
 mod words;
 mod work_queue;

@@ -87,6 +87,9 @@ pub(crate) const STEPS_BYTES: u64 = 128 << 20;
 /// The same while most worlds have steps that no other one has. That much stays in the caches of a processor.
 pub(crate) const UNUSED_STEPS_BYTES: u64 = 4 << 20;
 
+/// The outcomes of a bounded firing are not cached if it leads from one state of a node to so many.
+pub(crate) const WIDE_FROM: usize = 1 << 11;
+
 // ---- runs and machines ----
 
 /// The parents of so many worlds are recorded, by one thread. A larger search uses all, and leaves the runs to a second one.

@@ -1,5 +1,6 @@
 use super::queues::Queues;
 use super::setups::Setup;
+use super::wide::WideFirings;
 use crate::reduce::futile::FutileSteps;
 use crate::reduce::symmetry_guard::SymmetryGuard;
 use crate::reduce::waits::{Lazy, Waits};
@@ -30,6 +31,7 @@ pub(crate) struct Memo<'p> {
     pub(crate) waits: Option<Waits>,
     /// Given if the search may use symmetry. `model` is then that of the guard.
     guard: Option<&'p SymmetryGuard<'p>>,
+    pub(super) wide: WideFirings,
     driven: RwLock<FxHashMap<(u32, u32, bool), Arc<Firings>>>,
 }
 
@@ -49,6 +51,7 @@ impl<'p> Memo<'p> {
             is_crowded,
             unstarted: shape.start.and_then(|_| Some(model.initial().ok()?.vars)),
             guard: None,
+            wide: WideFirings::default(),
             driven: RwLock::default(),
         }
     }

@@ -9,7 +9,7 @@ use super::worker::{SharedState, WorkerState};
 use crate::cache::WorldView;
 use std::sync::Arc;
 use verdi_core::RuleId;
-use verdi_machine::{Fault, Firing, IndexedModel, IndexedWorld, Needs, Shape, Update};
+use verdi_machine::{Fault, Firing, IndexedModel, IndexedWorld, Needs, Outcome, Shape, Update};
 
 /// What a firing does, or why it faults.
 pub(super) type Reaction = Arc<Result<Update, Fault>>;
@@ -20,6 +20,8 @@ pub(super) enum SlowStep {
     Firing(Firing, Reaction),
     /// This rule faults while its steps are listed, in the worlds that meet some needs.
     Fault(Needs, RuleId, Fault),
+    /// All outcomes of a firing in this state of its target, which are computed where they are needed.
+    Deferred(Firing, u32),
 }
 
 impl SlowStep {
@@ -29,6 +31,7 @@ impl SlowStep {
             Step::SelfLoop | Step::Disabled | Step::Futile(_) => Ok(Update::default()),
             Step::Change(update) => Ok(update),
             Step::Fault(fault) => Err(fault),
+            Step::Deferred(state) => return Self::Deferred(firing.clone(), state),
             Step::TooMany(fault) => {
                 return Self::Fault(firing.needs, model.choice(firing.choice).rule, fault);
             }
@@ -93,6 +96,7 @@ pub(super) trait SlowPath {
                 }
                 return Ok(());
             }
+            SlowStep::Deferred(firing, state) => return self.take_deferred(firing, *state, sink, current),
             SlowStep::Firing(firing, reaction) => (firing, reaction),
         };
         if !local.meets(self.shared(), self.model(), &firing.needs, &self.view(current)) {
@@ -113,6 +117,41 @@ pub(super) trait SlowPath {
             }
         }
         Ok(())
+    }
+
+    /// Takes all outcomes of a firing in a state of its target.
+    #[cold]
+    fn take_deferred<'v>(
+        &'v self,
+        firing: &Firing,
+        state: u32,
+        sink: &mut Self::Sink,
+        current: Self::Current<'v>,
+    ) -> Result<(), Self::Halt> {
+        let local = Self::local(sink);
+        if !local.meets(self.shared(), self.model(), &firing.needs, &self.view(current)) {
+            return Ok(());
+        }
+
+        // A firing that is held back can only show that its bounds matter, which may be known already.
+        let mut used_up =
+            firing.counters.iter().filter(|(_, counter)| self.remaining(current, *counter) == 0).peekable();
+        let is_known = |bound: u32| local.tally.held_back.get(bound as usize) == Some(&true);
+        let is_held_back = used_up.peek().is_some();
+        if is_held_back && used_up.all(|(bound, _)| is_known(*bound)) {
+            return Ok(());
+        }
+
+        match self.model().outcomes(firing.id, state) {
+            Ok(outcomes) => outcomes.into_iter().try_for_each(|Outcome { choice, update }| {
+                let chosen = Firing { choice, ..firing.clone() };
+                self.take_slow(&SlowStep::Firing(chosen, Arc::new(update)), sink, current)
+            }),
+            Err(fault) => {
+                let step = if is_held_back { Step::Disabled } else { Step::TooMany(fault) };
+                self.take_slow(&SlowStep::of(self.model(), firing, step), sink, current)
+            }
+        }
     }
 
     /// Whether bounds hold a firing back. Each of them is recorded.

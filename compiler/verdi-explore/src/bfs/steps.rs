@@ -18,22 +18,27 @@ pub(super) enum Step {
     Fault(Fault),
     /// It can choose in too many ways, which is a fault of its rule.
     TooMany(Fault),
+    /// It is one of the [`WideFirings`](super::wide::WideFirings), and has not run in this state yet.
+    Deferred(u32),
 }
 
 impl Memo<'_> {
     /// Reports the steps of some firings that happen at one node in a state, or at no node, until `take` fails. A step comes with its firing,
     /// whose choice includes what the handler has chosen. If they are `only_counted`, handlers run only where they choose, and steps
-    /// may seem to change nothing but their counters.
+    /// may seem to change nothing but their counters. `is_driven` says whether a packet drives the firings.
     #[inline(always)]
     pub(super) fn steps<E>(
         &self,
         firings: &[Firing],
         state: u32,
+        is_driven: bool,
         only_counted: bool,
         mut take: impl FnMut(&Firing, Step) -> Result<(), E>,
     ) -> Result<(), E> {
         if self.model.shape().chooses {
-            return firings.iter().try_for_each(|firing| self.chosen_steps(firing, state, &mut take));
+            return firings
+                .iter()
+                .try_for_each(|firing| self.chosen_steps(firing, state, is_driven, &mut take));
         }
         let mut updates = Vec::new();
         if !only_counted {
@@ -60,14 +65,26 @@ impl Memo<'_> {
         &self,
         firing: &Firing,
         state: u32,
+        is_driven: bool,
         take: &mut dyn FnMut(&Firing, Step) -> Result<(), E>,
     ) -> Result<(), E> {
+        // The reductions need to know all outcomes, and one of them applies to packets in any search.
+        let is_reduced = is_driven || self.futile.is_some() || self.waits.is_some();
+        let may_defer = !firing.counters.is_empty() && !is_reduced;
+        if may_defer && self.wide.contains(firing) {
+            return take(firing, Step::Deferred(state));
+        }
+
         let outcomes = match self.model.outcomes(firing.id, state) {
             Err(fault) => return take(firing, Step::TooMany(fault)),
             Ok(outcomes) if outcomes.is_empty() => return Ok(()),
             Ok(_) if self.model.shape().never_allows(firing) => return take(firing, Step::Disabled),
             Ok(outcomes) => outcomes,
         };
+        if may_defer {
+            self.wide.learn(firing, &outcomes);
+        }
+
         let (mut chosen, may_loop) = (firing.clone(), self.has_self_loops() && is_unconditional(firing));
         for Outcome { choice, update } in outcomes {
             chosen.choice = choice;

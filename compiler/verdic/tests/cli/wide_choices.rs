@@ -24,6 +24,21 @@ fn a_handler_chooses_among_65536_values() {
 }
 
 #[test]
+fn a_bound_prevents_the_second_choice() {
+    let members = "input Draw; state ball: int = 0; on input Draw { choose n in 0..65536; ball := n }";
+    assert_worlds(members, 65_537);
+}
+
+#[test]
+fn a_wide_choice_is_made_in_each_state_that_allows_it() {
+    let members = "input Draw; state ball: int = 0; timer refill
+        on start { start refill }
+        on timeout refill { if ball == 0 { ball := 5000 } }
+        on input Draw { choose n in 1..=3000; ball := ball + n }";
+    assert_worlds(members, 2 + 3 * 3000);
+}
+
+#[test]
 fn a_field_starts_with_65536_values() {
     assert_worlds("state ball: int in 0..65536", 65_536);
 }

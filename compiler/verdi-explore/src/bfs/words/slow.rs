@@ -197,10 +197,11 @@ impl ExpansionContext<'_> {
     #[cold]
     fn learn_driven(&self, rows: &mut Rows, firing: &Firing, state: u32) -> (u32, u32) {
         let from = rows.slow.len() as u32;
-        let Ok(()) = self.memo.steps(from_ref(firing), state, self.shared.only_counts(), |firing, step| {
-            rows.add_slow(SlowStep::of(self.memo.model, firing, step), None);
-            Ok::<_, Infallible>(())
-        });
+        let Ok(()) =
+            self.memo.steps(from_ref(firing), state, true, self.shared.only_counts(), |firing, step| {
+                rows.add_slow(SlowStep::of(self.memo.model, firing, step), None);
+                Ok::<_, Infallible>(())
+            });
         (from, rows.slow.len() as u32)
     }
 }

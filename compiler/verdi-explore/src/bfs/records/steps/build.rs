@@ -36,6 +36,7 @@ impl StepBuilder<'_> {
         let Ok(()) = self.memo.steps(
             firings,
             state,
+            driver.is_some(),
             self.only_counts,
             #[inline(always)]
             |firing, step| {
@@ -73,7 +74,9 @@ impl StepBuilder<'_> {
             Step::Disabled => Ok(Update::default()),
             Step::Change(update) => Ok(update),
             Step::Fault(fault) => Err(fault),
-            Step::TooMany(_) => return steps.add_slow(SlowStep::of(self.memo.model, firing, step), None),
+            Step::TooMany(_) | Step::Deferred(_) => {
+                return steps.add_slow(SlowStep::of(self.memo.model, firing, step), None);
+            }
         };
         let delta = reaction.as_ref().ok().and_then(|update| {
             let added = steps.added.len();

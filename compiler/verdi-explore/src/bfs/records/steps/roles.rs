@@ -81,6 +81,7 @@ impl Roles {
         let update = match step {
             Step::SelfLoop | Step::Futile(_) => return plain(Class::Futile),
             Step::Disabled => return plain(Class::Disabled),
+            Step::Deferred(_) => unreachable!("a reduced search defers no step"),
             Step::Fault(_) | Step::TooMany(_) => return plain(Class::Faults),
             Step::Change(update) => update,
         };

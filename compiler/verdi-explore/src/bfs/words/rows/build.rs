@@ -131,6 +131,7 @@ impl RowBuilder<'_> {
         self.memo.steps(
             &firings.firings,
             state,
+            false,
             self.only_counts,
             #[inline(always)]
             |firing, step| {
@@ -206,10 +207,16 @@ impl RowBuilder<'_> {
         let mut is_driving = target.is_none() && !firings.faults.is_empty();
         for firing in firings.firings.iter().filter(|firing| firing.target == target) {
             is_driving = true;
-            self.memo.steps(std::slice::from_ref(firing), state, self.only_counts, |firing, step| {
-                compiled.push((bit, self.compile(rows, (vars, state), firing, step, Some(packet))?));
-                Ok(())
-            })?;
+            self.memo.steps(
+                std::slice::from_ref(firing),
+                state,
+                true,
+                self.only_counts,
+                |firing, step| {
+                    compiled.push((bit, self.compile(rows, (vars, state), firing, step, Some(packet))?));
+                    Ok(())
+                },
+            )?;
         }
         if target.is_none() {
             for (rule, fault) in &firings.faults {

@@ -42,7 +42,7 @@ impl RowBuilder<'_> {
             Step::Disabled => Ok(Update::default()),
             Step::Change(update) => Ok(update),
             Step::Fault(fault) => Err(fault),
-            Step::TooMany(_) => {
+            Step::TooMany(_) | Step::Deferred(_) => {
                 let step = SlowStep::of(self.memo.model, firing, step);
                 return Ok(CompiledFiring::Step(rows.add_slow(step, None)));
             }
