@@ -1,9 +1,10 @@
 //! Searches the runs ahead of a world, up to the first sign of progress.
 
-use crate::{Choice, Machine, NodeState, World};
+use crate::{Choice, Effect, Event, Machine, NodeState, World};
 use indexmap::IndexMap;
 use indexmap::map::Entry;
 use rustc_hash::{FxBuildHasher, FxHashMap};
+use std::cell::OnceCell;
 use std::sync::{Arc, PoisonError, RwLock};
 use verdi_core::RuleId;
 use verdi_values::{List, Value};
@@ -55,7 +56,12 @@ struct Lookahead<'a> {
     machine: &'a Machine,
     /// The worlds in the order in which they were found.
     found: IndexMap<Key, Found, FxBuildHasher>,
+    /// See [`Machine::idle_timers`]. They depend only on fields, which are equal in all these worlds.
+    idle_timers: OnceCell<Vec<NodeTimer>>,
 }
+
+/// A node and one of its timers.
+type NodeTimer = (u32, u32);
 
 struct Found {
     world: World,
@@ -130,7 +136,70 @@ impl Machine {
             }
             at += 1;
         }
-        search.found.values().rev().any(|found| self.is_still(&found.world))
+        if !search.found.values().rev().any(|found| self.is_still(&found.world)) {
+            return false;
+        }
+
+        // Any number of such threads could take turns, so the runs ahead would have no end.
+        let is_undecided = self.may_reorder_timers(before, &search);
+        if is_undecided {
+            self.reach_deadlock_limit();
+        }
+        !is_undecided
+    }
+
+    /// Whether the order of timers matters in `before`, and a thread that an input starts there restarts a
+    /// declared timer after it has waited. `search` has the runs ahead of that input.
+    fn may_reorder_timers(&self, before: &World, search: &Lookahead<'_>) -> bool {
+        let clocks = self.program().clocks.as_ref().filter(|clocks| clocks.late.is_some());
+        if clocks.is_none_or(|clocks| self.is_still_with_any_countdowns(before, clocks.tick)) {
+            return false;
+        }
+
+        let rules = &self.deadlock_tables().other_rules;
+        let steps = |world: &World| self.choices_of(world, rules.iter().copied()).enabled;
+        let earlier_steps = steps(&self.with_countdowns_due(before));
+        search.found.values().any(|Found { world, .. }| {
+            steps(world)
+                .iter()
+                .any(|step| !earlier_steps.contains(step) && !self.started_timers(world, step).is_empty())
+        })
+    }
+
+    /// The declared timers that a step starts.
+    fn started_timers(&self, world: &World, step: &Choice) -> Vec<NodeTimer> {
+        let (_, ran, _) = self.run_rule(&mut world.clone(), step);
+        let effects = ran.iter().flat_map(|event| event.effects.iter().map(|effect| (event.node, effect)));
+        let started = effects.filter_map(|(node, effect)| match effect {
+            Effect::StartTimer(timer) => Some((node, *timer)),
+            _ => None,
+        });
+        started.filter(|(_, timer)| !self.program().timers[*timer as usize].ends_waits()).collect()
+    }
+
+    /// The timers that only restart themselves and let time pass, so that it does not matter when they fire.
+    fn idle_timers(&self, world: &World) -> Vec<NodeTimer> {
+        let due = self.with_countdowns_due(world);
+        let mut timers: FxHashMap<NodeTimer, bool> = FxHashMap::default();
+        for step in self.choices_of(&due, self.deadlock_tables().other_rules.iter().copied()).enabled {
+            let mut after = due.clone();
+            let (_, ran, result) = self.run_rule(&mut after, &step);
+            let only_counts_down = result.is_ok() && ran.len() == 1 && self.differ_only_in_time(&due, &after);
+
+            for fired in &ran {
+                let Event::Timeout(timer) = fired.event else { continue };
+                *timers.entry((fired.node, timer)).or_insert(true) &= only_counts_down
+                    && fired.effects == [Effect::StartTimer(timer)]
+                    && !self.is_pressed(fired.node, after.node(fired.node));
+            }
+        }
+        timers.into_iter().filter_map(|(timer, is_idle)| is_idle.then_some(timer)).collect()
+    }
+
+    fn reach_deadlock_limit(&self) {
+        if let Some(milestones) = self.engine().milestones() {
+            milestones.reach_deadlock_limit();
+        }
     }
 
     /// Whether a step adds more packets than the check allows, or can add copies without an end.
@@ -143,7 +212,8 @@ impl Machine {
 
 impl<'a> Lookahead<'a> {
     fn new(machine: &'a Machine, world: World) -> Self {
-        Self { machine, found: IndexMap::from_iter([(Key::of(&world), Found { world, parent: None })]) }
+        let found = IndexMap::from_iter([(Key::of(&world), Found { world, parent: None })]);
+        Self { machine, found, idle_timers: OnceCell::new() }
     }
 
     fn key(&self, at: usize) -> &Key {
@@ -200,6 +270,10 @@ impl<'a> Lookahead<'a> {
         let inputs = machine.choices_of(world, machine.deadlock_tables().input_rules.iter().copied());
         for (done, input) in inputs.enabled.iter().enumerate() {
             machine.budget().poll(done);
+            let idle = || self.idle_timers.get_or_init(|| machine.idle_timers(world));
+            if machine.started_timers(world, input).iter().all(|timer| idle().contains(timer)) {
+                continue;
+            }
             let Some(after) = machine.after_quiet_step(world, input) else { continue };
             if machine.differ_only_in_time(world, &after) || machine.only_adds_threads(world, &after) {
                 self.add(machine.with_timers_of(world, &after), at)?;
@@ -212,9 +286,7 @@ impl<'a> Lookahead<'a> {
         let count = self.found.len();
         let Entry::Vacant(entry) = self.found.entry(Key::of(&world)) else { return Ok(()) };
         if count == Machine::DEADLOCK_WORLDS_MAX {
-            if let Some(milestones) = self.machine.engine().milestones() {
-                milestones.reach_deadlock_limit();
-            }
+            self.machine.reach_deadlock_limit();
             return Err(Stop::TooManyWorlds);
         }
         self.machine.budget().poll(count);
