@@ -344,6 +344,13 @@ impl Machine {
         let Some(pauses) = kind.own_field(FieldRole::Pauses).filter(|_| is_resume) else { return false };
         let (Some(func), args) = handler(kind, event) else { return false };
 
+        // A new thread may get the ticket of this one, so the countdowns get a value that no new one has.
+        let mut state = state.clone();
+        let marked = Value::from(Countdown { left: 0, slack: 0, over: 1 });
+        change_countdowns(kind, &mut state, FieldRole::Pauses, |entries| {
+            entries.iter_mut().for_each(|(_, countdown)| countdown.clone_from(&marked));
+        });
+
         // The span of the fault does not tell, because a condition may share functions with other code.
         let mut chooser = Chooser::new(chosen);
         chooser.is_trial = true;
