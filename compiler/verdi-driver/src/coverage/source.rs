@@ -4,7 +4,7 @@ use smol_str::SmolStr;
 use verdi_core::Span;
 
 /// How to derive the count of a place in the source from Core.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub(super) enum CountSource {
     /// How often the code in the span began: the count of its first statement, because lowering keeps the
     /// order of evaluation.

@@ -51,19 +51,25 @@ fn claims(session: &Session, witnesses: &Witnesses) -> Vec<Diagnostic> {
         }
     }
 
-    for (word, check) in &witnesses.never_settled {
-        let warning =
-            Diagnostic::warning(codes::V0730, *word, "`settled` is never true, so this claims nothing");
-        out.push(warning.label(format!("no world of \"{check}\" is settled")));
-    }
-
-    for (word, limits) in witnesses.unsettled_by.iter().filter(|(_, limits)| !limits.is_empty()) {
-        let limits = Vec::from_iter(limits.iter().map(String::as_str)).join(", ");
+    for (word, limits) in &witnesses.unsettled_by {
         for warning in out.iter_mut().filter(|warning| covers(warning.primary.span, *word)) {
-            warning.notes.push(format!("a step that the system would still take is prevented by {limits}"));
+            warning.notes.extend(prevented_step(&Vec::from_iter(limits.iter().cloned())));
         }
     }
+
+    for ((word, limits), checks) in &witnesses.never_settled {
+        let mut warning =
+            Diagnostic::warning(codes::V0730, *word, "`settled` is never true, so this claims nothing");
+        warning.notes.extend(prevented_step(limits));
+        out.push(warning.label(format!("no world of \"{}\" is settled", checks.join("\" or \""))));
+    }
     out
+}
+
+/// The note about the limits that keep worlds from being settled, if there are any.
+fn prevented_step(limits: &[String]) -> Option<String> {
+    (!limits.is_empty())
+        .then(|| format!("a step that the system would still take is prevented by {}", limits.join(", ")))
 }
 
 fn missing_witness(need: Need, source: Span, text: &str) -> Diagnostic {
@@ -103,7 +109,7 @@ fn missing_witness(need: Need, source: Span, text: &str) -> Diagnostic {
             warning(codes::V0738, "this `assert` of a monitor never ran".into(), "no check comes here")
         }
         Need::MonitorHandler => {
-            warning(codes::V0738, "this handler of a monitor never ran".into(), "no check has its event")
+            warning(codes::V0738, "this handler of a monitor never ran".into(), "no check makes it run")
         }
         Need::Answer => warning(
             codes::V0738,

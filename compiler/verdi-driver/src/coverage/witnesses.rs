@@ -78,9 +78,9 @@ pub(crate) struct Witnesses {
     pub(super) claims: BTreeMap<(Span, Need), Status>,
     /// By the place of a `settled`: the limits that have kept worlds from being settled.
     pub(super) unsettled_by: BTreeMap<Span, BTreeSet<String>>,
-    /// The place of a `settled`, and the title of a check without a settled world. That depends on the bounds
-    /// of a check, so no other check supplies this witness.
-    pub(super) never_settled: Vec<(Span, String)>,
+    /// By the place of a `settled` and the limits that prevent it: the titles of checks without a settled
+    /// world. That depends on the bounds of a check, so no other check supplies this witness.
+    pub(super) never_settled: BTreeMap<(Span, Vec<String>), Vec<String>>,
     /// For each of [`Points::functions`].
     pub(super) handlers: Vec<(Status, TriggerSupport)>,
     /// The user's rules, by the name of the network, and the place and name of the rule.
@@ -176,7 +176,7 @@ impl Witnesses {
             points,
             claims: BTreeMap::new(),
             unsettled_by: BTreeMap::new(),
-            never_settled: Vec::new(),
+            never_settled: BTreeMap::new(),
             handlers,
             rules: BTreeMap::new(),
         }
@@ -192,13 +192,14 @@ impl Witnesses {
         let evidence =
             Evidence { program, index: Index::new(program, &self.points, None), record, is_complete, report };
 
+        let has_fault = result.is_some_and(|result| result.outcome.has_fault(program));
         self.add_claims(&evidence);
         self.add_clauses(&evidence);
-        self.add_handlers(&evidence);
+        self.add_handlers(&evidence, has_fault);
         if let Some(result) = result {
             self.add_claims_on_graph(&evidence, result);
         }
-        self.add_rules(&evidence, result.is_some_and(|result| result.outcome.has_fault(program)));
+        self.add_rules(&evidence, has_fault);
     }
 
     fn merge(&mut self, source: Span, need: Need, status: Status) {
@@ -238,7 +239,8 @@ impl Witnesses {
             if let Some(&word) = self.points.settled.get(&property.span).filter(|_| passes) {
                 self.unsettled_by.entry(word).or_default().extend(result.graph.unsettled_by.iter().cloned());
                 if !result.graph.has_settled_world {
-                    self.never_settled.push((word, evidence.report.name.clone()));
+                    let key = (word, result.graph.unsettled_by.clone());
+                    self.never_settled.entry(key).or_default().push(evidence.report.name.clone());
                 }
             }
 
@@ -271,7 +273,7 @@ impl Witnesses {
         }
     }
 
-    fn add_handlers(&mut self, evidence: &Evidence<'_>) {
+    fn add_handlers(&mut self, evidence: &Evidence<'_>, has_fault: bool) {
         let program = evidence.program;
         let of_network = triggers(program, false);
         let of_check = triggers(program, true);
@@ -291,7 +293,9 @@ impl Witnesses {
             }
 
             let is_possible = point.trigger.is_none_or(|trigger| is_outermost && of_check.contains(&trigger));
-            *status = evidence.status_at(&self.points.witness_of(point), is_possible).max(*status);
+            let witness = self.points.witness_of(point);
+            let may_fault_earlier = has_fault && witness != point.counter;
+            *status = evidence.status_at(&witness, is_possible && !may_fault_earlier).max(*status);
         }
     }
 

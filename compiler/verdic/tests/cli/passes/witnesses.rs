@@ -132,3 +132,17 @@ fn a_handler_beyond_the_constraint_has_not_run() {
     check \"stairs\" Stairs { under async; constraint Walker.height < 2 }";
     assert_warnings(text, &["V0732"]);
 }
+
+#[test]
+fn a_handler_that_faults_between_its_choices_has_run() {
+    let text = "system Shares {
+      node Cook {
+        input Cut
+        state guests: int = 0
+        on input Cut { choose cakes in [1, 2]; let share = cakes / guests; choose n in [share]; guests := n }
+      }
+      invariant few: Cook.guests < 9
+    }
+    check \"shares\" Shares { under async; bound input <= 1; violates no_fault; holds few }";
+    assert_warnings(text, &[]);
+}
