@@ -5,7 +5,7 @@ use std::path::Path;
 
 use verdi_core::Program;
 use verdi_driver::options::{CheckOptions, SymmetryUse};
-use verdi_driver::report::{CheckReport, Row, Verdict};
+use verdi_driver::report::{CheckReport, Limit, Row, Verdict};
 
 use super::{CheckResult, Findings, visible};
 use crate::models;
@@ -134,10 +134,11 @@ fn differences(findings: &Findings, report: &CheckReport) -> Vec<String> {
     if !findings.histories && findings.visible.is_none() {
         differ("the number of worlds", findings.worlds.to_string(), report.work.distinct.to_string());
     }
-    let (errors, limits): (Vec<String>, Vec<String>) =
-        report.limits.iter().map(ToString::to_string).partition(|limit| limit == "a runtime error");
+    let (errors, limits): (Vec<&Limit>, Vec<&Limit>) =
+        report.limits.iter().partition(|limit| **limit == Limit::RuntimeError);
     differ("an error horizon", findings.has_error_horizon.to_string(), (!errors.is_empty()).to_string());
 
+    let limits: Vec<String> = limits.iter().map(ToString::to_string).collect();
     let limits = limits.iter().filter_map(|limit| limit.split(' ').next());
     let limits: BTreeSet<String> = limits.map(str::to_owned).collect();
     // The interpreter keeps variables that a waiting handler no longer needs, so it may have deeper worlds.
