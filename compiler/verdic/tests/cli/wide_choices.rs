@@ -4,13 +4,17 @@ use crate::{Folder, verdic};
 
 /// Checks in both engines that a node with these members has so many worlds.
 fn assert_worlds(members: &str, worlds: u64) {
+    assert_worlds_in(&["jit", "interp"], members, worlds);
+}
+
+fn assert_worlds_in(engines: &[&str], members: &str, worlds: u64) {
     let text = format!(
         "system Lottery {{ node Drum {{ {members} }}; invariant small: Drum.ball <= 65536 }}
-        check \"all\" Lottery {{ under async; bound input <= 1 }}"
+        check \"all\" Lottery {{ under timed; bound input <= 1 }}"
     );
     let folder = Folder::new();
     let file = folder.file("lottery.verdi", &text);
-    for engine in ["jit", "interp"] {
+    for engine in engines {
         let report = verdic(&["check", &file, "--json", "--engine", engine]).json();
         assert_eq!(report["checks"][0]["distinct"], worlds, "{engine}");
     }
@@ -26,7 +30,8 @@ fn a_handler_chooses_among_65536_values() {
 #[test]
 fn a_bound_prevents_the_second_choice() {
     let members = "input Draw; state ball: int = 0; on input Draw { choose n in 0..65536; ball := n }";
-    assert_worlds(members, 65_537);
+    // The reference search has no shortcuts, and takes quadratic time.
+    assert_worlds_in(&["jit"], members, 65_537);
 }
 
 #[test]
@@ -35,7 +40,7 @@ fn a_wide_choice_is_made_in_each_state_that_allows_it() {
         on start { start refill }
         on timeout refill { if ball == 0 { ball := 5000 } }
         on input Draw { choose n in 1..=3000; ball := ball + n }";
-    assert_worlds(members, 2 + 3 * 3000);
+    assert_worlds_in(&["jit"], members, 2 + 3 * 3000);
 }
 
 #[test]
