@@ -37,7 +37,8 @@ pub struct Source<'a> {
     pub module: &'a ast::Module,
     /// Its text.
     pub text: &'a str,
-    /// For each `use` of another file: the path as written, and the file that was loaded for it.
+    /// For each `use` of another file: the path as written, and the file that was loaded for it. A module of
+    /// the library has an entry for each of its files.
     pub imports: Vec<(SmolStr, FileId)>,
     /// Whether it is part of the library.
     pub role: Role,

@@ -16,34 +16,36 @@ impl<'a> Checker<'a> {
             match &decl.source {
                 UseSource::Path(path) => {
                     let segments: Vec<&str> = path.iter().map(|name| name.text.as_str()).collect();
-                    match self.imported(module, &segments.join(".")) {
-                        Some(from) => decl.names.iter().for_each(|name| self.import_name(module, from, name)),
-                        None => self.import_library(path, decl),
+                    let files = self.imported(module, &segments.join("."));
+                    if files.is_empty() {
+                        self.import_library(path, decl);
+                    } else {
+                        decl.names.iter().for_each(|name| self.import_name(module, &files, name));
                     }
                 }
                 UseSource::File(path, _) => {
                     // A file that could not be loaded was reported then.
-                    if let Some(from) = self.imported(module, path) {
-                        decl.names.iter().for_each(|name| self.import_name(module, from, name));
+                    let files = self.imported(module, path);
+                    if !files.is_empty() {
+                        decl.names.iter().for_each(|name| self.import_name(module, &files, name));
                     }
                 }
             }
         }
     }
 
-    /// The module that was loaded for a `use`, if any.
-    fn imported(&self, module: usize, written: &str) -> Option<usize> {
-        let (_, file) = self.sources[module].imports.iter().find(|(known, _)| known == written)?;
-        self.sources.iter().position(|source| source.file == *file)
+    /// The files that were loaded for a `use`. A module of the library may have several.
+    fn imported(&self, module: usize, written: &str) -> Vec<usize> {
+        let imports = self.sources[module].imports.iter().filter(|(known, _)| known == written);
+        imports.filter_map(|(_, file)| self.sources.iter().position(|source| source.file == *file)).collect()
     }
 
     /// Adds to the error for an unknown type or function which of the used files declares it, if one does.
     pub(crate) fn with_import_hint(&self, report: Diagnostic, module: usize, name: &str) -> Diagnostic {
         let Some(source) = self.sources.get(module) else { return report };
         for (written, _) in &source.imports {
-            let Some(from) = self.imported(module, written) else { continue };
-            let scope = &self.modules[from];
-            if scope.types.contains_key(name) || scope.fns.contains_key(name) {
+            let mut scopes = self.imported(module, written).into_iter().map(|from| &self.modules[from]);
+            if scopes.any(|scope| scope.types.contains_key(name) || scope.fns.contains_key(name)) {
                 let note = format!("`{written}` declares it: add `{name}` to the names in its `use`");
                 return Diagnostic { fix: None, ..report.note(note) };
             }
@@ -81,20 +83,25 @@ impl<'a> Checker<'a> {
         }
     }
 
-    fn import_name(&mut self, module: usize, from: usize, name: &ast::Name) {
-        self.offer_exported(name, from);
+    fn import_name(&mut self, module: usize, files: &[usize], name: &ast::Name) {
+        for from in files {
+            self.offer_exported(name, *from);
+        }
+
         let key = &name.text;
+        let found = files.iter().find_map(|from| Some((*from, self.declared_span(*from, key)?)));
+        let Some((from, declaration)) = found else {
+            let names: Vec<String> = files.iter().flat_map(|from| self.exported(*from)).collect();
+            let error = Diagnostic::error(codes::V0209, name.span, format!("that file declares no `{key}`"));
+            self.report(did_you_mean(error, name.span, key, names.iter().map(String::as_str)));
+            return;
+        };
+
         let known = self.declared_span(module, key);
         let source = &self.modules[from];
         let (ty, function) = (source.types.get(key).copied(), source.fns.get(key).copied());
         let (system, network) = (source.systems.get(key).copied(), source.networks.get(key).copied());
         let transformer = source.transformers.get(key).copied();
-        let Some(declaration) = self.declared_span(from, key) else {
-            let names: Vec<String> = self.exported(from);
-            let error = Diagnostic::error(codes::V0209, name.span, format!("that file declares no `{key}`"));
-            self.report(did_you_mean(error, name.span, key, names.iter().map(String::as_str)));
-            return;
-        };
         if from != module && !self.is_new(known, name, "name") {
             return;
         }
