@@ -9,6 +9,9 @@ use serde::{Deserialize, Serialize};
 /// Begins the names of the fields and types that the compiler adds. No source has such a name, and no report shows one.
 pub const HIDDEN: char = '#';
 
+/// The label of the field in which a ticket that is released has the place of its wait.
+pub const TICKET_PLACE: &str = "#place";
+
 /// The constructors of the type with [`DataRole::Fairness`]. A handler that declares its fairness begins by
 /// choosing the one value with that constructor and its own position. So the steps in which it runs differ
 /// from the other firings of their rule.
@@ -92,7 +95,15 @@ impl Calls {
 impl Ctor {
     /// Its name in reports, without the number that tells it from others of that name.
     pub fn shown_name(&self) -> &str {
-        self.name.split(HIDDEN).next().unwrap_or_default()
+        match self.role.place_names() {
+            Some(names) => &names.shown,
+            None => self.name.split(HIDDEN).next().unwrap_or_default(),
+        }
+    }
+
+    /// Its name in traces and in the data of emitted programs.
+    pub fn stored_name(&self) -> &str {
+        self.role.place_names().map_or(&self.name, |names| &names.stored).as_str()
     }
 }
 

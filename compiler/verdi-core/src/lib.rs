@@ -28,7 +28,7 @@ mod verify;
 mod walk;
 
 pub use build::FunctionBuilder;
-pub use calls::{Calls, FAIRNESS, HIDDEN, is_hidden};
+pub use calls::{Calls, FAIRNESS, HIDDEN, TICKET_PLACE, is_hidden};
 pub use ir::*;
 
 pub use memory::{Holder, Memory, Part, Site};
@@ -36,7 +36,7 @@ pub use observers::*;
 pub use ops::*;
 pub use program::*;
 pub use refinement::RefinementMapping;
-pub use roles::{CtorRole, DataRole, FieldRole, FunctionRole, TimerRole};
+pub use roles::{CtorRole, DataRole, FieldRole, FunctionRole, PlaceNames, TimerRole};
 pub use show::{Shorthand, ValueNames, show, show_short};
 pub use time::{Clocks, Countdown, Micros, SLIP, TICK, UNDECIDED};
 pub use transformed::{InnerHandler, TransformedSystem};

@@ -89,14 +89,32 @@ pub enum CtorRole {
     /// The message that stands for a [release](crate::Calls).
     Release,
     /// A place in the source at which a handler waits.
-    Place,
+    Place(PlaceNames),
     /// A place at which the thread that serves a call waits.
-    PlaceInCall,
+    PlaceInCall(PlaceNames),
     /// The place at which a thread waits for its first step in the proc of this name.
     Spawn(SmolStr),
 }
 
+/// The names of a place at which a handler waits. The name of its constructor, such as `line 9#1`, is the one
+/// that older traces and checkpoints have, and the one from which emitted variants get their identifiers.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+pub struct PlaceNames {
+    /// Its name in stored data, which is unique and depends on no line: `Shop, on start, after Charge 2`.
+    pub stored: SmolStr,
+    /// Its name in reports: `line 9`.
+    pub shown: SmolStr,
+}
+
 impl CtorRole {
+    /// The names of a place in the source.
+    pub fn place_names(&self) -> Option<&PlaceNames> {
+        match self {
+            Self::Place(names) | Self::PlaceInCall(names) => Some(names),
+            Self::Plain | Self::Request | Self::Answer(_) | Self::Release | Self::Spawn(_) => None,
+        }
+    }
+
     /// Whether the constructor is a message of a call, whose last field is for a ticket.
     pub fn has_ticket(&self) -> bool {
         matches!(self, Self::Request | Self::Answer(_) | Self::Release)

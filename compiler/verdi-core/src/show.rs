@@ -113,7 +113,8 @@ impl<'a> DisplayValue<'a> {
             return write!(f, ": {}", self.part(*ty, value));
         }
         // The place of a wait is not a name.
-        let is_place = matches!(ctor.role, CtorRole::Place | CtorRole::PlaceInCall | CtorRole::Spawn(_));
+        let is_place =
+            matches!(ctor.role, CtorRole::Place(_) | CtorRole::PlaceInCall(_) | CtorRole::Spawn(_));
         f.write_str(if is_place { " (" } else { "(" })?;
         commas(f, shown(), |f, ((label, ty), field)| {
             if !label.is_empty() {

@@ -311,7 +311,9 @@ impl<'a> Emitter<'a> {
     fn variants(&mut self, text: &mut String, variants: &'a [Variant], ctor: CtorRef) {
         for (variant, name) in variants.iter().zip(names::variants(variants)) {
             text.push_str(&self.doc(variant.span, ""));
-            text.push_str(&renamed(&variant.name, &name));
+            // The identifier of a place keeps its line: it is public, and Rust has no aliases for variants.
+            let stored = variant.role.place_names().map_or(&variant.name, |names| &names.stored);
+            text.push_str(&renamed(stored, &name));
             text.push_str(&name);
             if !variant.fields.is_empty() {
                 text.push('{');

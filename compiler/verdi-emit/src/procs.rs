@@ -21,7 +21,10 @@ pub(crate) struct Procs {
 
 impl Procs {
     pub(crate) fn new(kind: &Kind, methods: &mut NameScope) -> Self {
-        let names = kind.procs.iter().map(|(id, proc)| (id, methods.unique(snake(&proc.name)))).collect();
+        let mut names = BTreeMap::new();
+        for (id, proc) in &kind.procs {
+            names.insert(id, methods.unique(snake(proc.emitted_name.as_ref().unwrap_or(&proc.name))));
+        }
         Self { names, ..Self::unnamed(kind) }
     }
 

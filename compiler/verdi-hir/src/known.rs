@@ -5,6 +5,7 @@
 //! [`sessions`] are also recognized by their declarations, so that users can deploy changed copies.
 
 pub mod raft;
+pub(crate) mod released_lines;
 
 /// The transformer that drops duplicated messages.
 pub const SEQ_NUM: &str = "seq_num";
@@ -40,8 +41,8 @@ pub mod sessions {
 
 /// The declarations of `std.services`.
 pub mod services {
-    /// The end of the name of the module's file.
-    pub const FILE: &str = "stdlib/services.verdi";
+    /// The folder with the module's files.
+    pub const FOLDER: &str = "stdlib/services/";
 
     /// How many calls of each node, from its first, every instance has.
     pub const FIXED_CALLS: [(&str, usize); 5] =

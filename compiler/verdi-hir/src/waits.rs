@@ -9,6 +9,7 @@
 //! - [`prepare`] makes explicit what the rest of a handler needs: its caller, its answer, its timer.
 //! - [`rest`] names what has been computed when a wait begins, and [`cut`] finds the code that follows it.
 //! - [`split`] cuts handlers and procs at their waits. A proc that waits is copied for each place that awaits it.
+//! - [`naming`] gives each wait a name that depends on no line.
 //! - [`dispatch`] adds the handlers that end waits.
 //! - [`views`] describes the places, and defines what properties read of them.
 //!
@@ -20,6 +21,7 @@
 mod cut;
 mod dispatch;
 mod ghost_code;
+mod naming;
 mod prepare;
 mod reach;
 mod rest;
@@ -41,7 +43,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use smol_str::{SmolStr, format_smolstr};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
-use verdi_core::{CtorRole, DataRole, Fairness, FieldRole, HIDDEN, Op};
+use verdi_core::{CtorRole, DataRole, Fairness, FieldRole, FileId, HIDDEN, Op, PlaceNames, TICKET_PLACE};
 
 pub(crate) use reach::reached;
 pub use rest::waits;
@@ -264,6 +266,8 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
         has_loops: false,
         unlimited: BTreeSet::new(),
         lines: FxHashSet::default(),
+        path_counts: FxHashMap::default(),
+        services: naming::services(program),
         timeless_places: FxHashMap::default(),
         count: 0,
         has_proof: members.proof.is_some(),
@@ -294,14 +298,17 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
         messages.push(message);
     }
     let mut fields = vec![("#number".into(), Ty::Int)];
-    fields.extend((tickets != Tickets::Numbered).then(|| ("#place".into(), shared.wait_ty())));
+    fields.extend((tickets != Tickets::Numbered).then(|| (TICKET_PLACE.into(), shared.wait_ty())));
     program.types[ticket].ctors = vec![Variant { name: TICKET.into(), role: CtorRole::Plain, span, fields }];
     members.silent_places = shared.silent;
     members.wait_spans = shared.spans;
     members.has_loops = shared.has_loops;
     members.unlimited_waits = shared.unlimited.into_iter().collect();
     for place in shared.described.iter().filter(|place| matches!(place.origin, ThreadOrigin::Call(_))) {
-        shared.places[place.ctor as usize].role = CtorRole::PlaceInCall;
+        let ctor = &mut shared.places[place.ctor as usize];
+        if let Some(names) = ctor.role.place_names().cloned() {
+            ctor.role = CtorRole::PlaceInCall(names);
+        }
     }
     // A type needs a constructor.
     let nowhere = shared.places.is_empty().then(|| Variant {
@@ -346,6 +353,10 @@ struct Shared {
     unlimited: BTreeSet<u32>,
     /// The lines that have a place.
     lines: FxHashSet<u32>,
+    /// How many waits have each path, apart from their numbers.
+    path_counts: FxHashMap<SmolStr, u32>,
+    /// The name of the service in each file of the library that has one.
+    services: FxHashMap<FileId, SmolStr>,
     /// For each place with instants or durations, the one without fields that stands for it in tickets.
     timeless_places: FxHashMap<u32, u32>,
     /// The number of places, and of copies of procs.
@@ -363,11 +374,15 @@ impl Shared {
 
     /// Adds the constructor that stands for a place in tickets, if it needs one.
     fn add_timeless_place(&mut self, ctor: u32) {
-        let Variant { span, fields, .. } = &self.places[ctor as usize];
-        if self.releases() && fields.iter().any(|(_, ty)| has_time(ty, &self.timed_types)) {
+        let Variant { span, fields, role, .. } = &self.places[ctor as usize];
+        if let Some(names) = role.place_names()
+            && self.releases()
+            && fields.iter().any(|(_, ty)| has_time(ty, &self.timed_types))
+        {
+            let stored = format_smolstr!("{}, without variables", names.stored);
             let place = Variant {
                 name: format_smolstr!("{HIDDEN}{ctor}"),
-                role: CtorRole::Place,
+                role: CtorRole::Place(PlaceNames { stored, shown: SmolStr::default() }),
                 span: *span,
                 fields: Vec::new(),
             };

@@ -1,6 +1,7 @@
 //! Replays a trace on the check that it is from, and decides the check's properties on that run.
 
 mod file;
+mod places;
 mod verdicts;
 
 pub(crate) use file::add_overrides;
@@ -87,21 +88,37 @@ pub(crate) fn replay_steps(
         let start = choice_from(machine.program(), "start", &file.start);
         choices.push(start.map_err(|why| anyhow!("the start of the trace is not possible: {why}"))?);
     }
-    for (position, (rule, args)) in file.steps.iter().enumerate() {
-        let choice = choice_from(machine.program(), rule, args)
-            .map_err(|why| anyhow!("step {} of the trace is not possible: {why}", position + 1))?;
-        choices.push(choice);
+
+    // A step that cannot be read is reported only if all steps before it are possible.
+    let mut choices = places::follow(&machine, choices, &file.steps);
+    let followed = choices.len() - machine.program().uncounted_steps();
+    let mut unreadable = None;
+    for (position, step) in file.steps.iter().enumerate().skip(followed) {
+        match choice_from(machine.program(), &step.rule, &step.args) {
+            Ok(choice) => choices.push(choice),
+            Err(why) => {
+                unreadable = Some(anyhow!("step {} of the trace is not possible: {why}", position + 1));
+                break;
+            }
+        }
     }
+
     complete_choices(&machine, &mut choices);
     let fault = match machine.replay(&choices) {
         Ok(_) => None,
         Err(stop) => match stop.why {
             // The last step of a trace may fault, as may the computation of the first world.
-            Refusal::Faulted(why) if stop.at + 1 == choices.len() => Some((why, FaultSite::Step)),
+            Refusal::Faulted(why) if stop.at + 1 == choices.len() && unreadable.is_none() => {
+                Some((why, FaultSite::Step))
+            }
             Refusal::NoInitialWorld(why) if choices.is_empty() => Some((why, FaultSite::Step)),
             why => return Err(anyhow!(refusal_text(&machine, &choices, stop.at, &why)).into()),
         },
     };
+    if let Some(error) = unreadable {
+        return Err(error.into());
+    }
+
     let run = Run { choices, fault };
     Ok(ReplayedRun { machine, run, network, refinements: lowered.refinements })
 }

@@ -89,7 +89,8 @@ impl Search<'_> {
         let request = self.request;
         let options = self.options(program, reductions)?;
         let reduced = reductions.searched(program);
-        let mut checkpoints = checkpoint::open(request, &options, self.title, self.network, reduced)?;
+        let mut checkpoints =
+            checkpoint::open(request, &options, self.title, self.network, reduced, self.files)?;
         let mut adviser =
             Adviser::new(Subject { program, reductions, request, files: self.files, span: self.check.span });
         let started = Instant::now();

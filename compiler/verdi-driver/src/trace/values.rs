@@ -59,7 +59,7 @@ fn ctor_to_json(program: &Program, data: &Data, ctor: &Ctor, fields: &[Value]) -
         return parts.map(|((_, ty), field)| value_to_json(program, *ty, field)).collect();
     }
     if ctor.fields.is_empty() {
-        return json_name(&ctor.name).into();
+        return json_name(ctor.stored_name()).into();
     }
     let inner: Json = if is_labelled(ctor) {
         let object: Map<String, Json> = parts
@@ -69,19 +69,24 @@ fn ctor_to_json(program: &Program, data: &Data, ctor: &Ctor, fields: &[Value]) -
     } else {
         parts.map(|((_, ty), field)| value_to_json(program, *ty, field)).collect()
     };
-    json!({ (json_name(&ctor.name)): inner })
+    json!({ (json_name(ctor.stored_name())): inner })
 }
 
 /// The name of a type, constructor or field. Different names stay different, so that values can be read back.
-pub(super) fn json_name(name: &str) -> String {
+pub(crate) fn json_name(name: &str) -> String {
     let mut parts = name.split(HIDDEN);
     let written = parts.next().filter(|it| !it.is_empty()).map(str::to_owned);
     written.into_iter().chain(parts.map(|added| format!("({added})"))).collect::<Vec<_>>().join(" ")
 }
 
 /// Whether a text in JSON stands for a name. Saved traces may have the compiler's own spelling.
-pub(super) fn is_name(text: &str, name: &str) -> bool {
+pub(crate) fn is_name(text: &str, name: &str) -> bool {
     text == name || is_hidden(name) && text == json_name(name)
+}
+
+/// Whether a text in JSON stands for a constructor. Older traces name the place of a wait by its line.
+fn is_name_of(text: &str, ctor: &Ctor) -> bool {
+    is_name(text, ctor.stored_name()) || is_name(text, &ctor.name)
 }
 
 pub(super) fn is_labelled(ctor: &Ctor) -> bool {
@@ -138,12 +143,12 @@ fn json_to_data(program: &Program, data: &Data, json: &Json) -> Option<Result<Va
         return fields(program, data.ctors.first()?, json.as_array()?).map(|all| all.map(Value::tuple));
     }
     if let Some(name) = json.as_str() {
-        let tag = data.ctors.iter().position(|ctor| is_name(name, &ctor.name) && ctor.fields.is_empty())?;
+        let tag = data.ctors.iter().position(|ctor| is_name_of(name, ctor) && ctor.fields.is_empty())?;
         return Some(Ok(Value::unit(tag as u32)));
     }
     let object = json.as_object()?;
     let (name, inner) = object.iter().next().filter(|_| object.len() == 1)?;
-    let tag = data.ctors.iter().position(|ctor| is_name(name, &ctor.name))?;
+    let tag = data.ctors.iter().position(|ctor| is_name_of(name, ctor))?;
     let ctor = &data.ctors[tag];
     let all = if is_labelled(ctor) {
         let inner = inner.as_object()?;

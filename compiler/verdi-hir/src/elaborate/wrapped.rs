@@ -21,6 +21,7 @@ impl Elaboration<'_> {
         self.map_proc_body(&mut code, Context::TransformedSystem(sink), proc.result.is_some());
         Proc {
             name: format_smolstr!("inner.{}", proc.name),
+            emitted_name: proc.emitted_name.as_ref().map(|name| format_smolstr!("inner.{name}")),
             span,
             result: Some(result),
             role: proc.role,
@@ -84,6 +85,7 @@ impl Elaboration<'_> {
             name: format_smolstr!("inner.{}", class.name()),
             span,
             result: Some(self.effects_ty()),
+            emitted_name: None,
             role: ProcRole::Handlers(class),
             depth: 1,
             code: Code { params, locals, body: block_with(span, stmts, result) },

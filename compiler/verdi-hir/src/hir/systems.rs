@@ -330,6 +330,8 @@ pub struct Field {
 pub struct Proc {
     /// Its name.
     pub name: SmolStr,
+    /// Its name in emitted code, if [`Self::name`] has the line of a wait. It need not be unique.
+    pub emitted_name: Option<SmolStr>,
     /// What it is for.
     pub role: ProcRole,
     /// The name in its declaration.

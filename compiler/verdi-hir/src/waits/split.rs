@@ -1,6 +1,7 @@
 //! Cuts handlers and procs at their waits.
 
 use super::cut::{LaterRounds, Remainder, remainders};
+use super::naming::{Owner, WaitNames};
 use super::rest::{
     Locals, change_exprs, change_stmts, free_variables, is_fixed, name_intermediates, prune, waits,
     with_used_variables,
@@ -17,11 +18,11 @@ use crate::hir::{
 };
 use smol_str::{SmolStr, format_smolstr};
 use std::collections::BTreeMap;
-use verdi_core::{CtorRole, FieldRole, HIDDEN, Op, TimerRole};
+use verdi_core::{CtorRole, FieldRole, HIDDEN, Op, PlaceNames, TimerRole};
 
 /// A handler, or a copy of a proc, that is being cut.
-#[derive(Default)]
 struct Level {
+    owner: Owner,
     /// The parameters that hold the saved variables of what has awaited it.
     inherited: Vec<LocalId>,
     /// The rest of that, the innermost first.
@@ -30,10 +31,18 @@ struct Level {
     result: Option<Ty>,
 }
 
+impl Level {
+    /// The level of code that nothing awaits.
+    fn root(kind: &str, name: &str) -> Self {
+        let owner = Owner { name: name.into(), path: format_smolstr!("{kind}, {name}") };
+        Self { owner, inherited: Vec::new(), outer: Vec::new(), result: None }
+    }
+}
+
 /// A wait of a level.
-struct Cut {
-    span: Span,
-    wait: Wait,
+pub(super) struct Cut {
+    pub(super) span: Span,
+    pub(super) wait: Wait,
     operands: Vec<Expr>,
     /// Its value, in the code that follows it.
     value: Expr,
@@ -62,7 +71,8 @@ impl Rewriter<'_> {
         for handler in handlers.iter_mut().filter(|handler| waits(&handler.code.body)) {
             let first_site = self.sites.len();
             self.handler_places = 0;
-            self.split(&mut handler.code, &Level::default())?;
+            let level = Level::root(&self.kind.name, &handler.name);
+            self.split(&mut handler.code, &level)?;
             let origin = self.origin(&handler.event);
             self.roots.push(Root { sites: first_site..self.sites.len(), origin, spawned: None });
         }
@@ -70,7 +80,8 @@ impl Rewriter<'_> {
         for (id, name) in self.threads.clone() {
             let (mut code, first_site) = (self.procs[id].code.clone(), self.sites.len());
             self.handler_places = 0;
-            self.split(&mut code, &Level::default())?;
+            let level = Level::root(&self.kind.name, "thread");
+            self.split(&mut code, &level)?;
             self.name_first_place(first_site, &name);
             self.kind.procs[id].code = code;
             let sites = first_site..self.sites.len();
@@ -86,15 +97,14 @@ impl Rewriter<'_> {
         cuts.iter().try_for_each(|found| self.count_place(found.span))?;
         let values: Vec<Expr> = cuts.iter().map(|found| found.value.clone()).collect();
         save_variables(code, &mut cuts, &values, level);
+
         let (mut rests, mut targets) = (Vec::new(), Vec::new());
         for found in &cuts {
+            let names = self.name_wait(&level.owner, found, &cuts);
             let result = level.result.clone().map(|ty| self.system.option_of(ty));
-            let proc = self.add_proc(
-                &format!("after_line_{}", found.wait.line),
-                found.span,
-                result,
-                no_code(found.span),
-            );
+            let proc =
+                self.add_proc(&format!("after_line_{}", names.line), found.span, result, no_code(found.span));
+            self.kind.procs[proc].emitted_name = Some(format_smolstr!("after_{}", names.awaited));
             let rest = Rest {
                 proc,
                 saved: found.saved.len(),
@@ -105,10 +115,11 @@ impl Rewriter<'_> {
             let saved: Vec<Local> = found.saved.iter().map(|local| code.locals[*local].clone()).collect();
             rests.push(proc);
             targets.push(match found.wait.until {
-                WaitFor::Proc(id) => Target::Proc(self.copy_proc(id, saved, chain)?),
-                _ => Target::Site(self.add_site(found, &code.locals, saved, chain)),
+                WaitFor::Proc(id) => Target::Proc(self.copy_proc(id, names.path, saved, chain)?),
+                _ => Target::Site(self.add_site(found, names, &code.locals, saved, chain)),
             });
         }
+
         let mut locals = code.locals.clone();
         let rounds =
             if self.system.has_proof { LaterRounds::SameVariables } else { LaterRounds::OwnVariables };
@@ -167,11 +178,25 @@ impl Rewriter<'_> {
             name = format_smolstr!("{stem}_{nth}");
         }
         self.proc_names.extend([(name.clone(), 1), (stem.into(), nth)]);
-        self.kind.procs.push(Proc { name, span, result, role: ProcRole::Plain, depth: 0, code })
+        self.kind.procs.push(Proc {
+            name,
+            emitted_name: None,
+            span,
+            result,
+            role: ProcRole::Plain,
+            depth: 0,
+            code,
+        })
     }
 
     /// A copy of a proc that also takes the saved variables of its caller, and returns `None` if it waits.
-    fn copy_proc(&mut self, id: ProcId, saved: Vec<Local>, outer: Vec<Rest>) -> Result<ProcId, Failure> {
+    fn copy_proc(
+        &mut self,
+        id: ProcId,
+        path: SmolStr,
+        saved: Vec<Local>,
+        outer: Vec<Rest>,
+    ) -> Result<ProcId, Failure> {
         if self.open.contains(&id) {
             return Err(Failure::Recursion);
         }
@@ -191,12 +216,20 @@ impl Rewriter<'_> {
         };
         let result = result.unwrap_or_else(unit);
         self.open.push(id);
-        self.split(&mut code, &Level { inherited, outer, result: Some(result.clone()) })?;
+        let owner = Owner { name: name.clone(), path };
+        self.split(&mut code, &Level { owner, inherited, outer, result: Some(result.clone()) })?;
         self.open.pop();
         Ok(self.add_proc(&name, span, Some(self.system.option_of(result)), code))
     }
 
-    fn add_site(&mut self, found: &Cut, locals: &Locals, saved: Vec<Local>, rests: Vec<Rest>) -> usize {
+    fn add_site(
+        &mut self,
+        found: &Cut,
+        names: WaitNames,
+        locals: &Locals,
+        saved: Vec<Local>,
+        rests: Vec<Rest>,
+    ) -> usize {
         let Cut { span, wait, .. } = *found;
         let mut fields: Vec<(SmolStr, Ty)> = saved
             .iter()
@@ -218,14 +251,20 @@ impl Rewriter<'_> {
                 fields[at].0 = format_smolstr!("{}{HIDDEN}{at}", fields[at].0);
             }
         }
-        let (ctor, mut name) = (self.system.places.len() as u32, format_smolstr!("line {}", wait.line));
-        if !self.system.lines.insert(wait.line) {
+
+        let WaitNames { awaited, path, line } = names;
+        let ctor = self.system.places.len() as u32;
+        let mut name = format_smolstr!("line {line}");
+        if !self.system.lines.insert(line) {
             name = format_smolstr!("{name}{HIDDEN}{ctor}");
         }
-        self.system.places.push(Variant { name, role: CtorRole::Place, span, fields });
+        let role = CtorRole::Place(PlaceNames { stored: path, shown: format_smolstr!("line {}", wait.line) });
+        self.system.places.push(Variant { name, role, span, fields });
+
         let is_ready = (wait.until == WaitFor::Condition).then(|| {
             let code = self.part_of_code(found.saved.clone(), found.operands[0].clone(), locals);
-            let proc = self.add_proc(&format!("is_ready_at_line_{}", wait.line), span, Some(Ty::Bool), code);
+            let proc = self.add_proc(&format!("is_ready_at_line_{line}"), span, Some(Ty::Bool), code);
+            self.kind.procs[proc].emitted_name = Some(format_smolstr!("meets_{awaited}"));
             self.kind.procs[proc].role = ProcRole::WaitCondition;
             proc
         });

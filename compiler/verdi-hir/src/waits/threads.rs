@@ -70,7 +70,7 @@ impl Rewriter<'_> {
         while self.kind.procs.values().any(|proc| proc.name == name) {
             name = format_smolstr!("{name}_");
         }
-        Proc { name, span, result: None, role: ProcRole::Plain, depth: 0, code }
+        Proc { name, emitted_name: None, span, result: None, role: ProcRole::Plain, depth: 0, code }
     }
 
     /// Names the place at which a thread waits for its first step.

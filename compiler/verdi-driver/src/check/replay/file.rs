@@ -6,6 +6,7 @@ use crate::session::{Overrides, Purpose};
 use crate::trace::{ending_json, steps_json};
 use anyhow::{Context, bail};
 use serde_json::{Value as Json, json};
+use verdi_core::Field;
 use verdi_hir::hir::CheckOrigin;
 
 const FORMAT: &str = "verdi-trace";
@@ -31,8 +32,26 @@ pub struct TraceFile {
     pub(super) back: Option<usize>,
     /// What the nodes chose at the start.
     pub(super) start: Vec<Json>,
-    /// For each later step, the name of the rule and what its binders drew.
-    pub(super) steps: Vec<(String, Vec<Json>)>,
+    /// The later steps.
+    pub(super) steps: Vec<SavedStep>,
+}
+
+/// A step in a trace file.
+#[derive(Clone, Debug)]
+pub(super) struct SavedStep {
+    /// The name of its rule.
+    pub(super) rule: String,
+    /// What the binders drew, and what the handler chose.
+    pub(super) args: Vec<Json>,
+    /// Its [`effects`].
+    pub(super) effects: Json,
+}
+
+/// What the JSON of a step says about its thread, actions and changes, without the places of waits.
+pub(super) fn effects(step: &Json) -> Json {
+    let changes = step["changes"].as_array().into_iter().flatten();
+    let changes: Vec<&Json> = changes.filter(|change| change["field"] != Field::WAITS_LABEL).collect();
+    json!([step["thread"], step["acts"], changes])
 }
 
 /// The trace file for a row of a report. It also has the texts that describe each step.
@@ -152,7 +171,7 @@ fn start(steps: &Json) -> Vec<Json> {
     steps[0]["args"].as_array().filter(|_| steps[0]["rule"] == "start").cloned().unwrap_or_default()
 }
 
-fn steps(json: &Json) -> anyhow::Result<Vec<(String, Vec<Json>)>> {
+fn steps(json: &Json) -> anyhow::Result<Vec<SavedStep>> {
     let list = json.as_array().context("the trace has no list of steps")?;
     let mut out = Vec::new();
     for (number, step) in list.iter().enumerate() {
@@ -162,7 +181,8 @@ fn steps(json: &Json) -> anyhow::Result<Vec<(String, Vec<Json>)>> {
         if number == 0 && rule == "start" {
             continue;
         }
-        out.push((rule.to_owned(), step["args"].as_array().cloned().unwrap_or_default()));
+        let args = step["args"].as_array().cloned().unwrap_or_default();
+        out.push(SavedStep { rule: rule.to_owned(), args, effects: effects(step) });
     }
     Ok(out)
 }

@@ -3,8 +3,10 @@
 use crate::check::request::{Request, Storage};
 use crate::notes::Note;
 use anyhow::{anyhow, bail};
-use verdi_core::Program;
+use verdi_core::{Kind, Program};
+use verdi_diagnostics::Files;
 use verdi_explore::{CheckpointError, Checkpoints, OLDEST_VERSION, Options, digest};
+use verdi_hir::known;
 
 /// The name of the digest of Core in the identity of a search.
 const PROGRAM: &str = "program";
@@ -44,6 +46,7 @@ pub(super) fn open(
     check: &str,
     network: &str,
     program: &Program,
+    files: &Files,
 ) -> anyhow::Result<Checkpoints> {
     // Machines that share a search save it in files of their own.
     if !request.storage.has_checkpoint() || request.storage.hosts.is_some() {
@@ -58,7 +61,7 @@ pub(super) fn open(
         ("network", network.to_owned()),
         ("list of bounds", if bounds.is_empty() { "as the check says".to_owned() } else { bounds.join(" ") }),
         ("depth", depth),
-        (PROGRAM, digest(&program.to_string())),
+        (PROGRAM, digest(&program.text_without_lines())),
         ("symmetry", format!("{:?}", options.symmetric)),
         // Version 0.1.0 had partial-order reduction. A search that used it cannot go on.
         ("--por", "off".to_owned()),
@@ -71,23 +74,38 @@ pub(super) fn open(
     if let Some(file) = &storage.save_to {
         checkpoints = checkpoints.save_to(file, storage.save_every);
     }
-    match &storage.resume_from {
-        Some(file) => checkpoints.resume(file).map_err(|why| cannot_resume(storage, &why)),
-        None => Ok(checkpoints),
-    }
+    let Some(file) = &storage.resume_from else { return Ok(checkpoints) };
+
+    // In older checkpoints, the digest covers the lines of waits.
+    checkpoints.resume_accepting(file, PROGRAM, &digest(&program.to_string())).map_err(|why| match &why {
+        CheckpointError::Differs { what, .. } if what == PROGRAM => {
+            cannot_resume(storage, &other_program_text(program, files))
+        }
+        _ => cannot_resume(storage, &why),
+    })
+}
+
+/// Explains that a checkpoint is of another program, and names the services that a release may have changed.
+fn other_program_text(program: &Program, files: &Files) -> String {
+    let is_service = |kind: &&Kind| {
+        kind.handlers.iter().any(|handler| files.name(handler.span.file).contains(known::services::FOLDER))
+    };
+    let services: Vec<String> =
+        program.kinds.values().filter(is_service).map(|kind| format!("`{}`", kind.name)).collect();
+    let cause = if services.is_empty() {
+        String::new()
+    } else {
+        format!(" (the library's service {} may have other states now)", services.join(" or "))
+    };
+    format!(
+        "either the program has changed, or this release checks it differently than the one that saved the \
+         search{cause}: start again without `--resume`"
+    )
 }
 
 /// The error for a file that a search cannot be resumed from.
-pub(super) fn cannot_resume(storage: &Storage, why: &CheckpointError) -> anyhow::Error {
+pub(super) fn cannot_resume(storage: &Storage, why: &dyn std::fmt::Display) -> anyhow::Error {
     let file = storage.resume_from.as_deref().unwrap_or_else(|| "".as_ref());
-    let why = match why {
-        CheckpointError::Differs { what, .. } if what == PROGRAM => {
-            "either the program has changed, or this release checks it differently than the one that saved \
-             the search: start again without `--resume`"
-                .to_owned()
-        }
-        _ => why.to_string(),
-    };
     anyhow!("cannot resume from `{}`: {why}", file.display())
 }
 

@@ -88,8 +88,8 @@ fn plain(program: &Program, ty: TyId, value: &Value) -> Json {
                 Form::Tuple if fields.is_empty() => Json::Null,
                 Form::Tuple => parts.map(|(_, field)| field).collect(),
                 Form::Record => parts.collect::<Map<_, _>>().into(),
-                Form::Variants if fields.is_empty() => ctor.name.as_str().into(),
-                Form::Variants => json!({ (ctor.name.as_str()): parts.collect::<Map<String, Json>>() }),
+                Form::Variants if fields.is_empty() => ctor.stored_name().into(),
+                Form::Variants => json!({ (ctor.stored_name()): parts.collect::<Map<String, Json>>() }),
             }
         }
         _ => Json::Null,
@@ -173,7 +173,7 @@ fn data_from(
                 }
                 _ => return Err(wrong()),
             };
-            let tag = data.ctors.iter().position(|ctor| ctor.name == name).ok_or_else(wrong)?;
+            let tag = data.ctors.iter().position(|ctor| ctor.stored_name() == name).ok_or_else(wrong)?;
             let parts = match inner {
                 Some(inner) => fields(&data.ctors[tag], inner)?,
                 None if data.ctors[tag].fields.is_empty() => Vec::new(),

@@ -382,6 +382,7 @@ impl<'a> Checker<'a> {
         let result = decl.result.as_ref().map(|ty| self.resolve_type(scope, ty));
         let proc = Proc {
             name: decl.name.text.clone(),
+            emitted_name: None,
             span: decl.name.span,
             result,
             role: ProcRole::Plain,

@@ -1,0 +1,110 @@
+//! What is stored stays valid when the lines of a program move.
+
+use crate::common::root;
+use crate::{Folder, verdic};
+use std::fs;
+
+const TWINS: &str = "compiler/verdic/tests/cli/moved_lines/twins";
+const DATABASE: &str = "compiler/verdic/tests/system/services/saved";
+
+fn read(path: &str) -> String {
+    fs::read_to_string(root().join(path)).expect("it is text")
+}
+
+/// Copies a program into a folder, with some lines of comments before it.
+fn moved(folder: &Folder, path: &str, lines: usize) -> String {
+    folder.file("moved.verdi", "// A comment.\n".repeat(lines) + &read(path))
+}
+
+/// Returns the output of a replay, which must succeed.
+fn replay(program: &str, trace: &str) -> String {
+    let ended = verdic(&["check", program, "--replay", trace]);
+    assert_eq!(ended.code, 0, "{trace}: {}{}", ended.out, ended.err);
+    ended.out
+}
+
+#[test]
+fn the_saved_runs_of_the_examples_replay_after_a_comment() {
+    let folder = Folder::new();
+    let mut with_places = 0;
+    for entry in fs::read_dir(root().join("examples")).expect("it is a folder") {
+        let name = entry.expect("it can be listed").file_name().to_string_lossy().into_owned();
+        let path = format!("examples/{name}");
+        if !name.ends_with(".verdi") || !read(&path).contains("await ") {
+            continue;
+        }
+
+        let trace = format!("{name}.json");
+        let command: &[&str] = if name.contains("_bug") { &["check"] } else { &["run", "--seed", "1"] };
+        let saved = verdic(&[command, &[path.as_str(), "--out", folder.path(&trace).as_str()]].concat());
+        assert_eq!(saved.code, 0, "{name}: {}", saved.err);
+        with_places += usize::from(folder.read(&trace).contains(", after "));
+
+        replay(&moved(&folder, &path, 1), &folder.path(&trace));
+    }
+    assert!(with_places >= 14, "{with_places}");
+}
+
+/// After one comment, the first thread waits in the line by which the trace names the second.
+#[test]
+fn a_trace_that_names_lines_replays_after_they_have_moved() {
+    let folder = Folder::new();
+    for (stem, verdict) in [(TWINS, "in_order fails"), (DATABASE, "unfinished fails")] {
+        for lines in [0, 1, 40] {
+            let out = replay(&moved(&folder, &format!("{stem}.verdi"), lines), &format!("{stem}.json"));
+            assert!(out.contains(verdict), "{lines} lines: {out}");
+        }
+    }
+}
+
+#[test]
+fn a_trace_replays_after_a_variable_is_renamed() {
+    let folder = Folder::new();
+    let program = format!("{DATABASE}.verdi");
+    let trace = folder.path("run.json");
+    let saved = verdic(&["check", &program, "--replay", &format!("{DATABASE}.json"), "--out", &trace]);
+    assert_eq!(saved.code, 0, "{}", saved.err);
+
+    let renamed = read(&program).replace("let u ", "let other ").replace("(u)", "(other)");
+    assert!(replay(&folder.file("renamed.verdi", renamed), &trace).contains("unfinished fails"));
+}
+
+#[test]
+fn a_checkpoint_is_resumed_after_a_comment_but_not_after_an_edit() {
+    let folder = Folder::new();
+    let program = format!("{DATABASE}.verdi");
+    let file = folder.path("search");
+    assert_eq!(verdic(&["check", &program, "--max-worlds", "5", "--checkpoint", &file]).code, 3);
+
+    let edited = folder.file("edited.verdi", read(&program).replace("\"key\", 2", "\"key\", 3"));
+    let refused = verdic(&["check", &edited, "--resume", &file]);
+    assert!(refused.code == 2 && refused.err.contains("`Db`"), "{}", refused.err);
+
+    let resumed = verdic(&["check", &moved(&folder, &program, 1), "--resume", &file]);
+    assert_eq!(resumed.code, 0, "{}", resumed.err);
+}
+
+#[test]
+fn a_checkpoint_whose_digest_has_lines_of_the_library_is_resumed() {
+    let file = "compiler/verdic/tests/cli/moved_lines/database.saved";
+    let resumed = verdic(&["check", &format!("{DATABASE}.verdi"), "--resume", file]);
+    assert_eq!(resumed.code, 0, "{}", resumed.err);
+}
+
+#[test]
+fn an_emitted_crate_has_lines_only_in_the_identifiers_of_its_variants() {
+    let folder = Folder::new();
+    let emitted = verdic(&["emit", &format!("{DATABASE}.verdi"), "--out", &folder.path("crate")]);
+    assert_eq!(emitted.code, 0, "{}", emitted.err);
+    let [types, app, db, system] =
+        ["types", "app", "db", "system"].map(|module| folder.read(&format!("crate/src/{module}.rs")));
+
+    assert!(app.contains("fn after_begin(") && !app.contains("_line_") && !db.contains("_line_"));
+    assert!(types.contains("\"App, on start, after Begin 2\"") && !types.contains("\"line "));
+
+    // A released crate has these names and this protocol.
+    for variant in ["Line13 {", "Line267 {", "Line582 {", "Line58217 {"] {
+        assert!(types.contains(variant), "{variant}");
+    }
+    assert!(system.contains("0x664129a0c322dff5"));
+}
