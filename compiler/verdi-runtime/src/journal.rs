@@ -13,9 +13,15 @@
 //!
 //! A file is written under a temporary name, synced, and renamed. Only then are the files that it replaces removed.
 //!
-//! Recovery must tell a write that a crash interrupted from one that was damaged later. So each sync is followed by another, of a record
-//! of the log's end in a distant block: what that record counts and the log lacks is damage. Entries of a replicated log share one sync
-//! with their record, because other nodes have them too. If they are missing, the node is in doubt until a leader has repaired its log.
+//! Recovery must tell a write that a crash interrupted from one that was damaged later. So the end of the log
+//! is recorded in a distant block: what that record counts as synced and the log lacks is damage.
+//!
+//! - Without a replicated log, the record is written after the sync, before the events take effect. It
+//!   survives the process at once, and a loss of power once the next sync or the system has flushed it.
+//! - Entries of a replicated log share one sync with their record, because other nodes have them too. If they
+//!   are missing, the node is in doubt until a leader has repaired its log.
+//! - Other writes of a replica, such as votes, are followed by a second sync for their record.
+//!
 //! Folders of earlier releases have no such record. There, damage shows only if a later frame says that the damaged part was synced.
 
 pub(crate) mod doubt;
@@ -25,6 +31,8 @@ mod identity;
 mod recovery;
 pub(crate) mod restoring;
 mod snapshot;
+#[cfg(feature = "net")]
+pub(crate) mod stopped;
 mod successor;
 #[cfg(test)]
 mod tests;
@@ -40,7 +48,7 @@ use crate::node::{Batch, Node, Position};
 use crate::process::Process;
 use crate::record;
 use doubt::Reach;
-use end::End;
+use end::{End, EndBlocks};
 use frame::Frame;
 use identity::{Identity, Segment};
 use std::io::{ErrorKind, Read, Write};
@@ -60,6 +68,10 @@ pub struct Journal<D: Disk> {
     /// The bytes of its frames, and the most that it has room for.
     len: u64,
     capacity: u64,
+    /// Where the segment records the end of the log; `None` if the disk cannot overwrite.
+    end_blocks: Option<EndBlocks>,
+    /// Whether the node has a replicated log. Then no write takes effect before its record is synced.
+    is_replica: bool,
     /// The first position of each segment, in order.
     segments: Vec<Position>,
     /// The last event that was appended, and the last that is certain to be on the disk.
@@ -142,6 +154,7 @@ impl<D: Disk> Journal<D> {
         } else {
             journal.recover(me, seed)?
         };
+        journal.is_replica = P::replicated_log(node.process()).is_some();
         Ok(Opened { node, journal, fresh })
     }
 
@@ -153,6 +166,8 @@ impl<D: Disk> Journal<D> {
             segment: None,
             len: 0,
             capacity: 0,
+            end_blocks: None,
+            is_replica: false,
             segments: Vec::new(),
             at: 0,
             synced: 0,
@@ -215,6 +230,7 @@ impl<D: Disk> Journal<D> {
     /// mean that they are on the disk.
     fn recover<P: Process>(&mut self, me: P::Node, seed: u64) -> Result<Node<P>, JournalError> {
         let recovered = recovery::recover(&self.disk, me, seed, &self.identity)?;
+        self.remove_unfinished()?;
         if let Some(reach) = recovered.doubt {
             doubt::raise(&self.disk, reach)?;
         }
@@ -223,6 +239,17 @@ impl<D: Disk> Journal<D> {
         self.next_segment(&recovered.tail, recovered.node.at())?;
         self.clean()?;
         Ok(recovered.node)
+    }
+
+    /// Removes the files that a crash has left under their temporary names.
+    fn remove_unfinished(&self) -> Result<(), JournalError> {
+        for name in self.disk.list().doing("list", &self.disk, String::new)? {
+            let is_needed = self.identity.taken_over.is_some() && name == successor::FIRST;
+            if name.ends_with(".new") && !is_needed {
+                self.disk.remove(&name).doing("remove", &self.disk, || name)?;
+            }
+        }
+        Ok(())
     }
 
     /// Writes events. If the batch asks for a sync, the events are on the disk when this returns. Batches must be appended in the order
@@ -276,7 +303,14 @@ impl<D: Disk> Journal<D> {
     /// # Errors
     /// Those of the disk. Then the folder is as after a crash.
     pub fn close(&mut self) -> Result<(), JournalError> {
-        let closed = self.guarded(|journal| journal.sync_with_end(None));
+        let closed = self.guarded(|journal| {
+            journal.sync()?;
+            for _ in 0..end::BLOCKS {
+                journal.record_end(Reach::default())?;
+                journal.sync_segment()?;
+            }
+            Ok(())
+        });
         self.failed = true;
         closed
     }
@@ -315,6 +349,10 @@ impl<D: Disk> Journal<D> {
     fn sync_segment(&mut self) -> Result<(), JournalError> {
         let Some(segment) = &mut self.segment else { return Ok(()) };
         segment.sync().doing("sync", &self.disk, || log_name(self.segments.last().copied()))?;
+        if let Some(blocks) = &mut self.end_blocks {
+            blocks.note_sync();
+        }
+
         let has_events = std::mem::replace(&mut self.synced, self.at) < self.at;
         if let Some(newest) = self.identity.newest.as_mut().filter(|newest| has_events && !newest.filled) {
             newest.filled = true;
@@ -323,19 +361,22 @@ impl<D: Disk> Journal<D> {
         Ok(())
     }
 
-    /// Syncs the log and the record of its end: at once if there is a `reach`, and otherwise one after the other.
+    /// Syncs the log and records its end, in one of the three ways that the module describes.
     fn sync_with_end(&mut self, reach: Option<Reach>) -> Result<(), JournalError> {
-        if !self.identity.newest.is_some_and(|newest| newest.has_end) {
-            return self.sync();
+        if let Some(reach) = reach {
+            self.record_end(reach)?;
+            return self.sync_segment();
         }
-        if reach.is_none() {
-            self.sync()?;
-        }
-        let Some(segment) = &mut self.segment else { return Ok(()) };
-        let end = End { synced: self.synced, written: self.at, reach: reach.unwrap_or_default() };
-        let written = segment.write_at(self.capacity.next_multiple_of(end::BLOCK), &end.to_bytes());
-        written.doing("write", &self.disk, || log_name(self.segments.last().copied()))?;
-        self.sync_segment()
+
+        self.sync()?;
+        self.record_end(Reach::default())?;
+        if self.is_replica && self.end_blocks.is_some() { self.sync_segment() } else { Ok(()) }
+    }
+
+    fn record_end(&mut self, reach: Reach) -> Result<(), JournalError> {
+        let (Some(segment), Some(blocks)) = (&mut self.segment, &mut self.end_blocks) else { return Ok(()) };
+        let written = blocks.write(segment, End { synced: self.synced, written: self.at, reach });
+        written.doing("write", &self.disk, || log_name(self.segments.last().copied()))
     }
 
     /// Starts a segment with these events, and syncs them. All earlier events must be on the disk.
@@ -343,7 +384,7 @@ impl<D: Disk> Journal<D> {
         let (first, new) = (self.at + 1, "log.new");
         let create = |size: u64| {
             let capacity = size.max(frame::bytes(events));
-            Ok((self.disk.create(new, capacity.next_multiple_of(end::BLOCK) + end::BLOCK)?, capacity))
+            Ok((self.disk.create(new, end::file_size(capacity))?, capacity))
         };
         let created = create(self.sizes.segment).or_else(|error: std::io::Error| match error.kind() {
             ErrorKind::StorageFull | ErrorKind::QuotaExceeded => create(self.sizes.segment / SMALLER),
@@ -352,10 +393,11 @@ impl<D: Disk> Journal<D> {
         let (mut segment, capacity) = created.doing("create", &self.disk, || new.into())?;
         // Nothing reads the file before it is synced.
         let end = End { synced: up_to, written: up_to, reach: Reach::default() };
-        let has_end = match segment.write_at(capacity.next_multiple_of(end::BLOCK), &end.to_bytes()) {
-            Err(error) if error.kind() == ErrorKind::Unsupported => false,
-            written => written.map(|()| true).doing("write", &self.disk, || new.into())?,
+        self.end_blocks = match EndBlocks::create(&mut segment, capacity, end) {
+            Err(error) if error.kind() == ErrorKind::Unsupported => None,
+            created => Some(created.doing("write", &self.disk, || new.into())?),
         };
+        let has_end = self.end_blocks.is_some();
         (self.segment, self.len, self.capacity) = (Some(segment), 0, capacity);
         if !events.is_empty() {
             self.write(events, up_to)?;

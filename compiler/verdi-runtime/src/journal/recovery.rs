@@ -1,5 +1,5 @@
 use super::doubt::Reach;
-use super::end::{BLOCK, End};
+use super::end::{BLOCK, End, read_segment};
 use super::frame::Frame;
 use super::identity::Identity;
 use super::{JournalError, LOG, Snapshot, Written, log_name, position, snapshot, successor};
@@ -7,7 +7,6 @@ use crate::disk::Disk;
 use crate::journal_error::{Doing, path};
 use crate::node::{Event, Node, Position};
 use crate::process::Process;
-use std::io::Read;
 
 /// What was recovered from the disk.
 pub(super) struct Recovered<P: Process> {
@@ -22,20 +21,14 @@ pub(super) struct Recovered<P: Process> {
     pub(super) doubt: Option<Reach>,
 }
 
-/// Restores a node from its last snapshot and the events after it.
+/// Restores a node from its last snapshot and the events after it. It changes nothing on the disk.
 pub(super) fn recover<P: Process, D: Disk>(
     disk: &D,
     me: P::Node,
     seed: u64,
     &Identity { newest, taken_over, .. }: &Identity,
 ) -> Result<Recovered<P>, JournalError> {
-    let is_unfinished =
-        |name: &String| name.ends_with(".new") && !(taken_over.is_some() && name == successor::FIRST);
-    let (unfinished, names): (Vec<_>, Vec<_>) =
-        disk.list().doing("list", disk, String::new)?.into_iter().partition(is_unfinished);
-    for name in unfinished {
-        disk.remove(&name).doing("remove", disk, || name)?;
-    }
+    let names = disk.list().doing("list", disk, String::new)?;
     let at = |prefix| names.iter().filter_map(move |name| position(name, prefix));
     let last = at(snapshot::SNAPSHOT).max().map(|at| (at, snapshot::name(at)));
     let (node, snapshot) = match last.or(taken_over.map(|at| (at, successor::FIRST.to_owned()))) {
@@ -45,6 +38,7 @@ pub(super) fn recover<P: Process, D: Disk>(
         }
         None => (Node::new(me, seed).map_err(JournalError::Fault)?, None),
     };
+
     let segments: Vec<Position> = at(LOG).collect();
     let missing = |from: Position| {
         let what = format!("log of the events from {from} on");
@@ -58,6 +52,7 @@ pub(super) fn recover<P: Process, D: Disk>(
     {
         return Err(missing(newest.first));
     }
+
     let mut replay =
         Replay { disk, node, end: None, next: segments[begin], tail: Vec::new(), tail_from: segments[begin] };
     for (index, first) in segments.iter().enumerate().skip(begin) {
@@ -65,6 +60,7 @@ pub(super) fn recover<P: Process, D: Disk>(
         replay.segment(*first, segments.get(index + 1).copied(), size)?;
     }
     let Replay { node, end, next, mut tail, mut tail_from, .. } = replay;
+
     if node.at() == 0 {
         let what = "event in its log".to_owned();
         return Err(JournalError::Missing { folder: disk.to_string(), what });
@@ -85,6 +81,7 @@ pub(super) fn recover<P: Process, D: Disk>(
             (path(disk, &log_name(Some(newest.first))), newest.bytes.next_multiple_of(BLOCK));
         return Err(JournalError::Damaged { file, offset });
     }
+
     let doubt = end.filter(|end| end.written > node.at()).map(|end| end.reach);
     if next <= node.at() {
         // The snapshot is newer than the end of the log.
@@ -109,22 +106,24 @@ impl<P: Process, D: Disk> Replay<'_, P, D> {
     /// file has at least this size.
     fn segment(&mut self, first: Position, until: Option<Position>, size: u64) -> Result<(), JournalError> {
         let name = log_name(Some(first));
-        let (mut bytes, mut offset) = (Vec::new(), 0);
         let mut file = self.disk.open(&name).doing("open", self.disk, || name.clone())?;
-        file.read_to_end(&mut bytes).doing("read", self.disk, || name.clone())?;
+        let bytes = read_segment(&mut file).doing("read", self.disk, || name.clone())?;
         let damaged = |offset| JournalError::Damaged { file: path(self.disk, &name), offset: offset as u64 };
-        self.end = End::read(&bytes);
-        if self.end.is_some() {
-            bytes.truncate(bytes.len() - BLOCK as usize);
-        } else if (bytes.len() as u64) < size {
+
+        let record = End::read(&bytes);
+        if record.is_none() && (bytes.len() as u64) < size {
             return Err(damaged(bytes.len()));
         }
+        self.end = record.map(|(end, _)| end);
+        let frames_end = record.map_or(bytes.len(), |(_, offset)| offset);
+
+        let mut offset = 0;
         while until.is_none_or(|until| self.next < until) {
             let Some(frame) = Frame::read(&bytes, offset).filter(|frame| frame.first == self.next) else {
                 // A crash may lose a write and keep a later one, but it never loses a synced write.
                 let was_synced =
                     |from| Frame::read(&bytes, from).is_some_and(|later| later.synced >= self.next);
-                let written = bytes.iter().rposition(|byte| *byte != 0).unwrap_or(0);
+                let written = bytes[..frames_end].iter().rposition(|byte| *byte != 0).unwrap_or(0);
                 let is_recorded = self.end.is_some_and(|end| end.synced >= self.next);
                 if until.is_some() || is_recorded || (offset..written).any(was_synced) {
                     return Err(damaged(offset));

@@ -1,5 +1,5 @@
 use super::doubt::{self, Reach};
-use super::end::BLOCK;
+use super::end::{BLOCK, BLOCKS};
 use super::{Journal, JournalError, Opened, Sizes, Snapshot, log_name};
 use crate::disk::{Disk, Folder, Simulated};
 use crate::node::{Event, Node, Position};
@@ -88,7 +88,7 @@ impl Run {
 
 /// Where the frames of a segment end, without any zeros.
 fn written(segment: &[u8]) -> usize {
-    segment[..segment.len() - BLOCK as usize].iter().rposition(|byte| *byte != 0).unwrap() + 1
+    segment[..segment.len() - (BLOCKS * BLOCK) as usize].iter().rposition(|byte| *byte != 0).unwrap() + 1
 }
 
 #[test]
@@ -283,6 +283,32 @@ fn a_missing_last_write_is_refused_or_leaves_a_doubt() {
     }
 }
 
+#[cfg(feature = "net")]
+#[test]
+fn a_stopped_node_is_read_without_a_write_even_if_its_end_is_unknown() {
+    let read = |disk: &Simulated, me| {
+        let read_only = disk.fork();
+        read_only.stop_after(0);
+        super::stopped::read::<Numbers, _>(&read_only, "test", me)
+    };
+    let mut run = Run::new(4);
+    assert!(read(&run.disk, Server(0)).unwrap().is_none());
+
+    run.go_on(5).unwrap();
+    run.disk.create("log.new", 0).unwrap();
+    let intact = read(&run.disk, Server(0)).unwrap().unwrap();
+    assert!(!intact.is_in_doubt && intact.snapshot.process == run.states[&run.promised]);
+    assert!(read(&run.disk, Server(1)).is_err());
+
+    let log = run.fill_segments(1);
+    run.disk.change(&log, |bytes| bytes[BLOCK as usize..].fill(0)).unwrap();
+    let salvaged = read(&run.disk, Server(0)).unwrap().unwrap();
+    assert!(salvaged.is_in_doubt && salvaged.snapshot.process == intact.snapshot.process);
+
+    run.disk.change(&log, |bytes| bytes[4] ^= 1).unwrap();
+    assert!(read(&run.disk, Server(0)).is_err());
+}
+
 #[test]
 fn any_call_may_fail() {
     for (seed, call) in (0..4).flat_map(|seed| (1..150).map(move |call| (seed, call))) {
@@ -411,7 +437,7 @@ fn the_newest_segment_is_missed() {
     let error = open(removed).unwrap_err().to_string();
     assert!(error.contains("has no log of the events from"), "{error}");
 
-    for len in [100, 2 * BLOCK as usize - 1] {
+    for len in [100, 2 * BLOCK as usize, 3 * BLOCK as usize - 1] {
         let cut = run.disk.fork();
         cut.change(&newest, |bytes| bytes.truncate(len)).unwrap();
         let error = open(cut).unwrap_err().to_string();

@@ -18,12 +18,24 @@ pub(super) struct Contents {
     end: usize,
     /// The end of the written part as of the sync before the last.
     pub(super) settled: usize,
+    /// Whether a block is damaged, or a loss of power has taken the record of the last synced write. A
+    /// journal cannot notice the loss of both a write and its record, so no further block is damaged.
+    is_impaired: bool,
 }
 
 impl Contents {
     pub(super) fn new(size: usize) -> Self {
         let data = vec![0; size];
-        Self { data, overwritten: Vec::new(), lost: 0, len_kept: 0, end_kept: 0, end: 0, settled: 0 }
+        Self {
+            data,
+            overwritten: Vec::new(),
+            lost: 0,
+            len_kept: 0,
+            end_kept: 0,
+            end: 0,
+            settled: 0,
+            is_impaired: false,
+        }
     }
 
     pub(super) fn write(&mut self, at: usize, bytes: &[u8]) {
@@ -53,9 +65,17 @@ impl Contents {
         self.lost = self.overwritten.len();
     }
 
-    /// Flips a bit, or fills a sector or a page with zeros or noise: anywhere, or among the last written bytes. Returns whether there are any.
+    /// Flips a bit, or fills a sector or a page with zeros or noise: anywhere, or among the last written
+    /// bytes. Returns whether it did.
     pub(super) fn damage_block(&mut self, random: &mut Random) -> bool {
         let Some(last) = self.end.checked_sub(1) else { return false };
+        if self.is_impaired || self.lost > 0 {
+            return false;
+        }
+        self.is_impaired = true;
+        // The system has flushed its cache by now, so a later loss of power takes no record.
+        self.overwritten.clear();
+
         let at = match random.chance(0.7) {
             true => last - random.below(last.min(32) as u64 + 1) as usize,
             false => random.below(self.data.len() as u64) as usize,
@@ -104,6 +124,13 @@ impl Contents {
                 }
             }
         }
+
+        // A write that follows a sync and does not append is the record of that sync.
+        if let Some((at, bytes)) = all.first().filter(|(at, _)| *at >= self.end) {
+            let record = *at..at + bytes.len();
+            self.is_impaired |= self.data[record.clone()] != written[record];
+        }
+
         if self.len_kept < self.data.len() && random.chance(0.5) {
             self.data.truncate(self.len_kept);
         }
