@@ -1,4 +1,6 @@
-//! Fetches the states of running nodes over the network.
+//! Fetches the states of running nodes over the network, and those of stopped nodes from their folders.
+
+mod stopped;
 
 use super::format::{Head, Section, write_line};
 use crate::client;
@@ -14,9 +16,11 @@ use crate::serve::operator::ask;
 use crate::status::Status;
 use anyhow::{Context, Result, bail, ensure};
 use futures_util::future::join_all;
+use std::collections::BTreeMap;
 use std::io::{BufWriter, Write};
 use std::path::Path;
 use std::time::Duration;
+use stopped::Stopped;
 
 /// How often the nodes are asked to stand still. On a busy machine, one may go on before all do.
 const ATTEMPTS: usize = 20;
@@ -24,11 +28,11 @@ const ATTEMPTS: usize = 20;
 /// The pause between two attempts. Nodes that still stand still go on meanwhile.
 const PAUSE: Duration = Duration::from_millis(300);
 
-/// Writes the states of all nodes of a running cluster to a file, except those in `without`. Calls `report` with the name and the size of
-/// each state.
+/// Writes the states of all nodes of a cluster to a file, except those in `without`. A stopped node is read
+/// from its data folder. Calls `report` with the name and the size of each state.
 ///
 /// # Errors
-/// If a node cannot be reached, or the file cannot be written.
+/// If a node neither answers nor has a usable folder on this host, or the file cannot be written.
 pub fn backup<P: Process>(
     cluster: &Cluster,
     path: &Path,
@@ -41,14 +45,19 @@ pub fn backup<P: Process>(
         let operator = Introduction { before: None, ..client::operator::<P>(cluster)? };
         let nodes: Vec<P::Node> = crate::engine::all::<P>().filter(|node| !without.contains(node)).collect();
         ensure!(!nodes.is_empty(), "there is no node left to copy");
-        check_histories(cluster, &operator, &nodes).await?;
+
+        let stopped = survey::<P>(cluster, &operator, &nodes).await?;
+        let running: Vec<P::Node> =
+            nodes.iter().copied().filter(|node| !stopped.contains_key(node)).collect();
+
         let mut last = None;
         for _ in 0..ATTEMPTS {
-            let connections = connect(cluster, &operator, &nodes).await?;
+            let connections = connect(cluster, &operator, &running).await?;
             match copy_at_once(connections).await {
                 Ok(copies) => {
-                    let logic = needed_logic::<P>(cluster, &operator, &nodes).await?;
+                    let logic = needed_logic::<P>(cluster, &operator, &running, &stopped).await?;
                     let head = Head::new::<P>(&cluster.name, crate::serve::seed()?, &nodes, &logic);
+                    let copies = merge(&nodes, copies, stopped);
                     return write::<P>(&head, path, &nodes, copies, report).await;
                 }
                 Err(error) => last = Some(error),
@@ -59,15 +68,51 @@ pub fn backup<P: Process>(
     })
 }
 
-/// Checks that no node has entries which another has lost: a restore could keep only one of the two histories. Nodes that do not answer
-/// are reported later.
-async fn check_histories<N: Identity>(cluster: &Cluster, operator: &Introduction, nodes: &[N]) -> Result<()> {
+/// Finds and reads the stopped nodes, and checks that all nodes have one history. Other nodes that do not
+/// answer are reported later.
+async fn survey<P: Process>(
+    cluster: &Cluster,
+    operator: &Introduction,
+    nodes: &[P::Node],
+) -> Result<BTreeMap<P::Node, Stopped>> {
     let asked = nodes.iter().map(|node| ask::<Status>(operator, cluster, node.index(), &Request::Status));
     let statuses = join_all(asked).await;
-    let first = |is_witness| {
-        let is_such = |status: &Result<Status>| status.as_ref().is_ok_and(|it| it.is_witness() == is_witness);
-        statuses.iter().position(is_such).and_then(|at| nodes.get(at))
-    };
+
+    let mut stopped = BTreeMap::new();
+    let mut histories = Vec::new();
+    for (&node, status) in nodes.iter().zip(statuses) {
+        match status {
+            Ok(status) => histories.push((node, status.is_witness())),
+            Err(silence) => match Stopped::read::<P>(cluster, node) {
+                Ok(Some(read)) => {
+                    histories.push((node, read.is_witness));
+                    stopped.insert(node, read);
+                }
+                Ok(None) => {}
+                Err(error) => bail!(
+                    "{}: {silence:#}. Its data folder on this host cannot be used instead: {error:#}",
+                    cannot_copy(node)
+                ),
+            },
+        }
+    }
+
+    check_histories(&histories)?;
+    Ok(stopped)
+}
+
+fn cannot_copy(node: impl Identity) -> String {
+    format!(
+        "{node} cannot be copied. `--without '{node}'` leaves it out; then the backup lacks what only this \
+         node has"
+    )
+}
+
+/// Checks that no node has entries which another has lost: a restore could keep only one of the two
+/// histories. Each node comes with whether it is a witness of such a loss.
+fn check_histories<N: Identity>(nodes: &[(N, bool)]) -> Result<()> {
+    let first =
+        |wanted: bool| nodes.iter().find(|(_, is_witness)| *is_witness == wanted).map(|(node, _)| *node);
     if let (Some(witness), Some(other)) = (first(true), first(false)) {
         bail!(
             "{witness} has committed entries that {other} has lost, and a backup can keep only one history. Leave out either \
@@ -84,23 +129,37 @@ async fn connect<N: Identity>(
 ) -> Result<Vec<Greeted>> {
     let credentials = &Credentials::new(&cluster.security)?;
     let connections = nodes.iter().map(|node| async move {
-        let mut greeted = operator.greet_node(cluster, node.index()).await.with_context(|| {
-            format!(
-                "{node} cannot be copied. `--without '{node}'` leaves it out; then the backup lacks what only this \
-                 node has"
-            )
-        })?;
+        let mut greeted =
+            operator.greet_node(cluster, node.index()).await.with_context(|| cannot_copy(*node))?;
         credentials.show(&mut greeted).await?;
         Ok(greeted)
     });
     join_all(connections).await.into_iter().collect()
 }
 
-/// The state of a node that is about to arrive on a connection.
+/// The state of a node.
 struct Copy {
     at: Position,
     bytes: u64,
-    from: Greeted,
+    from: Source,
+}
+
+/// Where the bytes of a state come from.
+enum Source {
+    Connection(Box<Greeted>),
+    Memory(Vec<u8>),
+}
+
+/// Puts the copies of running and stopped nodes in the order of `nodes`, and unlocks the folders.
+fn merge<N: Identity>(nodes: &[N], running: Vec<Copy>, mut stopped: BTreeMap<N, Stopped>) -> Vec<Copy> {
+    let mut running = running.into_iter();
+    let copies = nodes.iter().filter_map(|node| match stopped.remove(node) {
+        Some(Stopped { at, state, .. }) => {
+            Some(Copy { at, bytes: state.len() as u64, from: Source::Memory(state) })
+        }
+        None => running.next(),
+    });
+    copies.collect()
 }
 
 /// Lets all nodes stand still, and asks for their states when all of them do.
@@ -119,7 +178,7 @@ async fn copy_at_once(mut connections: Vec<Greeted>) -> Result<Vec<Copy>> {
     let copies = connections.into_iter().map(async |mut node| -> Result<Copy> {
         send(&mut node.writer, &Request::Copy).await?;
         let (at, bytes) = node.frames.read::<Copied>().await?.map_err(anyhow::Error::msg)?;
-        Ok(Copy { at, bytes, from: node })
+        Ok(Copy { at, bytes, from: Source::Connection(Box::new(node)) })
     });
     join_all(copies).await.into_iter().collect()
 }
@@ -127,14 +186,17 @@ async fn copy_at_once(mut connections: Vec<Greeted>) -> Result<Vec<Copy>> {
 /// The logics that the nodes have promised, which may not be those of this program. For nodes that do not say, they are taken to be.
 ///
 /// # Errors
-/// If the nodes are not of one cluster.
+/// If the nodes are not of one cluster, or the folder of a stopped node is out of date.
 async fn needed_logic<P: Process>(
     cluster: &Cluster,
     operator: &Introduction,
     nodes: &[P::Node],
+    stopped: &BTreeMap<P::Node, Stopped>,
 ) -> Result<Vec<u64>> {
     let asked = nodes.iter().map(|node| ask::<Standing>(operator, cluster, node.index(), &Request::Standing));
-    let standings: Vec<Option<Standing>> = join_all(asked).await.into_iter().map(Result::ok).collect();
+    let mut standings: Vec<Option<Standing>> = join_all(asked).await.into_iter().map(Result::ok).collect();
+    standings.extend(stopped.values().map(|node| Some(node.standing.clone())));
+
     for (one, other) in
         standings.iter().flatten().flat_map(|one| standings.iter().flatten().map(move |other| (one, other)))
     {
@@ -145,6 +207,14 @@ async fn needed_logic<P: Process>(
             other.folder.node
         );
     }
+
+    for (node, Stopped { standing, .. }) in stopped {
+        ensure!(
+            !standings.iter().flatten().any(|other| other.has_seen_later_start(standing)),
+            "the data folder of {node} on this host is an old copy. `--without '{node}'` leaves it out"
+        );
+    }
+
     let promised = |it: &Standing| it.folder.logic.iter().copied().take(it.promised).collect();
     let all = standings.iter().map(|standing| standing.as_ref().map_or_else(|| P::LOGIC.to_vec(), promised));
     Ok(all.max_by_key(Vec::len).unwrap_or_default())
@@ -161,22 +231,28 @@ async fn write<P: Process>(
     let cannot = || format!("cannot write `{}`", unfinished.display());
     let mut file = BufWriter::new(create_private(&unfinished).with_context(cannot)?);
     write_line(&mut file, head).with_context(cannot)?;
-    for (node, Copy { at, bytes, mut from }) in nodes.iter().zip(copies) {
+    for (node, Copy { at, bytes, from }) in nodes.iter().zip(copies) {
         let section = Section { node: node.name().to_owned(), at, bytes };
         write_line(&mut file, &section).with_context(cannot)?;
-        from.frames.accept(CHUNK);
-        let mut left = bytes;
-        while left > 0 {
-            while let Some(chunk) = from.frames.next()? {
-                file.write_all(chunk).with_context(cannot)?;
-                left = left.saturating_sub(chunk.len() as u64);
-            }
-            if left > 0 {
-                from.frames.more().await.with_context(|| format!("{node} broke off"))?;
+        match from {
+            Source::Memory(state) => file.write_all(&state).with_context(cannot)?,
+            Source::Connection(mut from) => {
+                from.frames.accept(CHUNK);
+                let mut left = bytes;
+                while left > 0 {
+                    while let Some(chunk) = from.frames.next()? {
+                        file.write_all(chunk).with_context(cannot)?;
+                        left = left.saturating_sub(chunk.len() as u64);
+                    }
+                    if left > 0 {
+                        from.frames.more().await.with_context(|| format!("{node} broke off"))?;
+                    }
+                }
             }
         }
         report(node.name(), bytes);
     }
+
     let file = file.into_inner().map_err(|error| error.into_error()).with_context(cannot)?;
     file.sync_all().with_context(cannot)?;
     let cannot = || format!("cannot write `{}`", path.display());

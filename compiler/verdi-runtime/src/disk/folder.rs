@@ -5,21 +5,25 @@ use std::io::{BufReader, Error, ErrorKind, Result, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::thread;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 /// A folder of the file system. Only one process at a time can have it open.
 #[derive(Clone, Debug)]
 pub struct Folder {
     path: PathBuf,
     in_background: bool,
-    _lock: Arc<fs::File>,
+    _lock: Option<Arc<fs::File>>,
 }
 
 /// The file that is locked while a folder is in use.
 const LOCK: &str = "lock";
 
+/// How long a node waits for backups that read its folder, and the interval at which it tries the lock.
+const READERS_WAIT: Duration = Duration::from_secs(60);
+const READERS_POLL: Duration = Duration::from_millis(20);
+
 impl Folder {
-    /// Opens a folder, and creates it if it is missing.
+    /// Opens a folder, and creates it if it is missing. Waits for up to a minute while a backup reads it.
     ///
     /// # Errors
     /// `ResourceBusy` if another process has it open, and those of the system.
@@ -34,14 +38,31 @@ impl Folder {
             sync_folder(parent.unwrap_or(Path::new(".")))?;
         }
         let lock = fs::File::create(path.join(LOCK))?;
-        match lock.try_lock() {
-            Ok(()) => Ok(Self { path, in_background: false, _lock: Arc::new(lock) }),
+        match lock_after_readers(&lock) {
+            Ok(()) => Ok(Self { path, in_background: false, _lock: Some(Arc::new(lock)) }),
             Err(TryLockError::WouldBlock) => {
                 let text = format!("another process uses the data folder `{}`", path.display());
                 Err(Error::new(ErrorKind::ResourceBusy, text))
             }
             Err(TryLockError::Error(error)) => Err(error),
         }
+    }
+
+    /// Opens a folder in order to read it, and keeps its node from starting meanwhile. `None` if the folder
+    /// does not exist or is in use.
+    #[cfg(feature = "net")]
+    pub(crate) fn open_unused(path: &Path) -> Result<Option<Self>> {
+        let lock = match fs::File::open(path.join(LOCK)) {
+            Ok(lock) => match lock.try_lock_shared() {
+                Ok(()) => Some(Arc::new(lock)),
+                Err(TryLockError::WouldBlock) => return Ok(None),
+                Err(TryLockError::Error(error)) => return Err(error),
+            },
+            // A copy of a folder may lack the file.
+            Err(error) if error.kind() == ErrorKind::NotFound => None,
+            Err(error) => return Err(error),
+        };
+        Ok(path.is_dir().then(|| Self { path: path.to_owned(), in_background: false, _lock: lock }))
     }
 
     /// The same folder for a background thread, which must not slow down others. Its files are synced in slices, with a pause after each
@@ -56,6 +77,21 @@ impl Folder {
         return rustix::fs::statvfs(&self.path).ok().map(|disk| disk.f_bavail.saturating_mul(disk.f_frsize));
         #[cfg(not(unix))]
         None
+    }
+}
+
+/// Takes the exclusive lock. Waits for shared locks, but not for another exclusive one.
+fn lock_after_readers(lock: &fs::File) -> std::result::Result<(), TryLockError> {
+    let since = Instant::now();
+    loop {
+        match lock.try_lock() {
+            Err(TryLockError::WouldBlock) if since.elapsed() < READERS_WAIT => {}
+            locked => return locked,
+        }
+
+        lock.try_lock_shared().map_err(|_| TryLockError::WouldBlock)?;
+        lock.unlock().map_err(TryLockError::Error)?;
+        thread::sleep(READERS_POLL);
     }
 }
 
@@ -192,5 +228,29 @@ impl File for Appender {
         self.file.seek(SeekFrom::Start(offset))?;
         self.file.write_all(bytes)?;
         self.file.seek(SeekFrom::Start(end)).map(drop)
+    }
+}
+
+#[cfg(test)]
+#[cfg(feature = "net")]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_waits_for_a_reader_and_then_excludes_readers() {
+        let parent = tempfile::tempdir().unwrap();
+        let path = parent.path().join("node");
+        assert!(Folder::open_unused(&path).unwrap().is_none());
+        drop(Folder::create(&path).unwrap());
+
+        let reader = Folder::open_unused(&path).unwrap().unwrap();
+        let _node = thread::scope(|scope| {
+            let starting = scope.spawn(|| Folder::create(&path));
+            thread::sleep(3 * READERS_POLL);
+            assert!(!starting.is_finished());
+            drop(reader);
+            starting.join().unwrap().unwrap()
+        });
+        assert!(Folder::open_unused(&path).unwrap().is_none());
     }
 }

@@ -1,0 +1,56 @@
+//! Copies a stopped node from its data folder. The folder stays locked, so the node stands still as the
+//! running nodes do, in the state that a crash has left.
+
+use crate::cluster::Cluster;
+use crate::disk::Folder;
+use crate::folders::{Folders, Standing, check_program};
+use crate::journal;
+use crate::node::Position;
+use crate::process::{Identity, Process};
+use anyhow::{Context, Result, ensure};
+
+/// What a backup needs of a stopped node.
+pub(super) struct Stopped {
+    pub(super) at: Position,
+    /// The bytes of its snapshot.
+    pub(super) state: Vec<u8>,
+    pub(super) standing: Standing,
+    /// Whether it has committed entries that the others have lost.
+    pub(super) is_witness: bool,
+    _locked: Folder,
+}
+
+impl Stopped {
+    /// Reads the folder of a node. `None` if the folder is not on this host, or is in use.
+    ///
+    /// # Errors
+    /// If the folder is damaged, belongs to another node or program, or is not that of a member.
+    pub(super) fn read<P: Process>(cluster: &Cluster, node: P::Node) -> Result<Option<Self>> {
+        let place = cluster.nodes.get(node.index()).context("the cluster file has no such node")?;
+        let Some(folder) = Folder::open_unused(&place.data)? else { return Ok(None) };
+
+        check_program(&folder, P::LOGIC)?;
+        let last = journal::stopped::read::<P, Folder>(&folder, &cluster.name, node)?;
+        let last = last.context("the node has never run there")?;
+        let folders = Folders::inspect(folder.clone())?;
+        ensure!(folders.joins().is_none(), "the node is not a member yet");
+
+        tracing::info!("{node} does not answer, and is copied from `{folder}`");
+        if last.is_in_doubt {
+            tracing::warn!("the end of the log of {node} is uncertain, so its copy may lack its last writes");
+        }
+
+        let mut state = Vec::new();
+        let written = last.snapshot.write_into(Vec::<u8>::new(), |bytes| {
+            state = std::mem::take(bytes);
+            Ok(())
+        })?;
+        Ok(Some(Self {
+            at: written.position(),
+            state,
+            standing: folders.standing(node.name(), false, P::LOGIC),
+            is_witness: folders.is_witness(),
+            _locked: folder,
+        }))
+    }
+}
