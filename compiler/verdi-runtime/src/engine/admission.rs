@@ -73,11 +73,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         if P::is_misplaced(&input) {
             return Err(Refusal::Misplaced);
         }
-        if let Some(reason) = self.cannot_serve() {
+        if let Some(reason) = self.declines_inputs(now) {
             return Err(Refusal::NotNow(reason.into()));
-        }
-        if self.leads_blindly(now) {
-            return Err(Refusal::NotNow("no majority has confirmed its clock yet".into()));
         }
         if !self.is_known_to_all(&input) {
             return Err(Refusal::NotNow("not all members run a program with this input".into()));
@@ -101,6 +98,23 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     }
 
     /// Why the node takes no inputs at all. It could not answer them, and they would pile up.
+    pub(super) fn declines_inputs(&self, now: Duration) -> Option<&'static str> {
+        // Only the leader gives inputs their time, so a follower of a working leader needs no clock.
+        let lacks_time = self.is_time_unknown(now) && (self.leads() || !self.has_working_leader());
+        self.cannot_serve().or(lacks_time.then_some("no majority has confirmed its clock yet"))
+    }
+
+    /// Whether the node follows a leader that has committed an entry of its term. A leader that does not know
+    /// the time commits none.
+    fn has_working_leader(&self) -> bool {
+        let process = self.node.process();
+        let leadership = process.leadership();
+        let committed_term =
+            process.replicated_log().map(|end| process.term_at(end.commit).unwrap_or(end.term));
+        leadership.leader.is_some() && committed_term == leadership.term
+    }
+
+    /// Why the node is not part of a majority of running members.
     pub(crate) fn cannot_serve(&self) -> Option<&'static str> {
         let process = self.node.process();
         if self.is_new {

@@ -4,12 +4,15 @@
 //! it, but knows how far the log went with it. Until the log goes that far again, the node stands for no election, and votes only for
 //! logs that do. To the handlers, that is a network which loses some requests for votes. `examples/damaged_log.verdi` models the rule.
 
+mod stall;
+
 use super::report::Heard;
 use super::{Action, Engine, all};
 use crate::disk::Disk;
 use crate::journal::JournalError;
 use crate::journal::doubt::{self, Reach};
 use crate::process::{Identity, Process, Promise};
+use stall::Follower;
 use std::time::Duration;
 
 /// How long a leader tries to repair a log before it steps down.
@@ -21,7 +24,7 @@ const NEEDED: Duration = Duration::from_secs(10);
 /// The timer after which a node stands for election.
 pub(super) const ELECTION: &str = "election";
 
-/// What a node knows of the end of its log.
+/// What a node knows of the end of its log, and of those of its followers.
 pub(super) struct Doubt<D> {
     disk: D,
     /// How far the log may have gone, until it does again.
@@ -33,6 +36,8 @@ pub(super) struct Doubt<D> {
     writing: Reach,
     /// The promises and the members as of the last batch.
     promised: Option<Promised>,
+    /// By node: the progress of its log while this node leads.
+    followers: Vec<Follower>,
 }
 
 /// The state that no other node can repair.
@@ -53,6 +58,7 @@ impl<D: Disk> Doubt<D> {
             stored,
             writing: stored,
             promised: None,
+            followers: all::<P>().map(|_| Follower::default()).collect(),
             leaderless_at: None,
         })
     }
@@ -142,18 +148,25 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
 
     /// A leader never sends entries again that a node has acknowledged. If that node has lost them, the next leader does.
     pub(super) fn make_way_for_repair(&mut self, node: P::Node, now: Duration) {
-        let (leads, term, reach) = (self.leads(), self.term(), self.reach());
-        let peer = &mut self.peers[node.index()];
-        if !leads || peer.heard.and_then(|heard| heard.report.doubt).is_none_or(|bound| bound > reach) {
-            return;
-        }
-        let start = self.folders.mark_of(node.name());
-        peer.repair.take_if(|(of, ..)| *of != start);
-        let (_, first_term, since) = *peer.repair.get_or_insert((start, term, now));
-        if first_term == term && since + REPAIR < now {
+        if self.stays_in_doubt(node, now) || self.detect_stall(node, now) {
             self.actions
                 .push(Action::Warn(format!("steps down, so that the next leader repairs the log of {node}")));
             self.reboot(now);
         }
+    }
+
+    /// Whether this node leads, and has failed to end the doubt of a follower whose missing entries it has.
+    fn stays_in_doubt(&mut self, node: P::Node, now: Duration) -> bool {
+        let bound = self.peers[node.index()].heard.and_then(|heard| heard.report.doubt);
+        if !self.leads() || bound.is_none_or(|bound| bound > self.reach()) {
+            return false;
+        }
+
+        let term = self.term();
+        let start = self.folders.mark_of(node.name());
+        let peer = &mut self.peers[node.index()];
+        peer.repair.take_if(|(of, ..)| *of != start);
+        let (_, first_term, since) = *peer.repair.get_or_insert((start, term, now));
+        first_term == term && since + REPAIR < now
     }
 }

@@ -45,7 +45,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     pub(crate) fn unready(&self) -> Option<String> {
         let (condition, looked_at) = &self.reported;
         let is_stuck = condition.behind.is_some_and(|(_, since)| since + LEADERLESS < *looked_at);
-        let reason = self.cannot_serve().or(self.doubt.bound.and(self.abstains()));
+        let reason = self.declines_inputs(*looked_at).or(self.doubt.bound.and(self.abstains()));
         let reason = reason.or(self.is_leaderless_for(LEADERLESS).then_some("it has no leader"));
         let reason = reason.or(is_stuck.then_some("it does not catch up with its leader"));
         Some(self.waits_for()).filter(|reason| !reason.is_empty()).or(reason.map(Into::into))
