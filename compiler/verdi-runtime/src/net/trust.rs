@@ -1,6 +1,12 @@
+mod renewal;
+mod validity;
+
+pub(crate) use validity::Validity;
+
 use super::Stream;
 use crate::cluster::{Secret, Security, Tls};
 use anyhow::{Context, Result, bail};
+use renewal::Renewing;
 use ring::hmac;
 use rustls::client::WebPkiServerVerifier;
 use rustls::client::danger::ServerCertVerifier;
@@ -20,7 +26,7 @@ pub(crate) type Certificate = CertificateDer<'static>;
 #[derive(Clone)]
 pub(crate) struct Trust {
     pub(crate) secret: Option<hmac::Key>,
-    tls: Option<Ends>,
+    tls: Option<Arc<Renewing>>,
 }
 
 /// The ends of connections with TLS.
@@ -30,6 +36,8 @@ struct Ends {
     acceptor: TlsAcceptor,
     /// It also takes a client that shows no certificate.
     lenient: TlsAcceptor,
+    /// The dates of the certificate in the chain that expires first.
+    validity: Option<Validity>,
 }
 
 impl Trust {
@@ -38,15 +46,37 @@ impl Trust {
     /// # Errors
     /// If one of them cannot be used.
     pub(crate) fn new(security: &Security) -> Result<Self> {
+        Self::load(security, tls)
+    }
+
+    /// Reads the files of a node, whose certificate must be fit for both ends of a connection.
+    ///
+    /// # Errors
+    /// If one of them cannot be used.
+    pub(crate) fn of_node(security: &Security) -> Result<Self> {
+        Self::load(security, |files| check_uses(files).and_then(|()| tls(files)))
+    }
+
+    fn load(security: &Security, load_tls: fn(&Tls) -> Result<Ends>) -> Result<Self> {
         let secret =
             security.secret.as_ref().map(|secret| key(secret, "the cluster's secret")).transpose()?;
-        Ok(Self { secret, tls: security.tls.as_ref().map(tls).transpose()? })
+        let renewing = security.tls.as_ref().map(|files| Renewing::new(files, load_tls)).transpose()?;
+        Ok(Self { secret, tls: renewing.map(Arc::new) })
+    }
+
+    fn ends(&self) -> Option<Ends> {
+        self.tls.as_deref().map(Renewing::current)
+    }
+
+    /// The dates of the certificate that the next connection would use.
+    pub(crate) fn validity(&self) -> Option<Validity> {
+        self.ends()?.validity
     }
 
     /// Connects to `host:port`.
     pub(crate) async fn connect(&self, address: &str) -> Result<Box<dyn Stream>> {
         let stream = super::connect(address).await?;
-        let Some(Ends { connector, .. }) = &self.tls else { return Ok(Box::new(stream)) };
+        let Some(Ends { connector, .. }) = self.ends() else { return Ok(Box::new(stream)) };
         let host = address.rsplit_once(':').map_or(address, |(host, _)| host);
         let host = ServerName::try_from(host.trim_matches(['[', ']']).to_owned())?;
         let stream = connector.connect(host, stream).await;
@@ -55,7 +85,7 @@ impl Trust {
 
     /// Accepts an incoming connection. With TLS, also returns the certificate of the other end.
     pub(crate) async fn accept(&self, stream: TcpStream) -> Result<(Box<dyn Stream>, Option<Certificate>)> {
-        accept(self.tls.as_ref().map(|ends| &ends.acceptor), stream).await
+        accept(self.ends().map(|ends| ends.acceptor), stream).await
     }
 
     /// The same, but the other end need not show a certificate.
@@ -63,7 +93,7 @@ impl Trust {
         &self,
         stream: TcpStream,
     ) -> Result<(Box<dyn Stream>, Option<Certificate>)> {
-        accept(self.tls.as_ref().map(|ends| &ends.lenient), stream).await
+        accept(self.ends().map(|ends| ends.lenient), stream).await
     }
 
     pub(crate) fn has_tls(&self) -> bool {
@@ -72,7 +102,7 @@ impl Trust {
 }
 
 async fn accept(
-    acceptor: Option<&TlsAcceptor>,
+    acceptor: Option<TlsAcceptor>,
     stream: TcpStream,
 ) -> Result<(Box<dyn Stream>, Option<Certificate>)> {
     super::tune(&stream)?;
@@ -109,6 +139,7 @@ fn tls(files: &Tls) -> Result<Ends> {
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let roots = authority(files)?;
     let chain = certificates(&files.certificate)?;
+    let validity = chain.iter().filter_map(|der| Validity::of(der)).min_by_key(|dates| dates.not_after);
     let key = PrivateKeyDer::from_pem_file(&files.key).with_context(|| unusable(&files.key))?;
     let verifier = WebPkiClientVerifier::builder_with_provider(roots.clone(), provider.clone());
     let accepting = |verifier: ClientCertVerifierBuilder| -> Result<TlsAcceptor> {
@@ -124,14 +155,14 @@ fn tls(files: &Tls) -> Result<Ends> {
         .with_root_certificates(roots)
         .with_client_auth_cert(chain, key)
         .with_context(|| unusable(&files.certificate))?;
-    Ok(Ends { connector: Arc::new(client).into(), acceptor, lenient })
+    Ok(Ends { connector: Arc::new(client).into(), acceptor, lenient, validity })
 }
 
 /// Checks that a certificate allows both uses that a node has for it: others connect to the node, and it connects to others.
 ///
 /// # Errors
 /// The use that it does not allow.
-pub(crate) fn check_uses(files: &Tls) -> Result<()> {
+fn check_uses(files: &Tls) -> Result<()> {
     #[expect(deprecated, reason = "as in `tls`")]
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let (roots, chain) = (authority(files)?, certificates(&files.certificate)?);

@@ -82,6 +82,10 @@ pub(super) fn of<P: Process>(host: &Host<P>, shows_state: bool) -> prometheus::R
     gauges.extend(
         free.map(|free| ("disk_free_bytes", "Space left on the disk of the data folder.", free as f64)),
     );
+    if let Some(validity) = host.introduction.trust.validity() {
+        let help = "When the certificate of the node expires, in seconds since 1970.";
+        gauges.push(("certificate_expiry_timestamp_seconds", help, validity.not_after as f64));
+    }
     if let Some(open) = open_files() {
         gauges.push(("open_files", "File descriptors that the process has.", open as f64));
         gauges.push(("open_files_limit", "The most that it may have.", allow_open_files(0) as f64));
