@@ -9,7 +9,7 @@ use crate::process::{Identity, Process};
 use crate::serve::operator::{self, conditions};
 use crate::service::{Constructor, JSON, Kind, Number, Service};
 use anyhow::{Context, Result, anyhow, bail};
-use clap::{Arg, ArgMatches, Args, Command};
+use clap::{Arg, ArgMatches, Args, Command, CommandFactory};
 use serde::Serialize;
 use serde_json::Value;
 use std::io::Write;
@@ -40,22 +40,52 @@ impl Asking {
 }
 
 /// Commands that give their names to inputs. Then they have new names, with this prefix.
-const YIELDING: [&str; 3] = ["backup", "restore", "status"];
+const YIELDING: [&str; 4] = ["backup", "migrate", "restore", "status"];
 pub(super) const RENAMED: &str = "cluster-";
 
-/// Adds a command for each input that clients can send. An input with the name of any other existing command can only be sent with
-/// `call`.
-pub(super) fn add_verbs<S: Service>(program: Command) -> Command {
-    S::COMMANDS.iter().fold(program, |mut program, constructor| {
-        let verb = constructor.verb();
-        if YIELDING.contains(&verb.as_str()) {
-            program = program.mut_subcommand(&verb, |command| command.name(format!("{RENAMED}{verb}")));
-        } else if program.find_subcommand(&verb).is_some() {
-            return program;
+/// The prefix of an input's command whose name is taken.
+const INPUT_PREFIX: &str = "input-";
+
+/// The name of each input's command. No other command of the program has the same name.
+fn verbs(inputs: &[Constructor]) -> Vec<String> {
+    let wanted: Vec<String> = inputs.iter().map(Constructor::verb).collect();
+    let program = super::Cli::command();
+    let mut taken = vec!["help".to_owned()];
+    for name in program.get_subcommands().map(Command::get_name) {
+        let yields = YIELDING.contains(&name) && wanted.iter().any(|verb| verb == name);
+        taken.push(if yields { format!("{RENAMED}{name}") } else { name.to_owned() });
+    }
+
+    let built_in = taken.len();
+    for own in &wanted {
+        let mut verb = own.clone();
+        while taken.contains(&verb) || verb != *own && wanted.contains(&verb) {
+            verb.insert_str(0, INPUT_PREFIX);
         }
+        taken.push(verb);
+    }
+    taken.split_off(built_in)
+}
+
+/// The id of a field's argument. The ids of options are Rust identifiers, so they have no hyphen.
+fn field_id(name: &str) -> String {
+    format!("field-{name}")
+}
+
+/// Adds a command for each input that clients can send.
+pub(super) fn add_verbs<S: Service>(program: Command) -> Command {
+    add_inputs(program, S::COMMANDS)
+}
+
+fn add_inputs(program: Command, inputs: &[Constructor]) -> Command {
+    inputs.iter().zip(verbs(inputs)).fold(program, |mut program, (constructor, verb)| {
+        if program.find_subcommand(&verb).is_some() {
+            program = program.mut_subcommand(&verb, |command| command.name(format!("{RENAMED}{verb}")));
+        }
+
         let fields = constructor.fields.iter().map(|(name, kind)| {
-            let (name, kind) = (*name, *kind);
-            Arg::new(name)
+            let kind = *kind;
+            Arg::new(field_id(name))
                 .required(true)
                 .value_name(name.to_uppercase())
                 .help(match kind {
@@ -71,18 +101,15 @@ pub(super) fn add_verbs<S: Service>(program: Command) -> Command {
         } else {
             constructor.doc.trim_end_matches('.').into()
         };
-        program.subcommand(Asking::augment_args(Command::new(constructor.verb()).args(fields)).about(doc))
+        program.subcommand(Asking::augment_args(Command::new(verb).args(fields)).about(doc))
     })
 }
 
 /// The input that a command line asks for, if its command is one that [`add_verbs`] added.
 pub(super) fn command<S: Service>(verb: &str, fields: &ArgMatches) -> Option<Result<S::Command>> {
-    let is_added = |constructor: &&Constructor| {
-        constructor.verb() == verb
-            && constructor.fields.iter().all(|(name, _)| fields.try_contains_id(name).is_ok())
-    };
-    let constructor = S::COMMANDS.iter().find(is_added)?;
-    let fields = constructor.fields.iter().filter_map(|(name, _)| fields.get_one::<Value>(name).cloned());
+    let constructor = S::COMMANDS.get(verbs(S::COMMANDS).iter().position(|known| known == verb)?)?;
+    let fields =
+        constructor.fields.iter().filter_map(|(name, _)| fields.get_one::<Value>(&field_id(name)).cloned());
     let value = constructor.value(fields);
     let has_json = constructor.fields.iter().any(|(_, kind)| *kind == Kind::Json);
     let hint = if has_json { format!(" ({JSON})") } else { String::new() };
@@ -256,4 +283,33 @@ pub(super) fn show<T: Serialize>(value: &T) -> Result<String> {
         }
         other => other.to_string(),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cli::Cli;
+
+    fn input(name: &'static str) -> Constructor {
+        let fields =
+            &[("timeout", Kind::Int), ("node", Kind::Int), ("cluster", Kind::Int), ("help", Kind::Int)];
+        Constructor { name, doc: "", fields }
+    }
+
+    #[test]
+    fn fields_may_have_the_names_of_options() {
+        let words = "program lease 1 2 3 4 --timeout 9 --cluster file".split(' ');
+        let matches = add_inputs(Cli::command(), &[input("Lease")]).try_get_matches_from(words).unwrap();
+        let fields = matches.subcommand_matches("lease").unwrap();
+        assert_eq!(fields.get_one::<Value>(&field_id("timeout")), Some(&Value::from(1)));
+        assert_eq!(fields.get_one::<f64>("timeout"), Some(&9.0));
+    }
+
+    #[test]
+    fn every_input_has_a_command_of_its_own() {
+        let inputs = ["Up", "InputUp", "Help", "Migrate", "ClusterStatus", "Status", "AB", "A_b"].map(input);
+        let expected = "input-input-up input-up input-help migrate input-cluster-status status a-b input-a-b";
+        assert_eq!(verbs(&inputs).join(" "), expected);
+        add_inputs(Cli::command(), &inputs).debug_assert();
+    }
 }
