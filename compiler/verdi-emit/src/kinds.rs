@@ -3,7 +3,7 @@
 use crate::Emitter;
 use crate::body::{Body, ReturnForm, Site};
 use crate::data::renamed;
-use crate::members::{field_names, fields, method};
+use crate::members::{field_names, fields, method, ticket_counter};
 use crate::names::{NameScope, bare};
 use crate::procs::Procs;
 use std::fmt::Write;
@@ -136,6 +136,23 @@ impl<'a> Emitter<'a> {
         format!(
             "/// Resets all state that does not survive a crash.\n///\n/// # Errors\n/// Returns the fault of an initial value.\npub fn crash(&mut self) -> Result<(), Fault> {{ {keeps} {chosen}Ok(()) }}\n\n/// Whether durable state may have changed since the last call.\npub fn take_changed(&mut self) -> bool {{ {changed} }}\n\n"
         )
+    }
+
+    /// The method of `Member` through which the runtime reserves tickets. Empty if no handler waits.
+    pub(crate) fn ticket_counter_method(&self) -> String {
+        let kinds = &self.system.members.kinds;
+        if kinds.values().all(|kind| ticket_counter(kind).is_none()) {
+            return String::new();
+        }
+
+        let mut arms = String::new();
+        for (kind, names) in kinds.values().zip(self.names.kinds.values()) {
+            let _ = match ticket_counter(kind) {
+                Some(counter) => writeln!(arms, "Self::{}(node) => Some(&mut node.{counter}),", names.ty),
+                None => writeln!(arms, "Self::{}(_) => None,", names.ty),
+            };
+        }
+        format!("\nfn ticket_counter(&mut self) -> Option<&mut i64> {{ match self {{ {arms} }} }}\n")
     }
 
     fn proc(&mut self, kind: &'a Kind, id: ProcId) -> String {

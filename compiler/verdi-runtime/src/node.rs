@@ -7,6 +7,7 @@
 mod put_off;
 #[cfg(test)]
 mod tests;
+mod tickets;
 #[cfg(test)]
 mod time_tests;
 mod timers;
@@ -47,6 +48,9 @@ pub enum Event<P: Process> {
     /// The node comes back from a crash: it has lost its volatile state.
     Reboot,
     /// In a journal: an event, and the positions of the elements that its handler chose.
+    ///
+    /// Without positions, it marks a reboot that skips the reserved tickets. The reboots in the journals of
+    /// earlier releases skip none, and these releases never wrote an empty list.
     Choosing(Box<Self>, Vec<u32>),
     /// In the journal of a system that reads the clock: the time of an event.
     At(Time, Box<Self>),
@@ -111,6 +115,8 @@ pub struct Node<P: Process> {
     applied: Vec<Applied>,
     /// What its handler chose. `None` if it had nothing to choose from, so that the event has not happened.
     chosen: Option<Vec<u32>>,
+    /// The ticket counter before the last handler, if its event was a start or reboot.
+    initial_tickets: Option<i64>,
     put_off: PutOff<Event<P>>,
     random: Random,
 }
@@ -152,6 +158,7 @@ impl<P: Process> Node<P> {
             pending: VecDeque::new(),
             applied: Vec::new(),
             chosen: Some(Vec::new()),
+            initial_tickets: None,
             put_off: PutOff::new(),
             random: Random::new(!seed),
         }
@@ -215,6 +222,9 @@ impl<P: Process> Node<P> {
         if P::READS_CLOCK {
             self.clock.read(now);
         }
+
+        let block = tickets::block(&mut self.process);
+        let event = self.with_ticket_skip(event, block);
         let handled = if P::CHOOSES {
             self.run_choosing(event, &mut fx, now)
         } else {
@@ -225,9 +235,10 @@ impl<P: Process> Node<P> {
         if self.chosen.is_none() {
             return Ok(false);
         }
+
         self.at += 1;
         let reserves = P::READS_CLOCK && self.clock.reserve();
-        if self.process.take_changed() || reserves {
+        if self.process.take_changed() || reserves || tickets::block(&mut self.process) != block {
             self.changed_at = self.at;
         }
         self.timers.follow(&fx, now);
@@ -237,6 +248,24 @@ impl<P: Process> Node<P> {
             self.pending.push_back(Pending { at: self.at, needed: self.changed_at, effects });
         }
         Ok(taken)
+    }
+
+    /// Makes a reboot skip the rest of the current block of tickets, and notes the counter for the event log.
+    fn with_ticket_skip(&mut self, event: Event<P>, block: Option<i64>) -> Event<P> {
+        self.initial_tickets = match event {
+            Event::Start => block.and(Some(0)),
+            Event::Reboot => block.map(tickets::after_block),
+            _ => None,
+        };
+        match event {
+            Event::Reboot if block.is_some() => Event::Choosing(Box::new(Event::Reboot), Vec::new()),
+            event => event,
+        }
+    }
+
+    /// The ticket counter with which the last event began, if that was a start or reboot.
+    pub(crate) fn initial_tickets(&self) -> Option<i64> {
+        self.initial_tickets
     }
 
     fn write(&mut self, event: &Event<P>) {
@@ -404,6 +433,10 @@ impl<P: Process> Event<P> {
             Self::Reboot => {
                 process.crash()?;
                 process.reboot(fx)
+            }
+            Self::Choosing(event, positions) if positions.is_empty() && matches!(*event, Self::Reboot) => {
+                tickets::skip_block(process);
+                event.happen(me, process, fx)
             }
             Self::Choosing(event, positions) => {
                 Choices::given(&positions).during(|| event.happen(me, process, fx))

@@ -4,11 +4,13 @@
 //! emitted code must do the same if a difference could be observed. Also, Rust cannot read what it has borrowed mutably. So statements
 //! before the change evaluate operands if necessary.
 
-use super::Body;
 use super::ops::{Method, Passing};
 use super::uses::ReadSet;
+use super::{Body, Site};
 use crate::data::Shape;
+use crate::members::ticket_counter;
 use crate::names::labels;
+use verdi_core::FieldRole;
 use verdi_hir::hir::{CtorRef, Expr, Place, PlaceRoot, PlaceStepKind};
 
 /// An index of a place, or a value for it.
@@ -78,6 +80,12 @@ impl<'a> Body<'_, 'a> {
             self.uses.count(local);
             let name = self.bind(local);
             return format!("let mut {name} = {value};\n");
+        }
+        if let (PlaceRoot::Field(field), Site::Node(kind)) = (&place.root, self.site)
+            && kind.fields[*field].role == FieldRole::Tickets
+            && let Some(counter) = ticket_counter(kind)
+        {
+            return format!("self.{counter} = {value};\n");
         }
         format!("{} = {value};\n", self.target(place, 0, &[]))
     }
