@@ -76,7 +76,7 @@ pub enum Answer<O> {
     TimedOut,
     /// A handler accepted the input, which never has an output. Clients that speak the binary protocol do not get this answer.
     Accepted,
-    /// The machine faulted at the input, as the text says. This attempt had no effect.
+    /// A handler faulted at the input, as the text says. This attempt had no effect.
     Failed(String),
 }
 
@@ -155,6 +155,8 @@ pub(crate) struct Engine<P: Process, D: Disk, A> {
     reported: (status::Condition, Duration),
     /// The fault of the machine's timers that was logged last. They are tried again and again.
     timer_fault: Option<Fault>,
+    /// The fault of the last message or wait that was rolled back.
+    background_fault: Option<Fault>,
     /// Why the node must stop. It handles no more events, and nothing more leaves it.
     stop: Option<Stop>,
 }
@@ -196,6 +198,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             held_until: Duration::ZERO,
             reported: Default::default(),
             timer_fault: None,
+            background_fault: None,
             stop: None,
         };
         engine.warn_of_doubt();
@@ -242,20 +245,49 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         self.is_time_unknown(now) && self.leads()
     }
 
-    /// Runs an event. Returns whether a handler accepted it, or `None` if the node has to stop.
+    /// Runs an event. Returns whether a handler accepted it, or `None` if it faulted or the node has to stop.
     fn happen(&mut self, event: Event<P>, now: Duration) -> Option<bool> {
         if self.stop.is_some() {
             return None;
         }
         self.note(|log, node| log.begin(node, &event, now));
+        let caller = if let Event::Input { caller, .. } = event { Some(caller) } else { None };
         let handled = match self.node.handle(event, now) {
             Ok(taken) => self.verify().map(|()| taken),
             Err(fault) if P::is_loss_of_entries(&fault) => Err(Fault { at: fault.at, ..self.witness_loss() }),
+            Err(fault) if self.node.has_rolled_back() => {
+                self.report_rollback(fault, caller);
+                return None;
+            }
             Err(fault) => Err(fault),
         };
         self.note(|log, node| log.end(node, &handled));
         self.follow_applied();
         handled.map_err(|fault| self.stop = Some(Stop::Fault(fault))).ok()
+    }
+
+    /// Reports an event that faulted and was rolled back. `caller` is given if the event was an input.
+    ///
+    /// A client whose handler faults after a wait is not told that its input failed, because the steps before
+    /// the wait keep their effects.
+    fn report_rollback(&mut self, fault: Fault, caller: Option<Caller>) {
+        self.note(|log, node| log.end(node, &Err(fault.clone())));
+        self.counters.handlers_failed.add(1);
+
+        let text = fault.describe::<P>();
+        if let Some(asker) = caller.and_then(|caller| self.requests.close(caller)) {
+            self.actions.push(Action::Warn(format!("an input failed, and had no effect: {text}")));
+            self.actions.push(Action::Answer(asker, Answer::Failed(text)));
+        } else if self.background_fault.as_ref() != Some(&fault) {
+            // A message may be sent again and again, so a repeated fault is only counted.
+            self.actions.push(Action::Warn(format!("a handler failed, and its step had no effect: {text}")));
+            self.background_fault = Some(fault);
+        }
+    }
+
+    /// The last fault that the node has survived without telling a client.
+    pub(crate) fn background_fault(&self) -> Option<&Fault> {
+        self.background_fault.as_ref()
     }
 
     /// Checks that the last event has done nothing that the rules of meetings should have prevented.

@@ -117,6 +117,10 @@ pub struct Node<P: Process> {
     chosen: Option<Vec<u32>>,
     /// The ticket counter before the last handler, if its event was a start or reboot.
     initial_tickets: Option<i64>,
+    /// The wait that the current event ends by a timeout: its timer and its ticket.
+    ended_wait: Option<(P::Timer, i64)>,
+    /// Whether the last event that faulted was rolled back.
+    has_rolled_back: bool,
     put_off: PutOff<Event<P>>,
     random: Random,
 }
@@ -159,6 +163,8 @@ impl<P: Process> Node<P> {
             applied: Vec::new(),
             chosen: Some(Vec::new()),
             initial_tickets: None,
+            ended_wait: None,
+            has_rolled_back: false,
             put_off: PutOff::new(),
             random: Random::new(!seed),
         }
@@ -209,8 +215,8 @@ impl<P: Process> Node<P> {
     /// later, and a message comes back from [`Self::retry`].
     ///
     /// # Errors
-    /// The handler's fault. The node must stop, and the event has no effects. It is not written to the disk, because it would stop the
-    /// node again after each restart.
+    /// The handler's fault. The node must stop, unless it [has rolled back](Self::has_rolled_back). The event
+    /// has no effects. It is not written to the disk, because it would fault again after each restart.
     pub fn handle(&mut self, event: Event<P>, now: Duration) -> Handled {
         let before = self.records.len();
         let is_reboot = matches!(event, Event::Start | Event::Reboot);
@@ -223,6 +229,10 @@ impl<P: Process> Node<P> {
             self.clock.read(now);
         }
 
+        // A replicated machine rolls back by itself, and a fault of the code around it is a bug.
+        let is_replica = !P::LOGIC.is_empty() || self.process.replicated_log().is_some();
+        let saved = (!is_replica).then(|| self.process.clone());
+        let may_be_lost = matches!(event, Event::Input { .. } | Event::Message { .. });
         let block = tickets::block(&mut self.process);
         let event = self.with_ticket_skip(event, block);
         let handled = if P::CHOOSES {
@@ -231,7 +241,10 @@ impl<P: Process> Node<P> {
             self.write(&event);
             self.run(event, &mut fx)
         };
-        let taken = handled.inspect_err(|_| self.records.truncate(before))?;
+        let taken = handled.inspect_err(|_| {
+            self.records.truncate(before);
+            self.roll_back(saved, may_be_lost, now);
+        })?;
         if self.chosen.is_none() {
             return Ok(false);
         }
@@ -248,6 +261,24 @@ impl<P: Process> Node<P> {
             self.pending.push_back(Pending { at: self.at, needed: self.changed_at, effects });
         }
         Ok(taken)
+    }
+
+    /// Restores the state from before a fault, if the model has a run in which the event does not happen now:
+    /// an input or a message is lost, or a wait ends later.
+    fn roll_back(&mut self, saved: Option<P>, may_be_lost: bool, now: Duration) {
+        let saved = saved.filter(|_| may_be_lost || self.ended_wait.is_some());
+        self.has_rolled_back = saved.is_some();
+        let Some(saved) = saved else { return };
+
+        self.process = saved;
+        if let Some((timer, ticket)) = self.ended_wait {
+            self.timers.postpone_wait(timer, ticket, now);
+        }
+    }
+
+    /// After [`Self::handle`] has returned a fault: whether the node can go on, because its state is as before.
+    pub fn has_rolled_back(&self) -> bool {
+        self.has_rolled_back
     }
 
     /// Makes a reboot skip the rest of the current block of tickets, and notes the counter for the event log.
@@ -296,6 +327,8 @@ impl<P: Process> Node<P> {
             _ => Vec::new(),
         };
         self.has_read_clock = false;
+        self.ended_wait = None;
+
         let (before, mut choices) = (self.process.clone(), Choices::open(self.random.draw(), early));
         choices.can_put_off =
             matches!(event, Event::Input { .. } | Event::Message { .. } | Event::Timeout(_));
@@ -311,6 +344,9 @@ impl<P: Process> Node<P> {
                     }
                 }
                 handled => {
+                    if let Event::Timeout(timer) = event {
+                        self.ended_wait = choices.ended_wait.map(|ticket| (timer, ticket));
+                    }
                     let tickets = before.tickets() + 1..=self.process.tickets();
                     self.timers.begin_waits(self.process.timers(), tickets, now);
                     self.timers.resume(self.process.timers(), now);

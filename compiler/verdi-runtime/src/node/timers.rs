@@ -18,6 +18,9 @@ pub(super) struct Timers<P: Process> {
 /// A timer whose handler cannot go on is tried again after its delay, or after this.
 const RETRY_MIN: Duration = Duration::from_millis(1);
 
+/// A wait whose handler has faulted at its end is due again after this time.
+const RETRY_AFTER_FAULT: Duration = Duration::from_secs(60);
+
 impl<P: Process> Timers<P> {
     pub(super) fn new(seed: u64) -> Self {
         Self {
@@ -116,6 +119,12 @@ impl<P: Process> Timers<P> {
             let next = self.early(timer, now).map(|(_, at)| at).chain(retry).min();
             self.armed.extend(next.map(|at| (at, timer)));
         }
+    }
+
+    /// Postpones a wait whose handler has faulted, so that it does not block the other waits of its timer.
+    pub(super) fn postpone_wait(&mut self, timer: P::Timer, ticket: i64, now: Duration) {
+        self.waits.insert((timer, ticket), now + RETRY_AFTER_FAULT);
+        self.try_soon(timer, now);
     }
 
     fn delay(&mut self, timer: P::Timer) -> Duration {

@@ -3,6 +3,7 @@
 use crate::machine::Applied;
 use crate::process::{Caller, Process};
 use crate::status::Status;
+use crate::{Fault, FaultKind};
 use std::collections::BTreeMap;
 
 #[derive(Debug, Default)]
@@ -35,6 +36,13 @@ impl Referee {
                     "{node} has applied an input by other handlers than were used for it before"
                 ));
             }
+        }
+    }
+
+    /// A node has survived a fault that no client hears of. Only overflows are expected, from extreme inputs.
+    pub(super) fn survived<P: Process>(&mut self, node: &str, fault: &Fault) {
+        if fault.kind != FaultKind::Overflow {
+            self.wrong.get_or_insert_with(|| format!("{node}: {}", fault.describe::<P>()));
         }
     }
 

@@ -281,6 +281,10 @@ impl<P: Process> Server<P> {
                 );
             }
         }
+        if let Some(fault) = running.engine.background_fault() {
+            world.referee.survived::<P>(self.me.name(), fault);
+        }
+
         let mut is_stored = false;
         for action in actions {
             match action {

@@ -1,4 +1,4 @@
-use super::{Clients, Cluster, Failure, Outcome, Settings, Stopped, What, write_history};
+use super::{Clients, Cluster, Failure, Outcome, Settings, What, write_history};
 use crate::testing::{Add, Answer, FORBIDDEN, Numbers};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -144,14 +144,11 @@ fn nodes_agree_when_all_is_calm() {
 }
 
 #[test]
-fn a_handler_that_faults_stops_its_node_for_good() {
-    let mut settings = settings::<true>(1);
+fn an_input_that_faults_fails_and_stops_no_node() {
+    let mut settings = Settings { failures: Vec::new(), ..settings::<true>(1) };
     settings.clients.inputs = (0..100).map(|number| Add(if number == 0 { FORBIDDEN } else { 1 })).collect();
     let outcome = Cluster::new(settings).run();
-    let reasons: Vec<&Stopped> = outcome.stopped.iter().flatten().collect();
-    assert!(!reasons.is_empty() && outcome.states.iter().flatten().count() + reasons.len() <= 3);
-    assert!(
-        reasons.iter().any(|why| !why.rightly && why.reason.contains("this number is forbidden")),
-        "{reasons:?}"
-    );
+    assert_eq!(outcome.stopped, vec![None; 3]);
+    assert_eq!((wrong(&outcome), &outcome.wrong), (None, &None));
+    assert!(outcome.history.iter().filter(|moment| matches!(moment.what, What::Fail)).count() > 10);
 }
