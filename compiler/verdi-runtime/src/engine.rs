@@ -6,6 +6,7 @@ mod admission;
 mod clocks;
 mod counters;
 mod doubt;
+mod links;
 mod meeting;
 mod report;
 mod requests;
@@ -29,6 +30,7 @@ use crate::process::{Caller, Identity, Process, Timer};
 use crate::{Fault, FaultKind, Time};
 use clocks::Clocks;
 use doubt::{Doubt, ELECTION};
+use links::Link;
 use meeting::Peer;
 use requests::Requests;
 use serde::{Deserialize, Serialize};
@@ -132,6 +134,7 @@ pub(crate) struct Engine<P: Process, D: Disk, A> {
     requests: Requests<A>,
     /// By index. The entry of the node itself is not used.
     peers: Vec<Peer>,
+    links: Vec<Link<PacketOf<P>>>,
     /// The inputs of operators.
     changes: Vec<(Change<P::Node>, P::Input)>,
     counters: Rc<Counters>,
@@ -188,6 +191,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             clocks: Clocks::new(settings.date),
             settings,
             peers: all::<P>().map(|_| Peer::new(!P::DURABLE)).collect(),
+            links: all::<P>().map(|_| Link::new()).collect(),
             changes: Change::all::<P>().collect(),
             counters: Rc::default(),
             actions: Vec::new(),
@@ -222,11 +226,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         self.happen(Event::Reboot, now);
     }
 
-    /// Handles a packet of another node.
-    pub(crate) fn packet(&mut self, source: P::Node, packet: PacketOf<P>, now: Duration) {
-        if self.is_new || !self.talks_to(source) {
-            return;
-        }
+    /// Handles a packet of a node that this one talks to.
+    fn handle_packet(&mut self, source: P::Node, packet: PacketOf<P>, now: Duration) {
         self.peers[source.index()].absence = None;
         match packet {
             Packet::Message(message) if self.asks_too_much(&message) || self.leads_blindly(now) => {
@@ -236,7 +237,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
                 self.counters.messages_received.add(1);
                 self.happen(Event::Message { source, message }, now);
             }
-            Packet::Output(caller, output) => self.answer(caller, output),
+            Packet::Output(caller, output) => self.answer(caller, output, now),
         }
     }
 
@@ -371,6 +372,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         if let Some(until) = self.held(now) {
             return Ok(Some(until));
         }
+
+        self.flush_links(now);
         for message in std::mem::take(&mut self.own) {
             self.happen(Event::Message { source: self.node.me(), message }, now);
         }
@@ -402,7 +405,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             self.actions.push(Action::Write(batch, reach));
         }
         while let Some(released) = self.node.release() {
-            self.leave(released);
+            self.leave(released, now);
         }
         while let Some(asker) = self.requests.expired(now, self.node.process().replicated_log().is_some()) {
             self.counters.inputs_timed_out.add(1);
@@ -455,35 +458,35 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         self.is_writing
     }
 
-    fn leave(&mut self, released: Released<P>) {
+    fn leave(&mut self, released: Released<P>, now: Duration) {
         for (to, message) in released.sends {
             if to == self.node.me() {
                 self.own.push(message);
             } else {
-                self.send(to, Packet::Message(message));
+                self.send(to, Packet::Message(message), now);
             }
         }
         for (caller, output) in released.outputs {
-            self.answer(caller, output);
+            self.answer(caller, output, now);
         }
     }
 
-    fn send(&mut self, to: P::Node, packet: PacketOf<P>) {
+    fn send(&mut self, to: P::Node, packet: PacketOf<P>, now: Duration) {
         let is_withheld =
             self.abstains().is_some() && matches!(&packet, Packet::Message(it) if P::candidacy(it).is_some());
-        if self.talks_to(to) && !is_withheld {
-            self.actions.push(Action::Send(to, packet));
-        } else {
+        if is_withheld {
             self.counters.messages_dropped.add(1);
+        } else {
+            self.transmit(to, packet, now);
         }
     }
 
-    fn answer(&mut self, caller: Caller, output: P::Output) {
+    fn answer(&mut self, caller: Caller, output: P::Output, now: Duration) {
         let Some(owner) = self.requests.owner(caller).and_then(P::Node::from_index) else {
             return self.actions.push(Action::Announce(output));
         };
         if owner != self.node.me() {
-            self.send(owner, Packet::Output(caller, output));
+            self.send(owner, Packet::Output(caller, output), now);
         } else if let Some(asker) = self.requests.close(caller) {
             self.actions.push(Action::Answer(asker, Answer::Output(output)));
         } else {

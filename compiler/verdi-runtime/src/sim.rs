@@ -7,6 +7,8 @@
 //! ```
 
 mod asker;
+#[cfg(test)]
+mod call_tests;
 mod clients;
 mod clock;
 mod failures;

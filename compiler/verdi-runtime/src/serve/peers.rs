@@ -2,7 +2,7 @@ mod datagrams;
 
 use super::Host;
 use crate::cluster::{Cluster, Limits, Place};
-use crate::engine::{Counters, PacketOf};
+use crate::engine::{Counters, PacketOf, all};
 use crate::net::handshake::{Greeted, Incoming, Introduction, Party};
 use crate::net::outbox::Outbox;
 use crate::process::{Identity, Process};
@@ -94,6 +94,10 @@ pub(super) fn start<P: Process>(
     listener: Option<TcpListener>,
     introduction: &Introduction,
 ) {
+    for node in all::<P>() {
+        host.engine.borrow_mut().set_link_open(node, false);
+    }
+
     if let Some(listener) = listener {
         host.tasks.clone().spawn(accept(host.clone(), listener, introduction.clone()));
         for to in (0..host.me.index()).filter_map(P::Node::from_index) {
@@ -190,6 +194,7 @@ async fn serve<P: Process>(host: &Host<P>, greeted: Greeted) {
     link.outbox.clear();
     link.is_up.set(true);
     link.before.set(greeted.before);
+    host.change(|engine, _| engine.set_link_open(peer, true));
     tracing::info!("connected with {peer}");
     let error = tokio::select! {
         biased;
@@ -199,7 +204,10 @@ async fn serve<P: Process>(host: &Host<P>, greeted: Greeted) {
     };
     if link.connections.get() == connection {
         link.is_up.set(false);
-        host.change(|engine, _| engine.disconnected(peer));
+        host.change(|engine, _| {
+            engine.set_link_open(peer, false);
+            engine.disconnected(peer);
+        });
     }
     tracing::info!("no longer connected with {peer}: {error}");
 }

@@ -1,6 +1,6 @@
 use super::Peers;
-use crate::cluster::{Cluster, Place};
-use crate::engine::{Counters, PacketOf};
+use crate::cluster::Place;
+use crate::engine::{Counters, PacketOf, all};
 use crate::net::frame::malformed;
 use crate::net::handshake::Introduction;
 use crate::process::{Identity, Process};
@@ -117,18 +117,21 @@ impl Datagrams {
     /// Receives packets, and keeps the addresses of the nodes up to date.
     pub(super) async fn run<P: Process>(host: Rc<Host<P>>) {
         if let Peers::Datagrams(datagrams) = &*host.peers {
-            tokio::join!(datagrams.look_up(&host.cluster), datagrams.receive(&host));
+            tokio::join!(datagrams.look_up(&host), datagrams.receive(&host));
         }
     }
 
-    async fn look_up(&self, cluster: &Cluster) {
+    async fn look_up<P: Process>(&self, host: &Host<P>) {
+        // A new socket refuses datagrams until it is known to be writable. An error shows again when sending.
+        let _ = self.socket.writable().await;
         loop {
-            for (index, place) in cluster.nodes.iter().enumerate() {
+            for (peer, place) in all::<P>().zip(&host.cluster.nodes) {
                 match tokio::net::lookup_host(&place.peers).await.map(preferred) {
                     Ok(found) => {
-                        if let Some(node) = self.nodes.borrow_mut().get_mut(index) {
+                        if let Some(node) = self.nodes.borrow_mut().get_mut(peer.index()) {
                             *node = found;
                         }
+                        host.change(|engine, _| engine.set_link_open(peer, found.is_some()));
                     }
                     Err(error) => tracing::warn!("cannot find {}: {error}", place.peers),
                 }
