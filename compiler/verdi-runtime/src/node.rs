@@ -276,7 +276,7 @@ impl<P: Process> Node<P> {
         }
     }
 
-    /// After [`Self::handle`] has returned a fault: whether the node can go on, because its state is as before.
+    /// After [`Self::handle`] has returned a fault: whether the state is as before, so the node can go on.
     pub fn has_rolled_back(&self) -> bool {
         self.has_rolled_back
     }

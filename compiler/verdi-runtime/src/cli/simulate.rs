@@ -106,11 +106,10 @@ struct Tally {
 
 /// Runs clusters and reports the results.
 pub(super) fn simulate<S: Service>(options: &Options) -> Result<()> {
-    let inputs = draw::<S::Input>(&options.inputs.templates::<S>()?, options.inputs.keys, POOL)?;
     let clients = Clients {
         sessions: Sessions::of_system(),
         patience: PATIENCE,
-        ..Clients::new(options.clients, with_extremes(inputs.into_iter().map(|(_, input)| input)))
+        ..Clients::new(options.clients, workload::<S>(options)?)
     };
     let only = options.only.as_deref().map(steps).transpose()?;
     let members = replacements::<S>();
@@ -151,6 +150,18 @@ pub(super) fn simulate<S: Service>(options: &Options) -> Result<()> {
         0 => Ok(()),
         wrong => bail!("in {wrong} of {} runs, something went wrong", tally.runs),
     }
+}
+
+/// The inputs that clients choose from.
+fn workload<S: Service>(options: &Options) -> Result<Vec<S::Input>> {
+    if S::COMMANDS.is_empty() && options.inputs.inputs.is_empty() {
+        return Ok(Vec::new());
+    }
+
+    let drawn = draw::<S::Input>(&options.inputs.templates::<S>()?, options.inputs.keys, POOL)?;
+    let inputs = drawn.into_iter().map(|(_, input)| input);
+    // A node survives an overflow, but the model that checks its events reports one as a violation.
+    Ok(if options.events { inputs.collect() } else { with_extremes(inputs).collect() })
 }
 
 /// The numbers in a list.

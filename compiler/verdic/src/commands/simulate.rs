@@ -6,7 +6,7 @@ use crate::options::EXIT_CODES;
 use anyhow::Context;
 use clap::value_parser;
 use serde::Deserialize;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -73,8 +73,10 @@ struct Batch {
     report: ProgramReport,
     /// The seeds of runs in which something is wrong, and what it is.
     wrong: Vec<(u64, String)>,
-    /// The seeds of runs that could not be decided.
-    undecided: Vec<u64>,
+    /// The seeds of runs that could not be decided, and why.
+    undecided: Vec<(u64, String)>,
+    /// The lines of the runs' [`Verdict::scope`].
+    scope: BTreeSet<String>,
 }
 
 /// What all workers share.
@@ -222,14 +224,16 @@ impl Work<'_> {
         let verdicts =
             on_large_stack(|| self.judge.judge(&runs)).context("cannot check the simulated runs")??;
         let (mut wrong, mut undecided) = (report.wrong.clone(), Vec::new());
-        for ((seed, run), Verdict { exit, text }) in (from..).zip(&runs).zip(verdicts) {
+        let scope = verdicts.iter().flat_map(|verdict| verdict.scope.iter().cloned()).collect();
+
+        for ((seed, run), Verdict { exit, text, .. }) in (from..).zip(&runs).zip(verdicts) {
             match exit {
                 Exit::AsExpected => run.remove(),
-                Exit::Inconclusive => undecided.push(seed),
+                Exit::Inconclusive => undecided.push((seed, text)),
                 Exit::Failed | Exit::BadInput | Exit::Internal => wrong.push((seed, text)),
             }
         }
-        Ok(Batch { report, wrong, undecided })
+        Ok(Batch { report, wrong, undecided, scope })
     }
 }
 
@@ -248,9 +252,20 @@ fn report(args: &SimulateArgs, console: &Console, batches: &[Batch], failure: Op
     if !failures.is_empty() {
         text += &format!("  {}\n", failures.join(", "));
     }
+
+    let scope: BTreeSet<&String> = batches.iter().flat_map(|batch| &batch.scope).collect();
+    for line in scope {
+        text += &format!("  {line}\n");
+    }
+    if !args.emitted.has_traces() {
+        text += "  not checked: invariants (add `--traces`)\n";
+    }
+    if !args.emitted.has_machine() {
+        text += "  not checked: linearizability (add `--as MACHINE`)\n";
+    }
     console.out(&text);
 
-    let undecided: Vec<u64> = batches.iter().flat_map(|batch| batch.undecided.iter().copied()).collect();
+    let undecided: Vec<&(u64, String)> = batches.iter().flat_map(|batch| &batch.undecided).collect();
     if let Some(Failure { seed, what, steps }) = failure {
         console.out(&format!("\nseed {seed}: {}\n", what.trim_end()));
         if let Some(steps) = steps.as_ref().filter(|steps| !steps.is_empty()) {
@@ -261,15 +276,19 @@ fn report(args: &SimulateArgs, console: &Console, batches: &[Batch], failure: Op
         }
         console.out(&format!("again: {}\n", command(args, seed, steps.as_deref())));
         Exit::Failed
-    } else if let Some(seed) = undecided.first() {
+    } else if let Some((seed, why)) = undecided.iter().min() {
+        console.out(&format!("\nseed {seed}: {}\n", why.trim_end()));
         let runs = undecided.len();
         console.out(&format!("{runs} runs could not be decided\nagain: {}\n", command(args, *seed, None)));
         Exit::Inconclusive
     } else {
-        let explained = if args.emitted.has_traces() { ", the model explains every event" } else { "" };
-        console.out(&format!(
-            "every history is linearizable{explained}, and no node stopped without a reason\n"
-        ));
+        let linearizable = if args.emitted.has_machine() { "every history is linearizable, " } else { "" };
+        let explained = if args.emitted.has_traces() {
+            "the model explains every event, no checked invariant is violated, "
+        } else {
+            ""
+        };
+        console.out(&format!("{linearizable}{explained}and no node stopped without a reason\n"));
         Exit::AsExpected
     }
 }
