@@ -1,23 +1,37 @@
 //! Fingerprints of emitted code.
 
+use crate::canonical::canonical;
 use crate::names::APPLY;
 use crate::tokens::{has_word, tokens};
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// Raise this if the runtime replays a journal differently although the emitted code is unchanged.
+const METHOD_VERSION: u32 = 1;
+
 /// A number for the functions that apply inputs, with the constants that they use. `None` if there are none.
 pub(crate) fn fingerprint(functions: &str, system: &str) -> Option<u64> {
     let mut all = items(functions);
     all.extend(items(system));
-    let (mut used, mut next) = (BTreeSet::new(), vec![APPLY.to_owned()]);
+    reachable(&all, vec![APPLY.to_owned()]).map(|text| hash(&text))
+}
+
+/// A number for the [canonical] form of code. It is never 0, which stands for an unknown fingerprint.
+pub(crate) fn canonical_fingerprint(code: &str, waits: &[String]) -> u64 {
+    hash(&format!("{METHOD_VERSION} {}", canonical(code, waits))).max(1)
+}
+
+/// The text of the items `roots`, and of all items that they use. `None` if a root is missing.
+pub(crate) fn reachable(all: &BTreeMap<String, String>, roots: Vec<String>) -> Option<String> {
+    let mut used = BTreeSet::new();
+    let mut next = roots;
     while let Some(name) = next.pop() {
         let text = all.get(&name)?;
         if used.insert(name) {
             next.extend(all.keys().filter(|other| !used.contains(*other) && has_word(text, other)).cloned());
         }
     }
-    let text: String = used.iter().map(|name| all[name].as_str()).collect();
-    Some(hash(&text))
+    Some(used.iter().map(|name| all[name].as_str()).collect())
 }
 
 /// The FNV-1a hash of a text.
@@ -32,9 +46,15 @@ pub(crate) fn items(text: &str) -> BTreeMap<String, String> {
     tokens_of_items(text).into_iter().map(|(name, item)| (name, spaced(item))).collect()
 }
 
-/// The same as code, in which no space splits a `::`.
-pub(crate) fn code_of_items(text: &str) -> String {
-    tokens_of_items(text).into_values().flatten().collect::<TokenStream>().to_string()
+/// The [`items`] of a module as valid code, in which no space splits a `::`.
+pub(crate) fn code_of_items(text: &str) -> BTreeMap<String, String> {
+    let code = |item: Vec<TokenTree>| {
+        let is_constant = item.iter().any(|token| matches!(token, TokenTree::Ident(word) if word == "const"));
+        let code = TokenStream::from_iter(item).to_string();
+        // The tokens of a constant whose value is a struct end at its brace.
+        if is_constant && !code.ends_with(';') { code + ";" } else { code }
+    };
+    tokens_of_items(text).into_iter().map(|(name, item)| (name, code(item))).collect()
 }
 
 fn tokens_of_items(text: &str) -> BTreeMap<String, Vec<TokenTree>> {

@@ -1,13 +1,16 @@
-//! The fingerprint of the code that nodes run around their machine.
+//! The fingerprint of the code that nodes run, apart from their machine.
 //!
-//! A data folder is a log of events, and other handlers would reach another state from it. The fingerprint is made from the source, so
-//! that it does not depend on the form in which a version of `verdic` emits it.
+//! A data folder is a log of events, and other handlers would reach another state from it. In a system with a
+//! machine, the fingerprint is made from the source, so that it does not depend on the form in which a
+//! version of `verdic` emits it. In any other system it is made from the emitted code, types included,
+//! because it alone decides whether a journal is replayed.
 
 use crate::Emitter;
-use crate::fingerprint::hash;
+use crate::fingerprint::{canonical_fingerprint, code_of_items, hash};
+use crate::tokens::has_word;
 use std::collections::BTreeSet;
 use std::fmt::Write;
-use verdi_core::Durability;
+use verdi_core::{DataRole, Durability};
 use verdi_diagnostics::{Files, Span};
 use verdi_hir::Replicated;
 use verdi_hir::hir::{CtorRef, Delay, Event, ExprKind, FnId, PatternKind, Program, System};
@@ -84,7 +87,31 @@ impl Handlers {
 }
 
 impl Emitter<'_> {
-    /// The fingerprint. `None` without a machine: then no program could take over from this one.
+    /// The fingerprint of a system without a machine, whose kinds have been emitted. `declarations` is the
+    /// code for its nodes and timers.
+    pub(crate) fn handlers_without_machine(&mut self, parameters: &str, declarations: &str) -> u64 {
+        let mut code = self.types_module();
+        code.push_str(declarations);
+        code.push_str(&self.functions_text());
+        for kind in self.names.kinds.values() {
+            code.extend(self.marked.get(&kind.module).map(String::as_str));
+        }
+
+        // A parameter may serve only properties, and a comment may mention it.
+        let uncommented: String =
+            code.split_inclusive('\n').filter(|it| !it.trim().starts_with("//")).collect();
+        for (name, parameter) in code_of_items(parameters) {
+            if has_word(&uncommented, &name) {
+                code.push_str(&parameter);
+            }
+        }
+
+        let waits = self.program.types.iter().filter(|(_, def)| def.role == DataRole::Wait);
+        let waits: Vec<String> = waits.map(|(id, _)| self.data_name_of(id)).collect();
+        canonical_fingerprint(&code, &waits)
+    }
+
+    /// The fingerprint of a system with a machine. `None` for any other system.
     pub(crate) fn handlers(&self) -> Option<u64> {
         let machine = Replicated::outermost(self.program, self.applied.system)?.machine;
         let handlers = Handlers::of(self.program, self.system);

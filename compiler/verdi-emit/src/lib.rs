@@ -6,6 +6,7 @@
 mod advice;
 mod applying;
 mod body;
+mod canonical;
 mod data;
 mod earlier;
 mod external;

@@ -13,10 +13,15 @@ impl Emitter<'_> {
     pub(crate) fn system_module(&mut self) -> String {
         let parameters = self.parameters();
         let mut text = parameters.clone();
-        text.push_str(&self.identity());
-        text.push_str(&self.timer_type());
+        let declarations = self.identity() + &self.timer_type();
+        text.push_str(&declarations);
+
         let methods = self.replicated_log().unwrap_or_default() + &self.leadership() + &self.source_of();
-        text.push_str(&self.member(&parameters, &methods));
+        let declarations = declarations + &self.recorded();
+        let handlers =
+            self.handlers().unwrap_or_else(|| self.handlers_without_machine(&parameters, &declarations));
+        text.push_str(&self.member(&parameters, handlers, &methods));
+
         self.module(
             "system",
             "The parameters, nodes and timers of the system, and the interface to `verdi-runtime`.",
@@ -128,7 +133,7 @@ impl Emitter<'_> {
     }
 
     /// The type for the state of any node, which passes events to the handlers of its kind. `methods` are further methods for the runtime.
-    fn member(&self, parameters: &str, methods: &str) -> String {
+    fn member(&self, parameters: &str, handlers: u64, methods: &str) -> String {
         let core = &self.applied.core;
         let kinds: Vec<&str> = self.names.kinds.values().map(|kind| kind.ty.as_str()).collect();
         let each = |code: &str| -> String {
@@ -158,11 +163,10 @@ impl Emitter<'_> {
                 .values()
                 .any(|kind| kind.fields.values().any(|field| field.durability == Durability::Durable));
         format!(
-            "/// A node of any kind.\n#[allow(clippy::large_enum_variant, reason = \"there are few nodes, and they are not moved\")]\n#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]\npub enum Member {{ {variants} }}\n\n/// The effects of a handler.\npub type Effects = verdi_runtime::Effects<Member>;\n\nimpl verdi_runtime::Process for Member {{\ntype Node = Node;\ntype Message = Message;\ntype Input = Input;\ntype Output = Output;\ntype Timer = Timer;\n\nconst SYSTEM: &'static str = {:?};\nconst PROTOCOL: u64 = {};\nconst LOGIC: &'static [u64] = {};\n{}{}const DURABLE: bool = {has_durable};\n\nfn new(node: Node) -> Result<Self, Fault> {{ {makes} }}\n\nfn timers(&self) -> &'static [Timer] {{ match self {{ {} }} }}\n\nfn start(&mut self, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn input(&mut self, input: Input, caller: Caller, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn message(&mut self, message: Message, source: Node, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn timeout(&mut self, timer: Timer, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn reboot(&mut self, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn crash(&mut self) -> Result<(), Fault> {{ match self {{ {} }} }}\n\nfn take_changed(&mut self) -> bool {{ match self {{ {} }} }}\n{}}}\n",
+            "/// A node of any kind.\n#[allow(clippy::large_enum_variant, reason = \"there are few nodes, and they are not moved\")]\n#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]\npub enum Member {{ {variants} }}\n\n/// The effects of a handler.\npub type Effects = verdi_runtime::Effects<Member>;\n\nimpl verdi_runtime::Process for Member {{\ntype Node = Node;\ntype Message = Message;\ntype Input = Input;\ntype Output = Output;\ntype Timer = Timer;\n\nconst SYSTEM: &'static str = {:?};\nconst PROTOCOL: u64 = {};\nconst LOGIC: &'static [u64] = {};\nconst HANDLERS: u64 = {handlers:#x};\n{}const DURABLE: bool = {has_durable};\n\nfn new(node: Node) -> Result<Self, Fault> {{ {makes} }}\n\nfn timers(&self) -> &'static [Timer] {{ match self {{ {} }} }}\n\nfn start(&mut self, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn input(&mut self, input: Input, caller: Caller, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn message(&mut self, message: Message, source: Node, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn timeout(&mut self, timer: Timer, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn reboot(&mut self, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn crash(&mut self) -> Result<(), Fault> {{ match self {{ {} }} }}\n\nfn take_changed(&mut self) -> bool {{ match self {{ {} }} }}\n{}}}\n",
             self.applied.core.name,
             self.protocol(),
             self.logic(parameters),
-            self.handlers().map(|number| format!("const HANDLERS: u64 = {number:#x};\n")).unwrap_or_default(),
             match self.succession {
                 Some(_) => {
                     "const BEFORE: Option<verdi_runtime::succession::Translation> = Some(verdi_runtime::succession::Translation::of::<Self>());\n"

@@ -37,7 +37,7 @@ impl Upgrade {
         let (_, functions) = earlier.functions().ok_or(NO_MACHINE)?;
         let (signature, _) = signature(functions, APPLY).ok_or(NO_MACHINE)?;
         let logic = earlier.logic()?;
-        let constants = code_of_items(earlier.system());
+        let constants: String = code_of_items(earlier.system()).into_values().collect();
         let mut module = format!(
             "{ALLOWED_IN_CODE}\npub use super::types;\n\npub mod system {{\n#![allow(unused_imports, reason = \"the constants may need only some of these\")]\npub use super::super::system::Node;\nuse super::types::*;\nuse verdi_runtime::{{List, Map, Set, Text}};\n{constants}\n}}\n\npub mod functions {{\n{functions}\n}}\n"
         );
