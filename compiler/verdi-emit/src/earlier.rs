@@ -1,7 +1,9 @@
 //! What the text of an earlier crate tells a program that takes over from it.
 
 use crate::fingerprint::fingerprint;
+use crate::first_state::UNKNOWN;
 use crate::names::APPLY;
+use crate::package::format;
 use crate::signature::Signature;
 
 /// Why some systems cannot be replaced node by node.
@@ -62,20 +64,40 @@ impl Earlier {
     /// # Errors
     /// If there is nothing that several nodes apply inputs to.
     pub(crate) fn logic(&self) -> Result<Vec<u64>, String> {
-        let known: Vec<u64> = constant_in(self.system(), "LOGIC")
-            .map(|list| {
-                let numbers = list.trim_matches(['&', '[', ']', ' ']).split(',').map(str::trim);
-                numbers
-                    .filter_map(|number| u64::from_str_radix(number.trim_start_matches("0x"), 16).ok())
-                    .collect()
-            })
-            .unwrap_or_default();
+        let known = numbers_in(self.system(), "LOGIC");
         if !known.is_empty() {
             return Ok(known);
         }
         let (_, functions) = self.functions().ok_or(NO_MACHINE)?;
         Ok(fingerprint(functions, self.system()).into_iter().collect())
     }
+
+    /// The fingerprint of the first state for each entry of its [logic](Self::logic).
+    pub(crate) fn first_states(&self) -> Vec<u64> {
+        let mut known = numbers_in(self.system(), "FIRST_STATES");
+        known.resize(self.logic().map_or(0, |logic| logic.len()), UNKNOWN);
+        known
+    }
+
+    /// Whether a transformer runs a machine in it. An `extern` machine may have no logic.
+    pub(crate) fn has_machine(&self) -> bool {
+        let is_extern = constant_in(self.system(), "PROTOCOL").is_some_and(|it| it.ends_with("::VERSION"));
+        is_extern || self.logic().is_ok()
+    }
+
+    /// The text of one module that contains all its modules.
+    pub(crate) fn as_module(&self) -> String {
+        let all: String =
+            self.modules().map(|(name, text)| format!("pub mod {name} {{\n{text}\n}}\n\n")).collect();
+        format(&format!("//! The program that this one takes over from.\n\n{all}"))
+    }
+}
+
+/// The numbers in an associated constant that is a list. Empty if the module has no such constant.
+fn numbers_in(text: &str, name: &str) -> Vec<u64> {
+    let list = constant_in(text, name).unwrap_or_default();
+    let numbers = list.trim_matches(['&', '[', ']', ' ']).split(',').map(str::trim);
+    numbers.filter_map(|number| u64::from_str_radix(number.trim_start_matches("0x"), 16).ok()).collect()
 }
 
 /// The value of an associated constant in the text of a module.

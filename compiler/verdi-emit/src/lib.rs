@@ -11,6 +11,7 @@ mod data;
 mod earlier;
 mod external;
 mod fingerprint;
+mod first_state;
 mod forms;
 mod functions;
 mod ghosts;
@@ -22,6 +23,7 @@ mod literal;
 mod members;
 mod names;
 mod package;
+mod predecessor;
 mod procs;
 mod replicated_log;
 mod service;
@@ -42,6 +44,7 @@ use data::DataTypes;
 use external::ExternMachine;
 use functions::Functions;
 use names::{NameScope, Names, constant, snake};
+use predecessor::Predecessor;
 use procs::Procs;
 use rustc_hash::FxHashMap;
 use succession::Succession;
@@ -118,6 +121,10 @@ struct Emitter<'a> {
     upgrade: Option<Upgrade>,
     /// The earlier program, if there is one with other types, or other handlers around the machine.
     succession: Option<Succession>,
+    /// The earlier program, if there is one and the system has no machine.
+    predecessor: Option<Predecessor>,
+    /// The `FIRST_STATES` of the earlier program.
+    earlier_first_states: Vec<u64>,
     /// The code from the source before it is formatted, by module.
     marked: FxHashMap<String, String>,
     errors: Vec<Diagnostic>,
@@ -152,6 +159,8 @@ impl<'a> Emitter<'a> {
             machine,
             upgrade: None,
             succession: None,
+            predecessor: None,
+            earlier_first_states: Vec::new(),
             marked: FxHashMap::default(),
             errors: Vec::new(),
         };
@@ -168,9 +177,13 @@ impl<'a> Emitter<'a> {
 
     /// Prepares to take over from an earlier crate.
     fn take_over(&mut self, earlier: &Earlier) -> Result<(), String> {
-        let defers =
-            verdi_hir::Replicated::outermost(self.program, self.applied.system).is_some_and(|it| it.defers);
-        let difference = if !earlier.has_protocol(&self.protocol()) || earlier.defers() != defers {
+        let Some(machine) = verdi_hir::Replicated::outermost(self.program, self.applied.system) else {
+            self.predecessor = Some(Predecessor::new(&mut self.names, earlier)?);
+            return Ok(());
+        };
+        self.earlier_first_states = earlier.first_states();
+
+        let difference = if !earlier.has_protocol(&self.protocol()) || earlier.defers() != machine.defers {
             "its types differ from those of this system"
         } else if !self.has_handlers_of(earlier) {
             "the code or the parameters of its transformer differ, so that this program would replay its data folders differently"
@@ -203,10 +216,12 @@ impl<'a> Emitter<'a> {
         let machine = self.machine_files();
         let functions = self.functions_module();
         modules.extend(self.before_module().map(|text| (upgrade::LOGIC_BEFORE.to_owned(), text)));
+        modules.extend(self.predecessor.as_ref().map(Predecessor::module));
         modules.extend(kinds);
         modules.extend(functions.map(|text| (self.names.functions.clone(), text)));
         modules.push(("types".to_owned(), self.types_module()));
         modules.push(("service".to_owned(), self.service_module()));
+
         let mut notes = self.advice();
         if let Some(functions) = succeeding {
             match self.succession_modules(&functions, &modules) {

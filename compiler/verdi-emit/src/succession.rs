@@ -252,11 +252,8 @@ impl Emitter<'_> {
         let about =
             "//! How this program takes over from the one before it, whose data it cannot use as it is.";
         let own_module = format(&format!("{about}\n{ALLOWED_IN_CODE}\n{}", fill(TEXT, &values)));
-        let all: String =
-            earlier.modules().map(|(name, text)| format!("pub mod {name} {{\n{text}\n}}\n\n")).collect();
-        let earlier_module = format(&format!("//! The program that this one takes over from.\n\n{all}"));
         Ok(Successors {
-            modules: vec![(before.clone(), earlier_module), (succession.module.clone(), own_module)],
+            modules: vec![(before.clone(), earlier.as_module()), (succession.module.clone(), own_module)],
             notes: translator.notes.into_iter().collect(),
         })
     }
@@ -316,12 +313,12 @@ pub fn apply(
 
 impl Continues<<Before>> for <Own> {
     fn initial() -> Result<Self, Fault> {
-        Ok(<init>)
+        Self::continuing(&<init_before>)
     }
 
     fn continuing(it: &<Before>) -> Result<Self, Fault> {
         <now>
-        let new = Self::initial()?;
+        let new = <init>;
         <started>
         let state = || Some(<continued>);
         state().ok_or_else(unknown)

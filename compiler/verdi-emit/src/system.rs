@@ -4,6 +4,7 @@ use crate::Emitter;
 use crate::data::renamed;
 use crate::members::{field_names, fields};
 use crate::names::input_patterns;
+use crate::predecessor::Predecessor;
 use std::fmt::Write;
 use verdi_core::{Durability, FieldRole, TimerRole};
 use verdi_hir::hir::{Kind, Ty};
@@ -163,10 +164,12 @@ impl Emitter<'_> {
                 .values()
                 .any(|kind| kind.fields.values().any(|field| field.durability == Durability::Durable));
         format!(
-            "/// A node of any kind.\n#[allow(clippy::large_enum_variant, reason = \"there are few nodes, and they are not moved\")]\n#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]\npub enum Member {{ {variants} }}\n\n/// The effects of a handler.\npub type Effects = verdi_runtime::Effects<Member>;\n\nimpl verdi_runtime::Process for Member {{\ntype Node = Node;\ntype Message = Message;\ntype Input = Input;\ntype Output = Output;\ntype Timer = Timer;\n\nconst SYSTEM: &'static str = {:?};\nconst PROTOCOL: u64 = {};\nconst LOGIC: &'static [u64] = {};\nconst HANDLERS: u64 = {handlers:#x};\n{}const DURABLE: bool = {has_durable};\n\nfn new(node: Node) -> Result<Self, Fault> {{ {makes} }}\n\nfn timers(&self) -> &'static [Timer] {{ match self {{ {} }} }}\n\nfn start(&mut self, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn input(&mut self, input: Input, caller: Caller, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn message(&mut self, message: Message, source: Node, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn timeout(&mut self, timer: Timer, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn reboot(&mut self, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn crash(&mut self) -> Result<(), Fault> {{ match self {{ {} }} }}\n\nfn take_changed(&mut self) -> bool {{ match self {{ {} }} }}\n{}}}\n",
+            "/// A node of any kind.\n#[allow(clippy::large_enum_variant, reason = \"there are few nodes, and they are not moved\")]\n#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]\npub enum Member {{ {variants} }}\n\n/// The effects of a handler.\npub type Effects = verdi_runtime::Effects<Member>;\n\nimpl verdi_runtime::Process for Member {{\ntype Node = Node;\ntype Message = Message;\ntype Input = Input;\ntype Output = Output;\ntype Timer = Timer;\n\nconst SYSTEM: &'static str = {:?};\nconst PROTOCOL: u64 = {};\nconst LOGIC: &'static [u64] = {};\nconst HANDLERS: u64 = {handlers:#x};\n{}{}{}const DURABLE: bool = {has_durable};\n\nfn new(node: Node) -> Result<Self, Fault> {{ {makes} }}\n\nfn timers(&self) -> &'static [Timer] {{ match self {{ {} }} }}\n\nfn start(&mut self, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn input(&mut self, input: Input, caller: Caller, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn message(&mut self, message: Message, source: Node, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn timeout(&mut self, timer: Timer, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn reboot(&mut self, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn crash(&mut self) -> Result<(), Fault> {{ match self {{ {} }} }}\n\nfn take_changed(&mut self) -> bool {{ match self {{ {} }} }}\n{}}}\n",
             self.applied.core.name,
             self.protocol(),
             self.logic(parameters),
+            self.first_states(parameters),
+            self.predecessor.as_ref().map(Predecessor::constant).unwrap_or_default(),
             match self.succession {
                 Some(_) => {
                     "const BEFORE: Option<verdi_runtime::succession::Translation> = Some(verdi_runtime::succession::Translation::of::<Self>());\n"

@@ -8,7 +8,7 @@ use crate::Emitter;
 use crate::earlier::{Earlier, NO_MACHINE, constant_in, signature};
 use crate::fingerprint::{code_of_items, fingerprint, items};
 use crate::handlers::Handlers;
-use crate::names::{APPLY, Names};
+use crate::names::{APPLY, INIT, Names};
 use crate::package::{ALLOWED_IN_CODE, format};
 use crate::signature::Signature;
 use crate::succession::Succession;
@@ -22,6 +22,8 @@ pub(crate) const LOGIC_BEFORE: &str = "logic_before";
 pub(crate) struct Upgrade {
     /// How to call its [`APPLY`].
     signature: Signature,
+    /// How to call its [`INIT`].
+    init: Option<Signature>,
     /// The fingerprints of its logic and of those before it.
     logic: Vec<u64>,
     /// The text of `logic_before.rs`.
@@ -35,6 +37,7 @@ impl Upgrade {
     /// Why its data cannot be taken over.
     pub(crate) fn new(earlier: &Earlier) -> Result<Self, String> {
         let (_, functions) = earlier.functions().ok_or(NO_MACHINE)?;
+        let init = signature(functions, INIT).map(|(init, _)| init);
         let (signature, _) = signature(functions, APPLY).ok_or(NO_MACHINE)?;
         let logic = earlier.logic()?;
         let constants: String = code_of_items(earlier.system()).into_values().collect();
@@ -44,7 +47,7 @@ impl Upgrade {
         if let Some(before) = earlier.module(LOGIC_BEFORE) {
             let _ = writeln!(module, "\npub mod logic_before {{\n{before}\n}}");
         }
-        Ok(Self { signature, logic, module })
+        Ok(Self { signature, init, logic, module })
     }
 }
 
@@ -98,6 +101,24 @@ impl Emitter<'_> {
             generation,
             names.join(", ")
         )
+    }
+
+    /// If a function makes the first state of the machine: the earlier program's function, which replaces it.
+    pub(crate) fn init_before(&self, def: &FnDef, name: &str) -> Option<Signature> {
+        let is_init = name == INIT && matches!(def.machine_op, Some((MachineOp::Init, _)));
+        self.upgrade.as_ref().filter(|_| is_init)?.init.clone()
+    }
+
+    /// If a function makes the first state of the machine: a text for it that keeps the earlier first state.
+    pub(crate) fn kept_init(&mut self, def: &FnDef, signature: &Signature) -> Option<String> {
+        let earlier = self.init_before(def, &signature.name)?;
+        let call = format!("super::{LOGIC_BEFORE}::functions::{INIT}()");
+        let call = if signature.faults && !earlier.faults { format!("Ok({call})") } else { call };
+        let result = self.ty(&def.result);
+        let result = if signature.faults { format!("Result<{result}, Fault>") } else { result };
+        Some(format!(
+            "/// The state that the cluster began with.\npub fn {INIT}() -> {result} {{ {call} }}\n\n"
+        ))
     }
 
     /// `logic_before.rs`, if the program takes over from an earlier one.
