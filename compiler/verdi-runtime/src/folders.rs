@@ -7,12 +7,14 @@
 //! Replicas agree only if they apply each input by the same logic. So a folder also has the logics that its node has promised to know, and
 //! the node neither starts with a program that lacks them, nor talks to one.
 
+pub(crate) mod first_states;
 #[cfg(test)]
 mod tests;
 
 use crate::disk::Disk;
 use crate::journal::JournalError;
 use crate::record;
+use first_states::FirstStates;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -126,6 +128,9 @@ struct Contents {
     origins: BTreeMap<String, u64>,
     #[serde(default)]
     is_witness: bool,
+    /// The first states of the program that last ran here. They bind only for the promised logics.
+    #[serde(default)]
+    first_states: FirstStates,
 }
 
 impl Contents {
@@ -139,6 +144,15 @@ pub(crate) fn check_program<D: Disk>(disk: &D, logic: &[u64]) -> Result<(), Jour
     match logic.starts_with(&Contents::read(disk)?.promised) {
         true => Ok(()),
         false => Err(JournalError::OtherLogic { folder: disk.to_string() }),
+    }
+}
+
+/// Checks that the machine of a program begins as the machine in a folder did. It changes nothing.
+pub(crate) fn check_first_states<D: Disk>(disk: &D, own: &FirstStates) -> Result<(), JournalError> {
+    let contents = Contents::read(disk)?;
+    match own.conflict(&contents.first_states, contents.promised.len()) {
+        true => Err(JournalError::OtherLogic { folder: disk.to_string() }),
+        false => Ok(()),
     }
 }
 
@@ -180,7 +194,7 @@ impl<D: Disk> Folders<D> {
         nodes: &[&str],
         logic: &[u64],
         random: u64,
-    ) -> Result<(), JournalError> {
+    ) -> Result<Self, JournalError> {
         let seen = |node: &str| Seen { start: 1, mark: first_mark(backup, node), ..Seen::default() };
         // A folder that is not used must not bring back an epoch that the others have had.
         let own = first_mark(random, me);
@@ -195,7 +209,9 @@ impl<D: Disk> Folders<D> {
             origins: [(me.to_owned(), own)].into(),
             ..Contents::default()
         };
-        Self { disk, contents }.write()
+        let folders = Self { disk, contents };
+        folders.write()?;
+        Ok(folders)
     }
 
     /// Checks that a program with these logics may run in the folder. A folder that has promised nothing gets the logic that all other
@@ -216,6 +232,22 @@ impl<D: Disk> Folders<D> {
             (seen.logics, seen.promised) = (seen.logics.min(promised), seen.promised.min(promised));
         }
         Ok(())
+    }
+
+    /// Checks that the machine of a program begins as the machine in the folder did, and records how.
+    pub(crate) fn admit_first_states(&mut self, own: FirstStates) -> Result<(), JournalError> {
+        check_first_states(&self.disk, &own)?;
+        self.change(|contents| contents.first_states = own)
+    }
+
+    /// Forgets the nodes that the program no longer has. A later program may add them again, with new folders.
+    pub(crate) fn retain_nodes(&mut self, nodes: &[&str]) -> Result<(), JournalError> {
+        self.change(|contents| contents.others.retain(|name, _| nodes.contains(&name.as_str())))
+    }
+
+    /// Makes a new folder one of a cluster that was restored from a backup.
+    pub(crate) fn adopt_backup(&mut self, backup: u64) -> Result<(), JournalError> {
+        self.change(|contents| contents.marks.backup = backup)
     }
 
     /// How this node shows its folder. The fields about members are left empty.

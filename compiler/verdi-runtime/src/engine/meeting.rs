@@ -32,6 +32,8 @@ pub(crate) enum Visit {
     Answered(Box<Welcome>, Option<Report>),
     /// The node is of version 0.1.0, which neither shows its folder nor looks at that of others.
     Unaware,
+    /// The two programs cannot run in one cluster, for this reason. Neither node has shown its folder.
+    Incompatible(String),
     /// It did not answer, for this reason.
     Absent(String),
 }
@@ -239,8 +241,18 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             Visit::Answered(_, Some(report)) => Some(Heard { report, asked: peer.visited_at, answered: now }),
             _ => None,
         };
+
         match visit {
             Visit::Absent(reason) => peer.absence = Some(reason),
+            Visit::Incompatible(reason) => {
+                let verdict = Some(Err(reason.clone()));
+                if peer.welcomed != verdict {
+                    self.actions.push(Action::Warn(format!("ignores {node}: {reason}")));
+                }
+                peer.standing = None;
+                peer.absence = None;
+                peer.welcomed = verdict;
+            }
             Visit::Unaware => {
                 let reason = format!(
                     "{node} runs a program of version 0.1.0, which does not know how inputs are applied now"
@@ -412,6 +424,13 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             let is_excluded = self.has_members() && self.accepted().any(|other| excludes(&other));
             if !self.others().all(is_settled) || !is_agreed || is_excluded {
                 return;
+            }
+
+            // A later program may have added this node to a cluster that was restored.
+            let backup = self.accepted().find(|it| !it.folder.is_new).map(|it| it.folder.marks.backup);
+            if let Some(backup) = backup.filter(|_| !self.has_members()) {
+                let written = self.folders.adopt_backup(backup);
+                self.check(written);
             }
         }
         self.is_new = false;

@@ -118,3 +118,41 @@ fn a_replacement_is_accepted_by_a_node_that_has_seen_more_starts_than_the_leader
     new.joined().unwrap();
     assert!(meets(&mut away, &mut new, false, true));
 }
+
+#[test]
+fn a_folder_refuses_another_first_state_of_a_promised_logic() {
+    let admits =
+        |node: &mut Node, own: &[(u64, u64)]| node.admit_first_states(FirstStates(own.to_vec())).is_ok();
+    let mut a = running(1);
+    a.promise(&[5]).unwrap();
+
+    assert!(admits(&mut a, &[(5, 10)]), "a folder of an earlier release does not say");
+    assert!(!admits(&mut a, &[(5, 500)]));
+    assert!(admits(&mut a, &[(5, 10), (6, 1)]) && admits(&mut a, &[(5, 10), (6, 2)]));
+
+    a.promise(&[5, 6]).unwrap();
+    assert!(!admits(&mut a, &[(5, 10), (6, 1)]), "a new field has another initial value");
+    assert!(admits(&mut a, &[(5, 0), (6, 2)]), "an upgrade of a crate of an earlier release does not say");
+}
+
+#[test]
+fn a_node_that_a_program_has_removed_can_be_added_again() {
+    let mut a = running(1);
+    assert!(meets(&mut a, &mut running(2), false, true));
+    let mut added = open(&Simulated::new(0), 3, true);
+
+    a.retain_nodes(&["b", "a"]).unwrap();
+    assert!(!meets(&mut a, &mut added, true, true));
+    a.retain_nodes(&["a"]).unwrap();
+    assert!(meets(&mut a, &mut added, true, true));
+}
+
+#[test]
+fn a_node_can_be_added_to_a_restored_cluster() {
+    let mut a = Folders::restore(Simulated::new(0), 7, "a", &["a"], &[], 10).unwrap();
+    let mut added = open(&Simulated::new(0), 3, true);
+    assert!(meets(&mut a, &mut added, true, true) && !meets(&mut a, &mut added, false, true));
+
+    added.adopt_backup(7).unwrap();
+    assert!(meets(&mut a, &mut added, false, true));
+}
