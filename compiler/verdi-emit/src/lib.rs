@@ -7,6 +7,7 @@ mod advice;
 mod applying;
 mod body;
 mod canonical;
+mod compatibility;
 mod data;
 mod earlier;
 mod external;
@@ -35,6 +36,7 @@ mod system;
 mod tokens;
 mod upgrade;
 
+pub use compatibility::Compatibility;
 pub use earlier::Earlier;
 pub use names::crate_name;
 pub use package::{LOCK, Package, Runtime};

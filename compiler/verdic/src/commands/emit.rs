@@ -1,11 +1,13 @@
 //! `verdic emit`.
 
 mod record;
+mod replaced;
 
 use crate::console::Console;
 use crate::files::read_trace;
 use crate::options::SystemArgs;
 use anyhow::Context;
+use replaced::Replaced;
 use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -39,7 +41,8 @@ pub(crate) struct EmitArgs {
     /// Allow a rolling upgrade from the deployed crate in this folder
     ///
     /// You can then upgrade the running nodes one at a time, even if the new program handles inputs
-    /// differently.
+    /// differently. If the system has no replicated machine, the new program opens the data folders and
+    /// backups of that crate, but you may have to replace all nodes at once.
     #[arg(long, value_name = "DIR")]
     upgrade_from: Option<PathBuf>,
     /// Add a counterexample as a regression test
@@ -70,7 +73,8 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
         true => (path, layout(text)),
         false => (path, text),
     };
-    let package = emit(&session, check, &PackageOptions { name: &name, runtime, earlier, layout });
+    let options = PackageOptions { name: &name, runtime, earlier, layout };
+    let package = emit(&session, check, &options);
     let package = package.map_err(Error::from).and_then(|mut package| {
         package.files.extend(tests(&session, check, &name, args)?.into_iter().map(formatted));
         Ok(package)
@@ -82,10 +86,16 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
 
     warn(args, &session, check, console);
 
+    let replaced = Replaced::find(&args.out, &package, options.earlier.as_ref());
     let is_kept = |path: &String| package.own.contains(path) && args.out.join(path).exists();
     let (kept, written): (Files, Files) = package.files.into_iter().partition(|(path, _)| is_kept(path));
+    let list = record::updated(&args.out, &written, &package.own)?;
+    if let Some(replaced) = replaced {
+        console.err(&replaced.preserve(&args.out)?);
+    }
+
     // The record comes first, so that an `emit` that was interrupted can be repeated.
-    write(&args.out.join(record::NAME), &record::updated(&args.out, &written, &package.own)?)?;
+    write(&args.out.join(record::NAME), &list)?;
     for (path, text) in &written {
         write(&args.out.join(path), text)?;
     }
@@ -133,10 +143,14 @@ fn earlier(folder: &Path) -> anyhow::Result<Earlier> {
     // The interface for clients is that of the new program.
     let names = names.filter(|name| *name != "service");
     let modules = names.map(|name| {
-        let text = read(&format!("{}.rs", name.trim_start_matches("r#")))?;
+        let text = read(&module_file(name))?;
         Ok((name.to_owned(), text))
     });
     Ok(Earlier { modules: modules.collect::<anyhow::Result<_>>()? })
+}
+
+fn module_file(module: &str) -> String {
+    format!("{}.rs", module.trim_start_matches("r#"))
 }
 
 /// Names of files, with their text.
