@@ -39,7 +39,7 @@ mod upgrade;
 pub use compatibility::Compatibility;
 pub use earlier::Earlier;
 pub use names::crate_name;
-pub use package::{LOCK, Package, Runtime};
+pub use package::{LOCK, Package, Runtime, Workspace};
 pub use source::Source;
 
 use data::DataTypes;

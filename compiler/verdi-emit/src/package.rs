@@ -16,6 +16,24 @@ const RUNTIME: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/runtime.rs"
 /// The file with the versions of the dependencies. Cargo changes it, so it is only written once.
 pub const LOCK: &str = "Cargo.lock";
 
+const MANIFEST_PATH: &str = "Cargo.toml";
+const RUNTIME_MANIFEST_PATH: &str = "runtime/Cargo.toml";
+
+/// The Cargo workspace in the folders above a crate. No manifest suits all cases: Cargo refuses a member that
+/// has a table `[workspace]`, and any other crate below a workspace that lacks the table.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Workspace {
+    /// There is no workspace.
+    Absent,
+    /// The crate is not a member.
+    Foreign,
+    /// The crate is a member.
+    Member {
+        /// Whether the workspace has a `verdi-runtime` besides the crate's copy.
+        has_runtime: bool,
+    },
+}
+
 /// The location of `verdi-runtime` for an emitted crate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Runtime {
@@ -55,6 +73,7 @@ impl Package {
         let library = name.replace('-', "_");
         let path = if let Runtime::Path(path) = runtime { path } else { "runtime" };
         let manifest = MANIFEST.replace("{name}", name).replace("{runtime}", &toml_escaped(path));
+        let manifest = manifest + PROFILE + OWN_WORKSPACE;
         let main = format!(
             "//! Runs nodes of the system `{system}`, and sends them commands. See `{name} --help`.\n\nfn main() -> std::process::ExitCode {{ verdi_runtime::main::<{library}::Member>() }}\n"
         );
@@ -63,7 +82,7 @@ impl Package {
             readme.push_str(&OWN.replace("{own}", own));
         }
         let mut files = vec![
-            ("Cargo.toml".to_owned(), manifest),
+            (MANIFEST_PATH.to_owned(), manifest),
             (LOCK.to_owned(), lock(name)),
             ("README.md".to_owned(), readme),
             (".gitignore".to_owned(), "/target\n/data\n".to_owned()),
@@ -76,11 +95,55 @@ impl Package {
             // The user's code may need further dependencies, so the manifest belongs to the user as well.
             own.extend(["Cargo.toml".to_owned(), format!("src/{name}")]);
         }
+
         if *runtime == Runtime::Vendored {
             files
                 .extend(RUNTIME.iter().map(|(name, text)| (format!("runtime/{name}"), vendored(name, text))));
         }
-        Ok(Self { files, own, notes: modules.notes })
+        let mut package = Self { files, own, notes: modules.notes };
+        package.identify_runtime(name);
+        Ok(package)
+    }
+
+    /// Adapts the manifests to the workspace around the crate, whose name is `name`.
+    pub fn fit_into(&mut self, workspace: Workspace, name: &str) {
+        if workspace != Workspace::Foreign {
+            self.replace_in(&[MANIFEST_PATH], OWN_WORKSPACE, "");
+        }
+        let Workspace::Member { has_runtime } = workspace else { return };
+        self.replace_in(&[MANIFEST_PATH], PROFILE, "");
+
+        // Members need different names. A manifest of the user would go on asking for the usual one.
+        let is_users = self.own.iter().any(|path| path == MANIFEST_PATH);
+        if has_runtime && !is_users && self.runtime_manifest().is_some() {
+            let renamed = format!("\"verdi-runtime-{name}\"");
+            self.replace_in(&[RUNTIME_MANIFEST_PATH, LOCK], "\"verdi-runtime\"", &renamed);
+            let dependency = "verdi-runtime = {";
+            self.replace_in(&[MANIFEST_PATH], dependency, &format!("{dependency} package = {renamed},"));
+        }
+    }
+
+    /// Adds the crate's name to the version of its copy of the runtime, as build metadata. A lock file cannot
+    /// hold two packages with one name and version.
+    fn identify_runtime(&mut self, name: &str) {
+        let mut lines = self.runtime_manifest().unwrap_or_default().lines();
+        let Some(line) = lines.find(|line| line.starts_with("version = ")).map(str::to_owned) else { return };
+        let tagged = format!("{}+{}\"", line.trim_end_matches('"'), name.replace('_', "-"));
+
+        self.replace_in(&[RUNTIME_MANIFEST_PATH], &format!("\n{line}"), &format!("\n{tagged}"));
+        let entry = "name = \"verdi-runtime\"\n";
+        self.replace_in(&[LOCK], &format!("{entry}{line}"), &format!("{entry}{tagged}"));
+    }
+
+    /// The manifest of the copy of the runtime, if the crate has one.
+    fn runtime_manifest(&self) -> Option<&str> {
+        self.files.iter().find(|(path, _)| path == RUNTIME_MANIFEST_PATH).map(|(_, text)| text.as_str())
+    }
+
+    fn replace_in(&mut self, paths: &[&str], from: &str, to: &str) {
+        for (_, text) in self.files.iter_mut().filter(|(path, _)| paths.contains(&path.as_str())) {
+            *text = text.replace(from, to);
+        }
     }
 }
 
@@ -107,8 +170,11 @@ fn toml_escaped(text: &str) -> String {
 /// The content of a file of `verdi-runtime` for a copy, which needs no dependencies for tests.
 fn vendored(name: &str, text: &str) -> String {
     let end = if name == "Cargo.toml" { text.find("[dev-dependencies]") } else { None };
-    end.map_or(text, |end| text[..end].trim_end()).to_owned()
+    end.map_or_else(|| text.to_owned(), |end| text[..end].to_owned() + WITHOUT_TESTS)
 }
+
+/// Keeps `cargo test --workspace` from building the tests of a copy of the runtime.
+const WITHOUT_TESTS: &str = "[lib]\ntest = false\ndoctest = false\nbench = false\n";
 
 const MANIFEST: &str = r#"[package]
 name = "{name}"
@@ -119,13 +185,18 @@ rust-version = "1.95"
 [dependencies]
 serde = { version = "1", features = ["derive"] }
 verdi-runtime = { path = "{runtime}" }
+"#;
 
+const PROFILE: &str = r#"
 [profile.release]
 lto = "thin"
-
-# Keeps the crate out of any workspace in a folder above.
-[workspace]
 "#;
+
+const OWN_WORKSPACE: &str = "
+# Keeps the crate out of the workspace in a folder above. If you add it to that workspace, emit it again or
+# remove this table.
+[workspace]
+";
 
 const README: &str = r#"# {name}
 
@@ -165,6 +236,10 @@ impl Emitter<'_> {
             text.push_str(&format!("pub mod {name};\n"));
         }
         text.push_str("\npub use system::{Member, Node};\npub use types::{Input, Message, Output};\n");
+        // A program that uses several emitted crates needs a path to the runtime of each.
+        if modules.iter().all(|(name, _)| name != "verdi_runtime") {
+            text.push_str("pub use verdi_runtime;\n");
+        }
         format(&text)
     }
 

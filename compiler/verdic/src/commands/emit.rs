@@ -2,6 +2,7 @@
 
 mod record;
 mod replaced;
+mod workspace;
 
 use crate::console::Console;
 use crate::files::read_trace;
@@ -79,12 +80,16 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
         package.files.extend(tests(&session, check, &name, args)?.into_iter().map(formatted));
         Ok(package)
     });
-    let package = match package {
+    let mut package = match package {
         Ok(package) => package,
         Err(error) => return console.reject(&session.files, error),
     };
 
     warn(args, &session, check, console);
+
+    fs::create_dir_all(&args.out)
+        .with_context(|| format!("cannot create the folder `{}`", args.out.display()))?;
+    package.fit_into(workspace::around(&args.out), &name);
 
     let replaced = Replaced::find(&args.out, &package, options.earlier.as_ref());
     let is_kept = |path: &String| package.own.contains(path) && args.out.join(path).exists();
