@@ -13,8 +13,7 @@ use syn::{Attribute, Expr, Fields, ImplItem, Item, Member, Meta, Path};
 
 /// The canonical form of a file of Rust. `waits` has the names of the types of waits.
 pub(crate) fn canonical(code: &str, waits: &[String]) -> String {
-    let mut file = syn::parse_file(code)
-        .unwrap_or_else(|error| panic!("the emitted code is not valid Rust: {error}\n{code}"));
+    let mut file = parse(code);
     file.items.retain(is_significant);
     file.items.sort_by_cached_key(|item| match item {
         Item::Fn(function) => Some(function.sig.ident.to_string()),
@@ -28,6 +27,29 @@ pub(crate) fn canonical(code: &str, waits: &[String]) -> String {
     renamer.visit_file_mut(&mut file);
 
     format!("{} {:?}", tokens(&prettyplease::unparse(&file)), renamer.still_named)
+}
+
+/// The structs and enums in a file of Rust by name, without comments.
+pub(crate) fn declared_types(code: &str) -> BTreeMap<String, String> {
+    let mut file = parse(code);
+    Renamer::default().visit_file_mut(&mut file);
+
+    let mut types = BTreeMap::new();
+    for item in std::mem::take(&mut file.items) {
+        let name = match &item {
+            Item::Enum(item) => item.ident.to_string(),
+            Item::Struct(item) => item.ident.to_string(),
+            _ => continue,
+        };
+        file.items = vec![item];
+        types.insert(name, prettyplease::unparse(&file));
+    }
+    types
+}
+
+fn parse(code: &str) -> syn::File {
+    syn::parse_file(code)
+        .unwrap_or_else(|error| panic!("the emitted code is not valid Rust: {error}\n{code}"))
 }
 
 fn is_significant(item: &Item) -> bool {

@@ -1,7 +1,9 @@
 //! The module for the system as a whole: its parameters, nodes and timers, and the interface to the runtime.
 
 use crate::Emitter;
+use crate::canonical::declared_types;
 use crate::data::renamed;
+use crate::fingerprint::{hash, reachable};
 use crate::members::{field_names, fields};
 use crate::names::input_patterns;
 use crate::predecessor::Predecessor;
@@ -18,6 +20,7 @@ impl Emitter<'_> {
         text.push_str(&declarations);
 
         let methods = self.replicated_log().unwrap_or_default() + &self.leadership() + &self.source_of();
+        let methods = methods + &self.wire(&declarations).unwrap_or_default();
         let declarations = declarations + &self.recorded();
         let handlers =
             self.handlers().unwrap_or_else(|| self.handlers_without_machine(&parameters, &declarations));
@@ -309,6 +312,21 @@ impl Emitter<'_> {
         )
     }
 
+    /// The constant `WIRE`, which identifies the nodes and the types that travel. `declarations` is the code
+    /// for nodes and timers. `None` in a system with a machine, whose replicas must agree on all types.
+    fn wire(&mut self, declarations: &str) -> Option<String> {
+        if verdi_hir::Replicated::outermost(self.program, self.applied.system).is_some() {
+            return None;
+        }
+
+        let types = declared_types(&(self.types_module() + declarations));
+        let mut text = reachable(&types, ["Message", "Input", "Output"].map(str::to_owned).into())?;
+        for node in self.applied.core.nodes.values() {
+            let _ = write!(text, "{};", node.name);
+        }
+        Some(format!("\nconst WIRE: u64 = {:#x};\n", hash(&text)))
+    }
+
     /// An expression for a number that identifies the protocol, so that incompatible nodes reject each other. It is the FNV-1a hash of the
     /// names of all nodes and of all types.
     pub(crate) fn protocol(&self) -> String {
@@ -325,7 +343,7 @@ impl Emitter<'_> {
         let mut text: String = core.nodes.values().map(|node| node.name.to_string()).chain(types).collect();
         // Its snapshots have the time after the state.
         text.extend(self.reads_clock().then_some("#now"));
-        let number = crate::fingerprint::hash(&text);
+        let number = hash(&text);
         match (&self.machine, &self.succession) {
             (Some(machine), _) => format!("{number:#x} ^ {}", machine.version()),
             (None, Some(succession)) => format!("{number:#x} ^ {}", succession.protocol()),

@@ -240,7 +240,7 @@ impl<D: Disk> Folders<D> {
         self.change(|contents| contents.first_states = own)
     }
 
-    /// Forgets the nodes that the program no longer has. A later program may add them again, with new folders.
+    /// Forgets the nodes that the program no longer has. They may be added again, with new folders.
     pub(crate) fn retain_nodes(&mut self, nodes: &[&str]) -> Result<(), JournalError> {
         self.change(|contents| contents.others.retain(|name, _| nodes.contains(&name.as_str())))
     }

@@ -1,7 +1,7 @@
 //! The handshake at the beginning of a connection.
 //!
 //! Both ends send a greeting with their identity and protocol. Each then accepts or rejects the other. If the cluster has a secret,
-//! each also proves that it knows it, with an HMAC over both greetings, which contain 24 fresh random bytes each. This keeps out
+//! each also proves that it knows it, with an HMAC over both greetings, which contain 16 fresh random bytes each. This keeps out
 //! strangers and misconfigured nodes. Only TLS protects against someone who can change the traffic.
 
 use super::Stream;
@@ -54,7 +54,9 @@ pub(crate) struct Hello {
     /// Whether it will prove that it knows a secret.
     pub(crate) secret: bool,
     /// Random bytes, which make the greeting unique.
-    pub(crate) nonce: [u8; 24],
+    pub(crate) nonce: [u8; 16],
+    /// [`Introduction::wire`], in little-endian order. Earlier releases have more random bytes here.
+    pub(crate) wire: [u8; 8],
     /// The number of the backup that a node's cluster was restored from, in little-endian order. Version 0.1.0 has more random bytes here.
     pub(crate) backup: [u8; 8],
 }
@@ -93,6 +95,8 @@ pub(crate) struct Evidence {
 pub(crate) struct Introduction {
     pub(crate) cluster: String,
     pub(crate) protocol: u64,
+    /// [`crate::Process::WIRE`]. With 0, the other end must have the same protocol.
+    pub(crate) wire: u64,
     /// How to understand the program before this one, for those who can.
     pub(crate) before: Option<Translation>,
     pub(crate) party: Party,
@@ -197,7 +201,7 @@ impl Introduction {
         expected: impl Fn(Party) -> bool,
     ) -> Result<Greeted> {
         let protocol = before.map_or(self.protocol, |before| before.protocol);
-        let mut nonce = [0; 24];
+        let mut nonce = [0; 16];
         SystemRandom::new().fill(&mut nonce).ok().context("the operating system provides no random bytes")?;
         let mine = Hello {
             cluster: self.cluster.clone(),
@@ -205,6 +209,7 @@ impl Introduction {
             party: self.party,
             secret: self.trust.secret.is_some(),
             nonce,
+            wire: self.wire.to_le_bytes(),
             backup: self.backup.to_le_bytes(),
         };
         let mine_bytes = postcard::to_stdvec(&(MAGIC, VERSION, &mine))?;
@@ -236,7 +241,11 @@ impl Introduction {
         let hello = hello(greeting)?;
         let cluster = &self.cluster;
         ensure!(hello.cluster == *cluster, "the cluster `{}` meets the cluster `{cluster}`", hello.cluster);
-        ensure!(hello.protocol == protocol, OtherProgram { theirs: hello.protocol, ours: protocol });
+        let has_same_wire = self.wire != 0 && hello.wire == self.wire.to_le_bytes();
+        ensure!(
+            hello.protocol == protocol || has_same_wire,
+            OtherProgram { theirs: hello.protocol, ours: protocol }
+        );
         ensure!(
             hello.secret == self.trust.secret.is_some(),
             "one end has a secret in its cluster file, the other has none"

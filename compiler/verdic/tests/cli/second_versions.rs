@@ -77,6 +77,20 @@ fn handlers_differ_only_if_a_journal_would() {
 }
 
 #[test]
+fn nodes_and_clients_compare_only_what_travels() {
+    let folder = Folder::new();
+    let wire = |program: &str| {
+        emit(&folder, program, "Till", "till", None);
+        constant(&folder, "till", "WIRE")
+    };
+    let first = wire(TILL);
+
+    assert_eq!(wire(&TILL.replace("units", "pieces").replace("earned", "gained")), first);
+    assert_ne!(wire(&TILL.replace("| Ask", "| Ask | Close")), first);
+    assert_ne!(wire(&TILL.replace("Prices", "Rates")), first);
+}
+
+#[test]
 fn an_overwritten_crate_of_a_release_is_kept_for_an_upgrade() {
     let folder = Folder::new();
     let edited = TILL.replace("= 2", "= 3");
