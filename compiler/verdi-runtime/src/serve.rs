@@ -7,6 +7,7 @@ mod blocking;
 mod clients;
 mod copy;
 mod descriptors;
+mod external;
 mod handle;
 mod http;
 mod log;
@@ -30,6 +31,7 @@ use crate::os::{StopRequests, ignore_hangups};
 use crate::process::{Identity, Process};
 use crate::{Time, clock};
 use anyhow::{Context, Result};
+use external::CallPool;
 use futures_util::FutureExt;
 use log::Log;
 use metrics::Latencies;
@@ -76,6 +78,8 @@ struct Host<P: Process> {
     /// Notified when a turn is due.
     wake: Rc<Notify>,
     tasks: Tasks,
+    /// The threads for the user's code, if the node is extern.
+    call_pool: Option<CallPool<P>>,
     introduction: Introduction,
     /// By node: the connection for visits.
     lines: Vec<Cell<Option<meeting::Line>>>,
@@ -163,6 +167,11 @@ async fn run<P: Process>(
         Transport::Udp => (Peers::datagrams::<P>(&place, me, &introduction).await?, None),
     };
 
+    let (call_pool, outcomes) = match P::implementation(me) {
+        Some(code) => Some(CallPool::start(code, me).await?).unzip(),
+        None => (None, None),
+    };
+
     let folder = data_folder(&place)?;
     if let Some(before) = P::BEFORE {
         // The program before this one cannot use the folder afterwards.
@@ -219,6 +228,7 @@ async fn run<P: Process>(
         engine: RefCell::new(engine),
         started,
         tasks: Tasks::new(wake.clone()),
+        call_pool,
         wake,
         introduction: introduction.clone(),
         lines: P::Node::NAMES.iter().map(|_| Cell::default()).collect(),
@@ -226,6 +236,11 @@ async fn run<P: Process>(
         shows_state: tokio::sync::Mutex::default(),
         turned: Notify::new(),
     });
+    if let Some(outcomes) = outcomes {
+        host.engine.borrow_mut().divert_calls();
+        host.tasks.clone().spawn(external::send_answers(host.clone(), outcomes));
+    }
+
     opened(host.clone());
     // Other nodes show their folders at the port for clients.
     host.tasks.clone().spawn(clients::accept(host.clone(), clients, introduction.clone()));
@@ -363,6 +378,7 @@ impl<P: Process> Host<P> {
                 Action::Warn(line) => tracing::warn!("{line}"),
             }
         }
+        self.submit_calls();
         self.turned.notify_waiters();
         Ok(next)
     }
@@ -381,6 +397,16 @@ impl<P: Process> Host<P> {
             None => self.peers.send(to.index(), packet, &self.counters),
             Some(Some(packet)) => self.peers.send(to.index(), &packet, &self.counters),
             Some(None) => self.counters.messages_dropped.add(1),
+        }
+    }
+
+    /// Passes the requests that have arrived at an extern node to the user's code.
+    fn submit_calls(&self) {
+        let Some(pool) = &self.call_pool else { return };
+        for call in self.engine.borrow_mut().take_calls() {
+            if !pool.submit(call) {
+                self.counters.calls_failed.add(1);
+            }
         }
     }
 
