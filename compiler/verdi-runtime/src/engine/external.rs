@@ -34,7 +34,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     }
 
     /// Sends the answer to a diverted request.
-    pub(crate) fn answer_call(&mut self, asker: P::Node, answer: P::Message) {
-        self.send(asker, Packet::Message(answer));
+    pub(crate) fn answer_call(&mut self, asker: P::Node, answer: P::Message, now: Duration) {
+        self.send(asker, Packet::Message(answer), now);
     }
 }

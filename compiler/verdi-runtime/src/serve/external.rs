@@ -112,7 +112,7 @@ impl<P: Process> Worker<P> {
 pub(super) async fn send_answers<P: Process>(host: Rc<Host<P>>, mut outcomes: Outcomes<P>) {
     while let Some(Outcome { asker, reply }) = outcomes.recv().await {
         match reply {
-            Ok(Some(answer)) => host.change(|engine, _| engine.answer_call(asker, answer)),
+            Ok(Some(answer)) => host.change(|engine, now| engine.answer_call(asker, answer, now)),
             Ok(None) => {}
             Err(error) => {
                 host.counters.calls_failed.add(1);
