@@ -2,6 +2,11 @@
 //!
 //! All systems are written into a few crates, which are built side by side. They then repeat runs of the model, event by event.
 
+mod edits;
+mod judge;
+mod releases;
+mod stored;
+
 use serde_json::json;
 use std::collections::BTreeSet;
 use std::fmt::Write;
@@ -28,6 +33,9 @@ const PARTS: usize = 2;
 
 /// The length of code at which a crate is full. For one of 25 MB, rustc needs more than 8 GB.
 const PART_BYTES: usize = 4 << 20;
+
+/// The names and texts of the files of an emitted system.
+type Modules = Vec<(String, String)>;
 
 /// A crate with some of the systems.
 #[derive(Default)]
@@ -103,7 +111,7 @@ impl Batch {
         let _ = writeln!(self.parts[part].cases, "    run::<s{module}::Member>({number});");
     }
 
-    /// Adds a system to the smallest part. Returns this part.
+    /// Emits the system of a check, and adds it. Returns its part.
     fn module(
         &mut self,
         session: &Session,
@@ -114,6 +122,11 @@ impl Batch {
     ) -> usize {
         let modules = modules(session, &check.subject, &check.subject_text, earlier)
             .unwrap_or_else(|errors| panic!("{from}: {errors:?}"));
+        self.add_modules(number, modules)
+    }
+
+    /// Adds a system to the smallest part. Returns this part.
+    fn add_modules(&mut self, number: usize, modules: Modules) -> usize {
         if self.parts.iter().all(|part| part.size >= PART_BYTES) {
             self.parts.resize_with(self.parts.len() + PARTS, Part::default);
         }
@@ -161,10 +174,7 @@ impl Batch {
             }
             let check = &session.program.checks[0];
             let files = modules(&session, &check.subject, &check.subject_text, earlier.as_ref());
-            let files = files.expect("it can take over").into_iter();
-            let modules = files.filter_map(|(name, text)| Some((name.strip_suffix(".rs")?.to_owned(), text)));
-            let modules = modules.filter(|(name, _)| name != "lib" && name != "service").collect();
-            earlier = Some(Earlier { modules });
+            earlier = Some(as_earlier(files.expect("it can take over")));
         }
     }
 
@@ -242,15 +252,14 @@ impl Batch {
         std::fs::write(folder.join("src").join(file), text).expect("a source file");
     }
 
-    /// Builds the crates and runs them.
-    fn run(&self) {
-        let runtime = root().join("compiler/verdi-runtime");
+    /// Writes the crates, whose parts begin with `prelude`. Returns a command that runs Cargo on them.
+    fn write_crates(&self, runtime: &Path, prelude: &str) -> Command {
         let libraries = format!(
             "serde = {{ version = \"1\", features = [\"derive\"] }}\nverdi-runtime = {{ path = {runtime:?}, default-features = false }}\n"
         );
         let (mut parts, mut calls) = (String::new(), String::new());
         for (number, part) in self.parts.iter().enumerate() {
-            let text = format!("{RUN}\npub fn all() {{\n{}}}\n\n{}", part.cases, part.modules);
+            let text = format!("{prelude}\npub fn all() {{\n{}}}\n\n{}", part.cases, part.modules);
             self.package(&format!("part{number}"), &libraries, "lib.rs", &text);
             let _ = writeln!(parts, "part{number} = {{ path = \"part{number}\" }}");
             let _ = writeln!(calls, "    part{number}::all();");
@@ -259,9 +268,16 @@ impl Batch {
         self.package("", &parts, "main.rs", &format!("fn main() {{\n{calls}}}\n"));
         let lock = root().join("Cargo.lock");
         std::fs::copy(lock, self.folder.join("Cargo.lock")).expect("the same versions as here");
-        let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
-        let out =
-            Command::new(cargo).args(["run", "--quiet"]).current_dir(&self.folder).output().expect("cargo");
+
+        let mut cargo = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+        cargo.current_dir(&self.folder);
+        cargo
+    }
+
+    /// Builds the crates and runs them.
+    fn run(&self) {
+        let mut cargo = self.write_crates(&root().join("compiler/verdi-runtime"), RUN);
+        let out = cargo.args(["run", "--quiet"]).output().expect("cargo");
         let (out, err) = (String::from_utf8_lossy(&out.stdout), String::from_utf8_lossy(&out.stderr));
         assert!(
             !err.contains("error") && !err.contains("warning"),
@@ -287,6 +303,13 @@ impl Batch {
             out.lines().filter_map(|line| line.strip_prefix("events ")?.parse::<usize>().ok()).sum::<usize>();
         assert_eq!(events, self.events, "not every event was compared with the model: {err}");
     }
+}
+
+/// What `--upgrade-from` reads of an emitted system.
+fn as_earlier(files: Modules) -> Earlier {
+    let modules =
+        files.into_iter().filter_map(|(name, text)| Some((name.strip_suffix(".rs")?.to_owned(), text)));
+    Earlier { modules: modules.filter(|(name, _)| name != "lib" && name != "service").collect() }
 }
 
 /// A replicated counter, which has more state and more inputs with each version.

@@ -1,0 +1,95 @@
+//! Today's programs open the folders and backups that the releases wrote, which are in `tests/data/releases`.
+
+use super::as_earlier;
+use super::judge::{MayRefuse, Reader, Source, Verdict};
+use super::stored::{Programs, emit, files_in, output_of};
+use serde_json::json;
+use std::fs;
+use std::ops::RangeInclusive;
+use std::path::Path;
+use std::process::Command;
+use verdi_driver::emission::Earlier;
+use verdi_tests::{root, shard_by};
+
+const LATEST: u32 = 4;
+const FIRST_WITH_BACKUPS: u32 = 2;
+
+/// The system that each program declares.
+const SYSTEM: &str = "Stored";
+
+/// The name of a program, and the releases whose data is opened.
+type Case = (&'static str, RangeInclusive<u32>);
+
+fn read_crate(folder: &Path) -> Earlier {
+    let files = files_in(folder).into_iter();
+    as_earlier(files.map(|(name, bytes)| (name, String::from_utf8(bytes).unwrap())).collect())
+}
+
+fn open_stored_data(cases: &[Case]) {
+    let archives = root().join("tests/data/releases");
+    let unpacked = tempfile::tempdir().unwrap();
+    for release in 1..=LATEST {
+        let archive = archives.join(format!("release-{release}.tar.gz"));
+        output_of(Command::new("tar").arg("-xzf").arg(archive).current_dir(unpacked.path())).unwrap();
+    }
+
+    let mut programs = Programs::new();
+    let mut readers = Vec::new();
+    for (name, releases) in cases {
+        let text = fs::read_to_string(archives.join(format!("{name}.verdi"))).unwrap();
+        let plain = programs.add(emit(&text, SYSTEM, None).unwrap(), "resume");
+
+        for release in releases.clone() {
+            let data = unpacked.path().join(format!("release-{release}/{name}"));
+            let upgrade = emit(&text, SYSTEM, Some(&read_crate(&data.join("src"))));
+            let upgrade = upgrade.unwrap_or_else(|error| panic!("{name} of release {release}: {error}"));
+            let upgraded = programs.add(upgrade, "resume");
+
+            // The library has changed since the earlier releases.
+            let directly = if release == LATEST { MayRefuse::Never } else { MayRefuse::UntilUpgraded };
+            for (mode, program, may_refuse) in
+                [("plain", plain, directly), ("upgraded", upgraded, MayRefuse::Never)]
+            {
+                let reader = Reader { program, may_refuse, inputs: json!([["0", "Load"]]) };
+                readers.push((format!("{name} of release {release}, {mode}"), release, data.clone(), reader));
+            }
+        }
+    }
+
+    let executable = programs.build();
+    let mut faults = Vec::new();
+    for (name, release, data, reader) in readers {
+        let backup = (release >= FIRST_WITH_BACKUPS).then_some(Source::Backup);
+        for source in [Source::Log, Source::Snapshot].into_iter().chain(backup) {
+            match reader.judge(&executable, &data, source) {
+                Ok(Verdict::Kept(outputs)) if outputs != [json!({ "Loaded": { "sum": 42 } })] => {
+                    faults.push(format!("{name}, {source:?}: the outputs are {outputs:?}"));
+                }
+                Ok(_) => {}
+                Err(fault) => faults.push(format!("{name}, {source:?}: {fault}")),
+            }
+        }
+    }
+    assert!(faults.is_empty(), "{} faults:\n{}", faults.len(), faults.join("\n"));
+}
+
+/// After the third release, `Broker` gained a field and kept its protocol, and `Watched` got a new one.
+#[test]
+fn durable_state_and_changed_services_of_releases_are_kept() {
+    open_stored_data(&[("plain", 1..=LATEST), ("broker", 3..=3), ("watched", 3..=3)]);
+}
+
+#[test]
+#[ignore = "long"]
+fn all_services_and_machines_of_releases_are_kept() {
+    let cases: [Case; 7] = [
+        ("machine", 1..=LATEST),
+        ("broker", 3..=LATEST),
+        ("cache", 3..=LATEST),
+        ("database", 3..=LATEST),
+        ("object_store", 3..=LATEST),
+        ("watched", 3..=LATEST),
+        ("persistent_cache", 4..=LATEST),
+    ];
+    open_stored_data(&shard_by(cases, |case| case.0));
+}

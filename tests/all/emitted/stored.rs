@@ -1,0 +1,123 @@
+//! Builds and runs programs that write and open stored data. They run the code in `harness/`.
+
+use super::{Batch, Modules};
+use serde_json::Value;
+use std::fmt::Write;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use verdi_driver::Session;
+use verdi_driver::emission::{Earlier, modules};
+use verdi_driver::fs::Memory;
+use verdi_driver::session::Overrides;
+use verdi_tests::root;
+
+/// Emits a system of a program, as `verdic emit --system` does.
+pub(super) fn emit(text: &str, system: &str, earlier: Option<&Earlier>) -> Result<Modules, String> {
+    let files = Memory::new().with("program.verdi", text);
+    let overrides = Overrides::deployed(Some(system));
+    let session = Session::load_for(&files, &[PathBuf::from("program.verdi")], &overrides);
+    if session.has_errors() {
+        return Err(format!("{system}: {:?}", session.diagnostics));
+    }
+
+    let check = session.main_check().unwrap();
+    modules(&session, &check.subject, &check.subject_text, earlier)
+        .map_err(|errors| format!("{system}: {errors:?}"))
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct ProgramId(usize);
+
+/// Programs that are compiled together.
+pub(super) struct Programs {
+    batch: Batch,
+    count: usize,
+}
+
+impl Programs {
+    pub(super) fn new() -> Self {
+        Self { batch: Batch::new(), count: 0 }
+    }
+
+    /// Adds a program. `action` names the function of the harness that it runs.
+    pub(super) fn add(&mut self, modules: Modules, action: &str) -> ProgramId {
+        let number = self.count;
+        self.count += 1;
+
+        let part = self.batch.add_modules(number, modules);
+        let cases = &mut self.batch.parts[part].cases;
+        writeln!(cases, "    harness::offer({number}, harness::{action}::<s{number}::Member>);").unwrap();
+        ProgramId(number)
+    }
+
+    pub(super) fn build(self) -> Executable {
+        let runtime = self.batch.folder.join("runtime");
+        write_runtime(&runtime);
+
+        let mut cargo = self.batch.write_crates(&runtime, "use verdi_runtime::harness;");
+        let messages =
+            output_of(cargo.args(["build", "--quiet", "--message-format=json-render-diagnostics"]));
+        let messages = messages.unwrap_or_else(|error| panic!("the programs do not build: {error}"));
+        let path = messages.lines().find_map(|line| {
+            let message: Value = line.parse().ok()?;
+            message["executable"].as_str().map(PathBuf::from)
+        });
+        Executable { path: path.expect("Cargo names the executable"), _batch: self.batch }
+    }
+}
+
+pub(super) struct Executable {
+    path: PathBuf,
+    /// Its lock keeps other tests from replacing the file.
+    _batch: Batch,
+}
+
+impl Executable {
+    /// Runs a program on a folder. Each run is a process, so that an abort is reported like any failure.
+    pub(super) fn run(&self, program: ProgramId, folder: &Path) -> Result<String, String> {
+        output_of(Command::new(&self.path).arg(program.0.to_string()).arg(folder))
+    }
+}
+
+/// Writes a copy of the runtime that contains the harness.
+fn write_runtime(folder: &Path) {
+    let original = root().join("compiler/verdi-runtime");
+    let read = |name: &str| fs::read_to_string(original.join(name)).unwrap();
+    fs::create_dir_all(folder).unwrap();
+    copy(&original.join("src"), &folder.join("src"));
+    copy(&root().join("tests/all/emitted/harness"), &folder.join("src/harness"));
+    fs::write(folder.join("src/lib.rs"), read("src/lib.rs") + "pub mod harness;\n").unwrap();
+
+    // An upgrade creates segments of the default size, which take long to write and to read.
+    let journal = read("src/journal.rs").replace("segment: 32 << 20", "segment: 4 << 10");
+    fs::write(folder.join("src/journal.rs"), journal).unwrap();
+
+    let manifest = read("Cargo.toml");
+    let (standalone, _) = manifest.split_once("[dev-dependencies]").unwrap();
+    fs::write(folder.join("Cargo.toml"), standalone).unwrap();
+}
+
+/// Copies a folder to a path that does not exist yet.
+pub(super) fn copy(from: &Path, to: &Path) {
+    output_of(Command::new("cp").arg("-R").arg(from).arg(to)).unwrap();
+}
+
+/// The names and contents of the files in a folder, sorted. Empty if there is no such folder.
+pub(super) fn files_in(folder: &Path) -> Vec<(String, Vec<u8>)> {
+    let entries = fs::read_dir(folder).into_iter().flatten().map(Result::unwrap);
+    let mut files: Vec<_> = entries
+        .map(|entry| (entry.file_name().into_string().unwrap(), fs::read(entry.path()).unwrap()))
+        .collect();
+    files.sort();
+    files
+}
+
+/// What a command prints, or how it has failed.
+pub(super) fn output_of(command: &mut Command) -> Result<String, String> {
+    let output = command.output().unwrap();
+    if !output.status.success() {
+        return Err(format!("{}\n{}", output.status, String::from_utf8_lossy(&output.stderr)));
+    }
+    Ok(String::from_utf8(output.stdout).unwrap())
+}
