@@ -67,8 +67,9 @@ impl Edit {
             Self::Add(Item::Timer) if is_among_members && !is_machine => {
                 edited.insert(at + 1, format!("timer {NEW_NAME} every 1s\non timeout {NEW_NAME} {{}}"));
             }
-            Self::Add(Item::Variable) if opens(line, "on ") => {
-                edited.insert(at + 1, format!("let {NEW_NAME} = 7"))
+            Self::Add(Item::Variable) if assigns && !line.contains('{') => {
+                let (target, value) = line.split_once("= ")?;
+                edited[at] = format!("let {NEW_NAME} = {value}\n{target}= {NEW_NAME}");
             }
             Self::Move(item) => {
                 item.declared_in(line)?;

@@ -43,8 +43,8 @@ impl<P: Process> Cluster<P> {
         cluster
     }
 
-    /// Sends the inputs of a file of JSON, which lists pairs of a node and an input. Snapshots are taken
-    /// before the last input, so that events follow them.
+    /// Sends the inputs of a file of JSON, which lists pairs of a node's name or number and an input.
+    /// Snapshots are taken before the last input, so that events follow them.
     pub fn send_inputs(&mut self, file: &Path, takes_snapshots: bool) {
         let inputs: Value = std::fs::read_to_string(file).unwrap().parse().unwrap();
         let inputs = inputs.as_array().unwrap();
@@ -54,7 +54,8 @@ impl<P: Process> Cluster<P> {
                 self.take_snapshots();
             }
 
-            let index = named::<P::Node>(pair[0].as_str().unwrap()).unwrap().index();
+            let node = pair[0].as_str().unwrap();
+            let index: usize = node.parse().unwrap_or_else(|_| named::<P::Node>(node).unwrap().index());
             let request = FIRST_CALLER + self.hosts[index].node.at();
             let caller = Caller(request * self.hosts.len() as u64 + index as u64);
             let input = serde_json::from_value(pair[1].clone()).unwrap();
