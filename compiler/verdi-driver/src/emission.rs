@@ -28,6 +28,8 @@ pub struct PackageOptions<'a> {
     pub runtime: Runtime,
     /// The crate that it takes over from.
     pub earlier: Option<Earlier>,
+    /// The names of the kinds whose calls the user's code answers.
+    pub extern_kinds: &'a [String],
     /// What formats its files of Rust.
     pub layout: Layout,
 }
@@ -46,7 +48,7 @@ pub fn emit(
     Package::new(
         &session.program,
         &applied,
-        &source(session),
+        &Source { extern_kinds: options.extern_kinds, ..source(session) },
         options.name,
         &options.runtime,
         earlier,
@@ -135,5 +137,5 @@ fn applied(
 
 fn source(session: &Session) -> Source<'_> {
     let library = session.files.ids().take(stdlib::in_scope().count()).collect();
-    Source { files: &session.files, library }
+    Source { extern_kinds: &[], files: &session.files, library }
 }

@@ -49,11 +49,11 @@ impl Emitter<'_> {
         let system = verdi_hir::innermost(self.program, self.applied.system);
         let members = &self.program.systems[system].members;
         let mut notes = Vec::new();
-        for (id, kind) in members.kinds.iter() {
+        for (id, kind) in members.kinds.iter().filter(|(_, kind)| !self.is_extern_kind(kind)) {
             let mut calls = members.calls.iter().filter(|call| call.kind == id);
             if calls.any(|call| self.source.files.name(call.span.file).ends_with(known::services::FILE)) {
                 notes.push(format!(
-                    "`{}` is only a model of a service: the crate runs that model, and connects to no real one",
+                    "`{}` is only a model of a service: the crate runs that model, and connects to no real one without `--extern`",
                     kind.name
                 ));
             }

@@ -10,6 +10,7 @@ mod canonical;
 mod compatibility;
 mod data;
 mod earlier;
+mod extern_kinds;
 mod external;
 mod fingerprint;
 mod first_state;
@@ -43,6 +44,7 @@ pub use package::{LOCK, Package, Runtime, Workspace};
 pub use source::Source;
 
 use data::DataTypes;
+use extern_kinds::ExternKinds;
 use external::ExternMachine;
 use functions::Functions;
 use names::{NameScope, Names, constant, snake};
@@ -69,6 +71,8 @@ pub struct Modules {
     pub own: Option<String>,
     /// A test that compares this code with its model. `{library}` stands for the name of the crate.
     pub test: Option<String>,
+    /// The paths and first contents of the user's files for extern kinds. They must not be overwritten.
+    pub stubs: Vec<(String, String)>,
     /// What changes for the data of the earlier crate, a line each.
     pub notes: Vec<String>,
 }
@@ -87,9 +91,11 @@ pub fn modules(
     let kinds = program.systems[applied.system].members.kinds.values().map(ghosts::without_ghosts).collect();
     let mut program = program.clone();
     let mut names = Names::new(&program, &program.systems[applied.system]);
+    let extern_kinds = ExternKinds::of(&program.systems[applied.system], source.extern_kinds, &mut names)?;
     let machine = ExternMachine::of(&mut program, applied.system, &mut names)?;
     program.fns.values_mut().for_each(|def| simplify::simplify(&mut def.code, None));
     let mut emitter = Emitter::new(&program, applied, source, names, machine);
+    emitter.extern_kinds = extern_kinds;
     if let Some(earlier) = earlier {
         emitter.take_over(earlier).map_err(|reason| vec![emitter.irreplaceable(&reason)])?;
     }
@@ -117,6 +123,8 @@ struct Emitter<'a> {
     procs: Procs,
     /// Names that no variable can have, such as those of functions.
     reserved: NameScope,
+    /// The extern kinds, if there are any.
+    extern_kinds: Option<ExternKinds>,
     /// The `extern` machine, if there is one.
     machine: Option<ExternMachine>,
     /// The earlier program, if there is one whose nodes differ only in how the machine handles inputs.
@@ -158,6 +166,7 @@ impl<'a> Emitter<'a> {
             functions: Functions::default(),
             procs: Procs::default(),
             reserved,
+            extern_kinds: None,
             machine,
             upgrade: None,
             succession: None,
@@ -240,13 +249,18 @@ impl<'a> Emitter<'a> {
             test = Some(machine.test);
             modules.extend([machine.module, machine.own]);
         }
+
+        let externs = self.extern_files(layout);
+        modules.extend(externs.module);
+        notes.extend(externs.notes);
+
         let mut modules: Vec<_> = modules.into_iter().map(|(name, text)| (name, layout(text))).collect();
         modules.push((self.names.lines.clone(), layout(self.lines_module(&modules))));
         let lib = layout(self.lib_module(&modules));
         let own = own.map(|own| names::file_name(&own));
         modules.insert(0, ("lib".to_owned(), lib));
         let files = modules.into_iter().map(|(name, text)| (names::file_name(&name), text)).collect();
-        Modules { files, own, test, notes }
+        Modules { files, own, test, stubs: externs.stubs, notes }
     }
 
     /// Reports something that cannot be emitted.

@@ -81,6 +81,10 @@ impl Package {
         if let Some(own) = &modules.own {
             readme.push_str(&OWN.replace("{own}", own));
         }
+        for (path, _) in &modules.stubs {
+            readme.push_str(&STUB.replace("{path}", path));
+        }
+
         let mut files = vec![
             (MANIFEST_PATH.to_owned(), manifest),
             (LOCK.to_owned(), lock(name)),
@@ -94,6 +98,11 @@ impl Package {
             files.push((format!("tests/{name}"), layout(test.replace("{library}", &library))));
             // The user's code may need further dependencies, so the manifest belongs to the user as well.
             own.extend(["Cargo.toml".to_owned(), format!("src/{name}")]);
+        }
+
+        for (path, text) in modules.stubs {
+            own.extend([MANIFEST_PATH.to_owned(), format!("src/{path}")]);
+            files.push((format!("src/{path}"), text));
         }
 
         if *runtime == Runtime::Vendored {
@@ -214,6 +223,10 @@ target/release/{name} --help      # lists all commands, also for clients and sin
 const OWN: &str = r#"
 `src/{own}` is for your own code. `verdic emit` never overwrites it, nor `Cargo.toml`. `cargo test` compares it with its model.
 "#;
+
+const STUB: &str = "
+`src/{path}` answers the calls of an extern node. `verdic emit` never overwrites it, nor `Cargo.toml`.
+";
 
 /// The lints that emitted functions can trigger. They concern the user's code, and not how it was emitted.
 pub(crate) const ALLOWED_IN_CODE: &str = r#"

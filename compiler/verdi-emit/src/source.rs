@@ -9,6 +9,8 @@ pub struct Source<'a> {
     pub files: &'a Files,
     /// Those of the library.
     pub library: Vec<FileId>,
+    /// The names of the kinds that are only models: the user's code answers their calls.
+    pub extern_kinds: &'a [String],
 }
 
 impl Source<'_> {

@@ -188,6 +188,7 @@ impl Emitter<'_> {
             each("node.crash()"),
             each("node.take_changed()"),
             self.recorded()
+                + &self.implementation_method()
                 + &self.may_answer()
                 + &self.is_misplaced()
                 + &self.summary()
@@ -242,7 +243,7 @@ impl Emitter<'_> {
                 for (durability, owner) in owners {
                     let fields = fields(kind, durability);
                     for (field, name) in fields.iter().zip(field_names(&fields)) {
-                        if self.is_short(&field.ty) && !field.role.is_hidden() {
+                        if self.is_short(&field.ty) && !field.role.is_hidden() && !self.is_extern_kind(kind) {
                             let _ =
                                 write!(shown, "({:?}, format!(\"{{:?}}\", {owner}.{name})), ", field.name);
                         }

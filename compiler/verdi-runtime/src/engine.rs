@@ -6,6 +6,7 @@ mod admission;
 mod clocks;
 mod counters;
 mod doubt;
+mod external;
 mod links;
 mod meeting;
 mod report;
@@ -16,6 +17,7 @@ mod tests;
 
 pub(crate) use admission::{Refusal, Taken};
 pub(crate) use counters::Counters;
+pub(crate) use external::Call;
 pub(crate) use meeting::{Visit, Welcome};
 pub(crate) use report::Report;
 
@@ -141,6 +143,8 @@ pub(crate) struct Engine<P: Process, D: Disk, A> {
     actions: Vec<Action<P, A>>,
     /// The messages that the node has sent to itself.
     own: Vec<P::Message>,
+    /// The requests that the driver has not taken yet. `None` unless the node runs the user's code.
+    diverted: Option<Vec<Call<P>>>,
     /// Whether the node has never run. It waits until the others have accepted its folder.
     is_new: bool,
     is_writing: bool,
@@ -196,6 +200,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             counters: Rc::default(),
             actions: Vec::new(),
             own: Vec::new(),
+            diverted: None,
             is_new,
             is_writing: false,
             timers_from: Duration::ZERO,
@@ -235,7 +240,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             }
             Packet::Message(message) => {
                 self.counters.messages_received.add(1);
-                self.happen(Event::Message { source, message }, now);
+                self.dispatch_message(source, message, now);
             }
             Packet::Output(caller, output) => self.answer(caller, output, now),
         }
@@ -424,6 +429,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     fn next_timer(&self) -> Option<Duration> {
         self.node
             .deadline()
+            .filter(|_| self.diverted.is_none())
             .filter(|_| self.folders.joins().is_none() || self.added_at().is_some())
             .map(|at| at.max(self.timers_from))
     }

@@ -3,6 +3,7 @@
 //! - [`data`]: the values of the language, and its operations.
 //! - [`process`]: the interface between the handlers of a system and the runtime.
 //! - [`machine`]: machines whose code is the user's own.
+//! - [`external`]: nodes whose calls the user's code answers.
 //! - [`succession`]: programs that take over from an earlier one whose types differ.
 //! - [`node`]: a single node, without clock, disk and network. Events go in, effects come out.
 //! - [`journal`]: the log and the snapshots of a node on a [`disk`], and its recovery from them.
@@ -38,6 +39,7 @@ pub mod disk;
 )]
 mod engine;
 pub mod events;
+pub mod external;
 mod fault;
 mod folders;
 mod identity;

@@ -4,6 +4,8 @@
 //! [time](crate::Time::now) and what they [choose](crate::choices). They perform no I/O, and return the actions to take as [`Effects`].
 
 use crate::data::Data;
+use crate::predecessor::Predecessor;
+use crate::external::Implementation;
 use crate::status::{field, some_node};
 use crate::translation::Translation;
 use crate::{Fault, FaultKind};
@@ -264,6 +266,11 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
     /// lasts for the delay of its timer.
     fn tickets(&self) -> i64 {
         0
+    }
+
+    /// The user's code that answers the calls of a node on a real host, if its kind is extern.
+    fn implementation(_node: Self::Node) -> Option<Implementation<Self>> {
+        None
     }
 
     /// Whether an input may lead to an output for its sender.

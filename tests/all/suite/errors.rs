@@ -55,6 +55,7 @@ const TESTED_ELSEWHERE: &[(Code, &str)] = &[
     (codes::V0762, "compiler/verdic/tests/cli/upgrades.rs"),
     (codes::V0764, "compiler/verdic/tests/cli/overrides.rs"),
     (codes::V0765, "compiler/verdic/tests/cli/raft_copies.rs"),
+    (codes::V0766, "compiler/verdic/tests/cli/extern_kinds.rs"),
     (codes::V0763, "compiler/verdic/tests/cli/emit.rs"),
 ];
 

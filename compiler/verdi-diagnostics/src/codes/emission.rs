@@ -44,4 +44,9 @@ is applied around `raft`. The crate is written all the same, but lacks the featu
 
 Declare what the warning expects, and make `raft` the outermost transformer. A copy may have additional fields,
 messages and constructors: to remember who got a vote, keep `voted` and add a durable field beside it."#;
+    V0766 "this kind of node cannot be extern" r#"With `verdic emit --extern KIND`, your own code answers the
+calls of a kind of node. That code can only return answers. So the kind must have an `on call`, and must not have
+inputs or outputs, handle or send messages, or make calls. The system must not be inside a transformer.
+
+Move the calls that need I/O to a kind of their own, and name that kind."#;
 }

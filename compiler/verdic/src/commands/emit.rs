@@ -1,6 +1,7 @@
 //! `verdic emit`.
 
 mod record;
+mod unused_code;
 mod replaced;
 mod workspace;
 
@@ -46,6 +47,12 @@ pub(crate) struct EmitArgs {
     /// backups of that crate, but you may have to replace all nodes at once.
     #[arg(long, value_name = "DIR")]
     upgrade_from: Option<PathBuf>,
+    /// Answer the calls of this kind of node with your own code
+    ///
+    /// The calls become a Rust trait, which you implement in `src/externs/`. Simulations and tests still run
+    /// the model. This flag can be given several times.
+    #[arg(long = "extern", value_name = "KIND")]
+    extern_kinds: Vec<String>,
     /// Add a counterexample as a regression test
     ///
     /// TRACE is a file that `verdic check --out FILE --format json` wrote. This flag can be given several
@@ -74,7 +81,7 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
         true => (path, layout(text)),
         false => (path, text),
     };
-    let options = PackageOptions { name: &name, runtime, earlier, layout };
+    let options = PackageOptions { name: &name, extern_kinds: &args.extern_kinds, runtime, earlier, layout };
     let package = emit(&session, check, &options);
     let package = package.map_err(Error::from).and_then(|mut package| {
         package.files.extend(tests(&session, check, &name, args)?.into_iter().map(formatted));
@@ -86,6 +93,7 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
     };
 
     warn(args, &session, check, console);
+    unused_code::warn(&args.out, &package.own, console);
 
     fs::create_dir_all(&args.out)
         .with_context(|| format!("cannot create the folder `{}`", args.out.display()))?;
@@ -151,7 +159,7 @@ fn earlier(folder: &Path) -> anyhow::Result<Earlier> {
         let text = read(&module_file(name))?;
         Ok((name.to_owned(), text))
     });
-    Ok(Earlier { modules: modules.collect::<anyhow::Result<_>>()? })
+    Ok(Earlier { modules: modules.collect::<anyhow::Result<_>>()? }.without_extern_code())
 }
 
 fn module_file(module: &str) -> String {

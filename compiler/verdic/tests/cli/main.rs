@@ -22,6 +22,7 @@ mod emit;
 mod endless_procs;
 mod evidence;
 mod explain;
+mod extern_kinds;
 mod extern_machines;
 mod files;
 mod fmt;

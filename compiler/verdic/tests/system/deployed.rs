@@ -2,6 +2,8 @@
 
 mod examples;
 #[cfg(unix)]
+mod extern_kinds;
+#[cfg(unix)]
 mod extern_machines;
 mod faults;
 #[cfg(unix)]
