@@ -66,15 +66,24 @@ pub(crate) struct Job {
 impl Job {
     /// The files in which a process saves its part. Their paths begin with `base`.
     pub(crate) fn files(&self, base: &Path) -> LevelFiles {
-        LevelFiles::new(base, self.checkpoint_every, self.identity())
+        let older = LevelFiles::new(base, self.checkpoint_every, self.identity_with_lines());
+        if older.exist() { older } else { LevelFiles::new(base, self.checkpoint_every, self.identity()) }
     }
 
     /// What distinguishes the part of this process from all others.
     pub(crate) fn identity(&self) -> SearchIdentity {
+        self.identity_for(&self.program.text_without_lines())
+    }
+
+    /// The identity in older files, which covers the lines of waits.
+    pub(crate) fn identity_with_lines(&self) -> SearchIdentity {
+        self.identity_for(&self.program.to_string())
+    }
+
+    fn identity_for(&self, program: &str) -> SearchIdentity {
         let is_symmetric = !self.options.symmetric.is_empty() || !self.options.interchangeable.is_empty();
         let revision = if is_symmetric { CLASS_REVISION } else { FINGERPRINT_REVISION };
-        let text =
-            format!("{OLDEST_VERSION} {revision} {:?} {:?} {}", self.options, self.anchors, self.program);
+        let text = format!("{OLDEST_VERSION} {revision} {:?} {:?} {program}", self.options, self.anchors);
         let of = format!("{} of {}", self.index, self.workers.len() + 1);
         let mut identity = vec![("search".to_owned(), digest(&text)), ("process".to_owned(), of)];
         identity.extend(Checkpoints::deadlock_revision(&self.program));

@@ -198,8 +198,10 @@ impl Worker {
             return temporary;
         }
         // Version 0.1.0 gave the same name to all searches of a check.
-        let older = named(&digest(&format!("{} {} {}", job.title, job.index, job.program)));
-        if older.exist() { older } else { named(&digest(&format!("{:?}", job.identity()))) }
+        let oldest = named(&digest(&format!("{} {} {}", job.title, job.index, job.program)));
+        let older = named(&digest(&format!("{:?}", job.identity_with_lines())));
+        let saved = [oldest, older].into_iter().find(LevelFiles::exist);
+        saved.unwrap_or_else(|| named(&digest(&format!("{:?}", job.identity()))))
     }
 
     /// Connects to the workers after this one, and waits for those before it. An error names a worker that cannot be reached.

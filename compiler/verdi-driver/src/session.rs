@@ -216,7 +216,7 @@ impl Session {
                 let opened = match source {
                     UseSource::File(path, span) => {
                         let file = self.open(fs, &directory.join(path.as_str()), Some(span), false);
-                        file.map(|file| (path, file))
+                        Vec::from_iter(file.map(|file| (path, file)))
                     }
                     UseSource::Path(path) => self.open_library(&path, used_at),
                 };
@@ -248,19 +248,22 @@ impl Session {
             proofs.into_iter().map(|proof| self.files.add(proof.path, proof.text)).collect();
     }
 
-    /// Opens a module of the library for a `use`, unless it is already open or in scope everywhere.
-    fn open_library(&mut self, path: &[Name], used_at: Span) -> Option<(SmolStr, FileId)> {
+    /// Opens the files of a module of the library for a `use`, unless they are open or in scope everywhere.
+    fn open_library(&mut self, path: &[Name], used_at: Span) -> Vec<(SmolStr, FileId)> {
         let segments: Vec<&str> = path.iter().map(|name| name.text.as_str()).collect();
         let written = segments.join(".");
-        let module = stdlib::find(&written)
-            .filter(|module| module.name == written && module.visibility == Visibility::Nowhere)?;
-        let place = PathBuf::from(module.path);
-        let known = self.units.iter().find(|unit| unit.path.as_ref() == Some(&place)).map(|unit| unit.file);
-        let file = known.or_else(|| {
-            let memory = Memory::new().with(module.path, module.text);
-            self.open(&memory, &place, Some(used_at), false)
-        });
-        file.map(|file| (written.into(), file))
+
+        let mut imports = Vec::new();
+        for module in stdlib::files_of(&written).filter(|module| module.visibility == Visibility::Nowhere) {
+            let place = PathBuf::from(module.path);
+            let known = self.units.iter().find(|unit| unit.path.as_ref() == Some(&place));
+            let file = known.map(|unit| unit.file).or_else(|| {
+                let memory = Memory::new().with(module.path, module.text);
+                self.open(&memory, &place, Some(used_at), false)
+            });
+            imports.extend(file.map(|file| (SmolStr::new(&written), file)));
+        }
+        imports
     }
 
     /// What can be written at the place of a name of a file.

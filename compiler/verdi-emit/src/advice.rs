@@ -51,7 +51,7 @@ impl Emitter<'_> {
         let mut notes = Vec::new();
         for (id, kind) in members.kinds.iter().filter(|(_, kind)| !self.is_extern_kind(kind)) {
             let mut calls = members.calls.iter().filter(|call| call.kind == id);
-            if calls.any(|call| self.source.files.name(call.span.file).ends_with(known::services::FILE)) {
+            if calls.any(|call| self.source.files.name(call.span.file).contains(known::services::FOLDER)) {
                 notes.push(format!(
                     "`{}` is only a model of a service: the crate runs that model, and connects to no real one without `--extern`",
                     kind.name

@@ -62,7 +62,7 @@ fn a_database_shows_transactions_locks_and_who_is_held_back() {
             "t1 is Transaction(client: App, connection: 0)",
             r#"start at App waits forever at line 13: `await Db.Write(own, "a", 2)`"#,
             "in `await audit()` (line 8)",
-            r#"Db holds Write(t2, "a", 2) back at stdlib/services.verdi:"#,
+            r#"Db holds Write(t2, "a", 2) back at stdlib/services/database.verdi:"#,
             r#"t1: Open(writes: map["a": Some(1)], locks: set["a"]), t2: Open(waits: "#,
         ],
     );

@@ -42,8 +42,7 @@ pub(crate) fn check_text(text: &str) -> Checked {
 
 /// Checks the first of some texts. It can import the others by their names.
 pub(crate) fn check_texts(texts: &[(&str, &str)]) -> Checked {
-    let services =
-        std::fs::read_to_string(root().join("stdlib/services.verdi")).expect("the library is there");
+    let services = verdi_driver::stdlib::text_of("std.services");
     let is_used = texts.iter().any(|(_, text)| text.contains("std.services"));
     let texts = &[texts, &Vec::from_iter(is_used.then_some(("std.services", &*services)))].concat();
     let mut files = Files::new();

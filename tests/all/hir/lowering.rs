@@ -87,15 +87,17 @@ fn imported(module: &verdi_syntax::ast::Module, path: &Path) -> Vec<(smol_str::S
     module
         .items
         .iter()
-        .filter_map(|item| match item {
+        .flat_map(|item| match item {
             verdi_syntax::ast::Item::Use(item) => match &item.source {
                 verdi_syntax::ast::UseSource::File(written, _) => {
-                    Some((written.clone(), folder.join(written.as_str())))
+                    vec![(written.clone(), folder.join(written.as_str()))]
                 }
-                verdi_syntax::ast::UseSource::Path(path) => (path.last()?.text == "services")
-                    .then(|| ("std.services".into(), root().join("stdlib/services.verdi"))),
+                verdi_syntax::ast::UseSource::Path(path) => verdi_driver::stdlib::files_of("std.services")
+                    .filter(|_| path.last().is_some_and(|name| name.text == "services"))
+                    .map(|file| (file.name.into(), root().join(file.path)))
+                    .collect(),
             },
-            _ => None,
+            _ => Vec::new(),
         })
         .collect()
 }

@@ -74,7 +74,7 @@ impl Program {
                 let name: Vec<&str> = segments.iter().map(|segment| segment.text.as_str()).collect();
                 let module = stdlib::find(&name.join("."))
                     .filter(|module| module.visibility == Visibility::Nowhere)?;
-                (PathBuf::from(module.name), module.text.to_owned())
+                (PathBuf::from(module.name), stdlib::text_of(module.name))
             }
         };
         let known = self.files.iter().position(|file| file.path == path);

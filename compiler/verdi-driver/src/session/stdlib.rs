@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-/// A module of the library.
+/// A module of the library, or one of its files.
 #[derive(Clone, Copy, Debug)]
 pub struct LibraryModule {
     /// The name in a `use`, such as `std.network`.
@@ -37,11 +37,16 @@ macro_rules! module {
     };
 }
 
-/// Every module of the library.
+/// Every module of the library, with a row for each of its files. Their order is that of its declarations.
 pub const MODULES: &[LibraryModule] = &[
     module!("std.network", "network.verdi", Visibility::Everywhere),
     module!("std.machines", "machines.verdi", Visibility::Nowhere),
-    module!("std.services", "services.verdi", Visibility::Nowhere),
+    module!("std.services", "services/common.verdi", Visibility::Nowhere),
+    module!("std.services", "services/object_store.verdi", Visibility::Nowhere),
+    module!("std.services", "services/broker.verdi", Visibility::Nowhere),
+    module!("std.services", "services/database.verdi", Visibility::Nowhere),
+    module!("std.services", "services/cache.verdi", Visibility::Nowhere),
+    module!("std.services", "services/watched.verdi", Visibility::Nowhere),
     module!("std.generic", "generic.verdi", Visibility::Nowhere),
     module!(
         "std.transformers.seq_num",
@@ -111,7 +116,22 @@ pub fn transformers() -> impl Iterator<Item = &'static str> {
     MODULES.iter().filter_map(|module| module.name.strip_prefix("std.transformers."))
 }
 
-/// The module of a name, with or without `std.`.
+/// The files of the module with a full name.
+pub fn files_of(name: &str) -> impl Iterator<Item = &'static LibraryModule> {
+    MODULES.iter().filter(move |module| module.name == name)
+}
+
+/// The module with a full name as one valid file: its files without their imports from each other.
+pub fn text_of(name: &str) -> String {
+    let own_import = format!("use {name}.");
+    let texts = files_of(name).map(|file| match file.text.split_once('\n') {
+        Some((first, rest)) if first.starts_with(&own_import) => rest.trim_start(),
+        _ => file.text,
+    });
+    texts.collect::<Vec<_>>().join("\n")
+}
+
+/// The first file of the module of a name, with or without `std.`.
 pub fn find(name: &str) -> Option<&'static LibraryModule> {
     MODULES.iter().find(|module| module.name == name || module.name.strip_prefix("std.") == Some(name))
 }

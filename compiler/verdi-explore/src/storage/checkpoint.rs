@@ -122,6 +122,23 @@ impl Checkpoints {
         Ok(self)
     }
 
+    /// Like [`Self::resume`], and also accepts a file whose identity has the value `older` under a name.
+    ///
+    /// # Errors
+    /// The file cannot be used for this search.
+    pub fn resume_accepting(mut self, file: &Path, name: &str, older: &str) -> Result<Self, CheckpointError> {
+        let accepted = (name.to_owned(), older.to_owned());
+        let mut identity = self.identity.clone();
+        if file::identity_of(file).is_some_and(|saved| saved.contains(&accepted))
+            && let Some(entry) = identity.iter_mut().find(|entry| entry.0 == name)
+        {
+            *entry = accepted;
+        }
+
+        self.from = Some(file::open(file, &identity)?);
+        Ok(self)
+    }
+
     /// Why the last checkpoint could not be written.
     pub fn failure(&self) -> Option<&io::Error> {
         self.failure.as_ref()

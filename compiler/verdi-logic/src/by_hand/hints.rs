@@ -115,7 +115,7 @@ pub(super) struct Fingerprints(FxHashMap<Term, u64>);
 
 impl Fingerprints {
     pub(super) fn of_condition(&mut self, title: &str, goal: Term) -> Key {
-        mix(of_text(title), self.of(goal)) as Key
+        mix(of_text(&without_lines(title)), self.of(goal)) as Key
     }
 
     pub(super) fn of_fact(&mut self, fact: Term) -> Fact {
@@ -154,6 +154,14 @@ impl Fingerprints {
     }
 }
 
+/// A title without the lines by which it names the handlers that end waits.
+fn without_lines(title: &str) -> String {
+    let mut pieces = title.split("`line ");
+    let first = pieces.next();
+    let later = pieces.map(|piece| piece.trim_start_matches(|c: char| c.is_ascii_digit()));
+    first.into_iter().chain(later).collect()
+}
+
 fn of_text(text: &str) -> u64 {
     text.bytes().map(u64::from).fold(9, mix)
 }
@@ -168,6 +176,12 @@ fn mix(hash: u64, more: u64) -> u64 {
 mod tests {
     use super::*;
     use crate::logic::{Family, with_store};
+
+    #[test]
+    fn a_key_does_not_depend_on_the_line_of_a_wait() {
+        assert_eq!(without_lines("at `A`, `line 9`"), without_lines("at `A`, `line 10`"));
+        assert_eq!(without_lines("at `A`, `on message M1`"), "at `A`, `on message M1`");
+    }
 
     #[test]
     fn lines_are_read_as_they_were_written_and_others_are_ignored() {

@@ -121,8 +121,9 @@ impl Machine {
 
     /// Whether `after` has more threads than `before`, and differs in nothing that a thread could notice.
     fn only_adds_threads(&self, before: &World, after: &World) -> bool {
-        let threads =
-            |world: &World| self.places_of_threads(world).filter(|it| **it != CtorRole::PlaceInCall).count();
+        let threads = |world: &World| {
+            self.places_of_threads(world).filter(|it| !matches!(it, CtorRole::PlaceInCall(_))).count()
+        };
         let keeps_fields = |node: u32| self.differ_only_in_waits(node, before.node(node), after.node(node));
         before.vars.value == after.vars.value
             && (0..before.node_count()).all(keeps_fields)

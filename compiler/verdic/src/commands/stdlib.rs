@@ -21,23 +21,23 @@ fn by_last_name(name: &str) -> Option<&'static LibraryModule> {
 }
 
 pub(crate) fn run(args: &StdlibArgs, console: &Console) -> anyhow::Result<Exit> {
-    let names = || stdlib::MODULES.iter().map(|module| module.name).collect::<Vec<_>>();
+    let mut names: Vec<&str> = stdlib::MODULES.iter().map(|module| module.name).collect();
+    names.dedup();
+
     if args.list {
-        console.out(&format!("{}\n", names().join("\n")));
+        console.out(&format!("{}\n", names.join("\n")));
         return Ok(Exit::AsExpected);
     }
     match &args.name {
         None => {
-            let texts: Vec<String> = stdlib::MODULES
-                .iter()
-                .map(|module| format!("// {}\n\n{}", module.name, module.text))
-                .collect();
+            let texts: Vec<String> =
+                names.iter().map(|name| format!("// {name}\n\n{}", stdlib::text_of(name))).collect();
             console.out(&texts.join("\n"));
         }
         Some(name) => match stdlib::find(name).or_else(|| by_last_name(name)) {
-            Some(module) => console.out(module.text),
+            Some(module) => console.out(&stdlib::text_of(module.name)),
             None => {
-                bail!("the standard library has no module `{name}`; its modules are {}", names().join(", "))
+                bail!("the standard library has no module `{name}`; its modules are {}", names.join(", "))
             }
         },
     }

@@ -38,6 +38,7 @@ mod liveness;
 mod lsp;
 mod malformed_input;
 mod many_waits;
+mod moved_lines;
 mod never;
 mod new;
 mod overrides;
