@@ -1,4 +1,4 @@
-//! Copies of a running cluster, and new clusters that begin with them.
+//! Copies of a cluster, and new clusters that begin with them.
 //!
 //! For a copy, all nodes stand still at the same time, for some milliseconds. Their states at that moment are a state of the cluster that
 //! it could have reached by itself: messages that were on the way are missing, as if the network had lost them. So a cluster that begins

@@ -68,7 +68,7 @@ enum Command {
     Listen,
     /// Show the condition of every node
     Status,
-    /// Copy the state of a running cluster to a file
+    /// Copy the state of a cluster to a file; stopped nodes are read from their folders
     Backup(backup::Backup),
     /// Write the data folders of a new cluster that begins with a backup
     Restore(backup::Restore),

@@ -3,6 +3,8 @@
 //! carry out its [`Action`]s.
 
 mod admission;
+#[cfg(test)]
+mod availability_tests;
 mod clocks;
 mod counters;
 mod doubt;
@@ -240,6 +242,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             }
             Packet::Message(message) => {
                 self.counters.messages_received.add(1);
+                self.note_answer(source, &message);
                 self.dispatch_message(source, message, now);
             }
             Packet::Output(caller, output) => self.answer(caller, output, now),

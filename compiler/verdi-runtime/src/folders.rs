@@ -90,6 +90,13 @@ pub(crate) struct Standing {
 }
 
 impl Standing {
+    /// Whether this node has seen a later start of another node than the other's folder records.
+    #[cfg(feature = "net")]
+    pub(crate) fn has_seen_later_start(&self, other: &Self) -> bool {
+        let Meeting { node, marks, .. } = &other.folder;
+        self.seen.get(node).is_some_and(|seen| seen.start > marks.starts && !marks.last.contains(&seen.mark))
+    }
+
     /// Checks that a node which has run is of the cluster that a backup and some [origins](Contents::origins) belong to.
     pub(crate) fn is_of_cluster(&self, backup: u64, origins: &BTreeMap<String, u64>) -> Result<(), String> {
         let differs = |(name, origin)| origins.get(name).is_some_and(|other| other != origin);
@@ -165,9 +172,14 @@ pub(crate) struct Folders<D: Disk> {
 }
 
 impl<D: Disk> Folders<D> {
+    /// Reads the file without marking a start.
+    pub(crate) fn inspect(disk: D) -> Result<Self, JournalError> {
+        Ok(Self { contents: Contents::read(&disk)?, disk })
+    }
+
     /// Opens the file, or creates it, and marks a start. `is_new` is whether the node has never run.
     pub(crate) fn open(disk: D, mark: u64, is_new: bool) -> Result<Self, JournalError> {
-        let mut folders = Self { contents: Contents::read(&disk)?, disk };
+        let mut folders = Self::inspect(disk)?;
         folders.change(|contents| {
             if is_new {
                 // Without data, it has nothing to stand by.

@@ -7,6 +7,7 @@ mod blocking;
 mod clients;
 mod copy;
 mod descriptors;
+mod expiry;
 mod external;
 mod handle;
 mod http;
@@ -26,7 +27,7 @@ use crate::events::{EventLog, Rotated};
 use crate::journal::{Journal, JournalError, Opened};
 use crate::net::handshake::{Introduction, Party, UNKNOWN};
 use crate::net::operators::Operators;
-use crate::net::trust::{Trust, check_uses};
+use crate::net::trust::Trust;
 use crate::os::{StopRequests, ignore_hangups};
 use crate::process::{Identity, Process};
 use crate::{Time, clock};
@@ -143,16 +144,13 @@ async fn run<P: Process>(
     opened: impl FnOnce(Rc<Host<P>>),
 ) -> Result<()> {
     let place = cluster.nodes.get(me.index()).context("the cluster file has no such node")?.clone();
-    if let Some(tls) = &cluster.security.tls {
-        check_uses(tls)?;
-    }
     descriptors::reserve(&mut cluster);
     let introduction = Introduction {
         cluster: cluster.name.clone(),
         protocol: P::PROTOCOL,
         before: P::BEFORE,
         party: Party::Node(me.index() as u32),
-        trust: Trust::new(&cluster.security)?,
+        trust: Trust::of_node(&cluster.security)?,
         backup: UNKNOWN,
     };
     let operators = Operators::new(&cluster.security, &introduction.trust)?;
@@ -248,6 +246,7 @@ async fn run<P: Process>(
         host.tasks.clone().spawn(http::accept(host.clone(), http, introduction.trust.clone()));
     }
     tracing::info!("{me} of {} {}", P::SYSTEM, if fresh { "starts" } else { "comes back" });
+    host.tasks.clone().spawn(expiry::watch(introduction.trust.clone()));
     peers::start(&host, listener, &introduction);
     host.run(&mut log, stop).await?;
     tracing::info!("{me} stops");

@@ -85,6 +85,34 @@ fn a_new_cluster_begins_with_a_backup() {
 }
 
 #[test]
+fn stopped_nodes_are_copied_from_their_folders() {
+    let mut nodes = Running::start("");
+    let file = nodes.folder.path().join("backup");
+
+    for (stopped, value) in [(1, "one is stopped"), (3, "all are stopped")] {
+        assert_eq!(nodes.call(put("a", value)), Ok(Output::Stored));
+        for index in 0..3 {
+            wait_for(&nodes, index, "ready");
+        }
+        for index in 0..3 {
+            nodes.stop(index).unwrap();
+            if index + 1 == stopped {
+                backup::<Store>(&nodes.cluster, &file, &[], |_, _| {}).unwrap();
+            }
+        }
+
+        for place in &nodes.cluster.nodes {
+            std::fs::remove_dir_all(&place.data).unwrap();
+        }
+        assert!(restore::<Store>(&nodes.cluster, &file, &[]).unwrap().is_empty());
+        for index in 0..3 {
+            nodes.resume(index);
+        }
+        assert_eq!(nodes.call(get("a")), Ok(found(value)));
+    }
+}
+
+#[test]
 fn a_damaged_backup_is_refused() {
     let mut nodes = Running::start("");
     let file = nodes.folder.path().join("backup");

@@ -94,8 +94,8 @@ struct Joiner(Engine<Replica, Simulated, ()>);
 
 const NOW: Duration = Duration::ZERO;
 
-fn start(disk: Simulated, is_new: bool) -> Engine<Replica, Simulated, ()> {
-    let settings = Settings {
+pub(super) fn settings() -> Settings {
+    Settings {
         logic: Vec::new(),
         spare: Vec::new(),
         request_time: Duration::from_secs(1),
@@ -105,8 +105,11 @@ fn start(disk: Simulated, is_new: bool) -> Engine<Replica, Simulated, ()> {
         mark: 1,
         events: None,
         forgetful: false,
-    };
-    Engine::start(Node::new(Server(2), 0).unwrap(), is_new, disk, settings).unwrap()
+    }
+}
+
+fn start(disk: Simulated, is_new: bool) -> Engine<Replica, Simulated, ()> {
+    Engine::start(Node::new(Server(2), 0).unwrap(), is_new, disk, settings()).unwrap()
 }
 
 impl Joiner {

@@ -223,7 +223,9 @@ fn metrics<P: Process>(host: &Host<P>, is_allowed: bool) -> Reply {
 
 /// Whether the node takes part.
 fn ready<P: Process>(host: &Host<P>) -> Reply {
-    match host.engine.borrow().unready() {
+    let expired = host.introduction.trust.validity().filter(|validity| validity.has_expired());
+    let reason = expired.map(|_| "its certificate has expired".to_owned());
+    match reason.or_else(|| host.engine.borrow().unready()) {
         None => text(StatusCode::OK, "ready\n".into()),
         Some(reason) => {
             text(StatusCode::SERVICE_UNAVAILABLE, format!("the node does not take part: {reason}\n"))

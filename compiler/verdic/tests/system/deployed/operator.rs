@@ -33,7 +33,7 @@ impl Store {
         process.wait().unwrap().code()
     }
 
-    /// Flips a bit in the last write of a log. The record of its end is in the last block.
+    /// Flips a bit in the last write of a log. The records of its end are in the last two blocks.
     fn damage_last_write(&self, node: usize) {
         let files = std::fs::read_dir(self.data(node)).unwrap().map(|entry| entry.unwrap().path());
         let log = files
@@ -331,6 +331,25 @@ fn a_leader_that_stays_lets_a_lost_write_be_repaired() {
     store.damage_last_write(1);
     store.serve(1);
     assert_eq!(store.eventually(&["get", "a", "--node", "1"]), "Found(value: \"kept\")\n");
+}
+
+#[test]
+fn a_follower_whose_disk_went_back_catches_up() {
+    let mut store = Store::start();
+    store.eventually(&["transfer", "Replica[0]"]);
+    store.end_logs_with("old", &["0", "1", "2"]);
+    let copy = store.folder.path().join("copy");
+    store.signal(1, "STOP");
+    assert!(Command::new("cp").arg("-a").args([store.data(1), copy.clone()]).status().unwrap().success());
+    store.signal(1, "CONT");
+
+    store.end_logs_with("new", &["0", "1", "2"]);
+    store.kill(1);
+    std::fs::remove_dir_all(store.data(1)).unwrap();
+    std::fs::rename(copy, store.data(1)).unwrap();
+
+    store.serve(1);
+    assert_eq!(store.eventually(&["get", "a", "--node", "1"]), "Found(value: \"new\")\n");
 }
 
 #[test]
