@@ -1,7 +1,7 @@
 //! The fields and methods of the type of a kind.
 
 use crate::names::{NameScope, snake};
-use verdi_core::Durability;
+use verdi_core::{Durability, FieldRole};
 use verdi_hir::hir::{Field, Kind};
 
 /// The names of fields of the same durability. They differ from the names of the fields that every kind has.
@@ -14,6 +14,13 @@ pub(crate) fn field_names(fields: &[&Field]) -> Vec<String> {
 /// The fields of a kind with this durability.
 pub(crate) fn fields(kind: &Kind, durability: Durability) -> Vec<&Field> {
     kind.fields.values().filter(|field| field.durability == durability).collect()
+}
+
+/// The path from a node to its ticket counter, if its handlers wait. A change through it needs no sync.
+pub(crate) fn ticket_counter(kind: &Kind) -> Option<String> {
+    let durable = fields(kind, Durability::Durable);
+    let at = durable.iter().position(|field| field.role == FieldRole::Tickets)?;
+    Some(format!("durable.untracked().{}", field_names(&durable)[at]))
 }
 
 /// A method of a node. If it is `read_only`, it takes `&self` and has no effects.

@@ -189,6 +189,7 @@ impl Emitter<'_> {
             each("node.take_changed()"),
             self.recorded()
                 + &self.implementation_method()
+                + &self.ticket_counter_method()
                 + &self.may_answer()
                 + &self.is_misplaced()
                 + &self.summary()

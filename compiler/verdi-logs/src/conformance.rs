@@ -14,9 +14,11 @@ mod invariants;
 mod log;
 mod model_run;
 mod render;
+mod scope;
 mod survey;
 
 pub use render::deployed_text;
+pub use scope::scope_lines;
 
 use anyhow::anyhow;
 use cursor::Cursor;
@@ -72,6 +74,8 @@ pub struct ConformanceReport {
     pub unlogged: usize,
     /// The number of invariants.
     pub invariants: usize,
+    /// The names of the invariants that are checked.
+    pub checked: Vec<String>,
     /// The number of worlds in which invariants were checked.
     pub worlds_checked: u64,
     /// Whether they were not checked after every event.

@@ -2,7 +2,7 @@
 
 use crate::machine::chooser::Chooser;
 use crate::{Choice, Event, Fault, Machine, NodeEvent, World};
-use verdi_core::{Block, Fire, FuncId, Operand, Rule, RuleAction, RuleId, StmtKind, Value};
+use verdi_core::{Block, FieldRole, Fire, FuncId, Operand, Rule, RuleAction, RuleId, StmtKind, Value};
 
 /// An event of a recorded run.
 #[derive(Clone, Debug)]
@@ -113,6 +113,16 @@ impl Machine {
     ) -> Result<Vec<NodeEvent>, Fault> {
         let (_, ran, result) = self.run_choosing(world, choice, &mut Chooser::logged(chosen));
         result.map(|()| ran)
+    }
+
+    /// Sets the ticket counter of a node, if it has one. A deployed node skips tickets when it reboots.
+    pub fn set_tickets(&self, world: &mut World, node: u32, count: i64) {
+        let fields = &self.program().kind_of(node).fields;
+        let Some(at) = fields.values().position(|field| field.role == FieldRole::Tickets) else { return };
+
+        let mut state = world.node(node).clone();
+        state.fields[at] = Value::Int(count);
+        world.nodes[node as usize] = self.tables.interner.state(state);
     }
 
     /// Puts a packet in flight whose origin was not recorded.

@@ -19,6 +19,8 @@ pub(crate) struct Choices {
     pub(crate) can_put_off: bool,
     /// Whether it was put off for the guard of a call.
     pub(crate) has_false_guard: bool,
+    /// The ticket of the wait that the handler has chosen to end.
+    pub(crate) ended_wait: Option<i64>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -47,6 +49,7 @@ impl Choices {
             is_too_early: false,
             can_put_off: false,
             has_false_guard: false,
+            ended_wait: None,
         }
     }
 
@@ -61,7 +64,7 @@ impl Choices {
 
     /// Runs a handler with these choices.
     pub(crate) fn during<T>(&mut self, handler: impl FnOnce() -> T) -> T {
-        CURRENT.set(Some(Self { used: 0, ..self.clone() }));
+        CURRENT.set(Some(Self { used: 0, ended_wait: None, ..self.clone() }));
         let result = handler();
         if let Some(after) = CURRENT.take() {
             *self = after;
@@ -131,6 +134,7 @@ pub fn choose_wait<T: Data>(tickets: &List<T>, number: impl Fn(&T) -> i64) -> Re
         choices.is_too_early = due.is_empty() && !tickets.is_empty();
         let position = *due.get(choices.next(due.len() as u32, false)? as usize)?;
         choices.draws[choices.used - 1].among_all = Some(position);
+        choices.ended_wait = tickets.get(i64::from(position)).map(&number);
         Some(position)
     })
 }

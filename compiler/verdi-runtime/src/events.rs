@@ -9,6 +9,7 @@
 //! `{"Message": {"source": …, "message": …}}` or `{"Timeout": "election"}`. If the handler faulted, the object has the reason as
 //! `fault`, and neither `sent` nor `outputs`. If it chose, `chose` has the position of each chosen element. If the system reads
 //! the clock, `now` is what it showed, in microseconds since 1970.
+//! If the node reserves tickets in blocks, a start or reboot has `tickets`: the counter before its handler.
 
 mod rotated;
 #[cfg(test)]
@@ -60,6 +61,8 @@ enum After<'a, P: Process> {
 struct Outcome<'a, P: Process> {
     #[serde(skip_serializing_if = "Option::is_none")]
     now: Option<Time>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tickets: Option<i64>,
     #[serde(skip_serializing_if = "<[u32]>::is_empty")]
     chose: &'a [u32],
     #[serde(flatten)]
@@ -104,7 +107,8 @@ impl<W: Write> EventLog<W> {
         };
         // Two objects become one.
         let middle = self.line.len();
-        serde_json::to_writer(&mut self.line, &Outcome { now: node.clock(), chose, after })?;
+        let tickets = node.initial_tickets();
+        serde_json::to_writer(&mut self.line, &Outcome { now: node.clock(), tickets, chose, after })?;
         self.line.remove(middle - 1);
         self.line[middle - 1] = b',';
         self.line.push(b'\n');

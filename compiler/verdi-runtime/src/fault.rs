@@ -1,7 +1,7 @@
 use std::fmt;
 use std::panic::Location;
 
-/// The fault of a handler. Its node must stop.
+/// The fault of a handler. Its node must stop, unless it [has rolled back](crate::Node::has_rolled_back).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fault {
     /// The kind of fault.

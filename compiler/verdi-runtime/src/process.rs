@@ -273,6 +273,12 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
         None
     }
 
+    /// The durable counter from which waits take their tickets, if [`Self::take_changed`] ignores it.
+    /// A [`Node`](crate::Node) then reserves tickets in blocks. Any other driver must store the counter.
+    fn ticket_counter(&mut self) -> Option<&mut i64> {
+        None
+    }
+
     /// Whether an input may lead to an output for its sender.
     fn may_answer(_input: &Self::Input) -> bool {
         true
@@ -529,6 +535,11 @@ impl<T> Durable<T> {
     /// New state, which counts as changed.
     pub fn new(value: T) -> Self {
         Self { value, changed: true }
+    }
+
+    /// The state, for a change that need not wait for the disk; see [`Process::ticket_counter`].
+    pub fn untracked(&mut self) -> &mut T {
+        &mut self.value
     }
 
     /// Whether it may have changed since the last call.

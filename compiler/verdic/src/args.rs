@@ -224,8 +224,9 @@ pub(crate) enum Command {
     Emit(EmitArgs),
     /// Test an emitted crate in virtual time, with all kinds of faults
     ///
-    /// Runs whole clusters in a deterministic simulation, and checks that the histories of their clients are
-    /// linearizable. For random runs of the model itself, use `verdic check --simulate`.
+    /// Runs whole clusters in a deterministic simulation, and checks the system's invariants. With `--as`, it
+    /// checks instead that the histories of the clients are linearizable.
+    /// For random runs of the model itself, use `verdic check --simulate`.
     Simulate(SimulateArgs),
     /// Test an emitted crate for real, with nodes killed and cut off
     ///

@@ -4,6 +4,9 @@
 //! histories of the clients, against the machine that the system implements, and the events at the nodes,
 //! against the model of the system.
 
+pub(crate) mod source;
+
+use crate::files::is_program;
 use anyhow::{Context, anyhow, bail};
 use serde_json::Value as Json;
 use std::fmt;
@@ -14,10 +17,11 @@ use verdi_diagnostics::Diagnostic;
 use verdi_diagnostics::render::{Style, human_styled};
 use verdi_driver::fs::Disk;
 use verdi_driver::numbers::amount;
+use verdi_driver::options::quote;
 use verdi_driver::report::Exit;
 use verdi_driver::session::Overrides;
 use verdi_driver::{Session, SilentReporter};
-use verdi_logs::conformance::{ConformanceOptions, check_logs, deployed_text};
+use verdi_logs::conformance::{ConformanceOptions, check_logs, deployed_text, scope_lines};
 use verdi_logs::histories::{
     HistoryOptions, check_histories, file_of, histories_exit, history_text, is_foreign_output, load_machine,
 };
@@ -35,15 +39,18 @@ pub(crate) struct EmittedArgs {
     folder: PathBuf,
     /// State machine to check client histories against, such as `kv_raft.verdi:KV`
     ///
-    /// MACHINE has the same syntax as in `verdic history --as`.
+    /// MACHINE has the same syntax as in `verdic history --as`. Without this option, `--traces` is implied.
     #[arg(long = "as", id = "machine", value_name = "MACHINE")]
-    machine: String,
+    machine: Option<String>,
     /// Also check the nodes' event logs against the model
     ///
     /// Runs the same check as `verdic trace check`. FILE declares the crate's system, and defaults to the
-    /// file that `--as` names.
+    /// file that `--as` names, or else to the file that the crate was emitted from.
     #[arg(long, value_name = "FILE", num_args = 0..=1, require_equals = true)]
     traces: Option<Option<PathBuf>>,
+    /// Evaluate invariants after every Nth event, as in `verdic trace check`
+    #[arg(long, value_name = "N", hide_short_help = true, value_parser = clap::value_parser!(u64).range(1..))]
+    every: Option<u64>,
     /// More arguments for the program (see its own `--help`)
     ///
     /// Examples are `--faults partition` for `simulate` and `'put $key $value:8'` for `torture`.
@@ -54,14 +61,31 @@ pub(crate) struct EmittedArgs {
 impl EmittedArgs {
     /// Whether events at the nodes are judged.
     pub(crate) fn has_traces(&self) -> bool {
-        self.traces.is_some()
+        self.traces.is_some() || self.every.is_some() || !self.has_machine()
+    }
+
+    /// Whether the histories of clients are judged.
+    pub(crate) fn has_machine(&self) -> bool {
+        self.machine.is_some()
+    }
+
+    /// The file that declares the crate's system.
+    fn model_file(&self) -> anyhow::Result<PathBuf> {
+        let of_machine = self.machine.as_deref().and_then(file_of).map(PathBuf::from);
+        self.traces.clone().flatten().or(of_machine).map_or_else(|| source::find(&self.folder), Ok)
     }
 }
 
 /// The arguments as on the command line, without those for the program.
 impl fmt::Display for EmittedArgs {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} --as {}", self.folder.display(), self.machine)?;
+        write!(f, "{}", self.folder.display())?;
+        if let Some(machine) = &self.machine {
+            write!(f, " --as {machine}")?;
+        }
+        if let Some(every) = self.every {
+            write!(f, " --every {every}")?;
+        }
         match &self.traces {
             None => Ok(()),
             Some(None) => write!(f, " --traces"),
@@ -73,16 +97,17 @@ impl fmt::Display for EmittedArgs {
 /// The program of an emitted crate, and what its runs are judged by.
 pub(crate) struct Judge<'a> {
     pub(crate) program: PathBuf,
-    machine: &'a str,
+    machine: Option<&'a str>,
     /// The model, if events at the nodes are judged.
-    model: Option<Model<'a>>,
+    model: Option<Model>,
     style: &'a Style,
 }
 
 /// Where the model of a program is declared.
-struct Model<'a> {
-    file: &'a Path,
+struct Model {
+    file: PathBuf,
     system: String,
+    options: ConformanceOptions,
 }
 
 /// The files that a program wrote about a run.
@@ -111,23 +136,27 @@ impl Run {
 pub(crate) struct Verdict {
     pub(crate) exit: Exit,
     pub(crate) text: String,
+    /// Lines that say which properties of the model were checked, and which were not.
+    pub(crate) scope: Vec<String>,
+}
+
+impl Verdict {
+    fn new(exit: Exit, text: String) -> Self {
+        Self { exit, text, scope: Vec::new() }
+    }
 }
 
 impl<'a> Judge<'a> {
     /// Builds the crate.
     pub(crate) fn new(args: &'a EmittedArgs, style: &'a Style) -> anyhow::Result<Self> {
-        let (program, machine) = (build(&args.folder)?, &args.machine);
-        let model = match &args.traces {
-            None => None,
-            Some(file) => {
-                let file = file.as_deref().or_else(|| file_of(machine).map(Path::new));
-                let file =
-                    file.context("`--as` names no file: pass the system's source file with `--traces=FILE`")?;
-                let system = ask(&program, None)?["system"].as_str().unwrap_or_default().to_owned();
-                Some(Model { file, system })
-            }
-        };
-        Ok(Self { program, machine, model, style })
+        let program = build(&args.folder)?;
+        let mut model = None;
+        if args.has_traces() {
+            let system = ask(&program, None)?["system"].as_str().unwrap_or_default().to_owned();
+            let options = ConformanceOptions { every: args.every, ..ConformanceOptions::default() };
+            model = Some(Model { file: args.model_file()?, system, options });
+        }
+        Ok(Self { program, machine: args.machine.as_deref(), model, style })
     }
 
     /// Whether it needs the event logs of the nodes.
@@ -136,7 +165,10 @@ impl<'a> Judge<'a> {
     }
 
     pub(crate) fn judge(&self, runs: &[Run]) -> anyhow::Result<Vec<Verdict>> {
-        let mut verdicts = self.judge_histories(runs)?;
+        let mut verdicts = match self.machine {
+            Some(machine) => self.judge_histories(machine, runs)?,
+            None => runs.iter().map(|_| Verdict::new(Exit::AsExpected, String::new())).collect(),
+        };
         if let Some(model) = &self.model {
             self.judge_events(model, runs, &mut verdicts)?;
         }
@@ -144,10 +176,10 @@ impl<'a> Judge<'a> {
     }
 
     /// Decides whether each history is linearizable as the machine.
-    fn judge_histories(&self, runs: &[Run]) -> anyhow::Result<Vec<Verdict>> {
-        let (mut session, program) = load_machine(&Disk, &[], self.machine);
+    fn judge_histories(&self, machine: &str, runs: &[Run]) -> anyhow::Result<Vec<Verdict>> {
+        let (mut session, program) = load_machine(&Disk, &[], machine);
         let program = program.map_err(|diagnostics| {
-            self.error(&format!("`{}` is not a machine", self.machine), &session, &diagnostics)
+            self.error(&format!("`{machine}` is not a machine"), &session, &diagnostics)
         })?;
         let mut verdicts = Vec::new();
         for run in runs {
@@ -162,12 +194,12 @@ impl<'a> Judge<'a> {
             }
             verdicts.push(match results.first() {
                 Some(result) => {
-                    Verdict { exit: histories_exit(&results, false), text: history_text(result, self.style) }
+                    Verdict::new(histories_exit(&results, false), history_text(result, self.style))
                 }
                 None => {
                     let error =
                         self.error("a client got an answer that the machine never gives", &session, &errors);
-                    Verdict { exit: Exit::Failed, text: error.to_string() }
+                    Verdict::new(Exit::Failed, error.to_string())
                 }
             });
         }
@@ -178,11 +210,11 @@ impl<'a> Judge<'a> {
     /// skipped.
     fn judge_events(
         &self,
-        Model { file, system }: &Model<'_>,
+        Model { file, system, options }: &Model,
         runs: &[Run],
         verdicts: &mut [Verdict],
     ) -> anyhow::Result<()> {
-        let session = Session::load_for(&Disk, &[file.to_path_buf()], &Overrides::deployed(Some(system)));
+        let session = Session::load_for(&Disk, std::slice::from_ref(file), &Overrides::deployed(Some(system)));
         let error = |diagnostics: &[Diagnostic]| {
             let what = format!("`{}` has no system `{system}`, which the program runs", file.display());
             self.error(&what, &session, diagnostics)
@@ -192,7 +224,7 @@ impl<'a> Judge<'a> {
         let open = runs.iter().zip(verdicts).filter(|(_, verdict)| verdict.exit != Exit::Failed);
         for (run, verdict) in open {
             let result =
-                check_logs(&session, check, &run.events, &ConformanceOptions::default(), &mut SilentReporter);
+                check_logs(&session, check, &run.events, options, &mut SilentReporter);
             let mut result = result.or_else(|wrong| Err(error(&wrong.into_diagnostics()?)))?;
             if result.unlogged > 0 {
                 result
@@ -202,6 +234,7 @@ impl<'a> Judge<'a> {
             if result.exit() != Exit::AsExpected {
                 verdict.exit = result.exit();
             }
+            verdict.scope = scope_lines(&session, check, &result);
             verdict.text += &deployed_text(&result, self.style);
         }
         Ok(())
@@ -216,6 +249,10 @@ impl<'a> Judge<'a> {
 pub(crate) fn build(folder: &Path) -> anyhow::Result<PathBuf> {
     let manifest = folder.join("Cargo.toml");
     if !manifest.is_file() {
+        if is_program(folder) {
+            let file = quote(&folder.to_string_lossy());
+            bail!("{file} is not a crate: for random runs of a model, use `verdic check --simulate {file}`");
+        }
         bail!("there is no crate in `{}`: `verdic emit` writes one", folder.display());
     }
     let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
@@ -264,7 +301,56 @@ mod tests {
             runs.push(Run { history, events: Vec::new() });
         }
         let machine = concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples/kv_raft.verdi:KV");
-        Judge { program: PathBuf::new(), machine, model: None, style: &Style::PLAIN }.judge(&runs)
+        Judge { program: PathBuf::new(), machine: Some(machine), model: None, style: &Style::PLAIN }.judge(&runs)
+    }
+
+    const PINGS: &str = "system Pings {
+      node Worker {
+        input Ask
+        state answers: int = 0
+        on call Ping {}
+        on input Ask {
+          await Worker.Ping
+          answers += 1
+        }
+      }
+      invariant unanswered: Worker.answers == 0
+      invariant idle: settled ==> Worker.answers >= 0
+      liveness answered: eventually Worker.answers > 0
+    }";
+
+    /// A crash takes the first call from the journal, and the reboot skips its ticket.
+    const EVENTS: [&str; 7] = [
+        r#""n":1,"event":"Start","tickets":0,"sent":0"#,
+        r#""n":2,"event":{"Input":{"caller":1,"input":"Ask"}},"sent":1"#,
+        r#""n":2,"event":"Reboot","tickets":50,"sent":0"#,
+        r#""n":3,"event":{"Input":{"caller":2,"input":"Ask"}},"sent":1"#,
+        r##""n":4,"event":{"Message":{"source":"Worker","message":{"Ping":{"#ticket":{"#number":1}}}}},"sent":1"##,
+        r##""n":5,"event":{"Message":{"source":"Worker","message":{"Ping":{"#ticket":{"#number":51}}}}},"sent":1"##,
+        r##""n":6,"event":{"Message":{"source":"Worker","message":{"answer Ping":{"#ticket":{"#number":51}}}}},"sent":0"##,
+    ];
+
+    #[test]
+    fn invariants_are_judged_without_a_machine() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("pings.verdi");
+        std::fs::write(&file, PINGS).unwrap();
+        let runs = [6, 7].map(|count| {
+            let log = folder.path().join(format!("{count}.jsonl"));
+            let lines = EVENTS.map(|event| format!(r#"{{"node":"Worker",{event},"outputs":[]}}"#));
+            std::fs::write(&log, lines[..count].join("\n")).unwrap();
+            Run { history: PathBuf::new(), events: vec![log] }
+        });
+
+        let model = Some(Model { file, system: "Pings".to_owned(), options: ConformanceOptions::default() });
+        let judge = Judge { program: PathBuf::new(), machine: None, model, style: &Style::PLAIN };
+        let verdicts = judge.judge(&runs).unwrap();
+        assert_eq!(verdicts[0].exit, Exit::AsExpected, "{}", verdicts[0].text);
+        assert!(verdicts[1].text.contains("unanswered fails"), "{}", verdicts[1].text);
+
+        let scope = verdicts[0].scope.join("\n");
+        assert!(scope.starts_with("checked: unanswered\n"), "{scope}");
+        assert!(scope.contains("not checked: idle") && scope.contains("not checked: answered"), "{scope}");
     }
 
     const GET: &str = r#"{"Get":{"key":"a"}}"#;

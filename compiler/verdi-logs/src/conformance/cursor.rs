@@ -19,6 +19,8 @@ pub(super) struct Cursor<'a> {
     restarts: usize,
     /// Whether the node has restarted with data from its disk.
     has_rebooted: bool,
+    /// Whether the node's current process takes tickets without waiting for the disk.
+    reserves_tickets: bool,
     /// The position of the last event among all events of the node.
     at: u64,
     /// Whether the next restart undoes the events up to it.
@@ -50,6 +52,7 @@ impl<'a> Cursor<'a> {
             remembered,
             restarts: 0,
             has_rebooted: false,
+            reserves_tickets: false,
             at: 0,
             undone: false,
             undone_world: None,
@@ -68,7 +71,7 @@ impl<'a> Cursor<'a> {
         }
         self.left -= 1;
         self.next = self.log.next(&mut |caller| survey.caller(caller))?;
-        let Some(LogEntry { n, event, result, place, .. }) = &self.next else {
+        let Some(LogEntry { n, event, result, place, tickets, .. }) = &self.next else {
             anyhow::bail!("the log of {name} has become shorter while it was read: check a copy of it");
         };
         let is_restart = matches!(event, Event::Start | Event::Reboot);
@@ -80,6 +83,7 @@ impl<'a> Cursor<'a> {
         if is_restart || is_first {
             self.undone = self.remembered.get(self.restarts) == Some(&None);
             self.undone_world = None;
+            self.reserves_tickets = tickets.is_some();
         }
         let expected = self.at + 1;
         let is_missing = match event {
@@ -120,8 +124,9 @@ impl<'a> Cursor<'a> {
     /// because this change never reached the disk. Until then, no effects of this event and of those after it are
     /// visible to others.
     pub(super) fn undoes(&mut self, program: &Program, before: &NodeState, after: &NodeState) -> bool {
-        let mut durable =
-            fields(program, self.node).filter(|(_, field)| field.durability == Durability::Durable);
+        let reserved = self.reserves_tickets.then_some(FieldRole::Tickets);
+        let mut durable = fields(program, self.node)
+            .filter(|(_, field)| field.durability == Durability::Durable && Some(field.role) != reserved);
         self.undone |= durable.any(|(id, _)| before.field(id) != after.field(id));
         self.undone
     }

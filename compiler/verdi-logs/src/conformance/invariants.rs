@@ -103,8 +103,9 @@ impl Invariants {
         }
     }
 
-    pub(super) fn len(&self) -> usize {
-        self.all.len()
+    pub(super) fn names(&self) -> Vec<String> {
+        let properties = &self.machine.program().properties;
+        self.all.iter().map(|invariant| properties[invariant.id].name.to_string()).collect()
     }
 
     /// Marks the invariants that read something which a node's event has changed. If the state before the event is

@@ -23,6 +23,8 @@ pub(super) struct LogEntry {
     pub(super) chosen: Vec<u32>,
     /// What the clock of the node showed, if the program reads it.
     pub(super) clock_us: Option<i64>,
+    /// The ticket counter at a start or reboot, if the node reserves tickets in blocks.
+    pub(super) tickets: Option<i64>,
     pub(super) result: HandlerResult,
 }
 
@@ -78,6 +80,7 @@ impl<'a> Reader<'a> {
                     event,
                     chosen: chosen.unwrap_or_default(),
                     clock_us,
+                    tickets: json["tickets"].as_i64(),
                     result,
                 }))
             }

@@ -6,9 +6,10 @@ use super::log::{HandlerResult, LogEntry, Start};
 use super::survey::Survey;
 use super::{ConformanceReport, UnexplainedEvent, Violation, explain};
 use anyhow::bail;
+use rustc_hash::FxHashSet;
 use std::collections::VecDeque;
 use std::time::Instant;
-use verdi_core::{FaultKind, Program, PropertyKind, Value};
+use verdi_core::{FaultKind, Program, PropertyKind, Span, Value};
 use verdi_driver::Reporter;
 use verdi_driver::limits::stopped_by;
 use verdi_driver::session::Session;
@@ -34,6 +35,8 @@ pub(super) struct ModelRun<'a> {
     undelivered: VecDeque<Value>,
     /// The number of events that were repeated, undone or assumed.
     processed: u64,
+    /// The places in the source whose faults have been reported.
+    faults: FxHashSet<Span>,
     report: ConformanceReport,
 }
 
@@ -56,7 +59,8 @@ impl<'a> ModelRun<'a> {
         let (started, world) = start(machine, &[])?;
         let unknown = vec![true; world.node_count() as usize];
         let invariants = Invariants::new(machine.program(), every);
-        let report = ConformanceReport { invariants: invariants.len(), ..report };
+        let checked = invariants.names();
+        let report = ConformanceReport { invariants: checked.len(), checked, ..report };
         let undelivered = VecDeque::new();
         Ok(Self {
             session,
@@ -68,6 +72,7 @@ impl<'a> ModelRun<'a> {
             unknown,
             undelivered,
             processed: 0,
+            faults: FxHashSet::default(),
             report,
         })
     }
@@ -278,6 +283,10 @@ impl<'a> ModelRun<'a> {
             }
             Event::Reboot => {
                 let mut world = self.world.clone();
+                if let Some(tickets) = entry.tickets {
+                    self.machine.set_tickets(&mut world, node, tickets);
+                }
+
                 let crashed = fire(self.machine, &mut world, (node, &Event::Crash), chosen)?;
                 let ran = match crashed {
                     Some(crashed) => {
@@ -317,6 +326,7 @@ impl<'a> ModelRun<'a> {
 
     /// Handles a fault of a handler in the model. The handler of the program must have failed too.
     fn faulted(&mut self, entry: &LogEntry, fault: &Fault, before: Option<World>) -> EventResult {
+        let span = fault.span;
         let (fault, kind) = (fault_text(fault), fault.kind);
         let name = self.program().node_name(entry.node);
         match before {
@@ -332,11 +342,14 @@ impl<'a> ModelRun<'a> {
             self.report.undecided.push(what);
         } else if let HandlerResult::Failed(_) = entry.result {
             let headline = format!("the handler of {name} fails: {fault}");
-            self.report.violations.push(Violation {
-                property: PropertyKind::NO_FAULT.to_owned(),
-                place: entry.place.clone(),
-                ending: Ending::new(headline, Vec::new()),
-            });
+            // A node that survives a fault may have it again and again.
+            if self.faults.insert(span) {
+                self.report.violations.push(Violation {
+                    property: PropertyKind::NO_FAULT.to_owned(),
+                    place: entry.place.clone(),
+                    ending: Ending::new(headline, Vec::new()),
+                });
+            }
         } else {
             return EventResult::Unexplained(vec![format!("the handler fails in the model: {fault}")]);
         }

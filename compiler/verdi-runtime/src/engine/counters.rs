@@ -35,6 +35,8 @@ counters! {
     inputs_timed_out,
     /// Timeouts of the replicated machine that had a runtime error.
     timers_failed,
+    /// Steps of handlers that had a runtime error, and were rolled back.
+    handlers_failed,
     /// Calls of an extern node that returned an error, panicked, or found the queue full.
     calls_failed,
     /// Outputs that nobody waited for.

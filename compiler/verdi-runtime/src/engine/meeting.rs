@@ -93,6 +93,12 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         matches!((&peer.accepted, &peer.welcomed), (Some(Ok(())), Some(Ok(())))) && !self.folders.is_witness()
     }
 
+    /// Whether this node has accepted the folder of another, and has not been refused by it.
+    pub(super) fn expects_to_talk_to(&self, node: P::Node) -> bool {
+        let peer = &self.peers[node.index()];
+        matches!((&peer.accepted, &peer.welcomed), (Some(Ok(())), None | Some(Ok(()))))
+    }
+
     /// Whether a node is up and takes part, as far as this one knows.
     pub(super) fn is_present(&self, node: P::Node) -> bool {
         let peer = &self.peers[node.index()];

@@ -2,7 +2,7 @@
 
 use super::{Host, copy, meeting};
 use crate::cluster::Cluster;
-use crate::engine::{Engine, Refusal};
+use crate::engine::{Answer, Engine, Refusal};
 use crate::folders::Meeting;
 use crate::net::frame::decode;
 use crate::net::handshake::{Greeted, Introduction, send};
@@ -131,6 +131,7 @@ async fn input<P: Process>(
         return Ok(Err(Refusal::Harmful(NoOperator.to_string())));
     }
     match host.call(input, bytes.len()).await {
+        Ok(Some(Answer::Failed(fault))) => Ok(Err(Refusal::Harmful(fault))),
         Ok(answer) => answer.map(|_| Ok(())).ok_or_else(|| io::Error::other("the node stops")),
         Err(refusal) => Ok(Err(refusal)),
     }

@@ -112,6 +112,8 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
     for (path, text) in &written {
         write(&args.out.join(path), text)?;
     }
+    crate::emitted::source::record(&args.out, &args.system.file)?;
+
     let out = args.out.display();
     console.out(&format!("wrote {} to {out}; {out}/README.md says how to run it\n", check.subject_text));
     for note in &package.notes {

@@ -26,7 +26,7 @@ pub(crate) struct TortureArgs {
     /// Test a rolling upgrade to the crate in this folder
     ///
     /// Generate the new crate with `verdic emit --upgrade-from`. The test upgrades one node at a time.
-    #[arg(long, value_name = "DIR", conflicts_with = "traces")]
+    #[arg(long, value_name = "DIR", conflicts_with = "traces", requires = "machine")]
     upgrade_to: Option<PathBuf>,
     /// Folder for the history, and for the data and logs of the nodes
     ///

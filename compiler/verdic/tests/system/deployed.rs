@@ -94,7 +94,7 @@ fn the_emitted_lock_file_is_complete() {
 #[test]
 fn nodes_wait_choose_and_are_explained() {
     let file = format!("{RELEASE_FILES}/waits.verdi");
-    let folder = passes_as("guarded", &file, "Guarded", include_str!("deployed/waits.rs"), 5);
+    let folder = passes_as("guarded", &file, "Guarded", include_str!("deployed/waits.rs"), 6);
     let logs = ["Keeper", "Front"].map(|node| folder.path(&format!("guarded/{node}.jsonl")));
     let ended = verdic(&["trace", "check", &file, &logs[0], &logs[1]]);
     assert!(ended.code == 0 && ended.out.contains("events of 2 nodes"), "{}{}", ended.out, ended.err);

@@ -7,6 +7,7 @@ use crate::common::{root, verdic_in};
 use crate::{Ended, Folder, verdic};
 
 const FILE: &str = "examples/kv_raft.verdi";
+const MACHINE: &str = "examples/kv_raft.verdi:KV";
 
 /// Requests with values of a megabyte.
 const LARGE_VALUES: [&str; 2] = ["put $key $value:1000000", "get $key"];
@@ -46,6 +47,12 @@ impl Store {
     /// Runs a command that builds the store, and requires its exit code.
     #[track_caller]
     fn assert_exit(&self, expected: i32, command: &str, args: &[&str]) {
+        self.assert_exit_without_machine(expected, command, &[&["--as", MACHINE], args].concat());
+    }
+
+    /// Runs a command that builds the crate, requires its exit code, and returns what it prints.
+    #[track_caller]
+    fn assert_exit_without_machine(&self, expected: i32, command: &str, args: &[&str]) -> String {
         // Full optimization would take longer than the runs.
         let target = shared_target().display().to_string();
         let environment = [
@@ -54,10 +61,10 @@ impl Store {
             ("CARGO_PROFILE_RELEASE_LTO", "off"),
         ];
 
-        let model = format!("{FILE}:KV");
-        let args = [&[command, &self.path, "--as", &model], args].concat();
+        let args = [&[command, self.path.as_str()], args].concat();
         let Ended { code, out, err } = verdic_in(&environment, &args, b"");
         assert_eq!(code, expected, "{args:?}\n{out}{err}");
+        out
     }
 
     fn simulate(&self, seeds: u32, traced_seeds: u32) {
@@ -122,4 +129,39 @@ fn many_clusters_survive_their_faults() {
     let store = Store::emit("soaked", &[FILE]);
     store.simulate(1_000, 1_000);
     store.torture(&verdi_sample::seeds(72), "1");
+}
+
+#[test]
+#[ignore = "long"]
+fn invariants_reveal_state_that_should_be_durable() {
+    const COUNTER: &str = "system Counter {
+      node Keeper {
+        STATE count: int = 0
+        on call Next: int {
+          count += 1
+          count
+        }
+      }
+      node Front {
+        input Take
+        output Taken(n: int)
+        state last: int = 0
+        on input Take {
+          if await Keeper.Next within 1s is Some(n) { last := n }
+          output Taken(last)
+        }
+      }
+      invariant never_ahead: Front.last <= Keeper.count
+    }";
+    for (name, state, code) in [("kept", "durable state", 0), ("forgotten", "state", 1)] {
+        let folder = Folder::new();
+        let path = folder.path(name);
+        let file = folder.file("counter.verdi", COUNTER.replace("STATE", state));
+        let ended = verdic(&["emit", &file, "--runtime", "compiler/verdi-runtime", "--out", &path]);
+        assert_eq!(ended.code, 0, "{}", ended.err);
+
+        let counter = Store { folder, name: name.to_owned(), path };
+        let out = counter.assert_exit_without_machine(code, "simulate", &["--seeds", "10"]);
+        assert_eq!(out.contains("never_ahead fails"), code == 1, "{out}");
+    }
 }

@@ -98,6 +98,17 @@ fn the_folders_of_earlier_programs_are_its_own() {
 }
 
 #[test]
+fn a_wait_needs_no_sync() {
+    let mut pair = Pair::new(0);
+    let front = &mut pair.nodes[1].0;
+    front.handle(Event::Input { caller: Caller(1), input: Input::Work { id: 1 } }, Duration::ZERO).unwrap();
+    assert!(!front.needs_disk() && front.release().is_some());
+
+    front.handle(Event::Reboot, Duration::ZERO).unwrap();
+    assert!(front.needs_disk(), "a reboot reserves the next block of tickets");
+}
+
+#[test]
 fn requests_wait_for_their_guard_in_order() {
     let mut pair = Pair::new(0);
     (1..=3).for_each(|id| pair.input(Input::Work { id }));
