@@ -12,7 +12,8 @@ use verdi_hir::hir::FnId;
 pub(crate) struct Functions {
     pub(crate) signatures: BTreeMap<FnId, Signature>,
     texts: BTreeMap<FnId, String>,
-    /// What is emitted in place of some of these texts. It differs only at a fault, so it is not part of the fingerprint.
+    /// What is emitted in place of some of these texts. It differs only at a fault, or keeps an earlier
+    /// first state, so it is not part of the fingerprint.
     guarded: BTreeMap<FnId, String>,
     /// The signatures and texts of the functions that nodes call in place of `S.apply`.
     pub(crate) on_nodes: BTreeMap<FnId, (Signature, String)>,
@@ -48,12 +49,13 @@ impl Emitter<'_> {
         // Only the emitted code shows whether the function can fault and which parameters it must own, and both change the code. This
         // repeats until the signature is stable, which it becomes because each of these properties can change only once.
         let is_upgraded = self.is_upgraded(def, &name);
-        let mut signature = Signature { name, borrows, faults: is_upgraded };
+        let faults = is_upgraded || self.init_before(def, &name).is_some_and(|earlier| earlier.faults);
+        let mut signature = Signature { name, borrows, faults };
         loop {
             let (text, found) = self.attempt(id, &signature);
             if found == signature {
                 let text = if is_upgraded { self.upgraded(def, &found, &text) } else { text };
-                let guarded = self.firing(def, &found, &text);
+                let guarded = self.firing(def, &found, &text).or_else(|| self.kept_init(def, &found));
                 self.functions.guarded.extend(guarded.map(|text| (id, text)));
                 self.functions.texts.insert(id, text);
                 self.functions.signatures.insert(id, found.clone());

@@ -120,6 +120,7 @@ pub(crate) fn introduction<P: Process>(cluster: &Cluster, listens: bool) -> Resu
     Ok(Introduction {
         cluster: cluster.name.clone(),
         protocol: P::PROTOCOL,
+        wire: P::WIRE,
         before: None,
         party: Party::Client { listens },
         trust: Trust::new(&cluster.security)?,

@@ -23,6 +23,7 @@ pub(crate) use external::Call;
 pub(crate) use meeting::{Visit, Welcome};
 pub(crate) use report::Report;
 
+use crate::folders::first_states::FirstStates;
 use crate::disk::Disk;
 use crate::events::EventLog;
 use crate::folders::{Folders, Standing};
@@ -186,6 +187,9 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         let mut folders = Folders::open(disk, settings.mark, is_new)?;
         let members = all::<P>().filter(|other| *other != me && node.process().relies_on(*other));
         folders.admit_program(&settings.logic, members.map(Identity::name))?;
+        folders.admit_first_states(FirstStates::of::<P>())?;
+        folders.retain_nodes(P::Node::NAMES)?;
+
         let mut engine = Self {
             requests: Requests::new(me, settings.started_us),
             stored: node.at(),

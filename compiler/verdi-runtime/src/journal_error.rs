@@ -43,7 +43,7 @@ pub enum JournalError {
         /// The folder.
         folder: String,
     },
-    /// The inputs in the folder were applied by handlers that this program does not have.
+    /// The inputs in the folder were applied by handlers, or to a first state, that this program lacks.
     OtherLogic {
         /// The folder.
         folder: String,
@@ -109,7 +109,8 @@ impl fmt::Display for JournalError {
             }
             Self::OtherLogic { folder } => write!(
                 f,
-                "`{folder}` belongs to a program whose machine has other handlers, and this one would give its past inputs \
+                "`{folder}` belongs to a program whose machine has other handlers or another first state, \
+                 and this one would give its past inputs \
                  other results. Start the program that the cluster runs, or emit this one from it with `--upgrade-from`"
             ),
             Self::Missing { folder, what } => write!(

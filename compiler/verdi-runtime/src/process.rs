@@ -190,9 +190,18 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
     /// A number that differs between systems with different types or nodes, which could not understand each other.
     const PROTOCOL: u64;
 
+    /// A fingerprint of the nodes, messages, inputs and outputs. Programs that share it talk to each other,
+    /// whatever their protocols are. 0 in a system with a machine, and in the crates of earlier releases.
+    const WIRE: u64 = 0;
+
     /// Fingerprints of how replicas apply inputs: by the programs that this one takes over from, and by itself. Nodes that apply inputs
     /// differently would disagree.
     const LOGIC: &'static [u64] = &[];
+
+    /// For each entry of [`Self::LOGIC`], a fingerprint of what the machine does without inputs: its initial
+    /// values, `on start` and timers. 0 stands for an unknown one. An `extern` machine without a logic has
+    /// one entry too. Empty in a system without a machine, and in the crates of earlier releases.
+    const FIRST_STATES: &'static [u64] = &[];
 
     /// A fingerprint of the handlers of nodes and their parameters, without the machine; 0 if it is unknown. A log of events can only be
     /// replayed by the handlers that wrote it.

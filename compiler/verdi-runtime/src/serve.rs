@@ -20,6 +20,7 @@ mod peers;
 mod requests;
 mod tasks;
 
+use crate::folders::first_states::FirstStates;
 use crate::cluster::{Cluster, Place, Transport};
 use crate::disk::Folder;
 use crate::engine::{self, Action, Counters, Engine, PacketOf, Refusal, Stop, Taken};
@@ -148,6 +149,8 @@ async fn run<P: Process>(
     let introduction = Introduction {
         cluster: cluster.name.clone(),
         protocol: P::PROTOCOL,
+        // A datagram names only its protocol.
+        wire: if cluster.transport == Transport::Udp { 0 } else { P::WIRE },
         before: P::BEFORE,
         party: Party::Node(me.index() as u32),
         trust: Trust::of_node(&cluster.security)?,
@@ -174,6 +177,7 @@ async fn run<P: Process>(
     if let Some(before) = P::BEFORE {
         // The program before this one cannot use the folder afterwards.
         crate::folders::check_program(&folder, P::LOGIC)?;
+        crate::folders::check_first_states(&folder, &FirstStates::of::<P>())?;
         if clock::during(machine_time(), || (before.take_over)(&folder, &cluster.name, me.index())).0? {
             tracing::info!("took over the data of the program before this one");
         }

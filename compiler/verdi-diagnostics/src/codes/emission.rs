@@ -21,7 +21,9 @@ inputs, outputs and state, types can have more constructors, and there can be mo
 no field can change its type. A state machine that uses no clock or timers cannot start using them. If the machine is `extern`, only its
 code can change.
 
-Without `--upgrade-from`, the new program is for a new cluster."#;
+Without `--upgrade-from`, the new program is for a new cluster.
+
+A system without such a machine can take over only from a program that has none either."#;
     V0763 "the emitted system is claimed to be broken" r#"Without `--system`, `verdic emit` writes the system of
 the first check, with its arguments. A file that shows a bug and its fix often begins with the bug, and here a
 check says `violates` about the system that was written.

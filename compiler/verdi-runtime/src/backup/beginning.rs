@@ -1,6 +1,7 @@
 //! The states with which a restored cluster begins, and how they get from a backup into data folders.
 
 use super::format::{self, Head, VERSION};
+use crate::folders::first_states::{DIFFERENCE, FirstStates};
 use crate::disk::Disk;
 use crate::folders::Folders;
 use crate::journal::{Journal, Sizes, restoring};
@@ -102,7 +103,8 @@ impl<P: Process> Beginning<P> {
         // No folder can be used before all are complete. An empty one would be taken for that of a new node.
         disks.iter().try_for_each(restoring::begin)?;
         for (disk, (me, (at, state))) in disks.iter().zip(&self.states) {
-            Folders::restore(disk.clone(), number, me.name(), P::Node::NAMES, &self.logic, random)?;
+            Folders::restore(disk.clone(), number, me.name(), P::Node::NAMES, &self.logic, random)?
+                .admit_first_states(FirstStates::of::<P>())?;
             Journal::begin_with(disk.clone(), cluster, *me, *at, state.clone(), sizes)?;
         }
         Ok(disks.iter().try_for_each(|disk| restoring::finish(disk, number))?)
@@ -121,6 +123,10 @@ fn check<P: Process>(head: &Head, name: &str, logic: &[u64]) -> Result<()> {
     ensure!(
         logic.starts_with(&head.logic),
         "`{name}` is a backup of a program that applies inputs differently: {advice}"
+    );
+    ensure!(
+        !head.first_states.conflict(&FirstStates::of::<P>(), head.logic.len()),
+        "`{name}` is a backup of a program {DIFFERENCE}: {advice}"
     );
     Ok(())
 }

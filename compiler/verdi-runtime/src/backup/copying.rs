@@ -12,7 +12,7 @@ use crate::net::operators::Credentials;
 use crate::net::request::{CHUNK, Copied, Request};
 use crate::node::Position;
 use crate::process::{Identity, Process};
-use crate::serve::operator::ask;
+use crate::serve::operator::{ask, first_states};
 use crate::status::Status;
 use anyhow::{Context, Result, bail, ensure};
 use futures_util::future::join_all;
@@ -42,7 +42,7 @@ pub fn backup<P: Process>(
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(async {
         // The states in a backup are all of one program.
-        let operator = Introduction { before: None, ..client::operator::<P>(cluster)? };
+        let operator = Introduction { before: None, wire: 0, ..client::operator::<P>(cluster)? };
         let nodes: Vec<P::Node> = crate::engine::all::<P>().filter(|node| !without.contains(node)).collect();
         ensure!(!nodes.is_empty(), "there is no node left to copy");
 
@@ -56,7 +56,10 @@ pub fn backup<P: Process>(
             match copy_at_once(connections).await {
                 Ok(copies) => {
                     let logic = needed_logic::<P>(cluster, &operator, &running, &stopped).await?;
-                    let head = Head::new::<P>(&cluster.name, crate::serve::seed()?, &nodes, &logic);
+                    let mut head = Head::new::<P>(&cluster.name, crate::serve::seed()?, &nodes, &logic);
+                    // The nodes may run another program than this one.
+                    head.first_states =
+                        first_states(&operator, cluster, nodes[0].index()).await?.unwrap_or_default();
                     let copies = merge(&nodes, copies, stopped);
                     return write::<P>(&head, path, &nodes, copies, report).await;
                 }

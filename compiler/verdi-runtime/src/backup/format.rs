@@ -1,6 +1,7 @@
 //! The file of a backup. It begins with a line of JSON about the cluster. For each node there follow a line of JSON about the node, and
 //! the bytes of a snapshot as in its data folder.
 
+use crate::folders::first_states::FirstStates;
 use crate::node::Position;
 use crate::process::{Identity, Process};
 use serde::de::DeserializeOwned;
@@ -20,6 +21,9 @@ pub(crate) struct Head {
     /// The [logics](Process::LOGIC) that a program needs to go on from it. A backup that an older version wrote does not say.
     #[serde(default)]
     pub(super) logic: Vec<u64>,
+    /// The first states of the nodes' program. They bind only for the logics in `logic`.
+    #[serde(default)]
+    pub(super) first_states: FirstStates,
     cluster: String,
     /// A random number, which tells backups apart.
     pub(super) number: u64,
@@ -35,6 +39,7 @@ impl Head {
             system: P::SYSTEM.to_owned(),
             protocol: P::PROTOCOL,
             logic: logic.to_vec(),
+            first_states: FirstStates::of::<P>(),
             cluster: cluster.to_owned(),
             // In greetings, 0 stands for a cluster that was not restored, and the greatest number for one that is unknown.
             number: random.clamp(1, u64::MAX - 1),

@@ -31,6 +31,9 @@ pub(crate) enum Request {
     Standing,
     /// As `Visit`, but the answer also has a [`Report`](crate::engine::Report). Earlier versions do not know this.
     Compare(Box<Standing>),
+    /// The answer is the [`FirstStates`](crate::folders::first_states::FirstStates) of the node's program.
+    /// Earlier versions do not know this.
+    FirstStates,
 }
 
 /// How a node answers another one that shows its folder.

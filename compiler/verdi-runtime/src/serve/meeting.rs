@@ -1,6 +1,8 @@
 //! Carries the visits of the [engine](crate::engine) to other nodes, at their ports for clients.
 
 use super::Host;
+use super::operator::first_states;
+use crate::folders::first_states::{DIFFERENCE, FirstStates};
 use crate::engine::{Visit, Welcome};
 use crate::folders::{Meeting, Standing};
 use crate::net::frame::NO_MESSAGE;
@@ -52,6 +54,16 @@ async fn exchange<P: Process>(host: &Host<P>, node: P::Node, standing: Standing)
         return Ok(visit);
     }
     let introduction = Introduction { party: Party::Operator, ..host.introduction.clone() };
+    if !P::FIRST_STATES.is_empty()
+        && let Some(theirs) = first_states(&introduction, &host.cluster, node.index()).await?
+        && theirs.conflict(&FirstStates::of::<P>(), P::LOGIC.len())
+    {
+        return Ok(Visit::Incompatible(format!(
+            "{node} runs a program {DIFFERENCE}, so that replicas would disagree. Emit the new program with \
+             `--upgrade-from`"
+        )));
+    }
+
     let mut manner = Manner::Compare;
     loop {
         let mut line = Line { greeted: introduction.greet_node(&host.cluster, node.index()).await?, manner };

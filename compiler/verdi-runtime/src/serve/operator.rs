@@ -1,6 +1,7 @@
 //! Connections of nodes that start, and of the tools of operators. They use the port for clients.
 
 use super::{Host, copy, meeting};
+use crate::folders::first_states::FirstStates;
 use crate::cluster::Cluster;
 use crate::engine::{Answer, Engine, Refusal};
 use crate::folders::Meeting;
@@ -32,6 +33,22 @@ pub(crate) async fn ask<T: DeserializeOwned>(
     send(&mut greeted.writer, request).await?;
     greeted.frames.accept(CHUNK);
     Ok(greeted.frames.read().await?)
+}
+
+/// Asks a node for the first states of its program. `None` if its release does not say.
+pub(crate) async fn first_states(
+    introduction: &Introduction,
+    cluster: &Cluster,
+    node: usize,
+) -> Result<Option<FirstStates>> {
+    let mut greeted = introduction.greet_node(cluster, node).await?;
+    send(&mut greeted.writer, &Request::FirstStates).await?;
+    greeted.frames.accept(CHUNK);
+    match greeted.frames.read::<FirstStates>().await {
+        // It closes the connection at a request that it does not know.
+        Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => Ok(None),
+        answer => Ok(Some(answer?)),
+    }
 }
 
 /// The conditions of all nodes; `None` for those that do not answer in time.
@@ -73,6 +90,7 @@ pub(super) async fn serve<P: Process>(host: &Rc<Host<P>>, greeted: Greeted) -> i
                 let standing = host.engine.borrow().standing();
                 send(&mut writer, &standing).await?;
             }
+            Request::FirstStates => send(&mut writer, &FirstStates::of::<P>()).await?,
             Request::Meet(other) => send(&mut writer, &meet_earlier(host, other)).await?,
             Request::Visit(other) => {
                 let welcome = host.change(|engine, now| engine.receive(*other, now));

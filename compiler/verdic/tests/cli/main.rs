@@ -56,6 +56,7 @@ mod symmetry;
 mod time;
 mod trace_check;
 mod traces;
+mod second_versions;
 mod upgrades;
 mod users_text;
 mod verdicts;
