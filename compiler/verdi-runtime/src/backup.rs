@@ -12,6 +12,7 @@ mod copying;
 pub(crate) mod format;
 #[cfg(feature = "net")]
 mod restoring;
+mod sections;
 #[cfg(test)]
 mod tests;
 

@@ -4,6 +4,7 @@ mod backup;
 mod bench;
 mod call;
 mod listen;
+mod migrate;
 mod replay;
 mod simulate;
 mod status;
@@ -72,6 +73,8 @@ enum Command {
     Backup(backup::Backup),
     /// Write the data folders of a new cluster that begins with a backup
     Restore(backup::Restore),
+    /// Rename or discard stored fields, so that this program can open the folders of an earlier one
+    Migrate(migrate::Migrate),
     /// Send inputs to the cluster, and measure how fast it answers
     Bench(bench::Options),
     /// Run whole clusters in virtual time, with all kinds of failures
@@ -122,6 +125,7 @@ fn run<S: Service>() -> Result<()> {
         return match verb {
             "status" => status::status::<S>(&cluster),
             "backup" => backup::backup::<S>(&cluster, &backup::Backup::from_arg_matches(fields)?),
+            "migrate" => migrate::migrate::<S>(&cluster, &migrate::Migrate::from_arg_matches(fields)?),
             _ => backup::restore::<S>(&cluster, &backup::Restore::from_arg_matches(fields)?),
         };
     }
@@ -142,6 +146,7 @@ fn run<S: Service>() -> Result<()> {
         Command::Status => status::status::<S>(&read::<S>(&path)?),
         Command::Backup(options) => backup::backup::<S>(&read::<S>(&path)?, &options),
         Command::Restore(options) => backup::restore::<S>(&read::<S>(&path)?, &options),
+        Command::Migrate(options) => migrate::migrate::<S>(&read::<S>(&path)?, &options),
         Command::Simulate(options) => simulate::simulate::<S>(&options),
         Command::Torture(options) => torture::torture::<S>(&options),
         Command::Bench(options) => bench::bench::<S>(&read::<S>(&path)?, &options),

@@ -2,6 +2,7 @@
 //! collection that is not shared is changed in place.
 
 pub(crate) mod apart;
+pub(crate) mod bounded;
 pub(crate) mod bytes;
 mod int;
 mod list;
@@ -16,8 +17,9 @@ mod time;
 pub use int::{add, div, int_range, int_range_inclusive, mul, neg, range, range_inclusive, rem, sub};
 pub use list::List;
 pub use map::Map;
+pub(crate) use set::SET;
 pub use set::Set;
-pub(crate) use time::DURATION;
+pub(crate) use time::{DURATION, TIME};
 pub use time::{Duration, Time};
 
 /// Text: up to 23 bytes in place, longer ones shared.

@@ -2,12 +2,14 @@
 //! failures that disks have.
 
 mod folder;
+mod read_only;
 mod simulated;
 
 #[cfg(feature = "net")]
 pub(crate) use folder::sync_folder;
 pub use folder::{Appender, Folder};
 pub(crate) use folder::{create_private, private};
+pub(crate) use read_only::ReadOnly;
 pub use simulated::{Simulated, SimulatedFile, SimulatedReader};
 
 use std::fmt::{Debug, Display};

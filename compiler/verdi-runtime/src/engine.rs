@@ -23,9 +23,9 @@ pub(crate) use external::Call;
 pub(crate) use meeting::{Visit, Welcome};
 pub(crate) use report::Report;
 
-use crate::folders::first_states::FirstStates;
 use crate::disk::Disk;
 use crate::events::EventLog;
+use crate::folders::first_states::FirstStates;
 use crate::folders::{Folders, Standing};
 use crate::journal::doubt::Reach;
 use crate::journal::{JournalError, Snapshot};
@@ -469,6 +469,11 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     /// Whether a batch is being written.
     pub(crate) fn is_writing(&self) -> bool {
         self.is_writing
+    }
+
+    /// The events that no batch has had yet, for a node that stops.
+    pub(crate) fn take_last_batch(&mut self) -> Option<Batch> {
+        self.node.take_batch()
     }
 
     fn leave(&mut self, released: Released<P>, now: Duration) {

@@ -28,6 +28,7 @@ pub(crate) mod doubt;
 mod end;
 mod frame;
 mod identity;
+mod migration;
 mod recovery;
 pub(crate) mod restoring;
 mod snapshot;
@@ -38,8 +39,12 @@ mod successor;
 mod tests;
 
 pub use crate::journal_error::JournalError;
-pub(crate) use snapshot::state_in;
+pub use crate::predecessor::Predecessor;
+#[cfg(feature = "net")]
+pub(crate) use migration::Migration;
+pub(crate) use migration::migrate;
 pub use snapshot::{Snapshot, Written};
+pub(crate) use snapshot::{migrated_state_in, schema_in, state_in};
 pub(crate) use successor::take_over;
 
 use crate::disk::{Disk, File};
@@ -47,6 +52,7 @@ use crate::journal_error::Doing;
 use crate::node::{Batch, Node, Position};
 use crate::process::Process;
 use crate::record;
+use crate::schema::Schema;
 use doubt::Reach;
 use end::{End, EndBlocks};
 use frame::Frame;
@@ -142,11 +148,12 @@ impl<D: Disk> Journal<D> {
         // A process that was killed may have renamed a file without a sync. What this one builds on that must not outlast it.
         disk.sync().doing("sync", &disk, String::new)?;
         restoring::check(&disk)?;
+        migrate::<P, D>(&disk, cluster, me, sizes)?;
         let identity = identity::take::<P, D>(&disk, cluster, me)?;
         let fresh = !identity.begun;
         let mut journal = Self::new(disk, sizes, identity);
         let node = if fresh || !P::DURABLE {
-            if fresh && !P::DURABLE {
+            if !P::DURABLE && journal.identity.newest.is_none() {
                 journal.identity.begun = true;
                 identity::write(&journal.disk, &journal.identity)?;
             }
@@ -315,6 +322,27 @@ impl<D: Disk> Journal<D> {
         closed
     }
 
+    /// Closes the journal with the `last` state of its node, so that the folder has no events to replay and
+    /// another program can open it. All events of the node must have been appended. Otherwise, or if the
+    /// system has a machine, this is [`Self::close`].
+    ///
+    /// # Errors
+    /// Those of the disk. Then the folder is as after a crash.
+    pub fn close_with<P: Process>(&mut self, last: Snapshot<P>) -> Result<(), JournalError> {
+        self.close()?;
+        let has_events = self.segment.is_some() && self.len > 0;
+        if !has_events || last.at != self.at || Schema::for_migration::<P>().is_none() {
+            return Ok(());
+        }
+
+        // Another thread may be writing a snapshot of the same position under the usual name.
+        let new = "last.new";
+        let written = last.write_to(&self.disk, new).doing("write", &self.disk, || new.into())?;
+        self.install_snapshot(new, written)?;
+        self.next_segment(&[], self.at)?;
+        self.clean()
+    }
+
     /// The disk that it is on.
     pub fn disk(&self) -> &D {
         &self.disk
@@ -420,7 +448,12 @@ impl<D: Disk> Journal<D> {
     fn replace_snapshot(&mut self) -> Result<(), JournalError> {
         let Some(next) = self.next_snapshot.take_if(|next| next.at <= self.at) else { return Ok(()) };
         self.sync()?;
-        record::settle(&self.disk, &snapshot::new_name(next.at), &snapshot::name(next.at))?;
+        self.install_snapshot(&snapshot::new_name(next.at), next)
+    }
+
+    /// Makes recovery start from the snapshot in the file `new`.
+    fn install_snapshot(&mut self, new: &str, next: Written) -> Result<(), JournalError> {
+        record::settle(&self.disk, new, &snapshot::name(next.at))?;
         self.snapshot = Some(next);
         self.snapshot_asked = false;
         if self.identity.taken_over.take().is_some() {

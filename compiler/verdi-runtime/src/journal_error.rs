@@ -68,9 +68,36 @@ pub enum JournalError {
     Stopped,
 }
 
+/// Says which stored fields a program cannot keep, and what to do.
+#[derive(Debug)]
+struct Misfit(String);
+
+impl fmt::Display for Misfit {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl std::error::Error for Misfit {}
+
+fn is_misfit(error: &io::Error) -> bool {
+    error.get_ref().is_some_and(|inner| inner.is::<Misfit>())
+}
+
+impl JournalError {
+    /// The error for stored fields that do not fit. A variant of its own would break the users' matches.
+    pub(crate) fn misfit<D: Disk>(disk: &D, advice: String) -> Self {
+        let source = io::Error::new(io::ErrorKind::InvalidData, Misfit(advice));
+        Self::Disk { action: "migrate", file: disk.to_string(), source }
+    }
+}
+
 impl fmt::Display for JournalError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            Self::Disk { file, source, .. } if is_misfit(source) => {
+                write!(f, "`{file}` was written by another program, and {source}")
+            }
             Self::Disk { action, file, source } => {
                 write!(f, "cannot {action} `{file}`: {source}. ")?;
                 f.write_str(match source.kind() {
@@ -96,13 +123,14 @@ impl fmt::Display for JournalError {
             }
             Self::Foreign { folder, found, wanted } => write!(
                 f,
-                "`{folder}` belongs to {found}, and not to {wanted}: each node needs a folder of its own, and a node \
-                 with another protocol needs a new one"
+                "`{folder}` belongs to {found}, and not to {wanted}: each node needs a folder of its own. If this \
+                 program replaces that one, emit it with `--upgrade-from` and the earlier crate"
             ),
             Self::OtherHandlers { folder } => write!(
                 f,
                 "`{folder}` was written by a program with other handlers, so this one would replay its log differently: \
-                 emit this program with `--upgrade-from` and the crate of that one"
+                 emit this program with `--upgrade-from` and the crate of that one. If that program has the \
+                 command `migrate` and no state machine, you can instead start it once and stop it with SIGTERM"
             ),
             Self::PartlyRestored { folder } => {
                 write!(f, "the restore of a backup into `{folder}` was interrupted: run `restore` again")
@@ -132,7 +160,7 @@ impl fmt::Display for JournalError {
 impl std::error::Error for JournalError {
     fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
         match self {
-            Self::Disk { source, .. } => Some(source),
+            Self::Disk { source, .. } if !is_misfit(source) => Some(source),
             Self::Fault(fault) => Some(fault),
             _ => None,
         }

@@ -55,10 +55,12 @@ mod net;
 pub mod node;
 #[cfg(feature = "net")]
 mod os;
+mod predecessor;
 pub mod process;
 mod random;
 mod record;
 pub mod replay;
+mod schema;
 #[cfg(feature = "net")]
 pub mod serve;
 pub mod service;

@@ -49,7 +49,11 @@ impl<T: Serialize> Serialize for Shared<T> {
 
 impl<'de, T: Deserialize<'de>> Deserialize<'de> for Shared<T> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        T::deserialize(deserializer).map(|value| Self(Arc::new(value)))
+        /// Keeps a schema from describing the user's own types.
+        #[derive(Deserialize)]
+        struct Opaque<T>(T);
+
+        Opaque::deserialize(deserializer).map(|Opaque(value)| Self(Arc::new(value)))
     }
 }
 

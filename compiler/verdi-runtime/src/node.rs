@@ -51,9 +51,9 @@ pub enum Event<P: Process> {
     ///
     /// Without positions, it marks a reboot that skips the reserved tickets. The reboots in the journals of
     /// earlier releases skip none, and these releases never wrote an empty list.
-    Choosing(Box<Self>, Vec<u32>),
+    Choosing(#[serde(deserialize_with = "crate::data::bounded::nested")] Box<Event<P>>, Vec<u32>),
     /// In the journal of a system that reads the clock: the time of an event.
-    At(Time, Box<Self>),
+    At(Time, #[serde(deserialize_with = "crate::data::bounded::nested")] Box<Event<P>>),
 }
 
 /// The position of [`Event::At`] among the variants.
@@ -230,7 +230,7 @@ impl<P: Process> Node<P> {
         }
 
         // A replicated machine rolls back by itself, and a fault of the code around it is a bug.
-        let is_replica = !P::LOGIC.is_empty() || self.process.replicated_log().is_some();
+        let is_replica = crate::process::has_machine::<P>() || self.process.replicated_log().is_some();
         let saved = (!is_replica).then(|| self.process.clone());
         let may_be_lost = matches!(event, Event::Input { .. } | Event::Message { .. });
         let block = tickets::block(&mut self.process);

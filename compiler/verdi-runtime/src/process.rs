@@ -4,8 +4,8 @@
 //! [time](crate::Time::now) and what they [choose](crate::choices). They perform no I/O, and return the actions to take as [`Effects`].
 
 use crate::data::Data;
-use crate::predecessor::Predecessor;
 use crate::external::Implementation;
+use crate::predecessor::Predecessor;
 use crate::status::{field, some_node};
 use crate::translation::Translation;
 use crate::{Fault, FaultKind};
@@ -210,6 +210,9 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
     /// How to understand the program that this one takes over from, if its types differ.
     const BEFORE: Option<Translation> = None;
 
+    /// In a system without a machine: the earlier program whose folders and backups this one can open.
+    const PREDECESSOR: Option<Predecessor> = None;
+
     /// Whether any node has durable state. If not, nothing has to be stored on a disk.
     const DURABLE: bool;
 
@@ -375,6 +378,11 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
     fn source_of(_location: &std::panic::Location<'_>) -> Option<&'static str> {
         None
     }
+}
+
+/// Whether a system is known to apply inputs to a state machine. An `extern` one may have no logic.
+pub(crate) fn has_machine<P: Process>() -> bool {
+    !P::LOGIC.is_empty() || !P::FIRST_STATES.is_empty()
 }
 
 /// What a node knows about who leads.

@@ -20,7 +20,6 @@ mod peers;
 mod requests;
 mod tasks;
 
-use crate::folders::first_states::FirstStates;
 use crate::cluster::{Cluster, Place, Transport};
 use crate::disk::Folder;
 use crate::engine::{self, Action, Counters, Engine, PacketOf, Refusal, Stop, Taken};
@@ -31,6 +30,7 @@ use crate::net::operators::Operators;
 use crate::net::trust::Trust;
 use crate::os::{StopRequests, ignore_hangups};
 use crate::process::{Identity, Process};
+use crate::succession::prepare_folder;
 use crate::{Time, clock};
 use anyhow::{Context, Result};
 use external::CallPool;
@@ -174,13 +174,8 @@ async fn run<P: Process>(
     };
 
     let folder = data_folder(&place)?;
-    if let Some(before) = P::BEFORE {
-        // The program before this one cannot use the folder afterwards.
-        crate::folders::check_program(&folder, P::LOGIC)?;
-        crate::folders::check_first_states(&folder, &FirstStates::of::<P>())?;
-        if clock::during(machine_time(), || (before.take_over)(&folder, &cluster.name, me.index())).0? {
-            tracing::info!("took over the data of the program before this one");
-        }
+    if clock::during(machine_time(), || prepare_folder::<P>(&folder, &cluster.name, me)).0? {
+        tracing::info!("took over the data of the program before this one");
     }
     let Opened { node, journal, fresh } = Journal::open::<P>(folder.clone(), &cluster.name, me, seed()?)?;
     if place.spare && !fresh {
@@ -256,12 +251,16 @@ async fn run<P: Process>(
     tracing::info!("{me} stops");
     host.run(&mut log, tokio::time::timeout(FAREWELL, host.hand_over()).map(drop)).await?;
     // After the timeout, clients without an answer do not know whether their inputs took effect.
-    let _ = tokio::time::timeout(FAREWELL, host.finish(&mut log)).await;
+    let finished = tokio::time::timeout(FAREWELL, host.finish(&mut log)).await;
+    // After a fault, the state may be that of half an event.
+    if !matches!(finished, Ok(Err(_))) {
+        log.close(&mut host.engine.borrow_mut());
+    }
     Ok(())
 }
 
 /// What the clock of this host shows.
-fn machine_time() -> Time {
+pub(crate) fn machine_time() -> Time {
     Time::from_micros(SystemTime::UNIX_EPOCH.elapsed().map_or(0, |time| time.as_micros() as i64))
 }
 

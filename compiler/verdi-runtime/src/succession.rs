@@ -15,6 +15,7 @@ pub use crate::translation::Translation;
 pub use versioned::{Continues, Versioned};
 
 use crate::disk::Folder;
+use crate::folders::{self, first_states::FirstStates};
 use crate::journal::{self, JournalError, Sizes};
 use crate::process::{Caller, Identity, Process, Wire};
 use crate::translation::Unreadable;
@@ -80,6 +81,21 @@ impl Translation {
     /// The number by which the earlier program knows a caller.
     pub(crate) fn caller_before(&self, caller: Caller) -> Option<Caller> {
         caller.renumbered(self.nodes.1, self.nodes.0)
+    }
+}
+
+/// Makes the folder of a node ready for [`journal::Journal::open`], or refuses it unchanged. Returns whether it
+/// was the folder of an earlier program. The initial values of new fields read [`crate::Time::now`].
+pub(crate) fn prepare_folder<P: Process>(
+    folder: &Folder,
+    cluster: &str,
+    me: P::Node,
+) -> Result<bool, JournalError> {
+    folders::check_program(folder, P::LOGIC)?;
+    folders::check_first_states(folder, &FirstStates::of::<P>())?;
+    match P::BEFORE {
+        Some(before) => (before.take_over)(folder, cluster, me.index()),
+        None => journal::migrate::<P, Folder>(folder, cluster, me, Sizes::default()),
     }
 }
 

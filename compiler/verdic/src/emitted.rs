@@ -214,7 +214,8 @@ impl<'a> Judge<'a> {
         runs: &[Run],
         verdicts: &mut [Verdict],
     ) -> anyhow::Result<()> {
-        let session = Session::load_for(&Disk, std::slice::from_ref(file), &Overrides::deployed(Some(system)));
+        let session =
+            Session::load_for(&Disk, std::slice::from_ref(file), &Overrides::deployed(Some(system)));
         let error = |diagnostics: &[Diagnostic]| {
             let what = format!("`{}` has no system `{system}`, which the program runs", file.display());
             self.error(&what, &session, diagnostics)
@@ -223,8 +224,7 @@ impl<'a> Judge<'a> {
         let check = check.ok_or_else(|| error(&session.diagnostics))?;
         let open = runs.iter().zip(verdicts).filter(|(_, verdict)| verdict.exit != Exit::Failed);
         for (run, verdict) in open {
-            let result =
-                check_logs(&session, check, &run.events, options, &mut SilentReporter);
+            let result = check_logs(&session, check, &run.events, options, &mut SilentReporter);
             let mut result = result.or_else(|wrong| Err(error(&wrong.into_diagnostics()?)))?;
             if result.unlogged > 0 {
                 result
@@ -301,7 +301,8 @@ mod tests {
             runs.push(Run { history, events: Vec::new() });
         }
         let machine = concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples/kv_raft.verdi:KV");
-        Judge { program: PathBuf::new(), machine: Some(machine), model: None, style: &Style::PLAIN }.judge(&runs)
+        Judge { program: PathBuf::new(), machine: Some(machine), model: None, style: &Style::PLAIN }
+            .judge(&runs)
     }
 
     const PINGS: &str = "system Pings {

@@ -1,14 +1,14 @@
 //! The states with which a restored cluster begins, and how they get from a backup into data folders.
 
 use super::format::{self, Head, VERSION};
-use crate::folders::first_states::{DIFFERENCE, FirstStates};
+use super::sections::{Sections, USE_UPGRADE};
 use crate::disk::Disk;
 use crate::folders::Folders;
+use crate::folders::first_states::{DIFFERENCE, FirstStates};
 use crate::journal::{Journal, Sizes, restoring};
 use crate::node::Position;
 use crate::process::{Effects, Identity, Process};
-use crate::succession;
-use crate::translation::Unreadable;
+use crate::schema::{FieldChanges, Misfits};
 use anyhow::{Context, Result, bail, ensure};
 use std::collections::BTreeMap;
 use std::io::BufRead;
@@ -20,7 +20,9 @@ pub(crate) struct Beginning<P: Process> {
     logic: Vec<u64>,
     /// The states, with the number of events before them.
     states: BTreeMap<P::Node, (Position, P)>,
-    /// The wanted nodes that have no state.
+    /// The nodes that the program of the backup had too. The others begin with empty folders.
+    shared_nodes: Vec<&'static str>,
+    /// The wanted nodes among them that have no state.
     pub(crate) missing: Vec<P::Node>,
     /// Whether the members that were left out could commit entries of a replicated log without the others.
     pub(crate) is_of_minority: bool,
@@ -37,25 +39,23 @@ impl<P: Process> Beginning<P> {
         name: &str,
         wanted: &[P::Node],
         logic: &[u64],
+        changes: &FieldChanges,
     ) -> Result<Self> {
         let head: Head = format::read_line(file).with_context(|| format!("`{name}` is not a backup"))?;
         check::<P>(&head, name, logic)?;
-        let damaged = || format!("`{name}` is damaged or cut short");
+        let mut sections = Sections {
+            head: &head,
+            name,
+            changes,
+            misfits: Misfits::default(),
+            shared_nodes: P::Node::NAMES.to_vec(),
+        };
         let mut states = BTreeMap::new();
         let mut latest: Option<(Position, P)> = None;
         for expected in &head.nodes {
-            let (section, bytes) = format::read_section(file).with_context(damaged)?;
-            ensure!(section.node == *expected, damaged());
-            let state = match succession::read_state::<P>(head.protocol, bytes) {
-                Ok(state) => state,
-                Err(Unreadable::Damaged) => bail!(damaged()),
-                Err(Unreadable::NoPlace) => {
-                    bail!("this program has no place for the state of {expected} in `{name}`")
-                }
-                Err(Unreadable::Fault(fault)) => {
-                    bail!("cannot take over the state of {expected} in `{name}`: {fault}")
-                }
-            };
+            let (section, bytes) = format::read_section(file).with_context(|| sections.damaged())?;
+            ensure!(section.node == *expected && section.at < Position::MAX / 2, sections.damaged());
+            let Some(state) = sections.state::<P>(expected, bytes)? else { continue };
             let log = state.replicated_log();
             if let Some(node) = wanted.iter().find(|node| node.name() == expected)
                 && (log.is_none() || state.copy_for(*node).is_none())
@@ -66,6 +66,11 @@ impl<P: Process> Beginning<P> {
                 latest = Some((section.at, state));
             }
         }
+        if !sections.misfits.0.is_empty() {
+            let advice = sections.misfits.advice(&command::<P>(name, wanted), changes);
+            bail!("`{name}` is a backup of another program, and {advice}");
+        }
+
         let mut is_of_minority = false;
         if let Some((at, mut latest)) = latest {
             states.extend(wanted.iter().filter_map(|node| Some((*node, (at, latest.copy_for(*node)?)))));
@@ -77,8 +82,10 @@ impl<P: Process> Beginning<P> {
                 members.partition(|node| head.nodes.iter().any(|name| name == node.name()));
             is_of_minority = left_out.len() > copied.len();
         }
-        let missing = wanted.iter().copied().filter(|node| !states.contains_key(node)).collect();
-        Ok(Self { head, logic: logic.to_vec(), states, missing, is_of_minority })
+        let shared_nodes = sections.shared_nodes;
+        let is_missing = |node: &P::Node| !states.contains_key(node) && shared_nodes.contains(&node.name());
+        let missing = wanted.iter().copied().filter(is_missing).collect();
+        Ok(Self { head, logic: logic.to_vec(), states, shared_nodes, missing, is_of_minority })
     }
 
     /// Writes the folder of each node that has a state. `open` provides it, and `random` tells this restore from any other. If this is interrupted, it can be done again.
@@ -103,7 +110,7 @@ impl<P: Process> Beginning<P> {
         // No folder can be used before all are complete. An empty one would be taken for that of a new node.
         disks.iter().try_for_each(restoring::begin)?;
         for (disk, (me, (at, state))) in disks.iter().zip(&self.states) {
-            Folders::restore(disk.clone(), number, me.name(), P::Node::NAMES, &self.logic, random)?
+            Folders::restore(disk.clone(), number, me.name(), &self.shared_nodes, &self.logic, random)?
                 .admit_first_states(FirstStates::of::<P>())?;
             Journal::begin_with(disk.clone(), cluster, *me, *at, state.clone(), sizes)?;
         }
@@ -111,22 +118,22 @@ impl<P: Process> Beginning<P> {
     }
 }
 
+/// The command that restores some nodes from a file.
+fn command<P: Process>(file: &str, nodes: &[P::Node]) -> String {
+    let named = nodes.iter().filter(|_| nodes.len() < P::Node::NAMES.len());
+    named.fold(format!("restore '{file}'"), |command, node| format!("{command} --node '{node}'"))
+}
+
 /// Checks that this program can go on from a backup.
 fn check<P: Process>(head: &Head, name: &str, logic: &[u64]) -> Result<()> {
-    let advice = "restore it with the program that made it, or with one that was emitted with `--upgrade-from` that one";
     ensure!(head.backup <= VERSION, "`{name}` was written by a later version: use that one to restore it");
     ensure!(
-        succession::knows::<P>(head.protocol),
-        "`{name}` is a backup of {}, whose types differ from those of this program: {advice}",
-        head.system
-    );
-    ensure!(
         logic.starts_with(&head.logic),
-        "`{name}` is a backup of a program that applies inputs differently: {advice}"
+        "`{name}` is a backup of a program that applies inputs differently: {USE_UPGRADE}"
     );
     ensure!(
         !head.first_states.conflict(&FirstStates::of::<P>(), head.logic.len()),
-        "`{name}` is a backup of a program {DIFFERENCE}: {advice}"
+        "`{name}` is a backup of a program {DIFFERENCE}: {USE_UPGRADE}"
     );
     Ok(())
 }

@@ -5,6 +5,7 @@ use crate::cluster::Cluster;
 use crate::engine::all;
 use crate::journal::Sizes;
 use crate::process::{Identity, Process};
+use crate::schema::FieldChanges;
 use anyhow::{Context, Result};
 use std::fs::File;
 use std::io::BufReader;
@@ -16,7 +17,11 @@ use std::path::Path;
 /// # Errors
 /// If the file is no backup of this program or of one that it takes over from, or a folder has other data.
 pub fn restore<P: Process>(cluster: &Cluster, path: &Path, nodes: &[P::Node]) -> Result<Vec<&'static str>> {
-    Ok(restore_folders::<P>(cluster, path, nodes)?.missing.into_iter().map(P::Node::name).collect())
+    Ok(restore_folders::<P>(cluster, path, nodes, &FieldChanges::default())?
+        .missing
+        .into_iter()
+        .map(P::Node::name)
+        .collect())
 }
 
 /// Does what [`restore`] does, and returns what was written.
@@ -24,11 +29,16 @@ pub(crate) fn restore_folders<P: Process>(
     cluster: &Cluster,
     path: &Path,
     nodes: &[P::Node],
+    changes: &FieldChanges,
 ) -> Result<Beginning<P>> {
     let name = path.display().to_string();
     let file = File::open(path).with_context(|| format!("cannot read `{name}`"))?;
     let wanted: Vec<P::Node> = all::<P>().filter(|node| nodes.is_empty() || nodes.contains(node)).collect();
-    let beginning = Beginning::<P>::read(&mut BufReader::new(file), &name, &wanted, P::LOGIC)?;
+    let read = || Beginning::<P>::read(&mut BufReader::new(file), &name, &wanted, P::LOGIC, changes);
+    // All replicas of a machine must begin alike, whenever they are restored.
+    let now =
+        if crate::process::has_machine::<P>() { crate::Time::now() } else { crate::serve::machine_time() };
+    let beginning = crate::clock::during(now, read).0?;
     beginning.write(&cluster.name, Sizes::default(), crate::serve::seed()?, |node| {
         let place = cluster.nodes.get(node.index()).context("the cluster file has no such node")?;
         crate::serve::data_folder(place)

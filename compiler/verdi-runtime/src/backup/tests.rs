@@ -124,7 +124,8 @@ fn backup<const VERSION: usize>(ends: &[(i64, i64)]) -> Vec<u8> {
 }
 
 fn restore<const VERSION: usize>(mut file: &[u8], disks: &[Simulated; 3]) -> Result<Beginning<Log<VERSION>>> {
-    let beginning = Beginning::<Log<VERSION>>::read(&mut file, "file", &ALL, Log::<VERSION>::LOGIC)?;
+    let beginning =
+        Beginning::<Log<VERSION>>::read(&mut file, "file", &ALL, Log::<VERSION>::LOGIC, &Default::default())?;
     beginning.write("new", SIZES, 1, |node| Ok(disks[node.index()].clone()))?;
     Ok(beginning)
 }
@@ -173,7 +174,7 @@ fn backups_of_earlier_programs_are_translated() {
         assert_eq!(ends::<3>(&disks), [(1, index); 3]);
     }
     let error = restore::<2>(&backup::<3>(&[(1, 2)]), &disks(0)).err().unwrap().to_string();
-    assert!(error.contains("whose types differ"), "{error}");
+    assert!(error.contains("applies inputs differently"), "{error}");
 }
 
 #[test]

@@ -23,6 +23,8 @@ pub(super) struct Restore {
     /// A node whose folder is on this host [default: all nodes]
     #[arg(long, value_name = "NODE")]
     node: Vec<String>,
+    #[command(flatten)]
+    fields: super::migrate::FieldOptions,
 }
 
 pub(super) fn backup<P: Process>(cluster: &Cluster, options: &Backup) -> Result<()> {
@@ -38,7 +40,7 @@ pub(super) fn backup<P: Process>(cluster: &Cluster, options: &Backup) -> Result<
 
 pub(super) fn restore<P: Process>(cluster: &Cluster, options: &Restore) -> Result<()> {
     let nodes = options.node.iter().map(|name| super::find::<P>(name)).collect::<Result<Vec<_>>>()?;
-    let beginning = backup::restore_folders::<P>(cluster, &options.file, &nodes)?;
+    let beginning = backup::restore_folders::<P>(cluster, &options.file, &nodes, &options.fields.changes())?;
     let mut out = std::io::stdout();
     writeln!(out, "The new cluster can be started.")?;
     if beginning.is_of_minority {

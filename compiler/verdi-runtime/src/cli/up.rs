@@ -9,8 +9,8 @@ use std::time::Duration;
 use tokio::io::{AsyncBufReadExt, AsyncRead, BufReader};
 use tokio::process::{Child, Command};
 
-/// A node that has not stopped this long after SIGTERM is killed.
-const PATIENCE: Duration = Duration::from_secs(5);
+/// A node that has not stopped this long after SIGTERM is killed. It may have a large snapshot to write.
+const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Runs all nodes as processes of this program until SIGTERM or SIGINT, and shows their logs, each line with the name of its node.
 pub(super) fn up<P: Process>(cluster: &Cluster, path: &Path) -> Result<()> {

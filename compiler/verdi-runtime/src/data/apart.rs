@@ -6,6 +6,7 @@
 //! a thread-local variable, where the collections find it.
 
 use super::Data;
+use super::bounded::{Elements, Entries};
 use imbl::ordmap::DiffItem;
 use imbl::{OrdMap, Vector};
 use serde::de::{DeserializeOwned, Error as _};
@@ -50,24 +51,26 @@ pub(crate) fn to_bytes<T: Serialize>(value: &T, parts: Box<dyn Parts>) -> Result
 /// Reads what [`to_bytes`] has written.
 pub(crate) fn from_bytes<T: DeserializeOwned>(rest: &[u8], parts: Box<dyn PartsRead>) -> Result<T> {
     READER.set(Some(Reader { parts, seen: Vec::new(), part: Vec::new(), error: None }));
-    let value = postcard::from_bytes(rest);
+    let value = postcard::take_from_bytes(rest).and_then(|(value, left)| {
+        if left.is_empty() { Ok(value) } else { Err(postcard::Error::DeserializeBadEncoding) }
+    });
     let error = READER.take().and_then(|reader| reader.error);
     value.map_err(|wrong| error.unwrap_or_else(|| Error::new(ErrorKind::InvalidData, wrong)))
 }
 
 /// What is written in the place of a collection.
 #[derive(Serialize, Deserialize)]
-enum Form<T> {
+pub(crate) enum Form<T> {
     Here(T),
     Apart(Apart),
 }
 
 /// A collection that is written in parts: its differences from an earlier one (by its position), or all of it.
 #[derive(Clone, Copy, Serialize, Deserialize)]
-pub(super) struct Apart {
-    like: Option<u32>,
-    removed: u64,
-    added: u64,
+pub(crate) struct Apart {
+    pub(crate) like: Option<u32>,
+    pub(crate) removed: u64,
+    pub(crate) added: u64,
 }
 
 /// A collection that can be written apart.
@@ -77,7 +80,11 @@ pub(super) trait WriteApart: Serialize {
 }
 
 /// A collection that can be read from where it was written apart.
-pub(super) trait ReadApart: DeserializeOwned {
+pub(super) trait ReadApart: Sized {
+    /// The collection where it is written in place.
+    type InPlace: DeserializeOwned;
+
+    fn collect(elements: Self::InPlace) -> Self;
     fn read(apart: Apart, reader: &mut Reader) -> Result<Self>;
 }
 
@@ -98,10 +105,10 @@ pub(super) fn deserialize<'de, C: ReadApart, D: Deserializer<'de>>(
     from: D,
 ) -> std::result::Result<C, D::Error> {
     if READER.with_borrow(Option::is_none) {
-        return C::deserialize(from);
+        return C::InPlace::deserialize(from).map(C::collect);
     }
     let apart = match Form::deserialize(from)? {
-        Form::Here(value) => return Ok(value),
+        Form::Here(value) => return Ok(C::collect(value)),
         Form::Apart(apart) => apart,
     };
     let Some(mut reader) = READER.take() else { return Err(D::Error::custom("no parts to read")) };
@@ -151,9 +158,9 @@ impl Reader {
         let mut read = 0;
         while read < count {
             self.parts.read(&mut self.part)?;
-            let some: Vec<T> = postcard::from_bytes(&self.part)
+            let Elements::<T>(some) = postcard::from_bytes(&self.part)
                 .map_err(|wrong| Error::new(ErrorKind::InvalidData, wrong))?;
-            if some.is_empty() {
+            if some.is_empty() || some.len() > TOGETHER {
                 return Err(ErrorKind::InvalidData.into());
             }
             read += some.len() as u64;
@@ -214,6 +221,12 @@ fn changes<'a, K: Data, V: Data>(
 }
 
 impl<K: Data + DeserializeOwned, V: Data + DeserializeOwned> ReadApart for OrdMap<K, V> {
+    type InPlace = Entries<K, V>;
+
+    fn collect(Entries(entries): Entries<K, V>) -> Self {
+        entries.into()
+    }
+
     fn read(apart: Apart, reader: &mut Reader) -> Result<Self> {
         let mut map: Self = reader.like(apart)?;
         reader.elements(apart.removed, |key: K| drop(map.remove(&key)))?;
@@ -239,6 +252,12 @@ impl<T: Data + Serialize> WriteApart for Vector<T> {
 }
 
 impl<T: Data + DeserializeOwned> ReadApart for Vector<T> {
+    type InPlace = Elements<T>;
+
+    fn collect(Elements(elements): Elements<T>) -> Self {
+        elements.into()
+    }
+
     fn read(apart: Apart, reader: &mut Reader) -> Result<Self> {
         let mut list: Self = reader.like(apart)?;
         if apart.like.is_none() {

@@ -1,12 +1,26 @@
+use super::bounded::Elements;
 use super::{Data, List, check_size};
 use crate::Fault;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 use std::fmt;
 
 /// A set: a B+ tree in the canonical order of its elements.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(transparent, bound(serialize = "T: Data + Serialize", deserialize = "T: Data + Deserialize<'de>"))]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[serde(transparent, bound = "T: Data + Serialize")]
 pub struct Set<T: Data>(imbl::OrdSet<T>);
+
+/// The name by which a deserializer is asked for a [`Set`].
+pub(crate) const SET: &str = "verdi_runtime::Set";
+
+impl<'de, T: Data + Deserialize<'de>> Deserialize<'de> for Set<T> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        #[derive(Deserialize)]
+        #[serde(rename = "verdi_runtime::Set")]
+        struct Named<T>(Elements<T>);
+
+        Named::<T>::deserialize(deserializer).map(|Named(Elements(elements))| Self(elements.into()))
+    }
+}
 
 impl<T: Data> Set<T> {
     /// The empty set.

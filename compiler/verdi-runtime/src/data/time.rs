@@ -9,8 +9,11 @@ use std::str::FromStr;
 
 /// An instant on the clock of some node: microseconds since 1970.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(transparent)]
+#[serde(rename = "verdi_runtime::Time")]
 pub struct Time(i64);
+
+/// The name by which a deserializer is asked for a [`Time`].
+pub(crate) const TIME: &str = "verdi_runtime::Time";
 
 /// The time between two instants, which may be negative. In JSON, it is also read from a text such as `"1500ms"`.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]

@@ -3,6 +3,7 @@ use crate::disk::Disk;
 use crate::journal_error::Doing;
 use crate::process::Process;
 use crate::record;
+use crate::schema::Schema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -16,6 +17,9 @@ pub(super) struct Identity {
     /// The [`HANDLERS`](Process::HANDLERS) of the program that wrote the log; 0 if they are unknown.
     #[serde(default)]
     pub(super) handlers: u64,
+    /// The [fingerprint](Schema::fingerprint) of the schema of that program, if it is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) schema: Option<u64>,
     /// Whether the node has run. If so, there must be a log.
     pub(super) begun: bool,
     /// The newest segment of the log. A folder that an older version wrote does not say.
@@ -50,10 +54,27 @@ impl Identity {
             system: P::SYSTEM.to_owned(),
             protocol: P::PROTOCOL,
             handlers: P::HANDLERS,
+            schema: Schema::of::<P>().map(|schema| schema.fingerprint()),
             begun: false,
             newest: None,
             taken_over: None,
         }
+    }
+
+    /// Whether two identities name the same node of the same cluster.
+    pub(super) fn is_same_node(&self, other: &Self) -> bool {
+        self.cluster == other.cluster && self.node == other.node
+    }
+
+    /// Whether the folder has the types of a program, as far as its handlers do not decide that.
+    fn has_types_of<P: Process>(&self, wanted: &Self) -> bool {
+        let has_fingerprints = self.schema.is_some() && self.handlers != 0 && P::HANDLERS != 0;
+        if has_fingerprints && (self.schema == wanted.schema || Schema::for_migration::<P>().is_some()) {
+            return true;
+        }
+
+        // Without any fingerprint, only the name of the system shows its parameters.
+        self.protocol == P::PROTOCOL && (self.system == P::SYSTEM || crate::process::has_machine::<P>())
     }
 
     /// Whether the folder is known to have a log that the handlers of a program did not write.
@@ -91,16 +112,14 @@ pub(super) fn take<P: Process, D: Disk>(
         write(disk, &wanted)?;
         return Ok(wanted);
     };
-    if (Identity { handlers: P::HANDLERS, begun: false, newest: None, taken_over: None, ..found.clone() })
-        != wanted
-    {
+    if !found.is_same_node(&wanted) || !found.has_types_of::<P>(&wanted) {
         let (found, wanted) = (found.to_string(), wanted.to_string());
         return Err(JournalError::Foreign { folder: disk.to_string(), found, wanted });
     }
     if found.has_other_handlers::<P>() {
         return Err(JournalError::OtherHandlers { folder: disk.to_string() });
     }
-    Ok(Identity { handlers: P::HANDLERS, ..found })
+    Ok(Identity { begun: found.begun, newest: found.newest, taken_over: found.taken_over, ..wanted })
 }
 
 pub(super) fn read<D: Disk>(disk: &D) -> Result<Option<Identity>, JournalError> {

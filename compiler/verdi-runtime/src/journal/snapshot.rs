@@ -6,6 +6,7 @@ use crate::disk::{Disk, File};
 use crate::journal_error::{Doing, path};
 use crate::node::Node;
 use crate::process::Process;
+use crate::schema::{self, FieldChanges, MigrationError, Schema};
 use std::cell::RefCell;
 use std::io::{self, BufWriter, Error, Read, Seek, SeekFrom, Write};
 use std::rc::Rc;
@@ -56,8 +57,9 @@ impl<P: Process> Snapshot<P> {
 
     /// Writes the snapshot. This can be done on any thread.
     ///
-    /// The file consists of the large collections of the state in parts, then the rest of the state as another part, then the offset of
-    /// that part (8 bytes). Each part has its length (4), its checksum as in the log (4), and its bytes.
+    /// The file consists of the large collections of the state in parts, a part with the rest of the state, a
+    /// part with the schema if there is one, and the offset of the rest (8 bytes). Each part has its length
+    /// (4), its checksum as in the log (4), and its bytes.
     ///
     /// # Errors
     /// Those of the disk: the node must stop.
@@ -72,6 +74,16 @@ impl<P: Process> Snapshot<P> {
     /// Those of the disk.
     pub fn write_to<D: Disk>(&self, disk: &D, name: &str) -> io::Result<Written> {
         self.write_into(disk.create(name, 0)?, File::sync)
+    }
+
+    /// The bytes of the file.
+    pub(crate) fn to_bytes(&self) -> io::Result<Vec<u8>> {
+        let mut bytes = Vec::new();
+        self.write_into(Vec::new(), |written| {
+            std::mem::swap(written, &mut bytes);
+            Ok(())
+        })?;
+        Ok(bytes)
     }
 
     /// Writes the bytes of the file to anything, which `finish` gets in the end.
@@ -89,6 +101,9 @@ impl<P: Process> Snapshot<P> {
         let mut parts = parts.borrow_mut();
         let rest_at = parts.at;
         parts.write_part(&rest)?;
+        if let Some(schema) = Schema::of::<P>() {
+            parts.write_part(&postcard::to_allocvec(&*schema).map_err(Error::other)?)?;
+        }
         parts.file.write_all(&rest_at.to_le_bytes())?;
         parts.file.flush()?;
         finish(parts.file.get_mut())?;
@@ -107,6 +122,9 @@ pub(super) fn read<P: Process, D: Disk>(
         Ok((process, clock, bytes)) => Ok((Snapshot { at, process, clock }, Written { at, bytes })),
         Err((source, offset)) => match source.kind() {
             io::ErrorKind::InvalidData | io::ErrorKind::UnexpectedEof => {
+                if disk.open(&name).is_ok_and(|file| schema_in(file).is_ok()) {
+                    return Err(JournalError::OtherHandlers { folder: disk.to_string() });
+                }
                 Err(JournalError::Damaged { file: path(disk, &name), offset })
             }
             _ => Err(source).doing("read", disk, || name),
@@ -119,6 +137,36 @@ pub(crate) fn state_in<P: Process>(bytes: Vec<u8>) -> Option<P> {
     parse(io::Cursor::new(bytes)).ok().map(|(process, ..)| process)
 }
 
+/// Verifies all checksums of a snapshot, and returns its schema. Earlier releases have written none.
+pub(crate) fn schema_in(file: impl Read + Seek) -> io::Result<Option<Schema>> {
+    let mut parts = PartsFile { file, at: 0 };
+    let rest_at = parts.seek_rest()?;
+    let mut part = Vec::new();
+    parts.seek(0)?;
+    while parts.at < rest_at {
+        parts.read_part(&mut part)?;
+    }
+
+    parts.seek(rest_at)?;
+    parts.read_part(&mut part)?;
+    let schema = parts.read_schema()?.map(|bytes| postcard::from_bytes(&bytes));
+    schema.transpose().map_err(|error| Error::new(io::ErrorKind::InvalidData, error))
+}
+
+/// Reads the snapshot of another program by name; see [`schema::migrate`].
+pub(crate) fn migrated_state_in<P: Process>(
+    bytes: Vec<u8>,
+    schemas: (&Schema, &Schema),
+    me: P::Node,
+    changes: &FieldChanges,
+) -> Result<(P, Time), MigrationError> {
+    let mut parts = PartsFile { file: io::Cursor::new(bytes), at: 0 };
+    let mut rest = Vec::new();
+    let read = parts.seek_rest().and_then(|_| parts.read_part(&mut rest)).and_then(|()| parts.seek(0));
+    read.map_err(|_| MigrationError::Damaged)?;
+    schema::migrate((&rest, Box::new(Rc::new(RefCell::new(parts)))), schemas, me, changes)
+}
+
 /// Returns the state in a snapshot, its time and the size of its parts, or an error and its offset.
 fn parse<P: Process>(file: impl Read + Seek + 'static) -> Result<(P, Time, u64), (Error, u64)> {
     let parts = Rc::new(RefCell::new(PartsFile { file, at: 0 }));
@@ -126,6 +174,7 @@ fn parse<P: Process>(file: impl Read + Seek + 'static) -> Result<(P, Time, u64),
         let mut rest = Vec::new();
         let rest_at = parts.borrow_mut().seek_rest()?;
         parts.borrow_mut().read_part(&mut rest)?;
+        parts.borrow_mut().read_schema()?;
         let bytes = parts.borrow().at;
         parts.borrow_mut().seek(0)?;
         let (process, clock) = match P::READS_CLOCK {
@@ -185,6 +234,19 @@ impl<R: Read + Seek> PartsFile<R> {
         let at = u64::from_le_bytes(at);
         self.seek(at.min(end))?;
         Ok(at)
+    }
+
+    /// Reads the part that follows the rest of the state, if there is one.
+    fn read_schema(&mut self) -> io::Result<Option<Vec<u8>>> {
+        let end = self.file.seek(SeekFrom::End(-8))?;
+        if self.at == end {
+            return Ok(None);
+        }
+
+        let mut schema = Vec::new();
+        self.seek(self.at)?;
+        self.read_part(&mut schema)?;
+        if self.at == end { Ok(Some(schema)) } else { Err(io::ErrorKind::InvalidData.into()) }
     }
 
     fn read_part(&mut self, part: &mut Vec<u8>) -> io::Result<()> {

@@ -1,11 +1,11 @@
 use super::identity::{self, Identity};
 use super::snapshot::{self, Snapshot};
 use super::{Journal, JournalError, LOG, Opened, Sizes};
-use crate::disk::Disk;
+use crate::disk::{Disk, File};
 use crate::journal_error::Doing;
 use crate::process::Process;
 use crate::succession::Successor;
-use crate::{Time, clock};
+use crate::{Time, clock, record};
 
 /// The first snapshot of a program that takes over from an earlier one. It has this name until there is another, because a file that is
 /// being renamed could be lost. If a crash comes before the new program owns the folder, the earlier one removes a file with this ending.
@@ -38,38 +38,60 @@ pub(crate) fn take_over<S: Successor, D: Disk>(
     {
         return Ok(false);
     }
-    let Opened { node, mut journal, fresh } =
+    let Opened { node, fresh, .. } =
         Journal::open_sized::<S::Before>(disk.clone(), cluster, before, 0, sizes)?;
-    let mut identity = Identity::new::<S>(cluster, me);
-    if !fresh {
-        // A replica believes its host only when a majority agrees.
-        let confirmed = node.clock().filter(|_| node.process().replicated_log().is_some());
-        let clock = confirmed.unwrap_or_else(|| node.clock().unwrap_or_default().max(Time::now()));
-        let process = clock::during(clock, || S::state(node.process())).0.map_err(JournalError::Fault)?;
-        let process = process.ok_or_else(|| JournalError::Foreign {
-            folder: disk.to_string(),
-            found: found.to_string(),
-            wanted: identity.to_string(),
-        })?;
-        if found.taken_over.is_some() {
-            // The earlier program still needs the file that this one is about to write.
-            journal.adopt(Snapshot::of(&node).write(disk)?)?;
-        }
-        Snapshot { at: node.at(), process, clock }
-            .write_to(disk, FIRST)
-            .doing("write", disk, || FIRST.into())?;
-        disk.sync().doing("sync", disk, String::new)?;
-        (identity.begun, identity.taken_over) = (true, Some(node.at()));
+    let identity = Identity::new::<S>(cluster, me);
+    if fresh {
+        return identity::write(disk, &identity).map(|()| true);
     }
+
+    // A replica believes its host only when a majority agrees.
+    let confirmed = node.clock().filter(|_| node.process().replicated_log().is_some());
+    let clock = confirmed.unwrap_or_else(|| node.clock().unwrap_or_default().max(Time::now()));
+    let process = clock::during(clock, || S::state(node.process())).0.map_err(JournalError::Fault)?;
+    let process = process.ok_or_else(|| JournalError::Foreign {
+        folder: disk.to_string(),
+        found: found.to_string(),
+        wanted: identity.to_string(),
+    })?;
+    replace_journal(disk, identity, &Snapshot { at: node.at(), process, clock }, sizes).map(|()| true)
+}
+
+/// Gives a folder to the program of `identity`, with a first state. The folder belongs to the earlier program
+/// until the identity is written.
+pub(super) fn replace_journal<P: Process, D: Disk>(
+    disk: &D,
+    mut identity: Identity,
+    first: &Snapshot<P>,
+    sizes: Sizes,
+) -> Result<(), JournalError> {
+    release_first(disk)?;
+    first.write_to(disk, FIRST).doing("write", disk, || FIRST.into())?;
+    disk.sync().doing("sync", disk, String::new)?;
+
+    identity.begun = true;
+    identity.taken_over = Some(first.at);
     identity::write(disk, &identity)?;
-    if !fresh {
-        start_log(disk, identity, sizes)?;
-    }
-    Ok(true)
+    start_log(disk, identity, sizes)
+}
+
+/// Copies the file [`FIRST`] to an ordinary snapshot, if the earlier program still needs it.
+fn release_first<D: Disk>(disk: &D) -> Result<(), JournalError> {
+    let Some(mut earlier) = identity::read(disk)? else { return Ok(()) };
+    let Some(at) = earlier.taken_over.take() else { return Ok(()) };
+    let new = snapshot::new_name(at);
+    let copied = disk.create(&new, 0).and_then(|mut file| {
+        std::io::copy(&mut disk.open(FIRST)?, &mut file)?;
+        file.sync()
+    });
+    copied.doing("write", disk, || new.clone())?;
+
+    record::settle(disk, &new, &snapshot::name(at))?;
+    identity::write(disk, &earlier)
 }
 
 /// Removes the files of the earlier program, and starts the log of the new one.
-fn start_log<D: Disk>(disk: &D, identity: Identity, sizes: Sizes) -> Result<(), JournalError> {
+pub(super) fn start_log<D: Disk>(disk: &D, identity: Identity, sizes: Sizes) -> Result<(), JournalError> {
     let mut names = disk.list().doing("list", disk, String::new)?;
     names.retain(|name| name.starts_with(LOG) || name.starts_with(snapshot::SNAPSHOT));
     for name in names {

@@ -25,7 +25,7 @@ pub(super) struct Log {
 impl Drop for Log {
     /// Waits for the thread to end, so that the data folder can be opened again.
     fn drop(&mut self) {
-        let _ = self.jobs.send(Job::Stop);
+        let _ = self.jobs.send(Job::Stop(Box::new(Journal::close)));
         if let Some(thread) = self.thread.take() {
             let _ = thread.join();
         }
@@ -35,8 +35,10 @@ impl Drop for Log {
 enum Job {
     Append(Batch, Option<Reach>),
     Adopt(Result<Written, JournalError>),
-    Stop,
+    Stop(Close),
 }
+
+type Close = Box<dyn FnOnce(&mut Journal<Folder>) -> Result<(), JournalError> + Send>;
 
 /// A result of the thread.
 pub(super) enum Done {
@@ -60,6 +62,15 @@ impl Log {
     pub(super) fn append(&self, batch: Batch, reach: Option<Reach>) {
         // This fails only if the thread has ended after an error, which `done` returns.
         let _ = self.jobs.send(Job::Append(batch, reach));
+    }
+
+    /// Ends the log of a node that stops cleanly, and waits for the disk.
+    pub(super) fn close<P: Process, A>(self, engine: &mut Engine<P, Folder, A>) {
+        if let Some(batch) = engine.take_last_batch() {
+            self.append(batch, None);
+        }
+        let last = Snapshot::of(engine.node());
+        let _ = self.jobs.send(Job::Stop(Box::new(|journal| journal.close_with(last))));
     }
 
     /// Waits for the next result of the thread.
@@ -133,10 +144,10 @@ fn work(
                     snapshot_due: journal.snapshot_due(),
                 })
             }
-            Job::Stop => {
-                return journal
-                    .close()
-                    .unwrap_or_else(|error| tracing::warn!("cannot record the end of the log: {error}"));
+            Job::Stop(close) => {
+                return close(&mut journal).unwrap_or_else(|error| {
+                    tracing::warn!("the data folder is left as after a crash: {error}")
+                });
             }
             Job::Adopt(written) => written.and_then(|written| journal.adopt(written)).map(|()| Done::Adopted),
         };

@@ -2,8 +2,8 @@
 
 use super::Host;
 use super::operator::first_states;
-use crate::folders::first_states::{DIFFERENCE, FirstStates};
 use crate::engine::{Visit, Welcome};
+use crate::folders::first_states::{DIFFERENCE, FirstStates};
 use crate::folders::{Meeting, Standing};
 use crate::net::frame::NO_MESSAGE;
 use crate::net::handshake::{Greeted, Introduction, Party, send};

@@ -1,10 +1,10 @@
 //! Connections of nodes that start, and of the tools of operators. They use the port for clients.
 
 use super::{Host, copy, meeting};
-use crate::folders::first_states::FirstStates;
 use crate::cluster::Cluster;
 use crate::engine::{Answer, Engine, Refusal};
 use crate::folders::Meeting;
+use crate::folders::first_states::FirstStates;
 use crate::net::frame::decode;
 use crate::net::handshake::{Greeted, Introduction, send};
 use crate::net::operators::NoOperator;

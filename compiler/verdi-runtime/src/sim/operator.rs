@@ -250,7 +250,9 @@ impl Operator {
         let nodes: Vec<P::Node> =
             engine::all::<P>().filter(|node| only.is_none_or(|only| only == *node)).collect();
         // A program that cannot go on from it refuses it.
-        let beginning = Beginning::<P>::read(&mut backup.file.as_slice(), "backup", &nodes, &logic).ok()?;
+        let beginning =
+            Beginning::<P>::read(&mut backup.file.as_slice(), "backup", &nodes, &logic, &Default::default())
+                .ok()?;
         for node in &nodes {
             let server = &mut servers[node.index()];
             server.replace_disk(Simulated::new(world.random.draw()), world);

@@ -1,8 +1,8 @@
 //! `verdic emit`.
 
 mod record;
-mod unused_code;
 mod replaced;
+mod unused_code;
 mod workspace;
 
 use crate::console::Console;

@@ -8,7 +8,8 @@ mod cluster;
 use crate::backup::beginning::Beginning;
 use crate::backup::format::Head;
 use crate::disk::Folder;
-use crate::folders::{Folders, check_program};
+use crate::folders::Folders;
+use crate::folders::first_states::FirstStates;
 use crate::journal::{JournalError, Opened, Snapshot};
 use crate::process::Identity;
 use crate::{Node, Process};
@@ -99,12 +100,11 @@ fn restore<P: Process>(folder: &Path) -> anyhow::Result<()> {
 /// Takes the steps by which a node that starts accepts its folder.
 fn open<P: Process>(parent: &Path, me: P::Node) -> Result<Opened<P, Folder>, JournalError> {
     let disk = node_folder(parent, me.index());
-    check_program(&disk, P::LOGIC)?;
-    if let Some(before) = P::BEFORE {
-        (before.take_over)(&disk, NAME, me.index())?;
-    }
-
+    crate::succession::prepare_folder::<P>(&disk, NAME, me)?;
     let host = open_journal::<P>(disk.clone(), me)?;
-    Folders::open(disk, 1, host.fresh)?.admit_program(P::LOGIC, P::Node::NAMES.iter().copied())?;
+
+    let mut folders = Folders::open(disk, 1, host.fresh)?;
+    folders.admit_program(P::LOGIC, P::Node::NAMES.iter().copied())?;
+    folders.admit_first_states(FirstStates::of::<P>())?;
     Ok(host)
 }

@@ -1,0 +1,146 @@
+//! The names and types of a program's state. They are stored with the state, so that a program with other
+//! fields can read it by name.
+//!
+//! - `reflection` derives the types from `Deserialize`, so they cannot differ from the encoding.
+//! - `decoding` reads a value by the types that wrote it, and `encoding` writes it for other types.
+//! - `migration` uses both for the durable fields of a node.
+
+mod decoding;
+mod encoding;
+mod migration;
+mod reflection;
+
+pub(crate) use migration::{FieldChanges, MigrationError, Misfits, migrate};
+
+use crate::process::{Identity, Process};
+use serde::{Deserialize, Serialize};
+use std::any::TypeId;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+
+/// The names under which the emitted type of a node has its identity and its durable fields.
+const SELF: &str = "self";
+const DURABLE: &str = "durable state";
+
+/// How a program encodes its snapshots and events.
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Schema {
+    pub(crate) nodes: Vec<String>,
+    /// An enum with a record for each kind of node.
+    state: Type,
+    /// Whether the time follows the state.
+    has_clock: bool,
+    /// A hash of the types of messages, inputs and timers.
+    events: u64,
+}
+
+/// A type, with the types that it consists of.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+struct Type {
+    /// The name of the field or variant that has this type, if there is one.
+    label: String,
+    form: Form,
+    #[serde(deserialize_with = "crate::data::bounded::nested")]
+    parts: Vec<Type>,
+}
+
+/// The kinds of types. Their order is part of the format of snapshots.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+enum Form {
+    /// Reflection has not reached the type yet.
+    #[default]
+    Unknown,
+    /// The type has no values.
+    Never,
+    Bool,
+    Int,
+    Text,
+    Time,
+    Duration,
+    Node,
+    Caller,
+    Option,
+    List,
+    Set,
+    /// Its part is a tuple of the key and the value.
+    Map,
+    Tuple,
+    /// A struct or a variant with this name.
+    Record(String),
+    Enum,
+}
+
+/// A value of a type that this program need not have.
+#[derive(Clone)]
+struct Value<'a> {
+    ty: &'a Type,
+    content: Content<'a>,
+}
+
+#[derive(Clone)]
+enum Content<'a> {
+    /// A scalar as postcard encodes it.
+    Number(u64),
+    Text(crate::Text),
+    /// The fields, the elements, or the one variant of an enum.
+    Parts(std::rc::Rc<[Value<'a>]>),
+}
+
+impl Schema {
+    /// The schema of a program. `None` if its state has types that `verdic emit` did not write.
+    pub(crate) fn of<P: Process>() -> Option<Arc<Self>> {
+        static KNOWN: Mutex<BTreeMap<TypeId, Option<Arc<Schema>>>> = Mutex::new(BTreeMap::new());
+        let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+        known.entry(TypeId::of::<P>()).or_insert_with(|| Self::derive::<P>().map(Arc::new)).clone()
+    }
+
+    /// The schema of a program that reads the state of other programs by name. A program with a machine does
+    /// not: its state holds inputs, whose meaning depends on the code.
+    pub(crate) fn for_migration<P: Process>() -> Option<Arc<Self>> {
+        Self::of::<P>().filter(|_| !crate::process::has_machine::<P>() && P::HANDLERS != 0)
+    }
+
+    fn derive<P: Process>() -> Option<Self> {
+        let state = reflection::type_of::<P>()?;
+        if state.form != Form::Enum || state.parts.iter().any(|kind| kind.part(SELF).is_none()) {
+            return None;
+        }
+
+        let events = reflection::type_of::<(Option<P::Message>, Option<P::Input>, Option<P::Timer>)>()?;
+        let nodes = P::Node::NAMES.iter().map(ToString::to_string).collect();
+        Some(Self { nodes, state, has_clock: P::READS_CLOCK, events: hash(&events) })
+    }
+
+    /// A number that differs between programs that encode their state or their events differently.
+    pub(crate) fn fingerprint(&self) -> u64 {
+        hash(self)
+    }
+}
+
+/// The FNV-1a hash of the encoding of a schema or a type.
+fn hash(value: &impl Serialize) -> u64 {
+    let bytes = postcard::to_allocvec(value).unwrap_or_default();
+    let mix = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
+    bytes.into_iter().fold(0xcbf2_9ce4_8422_2325, mix)
+}
+
+impl Type {
+    /// The field or variant with a name.
+    fn part(&self, label: &str) -> Option<&Self> {
+        self.parts.iter().find(|part| part.label == label)
+    }
+}
+
+impl Value<'_> {
+    fn parts(&self) -> &[Self] {
+        match &self.content {
+            Content::Parts(parts) => parts,
+            Content::Number(_) | Content::Text(_) => &[],
+        }
+    }
+
+    /// The field with a name.
+    fn field(&self, label: &str) -> Option<&Self> {
+        self.parts().iter().find(|part| part.ty.label == label)
+    }
+}

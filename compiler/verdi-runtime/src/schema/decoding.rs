@@ -1,0 +1,118 @@
+//! Reads values by a stored [`Type`]. Neither the type nor the bytes are trusted: `None` means that they are
+//! damaged.
+
+use super::encoding::Encoder;
+use super::{Content, Form, Schema, Type, Value};
+use crate::data::COLLECTION_MAX;
+use crate::data::apart::{self, Apart, PartsRead};
+use serde::Deserialize;
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+pub(super) struct Decoder<'a> {
+    schema: &'a Schema,
+    /// The source of [large collections](apart). `None` where all collections are written in place.
+    parts: Option<Box<dyn PartsRead>>,
+    /// The large collections so far, to which later ones may refer.
+    seen: Vec<Rc<[Value<'a>]>>,
+    /// How many more values without bytes may follow. Their number is not limited by the size of the file.
+    empty_left: usize,
+}
+
+/// Removes a value from the beginning of some bytes.
+pub(super) fn take<'b, T: Deserialize<'b>>(bytes: &mut &'b [u8]) -> Option<T> {
+    let (value, rest) = postcard::take_from_bytes(bytes).ok()?;
+    *bytes = rest;
+    Some(value)
+}
+
+impl<'a> Decoder<'a> {
+    pub(super) fn new(schema: &'a Schema, parts: Option<Box<dyn PartsRead>>) -> Self {
+        Self { schema, parts, seen: Vec::new(), empty_left: COLLECTION_MAX }
+    }
+
+    pub(super) fn value(&mut self, ty: &'a Type, bytes: &mut &[u8]) -> Option<Value<'a>> {
+        let len_before = bytes.len();
+        let content = match ty.form {
+            Form::Unknown | Form::Never => return None,
+            Form::Bool | Form::Int | Form::Time | Form::Duration | Form::Caller => {
+                Content::Number(take(bytes)?)
+            }
+            Form::Node => Content::Text(self.schema.nodes.get(take::<usize>(bytes)?)?.into()),
+            Form::Text => Content::Text(take::<&str>(bytes)?.into()),
+            Form::Option | Form::Set => Content::Parts(self.elements(ty.parts.first()?, bytes)?.into()),
+            Form::List | Form::Map => Content::Parts(self.collection(ty, bytes)?),
+            Form::Tuple | Form::Record(_) => {
+                Content::Parts(ty.parts.iter().map(|field| self.value(field, bytes)).collect::<Option<_>>()?)
+            }
+            Form::Enum => {
+                let variant = ty.parts.get(take::<usize>(bytes)?)?;
+                Content::Parts([self.value(variant, bytes)?].into())
+            }
+        };
+
+        let is_empty = bytes.len() == len_before;
+        self.empty_left = if is_empty { self.empty_left.checked_sub(1)? } else { self.empty_left + 1 };
+        Some(Value { ty, content })
+    }
+
+    /// Reads a count and that many values.
+    fn elements(&mut self, ty: &'a Type, bytes: &mut &[u8]) -> Option<Vec<Value<'a>>> {
+        (0..take::<u64>(bytes)?).map(|_| self.value(ty, bytes)).collect()
+    }
+
+    fn collection(&mut self, ty: &'a Type, bytes: &mut &[u8]) -> Option<Rc<[Value<'a>]>> {
+        if self.parts.is_some()
+            && let apart::Form::<()>::Apart(apart) = take(bytes)?
+        {
+            return self.large_collection(ty, apart);
+        }
+        Some(self.elements(ty.parts.first()?, bytes)?.into())
+    }
+
+    fn large_collection(&mut self, ty: &'a Type, apart: Apart) -> Option<Rc<[Value<'a>]>> {
+        let element = ty.parts.first()?;
+        let elements = match apart.like {
+            None => self.elements_in_parts(element, apart.added)?,
+            Some(at) if ty.form == Form::List => return self.seen.get(at as usize).cloned(),
+            Some(at) => self.changed_map(&self.seen.get(at as usize).cloned()?, element, apart)?,
+        };
+        self.seen.push(elements.into());
+        self.seen.last().cloned()
+    }
+
+    /// The entries of a map that is stored as its differences from an earlier map, in any order.
+    fn changed_map(
+        &mut self,
+        earlier: &[Value<'a>],
+        entry: &'a Type,
+        apart: Apart,
+    ) -> Option<Vec<Value<'a>>> {
+        let removed = self.elements_in_parts(entry.parts.first()?, apart.removed)?;
+        let mut entries = self.elements_in_parts(entry, apart.added)?;
+
+        let bytes = |key: &Value<'_>| Encoder::encode(self.schema, key, key.ty).ok();
+        let keys = removed.iter().chain(entries.iter().filter_map(|entry| entry.parts().first()));
+        let replaced: BTreeSet<Vec<u8>> = keys.map(bytes).collect::<Option<_>>()?;
+        for entry in earlier {
+            if !replaced.contains(&bytes(entry.parts().first()?)?) {
+                entries.push(entry.clone());
+            }
+        }
+        Some(entries)
+    }
+
+    fn elements_in_parts(&mut self, ty: &'a Type, count: u64) -> Option<Vec<Value<'a>>> {
+        // The collections inside a part are written in place.
+        let mut parts = self.parts.take()?;
+        let mut elements = Vec::new();
+        let mut part = Vec::new();
+        while (elements.len() as u64) < count {
+            parts.read(&mut part).ok()?;
+            elements.extend(self.elements(ty, &mut part.as_slice())?);
+        }
+
+        self.parts = Some(parts);
+        Some(elements)
+    }
+}
