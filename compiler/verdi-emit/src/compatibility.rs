@@ -27,7 +27,7 @@ impl Package {
         let compact = |value: Option<String>| value.map(|value| value.replace([' ', ','], ""));
         let is_equal = |name: &str| compact(old(name)) == compact(new(name));
 
-        if old("DURABLE").as_deref() != Some("true") {
+        if old("DURABLE").as_deref() != Some("true") && old("HANDLERS").is_some() {
             return Compatibility::Full;
         }
         if earlier.has_machine() || new("FIRST_STATES").is_some() {

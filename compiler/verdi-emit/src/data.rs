@@ -289,6 +289,10 @@ impl<'a> Emitter<'a> {
         }
         match def.ctors.as_slice() {
             [only] => {
+                // The schema needs the name of the constructor, in case the type gets a second one.
+                if !is_made && !verdi_core::is_hidden(&def.name) {
+                    text.push_str(&renamed(&only.name, &name));
+                }
                 let _ = write!(text, "pub struct {name}{params} {{");
                 self.fields(text, only, "pub ", CtorRef::Data(id, 0));
             }

@@ -13,6 +13,7 @@ pub(crate) type LastState = (Position, Vec<u8>);
 /// An earlier program whose data this one can open, whatever its types are.
 #[derive(Clone, Copy, Debug)]
 pub struct Predecessor {
+    pub(crate) system: &'static str,
     pub(crate) protocol: u64,
     pub(crate) handlers: u64,
     pub(crate) schema: fn() -> Option<Arc<Schema>>,

@@ -68,6 +68,8 @@ enum Form {
     /// A struct or a variant with this name.
     Record(String),
     Enum,
+    /// The enum that is so many levels above. An input, for example, may contain another input.
+    Ancestor(usize),
 }
 
 /// A value of a type that this program need not have.
@@ -82,7 +84,7 @@ enum Content<'a> {
     /// A scalar as postcard encodes it.
     Number(u64),
     Text(crate::Text),
-    /// The fields, the elements, or the one variant of an enum.
+    /// The fields, the elements, the one variant of an enum, or the value of an ancestor.
     Parts(std::rc::Rc<[Value<'a>]>),
 }
 

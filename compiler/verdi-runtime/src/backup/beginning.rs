@@ -112,7 +112,8 @@ impl<P: Process> Beginning<P> {
         for (disk, (me, (at, state))) in disks.iter().zip(&self.states) {
             Folders::restore(disk.clone(), number, me.name(), &self.shared_nodes, &self.logic, random)?
                 .admit_first_states(FirstStates::of::<P>())?;
-            Journal::begin_with(disk.clone(), cluster, *me, *at, state.clone(), sizes)?;
+            // A stopped node that stores nothing is at position 0, which would mean that it never ran.
+            Journal::begin_with(disk.clone(), cluster, *me, (*at).max(1), state.clone(), sizes)?;
         }
         Ok(disks.iter().try_for_each(|disk| restoring::finish(disk, number))?)
     }

@@ -58,8 +58,10 @@ pub fn backup<P: Process>(
                     let logic = needed_logic::<P>(cluster, &operator, &running, &stopped).await?;
                     let mut head = Head::new::<P>(&cluster.name, crate::serve::seed()?, &nodes, &logic);
                     // The nodes may run another program than this one.
-                    head.first_states =
-                        first_states(&operator, cluster, nodes[0].index()).await?.unwrap_or_default();
+                    if let Some(node) = running.first() {
+                        head.first_states =
+                            first_states(&operator, cluster, node.index()).await?.unwrap_or_default();
+                    }
                     let copies = merge(&nodes, copies, stopped);
                     return write::<P>(&head, path, &nodes, copies, report).await;
                 }

@@ -4,12 +4,14 @@
 use crate::folders::first_states::FirstStates;
 use crate::node::Position;
 use crate::process::{Identity, Process};
+use crate::schema::Schema;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::io::{self, BufRead, Read, Write};
 
-/// The version of the format.
-pub(super) const VERSION: u32 = 1;
+/// The latest version of the format. It differs from version 1 only in that states must be read by their
+/// schemas, which earlier releases would ignore.
+pub(super) const VERSION: u32 = 2;
 
 /// The first line of a backup.
 #[derive(Debug, Serialize, Deserialize)]
@@ -35,7 +37,7 @@ impl Head {
     /// The head of a backup of these nodes.
     pub(crate) fn new<P: Process>(cluster: &str, random: u64, nodes: &[P::Node], logic: &[u64]) -> Self {
         Self {
-            backup: VERSION,
+            backup: if Schema::for_migration::<P>().is_some() { VERSION } else { 1 },
             system: P::SYSTEM.to_owned(),
             protocol: P::PROTOCOL,
             logic: logic.to_vec(),

@@ -1,7 +1,7 @@
 //! The command `migrate`, and the options for stored fields that it shares with `restore`.
 
 use crate::cluster::Cluster;
-use crate::journal::{Migration, Sizes};
+use crate::journal::{Migration, Sizes, stopped};
 use crate::process::Identity;
 use crate::schema::FieldChanges;
 use crate::serve::{data_folder, machine_time};
@@ -62,7 +62,12 @@ pub(super) fn migrate<P: Process>(cluster: &Cluster, options: &Migrate) -> Resul
         let folder = data_folder(&cluster.nodes[node.index()])?;
         let plan =
             clock::during(machine_time(), || Migration::<P>::plan(&folder, &cluster.name, node, &changes));
-        plans.push((node, plan.0?, folder));
+        let plan = plan.0?;
+        if plan.is_none() {
+            // The folder is either this program's own, or one that it must refuse.
+            stopped::read::<P, _>(&folder, &cluster.name, node)?;
+        }
+        plans.push((node, plan, folder));
     }
 
     for (node, plan, folder) in plans {

@@ -12,7 +12,7 @@ use std::fmt;
 pub(super) struct Identity {
     cluster: String,
     node: String,
-    system: String,
+    pub(super) system: String,
     pub(super) protocol: u64,
     /// The [`HANDLERS`](Process::HANDLERS) of the program that wrote the log; 0 if they are unknown.
     #[serde(default)]
@@ -48,10 +48,12 @@ pub(super) struct Segment {
 impl Identity {
     /// That of a node which has not run.
     pub(super) fn new<P: Process>(cluster: &str, me: P::Node) -> Self {
+        // Earlier releases ignore the schema and might misread the folder, but they refuse another system.
+        let suffix = if Schema::for_migration::<P>().is_some() { " with a schema" } else { "" };
         Self {
             cluster: cluster.to_owned(),
             node: me.to_string(),
-            system: P::SYSTEM.to_owned(),
+            system: format!("{}{suffix}", P::SYSTEM),
             protocol: P::PROTOCOL,
             handlers: P::HANDLERS,
             schema: Schema::of::<P>().map(|schema| schema.fingerprint()),
@@ -79,7 +81,10 @@ impl Identity {
 
     /// Whether the folder is known to have a log that the handlers of a program did not write.
     pub(super) fn has_other_handlers<P: Process>(&self) -> bool {
-        P::DURABLE && self.begun && self.handlers != 0 && P::HANDLERS != 0 && self.handlers != P::HANDLERS
+        // A program that names its predecessor does not guess who wrote a folder without a fingerprint.
+        let is_known = self.handlers != 0 || P::PREDECESSOR.is_some();
+        let has_log = self.begun && (P::DURABLE || self.newest.is_some());
+        has_log && is_known && P::HANDLERS != 0 && self.handlers != P::HANDLERS
     }
 }
 

@@ -60,6 +60,8 @@ impl<P: Process> Migration<P> {
         }
 
         let predecessor = P::PREDECESSOR.and_then(|last| last.find(found.handlers, found.protocol));
+        // Without a fingerprint, only the name of the system shows its parameters.
+        let predecessor = predecessor.filter(|it| it.handlers != 0 || it.system == found.system);
         let last = match predecessor.filter(|_| !is_interrupted(&found)) {
             Some(predecessor) => (predecessor.replay)(&ReadOnly::new(disk.clone()), me.name())?,
             None if found.schema.is_some() && found.handlers != 0 => state_at_clean_stop(disk, &found)?,
@@ -140,6 +142,7 @@ impl Predecessor {
     /// The predecessor with the handlers and types of a process.
     pub const fn of<P: Process>() -> Self {
         Self {
+            system: P::SYSTEM,
             protocol: P::PROTOCOL,
             handlers: P::HANDLERS,
             schema: Schema::of::<P>,

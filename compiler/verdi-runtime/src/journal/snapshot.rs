@@ -14,7 +14,7 @@ use std::rc::Rc;
 /// The state of a node after some event. Taking a snapshot is cheap even if the state is large, because they share memory.
 #[derive(Clone, Debug)]
 pub struct Snapshot<P: Process> {
-    pub(super) at: Position,
+    pub(crate) at: Position,
     pub(super) process: P,
     /// The time of that event. It is only stored if the system reads the clock.
     pub(super) clock: Time,

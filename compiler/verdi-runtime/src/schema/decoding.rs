@@ -9,12 +9,17 @@ use serde::Deserialize;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
+/// Deeper values might overflow the stack.
+const DEPTH_MAX: usize = 400;
+
 pub(super) struct Decoder<'a> {
     schema: &'a Schema,
     /// The source of [large collections](apart). `None` where all collections are written in place.
     parts: Option<Box<dyn PartsRead>>,
     /// The large collections so far, to which later ones may refer.
     seen: Vec<Rc<[Value<'a>]>>,
+    /// The types of the values that are being read, outermost first.
+    path: Vec<&'a Type>,
     /// How many more values without bytes may follow. Their number is not limited by the size of the file.
     empty_left: usize,
 }
@@ -28,12 +33,18 @@ pub(super) fn take<'b, T: Deserialize<'b>>(bytes: &mut &'b [u8]) -> Option<T> {
 
 impl<'a> Decoder<'a> {
     pub(super) fn new(schema: &'a Schema, parts: Option<Box<dyn PartsRead>>) -> Self {
-        Self { schema, parts, seen: Vec::new(), empty_left: COLLECTION_MAX }
+        Self { schema, parts, seen: Vec::new(), path: Vec::new(), empty_left: COLLECTION_MAX }
     }
 
     pub(super) fn value(&mut self, ty: &'a Type, bytes: &mut &[u8]) -> Option<Value<'a>> {
         let len_before = bytes.len();
+        self.path.push(ty);
         let content = match ty.form {
+            _ if self.path.len() > DEPTH_MAX => return None,
+            Form::Ancestor(levels) => {
+                let ancestor = *self.path.iter().nth_back(levels)?;
+                Content::Parts([self.value(ancestor, bytes)?].into())
+            }
             Form::Unknown | Form::Never => return None,
             Form::Bool | Form::Int | Form::Time | Form::Duration | Form::Caller => {
                 Content::Number(take(bytes)?)
@@ -50,6 +61,7 @@ impl<'a> Decoder<'a> {
                 Content::Parts([self.value(variant, bytes)?].into())
             }
         };
+        self.path.pop();
 
         let is_empty = bytes.len() == len_before;
         self.empty_left = if is_empty { self.empty_left.checked_sub(1)? } else { self.empty_left + 1 };

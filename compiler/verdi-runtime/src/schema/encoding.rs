@@ -8,13 +8,15 @@ type Reason = String;
 
 pub(super) struct Encoder<'a> {
     schema: &'a Schema,
+    /// The types that are being written, outermost first.
+    path: Vec<&'a Type>,
     bytes: Vec<u8>,
 }
 
 impl<'a> Encoder<'a> {
     /// The bytes of a value as one of a type of `schema`.
-    pub(super) fn encode(schema: &'a Schema, value: &Value<'_>, ty: &Type) -> Result<Vec<u8>, Reason> {
-        let mut encoder = Self { schema, bytes: Vec::new() };
+    pub(super) fn encode(schema: &'a Schema, value: &Value<'_>, ty: &'a Type) -> Result<Vec<u8>, Reason> {
+        let mut encoder = Self { schema, path: Vec::new(), bytes: Vec::new() };
         encoder.value(value, ty)?;
         Ok(encoder.bytes)
     }
@@ -23,8 +25,20 @@ impl<'a> Encoder<'a> {
         postcard::to_io(&scalar, &mut self.bytes).map(drop).map_err(|error| error.to_string())
     }
 
-    fn value(&mut self, value: &Value<'_>, ty: &Type) -> Result<(), Reason> {
+    fn value(&mut self, value: &Value<'_>, ty: &'a Type) -> Result<(), Reason> {
+        self.path.push(ty);
+        let written = self.convert(value, ty);
+        self.path.pop();
+        written
+    }
+
+    fn convert(&mut self, value: &Value<'_>, ty: &'a Type) -> Result<(), Reason> {
         match (&value.ty.form, &ty.form, value.parts()) {
+            (Form::Ancestor(_), _, [inner]) => self.convert(inner, ty),
+            (_, Form::Ancestor(levels), _) => {
+                let ancestor = *self.path.iter().nth_back(*levels).ok_or("its type is damaged")?;
+                self.value(value, ancestor)
+            }
             (Form::Record(_), Form::Record(_), _) => self.record(value, ty),
             (Form::Record(name), Form::Enum, _) => self.variant(name, value, ty),
             (Form::Enum, Form::Enum, [variant]) => self.variant(&variant.ty.label, variant, ty),
@@ -39,7 +53,7 @@ impl<'a> Encoder<'a> {
     }
 
     /// Writes a scalar, a tuple or a collection for a type of the same form.
-    fn content(&mut self, content: &Content<'_>, ty: &Type) -> Result<(), Reason> {
+    fn content(&mut self, content: &Content<'_>, ty: &'a Type) -> Result<(), Reason> {
         match content {
             Content::Number(number) => self.put(number),
             Content::Text(name) if ty.form == Form::Node => {
@@ -61,14 +75,14 @@ impl<'a> Encoder<'a> {
         }
     }
 
-    fn variant(&mut self, name: &str, fields: &Value<'_>, ty: &Type) -> Result<(), Reason> {
+    fn variant(&mut self, name: &str, fields: &Value<'_>, ty: &'a Type) -> Result<(), Reason> {
         let index = ty.parts.iter().position(|variant| variant.label == name);
         let index = index.ok_or_else(|| format!("it holds a `{name}`, which its type no longer has"))?;
         self.put(index)?;
         self.value(fields, &ty.parts[index])
     }
 
-    fn record(&mut self, value: &Value<'_>, ty: &Type) -> Result<(), Reason> {
+    fn record(&mut self, value: &Value<'_>, ty: &'a Type) -> Result<(), Reason> {
         let record = || described(&value.ty.form);
         if let Some(gone) = value.ty.parts.iter().find(|field| ty.part(&field.label).is_none()) {
             return Err(format!("it holds {} with the field `{}`, which is gone", record(), gone.label));
@@ -97,7 +111,7 @@ fn described(form: &Form) -> String {
         Form::Set => "a set",
         Form::Map => "a map",
         Form::Tuple => "a tuple",
-        Form::Enum => "a constructor",
+        Form::Enum | Form::Ancestor(_) => "a constructor",
     };
     words.to_owned()
 }

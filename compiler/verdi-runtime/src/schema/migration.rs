@@ -124,10 +124,11 @@ impl Misfits {
 
         let reasons: Vec<String> =
             self.0.iter().map(|(name, reason)| format!("`{name}` does not fit: {reason}")).collect();
-        format!(
-            "{}. Nothing was changed. To give up these values, run `{command}`. To keep a field under another \
-             name, use `--rename KIND.OLD=NEW` instead of its `--discard`",
-            reasons.join("; ")
-        )
+        let mut advice =
+            format!("{}. Nothing was changed. To give up these values, run `{command}`", reasons.join("; "));
+        if self.0.keys().any(|name| name.contains('.')) {
+            advice += ". To keep a field under another name, use `--rename KIND.OLD=NEW` instead of its `--discard`";
+        }
+        advice
     }
 }

@@ -1,7 +1,7 @@
 //! Derives a [`Type`] from an implementation of `Deserialize`, by noting what it asks for.
 //!
-//! One pass sees one variant of each enum, so passes are repeated until all are known. That ends, because the
-//! language has no recursive types.
+//! One pass sees one variant of each enum, so passes are repeated until all are known. An enum inside itself
+//! is traced once more, only to find a value for it. There, it counts as having no further nested values.
 
 use super::{Form, Type};
 use crate::data::{DURATION, SET, TIME};
@@ -9,7 +9,7 @@ use serde::de::value::U32Deserializer;
 use serde::de::{self, DeserializeOwned, DeserializeSeed, Visitor};
 use std::fmt;
 
-/// Deeper types count as recursive. Only a process that was written by hand can have them.
+/// Deeper types could not be read back.
 const DEPTH_MAX: usize = crate::data::bounded::NESTING_MAX - 1;
 
 /// `None` if the type is not one of the language.
@@ -17,12 +17,21 @@ pub(super) fn type_of<T: DeserializeOwned>() -> Option<Type> {
     let mut ty = Type::default();
     while !is_complete(&ty) {
         let before = ty.clone();
-        let result = T::deserialize(Tracer { ty: &mut ty, depth: 0 });
+        let result = T::deserialize(Tracer { ty: &mut ty, path: Path::default() });
         if matches!(result, Err(Stop::Unsupported)) || ty == before {
             return None;
         }
     }
+    prune(&mut ty);
     Some(ty)
+}
+
+/// Removes the variants that were traced for references to ancestors.
+fn prune(ty: &mut Type) {
+    if matches!(ty.form, Form::Ancestor(_)) {
+        ty.parts.clear();
+    }
+    ty.parts.iter_mut().for_each(prune);
 }
 
 fn is_complete(ty: &Type) -> bool {
@@ -51,16 +60,30 @@ impl de::Error for Stop {
     }
 }
 
+/// The place of a type within the outermost one.
+#[derive(Clone, Default)]
+struct Path {
+    depth: usize,
+    /// The Rust types of the enums around it, with their depths.
+    enums: Vec<(&'static str, usize)>,
+}
+
+impl Path {
+    fn deeper(self) -> Self {
+        Self { depth: self.depth + 1, ..self }
+    }
+}
+
 /// Makes up a value, and records its type.
 struct Tracer<'a> {
     ty: &'a mut Type,
-    depth: usize,
+    path: Path,
 }
 
 /// Makes up a value for each of some types.
 struct Parts<'a> {
     types: std::slice::IterMut<'a, Type>,
-    depth: usize,
+    path: Path,
 }
 
 /// The variant that a pass takes.
@@ -76,7 +99,7 @@ impl<'a> Tracer<'a> {
             self.ty.form = form;
             self.ty.parts = labels.iter().map(|it| Type { label: (*it).into(), ..Type::default() }).collect();
         }
-        if self.depth < DEPTH_MAX { Ok(()) } else { Err(Stop::Unsupported) }
+        if self.path.depth < DEPTH_MAX { Ok(()) } else { Err(Stop::Unsupported) }
     }
 
     fn no_value(self) -> Stop {
@@ -91,31 +114,39 @@ impl<'a> Tracer<'a> {
         if self.ty.parts.iter().any(|field| field.form == Form::Never) {
             return Err(self.no_value());
         }
-        Ok(Parts { types: self.ty.parts.iter_mut(), depth: self.depth + 1 })
+        Ok(Parts { types: self.ty.parts.iter_mut(), path: self.path.deeper() })
     }
 
     /// The elements of a collection: one, or none if their type is known.
     fn elements(mut self, form: Form) -> Result<Parts<'a>, Stop> {
         self.note(form, &[""])?;
         let count = usize::from(!is_complete(self.ty));
-        Ok(Parts { types: self.ty.parts[..count].iter_mut(), depth: self.depth + 1 })
+        Ok(Parts { types: self.ty.parts[..count].iter_mut(), path: self.path.deeper() })
     }
 
     /// A variant that is not known yet, or else one that has a value.
-    fn variant(mut self, names: &[&str]) -> Result<Variant<'a>, Stop> {
-        self.note(Form::Enum, names)?;
+    fn variant(mut self, rust_type: &'static str, names: &[&str]) -> Result<Variant<'a>, Stop> {
+        let outer = self.path.enums.iter().filter(|(outer, _)| *outer == rust_type);
+        let form = match outer.map(|(_, depth)| *depth).collect::<Vec<usize>>()[..] {
+            [] => Form::Enum,
+            [depth] => Form::Ancestor(self.path.depth - depth),
+            _ => return Err(self.no_value()),
+        };
+        self.note(form, names)?;
+        self.path.enums.push((rust_type, self.path.depth));
+
         let unknown = self.ty.parts.iter().position(|variant| !is_complete(variant));
         let inhabited = self.ty.parts.iter().position(|variant| variant.form != Form::Never);
         let Some(index) = unknown.or(inhabited) else { return Err(self.no_value()) };
 
-        let tracer = Tracer { ty: &mut self.ty.parts[index], depth: self.depth + 1 };
+        let tracer = Tracer { ty: &mut self.ty.parts[index], path: self.path.deeper() };
         Ok(Variant { index: index as u32, tracer })
     }
 }
 
 impl<'a> Parts<'a> {
     fn next(&mut self) -> Option<Tracer<'a>> {
-        self.types.next().map(|ty| Tracer { ty, depth: self.depth })
+        self.types.next().map(|ty| Tracer { ty, path: self.path.clone() })
     }
 }
 
@@ -211,7 +242,7 @@ impl<'de> de::Deserializer<'de> for Tracer<'_> {
         variants: &[&str],
         visitor: V,
     ) -> Result<V::Value, Stop> {
-        visitor.visit_enum(self.variant(variants)?)
+        visitor.visit_enum(self.variant(std::any::type_name::<V::Value>(), variants)?)
     }
 }
 

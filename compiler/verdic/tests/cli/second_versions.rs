@@ -102,7 +102,7 @@ fn an_overwritten_crate_of_a_release_is_kept_for_an_upgrade() {
     folder.file(system, folder.read(system).replace("const HANDLERS", "const OTHER"));
     assert!(emit(&folder, TILL, "Till", "till", None).contains("--upgrade-from"));
 
-    emit(&folder, TILL, "Till", "two", Some("till/replaced/1"));
+    emit(&folder, TILL, "Till", "two", Some("till/replaced/2"));
     assert!(!emit(&folder, TILL, "Till", "two", Some("two")).contains("the new program"));
     let before = folder.read("two/src/before.rs");
     assert!(before.contains("const PREDECESSOR") && before.contains("RATE: i64 = 3"), "{before}");

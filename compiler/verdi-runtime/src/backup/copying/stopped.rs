@@ -3,7 +3,8 @@
 
 use crate::cluster::Cluster;
 use crate::disk::Folder;
-use crate::folders::{Folders, Standing, check_program};
+use crate::folders::first_states::FirstStates;
+use crate::folders::{Folders, Standing, check_first_states, check_program};
 use crate::journal;
 use crate::node::Position;
 use crate::process::{Identity, Process};
@@ -30,6 +31,7 @@ impl Stopped {
         let Some(folder) = Folder::open_unused(&place.data)? else { return Ok(None) };
 
         check_program(&folder, P::LOGIC)?;
+        check_first_states(&folder, &FirstStates::of::<P>())?;
         let last = journal::stopped::read::<P, Folder>(&folder, &cluster.name, node)?;
         let last = last.context("the node has never run there")?;
         let folders = Folders::inspect(folder.clone())?;
@@ -40,14 +42,9 @@ impl Stopped {
             tracing::warn!("the end of the log of {node} is uncertain, so its copy may lack its last writes");
         }
 
-        let mut state = Vec::new();
-        let written = last.snapshot.write_into(Vec::<u8>::new(), |bytes| {
-            state = std::mem::take(bytes);
-            Ok(())
-        })?;
         Ok(Some(Self {
-            at: written.position(),
-            state,
+            at: last.snapshot.at,
+            state: last.snapshot.to_bytes()?,
             standing: folders.standing(node.name(), false, P::LOGIC),
             is_witness: folders.is_witness(),
             _locked: folder,

@@ -214,3 +214,23 @@ fn damage_to_any_byte_of_the_snapshot_is_noticed() {
         assert!(refusal::<Second<false>>(&copy).contains("is damaged"), "{at}");
     }
 }
+
+#[test]
+fn inputs_inside_inputs_are_kept() {
+    data! {
+        enum Input { Wrap { inner: Box<Input> }, Batch { all: List<Input> }, #[default] Ping }
+        enum Later { #[default] Ping, Pong, Batch { all: List<Later> }, Wrap { inner: Box<Later> } }
+    }
+    let wrap = |inner: Input| Input::Wrap { inner: Box::new(inner) };
+    let stored = wrap(Input::Batch { all: List::from_iter([Input::Ping, wrap(wrap(Input::Ping))]) });
+
+    let read = fields::<One<Later, 5>>(&storing(stored.clone())).value;
+    assert_eq!(format!("{read:?}"), format!("{stored:?}"));
+}
+
+#[test]
+fn a_program_with_a_predecessor_replays_no_unknown_folder() {
+    let disk = Simulated::new(0);
+    drop(run::<One<i64, 0>>(&disk));
+    assert!(refusal::<Second<true>>(&disk).contains("other handlers"));
+}

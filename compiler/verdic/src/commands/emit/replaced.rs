@@ -28,8 +28,10 @@ impl Replaced {
             Compatibility::Full => String::new(),
             Compatibility::AfterCleanStop => format!(
                 "note: the new program cannot replay the journals of the crate that was in `{}`. If that crate \
-                 is deployed, stop its nodes cleanly before you replace their program\n",
-                out.display()
+                 is deployed, stop its nodes cleanly before you replace their program, or emit again with \
+                 `--upgrade-from {}`\n",
+                out.display(),
+                self.copy_into(&out.join(FOLDER))?.display()
             ),
             Compatibility::NeedsUpgrade => format!(
                 "note: the new program may refuse or misread the data of the crate that was in `{}`. If that \
