@@ -21,6 +21,8 @@ pub(crate) struct Choices {
     pub(crate) has_false_guard: bool,
     /// The ticket of the wait that the handler has chosen to end.
     pub(crate) ended_wait: Option<i64>,
+    /// The distinct faults of waiting conditions, in this event and earlier ones.
+    pub(crate) condition_faults: Vec<Fault>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -50,6 +52,7 @@ impl Choices {
             can_put_off: false,
             has_false_guard: false,
             ended_wait: None,
+            condition_faults: Vec::new(),
         }
     }
 
@@ -136,6 +139,21 @@ pub fn choose_wait<T: Data>(tickets: &List<T>, number: impl Fn(&T) -> i64) -> Re
         choices.draws[choices.used - 1].among_all = Some(position);
         choices.ended_wait = tickets.get(i64::from(position)).map(&number);
         Some(position)
+    })
+}
+
+/// The result of the condition of an `await until`, or `unmet` if it has faulted. The node reports the
+/// fault, and its other threads go on.
+pub fn condition<T>(tested: Result<T, Fault>, unmet: T) -> T {
+    tested.unwrap_or_else(|fault| {
+        CURRENT.with_borrow_mut(|choices| {
+            if let Some(choices) = choices
+                && !choices.condition_faults.contains(&fault)
+            {
+                choices.condition_faults.push(fault);
+            }
+        });
+        unmet
     })
 }
 

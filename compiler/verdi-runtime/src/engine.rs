@@ -165,7 +165,7 @@ pub(crate) struct Engine<P: Process, D: Disk, A> {
     reported: (status::Condition, Duration),
     /// The fault of the machine's timers that was logged last. They are tried again and again.
     timer_fault: Option<Fault>,
-    /// The fault of the last message or wait that was rolled back.
+    /// The fault of the last message or wait that was rolled back, or of a waiting condition.
     background_fault: Option<Fault>,
     /// Why the node must stop. It handles no more events, and nothing more leaves it.
     stop: Option<Stop>,
@@ -265,7 +265,11 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         }
         self.note(|log, node| log.begin(node, &event, now));
         let caller = if let Event::Input { caller, .. } = event { Some(caller) } else { None };
-        let handled = match self.node.handle(event, now) {
+        let reported = self.node.condition_faults().len();
+        let handled = self.node.handle(event, now);
+        self.report_conditions(reported);
+
+        let handled = match handled {
             Ok(taken) => self.verify().map(|()| taken),
             Err(fault) if P::is_loss_of_entries(&fault) => Err(Fault { at: fault.at, ..self.witness_loss() }),
             Err(fault) if self.node.has_rolled_back() => {
@@ -277,6 +281,18 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         self.note(|log, node| log.end(node, &handled));
         self.follow_applied();
         handled.map_err(|fault| self.stop = Some(Stop::Fault(fault))).ok()
+    }
+
+    /// Reports the faults of waiting conditions, apart from the first `reported`. Conditions are tested after
+    /// every event, so each fault is logged and counted only once.
+    fn report_conditions(&mut self, reported: usize) {
+        for fault in &self.node.condition_faults()[reported..] {
+            let text = fault.describe::<P>();
+            self.counters.handlers_failed.add(1);
+            self.actions
+                .push(Action::Warn(format!("a waiting condition failed, and counts as false: {text}")));
+            self.background_fault = Some(fault.clone());
+        }
     }
 
     /// Reports an event that faulted and was rolled back. `caller` is given if the event was an input.

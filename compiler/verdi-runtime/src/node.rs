@@ -121,6 +121,7 @@ pub struct Node<P: Process> {
     ended_wait: Option<(P::Timer, i64)>,
     /// Whether the last event that faulted was rolled back.
     has_rolled_back: bool,
+    condition_faults: Vec<Fault>,
     put_off: PutOff<Event<P>>,
     random: Random,
 }
@@ -165,6 +166,7 @@ impl<P: Process> Node<P> {
             initial_tickets: None,
             ended_wait: None,
             has_rolled_back: false,
+            condition_faults: Vec::new(),
             put_off: PutOff::new(),
             random: Random::new(!seed),
         }
@@ -281,6 +283,11 @@ impl<P: Process> Node<P> {
         self.has_rolled_back
     }
 
+    /// The distinct faults of waiting conditions since the node was opened, the oldest first.
+    pub(crate) fn condition_faults(&self) -> &[Fault] {
+        &self.condition_faults
+    }
+
     /// Makes a reboot skip the rest of the current block of tickets, and notes the counter for the event log.
     fn with_ticket_skip(&mut self, event: Event<P>, block: Option<i64>) -> Event<P> {
         self.initial_tickets = match event {
@@ -332,10 +339,13 @@ impl<P: Process> Node<P> {
         let (before, mut choices) = (self.process.clone(), Choices::open(self.random.draw(), early));
         choices.can_put_off =
             matches!(event, Event::Input { .. } | Event::Message { .. } | Event::Timeout(_));
+        choices.condition_faults.clone_from(&self.condition_faults);
+
         let mut tries = 1..TRIES_MAX;
         let nothing = loop {
             let handled = choices.during(|| self.run(event.clone(), fx));
             self.chosen = Some(choices.positions());
+            self.condition_faults.clone_from(&choices.condition_faults);
             match handled {
                 Err(fault) if fault.kind == FaultKind::NothingToChoose => {
                     (self.process, *fx) = (before.clone(), Effects::new());

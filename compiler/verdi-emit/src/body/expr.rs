@@ -10,7 +10,7 @@ use crate::members::{field_names, fields};
 use crate::names::labels;
 use verdi_core::{Durability, KindId, Op};
 use verdi_diagnostics::Span;
-use verdi_hir::hir::{CtorRef, Expr, ExprKind, FieldId, FoldKind, LocalId, PlaceRoot, ProcId, Ty};
+use verdi_hir::hir::{CtorRef, Expr, ExprKind, FieldId, FoldKind, LocalId, PlaceRoot, ProcId, ProcRole, Ty};
 
 /// The names of parameters that the emitter adds to methods.
 const PARAMETERS: &[&str] = &["fx", "me", "input", "caller", "message", "source", "timer"];
@@ -142,7 +142,28 @@ impl<'a> Body<'_, 'a> {
         if !self.emitter.procs.is_read_only(id) {
             args.push("fx".to_owned());
         }
-        (lead, self.fault(format!("self.{name}({})", args.join(", "))))
+
+        let call = format!("self.{name}({})", args.join(", "));
+        if let Site::Node(kind) = self.site
+            && kind.procs[id].role == ProcRole::WaitCondition
+            && self.emitter.procs.is_read_only(id)
+            && let Some(result) = &kind.procs[id].result
+        {
+            let unmet = self.unmet_condition(result);
+            return (lead, RustExpr::atom(format!("verdi_runtime::choices::condition({call}, {unmet})")));
+        }
+        (lead, self.fault(call))
+    }
+
+    /// The result of a waiting condition that is false. Each transformer pairs it with a record of effects.
+    fn unmet_condition(&mut self, result: &Ty) -> String {
+        if let Ty::Tuple(parts) = result
+            && let [inner, Ty::Data(effects, _)] = parts.as_slice()
+        {
+            let empty = self.emitter.make(CtorRef::Data(*effects, 0), vec!["List::new()".to_owned(); 2]);
+            return format!("({}, {empty})", self.unmet_condition(inner));
+        }
+        "false".to_owned()
     }
 
     /// The arguments of a call that borrows the node or `fx`, and the statements before it that evaluate some of them. This is necessary

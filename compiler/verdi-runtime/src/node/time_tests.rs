@@ -1,7 +1,8 @@
 //! The clock of a node, and when its timers and waits are due.
 
 use super::{Event, Node};
-use crate::choices::choose_wait;
+use crate::choices::{choose_wait, condition};
+use crate::data::check;
 use crate::disk::Simulated;
 use crate::journal::{Journal, Opened, Sizes, Snapshot};
 use crate::process::{Effects, Handled, Purpose, Schedule, Timer};
@@ -105,10 +106,9 @@ impl Process for Watch {
             fx.output(0);
             return Ok(true);
         }
-        let ready = self
-            .waits
-            .iter()
-            .filter(|(_, (of, until))| *of == timer && (timer == Alarm::Sleep || *until <= Time::now()));
+        let ready = self.waits.iter().filter(|(_, (of, until))| {
+            *of == timer && (timer == Alarm::Sleep || condition(is_past(*until), false))
+        });
         let ticket = choose_wait(&ready.map(|(ticket, _)| *ticket).collect(), |ticket: &i64| *ticket)?;
         self.waits.remove(&ticket);
         fx.end_wait(timer, ticket);
@@ -131,6 +131,11 @@ impl Process for Watch {
     fn take_changed(&mut self) -> bool {
         self.noted.take_changed()
     }
+}
+
+fn is_past(time: Time) -> Result<bool, Fault> {
+    check(time >= date(0), "the time is valid")?;
+    Ok(time <= Time::now())
 }
 
 fn ms(length: u64) -> std::time::Duration {
@@ -232,4 +237,17 @@ fn recovery_repeats_the_clock_and_no_time_that_was_seen_comes_again() {
         node.handle(Event::Reboot, ms(0)).unwrap();
         assert_eq!(node.process().booted, date(7_500));
     }
+}
+
+#[test]
+fn a_condition_that_faults_blocks_no_other_and_is_noted_once() {
+    let mut node = Node::<Watch>::new(Server(0), 1).unwrap();
+    node.stored(u64::MAX);
+    for until in [-1, -2, 5] {
+        give(&mut node, Order::AwaitClock(until), 10);
+        node.handle(Event::Timeout(Alarm::Resume), ms(10)).unwrap();
+    }
+
+    assert_eq!(released(&mut node), [5]);
+    assert_eq!(node.condition_faults().len(), 1);
 }

@@ -158,3 +158,12 @@ fn a_crate_fits_the_workspace_around_it() {
     assert!(!second.contains("[workspace]") && second.contains("package = \"verdi-runtime-b\""), "{second}");
     assert_eq!(manifest("crates/a"), first);
 }
+
+#[test]
+fn the_fault_of_a_waiting_condition_goes_to_the_runtime() {
+    let folder = Folder::new();
+    let program = TANK.replace("level -= 1", "await until level + 1 > 5; level -= 1");
+    emit(&folder, &program, "Tank", "tank", None);
+
+    assert!(folder.read("tank/src/gauge.rs").contains("choices::condition("));
+}
