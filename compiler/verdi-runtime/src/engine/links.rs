@@ -109,7 +109,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         self.links[node.index()].is_open && self.talks_to(node)
     }
 
-    fn keeps_packets(&self) -> bool {
+    pub(super) fn keeps_packets(&self) -> bool {
         self.node.process().replicated_log().is_none()
     }
 }
@@ -117,6 +117,41 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Node;
+    use crate::disk::Simulated;
+    use crate::engine::tests::settings;
+    use crate::engine::{Packet, Visit};
+    use crate::testing::{Message, Numbers, Server};
+
+    const NOW: Duration = Duration::ZERO;
+    const PEER: Server = Server(0);
+
+    type Follower = Engine<Numbers, Simulated, ()>;
+
+    /// The engine of a node that talks to [`PEER`].
+    fn connected() -> Follower {
+        let node = Node::new(Server(2), 0).unwrap();
+        let mut engine = Follower::start(node, false, Simulated::new(0), settings()).unwrap();
+        engine.visited(PEER, Visit::Unaware, NOW);
+        assert!(engine.talks_to(PEER));
+        engine
+    }
+
+    fn has_sent(engine: &mut Follower) -> bool {
+        engine.flush_links(NOW);
+        engine.actions.iter().any(|action| matches!(action, Action::Send(..)))
+    }
+
+    #[test]
+    fn packets_for_a_restarting_peer_wait_until_it_has_answered_a_visit() {
+        let mut engine = connected();
+        engine.disconnected(PEER);
+        engine.transmit(PEER, Packet::Message(Message::Have { count: 0 }), NOW);
+        assert!(!has_sent(&mut engine));
+
+        engine.visited(PEER, Visit::Unaware, NOW);
+        assert!(has_sent(&mut engine));
+    }
 
     #[test]
     fn packets_wait_in_order_and_within_limits() {

@@ -110,6 +110,11 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     pub(crate) fn disconnected(&mut self, node: P::Node) {
         let peer = &mut self.peers[node.index()];
         (peer.absence, peer.heard) = (Some("the connection was lost".into()), None);
+
+        // If the peer restarts, it drops this node's packets until it has accepted its folder again.
+        if P::DURABLE && self.keeps_packets() {
+            self.peers[node.index()].welcomed.take_if(|verdict| verdict.is_ok());
+        }
     }
 
     pub(super) fn others(&self) -> impl Iterator<Item = P::Node> + use<P, D, A> {
