@@ -114,18 +114,24 @@ impl Package {
         Ok(package)
     }
 
-    /// Adapts the manifests to the workspace around the crate, whose name is `name`.
-    pub fn fit_into(&mut self, workspace: Workspace, name: &str) {
+    /// Adapts the manifests to the workspace around the crate, whose name is `name`. `existing` is the text
+    /// of the manifest that is in the crate's folder already.
+    pub fn fit_into(&mut self, workspace: Workspace, name: &str, existing: Option<&str>) {
         if workspace != Workspace::Foreign {
             self.replace_in(&[MANIFEST_PATH], OWN_WORKSPACE, "");
         }
-        let Workspace::Member { has_runtime } = workspace else { return };
-        self.replace_in(&[MANIFEST_PATH], PROFILE, "");
+        if matches!(workspace, Workspace::Member { .. }) {
+            self.replace_in(&[MANIFEST_PATH], PROFILE, "");
+        }
 
-        // Members need different names. A manifest of the user would go on asking for the usual one.
+        // Members need different names, but a manifest that is kept must find the name that it asks for.
+        let renamed = format!("\"verdi-runtime-{name}\"");
         let is_users = self.own.iter().any(|path| path == MANIFEST_PATH);
-        if has_runtime && !is_users && self.runtime_manifest().is_some() {
-            let renamed = format!("\"verdi-runtime-{name}\"");
+        let is_renamed = match existing.filter(|_| is_users) {
+            Some(kept) => kept.contains(&renamed),
+            None => workspace == Workspace::Member { has_runtime: true },
+        };
+        if is_renamed && self.runtime_manifest().is_some() {
             self.replace_in(&[RUNTIME_MANIFEST_PATH, LOCK], "\"verdi-runtime\"", &renamed);
             let dependency = "verdi-runtime = {";
             self.replace_in(&[MANIFEST_PATH], dependency, &format!("{dependency} package = {renamed},"));

@@ -97,7 +97,8 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
 
     fs::create_dir_all(&args.out)
         .with_context(|| format!("cannot create the folder `{}`", args.out.display()))?;
-    package.fit_into(workspace::around(&args.out), &name);
+    let manifest = fs::read_to_string(args.out.join("Cargo.toml")).ok();
+    package.fit_into(workspace::around(&args.out), &name, manifest.as_deref());
 
     let replaced = Replaced::find(&args.out, &package, options.earlier.as_ref());
     let is_kept = |path: &String| package.own.contains(path) && args.out.join(path).exists();

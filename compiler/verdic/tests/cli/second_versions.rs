@@ -167,3 +167,30 @@ fn the_fault_of_a_waiting_condition_goes_to_the_runtime() {
 
     assert!(folder.read("tank/src/gauge.rs").contains("choices::condition("));
 }
+
+/// Emits [`TILL`] into the folder `to`.
+fn emit_till(folder: &Folder, to: &str, flags: &[&str]) {
+    let file = folder.file("a.verdi", TILL);
+    let out = folder.path(to);
+    let mut args = vec!["emit", &file, "--system", "Till", "--out", &out];
+    args.extend_from_slice(flags);
+
+    let ended = verdic(&args);
+    assert_eq!(ended.code, 0, "{}", ended.err);
+}
+
+#[test]
+fn a_member_with_extern_code_finds_its_runtime() {
+    let folder = Folder::new();
+    folder.file("Cargo.toml", "[workspace]\nmembers = [\"first\", \"kept\", \"fresh\"]\n");
+    emit_till(&folder, "first", &[]);
+    emit_till(&folder, "kept", &[]);
+
+    for member in ["kept", "fresh"] {
+        emit_till(&folder, member, &["--extern", "Prices"]);
+        for path in ["Cargo.toml", "runtime/Cargo.toml"] {
+            let manifest = folder.read(&format!("{member}/{path}"));
+            assert!(manifest.contains(&format!("verdi-runtime-{member}")), "{manifest}");
+        }
+    }
+}
