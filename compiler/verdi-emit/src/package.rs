@@ -13,7 +13,7 @@ use verdi_hir::lower::LoweredSystem;
 /// The names and contents of the files of `verdi-runtime`.
 const RUNTIME: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/runtime.rs"));
 
-/// The file with the versions of the dependencies. Cargo changes it, so it is only written once.
+/// The file with the versions of the dependencies. Cargo changes it, so it is never replaced.
 pub const LOCK: &str = "Cargo.lock";
 
 const MANIFEST_PATH: &str = "Cargo.toml";

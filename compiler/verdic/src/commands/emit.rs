@@ -1,5 +1,6 @@
 //! `verdic emit`.
 
+mod lock;
 mod record;
 mod replaced;
 mod unused_code;
@@ -112,6 +113,9 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
     write(&args.out.join(record::NAME), &list)?;
     for (path, text) in &written {
         write(&args.out.join(path), text)?;
+    }
+    if let Some(text) = lock::updated(&args.out) {
+        write(&args.out.join(LOCK), &text)?;
     }
     crate::emitted::source::record(&args.out, &args.system.file)?;
 

@@ -194,3 +194,17 @@ fn a_member_with_extern_code_finds_its_runtime() {
         }
     }
 }
+
+#[test]
+fn the_lock_file_follows_the_runtime_and_keeps_the_rest() {
+    let folder = Folder::new();
+    emit_till(&folder, "one", &[]);
+    let lock = format!("# Edited.\n{}", folder.read("one/Cargo.lock"));
+
+    folder.file("one/Cargo.lock", lock.replace("+one", "").replace("verdi-runtime", "verdi-runtime-old"));
+    emit_till(&folder, "one", &[]);
+    assert_eq!(folder.read("one/Cargo.lock"), lock);
+
+    emit_till(&folder, "two", &["--runtime", &folder.path("one/runtime")]);
+    assert!(folder.read("two/Cargo.lock").contains("+one\""));
+}

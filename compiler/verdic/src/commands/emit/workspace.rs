@@ -27,7 +27,7 @@ pub(super) fn around(folder: &Path) -> Workspace {
 
 /// The manifest in a folder, without comments and without spaces around `=`. All strings have double quotes,
 /// and a line break comes before each line. Empty if there is no manifest.
-fn manifest(folder: &Path) -> String {
+pub(super) fn manifest(folder: &Path) -> String {
     let text = fs::read_to_string(folder.join("Cargo.toml")).unwrap_or_default();
     let mut plain = String::new();
     for line in text.lines() {
