@@ -15,7 +15,7 @@ mod timers;
 use crate::choices::Choices;
 use crate::clock::{self, Clock};
 use crate::machine::{Applied, record};
-use crate::process::{Caller, Effects, Handled, Process, Wire};
+use crate::process::{Caller, Effects, Handled, Process, Purpose, Timer, Wire};
 use crate::{Fault, FaultKind, Random, Set, Time};
 use put_off::PutOff;
 use serde::{Deserialize, Serialize};
@@ -100,7 +100,7 @@ pub struct Node<P: Process> {
     clock: Clock,
     /// Whether the last handler has read the clock.
     has_read_clock: bool,
-    /// When to try again what may only wait for the clock.
+    /// When to try again what may only wait for the clock, or a thread that has faulted.
     poll_at: Option<Duration>,
     at: Position,
     /// The last event that changed durable state.
@@ -372,11 +372,16 @@ impl<P: Process> Node<P> {
         match event {
             Event::Start | Event::Reboot | Event::Choosing(..) | Event::At(..) => return Err(nothing),
             Event::Input { .. } => {}
+            Event::Timeout(timer) if timer.purpose() == Purpose::Resumes => {
+                // Arming the timer for a postponed wait would delay the other waits until then.
+                let postponed = self.timers.early(timer, now).map(|(_, at)| at);
+                self.poll_at = postponed.chain(self.poll_at).min();
+            }
             Event::Timeout(timer) => self.timers.put_off(timer, choices.is_too_early, now),
             Event::Message { .. } => self.put_off.keep(event, choices.has_false_guard),
         }
         if self.has_read_clock {
-            self.poll_at.get_or_insert(now + POLL);
+            self.poll_at = Some(self.poll_at.unwrap_or(Duration::MAX).min(now + POLL));
         }
         self.chosen = None;
         Ok(false)

@@ -43,6 +43,8 @@ enum Order {
     StartAfter(i64),
     Sleep(i64),
     AwaitClock(i64),
+    /// Yields, and then faults unless a time was noted.
+    Yield,
 }
 
 /// Tells the time. The ticket of a wait is its number of milliseconds, and is the output at its end.
@@ -93,6 +95,7 @@ impl Process for Watch {
                 fx.arm(Alarm::Sleep);
             }
             Order::AwaitClock(until) => self.waits.insert(until, (Alarm::Resume, date(until))),
+            Order::Yield => self.waits.insert(0, (Alarm::Resume, date(0))),
         }
         Ok(true)
     }
@@ -110,6 +113,7 @@ impl Process for Watch {
             *of == timer && (timer == Alarm::Sleep || condition(is_past(*until), false))
         });
         let ticket = choose_wait(&ready.map(|(ticket, _)| *ticket).collect(), |ticket: &i64| *ticket)?;
+        check(ticket != 0 || self.noted.len() > 1, "a time was noted")?;
         self.waits.remove(&ticket);
         fx.end_wait(timer, ticket);
         if self.waits.iter().any(|(_, (of, _))| *of == Alarm::Sleep) {
@@ -135,7 +139,7 @@ impl Process for Watch {
 
 fn is_past(time: Time) -> Result<bool, Fault> {
     check(time >= date(0), "the time is valid")?;
-    Ok(time <= Time::now())
+    Ok(time == date(0) || time <= Time::now())
 }
 
 fn ms(length: u64) -> std::time::Duration {
@@ -250,4 +254,26 @@ fn a_condition_that_faults_blocks_no_other_and_is_noted_once() {
 
     assert_eq!(released(&mut node), [5]);
     assert_eq!(node.condition_faults().len(), 1);
+}
+
+#[test]
+fn an_idle_node_tries_a_thread_again_that_has_faulted() {
+    let fire = |node: &mut Node<Watch>, at_ms: u64| {
+        assert_eq!(node.deadline(), Some(ms(at_ms)));
+        let timer = node.due(ms(at_ms)).unwrap();
+        node.handle(Event::Timeout(timer), ms(at_ms))
+    };
+    let mut node = Node::<Watch>::new(Server(0), 1).unwrap();
+    give(&mut node, Order::Yield, 0);
+    assert!(fire(&mut node, 0).is_err());
+    assert_eq!(fire(&mut node, 0), Ok(false));
+
+    // Other threads do not wait for the retry.
+    give(&mut node, Order::Note, 1);
+    give(&mut node, Order::AwaitClock(5), 1);
+    assert_eq!(fire(&mut node, 1), Ok(false));
+    assert_eq!(fire(&mut node, 11), Ok(true));
+    assert_eq!(fire(&mut node, 11), Ok(false));
+
+    assert_eq!(fire(&mut node, 60_000), Ok(true));
 }

@@ -114,7 +114,7 @@ impl<P: Process> Timers<P> {
 
     /// Arms a timer again whose handler had nothing to choose from, maybe because it is too early for all of its waits.
     pub(super) fn put_off(&mut self, timer: P::Timer, is_too_early: bool, now: Duration) {
-        if timer.purpose() != Purpose::Resumes && !timer.schedule().every {
+        if !timer.schedule().every {
             let retry = (!is_too_early).then(|| now + timer.schedule().from.max(RETRY_MIN));
             let next = self.early(timer, now).map(|(_, at)| at).chain(retry).min();
             self.armed.extend(next.map(|at| (at, timer)));
