@@ -29,8 +29,9 @@ pub(crate) fn canonical(code: &str, waits: &[String]) -> String {
     format!("{} {:?}", tokens(&prettyplease::unparse(&file)), renamer.still_named)
 }
 
-/// The structs and enums in a file of Rust by name, without comments.
-pub(crate) fn declared_types(code: &str) -> BTreeMap<String, String> {
+/// The structs and enums `roots` in a file of Rust and the types of their fields, transitively, without
+/// comments. `None` if a root is missing.
+pub(crate) fn reachable_types(code: &str, roots: &[&str]) -> Option<String> {
     let mut file = parse(code);
     Renamer::default().visit_file_mut(&mut file);
 
@@ -41,10 +42,33 @@ pub(crate) fn declared_types(code: &str) -> BTreeMap<String, String> {
             Item::Struct(item) => item.ident.to_string(),
             _ => continue,
         };
-        file.items = vec![item];
-        types.insert(name, prettyplease::unparse(&file));
+        types.insert(name, item);
     }
-    types
+    if !roots.iter().all(|root| types.contains_key(*root)) {
+        return None;
+    }
+
+    let mut reached = BTreeMap::new();
+    let mut pending = TypeNames(roots.iter().map(|root| (*root).to_owned()).collect());
+    while let Some(name) = pending.0.pop() {
+        let Some(mut item) = types.remove(&name) else { continue };
+        pending.visit_item_mut(&mut item);
+        reached.insert(name, item);
+    }
+
+    file.attrs.clear();
+    file.items = reached.into_values().collect();
+    Some(prettyplease::unparse(&file))
+}
+
+/// Collects the names of the types that code refers to.
+struct TypeNames(Vec<String>);
+
+impl VisitMut for TypeNames {
+    fn visit_type_path_mut(&mut self, ty: &mut syn::TypePath) {
+        self.0.extend(ty.path.segments.last().map(|segment| segment.ident.to_string()));
+        visit_mut::visit_type_path_mut(self, ty);
+    }
 }
 
 fn parse(code: &str) -> syn::File {

@@ -1,9 +1,9 @@
 //! The module for the system as a whole: its parameters, nodes and timers, and the interface to the runtime.
 
 use crate::Emitter;
-use crate::canonical::declared_types;
+use crate::canonical::reachable_types;
 use crate::data::renamed;
-use crate::fingerprint::{hash, reachable};
+use crate::fingerprint::hash;
 use crate::members::{field_names, fields};
 use crate::names::input_patterns;
 use crate::predecessor::Predecessor;
@@ -321,8 +321,8 @@ impl Emitter<'_> {
             return None;
         }
 
-        let types = declared_types(&(self.types_module() + declarations));
-        let mut text = reachable(&types, ["Message", "Input", "Output"].map(str::to_owned).into())?;
+        let types = self.types_module() + declarations;
+        let mut text = reachable_types(&types, &["Message", "Input", "Output"])?;
         for node in self.applied.core.nodes.values() {
             let _ = write!(text, "{};", node.name);
         }

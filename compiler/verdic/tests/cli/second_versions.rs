@@ -88,6 +88,15 @@ fn nodes_and_clients_compare_only_what_travels() {
     assert_eq!(wire(&TILL.replace("units", "pieces").replace("earned", "gained")), first);
     assert_ne!(wire(&TILL.replace("| Ask", "| Ask | Close")), first);
     assert_ne!(wire(&TILL.replace("Prices", "Rates")), first);
+
+    // These constructors have the names of types that do not travel.
+    let named = TILL.replace("| Ask", "| Ask | Wait | Timer");
+    let edited = named.replace("on input Ask {", "\non input Ask { sleep 1s;");
+    assert_eq!(wire(&edited), wire(&named));
+
+    let nested =
+        format!("type Coin = Small | Large\n{}", TILL.replace("| Ask", "| Ask | Pay(coins: List<Coin>)"));
+    assert_ne!(wire(&nested.replace("Large", "Large | Huge")), wire(&nested));
 }
 
 #[test]
