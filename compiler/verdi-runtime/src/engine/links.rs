@@ -154,6 +154,20 @@ mod tests {
     }
 
     #[test]
+    fn a_peer_with_another_first_state_is_ignored_with_one_warning() {
+        let mut engine = connected();
+        engine.actions.clear();
+        for _ in 0..2 {
+            engine.visited(PEER, Visit::Incompatible("another first state".into()), NOW);
+            engine.disconnected(PEER);
+            engine.transmit(PEER, Packet::Message(Message::Have { count: 0 }), NOW);
+        }
+
+        assert!(!has_sent(&mut engine) && !engine.expects_to_talk_to(PEER));
+        assert_eq!(engine.actions.iter().filter(|action| matches!(action, Action::Warn(_))).count(), 1);
+    }
+
+    #[test]
     fn packets_wait_in_order_and_within_limits() {
         let counters = &Counters::default();
         let mut queue = Queue(VecDeque::new());

@@ -291,3 +291,39 @@ pub(super) fn proof(key: &hmac::Key, own: &[u8], other: &[u8]) -> hmac::Tag {
 pub(super) fn proves(key: &hmac::Key, own: &[u8], other: &[u8], proof: &[u8]) -> bool {
     hmac::verify(key, &postcard::to_stdvec(&(own, other)).unwrap_or_default(), proof).is_ok()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cluster::Security;
+    use tokio::net::TcpListener;
+
+    fn node(index: u32, protocol: u64, wire: u64) -> Introduction {
+        let trust = Trust::new(&Security::default()).unwrap();
+        let party = Party::Node(index);
+        Introduction { cluster: "test".into(), protocol, wire, before: None, party, trust, backup: 0 }
+    }
+
+    #[tokio::test]
+    async fn nodes_connect_if_their_protocols_or_their_known_wires_are_equal() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.local_addr().unwrap().to_string();
+
+        for (first, second, connects) in [
+            (node(0, 1, 7), node(1, 2, 7), true),
+            (node(0, 1, 7), node(1, 2, 8), false),
+            (node(0, 1, 0), node(1, 2, 0), false),
+            (node(0, 1, 7), node(1, 1, 0), true),
+        ] {
+            let accepting = async { second.accept(listener.accept().await.unwrap().0, |_| true).await };
+            let (greeted, accepted) = tokio::join!(first.greet(&address, |_| true), accepting);
+            assert_eq!(
+                [greeted.is_ok(), accepted.is_ok()],
+                [connects; 2],
+                "{} and {}",
+                first.wire,
+                second.wire
+            );
+        }
+    }
+}
