@@ -82,12 +82,15 @@ fn an_input_that_is_too_long_is_declined_without_being_sent() {
 }
 
 #[test]
-fn a_handler_that_fails_stops_its_node() {
+fn a_failed_input_is_declined_and_a_failed_timer_stops_its_node() {
     let mut nodes = Running::start("");
-    assert!(matches!(nodes.failed_call(Input::Assert { holds: false }), CallError::Unknown(_)));
+    let failed = nodes.call(Input::Assert { holds: false });
+    assert!(matches!(&failed, Err(CallError::Declined(why)) if why.contains("says so")), "{failed:?}");
+
+    assert!(matches!(nodes.call(Input::BreakTimer), Err(CallError::Unknown(_))));
     let error = nodes.stop(0).unwrap_err();
     assert!(error.is::<Fault>(), "{error:#}");
-    assert!(format!("{error:#}").contains("a client says so"), "{error:#}");
+    assert!(format!("{error:#}").contains("has broken the timer"), "{error:#}");
     nodes.resume(0);
     assert_eq!(nodes.call(put("a", "1")), Ok(Output::Stored), "what stopped it does not do so again");
 }

@@ -54,6 +54,7 @@ pub(crate) enum Input {
     Put { key: Text, value: Text },
     Get { key: Text },
     Assert { holds: bool },
+    BreakTimer,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -86,6 +87,8 @@ pub(crate) struct Store {
     values: Durable<Map<Text, Version>>,
     next: Durable<i64>,
     waiting: Map<i64, (Caller, Text, Text)>,
+    #[serde(skip)]
+    is_timer_broken: bool,
 }
 
 impl Store {
@@ -114,7 +117,13 @@ impl Process for Store {
     const DURABLE: bool = true;
 
     fn new(me: Server) -> Result<Self, Fault> {
-        Ok(Self { me, values: Durable::new(Map::new()), next: Durable::new(1), waiting: Map::new() })
+        Ok(Self {
+            me,
+            values: Durable::new(Map::new()),
+            next: Durable::new(1),
+            waiting: Map::new(),
+            is_timer_broken: false,
+        })
     }
 
     fn timers(&self) -> &'static [Retry] {
@@ -140,6 +149,7 @@ impl Process for Store {
             Input::Get { key } => {
                 fx.output(Output::Found { value: self.values.get(&key).map(|(_, value)| value.clone()) });
             }
+            Input::BreakTimer => self.is_timer_broken = true,
             Input::Assert { holds } => {
                 verdi_runtime::data::check(holds, "a client says so")?;
             }
@@ -164,6 +174,7 @@ impl Process for Store {
     }
 
     fn timeout(&mut self, Retry: Retry, fx: &mut Effects<Self>) -> Handled {
+        verdi_runtime::data::check(!self.is_timer_broken, "a client has broken the timer")?;
         for number in self.waiting.keys().iter() {
             if let Some((_, key, value)) = self.waiting.get(number) {
                 Self::spread(*number, key, value, fx);
@@ -178,6 +189,7 @@ impl Process for Store {
 
     fn crash(&mut self) -> Result<(), Fault> {
         self.waiting = Map::new();
+        self.is_timer_broken = false;
         Ok(())
     }
 
@@ -202,7 +214,7 @@ impl Service for Store {
             fields: &[("key", Kind::Text), ("value", Kind::Text)],
         },
         Constructor { name: "Get", doc: "The value of a key", fields: &[("key", Kind::Text)] },
-        Constructor { name: "Assert", doc: "Stop the leader, if false", fields: &[("holds", Kind::Bool)] },
+        Constructor { name: "Assert", doc: "Fail, if false", fields: &[("holds", Kind::Bool)] },
     ];
 
     fn is_numbered(_: &Input) -> bool {

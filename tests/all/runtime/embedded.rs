@@ -40,7 +40,8 @@ async fn a_handle_takes_inputs_shows_the_state_and_stops_its_node() {
     let leader = start(0).await.unwrap();
     assert_eq!(answer(leader.clone(), get("a")).await, Answer::Output(found("1")));
 
-    assert_eq!(leader.input(Input::Assert { holds: false }).await, Answer::TimedOut);
+    assert!(matches!(leader.input(Input::Assert { holds: false }).await, Answer::Failed(_)));
+    assert_eq!(leader.input(Input::BreakTimer).await, Answer::TimedOut);
     leader.stopped().await;
     assert!(leader.shutdown().await.unwrap_err().is::<Fault>());
     for node in [leader, follower, other] {

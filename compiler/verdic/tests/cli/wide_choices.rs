@@ -37,7 +37,7 @@ fn a_bound_prevents_the_second_choice() {
 #[test]
 fn a_wide_choice_is_made_in_each_state_that_allows_it() {
     let members = "input Draw; state ball: int = 0; timer refill
-        on start { start refill }
+        on start { start refill after 1s }
         on timeout refill { if ball == 0 { ball := 5000 } }
         on input Draw { choose n in 1..=3000; ball := ball + n }";
     assert_worlds_in(&["jit"], members, 2 + 3 * 3000);
