@@ -18,8 +18,10 @@ pub(super) struct Decoder<'a> {
     parts: Option<Box<dyn PartsRead>>,
     /// The large collections so far, to which later ones may refer.
     seen: Vec<Rc<[Value<'a>]>>,
-    /// The types of the values that are being read, outermost first.
+    /// The types in the schema from the outermost one down to the one that is being read.
     path: Vec<&'a Type>,
+    /// The number of values around the current one. Unlike the path, it grows with recursion.
+    depth: usize,
     /// How many more values without bytes may follow. Their number is not limited by the size of the file.
     empty_left: usize,
 }
@@ -33,17 +35,20 @@ pub(super) fn take<'b, T: Deserialize<'b>>(bytes: &mut &'b [u8]) -> Option<T> {
 
 impl<'a> Decoder<'a> {
     pub(super) fn new(schema: &'a Schema, parts: Option<Box<dyn PartsRead>>) -> Self {
-        Self { schema, parts, seen: Vec::new(), path: Vec::new(), empty_left: COLLECTION_MAX }
+        Self { schema, parts, seen: Vec::new(), path: Vec::new(), depth: 0, empty_left: COLLECTION_MAX }
     }
 
     pub(super) fn value(&mut self, ty: &'a Type, bytes: &mut &[u8]) -> Option<Value<'a>> {
         let len_before = bytes.len();
         self.path.push(ty);
+        self.depth += 1;
         let content = match ty.form {
-            _ if self.path.len() > DEPTH_MAX => return None,
+            _ if self.depth > DEPTH_MAX => return None,
             Form::Ancestor(levels) => {
-                let ancestor = *self.path.iter().nth_back(levels)?;
-                Content::Parts([self.value(ancestor, bytes)?].into())
+                let below = self.path.split_off((self.path.len() - 1).checked_sub(levels)?);
+                let inner = self.value(below[0], bytes)?;
+                self.path.extend(below);
+                Content::Parts([inner].into())
             }
             Form::Unknown | Form::Never => return None,
             Form::Bool | Form::Int | Form::Time | Form::Duration | Form::Caller => {
@@ -62,6 +67,7 @@ impl<'a> Decoder<'a> {
             }
         };
         self.path.pop();
+        self.depth -= 1;
 
         let is_empty = bytes.len() == len_before;
         self.empty_left = if is_empty { self.empty_left.checked_sub(1)? } else { self.empty_left + 1 };

@@ -8,7 +8,7 @@ type Reason = String;
 
 pub(super) struct Encoder<'a> {
     schema: &'a Schema,
-    /// The types that are being written, outermost first.
+    /// The types in the schema from the outermost one down to the one that is being written.
     path: Vec<&'a Type>,
     bytes: Vec<u8>,
 }
@@ -36,8 +36,12 @@ impl<'a> Encoder<'a> {
         match (&value.ty.form, &ty.form, value.parts()) {
             (Form::Ancestor(_), _, [inner]) => self.convert(inner, ty),
             (_, Form::Ancestor(levels), _) => {
-                let ancestor = *self.path.iter().nth_back(*levels).ok_or("its type is damaged")?;
-                self.value(value, ancestor)
+                let at =
+                    (self.path.len() - 1).checked_sub(*levels).filter(|at| self.path[*at].form == Form::Enum);
+                let below = self.path.split_off(at.ok_or("its type is damaged")?);
+                let written = self.value(value, below[0]);
+                self.path.extend(below);
+                written
             }
             (Form::Record(_), Form::Record(_), _) => self.record(value, ty),
             (Form::Record(name), Form::Enum, _) => self.variant(name, value, ty),

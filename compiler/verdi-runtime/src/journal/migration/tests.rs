@@ -234,3 +234,14 @@ fn a_program_with_a_predecessor_replays_no_unknown_folder() {
     drop(run::<One<i64, 0>>(&disk));
     assert!(refusal::<Second<true>>(&disk).contains("other handlers"));
 }
+
+#[test]
+fn inputs_and_outputs_inside_each_other_are_kept() {
+    data! {
+        enum Input { #[default] Ping, Leaf { n: i64 }, Has { output: Box<Output> } }
+        enum Output { #[default] Pong, Nest { output: Box<Output> }, Back { input: Box<Input> } }
+    }
+    let back = Output::Back { input: Box::new(Input::Leaf { n: 7 }) };
+    let stored = Input::Has { output: Box::new(Output::Nest { output: Box::new(back) }) };
+    assert_eq!(fields::<One<Input, 5>>(&storing(stored.clone())).value, stored);
+}
