@@ -135,6 +135,8 @@ fn nodes_agree_when_all_is_calm() {
     for seed in 0..20 {
         let mut settings = settings::<true>(seed);
         settings.failures.retain(|(failure, _)| *failure != Failure::Damage);
+        // Disk failures that are still pending strike one after another, and each restart takes up to 4 s.
+        settings.calm = Duration::from_secs(25);
 
         let outcome = Cluster::new(settings).run();
         let lengths: Vec<i64> = outcome.states.iter().flatten().map(|state| state.numbers.len()).collect();
