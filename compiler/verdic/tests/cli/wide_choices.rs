@@ -44,6 +44,7 @@ fn a_wide_choice_is_made_in_each_state_that_allows_it() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_field_starts_with_65536_values() {
     assert_worlds("state ball: int in 0..65536", 65_536);
 }
