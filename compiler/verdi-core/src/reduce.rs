@@ -9,6 +9,7 @@ mod keyed;
 mod machine;
 mod monotone;
 mod outcomes;
+mod piles;
 pub mod symmetry;
 
 pub use collapse::{Collapse, Collapsed, Replay, collapse};
@@ -16,6 +17,7 @@ pub use facts::{may_fault, reads_packets};
 pub use keyed::{Keyed, keyed};
 pub use machine::{distinguishes_callers, not_a_machine};
 pub use outcomes::{Outcome, StateChange, outcomes};
+pub use piles::{PacketUse, PacketUses, packet_uses};
 pub use symmetry::{
     Group, Refused, Symmetry, case_arguments, symmetry, symmetry_of_refinement, with_strict_properties,
 };

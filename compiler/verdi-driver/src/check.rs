@@ -86,7 +86,8 @@ pub(crate) fn run(
     {
         return Err(too_many_first_worlds(found, check).into());
     }
-    for rule in rules_without_end(reductions.searched(&program), budget) {
+    let endless = rules_without_end(reductions.searched(&program), budget);
+    for rule in endless.into_iter().filter(|_| !search::endless::tolerates_piles(&program, request)) {
         reporter.warn(&session.files, unbounded_warning(&program, rule, check));
     }
     let decide = |claim| {

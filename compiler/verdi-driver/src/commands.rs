@@ -73,7 +73,9 @@ pub fn check_all(
                             FollowUp { session, check, lowering: &lowering, request: &request, result };
                         doubts.extend(pass.warnings(&mut report, reporter));
                     }
-                    runs.push((*check, program, report.work));
+                    let worlds_max =
+                        result.and_then(|it| search::endless::exact_worlds_max(&it.outcome.stats));
+                    runs.push((*check, program, report.work, worlds_max));
                     ended.push((*check, report));
                 }
                 Err(error) => result.diagnostics.extend(error.into_diagnostics()?),

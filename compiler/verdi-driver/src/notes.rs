@@ -87,6 +87,13 @@ pub enum Note {
         sets: u64,
     },
     SymbolicNotApplied,
+    Piles,
+    Renumbered {
+        name: String,
+    },
+    Unconfirmed {
+        lines: Vec<Line>,
+    },
     Collisions {
         expected: f64,
     },
@@ -114,6 +121,7 @@ pub enum Note {
     RestartedWithoutSymmetry(Asymmetry),
     RestartedWithoutReductions,
     RestartedWithReduce,
+    ReducedBecauseEndless,
     ReduceDidNotEnd(StopReason),
     ResumeWithoutSymmetry {
         had_reduce: bool,

@@ -344,6 +344,7 @@ impl CheckOptions {
             StopReason::Memory => options.memory = None,
             StopReason::Worlds => options.worlds_max = None,
             StopReason::Interrupted
+            | StopReason::Endless
             | StopReason::PeerLost
             | StopReason::Disk(_)
             | StopReason::Asymmetry(_) => {}

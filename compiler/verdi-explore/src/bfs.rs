@@ -51,6 +51,7 @@ pub(crate) use prefetch::prefetch;
 pub(crate) use records::{Delta, Deltas, ListedWorlds, NONE, RecordLayout, WorldSteps};
 
 use crate::cache::Tally;
+use crate::endless::Contender;
 use crate::plan::{Feature, Plan};
 use crate::progress::{Go, Progress};
 use crate::storage::checkpoint::{CheckpointError, Checkpoints, SavedSearch};
@@ -65,7 +66,7 @@ use retrace::retrace;
 use search_result::SearchResult;
 pub use setups::renaming_count;
 use setups::{Storage, plan};
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use verdi_core::PropertyId;
 use verdi_machine::{BadSave, IndexedModel};
 
@@ -104,7 +105,21 @@ pub fn explore_with_checkpoints<'m, M: IndexedModel + 'm>(
         None => (Box::new(make()), None),
         Some((saved, ids)) => (Box::new(load(&ids).map_err(|_| CheckpointError::Damaged)?), Some(saved)),
     };
-    explore_from(model, saved, &|| Box::new(make()), options, checkpoints, progress)
+    explore_from(model, saved, &|| Box::new(make()), None, options, checkpoints, progress)
+}
+
+/// Searches a model until it is decided or a rival ends the search, which then counts as decided too.
+pub(crate) fn explore_with_rival<'m>(
+    make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
+    rival: &mut dyn Contender,
+    options: &Options,
+    progress: &mut dyn FnMut(&Stats) -> Go,
+) -> Outcome {
+    let callback = RefCell::new(progress);
+    let mut callbacks = [|stats: &Stats| callback.borrow_mut()(stats); 2];
+    let progress = callbacks.each_mut().map(|callback| Progress::new(options, callback));
+    explore_from(make(), None, make, Some(rival), options, &mut Checkpoints::new(Vec::new()), progress)
+        .unwrap_or_else(|error| unreachable!("no checkpoint was given: {error}"))
 }
 
 /// Begins with a saved search, if there is one. `make` returns the same model without ids. The symbolic search has a clock of its own.
@@ -112,6 +127,7 @@ fn explore_from<'m>(
     model: Box<dyn IndexedModel + 'm>,
     saved: Option<SavedSearch>,
     make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
+    rival: Option<&mut dyn Contender>,
     options: &Options,
     checkpoints: &mut Checkpoints,
     [mut progress, of_race]: [Progress<'_>; 2],
@@ -120,17 +136,25 @@ fn explore_from<'m>(
     let plan = plan(model.shape(), options, storage);
     // A second search has to take the same steps.
     let options = &Options { skips_futile: plan.uses(Feature::FutileSteps), ..options.clone() };
-    let race = plan.uses(Feature::Symbolic).then(|| RefCell::new((race(make, options), of_race)));
-    let is_won = |race: &RefCell<(Race<'_, '_>, Progress<'_>)>, tally: &Tally| {
-        let (race, progress) = &mut *race.borrow_mut();
-        race.is_won(tally.transitions, progress)
-    };
+    let others = RefCell::new((plan.uses(Feature::Symbolic).then(|| race(make, options)), rival, of_race));
+    let counted = Cell::new(0);
     let done = |tally: &Tally| {
-        race.as_ref().is_some_and(|race| is_won(race, tally)) || options.is_done(model.shape(), tally)
+        let (race, rival, progress) = &mut *others.borrow_mut();
+        let mut take_turn = |steps: u64, found: &Tally, progress: &mut Progress<'_>| {
+            rival.as_mut().is_some_and(|rival| rival.take_turn(steps, found, progress))
+        };
+
+        let gain = if tally.omitted > 0 { symmetry_gain(options) } else { 1 };
+        let steps =
+            tally.transitions.saturating_sub(counted.replace(tally.transitions)).div_ceil(gain.into());
+        race.as_mut().is_some_and(|race| race.is_won(tally.transitions, &mut take_turn, progress))
+            || options.is_done(model.shape(), tally)
+            || take_turn(u64::try_from(steps).unwrap_or(u64::MAX), tally, progress)
     };
+
     let result =
         try_encodings(&*model, &settings_of(&*model, options, &done), &mut progress, checkpoints, saved)?;
-    let Some((race, _)) = race.map(RefCell::into_inner) else {
+    let (Some(race), ..) = others.into_inner() else {
         return finish(model, result, make, (&plan, options), progress);
     };
     match race.into_outcome(&result.coverage, &result.tally) {
@@ -142,8 +166,12 @@ fn explore_from<'m>(
 }
 
 fn race<'a, 'm>(make: &'a dyn Fn() -> Box<dyn IndexedModel + 'm>, options: &'a Options) -> Race<'a, 'm> {
-    let orders = renaming_count(options.interchangeable.iter().map(Vec::len));
-    Race::new(make, options, (orders / SYMMETRIC_STEP).max(1))
+    Race::new(make, options, symmetry_gain(options))
+}
+
+/// How many times faster automatic symmetry makes a search, at best.
+fn symmetry_gain(options: &Options) -> u64 {
+    (renaming_count(options.interchangeable.iter().map(Vec::len)) / SYMMETRIC_STEP).max(1)
 }
 
 /// How to search with some options.
@@ -170,7 +198,7 @@ pub(crate) fn finish<'m>(
     if plan.uses(Feature::SymbolicRuns)
         && result.tally.has_findings()
         && !matches!(result.coverage, Coverage::Stopped(_))
-        && race.is_won(result.tally.transitions, &mut progress)
+        && race.is_won(result.tally.transitions, &mut |_, _, _| false, &mut progress)
         && let Some(outcome) = race.into_outcome(&result.coverage, &result.tally)
     {
         return Ok(Outcome { stats: result.stats, ..outcome });

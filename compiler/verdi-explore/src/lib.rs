@@ -5,6 +5,7 @@
 //! | `reference` | every world of a [`verdi_machine::Model`], one by one: the definition that all others are tested against |
 //! | `bfs` | the fast search: every world of a [`verdi_machine::IndexedModel`], breadth-first on all cores; `reduce` makes it smaller, and `storage` gives it more room |
 //! | `symbolic` | the same worlds, in sets that differ only in their packets; it takes over from `bfs` where it is faster |
+//! | `endless` | abstract worlds; it takes over from `bfs` where packets pile up or serials keep rising |
 //! | `random` | seeded random runs, and the walk behind `verdic run` |
 //! | `bitstate` | several incomplete searches that store three bits for each world |
 //! | `liveness` | fair cycles, for properties of infinite runs; settled worlds; threads that hang |
@@ -18,6 +19,7 @@ mod bfs;
 mod bitstate;
 mod cache;
 mod conditions;
+mod endless;
 mod findings;
 mod hash;
 mod jobs;
@@ -43,6 +45,7 @@ mod vec_map;
 
 pub use bfs::{expected_collisions, explore_indexed, explore_with_checkpoints, renaming_count};
 pub use bitstate::{SwarmCoverage, SwarmOptions, swarm_indexed};
+pub use endless::{Forgotten, IfEndless, explore_to_end};
 pub use liveness::{
     Doubt, Doubted, Hang, HangQuestion, HangsUnknown, LivenessOutcome, LivenessQuestion, Settling,
     explore_liveness, find_hang,

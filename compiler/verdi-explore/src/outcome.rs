@@ -195,6 +195,8 @@ pub enum StopReason {
     Time,
     /// The user or the progress callback requested it.
     Interrupted,
+    /// Packets pile up or serials keep rising, so the search would not end.
+    Endless,
     /// Another process of a shared search cannot be reached any more.
     PeerLost,
     /// The folder of [`disk`](crate::Options::disk) is full, or cannot be read or written.
@@ -245,6 +247,8 @@ pub struct Stats {
     pub reduced_waits: Option<ReducedWaits>,
     /// In how many sets a symbolic search has explored the worlds; 0 for other searches.
     pub sets: u64,
+    /// Whether the worlds are those of an [abstract search](crate::explore_to_end).
+    pub is_abstract: bool,
     /// The time since the start.
     pub elapsed: Duration,
     /// What the search is doing.

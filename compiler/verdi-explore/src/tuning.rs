@@ -72,6 +72,46 @@ pub(crate) const WORK_PER_WORLD: u64 = 3;
 /// It may take up one in so many bytes of the memory.
 pub(crate) const SHARE_OF_MEMORY: u64 = 4;
 
+// ---- endless searches ----
+
+/// Random runs look for growth once the fast search has cost so many steps.
+pub(crate) const ENDLESS_FROM: u64 = 40_000;
+
+/// How many steps they may have taken. Theirs are much slower, and a deep search is likelier to be endless.
+pub(crate) fn scouting_steps(steps: u64, levels: u64) -> u64 {
+    ((steps / 2048).min(1024 * levels) + levels.saturating_pow(2) / 8).min(1 << 18)
+}
+
+/// Every second run has so many steps, every fourth twice as many, and so on.
+pub(crate) const GROWTH_RUN_STEPS: usize = 48;
+
+/// A loop is taken to be endless if a world has grown in so many rounds.
+pub(crate) const GROWING_ROUNDS: u32 = 6;
+
+/// The work that the abstract search may have done. It is less if the fast one is expected to end by itself.
+pub(crate) fn abstract_work(effort: u64, expects_end: bool) -> u64 {
+    if expects_end { effort / 64 } else { effort.saturating_mul(4).min(2_000_000 + effort / 8) }
+}
+
+/// While the fast search runs, it may take up one in so many bytes of the memory.
+pub(crate) const ABSTRACT_SHARE_OF_MEMORY: u64 = 3;
+
+/// It also renumbers a family that has risen by so many strides.
+pub(crate) const RISING_FROM: i64 = 8;
+
+/// It begins again with more precision after so many findings about a property without a real run.
+pub(crate) const SPURIOUS_MAX: u32 = 8;
+
+/// The least work for finding real worlds that pass its milestones.
+pub(crate) const WITNESS_WORK: u64 = 200_000;
+
+/// After it has ended, the fast search may cost so many steps if it can find shorter runs, or so many if it can end.
+pub(crate) const PATIENCE_FOR_RUNS: u64 = 1 << 20;
+pub(crate) const PATIENCE_FOR_END: u64 = 1 << 24;
+
+/// If neither has ended after so many steps, a search whose packets pile up asks for `reduce`.
+pub(crate) const REDUCE_FROM: u64 = 1 << 21;
+
 // ---- words and records ----
 
 /// A search moves to wider words or to records once more than this many worlds were repacked, and each of them several times: the ids of such a

@@ -36,6 +36,7 @@ mod predicates;
 mod promises;
 mod renaming;
 mod saved;
+mod serials;
 mod states;
 mod table;
 mod threads;
@@ -290,7 +291,7 @@ pub enum PacketOp {
 }
 
 /// A part of a world.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum WorldPart {
     /// The state of a node of a kind.
     State {

@@ -8,15 +8,16 @@ pub mod recording;
 pub use metered::MeteredEngine;
 
 use clap::ValueEnum;
+use std::cell::LazyCell;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use verdi_core::{Program, PropertyId};
 use verdi_explore::{
-    Among, CachedModel, CheckpointError, Checkpoints, Go, Hang, HangQuestion, HangsUnknown, LevelFiles,
-    LivenessOutcome, LivenessQuestion, Options, Outcome, Peers, RefinementModel, Run, SamplingOptions, Stats,
-    StopReason, SwarmCoverage, SwarmOptions, explore, explore_if_small, explore_indexed, explore_liveness,
-    explore_with_checkpoints, explore_with_peers, find_hang, find_standstill, nearest_worlds, sample_indexed,
-    shrink_within, swarm_indexed,
+    Among, CachedModel, CheckpointError, Checkpoints, Forgotten, Go, Hang, HangQuestion, HangsUnknown,
+    IfEndless, LevelFiles, LivenessOutcome, LivenessQuestion, Options, Outcome, Peers, RefinementModel, Run,
+    SamplingOptions, Stats, StopReason, SwarmCoverage, SwarmOptions, explore, explore_if_small,
+    explore_indexed, explore_liveness, explore_to_end, explore_with_checkpoints, explore_with_peers,
+    find_hang, find_standstill, nearest_worlds, sample_indexed, shrink_within, swarm_indexed,
 };
 use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
@@ -90,6 +91,19 @@ impl<'p> Searcher<'p> {
     #[must_use]
     pub fn fast(&self, options: &Options, progress: Progress<'_>) -> Outcome {
         explore_indexed(self.models(), options, progress)
+    }
+
+    /// The fast search, or an abstract one if it is endless. That one records the milestones of `scratch`.
+    #[must_use]
+    pub fn fast_to_end<'s>(
+        &self,
+        question: IfEndless<'_>,
+        scratch: &dyn Fn() -> &'s Arc<Milestones>,
+        options: &Options,
+        progress: Progress<'_>,
+    ) -> (Outcome, Option<Forgotten>) {
+        let scratch = LazyCell::new(|| Searcher::recording(scratch()));
+        explore_to_end(self.models(), || scratch.compiled(), question, options, progress)
     }
 
     /// The fast search, with checkpoints.

@@ -30,6 +30,8 @@ pub(super) enum Restart {
     StrictPropertyFaulted,
     /// The memory is full, and `reduce` would add a reduction.
     OutOfMemory,
+    /// Packets pile up, and `reduce` would add a reduction.
+    Endless,
     /// Nodes that were swapped are not interchangeable.
     Asymmetry(Asymmetry),
     /// A random run has found something that the reduced search has not.
@@ -44,8 +46,14 @@ impl Attempt {
             Restart::StrictPropertyFaulted => give_up(GivenUp::StrictProperties),
             Restart::Asymmetry(_) => give_up(GivenUp::Symmetry),
             Restart::MissedByRandomRun => give_up(GivenUp::AllReductions),
-            Restart::OutOfMemory if self.adds_reduce || self.given_up >= GivenUp::Symmetry => None,
-            Restart::OutOfMemory => Some(Self { adds_reduce: true, given_up: GivenUp::Nothing }),
+            Restart::OutOfMemory | Restart::Endless
+                if self.adds_reduce || self.given_up >= GivenUp::Symmetry =>
+            {
+                None
+            }
+            Restart::OutOfMemory | Restart::Endless => {
+                Some(Self { adds_reduce: true, given_up: GivenUp::Nothing })
+            }
         }
     }
 
@@ -100,8 +108,13 @@ mod tests {
 
     #[test]
     fn every_sequence_of_restarts_ends() {
-        let restarts =
-            [Restart::StrictPropertyFaulted, Restart::OutOfMemory, ASYMMETRY, Restart::MissedByRandomRun];
+        let restarts = [
+            Restart::StrictPropertyFaulted,
+            Restart::OutOfMemory,
+            Restart::Endless,
+            ASYMMETRY,
+            Restart::MissedByRandomRun,
+        ];
         let mut open = vec![attempt(false, Nothing)];
         for _ in 0..100 {
             let next: Vec<Attempt> =

@@ -121,6 +121,10 @@ impl Abandoned {
                 return earlier;
             }
             (Restart::OutOfMemory, _) => (Note::RestartedWithReduce, None),
+            (Restart::Endless, _) => {
+                keep_findings(&mut later.outcome, &earlier.outcome, |_| true);
+                (Note::ReducedBecauseEndless, None)
+            }
             (Restart::Asymmetry(asymmetry), _) => {
                 let had_reduce = attempt.wanted(request.reductions).symmetry == Groups::Worthwhile;
                 (Note::RestartedWithoutSymmetry(asymmetry), Some(Note::ResumeWithoutSymmetry { had_reduce }))

@@ -25,7 +25,8 @@ pub(crate) struct Record<'a> {
     pub(crate) passed: BTreeSet<Milestone>,
     /// The premises that were true in a world that has changed.
     pub(crate) after_change: BTreeSet<Milestone>,
-    /// Those whose flags may depend on the threads. They count neither as passed nor as missed.
+    /// Those whose flags may depend on the threads, or that only abstract worlds have passed. They count
+    /// neither as passed nor as missed.
     unknown: BTreeSet<Milestone>,
 }
 
@@ -35,7 +36,8 @@ impl<'a> Record<'a> {
         let recording = result.recording.as_ref()?;
         let milestones: &Milestones = &recording.milestones;
         let program = milestones.program();
-        let mut unknown = BTreeSet::new();
+        let mut unknown =
+            if result.outcome.stats.is_abstract { recording.unconfirmed() } else { BTreeSet::new() };
         if recording.tries_packets {
             // A small search has one thread, so a handler that nothing has run is the same every time.
             let stats = &result.outcome.stats;
@@ -112,7 +114,7 @@ pub(super) fn notes(session: &Session, check: &hir::Check, result: &SearchResult
         cause,
     };
     let is_deadlock_free = passes().any(|row| row.kind == Some(PropertyKind::NoDeadlock));
-    let is_cut = is_deadlock_free && record.passed.contains(&Milestone::DeadlockLimit);
+    let is_cut = is_deadlock_free && !record.has_missed(Milestone::DeadlockLimit);
     by_cause.into_iter().map(note).chain(is_cut.then_some(Note::DeadlockLimit)).collect()
 }
 

@@ -131,6 +131,7 @@ impl Reductions {
     pub(crate) fn were_used(&self, stats: &Stats) -> bool {
         let counts = [stats.dead_packets, stats.sets];
         counts != [0; 2]
+            || stats.is_abstract
             || stats.omitted > 0
             || stats.skipped_futile
             || stats.reduced_waits.is_some()

@@ -2,6 +2,7 @@
 
 mod checkpoint;
 mod disk;
+pub(crate) mod endless;
 mod hosts;
 mod liveness;
 mod order;
@@ -104,8 +105,12 @@ impl Search<'_> {
             Go::On
         };
         let recording = Recording::of(reduced, request, &options);
-        let mut run =
-            || self.run_method(reduced, recording.as_ref(), &options, &mut checkpoints, &mut progress);
+        let mut run = || match &recording {
+            Some(recording) if !options.visits_all && endless::is_allowed(program, request) => {
+                Ok(self.run_to_end(program, reductions, recording, &options, &mut progress))
+            }
+            _ => self.run_method(reduced, recording.as_ref(), &options, &mut checkpoints, &mut progress),
+        };
         // Other hosts would wait for one that abandons its part, and a checkpoint needs all steps of a world or none.
         let may_be_abandoned = request.storage.hosts.is_none() && request.storage.save_to.is_none();
         let searched = if may_be_abandoned { options.budget.spend(run) } else { Ok(run()) };
@@ -124,6 +129,10 @@ impl Search<'_> {
         if reductions.restore_runs(&mut outcome) || !finds_shortest {
             shrink_runs(program, request.engine, &mut outcome, &options);
         } else {
+            let has_rival = recording.as_ref().is_some_and(|it| it.of_abstract_worlds.get().is_some());
+            if outcome.stats.is_abstract || has_rival && outcome.is_stopped() {
+                shrink_runs(program, request.engine, &mut outcome, &options);
+            }
             answer_calls_early(&machine, &mut outcome);
         }
         let mut notes = reductions.notes(program, &outcome.stats);

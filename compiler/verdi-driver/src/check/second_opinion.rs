@@ -36,6 +36,7 @@ pub(super) fn restart(
         Coverage::Stopped(StopReason::Memory) if reductions.allows_second_try => {
             reductions.with_reduce(program, request, span).map(|_| Restart::OutOfMemory)
         }
+        Coverage::Stopped(StopReason::Endless) => Some(Restart::Endless),
         Coverage::Stopped(StopReason::Asymmetry(asymmetry)) => Some(Restart::Asymmetry(asymmetry)),
         Coverage::Complete(_)
             if reductions.were_used(&outcome.stats) && has_missed(program, outcome, request) =>

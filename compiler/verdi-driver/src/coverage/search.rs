@@ -29,8 +29,8 @@ pub fn record(
     (engine.counts(), matches!(outcome.coverage, Coverage::Complete(_)))
 }
 
-/// A check that was run, with its program and the work of its search.
-pub(crate) type Run<'a> = (&'a hir::Check, Arc<Program>, Work);
+/// A check that was run, with its program, the work of its search, and a limit on worlds if it is endless.
+pub(crate) type Run<'a> = (&'a hir::Check, Arc<Program>, Work, Option<u64>);
 
 /// Searches checks a second time and adds up what runs.
 pub(crate) fn record_checks(
@@ -40,10 +40,11 @@ pub(crate) fn record_checks(
     reporter: &mut dyn Reporter,
 ) -> CoverageCollector {
     let mut collector = CoverageCollector::new(session);
-    for (check, program, work) in runs {
+    for (check, program, work, worlds_max) in runs {
         // It has the time that the check has left.
         let time = options.time.map(|time| time.saturating_sub(work.elapsed).max(GRACE));
         let mut search_options = Request::new(options, reporter).base;
+        search_options.worlds_max = search_options.worlds_max.or(worlds_max);
         search_options.background.extend(implicit_no_fault(&program, check));
         search_options.budget.until = time.map(|time| Instant::now() + time);
 

@@ -132,6 +132,19 @@ fn text(note: &Note) -> String {
             "a random run found what the reduced search had missed, so the search began again without \
              reductions. {PLEASE_REPORT}"
         ),
+        Note::Piles => "equal packets pile up without end, so each pile stood for any number of copies".into(),
+        Note::Renumbered { name } => {
+            format!("`{name}` keeps rising, so its values were renumbered; an overflow would go unnoticed")
+        }
+        Note::Unconfirmed { lines } => {
+            let lines = Vec::from_iter(lines.iter().map(ToString::to_string)).join(", ");
+            format!("no run was found that tests the code on {lines}, although one may exist")
+        }
+        Note::ReducedBecauseEndless => {
+            "packets pile up without end, so the search began again with `--reduce`: the clause `reduce` \
+             would skip the first attempt"
+                .into()
+        }
         Note::RestartedWithReduce => {
             "the memory was full, so the search began again with `--reduce`: the clause `reduce` \
              would skip the first attempt"
@@ -295,6 +308,7 @@ pub(crate) fn stop_reason(reason: StopReason) -> String {
         StopReason::Memory => "the search reached the memory limit",
         StopReason::Time => "the search reached the time limit",
         StopReason::Interrupted => "the search was interrupted",
+        StopReason::Endless => "packets or numbers grow without end, and this property needs exact worlds",
         StopReason::PeerLost => "the connection to a worker was lost",
         StopReason::Asymmetry(_) => "the search found that its nodes are not interchangeable",
         StopReason::Disk(why) => {

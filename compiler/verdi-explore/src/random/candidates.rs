@@ -17,7 +17,7 @@ pub struct Candidate {
     /// The hash of the choice's arguments.
     pub(super) hash: u64,
     /// The hash of the rule together with the node or the channel where it acts.
-    pub(super) driver: u64,
+    pub(crate) driver: u64,
     /// The id of the firing, for [`IndexedModel::update`]; [`NONE`] for a world rule.
     pub(super) firing: u32,
     /// The node where the event happens, or [`NONE`]. For a world rule, the position among the world's moves.

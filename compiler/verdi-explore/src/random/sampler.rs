@@ -152,6 +152,12 @@ impl<'p> Sampler<'p> {
         counters.copied().filter(|counter| self.world.remaining[*counter as usize] == 0)
     }
 
+    /// The positions of the bounds that hold back a step, after [`Self::find_enabled`]. They may repeat.
+    pub(crate) fn blocking_bounds(&self) -> impl Iterator<Item = u32> {
+        let of_firings = self.used_up().map(|counter| self.model.shape().counter_bounds[counter as usize]);
+        of_firings.chain(self.moves.held_back.iter().copied())
+    }
+
     /// How time flows in the world of the last [`Self::find_enabled`].
     pub(crate) fn time_flow(&self) -> TimeFlow {
         self.moves.time

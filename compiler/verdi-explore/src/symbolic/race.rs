@@ -15,6 +15,12 @@ use verdi_machine::IndexedModel;
 /// After so much work it estimates its memory.
 const WORK_PER_CHECK: u64 = 1 << 14;
 
+/// The steps that the fast search would take in that time.
+const STEPS_PER_CHECK: u64 = 2 * WORK_PER_CHECK;
+
+/// Gives a [`Contender`](crate::endless::Contender) its turn.
+type Turn<'t> = &'t mut dyn FnMut(u64, &Tally, &mut Progress<'_>) -> bool;
+
 /// A symbolic search beside a fast one.
 pub(crate) struct Race<'a, 'm> {
     make: &'a dyn Fn() -> Box<dyn IndexedModel + 'm>,
@@ -44,21 +50,27 @@ impl<'a, 'm> Race<'a, 'm> {
     }
 
     /// Lets the symbolic search run as far as it may after the fast one has taken so many steps. Returns whether it has come to its end.
-    pub(crate) fn is_won(&mut self, steps: u128, progress: &mut Progress<'_>) -> bool {
+    pub(crate) fn is_won(&mut self, steps: u128, rival: Turn<'_>, progress: &mut Progress<'_>) -> bool {
         let steps = u64::try_from(steps).unwrap_or(u64::MAX);
         let is_due = steps / self.gain >= SYMBOLIC_FROM || self.options.symbolic == SymbolicUse::Always;
         self.state = match std::mem::replace(&mut self.state, State::Excluded) {
             State::NotBegun if is_due => match SymbolicSearch::new((self.make)()) {
-                Ok(search) => self.run(Box::new(search), steps, progress),
+                Ok(search) => self.run(Box::new(search), steps, rival, progress),
                 Err(_) => State::Excluded,
             },
-            State::Running(search) => self.run(search, steps, progress),
+            State::Running(search) => self.run(search, steps, rival, progress),
             state => state,
         };
         matches!(&self.state, State::Ended(outcome) if !matches!(outcome.coverage, Coverage::Stopped(_)))
     }
 
-    fn run(&self, mut search: Box<SymbolicSearch<'m>>, steps: u64, progress: &mut Progress<'_>) -> State<'m> {
+    fn run(
+        &self,
+        mut search: Box<SymbolicSearch<'m>>,
+        steps: u64,
+        rival: Turn<'_>,
+        progress: &mut Progress<'_>,
+    ) -> State<'m> {
         let given = match self.options.symbolic {
             SymbolicUse::Always => u64::MAX,
             SymbolicUse::IfFaster | SymbolicUse::Never => {
@@ -89,6 +101,10 @@ impl<'a, 'm> Race<'a, 'm> {
                 next_check = (search.work() + 1).next_multiple_of(WORK_PER_CHECK);
                 if self.options.memory_max.is_some_and(|max| search.stats().bytes > max / SHARE_OF_MEMORY) {
                     break Coverage::Stopped(StopReason::Memory);
+                }
+                // An endless search may earn its work forever.
+                if rival(STEPS_PER_CHECK, &search.tally, progress) {
+                    break Coverage::Decided;
                 }
             }
         };

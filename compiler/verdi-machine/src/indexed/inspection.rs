@@ -1,8 +1,9 @@
 //! Questions that are answered on values. They are slow, so a search asks them rarely or caches the answers.
 
-use super::{IndexedMachine, IndexedWorld};
+use super::{IndexedMachine, IndexedWorld, WorldPart};
 use crate::{Model, StepClass};
 use verdi_core::FieldRole;
+use verdi_core::reduce::{SerialPlace, Serials};
 
 /// A thread in the state of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -22,6 +23,17 @@ pub trait Inspection {
     /// records which [premises](super::Shape::premises) of a predicate are true in the world.
     fn confirm_premises(&self, predicate: u32, world: &IndexedWorld) -> bool;
 
+    /// The number of packets and countdowns that are at their limit; see [`Model::may_stand_still`].
+    fn pressure(&self, world: &IndexedWorld) -> usize;
+
+    /// The id of a part in which each serial is replaced by `change` of its place, family and number.
+    fn map_serials(
+        &self,
+        serials: &Serials,
+        part: WorldPart,
+        change: &mut dyn FnMut(SerialPlace, usize, i64) -> i64,
+    ) -> u32;
+
     /// Who causes the step of a choice.
     fn class(&self, choice: u32) -> StepClass;
 
@@ -37,6 +49,19 @@ impl Inspection for IndexedMachine<'_> {
     fn confirm_premises(&self, predicate: u32, world: &IndexedWorld) -> bool {
         let part = self.predicate_function(predicate);
         part.is_some_and(|part| self.machine.confirm_premises(part, &self.ids_to_world(world)))
+    }
+
+    fn pressure(&self, world: &IndexedWorld) -> usize {
+        self.machine.pressure(&self.ids_to_world(world))
+    }
+
+    fn map_serials(
+        &self,
+        serials: &Serials,
+        part: WorldPart,
+        change: &mut dyn FnMut(SerialPlace, usize, i64) -> i64,
+    ) -> u32 {
+        self.with_serials(serials, part, change)
     }
 
     fn class(&self, choice: u32) -> StepClass {

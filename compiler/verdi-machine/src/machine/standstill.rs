@@ -53,7 +53,7 @@ impl Machine {
     }
 
     /// The number of packets and countdowns that are at their limit, whether or not their steps are enabled.
-    fn pressure(&self, world: &World) -> usize {
+    pub(crate) fn pressure(&self, world: &World) -> usize {
         let mut old = 0;
         world.packets.each(&mut |packet, _| old += usize::from(self.is_old(packet)));
         old + (0..world.node_count()).map(|node| self.at_limit(node, world.node(node)).count()).sum::<usize>()

@@ -5,6 +5,7 @@ use super::{FollowUp, is_pass};
 use crate::check::never::Record;
 use crate::check::never::events::{Event, Support, support};
 use crate::check::rules::{NetworkFault, gives_inputs};
+use crate::check::search::endless::exact_worlds_max;
 use crate::check::search::{is_disconnect, phase_title};
 use crate::check::verdict::bound_text;
 use crate::notes::Note;
@@ -78,7 +79,8 @@ impl FollowUp<'_> {
             input_bounds: &input_bounds,
             is_fault: &|choice| is_disconnect(&program, choice),
         };
-        let worlds_max = Some(self.result.outcome.stats.visited().max(HANG_WORLDS));
+        let stats = &self.result.outcome.stats;
+        let worlds_max = exact_worlds_max(stats).or(Some(stats.visited().max(HANG_WORLDS)));
         let options = Options { worlds_max, ..self.request.base.clone() };
 
         let mut progress = |stats: &Stats| {

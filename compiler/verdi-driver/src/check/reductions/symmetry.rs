@@ -142,7 +142,9 @@ impl SymmetryReduction {
         if !self.used.is_empty() {
             notes.push(Note::CountedAsOne(swapped(program, &self.used)));
             notes.extend(self.has_provisos().then_some(Note::FaultsTestedInSomeOrders));
-        } else if stats.reduced_waits.is_some_and(|reduced| reduced.swaps_nodes) {
+        } else if stats.reduced_waits.is_some_and(|reduced| reduced.swaps_nodes)
+            || stats.is_abstract && !self.automatic.is_empty()
+        {
             notes.push(Note::CountedAsOne(swapped(program, &self.automatic)));
         } else if !self.is_planned && !self.is_off && !program.symmetric.is_empty() {
             notes.push(Note::SymmetricHasNoEffect);

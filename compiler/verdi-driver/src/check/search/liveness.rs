@@ -1,5 +1,6 @@
 //! Decides liveness properties and those of settled worlds, after the search for all others.
 
+use super::endless::exact_worlds_max;
 use super::recording::milestones_of;
 use crate::check::follow_ups::restarted_timers;
 use crate::check::request::Request;
@@ -79,7 +80,10 @@ pub(super) fn decide(
     // without shortcuts.
     let expects_loop = live.iter().any(|id| program.properties[*id].expect != Expect::Holds);
     let visits_all = options.visits_all || expects_loop || request.engine == EngineKind::Interp;
-    let options = &Options { visits_all, ..options.clone() };
+    // Of an endless graph, only a part is searched, unless the check claims that there is a run to find.
+    let claims_run = expects_loop || live.iter().any(|id| program.properties[*id].kind.is_reach());
+    let own_limit = exact_worlds_max(&outcome.stats).filter(|_| options.worlds_max.is_none() && !claims_run);
+    let options = &Options { visits_all, worlds_max: own_limit.or(options.worlds_max), ..options.clone() };
 
     let has_settled = live.iter().any(|id| program.properties[*id].kind.is_settled());
     let mut milestones = None;
@@ -115,6 +119,12 @@ pub(super) fn decide(
     let unsettled_by = unsettled_by(program, machine.program(), outcome, &result.settling);
 
     let mut notes = merge(program, outcome, result);
+    for answer in outcome.answers.iter_mut().filter(|_| own_limit.is_some()) {
+        if let Answer::Unknown(Unknown::Stopped(reason @ StopReason::Worlds)) = answer {
+            *reason = StopReason::Endless;
+        }
+    }
+
     let mut answers = live.iter().map(|id| &outcome.answers[id.as_u32() as usize]);
     if answers.any(is_stopped) && !outcome.is_stopped() {
         notes.extend(crate::check::size::bounds_note(program));

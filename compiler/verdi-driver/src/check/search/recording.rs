@@ -2,14 +2,17 @@
 
 use crate::check::request::Request;
 use crate::coverage;
-use std::sync::Arc;
+use std::collections::BTreeSet;
+use std::sync::{Arc, OnceLock};
 use verdi_core::Program;
 use verdi_explore::{DeadPacketUse, Options};
-use verdi_machine::Milestones;
+use verdi_machine::{Milestone, Milestones};
 
 /// What a search records for its notes.
 pub(crate) struct Recording {
     pub(crate) milestones: Arc<Milestones>,
+    /// Those of an abstract search, if one has begun. They may be in no real run.
+    pub(super) of_abstract_worlds: OnceLock<Arc<Milestones>>,
     /// Whether the search may ask which packets are dead. It then delivers them in states that they never
     /// meet, and which ones depends on its threads.
     pub(crate) tries_packets: bool,
@@ -29,7 +32,16 @@ impl Recording {
         let is_whole = request.storage.hosts.is_none() && request.storage.resume_from.is_none();
         (is_whole && request.is_exhaustive()).then(|| Self {
             milestones: milestones_of(program, request),
+            of_abstract_worlds: OnceLock::new(),
             tries_packets: request.is_fast() && options.dead_packets != DeadPacketUse::Keep,
         })
+    }
+
+    /// The milestones that abstract worlds have passed, and no real one so far.
+    pub(crate) fn unconfirmed(&self) -> BTreeSet<Milestone> {
+        let Some(possible) = self.of_abstract_worlds.get() else { return BTreeSet::new() };
+        let anywhere = &possible.passed() - &self.milestones.passed();
+        let after_change = &possible.passed_after_change() - &self.milestones.passed_after_change();
+        &anywhere | &after_change
     }
 }

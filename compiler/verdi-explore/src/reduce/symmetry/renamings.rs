@@ -11,9 +11,9 @@ const RENAMINGS_MAX: u64 = 720;
 #[derive(Clone, Debug)]
 pub(crate) struct Renamings {
     /// For each renaming, the new name of each node. The first one is the identity.
-    pub(super) nodes: Vec<Vec<u32>>,
+    pub(crate) nodes: Vec<Vec<u32>>,
     /// For each renaming, the new position of each counter.
-    pub(super) counters: Vec<Vec<u32>>,
+    pub(crate) counters: Vec<Vec<u32>>,
 }
 
 impl Renamings {

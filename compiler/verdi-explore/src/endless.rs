@@ -1,0 +1,121 @@
+//! Ends searches in which equal packets pile up or serials keep rising.
+//!
+//! An *abstract* world stands for all worlds that differ from it only in the sizes of their piles and in the
+//! wide gaps between their serials. A search of abstract worlds finds all that can happen, and perhaps more. So
+//! it proves passes, and a finding counts only with a run of the model itself.
+//!
+//! | module | job |
+//! | --- | --- |
+//! | `rival` | when the abstract search runs beside the fast one, and when it takes over |
+//! | `growth` | random runs that look for a loop in which worlds grow |
+//! | `rounds` | searches that keep more and more, until no finding is spurious |
+//! | `search`, `store`, `steps` | one of these searches |
+//! | `abstraction`, `piles`, `serials`, `symmetry` | from a world to its abstract worlds |
+//! | `runs` | from a path of abstract worlds to a run |
+//! | `time` | whether time goes on in all worlds that an abstract one stands for |
+
+mod abstraction;
+mod growth;
+mod piles;
+mod rival;
+mod rounds;
+mod runs;
+mod search;
+mod serials;
+mod steps;
+mod store;
+mod symmetry;
+mod time;
+
+use crate::bfs::explore_with_rival;
+use crate::progress::{Go, Progress};
+use crate::reduce::symmetry_guard::SymmetryGuard;
+use crate::{Coverage, Options, Outcome, Stats, StopReason};
+pub(crate) use rival::Contender;
+use rival::Rival;
+use std::cell::{LazyCell, OnceCell};
+use verdi_core::Program;
+use verdi_core::reduce::{PacketUses, Serial, Serials, packet_uses, serials};
+use verdi_machine::IndexedModel;
+
+/// What a search needs in case it turns out to be endless.
+#[derive(Clone, Copy)]
+pub struct IfEndless<'a> {
+    /// The program of its models.
+    pub program: &'a Program,
+    /// Whether the real models have passed every milestone that the abstract search has.
+    pub are_witnesses_real: &'a dyn Fn() -> bool,
+    /// Whether the caller would begin again with more reductions after [`StopReason::Endless`].
+    pub may_reduce: &'a dyn Fn() -> bool,
+}
+
+/// What the abstract search has forgotten.
+#[derive(Clone, Debug)]
+pub struct Forgotten {
+    /// Whether there were piles.
+    pub piles: bool,
+    /// The serials that it has renumbered.
+    pub serials: Vec<Serial>,
+}
+
+/// What the analyses say of a program.
+struct Analysis {
+    packets: PacketUses,
+    serials: Serials,
+}
+
+/// The parts of an abstract search, which are made when they are first needed.
+#[derive(Clone, Copy)]
+struct Context<'a> {
+    question: IfEndless<'a>,
+    options: &'a Options,
+    analysis: &'a dyn Fn() -> &'a Analysis,
+    /// A model that is asked only about worlds that can be reached, so that its milestones are real.
+    real: &'a dyn Fn() -> &'a dyn IndexedModel,
+    /// The model for abstract worlds.
+    scratch: &'a dyn Fn() -> &'a dyn IndexedModel,
+    groups: &'a [Vec<u32>],
+}
+
+/// The fast search, with an abstract one that takes over if it is endless. `make_scratch` returns the model of
+/// `make` with milestones of its own.
+pub fn explore_to_end<'m, M: IndexedModel + 'm>(
+    make: impl Fn() -> M,
+    make_scratch: impl Fn() -> M,
+    question: IfEndless<'_>,
+    options: &Options,
+    progress: &mut dyn FnMut(&Stats) -> Go,
+) -> (Outcome, Option<Forgotten>) {
+    explore_boxed(&|| Box::new(make()), &|| Box::new(make_scratch()), question, options, progress)
+}
+
+fn explore_boxed<'m>(
+    make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
+    make_scratch: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
+    question: IfEndless<'_>,
+    options: &Options,
+    progress: &mut dyn FnMut(&Stats) -> Go,
+) -> (Outcome, Option<Forgotten>) {
+    let program = question.program;
+    let groups = if options.symmetric.is_empty() { options.groups_for_records() } else { &options.symmetric };
+    let analysis = LazyCell::new(|| Analysis { packets: packet_uses(program), serials: serials(program) });
+    let real = LazyCell::new(make);
+    let scratch = LazyCell::new(make_scratch);
+    let guard = OnceCell::new();
+    let context = Context {
+        question,
+        options,
+        analysis: &|| &analysis,
+        real: &|| &**real,
+        scratch: &|| guard.get_or_init(|| SymmetryGuard::new(&**scratch, groups, options)).model(),
+        groups,
+    };
+
+    let mut rival = Rival::new(context);
+    let fast = explore_with_rival(make, &mut rival, options, progress);
+    let (mut outcome, forgotten) = rival.into_outcome(fast, &mut Progress::new(options, progress));
+    if let Some(asymmetry) = guard.get().and_then(SymmetryGuard::asymmetry).filter(|_| forgotten.is_some()) {
+        outcome.coverage = Coverage::Stopped(StopReason::Asymmetry(asymmetry));
+    }
+    (outcome, forgotten)
+}

@@ -1,0 +1,240 @@
+//! The abstract search runs between the levels of the fast one, once that is seen to be endless.
+//!
+//! It takes over when it has ended and the fast search cannot end, or has had its time. So a search that ends by
+//! itself keeps its counts and its runs. Work is counted and not timed, so the same search wins on every machine.
+
+use super::growth::{Growth, GrowthScout};
+use super::rounds::Rounds;
+use super::{Context, Forgotten};
+use crate::cache::Tally;
+use crate::progress::Progress;
+use crate::tuning::{
+    ABSTRACT_SHARE_OF_MEMORY, ENDLESS_FROM, PATIENCE_FOR_END, PATIENCE_FOR_RUNS, REDUCE_FROM, abstract_work,
+    scouting_steps,
+};
+use crate::{Answer, Coverage, DeadPacketUse, Outcome, StopReason};
+use std::ops::ControlFlow::{Break, Continue};
+use verdi_core::PropertyId;
+
+/// After so much work, an abstract search estimates its memory.
+const WORK_PER_CHECK: u64 = 1 << 14;
+
+/// A search that runs between the levels of the fast one.
+pub(crate) trait Contender {
+    /// Runs for its share of a level with so many steps. Returns whether the fast search has to end.
+    fn take_turn(&mut self, steps: u64, found: &Tally, progress: &mut Progress<'_>) -> bool;
+}
+
+enum State<'a> {
+    NotBegun,
+    Scouting(Box<GrowthScout<'a>>),
+    Running(Box<Rounds<'a>>),
+    Ended(Box<Rounds<'a>>, Coverage),
+    /// Work that runs out of its budget unwinds the stack, and leaves this state too.
+    GivenUp,
+}
+
+pub(super) struct Rival<'a> {
+    context: Context<'a>,
+    state: State<'a>,
+    /// Of the fast search, in all its setups.
+    steps: u64,
+    levels: u64,
+    /// Whether packets pile up, and the caller was not yet asked for more reductions.
+    may_reduce: bool,
+    /// Whether it has ended the fast search.
+    has_intervened: bool,
+}
+
+impl Contender for Rival<'_> {
+    fn take_turn(&mut self, steps: u64, found: &Tally, progress: &mut Progress<'_>) -> bool {
+        self.steps = self.steps.saturating_add(steps);
+        self.levels += u64::from(steps > 0);
+        if self.effort() < ENDLESS_FROM {
+            return false;
+        }
+
+        if !self.has_intervened {
+            self.scout(progress);
+            if let State::Running(rounds) = &mut self.state {
+                rounds.answered.iter_mut().zip(&found.answers).for_each(|(is, it)| *is |= it.is_some());
+            }
+            let memory = self.context.options.memory_max.map(|max| max / ABSTRACT_SHARE_OF_MEMORY);
+            self.search(abstract_work(self.effort(), self.expects_end()), memory, progress);
+            self.has_intervened = self.has_won(found) || self.calls_for_reduce();
+        }
+
+        // A fast search that has begun again must first find its runs again.
+        let has_lost_runs = |rounds: &Rounds<'_>| {
+            rounds.answered.iter().zip(&found.answers).any(|(is, it)| *is && it.is_none())
+        };
+        self.has_intervened && !matches!(&self.state, State::Ended(rounds, _) if has_lost_runs(rounds))
+    }
+}
+
+impl<'a> Rival<'a> {
+    pub(super) fn new(context: Context<'a>) -> Self {
+        Self {
+            context,
+            state: State::NotBegun,
+            steps: 0,
+            levels: 0,
+            may_reduce: false,
+            has_intervened: false,
+        }
+    }
+
+    /// What the fast search has cost, in steps. The worlds of a deep one may grow with each level.
+    fn effort(&self) -> u64 {
+        self.steps.saturating_add(self.levels.saturating_pow(2))
+    }
+
+    fn awaited(&self) -> impl Iterator<Item = usize> {
+        self.context.options.awaited(self.context.question.program.properties.len())
+    }
+
+    /// Whether the check claims runs that would end the fast search.
+    fn expects_end(&self) -> bool {
+        let options = self.context.options;
+        let is_expected = |property: usize| options.expected.contains(&PropertyId::from_u32(property as u32));
+        options.is_decided(self.context.question.program.properties.len(), is_expected)
+    }
+
+    fn scout(&mut self, progress: &mut Progress<'_>) {
+        let context = self.context;
+        let scout = match std::mem::replace(&mut self.state, State::GivenUp) {
+            State::NotBegun => GrowthScout::new((context.real)(), (context.analysis)()).map(Box::new),
+            State::Scouting(scout) => Some(scout),
+            other => {
+                self.state = other;
+                None
+            }
+        };
+        let Some(mut scout) = scout else { return };
+
+        progress.postpone_report();
+        while scout.steps < scouting_steps(self.steps, self.levels) && progress.poll().is_continue() {
+            if let Some(Growth { has_piles, families }) = scout.advance() {
+                self.may_reduce = has_piles;
+                self.state =
+                    Rounds::new(context, families).map(Box::new).map_or(State::GivenUp, State::Running);
+                return;
+            }
+        }
+        self.state = State::Scouting(scout);
+    }
+
+    /// Lets the abstract search run until it has done so much work, or has so many bytes.
+    fn search(&mut self, work: u64, memory: Option<u64>, progress: &mut Progress<'_>) {
+        let mut rounds = match std::mem::replace(&mut self.state, State::GivenUp) {
+            State::Running(rounds) => rounds,
+            other => {
+                self.state = other;
+                return;
+            }
+        };
+
+        let worlds_max = self.context.options.worlds_max.unwrap_or(u64::MAX).min(u64::from(u32::MAX / 2));
+        let mut next_check = 0;
+        progress.postpone_report();
+        while rounds.work() < work && rounds.search.store.len() <= worlds_max {
+            if rounds.work() >= next_check {
+                next_check = rounds.work() + WORK_PER_CHECK;
+                if memory.is_some_and(|max| rounds.search.stats().bytes > max) {
+                    break;
+                }
+            }
+            match rounds.advance() {
+                Continue(()) if progress.tick(|| rounds.search.stats()).is_continue() => {}
+                Continue(()) => break,
+                Break(coverage) => {
+                    self.state = coverage.map_or(State::GivenUp, |coverage| State::Ended(rounds, coverage));
+                    return;
+                }
+            }
+        }
+        self.state = State::Running(rounds);
+    }
+
+    fn has_won(&self, found: &Tally) -> bool {
+        let State::Ended(rounds, coverage) = &self.state else { return false };
+        let kinds = &(self.context.scratch)().shape().properties;
+        let is_hopeless = |property: usize| {
+            let is_proved =
+                *coverage != Coverage::Decided && rounds.is_open(property) && rounds.decides(property);
+            is_proved || kinds[property].needs_graph()
+        };
+        let may_be_found = |property: usize| found.answers[property].is_none() && !is_hopeless(property);
+
+        let may_end = self.context.options.is_decided(kinds.len(), |property| !is_hopeless(property));
+        let patience = match coverage {
+            Coverage::Decided => PATIENCE_FOR_END,
+            // Only the fast search can answer what is left.
+            _ if may_end => return false,
+            // Without dead packets, there may be finitely many worlds after all.
+            _ if self.context.options.dead_packets != DeadPacketUse::Keep => PATIENCE_FOR_END,
+            _ if self.awaited().any(may_be_found) => PATIENCE_FOR_RUNS,
+            _ => 0,
+        };
+        self.effort() >= patience
+    }
+
+    fn calls_for_reduce(&mut self) -> bool {
+        let is_due =
+            self.effort() >= REDUCE_FROM && !matches!(self.state, State::Ended(..)) && !self.expects_end();
+        is_due && std::mem::take(&mut self.may_reduce) && (self.context.question.may_reduce)()
+    }
+
+    /// The outcome of both searches together, and what was forgotten if it rests on the abstract one.
+    pub(super) fn into_outcome(
+        mut self,
+        mut fast: Outcome,
+        progress: &mut Progress<'_>,
+    ) -> (Outcome, Option<Forgotten>) {
+        progress.add_elapsed(fast.stats.elapsed);
+        match fast.coverage {
+            Coverage::Decided if self.has_intervened => {
+                fast.coverage = Coverage::Stopped(StopReason::Endless)
+            }
+            Coverage::Stopped(StopReason::Memory | StopReason::Worlds) => {
+                let work = abstract_work(self.effort(), false).saturating_mul(4);
+                self.search(work, self.context.options.memory_max, progress);
+            }
+            Coverage::Stopped(StopReason::Time | StopReason::Interrupted) => {}
+            _ => return (fast, None),
+        }
+
+        match self.state {
+            State::Ended(rounds, coverage) => {
+                if coverage != Coverage::Decided {
+                    rounds.confirm_witnesses(progress);
+                }
+                let (mut outcome, forgotten) = rounds.outcome(coverage);
+                outcome.stats.elapsed = progress.elapsed();
+                (with_runs_of(outcome, fast), Some(forgotten))
+            }
+            State::Running(rounds) => {
+                let findings = rounds.findings.into_outcome(fast.coverage.clone(), fast.stats);
+                (with_runs_of(findings, fast), None)
+            }
+            State::NotBegun | State::Scouting(_) | State::GivenUp => (fast, None),
+        }
+    }
+}
+
+/// An outcome with the findings of the fast search, whose runs are the shortest.
+fn with_runs_of(mut outcome: Outcome, fast: Outcome) -> Outcome {
+    for (id, answer) in (0..).map(PropertyId::from_u32).zip(fast.answers) {
+        let own = &mut outcome.answers[id.as_u32() as usize];
+        if matches!(answer, Answer::Found(_)) {
+            *own = answer;
+        } else if fast.untraced.contains(&id) && !matches!(own, Answer::Found(_)) {
+            *own = Answer::NotFound;
+            outcome.untraced.push(id);
+        }
+    }
+
+    outcome.undecided.extend(fast.undecided);
+    outcome.undecided.retain(|id| !matches!(outcome.answers[id.as_u32() as usize], Answer::Found(_)));
+    outcome
+}
