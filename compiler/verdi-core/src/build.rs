@@ -40,6 +40,7 @@ impl Program {
             transformed: None,
             calls: None,
             restarted_timers: Default::default(),
+            change_logs: Vec::new(),
             wait_spans: Default::default(),
             start: None,
             prefix: None,

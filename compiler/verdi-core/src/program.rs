@@ -58,6 +58,9 @@ pub struct Program {
     pub timers: Vec<Timer>,
     /// The timers that some `start … after` sets anew. Without clocks, the code does not show this.
     pub restarted_timers: BTreeSet<u32>,
+    /// The list of all changes in each instance of the library's `Watched`; see
+    /// [`crate::reduce::with_compacted_logs`].
+    pub change_logs: Vec<(KindId, FieldId)>,
     /// The network, whose rules are all that can happen.
     pub network: Network,
     /// The properties to check.

@@ -46,7 +46,12 @@ pub mod services {
 
     /// How many calls of each node, from its first, every instance has.
     pub const FIXED_CALLS: [(&str, usize); 5] =
-        [("ObjectStore", 4), ("Cache", 7), (BROKER, 3), ("Database", 16), ("Watched", 6)];
+        [("ObjectStore", 4), ("Cache", 7), (BROKER, 3), ("Database", 16), (WATCHED, 6)];
+
+    /// The node that models a store with watches.
+    pub const WATCHED: &str = "Watched";
+    /// The store's log. [`verdi_core::reduce::with_compacted_logs`] depends on how the store uses it.
+    pub const CHANGES: &str = "changes";
 
     /// The node that models a message broker.
     pub const BROKER: &str = "Broker";

@@ -5,6 +5,7 @@ use super::function::FunctionBuilder;
 use super::inputs::Inputs;
 use super::types::Substitution;
 use crate::hir::{self, Event, EventClass, Expr, PatternKind, ProcRole};
+use crate::known::services;
 use std::collections::BTreeMap;
 use verdi_core::{
     self as core, Context, CtorRole, FuncId, FunctionRole, KindId, Op, Operand, Rvalue, Span, StmtKind, TyId,
@@ -54,7 +55,11 @@ impl<'a> Lowering<'a> {
     }
 
     fn fields(&mut self, id: KindId, kind: &'a hir::Kind) {
-        for (_, field) in kind.fields.iter() {
+        for (at, field) in kind.fields.iter() {
+            if self.is_change_log(field) {
+                self.core.change_logs.push((id, at));
+            }
+
             let ty = self.ty(&field.ty);
             let name = format!("{}.{}", kind.name, field.name);
             let init = self.add_function(&name, Context::Node(id), &field.init, Some(ty));
@@ -69,6 +74,15 @@ impl<'a> Lowering<'a> {
             };
             self.core.kinds[id].fields.push(field);
         }
+    }
+
+    /// Whether a field is the log of the library's `Watched`, outside any transformer.
+    fn is_change_log(&self, field: &hir::Field) -> bool {
+        let file = field.span.file;
+        field.name == services::CHANGES
+            && field.depth == 0
+            && self.hir.library_files.contains(&file)
+            && self.hir.systems.values().any(|it| it.name == services::WATCHED && it.span.file == file)
     }
 
     fn inputs_function(&mut self, id: KindId, kind: &hir::Kind, inputs: &Inputs) -> FuncId {

@@ -24,6 +24,11 @@ fn a_saved_trace_can_be_replayed_although_the_services_have_more_calls() {
 }
 
 #[test]
+fn a_saved_trace_keeps_the_versions_of_a_watched_store() {
+    assert_replays("versions");
+}
+
+#[test]
 fn the_fairness_in_a_watched_store_does_not_rule_out_transformers() {
     let program = r#"use std.services.{Condition, Watched}
         system S {
