@@ -125,6 +125,14 @@ pub enum Note {
         before: u64,
         last: u64,
     },
+    /// A part of the world grew throughout a random run, and had this size at the end.
+    KeepsGrowing {
+        part: String,
+        line: Option<Line>,
+        quantity: Quantity,
+        size: u64,
+        steps: usize,
+    },
     Multiplier {
         percent: usize,
         worlds: usize,
@@ -208,6 +216,17 @@ pub enum Note {
         scope: &'static str,
         basis: String,
     },
+}
+
+/// What is measured of a part of the world.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Quantity {
+    /// The number of elements in its collections.
+    Elements,
+    /// The number of its packets in flight.
+    InFlight,
+    /// The greatest absolute value of its integers.
+    Magnitude,
 }
 
 /// The nodes that symmetry reduction swaps: those of some kinds, with exceptions.

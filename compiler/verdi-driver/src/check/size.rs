@@ -3,6 +3,8 @@
 //! A clause or flag is recommended only if a trial has shown that it helps. Trials are searches that are a
 //! small part of the large one. Without them, notes only state facts.
 
+mod extent;
+mod growing;
 mod lost;
 mod multiplier;
 mod remedies;
@@ -11,6 +13,7 @@ use super::reductions::Reductions;
 use super::request::Request;
 use super::unbounded::{causes_handled_event, rules_to_bound};
 use crate::notes::Note;
+use growing::growing_parts;
 use lost::lost_reductions;
 pub(crate) use multiplier::describe_field;
 use multiplier::multiplier;
@@ -19,7 +22,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use verdi_core::{Program, Span};
 use verdi_diagnostics::Files;
-use verdi_explore::{Coverage, Options, Outcome, Phase, Stats, StopReason, WaitReduction};
+use verdi_explore::{Answer, Coverage, Options, Outcome, Phase, Stats, StopReason, Unknown, WaitReduction};
 use verdi_machine::Budget;
 
 /// A search that has taken so long may have no end.
@@ -27,6 +30,12 @@ const HINT_FROM: Duration = Duration::from_secs(1);
 
 /// Searches that take less time need no measurements, and none are made if less is left.
 const MEASURE_FROM: Duration = Duration::from_secs(5);
+
+/// The runs that show what grows may exceed the time limit by this much.
+const OVERTIME: Duration = Duration::from_millis(250);
+
+/// A limit of fewer worlds stops a search too early to ask what grows.
+const GROWING_FROM: u64 = 1_000;
 
 /// A search that has ended with fewer worlds needs no note on reductions that it lacks.
 const LARGE_FROM: u128 = 20_000;
@@ -76,6 +85,8 @@ pub(super) struct Adviser<'a> {
     may_hint: bool,
     /// What was measured while the search ran.
     measured: Option<Measured>,
+    /// The notes on the parts of the world that keep growing, once they are known.
+    growing: Option<Vec<Note>>,
 }
 
 /// Notes on what multiplies the worlds most, and on the clause that would help most.
@@ -87,7 +98,7 @@ struct Measured {
 
 impl<'a> Adviser<'a> {
     pub(super) fn new(subject: Subject<'a>) -> Self {
-        Self { subject, may_hint: subject.request.is_exhaustive(), measured: None }
+        Self { subject, may_hint: subject.request.is_exhaustive(), measured: None, growing: None }
     }
 
     /// What the user of a search that has come so far should know.
@@ -100,6 +111,14 @@ impl<'a> Adviser<'a> {
         {
             return bounds_note(searched).into_iter().collect();
         }
+
+        if stats.elapsed >= MEASURE_FROM
+            && matches!(stats.phase, Phase::Search | Phase::Liveness)
+            && self.growing.is_none()
+        {
+            return self.find_growing();
+        }
+
         if stats.elapsed < MEASURE_FROM || stats.phase != Phase::Search || self.measured.is_some() {
             return Vec::new();
         }
@@ -117,20 +136,45 @@ impl<'a> Adviser<'a> {
     /// Notes on a search that has ended.
     pub(super) fn notes(&mut self, outcome: &Outcome) -> Vec<Note> {
         let stats = &outcome.stats;
-        let Coverage::Stopped(reason) = outcome.coverage else { return self.after_verdicts(outcome) };
+        let growing = if self.may_be_endless(outcome) { self.find_growing() } else { Vec::new() };
+        let Coverage::Stopped(reason) = outcome.coverage else {
+            return [growing, self.after_verdicts(outcome)].concat();
+        };
+
         // What was measured on the way depends on the speed of the machine.
         let again = match reason {
             StopReason::Memory | StopReason::Worlds => self.measure(stats, 0),
             _ => None,
         };
         let Measured { multiplier, remedy } = again.or(self.measured.take()).unwrap_or_default();
-        let mut notes: Vec<Note> = growth(stats).into_iter().chain(multiplier).collect();
+        let mut notes: Vec<Note> = growth(stats).into_iter().chain(growing).chain(multiplier).collect();
         if !matches!(remedy, Some(Note::ReduceWouldEnd { .. })) {
             notes.extend(lost_reductions(self.subject));
             notes.extend(bounds_note(self.subject.searched()));
         }
         notes.extend(remedy);
         notes
+    }
+
+    /// Whether a limit has stopped the search, or the one for liveness, before all worlds were known.
+    fn may_be_endless(&self, outcome: &Outcome) -> bool {
+        let is_stopped = |answer: &Answer| matches!(answer, Answer::Unknown(Unknown::Stopped(_)));
+        self.subject.request.base.worlds_max.is_none_or(|max| max >= GROWING_FROM)
+            && !matches!(outcome.coverage, Coverage::Complete(_))
+            && (outcome.is_stopped() || outcome.answers.iter().any(is_stopped))
+    }
+
+    /// Notes on the parts of the world that keep growing. They are looked for only once.
+    fn find_growing(&mut self) -> Vec<Note> {
+        let subject = self.subject;
+        let budget = &subject.request.base.budget;
+        let budget = Budget {
+            until: budget.until.map(|until| until.max(Instant::now() + OVERTIME)),
+            ..budget.clone()
+        };
+        let find =
+            || if subject.request.is_exhaustive() { growing_parts(subject, &budget) } else { Vec::new() };
+        self.growing.get_or_insert_with(find).clone()
     }
 
     /// Notes on a search that no limit has stopped. They do not depend on the clock.
@@ -156,7 +200,10 @@ impl<'a> Adviser<'a> {
             return None;
         }
         limits.memory_max = limits.memory_max.map(|max| max.saturating_sub(bytes_in_use));
-        let multiplier = multiplier(self.subject.searched(), &limits);
+
+        // What multiplies the first worlds would distract from what grows without end.
+        let is_growing = self.growing.as_ref().is_some_and(|notes| !notes.is_empty());
+        let multiplier = if is_growing { None } else { multiplier(self.subject.searched(), &limits) };
         let trials = Trials::new(self.subject, limits);
         Some(Measured { multiplier, remedy: trials.best_reduction().or_else(|| trials.best_bound()) })
     }

@@ -90,7 +90,7 @@ fn unbounded_rules(program: &Program) -> Vec<RuleId> {
 /// Rules to bound if a search takes too long: [`unbounded_rules`], and rules without a bound that cause
 /// inputs and timeouts. Rules that deliver packets are named only if there are no others, messages lead to
 /// messages, and no handler waits for one. Whether the number of worlds is infinite because of these rules
-/// depends on the states of the nodes.
+/// depends on the states of the nodes. A rule is left out if [a bound would mislead](harm_of_bound).
 pub(super) fn rules_to_bound(program: &Program) -> Vec<RuleId> {
     if program.depth_max.is_some() {
         return Vec::new();
@@ -100,26 +100,38 @@ pub(super) fn rules_to_bound(program: &Program) -> Vec<RuleId> {
         let rules = program.network.rules.keys().filter(|id| !is_bounded(program, *id));
         rules.filter(|id| unbounded.contains(id) || causes(program, *id)).collect()
     };
-    let found = candidates(causes_handled_event);
+    let mut found = candidates(causes_handled_event);
     if found.is_empty() && !program.waits() && answers_messages(program) {
-        candidates(delivers)
-    } else {
-        found
+        found = candidates(delivers);
     }
+    found.retain(|rule| harm_of_bound(program, *rule).is_none());
+    found
 }
 
-/// Whether a bound on all firings of a rule leaves alone what the check relies on: deliveries, the timeouts
-/// that liveness needs or time waits for, the ends of waits, and the timers of nodes from a library.
-pub(super) fn may_be_bounded(program: &Program, rule: RuleId) -> bool {
+/// What a bound on a rule could do besides covering fewer runs. Such a bound is never advised.
+pub(super) fn harm_of_bound(program: &Program, rule: RuleId) -> Option<&'static str> {
+    let times_out = program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. }));
+    let is_delivery = delivers(program, rule);
+
+    let stops_time = program.clocks.as_ref().is_some_and(|clocks| {
+        rule == clocks.tick || (times_out && clocks.late.is_some()) || (is_delivery && clocks.delay.is_some())
+    });
+    if stops_time {
+        return Some("stop time, and so hide violations");
+    }
+
     let is_live = program.properties.values().any(|property| property.kind.needs_graph());
-    let clocks = program.clocks.as_ref();
+    (is_live && (times_out || is_delivery)).then_some("forbid steps that liveness or `settled` needs")
+}
+
+/// Whether a bound on all firings of one of the [`rules_to_bound`] leaves alone what the check relies on:
+/// deliveries, the ends of waits, and the timers of nodes from a library.
+pub(super) fn may_be_bounded(program: &Program, rule: RuleId) -> bool {
     if program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. })) {
         let is_spared = |kind: &Kind, timer: u32| {
             is_own_timer(program, kind, timer) || program.timers[timer as usize].role == TimerRole::Resume
         };
-        let spares_all =
-            program.kinds.values().all(|kind| kind.timers.iter().all(|timer| is_spared(kind, *timer)));
-        return spares_all && !is_live && clocks.is_none_or(|clocks| clocks.late.is_none());
+        return program.kinds.values().all(|kind| kind.timers.iter().all(|timer| is_spared(kind, *timer)));
     }
     !delivers(program, rule)
 }

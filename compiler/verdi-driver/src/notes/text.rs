@@ -1,6 +1,6 @@
 //! The words of notes.
 
-use super::{Note, Swapped};
+use super::{Note, Quantity, Swapped};
 use crate::numbers::{amount, grouped, show_size};
 use crate::options::quote;
 use std::fmt::{self, Display};
@@ -153,6 +153,15 @@ fn text(note: &Note) -> String {
                 grouped(*before),
                 grouped(*last)
             )
+        }
+        Note::KeepsGrowing { part, line, quantity, size, steps } => {
+            let place = line.as_ref().map(|line| format!(" ({line})")).unwrap_or_default();
+            let (what, unit) = match quantity {
+                Quantity::Elements => ("the size of", " elements"),
+                Quantity::InFlight => ("the number of", " in flight"),
+                Quantity::Magnitude => ("an integer in", " in absolute value"),
+            };
+            format!("{what} {part}{place} grows: {}{unit} after a random run of {steps} steps", grouped(*size))
         }
         Note::Multiplier { percent, worlds, component } => format!(
             "{percent} % of the first {} worlds differ from an earlier one only in {component}",

@@ -99,7 +99,8 @@ fn no_bound_is_recommended_on_timeouts_that_a_check_needs() {
         ("holds positive; clocks(late: 0s)", false),
     ] {
         let notes = notes(&format!("{system}\ncheck \"c\" S {{ under flaky; {clauses} }}"), &[TRIED]);
-        assert!(notes.contains("there is no bound on `timeout`"), "{clauses}: {notes}");
+        assert!(notes.contains("an integer in `A.term` (line 2) grows"), "{clauses}: {notes}");
+        assert_eq!(notes.contains("no bound on `timeout`"), is_recommended, "{clauses}: {notes}");
         assert_eq!(notes.contains("`bound timeout <= 2 per node`"), is_recommended, "{clauses}: {notes}");
     }
 }
@@ -114,6 +115,44 @@ fn a_retry_loop_without_a_bound_is_pointed_out() {
     check \"c\" S { under timed }";
     let notes = notes(text, &["--max-worlds=100"]);
     assert!(notes.contains("there is no bound on `timeout`"), "{notes}");
+}
+
+#[test]
+fn the_log_of_a_library_node_is_named_with_the_line_of_its_instance() {
+    let text = "use std.services.{Condition, Watched}
+    system S {
+      node Api = Watched<int, int>()
+      node App[2] {
+        state at: Time = now
+        on start { loop { sleep 1s; at := now; await Api.Put(1, self.index, Always) } }
+      }
+      invariant logged: Api.changes.len() >= Api.objects.len()
+    }
+    check \"c\" S { under timed; clocks(delay: 1s, late: 0s) }";
+    let notes = notes(text, &["--max-worlds=1000"]);
+    assert!(notes.contains("the size of `Api.changes` (line 3) grows"), "{notes}");
+    assert!(!notes.contains("`App.at`") && !notes.contains("timeout"), "{notes}");
+}
+
+#[test]
+fn packets_that_pile_up_only_while_a_node_is_down_are_named() {
+    let text = "system S {
+      message Beat
+      node A { timer t every 1s; on timeout t { send Beat to B } }
+      node B { state heard: bool = false; on message Beat { heard := true } }
+      liveness hears: eventually B.heard
+    }
+    check \"c\" S { under restarts; clocks(delay: 1s, late: 0s); bound crash B <= 1; bound crash A <= 0 }";
+    let notes = notes(text, &["--max-worlds=1000"]);
+    assert!(notes.contains("the number of `Beat` packets (line 3) grows"), "{notes}");
+    assert!(!notes.contains("timeout"), "{notes}");
+}
+
+#[test]
+fn a_counter_that_wraps_around_does_not_grow() {
+    let text = lamps("self.index", "true", "").replace("level += 1", "level := (level + 1) % 20");
+    let ended = check(&text, &["--max-worlds=1000"]);
+    assert!(ended.code == 3 && !ended.out.contains("grows"), "{}", ended.out);
 }
 
 #[test]

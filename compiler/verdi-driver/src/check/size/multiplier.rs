@@ -50,7 +50,7 @@ fn has_crashed_nodes(program: &Program, var: VarId) -> bool {
         })
 }
 
-fn describe_packets(message: &Ctor) -> String {
+pub(super) fn describe_packets(message: &Ctor) -> String {
     match &message.role {
         CtorRole::Answer(call) => format!("answers to `{call}`"),
         CtorRole::Release => "the packets of calls".to_owned(),

@@ -8,13 +8,13 @@ use super::{Subject, WORLDS_MAX};
 use crate::check::reductions::Reductions;
 use crate::check::request::{Groups, Wanted};
 use crate::check::time;
-use crate::check::unbounded::{may_be_bounded, rules_to_bound};
+use crate::check::unbounded::{harm_of_bound, may_be_bounded, rules_to_bound};
 use crate::check::verdict::bound_text;
 use crate::notes::Note;
 use crate::options::CollapseUse;
 use std::cell::OnceCell;
 use std::sync::Arc;
-use verdi_core::{Bound, Expect, Program, RuleId, reduce};
+use verdi_core::{Bound, Expect, Fire, Program, RuleId, reduce};
 use verdi_explore::{
     Answer, Checkpoints, Coverage, DeadPacketUse, Go, Options, Outcome, SymbolicUse, WaitReduction,
 };
@@ -163,7 +163,7 @@ impl<'a> Trials<'a> {
             .filter(|rule| may_be_bounded(program, *rule))
             .map(bound)
             .collect();
-        if added.is_empty() {
+        if added.is_empty() || added.iter().any(|bound| leaves_one_input(program, bound)) {
             return None;
         }
         let bounds: Vec<String> =
@@ -178,7 +178,11 @@ impl<'a> Trials<'a> {
     fn try_lower_bounds(&self) -> Option<Note> {
         let searched = self.subject.searched();
         // A bound of 0 would take a fault out of the check.
-        let may_be_lower = |bound: &Bound| bound.limit > 1 && !searched.is_resume(bound.rule);
+        let may_be_lower = |bound: &Bound| {
+            bound.limit > 1
+                && !searched.is_resume(bound.rule)
+                && harm_of_bound(searched, bound.rule).is_none()
+        };
         let lowered =
             (0..searched.bounds.len()).filter(|at| may_be_lower(&searched.bounds[*at])).filter_map(|at| {
                 let mut program = Program::clone(searched);
@@ -250,4 +254,12 @@ impl<'a> Trials<'a> {
             .unwrap_or_else(|error| unreachable!("a trial resumes nothing: {error}"));
         Trial { program, outcome }
     }
+}
+
+/// Whether a bound allows a single input in the whole system, so that no two inputs could race.
+fn leaves_one_input(program: &Program, bound: &Bound) -> bool {
+    let receivers = program.nodes.values().filter(|node| program.kinds[node.kind].on_input.is_some());
+    bound.limit == 1
+        && program.fires(bound.rule, |fire| matches!(fire, Fire::Input { .. }))
+        && (!bound.per_node || receivers.count() == 1)
 }
