@@ -14,6 +14,9 @@ use verdi_core::{TyId, Value};
 /// Shorter lists are made again in each step.
 const ELEMENTS_MIN: usize = 128;
 
+/// The limit for the start of a node, which runs again for each choice of all other nodes too.
+const START_ELEMENTS_MIN: usize = 16;
+
 /// The most lists that are kept. Fewer are if they have more than [`FIRINGS_MAX`] elements together.
 const LISTS_MAX: usize = 32;
 
@@ -96,7 +99,8 @@ impl CachedLists<'_> {
         among: &[Value],
         fuel: u64,
     ) -> Option<Value> {
-        if std::mem::take(&mut self.is_wanted) && among.len() >= ELEMENTS_MIN {
+        let elements_min = if *self.event == Event::Start { START_ELEMENTS_MIN } else { ELEMENTS_MIN };
+        if std::mem::take(&mut self.is_wanted) && among.len() >= elements_min {
             self.insert(chooser.positions[self.first..].to_vec(), among, fuel);
         }
         chooser.choose(ty, among, fuel)
