@@ -256,6 +256,8 @@ pub struct Stats {
 pub struct ReducedWaits {
     /// Whether worlds that differ only by swapping interchangeable nodes counted as one.
     pub swaps_nodes: bool,
+    /// Whether quiet steps were taken lazily.
+    pub is_lazy: bool,
 }
 
 impl Stats {

@@ -35,6 +35,10 @@ pub(crate) const CRASH_STEPS: usize = 1 << 13;
 /// No step of a world is quiet if more than so many could be.
 pub(crate) const FIRST_STEPS_MAX: usize = 512;
 
+/// No step of a world is quiet if more than so many [branch](verdi_machine::Quiet::branches). Their chains
+/// would be too wide, and it takes longer to find that out than to store their worlds.
+pub(crate) const BRANCHING_STEPS_MAX: usize = 24;
+
 /// So many random runs of so many steps look for bounds that are reached.
 pub(crate) const BOUND_RUNS: (u64, u64) = (12, 48);
 

@@ -212,7 +212,10 @@ fn processes_share_the_reduced_search_of_a_system_that_waits() {
             &Options { count_all: true, reduces_waits: WaitReduction::Always, ..Options::default() };
         let few = Options { worlds_max: Some(1_000), ..options.clone() };
         let alone = explore_indexed(|| IndexedMachine::new(machine), &few, &mut |_| Go::On);
-        if alone.is_stopped() || alone.stats.reduced_waits.is_none() {
+        // Only a search in one process takes steps lazily in spite of `bound packets` or `on step`.
+        let assumes = alone.stats.reduced_waits.is_some_and(|reduced| reduced.is_lazy)
+            && verdi_machine::what_prevents_lazy_steps(machine.program(), true).is_some();
+        if alone.is_stopped() || alone.stats.reduced_waits.is_none() || assumes {
             continue;
         }
         let folder = tempfile::tempdir().expect("there is a place for files");

@@ -66,7 +66,7 @@ pub(crate) fn try_encodings(
     Ok(result)
 }
 
-/// Tries the encodings of a setup. `None` if none of them fits.
+/// Tries the encodings of a setup. `None` if none of them fits, or if an assumption of the setup is false.
 fn with_all_packets(
     memo: &Memo<'_>,
     setup: &Setup,
@@ -93,7 +93,7 @@ fn with_all_packets(
                 _ => None,
             },
         };
-        if result.is_some() {
+        if result.is_some() || memo.is_refuted() {
             return Ok(result);
         }
     }
@@ -133,6 +133,7 @@ fn without_dead_packets(
                 return Ok(Some(result));
             }
             Err(RestartReason::DeadPackets) => {}
+            Err(RestartReason::LazySteps) => unreachable!("a search without dead packets has no lazy steps"),
             Err(RestartReason::Width | RestartReason::Memory | RestartReason::Mentions) => {
                 encodings.next();
             }

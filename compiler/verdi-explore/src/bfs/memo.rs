@@ -58,14 +58,23 @@ impl<'p> Memo<'p> {
 
     /// The same with the reductions of a setup.
     pub(crate) fn of_setup(setup: &Setup, guard: &'p SymmetryGuard<'p>, options: &Options) -> Self {
-        let waits = setup.reduces_waits.then(|| Waits::of(guard.model(), &setup.symmetry.groups));
-        Self { guard: Some(guard), waits, ..Self::new(guard.model(), options) }
+        let waits =
+            setup.reduces_waits.then(|| Waits::of(guard.model(), &setup.symmetry.groups, setup.may_assume));
+        let mut memo = Self { guard: Some(guard), waits, ..Self::new(guard.model(), options) };
+        // A lazy search is given up at the first world with too many packets.
+        memo.is_crowded &= memo.lazy().is_none();
+        memo
     }
 
     /// Given if the search takes steps lazily.
     #[inline]
     pub(crate) fn lazy(&self) -> Option<&Lazy> {
         self.waits.as_ref()?.lazy.as_ref()
+    }
+
+    /// See [`Lazy::is_refuted`].
+    pub(crate) fn is_refuted(&self) -> bool {
+        self.lazy().is_some_and(Lazy::is_refuted)
     }
 
     /// See [`Waits::renumbering`].
@@ -79,10 +88,16 @@ impl<'p> Memo<'p> {
         self.guard?.asymmetry().map(StopReason::Asymmetry)
     }
 
+    /// Whether some variables are those of the world before the first worlds.
+    #[inline]
+    pub(crate) fn is_unstarted(&self, vars: u32) -> bool {
+        self.unstarted == Some(vars)
+    }
+
     /// Whether world rules may be enabled under some variables.
     #[inline]
     pub(crate) fn has_world_moves(&self, shape: &Shape, vars: u32) -> bool {
-        shape.has_later_world_rules || self.unstarted == Some(vars)
+        shape.has_later_world_rules || self.is_unstarted(vars)
     }
 
     /// See [`IndexedModel::driven`].

@@ -12,11 +12,13 @@
 //! | `expand`, `take`, `view` | takes the steps of the worlds of a chunk |
 //! | `releases` | steps that end waits |
 //! | `lazy`, `delayed` | quiet steps, which are taken only with those that depend on them; the worlds after these |
+//! | `assumptions` | what lazy steps assume of `bound packets` and `on step` |
 //! | `share` | the part of the worlds that this process has, if several share the search |
 //! | `observed` | takes slow steps as deltas where observers do not change |
 //! | `deltas` | the same steps for the search for liveness |
 //! | `sink`, `chunk` | looks successors up and builds the new ones |
 
+mod assumptions;
 mod chunk;
 mod delayed;
 mod deltas;
@@ -179,6 +181,9 @@ impl StateSpace for Records<'_> {
     }
 
     fn restart_reason(&self, workers: &[Worker]) -> Option<RestartReason> {
+        if self.memo.is_refuted() {
+            return Some(RestartReason::LazySteps);
+        }
         workers.iter().find_map(|worker| self.symmetry.restart_reason(&worker.symmetry))
     }
 

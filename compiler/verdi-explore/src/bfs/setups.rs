@@ -79,6 +79,8 @@ pub(crate) struct Setup {
     pub(crate) takes_out_dead: bool,
     /// See [`Options::reduces_waits`].
     pub(crate) reduces_waits: bool,
+    /// Whether lazy steps may rest on assumptions. The next setup follows if one of them is false.
+    pub(crate) may_assume: bool,
     /// It ends in favour of the next one if it has more worlds.
     pub(crate) gives_way_at: Option<u64>,
 }
@@ -127,6 +129,7 @@ pub(crate) fn setups(plan: &Plan, options: &Options) -> Vec<Setup> {
         encodings,
         takes_out_dead: false,
         reduces_waits: false,
+        may_assume: false,
         gives_way_at: None,
     };
     let mut setups = Vec::new();
@@ -143,7 +146,11 @@ pub(crate) fn setups(plan: &Plan, options: &Options) -> Vec<Setup> {
         let gives_way_at = Some(WAITS_REDUCED_FROM.min(options.large_from));
         let small =
             (options.reduces_waits == WaitReduction::IfLarge).then_some(Setup { gives_way_at, ..requested });
-        return small.into_iter().chain([waits_setup(plan, options)]).collect();
+        let reduced = waits_setup(plan, options);
+        // A checkpoint does not say whether an assumption has failed.
+        let optimistic =
+            (!plan.uses(Feature::Checkpoint)).then(|| Setup { may_assume: true, ..reduced.clone() });
+        return small.into_iter().chain(optimistic).chain([reduced]).collect();
     }
     let groups =
         if plan.uses(Feature::Tickets) { options.groups_for_records() } else { &options.interchangeable };
@@ -164,7 +171,14 @@ pub(crate) fn shared_setup(plan: &Plan, options: &Options) -> Setup {
     }
     let symmetry = symmetry(plan, options, &options.interchangeable);
     let encodings = all_records(plan, options, &symmetry);
-    Setup { symmetry, encodings, takes_out_dead: false, reduces_waits: false, gives_way_at: None }
+    Setup {
+        symmetry,
+        encodings,
+        takes_out_dead: false,
+        reduces_waits: false,
+        may_assume: false,
+        gives_way_at: None,
+    }
 }
 
 /// When the search of a model is reduced. One that is resumed from a checkpoint of some kind goes on as it began.
@@ -197,7 +211,14 @@ fn waits_setup(plan: &Plan, options: &Options) -> Setup {
     let groups = if is_automatic { options.groups_for_records() } else { &options.symmetric };
     let symmetry = Symmetry { groups: groups.to_vec(), counts_all: false, is_automatic };
     let encodings = all_records(plan, options, &symmetry);
-    Setup { symmetry, encodings, takes_out_dead: false, reduces_waits: true, gives_way_at: None }
+    Setup {
+        symmetry,
+        encodings,
+        takes_out_dead: false,
+        reduces_waits: true,
+        may_assume: false,
+        gives_way_at: None,
+    }
 }
 
 /// The symmetry that was asked for, or else that of some groups if the plan allows it.

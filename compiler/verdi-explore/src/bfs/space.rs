@@ -189,6 +189,8 @@ pub(crate) enum RestartReason {
     Mentions,
     /// Packets were taken out of flight that were not dead.
     DeadPackets,
+    /// An assumption of lazy steps is false.
+    LazySteps,
 }
 
 /// Why a process cannot go on with a search.

@@ -8,6 +8,7 @@ use crate::random::reached_bounds;
 use indexmap::IndexSet;
 use rustc_hash::FxBuildHasher;
 use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, Ordering};
 use verdi_machine::{Choice, IndexedModel};
 
 /// What a search of a system that waits leaves out.
@@ -28,6 +29,34 @@ pub(crate) struct Lazy {
     pub(crate) reached: BTreeSet<u32>,
     /// See [`verdi_machine::Threads::sees_emptiness`].
     pub(crate) sees_emptiness: bool,
+    /// See [`verdi_machine::Threads::has_step_monitor`].
+    pub(crate) has_step_monitor: bool,
+    is_refuted: AtomicBool,
+}
+
+impl Lazy {
+    /// `None` if no step can be quiet, or if that needs an assumption and the search must make none.
+    fn of(model: &dyn IndexedModel, may_assume: bool) -> Option<Self> {
+        let threads = model.tickets().threads();
+        let has_step_monitor = threads.has_step_monitor();
+        let assumes = has_step_monitor || model.shape().packets_max.is_some();
+        (threads.allows_lazy_steps() && (may_assume || !assumes)).then(|| Self {
+            reached: reached_bounds(model),
+            sees_emptiness: threads.sees_emptiness(),
+            has_step_monitor,
+            is_refuted: AtomicBool::new(false),
+        })
+    }
+
+    /// Records that an assumption of `bfs::records::assumptions` is false.
+    pub(crate) fn refute(&self) {
+        self.is_refuted.store(true, Ordering::Relaxed);
+    }
+
+    /// Whether the search has to begin again without lazy steps.
+    pub(crate) fn is_refuted(&self) -> bool {
+        self.is_refuted.load(Ordering::Relaxed)
+    }
 }
 
 impl Waits {
@@ -39,12 +68,11 @@ impl Waits {
     }
 
     /// The reductions of a search in which the nodes of some groups are interchangeable.
-    pub(crate) fn of(model: &dyn IndexedModel, groups: &[Vec<u32>]) -> Self {
-        let (threads, nodes) = (model.tickets().threads(), 0..model.shape().kinds.len() as u32);
-        let lazy = || Lazy { reached: reached_bounds(model), sees_emptiness: threads.sees_emptiness() };
+    pub(crate) fn of(model: &dyn IndexedModel, groups: &[Vec<u32>], may_assume: bool) -> Self {
+        let nodes = 0..model.shape().kinds.len() as u32;
         let group_of = |node: u32| groups.iter().position(|group| group.contains(&node)).map(|at| at as u32);
         Self {
-            lazy: threads.allows_lazy_steps().then(lazy),
+            lazy: Lazy::of(model, may_assume),
             renumbering: model
                 .tickets()
                 .numbers()
@@ -55,7 +83,7 @@ impl Waits {
     }
 
     pub(crate) fn summary(&self) -> ReducedWaits {
-        ReducedWaits { swaps_nodes: self.swaps_nodes }
+        ReducedWaits { swaps_nodes: self.swaps_nodes, is_lazy: self.lazy.is_some() }
     }
 }
 

@@ -15,21 +15,24 @@
 //! | --- | --- |
 //! | `network` | the rules whose steps can be quiet |
 //! | `seen` | what properties, monitors and rules read |
+//! | `time` | the steps that can change places with a tick |
 //! | `touches` | the fields and timers that the code of a node reads and writes |
 //! | `watch` | compares that with what the code does while a search runs |
 
 mod network;
 mod seen;
+mod time;
 mod touches;
 mod watch;
 
+use super::classes::Class;
 use super::{Firing, IndexedMachine, PacketOp, Update};
 use crate::{Choice, Event, NodeState};
-use network::{RuleUse, has_free_order, uses_of_rules};
-use seen::Seen;
+use network::{RuleUse, check_free_order, uses_of_rules};
+use seen::{Seen, step_monitor};
 use touches::{Entry, KindCode, Touches};
 use verdi_core::reduce::Reason;
-use verdi_core::{FieldRole, KindId, Program, Value};
+use verdi_core::{FieldRole, KindId, Program, Span, Value};
 use watch::Watch;
 
 /// What makes a step happen, as far as an earlier step can matter for that. Its packet is not listed.
@@ -63,6 +66,8 @@ pub struct Quiet {
     /// The counters of each input whose thread would touch the same fields. The step is quiet only where, after it,
     /// one counter of each is 0.
     pub rivals: Vec<Vec<u32>>,
+    /// Whether it chooses, and the next step of its thread may choose again at once. Such chains multiply.
+    pub branches: bool,
 }
 
 /// Which steps are quiet.
@@ -72,6 +77,10 @@ pub trait Threads {
 
     /// Whether a property asks if any packet is in flight.
     fn sees_emptiness(&self) -> bool;
+
+    /// Whether a monitor has `on step`. A quiet step changes nothing that the monitor reads, but the search
+    /// has to check that the monitor does not count such steps.
+    fn has_step_monitor(&self) -> bool;
 
     /// The cause of a firing that disrupts a node, whatever its effect is.
     fn disruption(&self, firing: &Firing) -> Option<Cause>;
@@ -91,28 +100,31 @@ pub(super) struct Analysis {
     watch: Watch,
 }
 
-/// The text that keeps all steps of a program from being taken lazily, if it waits and they could be otherwise.
-/// The bounds on packets and depth have the default span.
-pub fn what_prevents_lazy_steps(program: &Program) -> Option<Reason> {
-    let packets = program.packets_max.map(|_| "`bound packets` counts the packets in flight");
-    let depth = program.depth_max.map(|_| "`bound depth` counts the steps of a run");
-    let bounds: Vec<&str> = packets.into_iter().chain(depth).collect();
-    let unbounded = Program { packets_max: None, depth_max: None, ..program.clone() };
-    let obstacle = Analysis::applies_to(&unbounded).then(|| Analysis::of(&unbounded).err())?;
-    if bounds.is_empty() {
+/// What keeps all steps of a program that waits from being taken lazily. Bounds have the default span.
+///
+/// `bound packets` and `on step` are obstacles only if a search `was_eager` although it was reduced.
+pub fn what_prevents_lazy_steps(program: &Program, was_eager: bool) -> Option<Reason> {
+    program.calls.as_ref()?;
+    let obstacle = Analysis::of(program).err();
+    if obstacle.is_some() || !was_eager {
         return obstacle;
     }
-    // If both are in the way, it would not help to remove one.
-    obstacle.is_none().then(|| Reason { span: verdi_core::Span::default(), text: bounds.join(", and ") })
+
+    let monitor = step_monitor(program);
+    let of_monitor = monitor.map(|monitor| format!("`{}` is told of every step", monitor.name));
+    let of_bound = program.packets_max.map(|_| "`bound packets` counts the packets in flight".to_owned());
+    let texts: Vec<String> = of_monitor.into_iter().chain(of_bound).collect();
+    let span = monitor.map_or_else(Span::default, |monitor| monitor.span);
+    (!texts.is_empty()).then(|| Reason { span, text: texts.join(", and ") })
 }
 
 impl Analysis {
-    fn applies_to(program: &Program) -> bool {
-        program.calls.is_some() && has_free_order(program)
-    }
-
     fn of(program: &Program) -> Result<Self, Reason> {
-        let (uses, seen) = (uses_of_rules(program)?, Seen::of(program)?);
+        check_free_order(program)?;
+        time::check_no_deadlines(program)?;
+
+        let uses = uses_of_rules(program)?;
+        let seen = Seen::of(program)?;
         let code = program.kinds.keys().map(|kind| KindCode::of(program, kind)).collect::<Result<_, _>>()?;
         Ok(Self { uses, seen, code, watch: Watch::default() })
     }
@@ -137,8 +149,14 @@ struct Handled<'a> {
 impl IndexedMachine<'_> {
     fn analysis(&self) -> Option<&Analysis> {
         let program = self.machine.program();
-        let is_local = Analysis::applies_to(program) && !self.shape.has_later_world_rules;
-        self.analysis.get_or_init(|| is_local.then(|| Analysis::of(program).ok())?).as_ref()
+        let analyse = || {
+            program.calls.as_ref()?;
+            let mut world_rules = self.rules.iter().filter(|rule| rule.class == Class::World);
+            let is_local =
+                world_rules.all(|rule| program.start == Some(rule.id) || program.passes_time(rule.id));
+            is_local.then(|| Analysis::of(program).ok())?
+        };
+        self.analysis.get_or_init(analyse).as_ref()
     }
 
     fn handled<'a>(
@@ -176,6 +194,10 @@ impl IndexedMachine<'_> {
         if disturbs(code.thread(Entry::Message)) {
             return None;
         }
+        if time::uses_time(&program.kinds[step.kind], own) {
+            return None;
+        }
+
         let [before, state] = [step.state, after].map(|state| self.state(step.node, state));
         let [old, new] = [&before, &state].map(|state| waits(program, step.kind, state));
         let changed = code.changes(&before, &state);
@@ -197,13 +219,21 @@ impl IndexedMachine<'_> {
         }
         let rivals = code.inputs().filter(|tag| conflicts(code.thread(Entry::Input(*tag))));
         let rivals = self.counters_of_inputs(vars, (step.node, after), &rivals.collect::<Vec<_>>())?;
+
         let mut begun = new.iter().filter(|(ticket, _)| other_waits().all(|(other, _)| other != ticket));
-        let begins = begun.next().map(|(ticket, _)| self.ticket_to_id(ticket));
+        let next = begun.next();
         // A chain follows one thread, so it ends at a step that spawns a second one.
         if begun.next().is_some() {
             return None;
         }
-        Some(Quiet { begins, armed, sent: Vec::new(), lasts: changed & code.lasting != 0, rivals })
+        if next.is_some_and(|(ticket, _)| time::has_countdown(&program.kinds[step.kind], &state, ticket)) {
+            return None;
+        }
+
+        let begins = next.map(|(ticket, _)| self.ticket_to_id(ticket));
+        let branches = code.step(step.entry).chooses
+            && next.is_some_and(|(_, wait)| code.step(Entry::Place(wait.tag())).chooses);
+        Some(Quiet { begins, armed, sent: Vec::new(), lasts: changed & code.lasting != 0, rivals, branches })
     }
 
     /// The counters of all inputs with some constructors that a node can get. `None` if there is no limit to these.
@@ -243,6 +273,10 @@ impl Threads for IndexedMachine<'_> {
 
     fn sees_emptiness(&self) -> bool {
         self.analysis().is_some_and(|all| all.seen.emptiness)
+    }
+
+    fn has_step_monitor(&self) -> bool {
+        step_monitor(self.machine.program()).is_some()
     }
 
     fn disruption(&self, firing: &Firing) -> Option<Cause> {
@@ -289,6 +323,12 @@ impl Threads for IndexedMachine<'_> {
             return (cause, None);
         }
         let quiet = self.quiet_at_node(all, vars, &step, update.state.unwrap_or(state));
-        (cause, quiet.map(|quiet| Quiet { lasts: quiet.lasts || !sent.is_empty(), sent, ..quiet }))
+        let with_packets = |quiet: Quiet| Quiet {
+            lasts: quiet.lasts || !sent.is_empty(),
+            branches: quiet.branches && sent.is_empty(),
+            sent,
+            ..quiet
+        };
+        (cause, quiet.map(with_packets))
     }
 }

@@ -12,13 +12,13 @@
 //! depend on the order of steps, which follows their ids.
 
 use super::listing::Listing;
-use super::steps::{Class, NONE, Role, Roles, StepKind};
+use super::steps::{Class, NONE, Role, Roles, StepKind, StepTable};
 use super::view::{CurrentWorld, RecordView};
 use super::{ExpansionContext, Worker, fingerprints};
 use crate::bfs::slow::SlowStep;
 use crate::hash::splitmix64;
 use crate::reduce::waits::Lazy;
-use crate::tuning::{CHAIN_STEPS, CRASH_STEPS, FIRST_STEPS_MAX};
+use crate::tuning::{BRANCHING_STEPS_MAX, CHAIN_STEPS, CRASH_STEPS, FIRST_STEPS_MAX};
 use rustc_hash::FxHashSet;
 use std::mem::{swap, take};
 use verdi_machine::{Cause, Quiet};
@@ -66,7 +66,37 @@ pub(super) struct Chains {
     /// Memory to be used again.
     spare: Layer,
     listing: Listing,
+    eager: Vec<u32>,
     disruptions: Vec<Cause>,
+}
+
+/// How many steps of a world are of each sort.
+#[derive(Clone, Copy, Debug, Default)]
+struct Census {
+    quiet: usize,
+    /// Quiet steps that [branch](Quiet::branches).
+    branching: usize,
+    futile: usize,
+}
+
+impl Census {
+    /// Counts some listed steps, and collects the causes of those that disrupt a node.
+    #[inline(always)]
+    fn of(table: &StepTable, steps: &[u32], disruptions: &mut Vec<Cause>) -> Self {
+        let mut census = Self::default();
+        for listed in steps.iter().map(|at| table.listed[*at as usize]) {
+            let role = table.roles.get(listed.delta);
+            if matches!(role.cause, Cause::Crash(_) | Cause::Disruption(_)) {
+                disruptions.push(role.cause);
+            }
+            if let Class::Quiet(at) = role.class {
+                census.quiet += 1;
+                census.branching += usize::from(table.roles.quiet(at).1.branches);
+            }
+            census.futile += usize::from(role.class == Class::Futile);
+        }
+        census
+    }
 }
 
 /// Whether a step goes on from a chain, whose last step is at a position among the quiet ones.
@@ -96,21 +126,58 @@ impl ExpansionContext<'_> {
     /// Takes the steps of a stored world, and those that follow its quiet ones.
     #[inline(never)]
     pub(super) fn take_lazily(&self, worker: &mut Worker, current: CurrentWorld<'_>, steps: &[u32]) {
+        let mut disruptions = take(&mut worker.chains.disruptions);
+        let Census { quiet, branching, futile } = Census::of(&worker.steps, steps, &mut disruptions);
+
+        if quiet + futile > 0 && self.is_unstable(worker, current.record) {
+            // A monitor sees every step from here.
+            for at in steps {
+                let delta = worker.steps.listed[*at as usize].delta;
+                self.take_step(worker, current, delta);
+            }
+        } else if quiet == 0 || quiet > FIRST_STEPS_MAX || branching > BRANCHING_STEPS_MAX {
+            self.take_eagerly(worker, current, steps);
+        } else {
+            self.take_with_chains(worker, current, steps, quiet, &disruptions);
+        }
+        self.check_packet_bound(worker, current.record);
+
+        disruptions.clear();
+        worker.chains.disruptions = disruptions;
+    }
+
+    /// Takes all steps but the futile ones, in batches like a search without lazy steps.
+    fn take_eagerly(&self, worker: &mut Worker, current: CurrentWorld<'_>, steps: &[u32]) {
+        let mut eager = take(&mut worker.chains.eager);
+        for &at in steps {
+            let listed = worker.steps.listed[at as usize];
+            if worker.steps.roles.get(listed.delta).class != Class::Futile {
+                worker.local.transitions += u64::from(listed.is_simple);
+                eager.push(at);
+            }
+        }
+        self.take_all(worker, current, &eager);
+
+        eager.clear();
+        worker.chains.eager = eager;
+    }
+
+    /// Takes the loud steps of a world, and the chains that begin with its `quiet` other steps.
+    fn take_with_chains(
+        &self,
+        worker: &mut Worker,
+        current: CurrentWorld<'_>,
+        steps: &[u32],
+        quiet: usize,
+        disruptions: &[Cause],
+    ) {
         let step = |worker: &Worker, at: &u32| {
             let delta = worker.steps.listed[*at as usize].delta;
             (delta, worker.steps.roles.get(delta))
         };
-        let (mut disruptions, mut quiet) = (take(&mut worker.chains.disruptions), 0);
-        for (_, role) in steps.iter().map(|at| step(worker, at)) {
-            disruptions
-                .extend(matches!(role.cause, Cause::Crash(_) | Cause::Disruption(_)).then_some(role.cause));
-            quiet += usize::from(matches!(role.class, Class::Quiet(_)));
-        }
         // Any other disruption than a crash could follow each quiet step of its node, and its world would be stored.
         let may_wait = |role: Role| {
-            matches!(role.class, Class::Quiet(_))
-                && quiet <= FIRST_STEPS_MAX
-                && !disruptions.contains(&Cause::Disruption(role.node))
+            matches!(role.class, Class::Quiet(_)) && !disruptions.contains(&Cause::Disruption(role.node))
         };
         for at in steps {
             match step(worker, at) {
@@ -129,8 +196,6 @@ impl ExpansionContext<'_> {
             }
             self.continue_chains(worker, Goal::Crash, CRASH_STEPS);
         }
-        disruptions.clear();
-        worker.chains.disruptions = disruptions;
     }
 
     #[inline(always)]
@@ -241,6 +306,7 @@ impl ExpansionContext<'_> {
             choices: if is_fused { local.trail.fuse(choices, choice) } else { choice },
         };
         let (Some((at, goal)), Some(lazy)) = (chains.quiet, self.memo.lazy()) else {
+            self.check_stability(worker, current.record, record);
             return self.store(worker, record, path);
         };
         let (node, quiet) = steps.roles.quiet(at);

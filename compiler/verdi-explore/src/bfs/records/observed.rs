@@ -75,6 +75,10 @@ impl ExpansionContext<'_> {
         let (unobserved, trace) = (steps.unobserved[at as usize]?, current.record[self.layout.trace()]);
         let SlowStep::Firing(firing, reaction) = &steps.slow[at as usize] else { return None };
         let (update, delta) = ((**reaction).as_ref().ok()?, &steps.deltas[unobserved as usize]);
+        // `on step` may have undone the effect of the events, so the successor is built and checked.
+        if !update.events.is_empty() && self.assumes_stability() {
+            return None;
+        }
         let before = RecordView { context: self, record: current.record };
         if local.conditions.are_met(model, &firing.needs, &before) != Ok(true) {
             return None;

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use verdi_core::reduce::Reason;
 use verdi_core::{
     Ambient, Block, Context, Fire, Function, LocalId, Op, Operand, PacketStore, Program, Rule, RuleAction,
-    RuleId, Rvalue, Stmt, StmtKind, VarId,
+    RuleId, Rvalue, Span, Stmt, StmtKind, VarId,
 };
 
 /// What the steps of a rule can be.
@@ -38,18 +38,27 @@ fn is_first(function: &Function, operand: Operand) -> bool {
 /// Through some rule, steps depend on each other in other ways than a search follows.
 pub(super) fn uses_of_rules(program: &Program) -> Result<Vec<RuleUse>, Reason> {
     let rules = &program.network.rules;
-    rules.keys().filter(|id| program.start != Some(*id)).try_for_each(|id| refuse_rule(program, id))?;
+    for id in rules.keys().filter(|id| program.start != Some(*id) && !program.passes_time(*id)) {
+        refuse_rule(program, id)?;
+    }
     let written = Written::of(program);
     Ok(rules.keys().map(|id| use_of(program, &written, id)).collect())
 }
 
-/// Whether it matters only which steps are taken, and not when: no time passes, packets keep no order, and no bound
-/// counts the packets or the steps of a run so far.
-pub(super) fn has_free_order(program: &Program) -> bool {
-    program.clocks.is_none()
-        && program.network.packets == PacketStore::Bag
-        && program.packets_max.is_none()
-        && program.depth_max.is_none()
+/// Checks that it matters only which steps are taken, and not when.
+///
+/// # Errors
+/// Packets are no bag, or a bound counts the steps of a run so far.
+pub(super) fn check_free_order(program: &Program) -> Result<(), Reason> {
+    let refuse = |text: &str| Err(Reason { span: Span::default(), text: text.to_owned() });
+    if program.network.packets != PacketStore::Bag {
+        let is_set = program.network.packets == PacketStore::Set;
+        return refuse(if is_set { "the network merges equal packets" } else { "packets keep their order" });
+    }
+    if program.depth_max.is_some() {
+        return refuse("`bound depth` counts the steps of a run");
+    }
+    Ok(())
 }
 
 /// Refuses a rule through which a step could depend on another in more ways than a search follows.

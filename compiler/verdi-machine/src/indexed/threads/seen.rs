@@ -4,8 +4,8 @@ use super::network::{armed_at, origin, users};
 use super::touches::{Parts, field_bit};
 use verdi_core::reduce::Reason;
 use verdi_core::{
-    Ambient, FieldRole, Fire, FuncId, Function, KindId, LocalId, ObserverKind, Op, Operand, Program,
-    PropertyKind, Rule, Rvalue, Span, StmtKind, Value,
+    Ambient, FieldRole, Fire, FuncId, Function, KindId, LocalId, Observer, ObserverKind, Op, Operand,
+    Program, PropertyKind, Rule, Rvalue, Span, StmtKind, Value,
 };
 
 /// What is seen.
@@ -42,9 +42,6 @@ impl Seen {
         seen.add(program, program.constraint, "the constraint", false)?;
         for observer in program.observers.values() {
             let who = format!("`{}`", observer.name);
-            if matches!(&observer.kind, ObserverKind::Monitor(monitor) if monitor.on_step.is_some()) {
-                return Err(refusal(observer.span, &who, "is told of every step"));
-            }
             seen.add(program, observer.functions(), &who, false)?;
         }
         for rule in program.network.rules.values() {
@@ -89,7 +86,7 @@ impl Seen {
                     Ambient::Timers(_) => {
                         return Err(refusal(stmt.span, who, "reads which timers are armed"));
                     }
-                    // A quiet step changes neither the variables nor the history, and no monitor is told of it.
+                    // A quiet step changes neither the variables, the history, nor the state of a monitor.
                     Ambient::Var(_) | Ambient::Trace | Ambient::Monitor(_) | Ambient::Inputs(_) => {}
                     Ambient::SelfNode | Ambient::Field(_) => {}
                 }
@@ -97,6 +94,12 @@ impl Seen {
         }
         Ok(())
     }
+}
+
+/// The first monitor with `on step`.
+pub(super) fn step_monitor(program: &Program) -> Option<&Observer> {
+    let mut observers = program.observers.values();
+    observers.find(|it| matches!(&it.kind, ObserverKind::Monitor(monitor) if monitor.on_step.is_some()))
 }
 
 fn refusal(span: Span, who: &str, what: &str) -> Reason {

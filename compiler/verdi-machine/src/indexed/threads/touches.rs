@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::reduce::Reason;
 use verdi_core::{
     Ambient, Block, Durability, FieldId, FieldRole, FuncId, Function, Kind, KindId, Label, LocalId,
-    NodeAction, Op, Operand, Program, Rvalue, StmtKind, Ty, TyId,
+    NodeAction, Op, Operand, Program, Rvalue, StmtKind, Ty, TyId, Value,
 };
 
 /// The most places that are analysed. Each takes a pass over the handlers of all.
@@ -57,12 +57,15 @@ pub(super) struct StepCode {
     pub(super) touches: Touches,
     /// The waits that it may begin, and the timers that it may start.
     pub(super) leads_to: BTreeSet<Entry>,
+    /// Whether it may choose among several values other than tickets. Only a heuristic reads this.
+    pub(super) chooses: bool,
 }
 
 impl StepCode {
     fn add(&mut self, other: &Self) {
         self.touches = self.touches.and(other.touches);
         self.leads_to.extend(&other.leads_to);
+        self.chooses |= other.chooses;
     }
 }
 
@@ -294,6 +297,14 @@ impl Walk<'_> {
             }
             Rvalue::Make(tag, _) if Some(pass.function.locals[local].ty) == self.place => {
                 pass.found.leads_to.insert(Entry::Place(*tag));
+            }
+            Rvalue::Choose(among) if !self.program.is_ticket(pass.function.locals[local].ty) => {
+                pass.found.chooses |= match among {
+                    Operand::Const(id) => {
+                        matches!(&self.program.consts[*id].value, Value::List(items) if items.len() > 1)
+                    }
+                    Operand::Local(_) => true,
+                };
             }
             _ => {}
         }

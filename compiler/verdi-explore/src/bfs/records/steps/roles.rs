@@ -100,6 +100,10 @@ impl Roles {
             }
             // Without a quiet step at the end of a run, some packet has to be in flight exactly if one is with it.
             Some(quiet) if lazy.sees_emptiness && removes && quiet.sent.is_empty() => Class::Loud,
+            // The search has to reach `bound packets` if any run does; see `assumptions`.
+            Some(quiet) if model.shape().packets_max.is_some() && adds_packets(&quiet, update, packet) => {
+                Class::Loud
+            }
             Some(quiet) => Class::Quiet(self.quiet.insert_full((node, quiet)).0 as u32),
             None => Class::Loud,
         };
@@ -110,6 +114,11 @@ impl Roles {
     pub(super) fn bytes(&self) -> usize {
         size_of_val(self.roles.as_slice()) + 160 * self.quiet.len()
     }
+}
+
+/// Whether a step may leave more packets in flight. Only its driver is certain to be there for removal.
+fn adds_packets(quiet: &Quiet, update: &Update, driver: u32) -> bool {
+    quiet.sent.len() > usize::from(update.packets.contains(&PacketOp::Remove(driver)))
 }
 
 /// Whether a step changes nothing but counters, and takes packets out of flight.
