@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use verdi_core::PropertyId;
 use verdi_machine::{
     Choice, Fault, Firings, Guard, IndexedModel, IndexedWorld, Inspection, Outcome, Predicate, Renaming,
-    Shape, StepRelation, Storage, Tickets, Update, WorldMoves,
+    RuleSet, Shape, StepRelation, Storage, Tickets, Update, WorldMoves,
 };
 
 /// A model with one more predicate: whether all steps from a world are allowed.
@@ -180,8 +180,8 @@ impl<S: StepRelation> IndexedModel for RefinementModel<'_, S> {
         self.model.is_stuck(world)
     }
 
-    fn world_moves(&self, world: &IndexedWorld) -> WorldMoves {
-        self.model.world_moves(world)
+    fn unspent_moves(&self, world: &IndexedWorld, spent: RuleSet) -> WorldMoves {
+        self.model.unspent_moves(world, spent)
     }
 
     fn renaming(&self) -> &dyn Renaming {

@@ -22,6 +22,7 @@ mod classes;
 mod codec;
 mod dead_packets;
 mod env;
+mod filters;
 mod firings;
 mod footprint;
 mod fusion;
@@ -36,6 +37,7 @@ mod predicates;
 mod promises;
 mod renaming;
 mod saved;
+mod spent;
 mod states;
 mod table;
 mod threads;
@@ -55,6 +57,7 @@ pub use mover::Mover;
 pub use numbers::{NumberedWait, Numbers, Renumberer};
 pub use promises::{Ending, Promise, Promises};
 pub use saved::BadSave;
+pub use spent::{RuleSet, WorldRuleBounds};
 pub use states::States;
 pub use threads::{Cause, Quiet, Threads, what_prevents_lazy_steps};
 pub use tickets::{Release, Ticket, Tickets};
@@ -93,6 +96,8 @@ pub struct Shape {
     pub has_world_rules: bool,
     /// Whether there are others than [`Self::start`], which is enabled only in the initial world.
     pub has_later_world_rules: bool,
+    /// Tells which world rules a search need not list.
+    pub world_rule_bounds: WorldRuleBounds,
     /// Whether handlers choose. Then a firing has any number of [outcomes](IndexedModel::outcomes).
     pub chooses: bool,
     /// Whether updates may have releases.
@@ -400,7 +405,12 @@ pub trait IndexedModel: Sync {
     fn open(&self, trace: u32) -> u64;
 
     /// The firings of world rules in a world. Their successors may exceed `packets_max`.
-    fn world_moves(&self, world: &IndexedWorld) -> WorldMoves;
+    fn world_moves(&self, world: &IndexedWorld) -> WorldMoves {
+        self.unspent_moves(world, RuleSet::default())
+    }
+
+    /// [`Self::world_moves`], which may omit the bounds that hold back [spent](WorldRuleBounds::spent) rules.
+    fn unspent_moves(&self, world: &IndexedWorld, spent: RuleSet) -> WorldMoves;
 
     /// What becomes of ids when nodes are swapped.
     fn renaming(&self) -> &dyn Renaming;

@@ -43,9 +43,9 @@ pub use hash::{Encoding, hash_words, splitmix64};
 pub use indexed::{
     BadSave, Cause, Component, Ending, Firing, Firings, Footprint, Fusion, Guard, IndexedMachine,
     IndexedModel, IndexedWorld, Inspection, Mentions, Mover, Needs, NodeRef, NumberedWait, Numbers, Outcome,
-    PacketOp, Predicate, Promise, Promises, Quiet, Release, Renaming, Renumberer, Script, Shape, StatePart,
-    States, Storage, Threads, Ticket, Tickets, Update, WaitingThread, WorldMoves, WorldPart,
-    what_prevents_lazy_steps, what_sees_dead_packets,
+    PacketOp, Predicate, Promise, Promises, Quiet, Release, Renaming, Renumberer, RuleSet, Script, Shape,
+    StatePart, States, Storage, Threads, Ticket, Tickets, Update, WaitingThread, WorldMoves, WorldPart,
+    WorldRuleBounds, what_prevents_lazy_steps, what_sees_dead_packets,
 };
 pub use machine::{Machine, TooManyFirstWorlds};
 pub use memory::resident_bytes;

@@ -1,5 +1,6 @@
 //! Compares the indexed model with its machine, on every program of the project.
 
+mod filters;
 mod naive;
 mod renamed;
 mod walk;

@@ -190,8 +190,15 @@ pub(super) trait SlowPath {
         sink: &mut Self::Sink,
         current: Self::Current<'v>,
     ) -> Result<(), Self::Halt> {
+        let bounds = &self.shape().world_rule_bounds;
+        let spent =
+            bounds.spent(|counter| self.remaining(current, counter), &Self::local(sink).tally.held_back);
+        if bounds.are_all_in(spent) {
+            return Ok(());
+        }
+
         let world = self.view(current).indexed();
-        let moves = self.model().world_moves(&world);
+        let moves = self.model().unspent_moves(&world, spent);
         if moves.time == verdi_machine::TimeFlow::MayStop {
             Self::local(sink).note_standstill(|| self.model().may_stand_still(&world));
         }

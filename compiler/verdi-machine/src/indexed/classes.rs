@@ -1,5 +1,6 @@
 //! Classification of rules by the parts of a world that their firings depend on.
 
+use super::filters::Filter;
 use super::footprint::Footprint;
 use crate::machine::order::delivers;
 use verdi_core::{
@@ -38,6 +39,8 @@ pub(super) struct ClassifiedRule {
     pub(super) class: Class,
     /// For a world rule, how its steps are found.
     pub(super) listing: Listing,
+    /// Given if it is a world rule whose firings also drop packets.
+    pub(super) filter: Option<Filter>,
     /// Whether the effect of its body depends on the variables.
     pub(super) vars: bool,
     /// Whether its firings wait for operations: the last binder draws all inputs of a node, and those of
@@ -76,17 +79,26 @@ impl ClassifiedRule {
         // A guard that is not deferred is also evaluated for inputs that are not available, so it must not fault.
         let waits = may_wait && rule.guard.is_none_or(|guard| is_total(program, guard));
         let with_guard = class(program, rule, rule.guard, &body, waits);
-        let found = Self { id, class: with_guard, listing: Listing::InEachWorld, vars, waits, guard: None };
-        if !body.reads_vars_only() || program.start == Some(id) || reads_order(program, rule, &body) {
+        let listing = Listing::InEachWorld;
+        let found = Self { id, class: with_guard, listing, filter: None, vars, waits, guard: None };
+
+        // Only the machine knows whether a world rule's delivery overtakes a packet.
+        let may_overtake = program.ordered.is_some() && delivers(program, rule);
+        let filter = Filter::of(program, rule, &body).filter(|_| !may_overtake);
+        let needs_values = !body.reads_vars_only() || reads_order(program, rule, &body);
+        if program.start == Some(id) || needs_values && filter.is_none() {
             return Self { class: Class::World, listing: Listing::OnValues, ..found };
         }
-        if program.passes_time(id) {
-            let is_free = class(program, rule, None, &body, false) == Class::Free;
-            let guard = rule.guard.filter(|_| is_free && with_guard != Class::Free);
+
+        if program.passes_time(id) || filter.is_some() {
+            let is_local = |func: FuncId| Footprint::of(program, func).reads_vars_only();
+            let is_free = rule.binders.iter().all(|binder| is_local(binder.domain));
+            let guard = rule.guard.filter(|guard| is_free && !is_local(*guard));
             let listing = if is_free { Listing::Cached } else { Listing::InEachWorld };
             let guard = guard.map(|guard| DeferredGuard::of(program, guard));
-            return Self { class: Class::World, listing, guard, ..found };
+            return Self { class: Class::World, listing, filter, guard, ..found };
         }
+
         let Some(guard) = rule.guard.filter(|_| with_guard == Class::World) else { return found };
         match class(program, rule, None, &body, may_wait) {
             Class::World => found,

@@ -34,11 +34,13 @@ impl Env for LocalEnv<'_> {
     }
 }
 
-/// The environment of a rule's body that reads at most the variables. It records the effects.
+/// The environment of a rule's body that reads at most the variables, or is a filter. It records the effects.
 pub(super) struct ScriptEnv<'a> {
     pub(super) tables: &'a Tables,
     pub(super) packet_id: &'a dyn Fn(&Value) -> u32,
     pub(super) vars: &'a [Value],
+    /// What a filter sees in flight.
+    pub(super) packets: &'a [Value],
     pub(super) written: Option<Vec<Value>>,
     /// The changes of packets before the event, or all of them if there is no event.
     pub(super) before: Vec<PacketOp>,
@@ -65,6 +67,10 @@ impl Env for ScriptEnv<'_> {
 
     fn var(&self, var: VarId) -> Value {
         self.written.as_deref().unwrap_or(self.vars)[var.as_u32() as usize].clone()
+    }
+
+    fn packets(&self) -> Value {
+        Value::list(self.packets.to_vec())
     }
 
     fn store_var(&mut self, var: VarId, value: Value) {

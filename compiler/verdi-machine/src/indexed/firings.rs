@@ -189,8 +189,8 @@ impl IndexedMachine<'_> {
         result(self.machine.engine(), func, args, &mut env)
     }
 
-    /// The firing of a rule whose body reads at most the variables. The body runs unless its effect is
-    /// cached.
+    /// The firing of a rule whose body reads at most the variables, or is a filter. The body runs unless
+    /// its effect is cached.
     fn firing(&self, position: usize, vars: u32, values: &[Value], args: Vec<Value>) -> Firing {
         let classified = &self.rules[position];
         let counters = self.machine.tables.bounds.counters(classified.id, &args);
@@ -203,7 +203,7 @@ impl IndexedMachine<'_> {
         let key = (classified.vars.then_some(vars), choice_id);
         let (id, script) = match self.scripts.get(&key) {
             Some(known) => known,
-            None => self.scripts.insert(key, self.script(choice_id, vars, values)),
+            None => self.scripts.insert(key, self.script(choice_id, vars, values, &[])),
         };
         if let Some((node, Event::Crash)) = script.event {
             self.machine.record_crash(node);
@@ -215,18 +215,24 @@ impl IndexedMachine<'_> {
     }
 
     /// Runs the body of the firing with this identity.
-    pub(super) fn script_of(&self, (vars, choice): FiringKey) -> Script {
+    pub(super) fn script_of(&self, key: FiringKey) -> Script {
+        self.script_among(key, &[])
+    }
+
+    /// Runs the body of a firing with some packets in flight, which only a filter reads.
+    pub(super) fn script_among(&self, (vars, choice): FiringKey, packets: &[Value]) -> Script {
         let values = vars.map(|vars| self.vars.get(vars)).unwrap_or_default();
-        self.script(choice, vars.unwrap_or(0), &values)
+        self.script(choice, vars.unwrap_or(0), &values, packets)
     }
 
     /// Runs the body of a firing.
-    fn script(&self, choice_id: u32, vars: u32, values: &[Value]) -> Script {
+    fn script(&self, choice_id: u32, vars: u32, values: &[Value], packets: &[Value]) -> Script {
         let packet_id = |packet: &Value| self.packets.id(packet.clone());
         let mut env = ScriptEnv {
             tables: &self.machine.tables,
             packet_id: &packet_id,
             vars: values,
+            packets,
             written: None,
             before: Vec::new(),
             event: None,

@@ -9,8 +9,8 @@ use super::table::{Memo, Scripts, Table};
 use super::threads::Analysis;
 use super::traces::TraceTables;
 use super::{
-    Firings, Guard, IndexedModel, IndexedWorld, Inspection, Outcome, Promises, Renaming, Shape, Storage,
-    Tickets, Update, WorldMoves,
+    Firings, Guard, IndexedModel, IndexedWorld, Inspection, Outcome, Promises, Renaming, RuleSet, Shape,
+    Storage, Tickets, Update, WorldMoves, WorldRuleBounds,
 };
 use crate::bounds::Bounds;
 use crate::machine::order::stays_ahead;
@@ -74,6 +74,7 @@ impl<'m> IndexedMachine<'m> {
         let mut world_rules = rules.iter().filter(|rule| rule.class == Class::World);
         shape.has_world_rules = world_rules.clone().next().is_some();
         shape.has_later_world_rules = world_rules.any(|rule| program.start != Some(rule.id));
+        shape.world_rule_bounds = WorldRuleBounds::of(program, &rules, &shape.counter_bounds);
         shape.may_get_stuck = machine.may_get_stuck();
         if program.waits() {
             shape.input_rules = program.network.rules.keys().filter(|rule| machine.is_input(*rule)).collect();
@@ -148,6 +149,7 @@ fn shape(program: &Program, bounds: &Bounds) -> Shape {
         depth_max: program.depth_max,
         has_world_rules: false,
         has_later_world_rules: false,
+        world_rule_bounds: WorldRuleBounds::default(),
         chooses: program.chooses(),
         has_tickets: program.calls.is_some(),
         holders: holders.flat_map(|kind| &program.kinds[*kind].nodes).map(|node| node.as_u32()).collect(),
@@ -207,8 +209,8 @@ impl IndexedModel for IndexedMachine<'_> {
         self.open_after(trace)
     }
 
-    fn world_moves(&self, world: &IndexedWorld) -> WorldMoves {
-        self.world_moves_with(self, world)
+    fn unspent_moves(&self, world: &IndexedWorld, spent: RuleSet) -> WorldMoves {
+        self.world_moves_with(self, world, spent)
     }
 
     fn renaming(&self) -> &dyn Renaming {

@@ -1,22 +1,29 @@
 //! The steps of world rules.
 //!
-//! Most of them run no code, although they depend on a whole world: a rule whose domains read the world has ordinary firings, and a tick ages
-//! each part by itself. Each thread caches these by their ids. The machine takes the remaining steps on a world of values.
+//! Most of them run no code, although they depend on a whole world: a rule whose domains read the world has
+//! ordinary firings, a [filter](super::filters) keeps or drops each packet by itself, and a tick ages each
+//! part by itself. Each thread caches these by their ids. The machine takes the remaining steps on a world of
+//! values.
 //!
 //! Both ways give the same moves in the same order.
 
 mod cache;
+mod filter;
 mod time;
 
-use super::classes::{Class, Listing};
+use super::classes::{Class, ClassifiedRule, Listing};
 use super::env::IndexedWorldEnv;
-use super::{Firing, Firings, IndexedMachine, IndexedModel, IndexedWorld, Update, WorldMoves};
+use super::filters::Filter;
+use super::{
+    Firing, Firings, IndexedMachine, IndexedModel, IndexedWorld, PacketOp, RuleSet, Update, WorldMoves,
+};
 use crate::machine::draw::{Drawn, draw};
 use crate::machine::event::sends_output;
 use crate::machine::result;
 use crate::{Fault, TimeFlow, World};
 pub(super) use cache::MoveCaches;
 use cache::{Cache, Outcomes};
+use std::borrow::Cow;
 use std::cell::{LazyCell, RefCell};
 use std::sync::Arc;
 use verdi_core::RuleId;
@@ -38,15 +45,20 @@ struct Expansion<'a> {
 }
 
 impl IndexedMachine<'_> {
-    /// [`IndexedModel::world_moves`] for a model that has the same ids, and runs the handlers and guards.
-    pub fn world_moves_with(&self, model: &dyn IndexedModel, world: &IndexedWorld) -> WorldMoves {
+    /// [`IndexedModel::unspent_moves`] for a model that has the same ids, and runs the handlers and guards.
+    pub fn world_moves_with(
+        &self,
+        model: &dyn IndexedModel,
+        world: &IndexedWorld,
+        spent: RuleSet,
+    ) -> WorldMoves {
         if self.machine.engine().counts_calls() {
             return self.world_moves_by_values(world);
         }
         self.move_caches.with(|cache| {
             let found = WorldMoves::default();
             let mut expansion = Expansion { indexed: self, model, cache, world, found, knows_time: false };
-            expansion.add_world_rules();
+            expansion.add_world_rules(spent);
             expansion.found
         })
     }
@@ -80,7 +92,7 @@ impl IndexedMachine<'_> {
 }
 
 impl Expansion<'_> {
-    fn add_world_rules(&mut self) {
+    fn add_world_rules(&mut self, spent: RuleSet) {
         let (indexed, world) = (self.indexed, self.world);
         if !self.has_started() {
             self.found = indexed.world_moves_by_values(world);
@@ -88,10 +100,15 @@ impl Expansion<'_> {
         }
         let values = LazyCell::new(|| indexed.ids_to_world(world));
         for (position, rule) in indexed.rules.iter().enumerate() {
-            if rule.class == Class::World
-                && indexed.shape.start != Some(rule.id)
-                && self.add_rule(position).is_err()
-            {
+            if rule.class != Class::World || indexed.shape.start == Some(rule.id) || spent.contains(rule.id) {
+                continue;
+            }
+
+            let move_count = self.found.moves.len();
+            let fault_count = self.found.faults.len();
+            if self.add_rule(position).is_err() {
+                self.found.moves.truncate(move_count);
+                self.found.faults.truncate(fault_count);
                 indexed.add_moves(&values, [rule.id].into_iter(), &mut self.found);
             }
         }
@@ -105,7 +122,7 @@ impl Expansion<'_> {
         indexed.shape.start.is_none() || *self.cache.has_started.entry(vars).or_insert_with(find)
     }
 
-    /// Adds all moves of the rule at a position, or none.
+    /// Adds the moves of the rule at a position. After an error, only some of them have been added.
     fn add_rule(&mut self, position: usize) -> Result<(), NeedsValues> {
         let rule = self.indexed.rules[position].id;
         let passes_time = self.indexed.machine.program().passes_time(rule);
@@ -121,7 +138,7 @@ impl Expansion<'_> {
             match self.guard_holds(firing).map(|holds| (holds, passes_time)) {
                 Err(fault) => self.add_fault(rule, fault),
                 Ok((false, _)) => {}
-                Ok((true, false)) => self.add_firing(rule, firing),
+                Ok((true, false)) => self.add_firing(position, firing)?,
                 Ok((true, true)) if self.is_held_back(firing) => {}
                 Ok((true, true)) => {
                     if !std::mem::replace(&mut self.cache.has_ticked, true) {
@@ -168,21 +185,38 @@ impl Expansion<'_> {
         }
     }
 
-    fn add_firing(&mut self, rule: RuleId, firing: &Firing) {
+    fn add_firing(&mut self, position: usize, firing: &Firing) -> Result<(), NeedsValues> {
         // Only a handler that chooses has to run before it is known whether its step is enabled.
         if !self.indexed.shape.chooses && self.is_held_back(firing) {
-            return;
+            return Ok(());
         }
+
+        // A filter that comes first can fault even if the handler has no outcome.
+        let ClassifiedRule { id, filter, .. } = self.indexed.rules[position];
+        let world = self.world;
+        let mut packets: Cow<'_, [u32]> = match filter {
+            Some(Filter::First) => Cow::Owned(self.kept_packets(firing, &world.packets)?),
+            Some(Filter::Last) | None => Cow::Borrowed(world.packets.as_slice()),
+        };
+
         match self.outcomes(firing) {
-            Err(fault) => self.found.faults.push((rule, *fault)),
+            Err(fault) => self.found.faults.push((id, *fault)),
             Ok(outcomes) if outcomes.is_empty() || self.is_held_back(firing) => {}
             Ok(outcomes) => {
                 for outcome in outcomes.iter() {
-                    let after = outcome.update.as_ref().map(|update| self.after(firing, update));
-                    self.found.moves.push((outcome.choice, after.map_err(Fault::clone)));
+                    let own =
+                        if outcomes.len() == 1 { std::mem::take(&mut packets) } else { packets.clone() };
+                    let after = match &outcome.update {
+                        Ok(update) => Ok(self.after(firing, update, own.into_owned(), filter)?),
+                        // The filter may fault before the rest of the body does.
+                        Err(_) if filter.is_some() => return Err(NeedsValues),
+                        Err(fault) => Err(fault.clone()),
+                    };
+                    self.found.moves.push((outcome.choice, after));
                 }
             }
         }
+        Ok(())
     }
 
     fn target_state(&self, firing: &Firing) -> u32 {
@@ -193,12 +227,32 @@ impl Expansion<'_> {
         self.cache.outcomes(self.model, firing.id, self.target_state(firing))
     }
 
-    /// The world after an update of a firing. Its outputs are noted.
-    fn after(&mut self, firing: &Firing, update: &Update) -> IndexedWorld {
-        let mut after = self.world.clone();
+    /// The world after an update of a firing, which finds `packets` in flight. Its outputs are noted.
+    fn after(
+        &mut self,
+        firing: &Firing,
+        update: &Update,
+        packets: Vec<u32>,
+        filter: Option<Filter>,
+    ) -> Result<IndexedWorld, NeedsValues> {
+        let world = self.world;
+        let mut after = IndexedWorld {
+            nodes: world.nodes.clone(),
+            remaining: world.remaining.clone(),
+            packets,
+            ..*world
+        };
         self.cache.mover.apply(self.model, &mut after, firing.target, update);
+        if filter == Some(Filter::Last) {
+            // The filter may have looked at a packet that the rule removes afterwards, and faulted.
+            if update.packets.iter().any(|op| matches!(op, PacketOp::Remove(_))) {
+                return Err(NeedsValues);
+            }
+            after.packets = self.kept_packets(firing, &after.packets)?;
+        }
+
         self.found.outputs |= update.outputs;
-        self.end_step(firing, after, &update.events)
+        Ok(self.end_step(firing, after, &update.events))
     }
 
     /// Whether bounds hold a firing back. Each of them is recorded.

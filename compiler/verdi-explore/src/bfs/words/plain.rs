@@ -12,9 +12,14 @@ use verdi_core::PacketStore;
 impl ExpansionContext<'_> {
     /// Whether a world needs nothing but the steps of its rows.
     pub(super) fn has_plain_worlds(&self, worker: &Worker) -> bool {
+        // A rule that is spent in the initial world never fires, so it is spent in every world.
+        let bounds = &self.shape.world_rule_bounds;
+        let spent =
+            bounds.spent(|counter| self.shape.counters[counter as usize], &worker.sink.local.tally.held_back);
+
         !(self.has_observers
             || self.layout.below_packets == 0
-            || self.shape.has_world_rules
+            || !bounds.are_all_in(spent)
             || self.shape.packets == PacketStore::Fifo
             || self.shared.skips_successors
             || worker.sink.local.predicates.asks_when_expanded())

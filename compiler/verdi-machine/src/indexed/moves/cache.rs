@@ -1,5 +1,6 @@
 //! What a thread remembers of the parts of steps.
 
+use super::filter::Probe;
 use super::time::{NodeTime, Source};
 use crate::indexed::{Firing, Firings, IndexedModel, Mover, Outcome};
 use crate::machine::aging::Slip;
@@ -60,6 +61,8 @@ pub(super) struct Cache {
     pub(super) by_vars: FxHashMap<(RuleId, u32), Arc<Firings>>,
     /// By firing, and the state of its node.
     outcomes: FxHashMap<(u32, u32), Outcomes>,
+    /// By the firing of a filter, and packet.
+    pub(super) probes: FxHashMap<(u32, u32), Probe>,
     /// By packet: whether it is as old as it may be.
     pub(super) is_old: FxHashMap<u32, bool>,
     /// By variables and source: the firings that may keep time from passing.
@@ -97,7 +100,7 @@ impl Cache {
         fn of<K, V>(map: &FxHashMap<K, V>) -> usize {
             map.capacity() * size_of::<(K, V)>()
         }
-        let listed = of(&self.has_started) + of(&self.by_vars) + of(&self.outcomes);
+        let listed = of(&self.has_started) + of(&self.by_vars) + of(&self.outcomes) + of(&self.probes);
         let timed = of(&self.is_old) + of(&self.timed) + of(&self.flows) + of(&self.slips);
         let times: usize = self.times.iter().map(|by_state| size_of_val(by_state.as_slice())).sum();
         let aged = of(&self.aged_states) + of(&self.aged_packets) + of(&self.aged_records);

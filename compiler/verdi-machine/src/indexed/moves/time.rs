@@ -144,6 +144,10 @@ impl Expansion<'_> {
         let (indexed, mut flow) = (self.indexed, TimeFlow::Passes);
         for (position, rule) in indexed.rules.iter().enumerate() {
             if rule.class == Class::World && indexed.machine.timed_subject(rule.id).is_some() {
+                // The outcomes of a filter's firing are not its whole step.
+                if rule.filter.is_some() {
+                    return Err(NeedsValues);
+                }
                 let listed = self.list(position)?;
                 flow = flow.max(self.flow_by_firings(&listed.firings));
             }

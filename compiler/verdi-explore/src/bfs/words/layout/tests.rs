@@ -14,6 +14,7 @@ fn shape(packets: PacketStore) -> Shape {
         depth_max: None,
         has_world_rules: false,
         has_later_world_rules: false,
+        world_rule_bounds: verdi_machine::WorldRuleBounds::default(),
         chooses: false,
         has_clocks: false,
         has_tickets: false,
