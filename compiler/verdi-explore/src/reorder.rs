@@ -5,6 +5,9 @@ use verdi_machine::{Choice, Fired, Model};
 /// The rest of a run stays as it is after so many enabled steps have been listed.
 const WORK_MAX: usize = 100_000;
 
+/// Drawing and taking a step costs about as much as listing so many.
+const STEP_WORK_MIN: usize = 4;
+
 /// Moves each step ahead of those with a greater key, where it commutes with all that it passes. The run still ends in the same world. A last
 /// step that faults stays in its place.
 pub fn reorder<M: Model, K: Ord>(model: &M, choices: &mut [Choice], key: impl Fn(&Choice) -> K) {
@@ -13,8 +16,8 @@ pub fn reorder<M: Model, K: Ord>(model: &M, choices: &mut [Choice], key: impl Fn
         if work > WORK_MAX || model.expandable(world) != Ok(true) {
             return None;
         }
-        let enabled = model.choices(world).enabled;
-        work += enabled.len();
+        let enabled = model.enabled_like(world, choice);
+        work += enabled.len().max(STEP_WORK_MIN);
         match enabled.contains(choice).then(|| model.fire(world, choice))? {
             Fired::World(next) => Some(next),
             Fired::TooManyPackets | Fired::Fault(_) => None,

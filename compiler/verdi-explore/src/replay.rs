@@ -50,7 +50,7 @@ pub fn step<M: Model>(model: &M, world: &M::World, choice: &Choice) -> Result<M:
     if !model.expandable(world).unwrap_or(false) {
         return Err(ReplayFailure::NotExpandable);
     }
-    if !model.choices(world).enabled.contains(choice) {
+    if !model.is_enabled(world, choice) {
         return Err(ReplayFailure::NotEnabled);
     }
     match model.fire(world, choice) {

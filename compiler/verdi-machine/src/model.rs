@@ -194,6 +194,17 @@ pub trait Model {
     /// The enabled firings of a world.
     fn choices(&self, world: &Self::World) -> Choices;
 
+    /// Some of the enabled firings of a world, which include `choice` if that is enabled. A model may leave
+    /// out the others, so that it need not try their handlers.
+    fn enabled_like(&self, world: &Self::World, _choice: &Choice) -> Vec<Choice> {
+        self.choices(world).enabled
+    }
+
+    /// Whether a firing is enabled in a world.
+    fn is_enabled(&self, world: &Self::World, choice: &Choice) -> bool {
+        self.enabled_like(world, choice).contains(choice)
+    }
+
     /// Whether anything is enabled in a world that is not expanded, or would be without the bounds.
     fn has_steps(&self, world: &Self::World) -> bool {
         let Choices { enabled, held_back, faults } = Milestones::unrecorded(|| self.choices(world));

@@ -56,9 +56,8 @@ impl Machine {
     /// # Errors
     /// The reason why the step is not possible.
     pub fn try_step(&self, world: &World, choice: &Choice) -> Result<(Step<World>, World), Refusal> {
-        let choices = self.choices(world);
-        if !choices.enabled.contains(choice) {
-            return Err(self.refusal(world, choice, &choices));
+        if !self.is_enabled(world, choice) {
+            return Err(self.refusal(world, choice, &self.choices(world)));
         }
         let step = self.step(world, choice);
         let after = step.after.clone().map_err(Refusal::Faulted)?;

@@ -1,11 +1,32 @@
 use super::Machine;
 use super::draw::draw;
 use crate::{Choice, Choices, World};
-use verdi_core::RuleId;
+use verdi_core::{RuleId, Value};
 
 impl Machine {
     /// The enabled firings of some rules in a world.
     pub(crate) fn choices_of(&self, world: &World, rules: impl Iterator<Item = RuleId>) -> Choices {
+        self.choices_where(world, rules, &|_| true)
+    }
+
+    /// The enabled firings of a rule whose binders have values that `is_wanted` accepts. The handlers of
+    /// other firings are not tried. A rule that the program does not have has no firings.
+    pub fn enabled_where(
+        &self,
+        world: &World,
+        rule: RuleId,
+        is_wanted: &dyn Fn(&[Value]) -> bool,
+    ) -> Vec<Choice> {
+        let rules = self.program().network.rules.keys().filter(|id| *id == rule);
+        self.choices_where(world, rules, is_wanted).enabled
+    }
+
+    fn choices_where(
+        &self,
+        world: &World,
+        rules: impl Iterator<Item = RuleId>,
+        is_wanted: &dyn Fn(&[Value]) -> bool,
+    ) -> Choices {
         let mut choices = Choices::default();
         let is_start = |id: &RuleId| self.program().start == Some(*id);
         let is_time_held = std::cell::LazyCell::new(|| self.is_time_held(world));
@@ -14,7 +35,7 @@ impl Machine {
             let drawn =
                 draw(&self.program().network.rules[id], &[], &|func, args| self.evaluate(world, func, args));
             choices.faults.extend(drawn.faults.into_iter().map(|fault| (id, fault)));
-            for args in drawn.enabled {
+            for args in drawn.enabled.into_iter().filter(|args| is_wanted(args)) {
                 let firing = Choice { rule: id, args };
                 if self.program().passes_time(id) || !self.tables.chooses && !is_start(&id) {
                     self.enabled(world, firing, &mut choices);

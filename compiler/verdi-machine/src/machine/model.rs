@@ -71,6 +71,10 @@ impl Model for Machine {
         self.choices_of(world, self.program().network.rules.keys())
     }
 
+    fn enabled_like(&self, world: &World, choice: &Choice) -> Vec<Choice> {
+        self.enabled_where(world, choice.rule, &|drawn| choice.args.starts_with(drawn))
+    }
+
     fn fire(&self, world: &World, choice: &Choice) -> Fired<World> {
         let mut after = world.clone();
         match self.run_rule(&mut after, choice).2 {
