@@ -10,10 +10,14 @@ mod runs;
 use super::mover::slot;
 use crate::{Choice, IndexedModel, hash_words};
 use rustc_hash::FxHashMap;
+use std::mem::take;
 use std::sync::Arc;
 
 /// A ticket of a node: the node, and the id of the ticket's value.
 type Held = (u32, u32);
+
+/// The cache of nodes that are renumbered alone is cleared when it has so many ids.
+const CACHED_IDS_MAX: usize = 1 << 18;
 
 /// A wait, as a state has it.
 #[derive(Clone, Copy, Debug)]
@@ -79,7 +83,15 @@ pub struct Renumberer {
     /// By node, state, and the new numbers of each wait and its asker.
     states: FxHashMap<Vec<u32>, u32>,
     packets: FxHashMap<(u32, u32), u32>,
+    /// By a node that is renumbered alone, its state, and the packets of its waits: these ids afterwards.
+    alone: FxHashMap<Box<[u32]>, Box<[u32]>>,
+    /// The number of ids in the keys of `alone`.
+    cached_ids: usize,
     /// Memory to be used again.
+    numbered: Vec<u32>,
+    linked: Vec<u32>,
+    own_ids: Vec<u32>,
+    own_positions: Vec<usize>,
     threads: Vec<Thread>,
     order: Vec<usize>,
     key: Vec<u32>,
@@ -107,7 +119,94 @@ impl Renumberer {
             return;
         }
         let model = model.tickets().numbers();
-        self.collect(model, states, packets);
+
+        // The numbers of a node depend on another node only if a wait of one has to answer the other.
+        let mut numbered = take(&mut self.numbered);
+        let mut linked = take(&mut self.linked);
+        numbered.clear();
+        linked.clear();
+        for (node, state) in (0..).zip(&*states) {
+            let waits = self.waits(model, node, *state);
+            if waits.iter().any(|wait| wait.number != 0) {
+                numbered.push(node);
+            }
+            for (asker, _) in waits.iter().filter_map(|wait| wait.asker) {
+                linked.extend([node, asker]);
+            }
+        }
+
+        // If all waits of a node have the number 0, they are at different places, and keep it.
+        for &node in numbered.iter().filter(|node| !linked.contains(node)) {
+            self.renumber_alone(model, node, states, packets);
+        }
+        if numbered.iter().any(|node| linked.contains(node)) {
+            linked.sort_unstable();
+            linked.dedup();
+            self.renumber_together(model, &linked, states, packets);
+        }
+        packets.sort_unstable();
+        self.numbered = numbered;
+        self.linked = linked;
+    }
+
+    /// See [`Numbers::waits`].
+    #[inline]
+    fn waits(&mut self, model: &dyn Numbers, node: u32, state: u32) -> &[NumberedWait] {
+        let known = slot(slot(&mut self.waits, node, Vec::new()), state, None);
+        &known.get_or_insert_with(|| {
+            let waits = model.waits(node, state, &self.groups);
+            self.known_waits += waits.len() + 1;
+            Arc::from(waits)
+        })[..]
+    }
+
+    /// See [`Numbers::wait_of`].
+    #[inline]
+    fn wait_of(&mut self, model: &dyn Numbers, packet: u32) -> Option<(Held, u64)> {
+        *slot(&mut self.wait_of, packet, None).get_or_insert_with(|| model.wait_of(packet, &self.groups))
+    }
+
+    /// Renumbers a node whose waits neither answer others nor are answered by them. Many worlds agree in its
+    /// state and packets, so the result is cached.
+    fn renumber_alone(&mut self, model: &dyn Numbers, node: u32, states: &mut [u32], packets: &mut [u32]) {
+        self.own_ids.clear();
+        self.own_positions.clear();
+        self.own_ids.extend([node, states[node as usize]]);
+        for (at, &packet) in packets.iter().enumerate() {
+            if self.wait_of(model, packet).is_some_and(|((asker, _), _)| asker == node) {
+                self.own_ids.push(packet);
+                self.own_positions.push(at);
+            }
+        }
+
+        if let Some(after) = self.alone.get(self.own_ids.as_slice()) {
+            states[node as usize] = after[1];
+            for (at, packet) in self.own_positions.iter().zip(&after[2..]) {
+                packets[*at] = *packet;
+            }
+            return;
+        }
+
+        self.renumber_together(model, &[node], states, packets);
+        if self.cached_ids >= CACHED_IDS_MAX {
+            self.alone.clear();
+            self.cached_ids = 0;
+        }
+        let own_packets = self.own_positions.iter().map(|at| packets[*at]);
+        let after = [node, states[node as usize]].into_iter().chain(own_packets).collect();
+        self.alone.insert(self.own_ids.as_slice().into(), after);
+        self.cached_ids += self.own_ids.len();
+    }
+
+    /// Renumbers the waits of some nodes, whose tickets no other node has. Packets keep their positions.
+    fn renumber_together(
+        &mut self,
+        model: &dyn Numbers,
+        nodes: &[u32],
+        states: &mut [u32],
+        packets: &mut [u32],
+    ) {
+        self.collect(model, nodes, states, packets);
         self.assign_numbers();
         if self.threads.iter().all(|thread| thread.number == thread.wait.number) {
             return;
@@ -127,7 +226,7 @@ impl Renumberer {
                 *self.states.entry(key.clone()).or_insert(model.renumbered_state(node, *state, &numbers))
             });
         }
-        for packet in &mut *packets {
+        for packet in packets {
             let ticket = self.wait_of[*packet as usize].flatten().map(|(ticket, _)| ticket);
             let thread = threads.iter().find(|thread| Some(thread.wait.ticket) == ticket);
             if let Some(&Thread { number, .. }) = thread.filter(|it| it.number != it.wait.number) {
@@ -135,38 +234,32 @@ impl Renumberer {
                 *packet = *known.or_insert_with(|| model.renumbered_packet(*packet, number));
             }
         }
-        packets.sort_unstable();
     }
 
-    /// Lists the waits of a world by node, each with its asker and its packets.
-    fn collect(&mut self, model: &dyn Numbers, states: &[u32], packets: &[u32]) {
-        let Self { threads, groups, known_waits, .. } = self;
+    /// Lists the waits of some nodes, each with its asker and its packets.
+    fn collect(&mut self, model: &dyn Numbers, nodes: &[u32], states: &[u32], packets: &[u32]) {
+        let mut threads = take(&mut self.threads);
         threads.clear();
-        for (node, state) in (0..).zip(states) {
-            let waits =
-                slot(slot(&mut self.waits, node, Vec::new()), *state, None).get_or_insert_with(|| {
-                    let waits = model.waits(node, *state, groups);
-                    *known_waits += waits.len() + 1;
-                    waits.into()
-                });
+        for &node in nodes {
             let thread = |&wait| Thread { wait, parent: None, depth: 0, below: 0, hash: 0, number: 0 };
-            threads.extend(waits.iter().map(thread));
+            threads.extend(self.waits(model, node, states[node as usize]).iter().map(thread));
         }
+
         let find = |threads: &[Thread], ticket: Held| threads.iter().position(|it| it.wait.ticket == ticket);
         for at in 0..threads.len() {
-            threads[at].parent = threads[at].wait.asker.and_then(|asker| find(threads, asker));
+            threads[at].parent = threads[at].wait.asker.and_then(|asker| find(&threads, asker));
         }
         for at in 0..threads.len() {
             let askers = std::iter::successors(threads[at].parent, |asker| threads[*asker].parent);
             threads[at].depth = askers.count() as u32;
         }
         for packet in packets {
-            let known =
-                *slot(&mut self.wait_of, *packet, None).get_or_insert_with(|| model.wait_of(*packet, groups));
-            if let Some((at, hash)) = known.and_then(|(ticket, hash)| Some((find(threads, ticket)?, hash))) {
+            let known = self.wait_of(model, *packet);
+            if let Some((at, hash)) = known.and_then(|(ticket, hash)| Some((find(&threads, ticket)?, hash))) {
                 threads[at].below = threads[at].below.wrapping_add(hash);
             }
         }
+        self.threads = threads;
     }
 
     /// The waits are trees, in which each answers the one above it. Two of them can change numbers without changing
@@ -206,6 +299,7 @@ impl Renumberer {
     pub fn bytes(&self) -> u64 {
         let states: usize = self.has_numbers.iter().map(Vec::len).sum();
         let waits = self.known_waits * size_of::<NumberedWait>() + size_of_val(self.wait_of.as_slice());
-        (17 * states + waits + 80 * self.states.len() + 16 * self.packets.len()) as u64
+        let alone = 33 * self.alone.capacity() + 8 * self.cached_ids;
+        (17 * states + waits + alone + 80 * self.states.len() + 16 * self.packets.len()) as u64
     }
 }

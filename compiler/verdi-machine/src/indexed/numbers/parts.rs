@@ -82,6 +82,11 @@ impl Numbers for IndexedMachine<'_> {
     fn waits(&self, node: u32, state: u32, groups: &[Option<u32>]) -> Vec<NumberedWait> {
         let program = self.machine.program();
         let Some(waits) = program.kind_of(node).own_field(FieldRole::Waits) else { return Vec::new() };
+        let waits = self.states.field(self.shape.kinds[node as usize], state, waits);
+        if waits.as_map().is_empty() {
+            return Vec::new();
+        }
+
         let state = self.state(node, state);
         let fields = || program.kind_of(node).fields.values().zip(&state.fields);
         let others = fields().filter(|(field, _)| !is_by_ticket(program, field));
@@ -103,7 +108,7 @@ impl Numbers for IndexedMachine<'_> {
                 asker,
             }
         };
-        state.field(waits).as_map().iter().map(wait).collect()
+        waits.as_map().iter().map(wait).collect()
     }
 
     fn wait_of(&self, packet: u32, groups: &[Option<u32>]) -> Option<(Held, u64)> {
