@@ -74,8 +74,14 @@ impl<'m> Deltas<'m> {
             &mut Self { ref memo, layout, ref mut steps, lists_self_loops, .. },
             ListedWorlds { listing, worlds },
         ) = (self, listed);
-        let builder =
-            StepBuilder { memo, shape: memo.model.shape(), layout, lists_self_loops, only_counts: false };
+        let builder = StepBuilder {
+            memo,
+            shape: memo.model.shape(),
+            layout,
+            lists_self_loops,
+            only_counts: false,
+            lists_invisible: false,
+        };
         let has_deltas = layout.store != PacketStore::Fifo;
         let mut ahead = listing.begin(layout, steps, words);
         worlds.clear();

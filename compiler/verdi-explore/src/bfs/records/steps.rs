@@ -51,6 +51,9 @@ pub(crate) struct Delta {
     pub(crate) kind: StepKind,
     /// Whether tickets are made canonical, and one of its new state has another number than 0.
     pub(crate) makes_numbers: bool,
+    /// Whether there are observers that see the end of each step, but nothing that this step changes. They
+    /// may still change their own states, which the other fields leave out.
+    pub(crate) is_invisible: bool,
     /// Whether a packet drives it, and it changes nothing but the copies of this packet, and counters.
     is_idle: bool,
 }
@@ -70,6 +73,7 @@ impl Delta {
         releases: NONE,
         kind: StepKind::SelfLoop,
         makes_numbers: false,
+        is_invisible: false,
         is_idle: false,
     };
 

@@ -23,6 +23,9 @@ impl ExpansionContext<'_> {
         if current.skips_successors || current.builds_successors {
             return self.take_listed(worker, current, steps);
         }
+        if self.lists_invisible() && self.invisible_steps_change_trace(worker, current, steps) {
+            return self.take_building_invisible(worker, current, steps);
+        }
         if self.dead.is_some() {
             return self
                 .take_most_at_once(worker, current, steps, |dead, _, step| dead.leaves_all_live(step.delta));
@@ -59,7 +62,7 @@ impl ExpansionContext<'_> {
 
     /// Takes such steps one by one.
     #[inline(never)]
-    fn take_listed(&self, worker: &mut Worker, current: CurrentWorld<'_>, steps: &[u32]) {
+    pub(super) fn take_listed(&self, worker: &mut Worker, current: CurrentWorld<'_>, steps: &[u32]) {
         for at in steps {
             let step = worker.steps.listed[*at as usize];
             if !step.is_simple {
@@ -96,7 +99,15 @@ impl ExpansionContext<'_> {
         worker.local.transitions += 1;
         let change = delta.fingerprint;
         let may_be_built = delta.releases != NONE || delta.makes_numbers || current.builds_successors;
-        if current.skips_successors || may_be_built && self.take_built(worker, current, at) {
+        if current.skips_successors {
+            return;
+        }
+
+        if delta.is_invisible && !current.builds_successors && self.is_trace_unstable(worker, current) {
+            self.take_built(worker, CurrentWorld { builds_successors: true, ..current }, at);
+            return;
+        }
+        if may_be_built && self.take_built(worker, current, at) {
             return;
         }
         match self.layout.store {
@@ -121,6 +132,9 @@ impl ExpansionContext<'_> {
             false => {
                 self.layout.append_after(current.record, delta, worker.steps.added_by(delta), &mut record)
             }
+        }
+        if delta.is_invisible {
+            record[self.layout.trace()] = self.trace_after_invisible(worker, current);
         }
         self.push(worker, current, record, choice);
         true

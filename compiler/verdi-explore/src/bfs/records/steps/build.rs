@@ -21,6 +21,8 @@ pub(crate) struct StepBuilder<'a> {
     pub(crate) lists_self_loops: bool,
     /// Whether the steps are for the last level of a search with a bound on depth, and are not taken.
     pub(crate) only_counts: bool,
+    /// Whether [invisible](Delta::is_invisible) steps are listed as deltas. Otherwise they are slow.
+    pub(crate) lists_invisible: bool,
 }
 
 impl StepBuilder<'_> {
@@ -87,18 +89,38 @@ impl StepBuilder<'_> {
             delta
         });
         let at = delta.map(|delta| steps.add(delta));
+
         // Observers may read the world that the step leads to.
-        let is_observed = self.shape.observer_reads.is_some()
-            || reaction.as_ref().is_ok_and(|update| is_observed(firing, update));
+        let is_observed = reaction.as_ref().is_ok_and(|update| is_observed(firing, update));
+        let is_invisible = self.lists_invisible
+            && !is_observed
+            && delta.is_some_and(|delta| self.is_invisible(&delta, state));
+        let is_slow = is_observed || self.shape.observer_reads.is_some() && !is_invisible;
         let is_idle = driver
             .zip(reaction.as_ref().ok())
             .is_some_and(|(packet, update)| changes_nothing(update, vars, state, packet));
         let at = match at {
-            Some(at) if !is_observed => at,
+            Some(at) if !is_slow => at,
             _ => steps.add_slow(SlowStep::Firing(firing.clone(), Arc::new(reaction)), at),
         };
         steps.deltas[at as usize].is_idle = is_idle;
+        steps.deltas[at as usize].is_invisible = is_invisible;
         at
+    }
+
+    /// Whether observers read the same before and after a delta, in every world in which its node is in a
+    /// state. A self-loop does not count, because lists leave it out.
+    fn is_invisible(&self, delta: &Delta, state: u32) -> bool {
+        let Some(id) = self.shape.observer_reads else { return false };
+        let reads = &self.shape.predicates[id as usize];
+        let is_read = |node: &u32| reads.nodes.contains(node);
+        let projection = |state: u32| self.memo.model.projection(id, delta.node, state);
+
+        let sees_state = is_read(&delta.node) && projection(state) != projection(delta.state);
+        let sees_network = reads.counters || Delta { node: NONE, ..*delta }.may_change(reads);
+        let sees_releases =
+            delta.releases != NONE && (reads.packets || self.shape.holders.iter().any(is_read));
+        delta.kind == StepKind::Plain && !(sees_state || sees_network || sees_releases)
     }
 
     /// A step as a delta, apart from what it does to the trace; `None` if it needs the slow path.
