@@ -29,11 +29,10 @@ impl FairComponents {
         let knows = |world: &u32| graph.edges(*world).iter().all(|edge| edge.label != UNKNOWN);
         let mut search = CycleSearch::new(graph);
         let mut remaining: Vec<Vec<u32>> = vec![worlds.iter().copied().filter(knows).collect()];
-        let (mut owner, mut found) = (0, 0);
+        let mut found = 0;
         while let Some(among) = remaining.pop() {
-            owner += 1;
             let (worlds, ends) =
-                search.components(&among, owner, |_| true, |world| graph.has_to_leave(world), progress)?;
+                search.components(&among, |_| true, |world| graph.has_to_leave(world), progress)?;
             for component in ends.windows(2).map(|ends| &worlds[ends[0] as usize..ends[1] as usize]) {
                 match search.judge_component(component, follower.as_deref_mut(), progress)? {
                     ComponentFairness::Fair => {
@@ -72,8 +71,7 @@ pub(super) fn bottom_components(
 ) -> ControlFlow<StopReason, Vec<Vec<u32>>> {
     let targets = |world: u32| graph.edges(world).iter().filter(|edge| follows(edge)).map(|edge| edge.to);
     let is_transient = |world: u32| targets(world).any(|to| to != world);
-    let (mut worlds, ends) =
-        CycleSearch::new(graph).components(among, 1, &follows, is_transient, progress)?;
+    let (mut worlds, ends) = CycleSearch::new(graph).components(among, &follows, is_transient, progress)?;
 
     let mut found = Vec::new();
     for ends in ends.windows(2) {
@@ -90,9 +88,10 @@ pub(super) fn bottom_components(
 struct CycleSearch<'g> {
     graph: &'g Graph,
     components: Vec<u32>,
-    /// The set in which each world is searched; 0 for none.
-    owner: Vec<u32>,
-    /// The order of the visit, counted from 1; [`DONE`] once the world's component is known.
+    /// Whether each world is in the component that is being judged.
+    is_inside: Vec<bool>,
+    /// The order of the visit, counted from 1; 0 before the visit. [`DONE`] once the world's component is
+    /// known, and for all worlds that are not being searched.
     index: Vec<u32>,
     promises: PromiseUses,
 }
@@ -104,8 +103,8 @@ impl<'g> CycleSearch<'g> {
         Self {
             graph,
             components: vec![NONE; graph.len()],
-            owner: vec![0; graph.len()],
-            index: vec![0; graph.len()],
+            is_inside: vec![false; graph.len()],
+            index: vec![DONE; graph.len()],
             promises: PromiseUses::new(graph),
         }
     }
@@ -117,20 +116,21 @@ impl<'g> CycleSearch<'g> {
     fn components(
         &mut self,
         among: &[u32],
-        owner: u32,
         follows: impl Fn(&Edge) -> bool,
         is_transient: impl Fn(u32) -> bool,
         progress: &mut Progress<'_>,
     ) -> ControlFlow<StopReason, (Vec<u32>, Vec<u32>)> {
         for &world in among {
-            self.owner[world as usize] = owner;
             self.index[world as usize] = 0;
         }
         let (mut found, mut stack, mut visits) = (Vec::new(), Vec::new(), 0);
         let mut borders = vec![0];
-        // A world, the position of its next edge, and the least index that it reaches.
-        let mut path: Vec<(u32, usize, u32)> = Vec::new();
-        for &root in among {
+        let graph = self.graph;
+        // A world, its remaining edges, and the least index that it reaches.
+        let mut path: Vec<(u32, &[Edge], u32)> = Vec::new();
+
+        // Most edges lead to later worlds. If those are done, paths stay short and memory is read in order.
+        for &root in among.iter().rev() {
             if self.index[root as usize] != 0 {
                 continue;
             }
@@ -141,18 +141,15 @@ impl<'g> CycleSearch<'g> {
                     visits += 1;
                     self.index[world as usize] = visits;
                     stack.push(world);
-                    path.push((world, 0, visits));
+                    path.push((world, graph.edges(world), visits));
                 }
-                let Some((world, next, low)) = path.last_mut() else { break };
-                let edges = self.graph.edges(*world);
-                if let Some(edge) = edges.get(*next) {
-                    *next += 1;
-                    if self.owner.get(edge.to as usize) == Some(&owner) && follows(edge) {
-                        match self.index[edge.to as usize] {
-                            0 => enter = Some(edge.to),
-                            DONE => {}
-                            number => *low = number.min(*low),
-                        }
+                let Some((world, edges, low)) = path.last_mut() else { break };
+                if let Some(edge) = edges.split_off_first() {
+                    match self.index.get(edge.to as usize).copied() {
+                        None | Some(DONE) => {}
+                        Some(_) if !follows(edge) => {}
+                        Some(0) => enter = Some(edge.to),
+                        Some(number) => *low = number.min(*low),
                     }
                     continue;
                 }
@@ -181,15 +178,13 @@ impl<'g> CycleSearch<'g> {
         follower: Option<&mut Follower<'_>>,
         progress: &mut Progress<'_>,
     ) -> ControlFlow<StopReason, ComponentFairness> {
-        let inside = self.components.len() as u32;
-        // Any number that is no owner will do.
-        component.iter().for_each(|world| self.owner[*world as usize] = u32::MAX - inside);
+        component.iter().for_each(|world| self.is_inside[*world as usize] = true);
         let (graph, labels) = (self.graph, &self.graph.labels);
         for &world in component {
             progress.poll()?;
             for edge in graph.edges(world) {
                 labels.enabled_by(edge.label).for_each(|promise| self.promises.enable(promise, world));
-                if self.owner.get(edge.to as usize) == Some(&(u32::MAX - inside)) {
+                if self.is_inside.get(edge.to as usize) == Some(&true) {
                     self.promises.take(edge.label);
                 }
             }
@@ -198,7 +193,7 @@ impl<'g> CycleSearch<'g> {
         let excuses_time = |it: &PromiseUse| {
             it.is_kept && labels.tick == Some(it.promise) || labels.hold_time.contains(&it.promise)
         };
-        let is_inside = |world: u32| self.owner.get(world as usize) == Some(&(u32::MAX - inside));
+        let is_inside = |world: u32| self.is_inside.get(world as usize) == Some(&true);
         let renames = |world: &u32| {
             graph.renamed_edges(*world).any(|(edge, renaming)| renaming != IDENTITY && is_inside(edge.to))
         };
@@ -210,7 +205,7 @@ impl<'g> CycleSearch<'g> {
             }
             _ => None,
         };
-        component.iter().for_each(|world| self.owner[*world as usize] = 0);
+        component.iter().for_each(|world| self.is_inside[*world as usize] = false);
         if let Some(judged) = judged {
             return ControlFlow::Continue(judged);
         }
