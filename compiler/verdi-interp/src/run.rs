@@ -271,7 +271,7 @@ impl<'a, F: Tracer> Run<'a, F> {
             Rvalue::Use(operand) => self.read(*operand),
             Rvalue::List(items) => Value::list(self.read_all(items)),
             Rvalue::Make(tag, fields) => {
-                let value = Value::data(*tag, self.read_all(fields));
+                let value = Value::data_from(*tag, fields.iter().map(|field| self.read(*field)));
                 self.check_nesting(dest, &value, span)?;
                 value
             }

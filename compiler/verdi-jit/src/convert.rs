@@ -105,7 +105,7 @@ impl Shared {
         // SAFETY: only `to_value` leads here, with valid words, and these are parts of them.
         let field =
             |(from, ty): &(usize, TyId)| unsafe { self.to_value(*ty, &words[*from..from + self.words(*ty)]) };
-        Value::data(tag as u32, fields.map(field).collect())
+        Value::data_from(tag as u32, fields.map(field))
     }
 
     fn scalar_value(&self, ty: TyId, word: u64) -> Value {

@@ -296,16 +296,20 @@ impl<'a> Run<'a> {
 
     fn option_out(&mut self, value: Option<&[u64]>) -> Option<()> {
         let (data, is_boxed) = self.shared.layouts.data(self.call.result)?;
-        let mut words = vec![0; data.words];
-        if let Some(value) = value {
-            words[0] = 1;
-            words[1..1 + value.len()].copy_from_slice(value);
-        }
+        let write = |words: &mut [u64]| {
+            words.fill(0);
+            if let Some(value) = value {
+                words[0] = 1;
+                words[1..1 + value.len()].copy_from_slice(value);
+            }
+        };
         if is_boxed {
+            let mut words = vec![0; data.words];
+            write(&mut words);
             // SAFETY: the words are an option of a part of an argument, or of an int.
             self.out[0] = unsafe { self.shared.make_box(data, &words) };
         } else {
-            self.out.copy_from_slice(&words);
+            write(self.out);
         }
         Some(())
     }

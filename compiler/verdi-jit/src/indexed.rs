@@ -16,6 +16,7 @@ mod observers;
 mod predicate;
 mod renaming;
 mod states;
+mod value_cache;
 
 use crate::Jit;
 use anchored::Anchors;

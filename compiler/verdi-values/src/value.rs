@@ -60,6 +60,14 @@ impl Value {
         if fields.is_empty() { Self::unit(tag) } else { Self::Data(tag, fields.into()) }
     }
 
+    /// A constructor with the fields of an iterator. Unlike [`Self::data`], it needs no `Vec` in between.
+    pub fn data_from(tag: u32, fields: impl ExactSizeIterator<Item = Value>) -> Self {
+        match fields.len() {
+            0 => Self::unit(tag),
+            _ => Self::Data(tag, fields.collect()),
+        }
+    }
+
     /// A constructor without fields.
     pub fn unit(tag: u32) -> Self {
         Self::Data(tag, Arc::default())
@@ -77,7 +85,7 @@ impl Value {
 
     /// `Some(value)`.
     pub fn some(value: Value) -> Self {
-        Self::data(1, vec![value])
+        Self::Data(1, Arc::new([value]))
     }
 
     /// The number of elements of a collection, or of bytes of a string; 0 for any other value.

@@ -107,16 +107,19 @@ impl<'a> Run<'a> {
         self.one_of(0)
     }
 
-    /// Inserts an element, made of two parts, before the one at a position. The parts must not lie in the collection.
-    pub(super) fn insert_at(&mut self, at: usize, parts: [&[u64]; 2]) -> Option<()> {
-        let width = parts[0].len() + parts[1].len();
+    /// Inserts the arguments after the first, as one element, before the element at a position.
+    pub(super) fn insert_at(&mut self, at: usize) -> Option<()> {
+        for arg in 1..self.call.args.len() {
+            self.element(arg);
+        }
+        let from = self.call.args[1].from;
+        let width = self.args.len() - from;
+
         let object = self.changeable(width)?;
         // SAFETY: `changeable` returns a unique object, and no other slice of it is used from here on.
         let (buffer, words) = (unsafe { object.buffer_mut() }, object.word_count());
         buffer.copy_within(at * width..words, (at + 1) * width);
-        let (first, second) = buffer[at * width..(at + 1) * width].split_at_mut(parts[0].len());
-        first.copy_from_slice(parts[0]);
-        second.copy_from_slice(parts[1]);
+        buffer[at * width..(at + 1) * width].copy_from_slice(&self.args[from..]);
         // SAFETY: these words were written to the buffer of the unique object.
         unsafe { object.set_len(object.len() + 1, words + width) };
         self.object_out(object)

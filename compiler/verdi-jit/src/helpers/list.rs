@@ -117,8 +117,7 @@ impl Run<'_> {
         if len >= COLLECTION_MAX {
             return None;
         }
-        let x = self.element(1).to_vec();
-        self.insert_at(len, [&x, &[]])
+        self.insert_at(len)
     }
 
     pub(super) fn list_set(&mut self) -> Option<()> {

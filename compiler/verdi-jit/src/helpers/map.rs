@@ -83,20 +83,17 @@ impl<'a> Run<'a> {
         let (map, found) = self.search()?;
         match found {
             Ok(at) => {
-                let value = self.element(2).to_vec();
                 let object = self.changeable(0)?;
+                let value = self.element(2);
                 let width = map.all.width;
                 // SAFETY: `changeable` returns a unique object, and no other slice of it is used from here on.
                 unsafe {
-                    object.buffer_mut()[at * width + map.split..(at + 1) * width].copy_from_slice(&value)
+                    object.buffer_mut()[at * width + map.split..(at + 1) * width].copy_from_slice(value)
                 };
                 self.object_out(object)
             }
             Err(_) if map.all.len >= COLLECTION_MAX => None,
-            Err(at) => {
-                let (key, value) = (self.arg(1).to_vec(), self.element(2).to_vec());
-                self.insert_at(at, [&key, &value])
-            }
+            Err(at) => self.insert_at(at),
         }
     }
 

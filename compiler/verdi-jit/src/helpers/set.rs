@@ -14,11 +14,11 @@ impl Run<'_> {
 
     pub(super) fn set_insert(&mut self) -> Option<()> {
         let (set, item) = (self.elements(0), self.item(0));
-        let x = self.element(1).to_vec();
-        match set.search(self.shared, item, &x) {
+        let shared = self.shared;
+        match set.search(shared, item, self.element(1)) {
             Ok(_) => self.unchanged(),
             Err(_) if set.len >= COLLECTION_MAX => None,
-            Err(at) => self.insert_at(at, [&x, &[]]),
+            Err(at) => self.insert_at(at),
         }
     }
 

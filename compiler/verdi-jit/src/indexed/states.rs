@@ -4,6 +4,7 @@
 
 use super::column::{CHUNKS, FIRST, place};
 use super::kind_layout::KindLayout;
+use super::value_cache::ValueCache;
 use crate::heap::hash;
 use crate::own_line::OwnLine;
 use crate::shared::Shared;
@@ -18,6 +19,7 @@ pub(super) struct WordStates {
     shared: Arc<Shared>,
     pub(super) kinds: Vec<KindLayout>,
     stores: Vec<Store>,
+    values: ValueCache,
 }
 
 impl WordStates {
@@ -25,7 +27,7 @@ impl WordStates {
         let kinds: Vec<KindLayout> =
             shared.program.kinds.keys().map(|kind| KindLayout::new(shared, kind)).collect();
         let stores = kinds.iter().map(|kind| Store::new(kind.width())).collect();
-        Self { shared: Arc::clone(shared), kinds, stores }
+        Self { shared: Arc::clone(shared), kinds, stores, values: ValueCache::default() }
     }
 
     /// The words of a state.
@@ -53,11 +55,24 @@ impl verdi_machine::States for WordStates {
     }
 
     fn get(&self, kind: u32, id: u32) -> Arc<NodeState> {
-        Arc::new(self.kinds[kind as usize].value(&self.shared, self.words(kind, id)))
+        let fields = self.shared.program.kinds[KindId::from_u32(kind)].fields.keys();
+        let armed = self.kinds[kind as usize].armed(self.words(kind, id));
+        Arc::new(NodeState::new(fields.map(|field| self.field(kind, id, field)).collect(), armed.collect()))
     }
 
     fn field(&self, kind: u32, id: u32, field: FieldId) -> Value {
-        self.kinds[kind as usize].field(&self.shared, self.words(kind, id), field)
+        let shared = &self.shared;
+        let words = self.words(kind, id);
+        let convert = || self.kinds[kind as usize].field(shared, words, field);
+        let ty = shared.program.kinds[KindId::from_u32(kind)].fields[field].ty;
+        let (from, _) = shared.field(KindId::from_u32(kind), field);
+
+        // All threads would compete for the slot of an empty collection.
+        if shared.layouts.is_collection(ty) && words[from] != shared.heap.empty().word() {
+            self.values.get_or(ty, words[from], convert)
+        } else {
+            convert()
+        }
     }
 
     fn with_field(&self, kind: u32, id: u32, field: FieldId, value: Value) -> u32 {
