@@ -34,7 +34,7 @@ use ties::Ties;
 
 use crate::bfs::setups::Links;
 use crate::tuning::CONTRIBUTIONS_MAX;
-pub(crate) use columns::Columns;
+pub(crate) use columns::{Columns, FACTORIAL_MAX};
 pub(crate) use renamings::Renamings;
 pub(crate) use sums::{ClassFingerprinter, Depth, SymmetrySums};
 

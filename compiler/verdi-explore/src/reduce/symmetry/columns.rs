@@ -18,6 +18,9 @@ use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
 use verdi_machine::{IndexedModel, Mentions, WorldPart, hash_words};
 
+/// The greatest number whose factorial fits into 64 bits.
+pub(crate) const FACTORIAL_MAX: usize = 20;
+
 /// What a hash stands for. It is hashed too, so that equal numbers in different roles do not meet.
 #[derive(Clone, Copy)]
 enum Role {
@@ -65,6 +68,7 @@ pub(crate) struct Columns {
     /// The node of each counter, if it has one.
     counters: Vec<Option<u32>>,
     /// Whether a part of a world mentions several interchangeable nodes in a way that columns do not show.
+    /// It is also set if a class has too many worlds to count.
     pub(super) has_failed: AtomicBool,
 }
 
@@ -246,6 +250,14 @@ impl Columns {
         if let Some(class) = self.class(sums, ties) {
             return renaming_count(self.ranges.iter().map(Range::len)) / class.automorphisms;
         }
+        if self.nodes() > FACTORIAL_MAX {
+            let size = distinct_orders(self.ranges.iter().map(|range| &sums[range.clone()]));
+            return size.unwrap_or_else(|| {
+                self.has_failed.store(true, Ordering::Relaxed);
+                u64::MAX
+            });
+        }
+
         let (mut orders, mut repeated) = (1, 1);
         for columns in self.ranges.iter().map(|range| &sums[range.clone()]) {
             for (at, sum) in columns.iter().enumerate().skip(1) {
@@ -262,5 +274,32 @@ impl Columns {
             .zip(&self.ranges)
             .find(|(_, range)| range.contains(&at))
             .map_or(0, |(group, _)| Role::Group.hash(group, 0))
+    }
+}
+
+/// The number of ways to order the columns within each group, if it fits into 64 bits.
+fn distinct_orders<'a>(groups: impl Iterator<Item = &'a [u64]>) -> Option<u64> {
+    let mut orders = 1_u64;
+    for columns in groups {
+        for (at, sum) in columns.iter().enumerate() {
+            // Each quotient is the result for the columns so far, so the division is exact.
+            let equal = columns[..=at].iter().filter(|other| *other == sum).count();
+            orders = u64::try_from(u128::from(orders) * (at as u128 + 1) / equal as u128).ok()?;
+        }
+    }
+    Some(orders)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn orders_of_many_columns_are_exact_or_unknown() {
+        let orders = |values: u64| {
+            let columns: Vec<u64> = (0..30).map(|at| at % values).collect();
+            distinct_orders(std::iter::once(columns.as_slice()))
+        };
+        assert_eq!([1, 2, 30].map(orders), [Some(1), Some(155_117_520), None]);
     }
 }
