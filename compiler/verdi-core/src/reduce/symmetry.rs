@@ -15,6 +15,7 @@
 //! the same whichever round gives it. They may give outputs only if no observer sees their order and,
 //! with `deadlock free`, if the order does not decide whether there are any. Every other use of
 //! the order is refused, as are a node's `index`, a constant that names a node, and the history.
+//! An `index` that only names its node can be replaced by the node beforehand (`names`).
 //!
 //! A constant that names a node is no obstacle to renamings that leave this node alone. So the analysis of a refused kind can be repeated for
 //! the nodes that no constant singles out.
@@ -29,6 +30,7 @@ mod analysis;
 mod cases;
 mod domain;
 mod flow;
+mod names;
 mod operations;
 mod renaming;
 mod shuffled;
@@ -43,6 +45,7 @@ use crate::{
 };
 use analysis::Analysis;
 pub use cases::case_arguments;
+pub use names::{NameDecoder, with_nodes_for_names};
 use renaming::Renaming;
 pub use strict::with_strict_properties;
 use writes::Writes;

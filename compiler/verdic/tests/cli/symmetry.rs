@@ -93,3 +93,34 @@ fn a_search_that_is_saved_swaps_none_of_them() {
     let saved = check(&file, &["--symmetry", "auto", "--checkpoint", &folder.path("saved")]);
     assert_eq!(saved.1, check(&file, &["--symmetry", "off"]).1);
 }
+
+#[test]
+fn numbers_that_name_nodes_are_swapped_in_a_service_and_shown_as_numbers() {
+    let text = "use std.services.{Condition, ObjectStore}
+    system Seats {
+      node Store = ObjectStore<int>()
+      node Guest[3] {
+        state is_done: bool = false
+        on start { await Store.Put(\"seat\", self.index + 700, IfAbsent); is_done := true }
+      }
+      invariant waiting: exists g in Guest: !g.is_done
+      liveness idle: eventually always Store.writes == 0
+    }
+    check \"seats\" Seats { under async; holds waiting, idle }";
+    let folder = Folder::new();
+    let ended = verdic(&["check", &folder.file("seats.verdi", text), "--symmetry", "auto"]);
+    assert_eq!(ended.code, 1, "{}{}", ended.out, ended.err);
+    assert!(ended.out.contains("swapping `Guest`") && ended.out.contains("702"), "{}", ended.out);
+}
+
+#[test]
+fn more_than_twenty_nodes_are_swapped_and_counted() {
+    let text = "system Lamps {
+      node Lamp[24] { input Press; state is_lit: bool = false; on input Press { is_lit := true } }
+      invariant any: forall l in Lamp: l.is_lit || !l.is_lit
+    }
+    check \"many\" Lamps { under async; holds any }";
+    let folder = Folder::new();
+    let report = verdic(&["check", &folder.file("lamps.verdi", text), "--symbolic", "off"]).out;
+    assert!(report.contains("16,777,216 worlds") && report.contains("swapping"), "{report}");
+}

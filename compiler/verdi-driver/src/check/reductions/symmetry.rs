@@ -1,5 +1,6 @@
 //! Symmetry reduction (`--symmetry`): treats worlds that differ only by swapping interchangeable nodes as one.
 
+use super::names::Names;
 use crate::check::request::{Groups, Wanted};
 use crate::internal::assert_verified;
 use crate::notes::{Note, Swapped};
@@ -8,13 +9,9 @@ use verdi_core::reduce::{self, Group, Symmetry};
 use verdi_core::{KindId, Program};
 use verdi_explore::{Feature, ORDERS_MIN, Options, Plan, Stats, renaming_count};
 
-/// The number of orders must fit into 64 bits.
-const NODES_MAX: usize = 20;
-
 /// Whether it saves time to recognize worlds that differ only by the order of nodes, in groups of these sizes.
-pub(in crate::check) fn is_worthwhile(groups: impl Iterator<Item = usize> + Clone) -> bool {
-    let nodes: usize = groups.clone().sum();
-    renaming_count(groups) >= ORDERS_MIN && nodes <= NODES_MAX
+pub(in crate::check) fn is_worthwhile(groups: impl Iterator<Item = usize>) -> bool {
+    renaming_count(groups) >= ORDERS_MIN
 }
 
 fn sizes(groups: &[Group]) -> impl Iterator<Item = usize> + Clone {
@@ -70,8 +67,11 @@ pub(super) struct SymmetryReduction {
     /// Whether the plan has symmetry, and whether the flags want none.
     is_planned: bool,
     is_off: bool,
-    /// If the groups are those of a program with strict properties: that program, and the reduction without it.
-    pub(super) strict: Option<(Arc<Program>, Box<Self>)>,
+    /// If the groups are those of a program with strict properties or with nodes for names: that program, and
+    /// the reduction without it. Its faults are not those of the check.
+    pub(super) rewritten: Option<(Arc<Program>, Box<Self>)>,
+    /// Present if the rewritten program has nodes for names.
+    pub(super) names: Option<Arc<Names>>,
 }
 
 impl SymmetryReduction {
@@ -97,17 +97,25 @@ impl SymmetryReduction {
         if !plan.uses(Feature::WiderSymmetry) || plain.has_provisos() {
             return plain;
         }
-        let groups = symmetry.into_all_groups(program);
-        if groups.iter().all(|group| group.provisos.is_empty()) {
-            return plain;
+
+        let mut best = plain.clone();
+        let mut consider = |rewritten: Program, symmetry: Symmetry, names: Option<Arc<Names>>| {
+            let wider = of(&rewritten, symmetry);
+            if wider.orders() > best.orders() && (pairs_pay || wider.orders() >= ORDERS_MIN) {
+                best =
+                    Self { rewritten: Some((Arc::new(rewritten), Box::new(plain.clone()))), names, ..wider };
+            }
+        };
+        let tells_nodes_apart = !symmetry.refused.is_empty();
+        if let Some((strict, symmetry)) = made_strict(program, symmetry) {
+            consider(strict, symmetry, None);
         }
-        let strict = reduce::with_strict_properties(program, &groups);
-        assert_verified(&strict);
-        let wider = of(&strict, reduce::symmetry(&strict));
-        match wider.orders() > plain.orders() && (pairs_pay || wider.orders() >= ORDERS_MIN) {
-            true => Self { strict: Some((Arc::new(strict), Box::new(plain))), ..wider },
-            false => plain,
+        if tells_nodes_apart && let Some((named, names)) = Names::replace(program) {
+            let symmetry = reduce::symmetry(&named);
+            let (named, symmetry) = made_strict(&named, symmetry.clone()).unwrap_or((named, symmetry));
+            consider(named, symmetry, Some(Arc::new(names)));
         }
+        best
     }
 
     /// The number of orders of nodes that a search may treat as one.
@@ -155,6 +163,19 @@ impl SymmetryReduction {
         }
         notes
     }
+}
+
+/// The program with strict properties and its symmetry, if some group has provisos.
+fn made_strict(program: &Program, symmetry: Symmetry) -> Option<(Program, Symmetry)> {
+    let groups = symmetry.into_all_groups(program);
+    if groups.iter().all(|group| group.provisos.is_empty()) {
+        return None;
+    }
+
+    let strict = reduce::with_strict_properties(program, &groups);
+    assert_verified(&strict);
+    let symmetry = reduce::symmetry(&strict);
+    Some((strict, symmetry))
 }
 
 fn names(program: &Program, kinds: impl Iterator<Item = KindId>) -> Vec<String> {

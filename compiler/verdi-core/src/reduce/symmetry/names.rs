@@ -1,0 +1,100 @@
+//! Numbers that only name nodes, such as `self.index` as the owner of a lock.
+//!
+//! An int is a *name* if it comes only from constants and from the `index` of the nodes of one kind, and is
+//! only stored, sent, tested for equality, shifted by a constant, or used as a position in a constant list.
+//! `flow` finds these ints, and `rewrite` gives them the type `Below(int) | Of(Node) | Above(int)`. Numbers
+//! that belong to no node, such as -1 for nobody, are `Below` or `Above`.
+//!
+//! The encoding is injective and keeps the canonical order, and each statement stays at its position. So
+//! both programs have the same worlds and steps, and only the kinds and texts of their faults differ. Whether
+//! the new program is symmetric is left to the analysis of symmetry.
+
+mod flow;
+mod rewrite;
+mod shapes;
+
+use crate::{KindId, Op, Program, RuleId, Rvalue, StmtKind, TyId, Value};
+use flow::Flow;
+use shapes::{ShapeId, Shapes};
+use std::collections::BTreeMap;
+
+/// The constructors of the type of names.
+const BELOW: u32 = 0;
+const OF: u32 = 1;
+const ABOVE: u32 = 2;
+
+/// Which number each node of a kind has at some position of a value.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Numbering {
+    /// The nodes of a kind are consecutive.
+    first_node: u32,
+    node_count: i64,
+    /// The number of the first node.
+    offset: i64,
+}
+
+impl Numbering {
+    /// The numbering by `index`, if the kind has several nodes.
+    fn of(program: &Program, kind: KindId) -> Option<Self> {
+        let nodes = &program.kinds[kind].nodes;
+        (nodes.len() > 1).then(|| Self {
+            first_node: nodes[0].as_u32(),
+            node_count: nodes.len() as i64,
+            offset: 0,
+        })
+    }
+
+    /// The name for a number. It is relative to the offset, so adding a constant does not change a name.
+    fn encode(self, number: &Value) -> Value {
+        match number.as_int() - self.offset {
+            index if index < 0 => Value::data(BELOW, vec![Value::Int(index)]),
+            index if index >= self.node_count => Value::data(ABOVE, vec![Value::Int(index)]),
+            index => Value::data(OF, vec![Value::Node(self.first_node + index as u32)]),
+        }
+    }
+
+    fn decode(self, name: &Value) -> Value {
+        let index = match &name.fields()[0] {
+            Value::Node(node) => i64::from(node - self.first_node),
+            other => other.as_int(),
+        };
+        Value::Int(index + self.offset)
+    }
+}
+
+/// Turns the values in a run of a program [with nodes for names](with_nodes_for_names) back into numbers.
+pub struct NameDecoder {
+    shapes: Shapes,
+    binders: BTreeMap<RuleId, Vec<ShapeId>>,
+    /// The shapes of the values that handlers choose, by their new types.
+    chosen: BTreeMap<TyId, ShapeId>,
+}
+
+impl NameDecoder {
+    /// The original values of the binders of a rule.
+    pub fn drawn(&self, rule: RuleId, values: &[Value]) -> Vec<Value> {
+        let binders = self.binders[&rule].iter().zip(values);
+        binders.map(|(shape, value)| self.shapes.convert(*shape, value, Numbering::decode)).collect()
+    }
+
+    /// The original type and value of a `choose`.
+    pub fn chosen(&self, ty: TyId, value: &Value) -> (TyId, Value) {
+        let shape = self.chosen[&ty];
+        (self.shapes.ty(shape), self.shapes.convert(shape, value, Numbering::decode))
+    }
+}
+
+/// A verified program with nodes in place of the numbers that only name them. `None` if it has no such
+/// numbers, or if its runs could not be decoded.
+pub fn with_nodes_for_names(program: &Program) -> Option<(Program, NameDecoder)> {
+    let mut stmts = program.functions.values().flat_map(|function| function.body.walk());
+    let reads_index =
+        stmts.any(|stmt| matches!(stmt.kind, StmtKind::Assign(_, Rvalue::Op(Op::NodeIndex, _))));
+    // A prefix has values outside of any function.
+    if !reads_index || program.prefix.is_some() {
+        return None;
+    }
+
+    let flow = Flow::of(program);
+    if flow.shapes.has_names() { rewrite::rewrite(program, flow) } else { None }
+}
