@@ -3,6 +3,7 @@
 //! All of them look at a [`crate::Program`] alone and run nothing. Each answer is conservative: a condition that cannot
 //! be shown counts as false, and the [`Reason`] says why in the user's terms, with the text that is in the way.
 
+mod change_logs;
 pub mod collapse;
 mod facts;
 mod keyed;
@@ -10,14 +11,17 @@ mod machine;
 mod monotone;
 mod outcomes;
 mod piles;
+mod serials;
 pub mod symmetry;
 
+pub use change_logs::with_compacted_logs;
 pub use collapse::{Collapse, Collapsed, Replay, collapse};
 pub use facts::{may_fault, reads_packets};
 pub use keyed::{Keyed, keyed};
 pub use machine::{distinguishes_callers, not_a_machine};
 pub use outcomes::{Outcome, StateChange, outcomes};
 pub use piles::{PacketUse, PacketUses, packet_uses};
+pub use serials::{Serial, SerialPlace, Serials, serials};
 pub use symmetry::{
     Group, Refused, Symmetry, case_arguments, symmetry, symmetry_of_refinement, with_strict_properties,
 };

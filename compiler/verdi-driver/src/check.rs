@@ -158,6 +158,9 @@ fn unbounded_warning(program: &Program, rule: RuleId, check: &hir::Check) -> Dia
     let message = format!("`{name}` has no bound, so this check has infinitely many worlds");
     let warning = Diagnostic::warning(codes::V0702, check.span, message)
         .label(format!("each `{name}` puts one more packet in flight"));
+    if let Some(harm) = unbounded::harm_of_bound(program, rule) {
+        return warning.note(format!("a bound on it could {harm}: let the node stop sending instead"));
+    }
     if check.origin != hir::CheckOrigin::Written {
         return warning.note(format!("add `--bound {name}=1`"));
     }

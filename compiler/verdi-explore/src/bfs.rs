@@ -54,6 +54,7 @@ use crate::cache::Tally;
 use crate::endless::Contender;
 use crate::plan::{Feature, Plan};
 use crate::progress::{Go, Progress};
+use crate::reduce::symmetry::FACTORIAL_MAX;
 use crate::storage::checkpoint::{CheckpointError, Checkpoints, SavedSearch};
 use crate::symbolic::Race;
 use crate::tuning::SYMMETRIC_STEP;
@@ -166,7 +167,9 @@ fn explore_from<'m>(
 }
 
 fn race<'a, 'm>(make: &'a dyn Fn() -> Box<dyn IndexedModel + 'm>, options: &'a Options) -> Race<'a, 'm> {
-    Race::new(make, options, symmetry_gain(options))
+    // With more nodes, the fast search may have to give up symmetry.
+    let keeps_symmetry = options.interchangeable.iter().flatten().count() <= FACTORIAL_MAX;
+    Race::new(make, options, if keeps_symmetry { symmetry_gain(options) } else { 1 })
 }
 
 /// How many times faster automatic symmetry makes a search, at best.

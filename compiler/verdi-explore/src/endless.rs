@@ -41,7 +41,7 @@ use verdi_machine::IndexedModel;
 /// What a search needs in case it turns out to be endless.
 #[derive(Clone, Copy)]
 pub struct IfEndless<'a> {
-    /// The program of its models.
+    /// A program with the same runs, choice by choice.
     pub program: &'a Program,
     /// Whether the real models have passed every milestone that the abstract search has.
     pub are_witnesses_real: &'a dyn Fn() -> bool,
@@ -77,20 +77,29 @@ struct Context<'a> {
     groups: &'a [Vec<u32>],
 }
 
-/// The fast search, with an abstract one that takes over if it is endless. `make_scratch` returns the model of
-/// `make` with milestones of its own.
+/// The fast search, with an abstract one that takes over if it is endless. `make_real` and `make_scratch`
+/// return models of the question's program, which record different milestones.
 pub fn explore_to_end<'m, M: IndexedModel + 'm>(
     make: impl Fn() -> M,
+    make_real: impl Fn() -> M,
     make_scratch: impl Fn() -> M,
     question: IfEndless<'_>,
     options: &Options,
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> (Outcome, Option<Forgotten>) {
-    explore_boxed(&|| Box::new(make()), &|| Box::new(make_scratch()), question, options, progress)
+    explore_boxed(
+        &|| Box::new(make()),
+        &|| Box::new(make_real()),
+        &|| Box::new(make_scratch()),
+        question,
+        options,
+        progress,
+    )
 }
 
 fn explore_boxed<'m>(
     make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
+    make_real: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
     make_scratch: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
     question: IfEndless<'_>,
     options: &Options,
@@ -99,7 +108,7 @@ fn explore_boxed<'m>(
     let program = question.program;
     let groups = if options.symmetric.is_empty() { options.groups_for_records() } else { &options.symmetric };
     let analysis = LazyCell::new(|| Analysis { packets: packet_uses(program), serials: serials(program) });
-    let real = LazyCell::new(make);
+    let real = LazyCell::new(make_real);
     let scratch = LazyCell::new(make_scratch);
     let guard = OnceCell::new();
     let context = Context {

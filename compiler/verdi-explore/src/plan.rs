@@ -64,6 +64,7 @@ pub enum Feature {
     /// A large search visits one of these worlds, and counts all.
     AutomaticSymmetry,
     /// Symmetry extends to nodes of which the program names some, and to properties that have to be made strict.
+    /// It also extends to numbers that only name nodes.
     WiderSymmetry,
     /// Such worlds are recognized without trying all renamings.
     Columns,

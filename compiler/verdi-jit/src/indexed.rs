@@ -30,7 +30,8 @@ use std::sync::Arc;
 use verdi_core::Value;
 use verdi_machine::{
     BadSave, Choice, Fault, Firing, Firings, Guard, IndexedMachine, IndexedModel, IndexedWorld, Inspection,
-    Machine, Mentions, Outcome, Renaming, Shape, States, Storage, Tickets, Update, WorldMoves, WorldPart,
+    Machine, Mentions, Outcome, Renaming, RuleSet, Shape, States, Storage, Tickets, Update, WorldMoves,
+    WorldPart,
 };
 
 /// The indexed model of a machine, accelerated by native code. Everything that has no native implementation,
@@ -274,8 +275,8 @@ impl IndexedModel for CompiledMachine<'_> {
         self.indexed.is_stuck(world)
     }
 
-    fn world_moves(&self, world: &IndexedWorld) -> WorldMoves {
-        self.indexed.world_moves_with(self, world)
+    fn unspent_moves(&self, world: &IndexedWorld, spent: RuleSet) -> WorldMoves {
+        self.indexed.world_moves_with(self, world, spent)
     }
 
     fn renaming(&self) -> &dyn Renaming {

@@ -93,17 +93,22 @@ impl<'p> Searcher<'p> {
         explore_indexed(self.models(), options, progress)
     }
 
-    /// The fast search, or an abstract one if it is endless. That one records the milestones of `scratch`.
+    /// The fast search, or an abstract one if it is endless. That one records the milestones of `scratch`. If its
+    /// program is another one with the same runs, the real runs of that program record those of `rewritten`.
     #[must_use]
     pub fn fast_to_end<'s>(
         &self,
         question: IfEndless<'_>,
+        rewritten: Option<&Arc<Milestones>>,
         scratch: &dyn Fn() -> &'s Arc<Milestones>,
         options: &Options,
         progress: Progress<'_>,
     ) -> (Outcome, Option<Forgotten>) {
         let scratch = LazyCell::new(|| Searcher::recording(scratch()));
-        explore_to_end(self.models(), || scratch.compiled(), question, options, progress)
+        let rewritten = rewritten.map(Searcher::recording);
+        let make = self.models();
+        let make_real = || rewritten.as_ref().map_or_else(&make, Searcher::compiled);
+        explore_to_end(&make, make_real, || scratch.compiled(), question, options, progress)
     }
 
     /// The fast search, with checkpoints.

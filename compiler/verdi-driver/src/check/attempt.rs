@@ -17,7 +17,7 @@ pub(super) struct Attempt {
 pub(super) enum GivenUp {
     #[default]
     Nothing,
-    /// The symmetry that needs strict properties.
+    /// The symmetry that needs strict properties, or nodes for names.
     StrictProperties,
     Symmetry,
     AllReductions,
@@ -26,7 +26,8 @@ pub(super) enum GivenUp {
 /// Why a search has to begin again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Restart {
-    /// A strict property may fault where the one of the program does not.
+    /// A strict property may fault where the one of the program does not, and names change the texts of
+    /// faults.
     StrictPropertyFaulted,
     /// The memory is full, and `reduce` would add a reduction.
     OutOfMemory,

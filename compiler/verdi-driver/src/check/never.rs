@@ -55,8 +55,8 @@ impl<'a> Record<'a> {
             }
         }
 
-        let mut passed = &milestones.passed() - &unknown;
-        let mut after_change = milestones.passed_after_change();
+        let mut passed = &recording.real(Milestones::passed) - &unknown;
+        let mut after_change = recording.real(Milestones::passed_after_change);
         if let Some(of_graph) = &result.graph.milestones {
             // That search also takes steps that bounds forbid.
             let settled = program.properties.values().filter(|property| property.kind.is_settled());

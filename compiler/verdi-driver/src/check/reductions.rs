@@ -1,6 +1,7 @@
 //! Reductions: worlds and steps that the search of a check may leave out without changing a verdict.
 
 mod collapse;
+mod names;
 mod symmetry;
 
 use super::plan;
@@ -15,7 +16,8 @@ use verdi_core::reduce::Reason;
 use verdi_core::{Program, Span};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::{
-    DeadPacketUse, Feature, Options, Outcome, Plan, Stats, SymbolicUse, WaitReduction, expected_collisions,
+    Answer, DeadPacketUse, Feature, Options, Outcome, Plan, Run, Stats, SymbolicUse, WaitReduction,
+    expected_collisions,
 };
 
 /// The reductions that the search of a check uses.
@@ -95,19 +97,22 @@ impl Reductions {
         Some(other.without_strict_properties().filter(|_| !self.has_strict_properties()).unwrap_or(other))
     }
 
-    /// Whether some of the symmetry needs strict properties.
+    /// Whether some of the symmetry needs a rewritten program: strict properties, or nodes for names.
     pub(super) fn has_strict_properties(&self) -> bool {
-        self.symmetry.strict.is_some()
+        self.symmetry.rewritten.is_some()
     }
 
     /// The reductions without that symmetry, if there is any.
     pub(super) fn without_strict_properties(&self) -> Option<Self> {
-        Some(Self { symmetry: SymmetryReduction::clone(&self.symmetry.strict.as_ref()?.1), ..self.clone() })
+        Some(Self {
+            symmetry: SymmetryReduction::clone(&self.symmetry.rewritten.as_ref()?.1),
+            ..self.clone()
+        })
     }
 
     /// The program to search instead of `program`.
     pub(crate) fn searched<'a>(&'a self, program: &'a Arc<Program>) -> &'a Arc<Program> {
-        self.symmetry.strict.as_ref().map_or(self.collapse.searched(program), |(strict, _)| strict)
+        self.symmetry.rewritten.as_ref().map_or(self.collapse.searched(program), |(rewritten, _)| rewritten)
     }
 
     /// The options of a search with these reductions.
@@ -137,6 +142,18 @@ impl Reductions {
             || stats.reduced_waits.is_some()
             || self.collapse.leaves_out_rules()
             || self.symmetry.counts_classes()
+    }
+
+    /// Puts numbers back where the searched program has nodes for them. Each run needs this once, before it
+    /// is replayed on any other program.
+    pub(crate) fn restore_numbers<'a>(
+        &self,
+        answers: impl Iterator<Item = &'a mut Answer>,
+        fault: Option<&mut Run>,
+    ) {
+        if let Some(names) = &self.symmetry.names {
+            names.restore(answers, fault);
+        }
     }
 
     /// Turns the runs of the searched program into runs of the original one. Returns whether they may have unnecessary

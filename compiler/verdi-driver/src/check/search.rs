@@ -118,10 +118,12 @@ impl Search<'_> {
             let stats = Stats { elapsed: started.elapsed(), ..reported.get() };
             Ok((Outcome::stopped(program.properties.len(), limit.into(), stats), Vec::new()))
         })?;
+        reductions.restore_numbers(outcome.answers.iter_mut(), outcome.fault.as_mut());
+
         let machine = Machine::new(Interp::new(Arc::clone(program)));
         let (mut live, mut standstill) = (GraphFindings::default(), None);
         if time::undecided(&machine, &outcome).is_none() {
-            live = liveness::decide(reduced, request, &options, &mut outcome, &mut progress);
+            live = liveness::decide(reduced, reductions, request, &options, &mut outcome, &mut progress);
             standstill = Standstill::find(program, &outcome, request.engine, &options, &mut progress);
         }
         reporter.done();

@@ -128,7 +128,7 @@ impl<'a> Adviser<'a> {
         growth(stats)
             .into_iter()
             .chain(multiplier)
-            .chain(lost_reductions(self.subject))
+            .chain(lost_reductions(self.subject, stats))
             .chain(remedy)
             .collect()
     }
@@ -149,7 +149,7 @@ impl<'a> Adviser<'a> {
         let Measured { multiplier, remedy } = again.or(self.measured.take()).unwrap_or_default();
         let mut notes: Vec<Note> = growth(stats).into_iter().chain(growing).chain(multiplier).collect();
         if !matches!(remedy, Some(Note::ReduceWouldEnd { .. })) {
-            notes.extend(lost_reductions(self.subject));
+            notes.extend(lost_reductions(self.subject, stats));
             notes.extend(bounds_note(self.subject.searched()));
         }
         notes.extend(remedy);
@@ -183,7 +183,7 @@ impl<'a> Adviser<'a> {
         if stats.distinct < LARGE_FROM {
             return Vec::new();
         }
-        let mut notes = lost_reductions(self.subject);
+        let mut notes = lost_reductions(self.subject, stats);
         if matches!(outcome.coverage, Coverage::Complete(_))
             && let Some(limits) = self.limits(stats, SHARE_IF_COMPLETE)
         {

@@ -15,6 +15,7 @@
 //! | `assumptions` | what lazy steps assume of `bound packets` and `on step` |
 //! | `share` | the part of the worlds that this process has, if several share the search |
 //! | `observed` | takes slow steps as deltas where observers do not change |
+//! | `invisible` | steps that change nothing that observers read |
 //! | `deltas` | the same steps for the search for liveness |
 //! | `sink`, `chunk` | looks successors up and builds the new ones |
 
@@ -24,6 +25,7 @@ mod delayed;
 mod deltas;
 mod expand;
 pub(crate) mod fingerprints;
+mod invisible;
 mod lazy;
 mod listing;
 mod observed;
@@ -398,6 +400,7 @@ impl ExpansionContext<'_> {
             layout: self.layout,
             lists_self_loops: self.memo.lazy().is_some(),
             only_counts,
+            lists_invisible: self.lists_invisible(),
         }
     }
 

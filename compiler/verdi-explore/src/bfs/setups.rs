@@ -1,6 +1,7 @@
 //! The setups of a plan: each has its reductions, and the encodings of worlds that are tried for it.
 
 use crate::plan::{Feature, Plan};
+use crate::reduce::symmetry::FACTORIAL_MAX;
 use crate::reduce::waits::Waits;
 use crate::tuning::WAITS_REDUCED_FROM;
 use crate::{CheckpointError, DeadPacketUse, Options, SymbolicUse, WaitReduction};
@@ -230,7 +231,8 @@ fn symmetry(plan: &Plan, options: &Options, automatic: &[Vec<u32>]) -> Symmetry 
 }
 
 /// The encodings that use a symmetry.
-fn symmetric_records(plan: &Plan, options: &Options, Symmetry { groups, .. }: &Symmetry) -> Vec<Encoding> {
+fn symmetric_records(plan: &Plan, options: &Options, symmetry: &Symmetry) -> Vec<Encoding> {
+    let groups = &symmetry.groups;
     let sizes = || groups.iter().map(Vec::len);
     let has_many =
         sizes().sum::<usize>() <= LINKED_NODES_MAX && renaming_count(sizes()) > options.few_renamings;
@@ -239,8 +241,14 @@ fn symmetric_records(plan: &Plan, options: &Options, Symmetry { groups, .. }: &S
         (true, false) => &[Links::None],
         (true, true) => &[Links::None, Links::Pairs, Links::Any],
     };
-    let strategies =
-        links.iter().copied().map(SymmetryStrategy::Columns).chain([SymmetryStrategy::Renamings]);
+
+    // The renamings of very many nodes are divided until they save next to nothing.
+    let tries_renamings = !symmetry.is_automatic || sizes().sum::<usize>() <= FACTORIAL_MAX;
+    let strategies = links
+        .iter()
+        .copied()
+        .map(SymmetryStrategy::Columns)
+        .chain(tries_renamings.then_some(SymmetryStrategy::Renamings));
     strategies.filter(|_| !groups.is_empty()).map(Encoding::Records).collect()
 }
 

@@ -243,7 +243,8 @@ impl<'a> Rounds<'a> {
 
     /// The outcome of the last round. It has no runs for the properties that the fast search has answered.
     pub(super) fn outcome(&self, coverage: Coverage) -> (Outcome, Forgotten) {
-        let findings = Findings { undecided: self.search.tally.undecided.clone(), ..self.findings.clone() };
+        let mut findings = self.findings.clone();
+        findings.undecided.clone_from(&self.search.tally.undecided);
         let mut outcome = findings.into_outcome(coverage, self.search.stats());
         for (property, answer) in outcome.answers.iter_mut().enumerate() {
             if *answer == Answer::NotFound && (self.answered[property] || !self.decides(property)) {

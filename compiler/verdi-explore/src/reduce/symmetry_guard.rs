@@ -15,8 +15,8 @@ use renamings::{Renaming, renamings};
 use std::sync::atomic::{AtomicU8, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use verdi_machine::{
-    Choice, Fault, Firings, Guard, IndexedModel, IndexedWorld, Inspection, Outcome, Shape, Storage, Tickets,
-    Update, WorldMoves, hash_words, splitmix64,
+    Choice, Fault, Firings, Guard, IndexedModel, IndexedWorld, Inspection, Outcome, RuleSet, Shape, Storage,
+    Tickets, Update, WorldMoves, hash_words, splitmix64,
 };
 
 /// Questions of a sort are repeated under all renamings until there have been this many repetitions.
@@ -200,10 +200,10 @@ impl IndexedModel for SymmetryGuard<'_> {
         self.model.is_stuck(world)
     }
 
-    fn world_moves(&self, world: &IndexedWorld) -> WorldMoves {
-        let moves = self.model.world_moves(world);
+    fn unspent_moves(&self, world: &IndexedWorld, spent: RuleSet) -> WorldMoves {
+        let moves = self.model.unspent_moves(world, spent);
         self.under(self.sample(&self.world_moves), |renamed| {
-            renamed.moves(world, &moves, |world| self.model.world_moves(world))
+            renamed.moves(world, &moves, |world| self.model.unspent_moves(world, spent))
         });
         moves
     }

@@ -229,7 +229,7 @@ fn no_lower_bound_is_recommended_that_loses_an_expected_run() {
             "system Diaries {{
                node Writer[4] {{
                  input Write(word: int)
-                 state words: List<int> = [self.index]
+                 state words: List<int> = [self.index % 4]
                  on input Write(word) {{ words.push(word) }}
                }}
                invariant sane: forall w in Writer: w.words.len() > 0
@@ -323,11 +323,13 @@ fn a_bound_that_costs_lazy_steps_is_named() {
         check \"sums\" Sums { under async; CLAUSES }";
     let notes =
         |clauses: &str, flag: &str| notes(&text.replace("CLAUSES", clauses), &["--max-worlds=30", flag]);
-    assert!(notes("bound packets <= 20", "--workers=1").contains("every step, because `bound packets`"));
+    assert!(notes("bound packets <= 1", "--reduce").contains("every step, because `bound packets`"));
+    assert!(!notes("bound packets <= 200", "--reduce").contains("every step"));
     assert!(notes("bound depth <= 200", "--workers=1").contains("every step, because `bound depth`"));
     assert!(notes("", "--depth=200").contains("every step, because `bound depth`"));
     assert!(!notes("bound depth <= 200", "--no-reduce").contains("every step"));
-    assert!(!notes("bound depth <= 200; clocks(tick: 1s)", "--workers=1").contains("every step"));
+    assert!(!notes("clocks(tick: 1s)", "--workers=1").contains("every step"));
+    assert!(notes("clocks(delay: 1s)", "--workers=1").contains("`delay` limits how long"));
 }
 
 #[test]

@@ -86,7 +86,7 @@ fn a_lower_bound_is_advised_where_no_reduction_helps() {
         system Diaries {
           node Writer[4] {
             input Write(word: int)
-            state words: List<int> = [self.index]
+            state words: List<int> = [self.index % 4]
             on input Write(word) { words.push(word) }
           }
           invariant short: forall w in Writer: w.words.len() < 100

@@ -71,6 +71,21 @@ fn a_property_may_ask_whether_all_is_at_rest() {
 }
 
 #[test]
+fn steps_stay_lazy_with_clauses_that_cannot_see_them() {
+    let text = "system Tally {
+      node Db { state n: int = 0; on call Add { n += 1 } }
+      node App { on start { await Db.Add; await Db.Add; await Db.Add } }
+      monitor Rising { state last: int = -1; on step { assert Db.n >= last; last := Db.n } }
+      invariant few: Db.n <= 3
+    }
+    check \"tally\" Tally { under async; holds few; CLAUSE }";
+    for clause in ["", "clocks(tick: 1s)", "bound packets <= 9", "holds Rising"] {
+        let ended = check(&text.replace("CLAUSE", clause), &["--reduce"]);
+        assert_eq!((ended.code, results(&ended).1), (0, 4), "{clause}");
+    }
+}
+
+#[test]
 fn a_note_points_at_the_line_that_costs_lazy_steps() {
     let ended = check(&shop(3, "packets.len() < 9"), &["--max-worlds", "6000"]);
     assert!(ended.out.contains("because of line 14: `few` reads the packets in flight"), "{}", ended.out);

@@ -4,10 +4,11 @@ use super::Search;
 use super::recording::{Recording, milestones_of};
 use crate::check::reductions::Reductions;
 use crate::check::request::Request;
+use crate::internal::assert_verified;
 use crate::notes::{Line, Note};
 use indexmap::IndexSet;
 use std::sync::Arc;
-use verdi_core::reduce::{PacketUse, packet_uses};
+use verdi_core::reduce::{PacketUse, packet_uses, with_compacted_logs};
 use verdi_core::{PacketStore, Program, PropertyKind, Span};
 use verdi_explore::{Coverage, Go, IfEndless, Options, Outcome, Stats, WaitReduction};
 use verdi_machine::Milestone;
@@ -51,7 +52,12 @@ impl Search<'_> {
         options: &Options,
         progress: &mut dyn FnMut(&Stats) -> Go,
     ) -> (Outcome, Vec<Note>) {
-        let searched = reductions.searched(program);
+        let compacted = with_compacted_logs(reductions.searched(program)).map(|compacted| {
+            assert_verified(&compacted);
+            recording.of_compacted.get_or_init(|| milestones_of(&Arc::new(compacted), self.request))
+        });
+        let searched = compacted.unwrap_or(&recording.milestones).program();
+
         let needs_graph = program.properties.values().any(|property| property.kind.needs_graph());
         let question = IfEndless {
             program: searched,
@@ -63,8 +69,8 @@ impl Search<'_> {
             },
         };
         let scratch = || recording.of_abstract_worlds.get_or_init(|| milestones_of(searched, self.request));
-        let (outcome, forgotten) =
-            Searcher::recording(&recording.milestones).fast_to_end(question, &scratch, options, progress);
+        let (outcome, forgotten) = Searcher::recording(&recording.milestones)
+            .fast_to_end(question, compacted, &scratch, options, progress);
 
         let Some(forgotten) = forgotten else { return (outcome, Vec::new()) };
         let mut notes = Vec::from_iter(forgotten.piles.then_some(Note::Piles));

@@ -3,6 +3,7 @@
 use super::endless::exact_worlds_max;
 use super::recording::milestones_of;
 use crate::check::follow_ups::restarted_timers;
+use crate::check::reductions::Reductions;
 use crate::check::request::Request;
 use crate::check::time;
 use crate::check::verdict::{bound_text, horizons};
@@ -47,6 +48,7 @@ const RESTARTS: usize = 2;
 /// Adds the answers for liveness properties to an outcome.
 pub(super) fn decide(
     program: &Arc<Program>,
+    reductions: &Reductions,
     request: &Request,
     options: &Options,
     outcome: &mut Outcome,
@@ -118,6 +120,7 @@ pub(super) fn decide(
     let has_settled_world = result.settling.worlds > 0;
     let unsettled_by = unsettled_by(program, machine.program(), outcome, &result.settling);
 
+    reductions.restore_numbers(result.answers.iter_mut().map(|(_, answer)| answer), result.fault.as_mut());
     let mut notes = merge(program, outcome, result);
     for answer in outcome.answers.iter_mut().filter(|_| own_limit.is_some()) {
         if let Answer::Unknown(Unknown::Stopped(reason @ StopReason::Worlds)) = answer {

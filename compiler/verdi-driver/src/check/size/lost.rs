@@ -7,17 +7,18 @@ use crate::check::request::Groups;
 use crate::notes::{Line, Note};
 use verdi_core::reduce::{self, Reason};
 use verdi_core::{KindId, Span};
-use verdi_explore::{Feature, Options, Plan};
+use verdi_explore::{Feature, Options, Plan, Stats};
 use verdi_machine::what_prevents_lazy_steps;
 
 /// Notes on the lines and clauses that cost a reduction.
-pub(super) fn lost_reductions(subject: Subject<'_>) -> Vec<Note> {
-    lost_lazy_steps(subject).into_iter().chain(lost_symmetry(subject)).collect()
+pub(super) fn lost_reductions(subject: Subject<'_>, stats: &Stats) -> Vec<Note> {
+    lost_lazy_steps(subject, stats).into_iter().chain(lost_symmetry(subject)).collect()
 }
 
-fn lost_lazy_steps(subject: Subject<'_>) -> Option<Note> {
+fn lost_lazy_steps(subject: Subject<'_>, stats: &Stats) -> Option<Note> {
+    let was_eager = stats.reduced_waits.is_some_and(|reduced| !reduced.is_lazy);
     let Reason { span, text } =
-        subject.reduces_waits().then(|| what_prevents_lazy_steps(subject.searched()))??;
+        subject.reduces_waits().then(|| what_prevents_lazy_steps(subject.searched(), was_eager))??;
     let line = (span != Span::default()).then(|| Line::of(subject.files, span, subject.span));
     Some(Note::NotLazy { line, reason: text })
 }

@@ -53,8 +53,13 @@ pub(crate) fn matching_choices(
     (to, world): (&Machine, &World),
 ) -> Vec<Choice> {
     let shift = to.clock(world, 0).unwrap_or(0) - from.clock(its_world, 0).unwrap_or(0);
-    let mut choices = to.choices(world).enabled;
-    choices.retain(|other| Matching { program: to.program(), shift: Some(shift) }.choices(choice, other));
+    let matching = Matching { program: to.program(), shift: Some(shift) };
+    let binders = &to.program().network.rules[choice.rule].binders;
+    let drawn = choice.drawn(to.program());
+    let may_match = |other: &[Value]| matching.all(binders.iter().map(|binder| binder.ty), drawn, other);
+
+    let mut choices = to.enabled_where(world, choice.rule, &may_match);
+    choices.retain(|other| matching.choices(choice, other));
     choices
 }
 

@@ -130,12 +130,11 @@ impl<'a> Witness<'a> {
         let Some(clocks) = &exact.program().clocks else { return };
         let tick = Choice { rule: clocks.tick, args: Vec::new() };
         for _ in 0..ticks * STEPS_PER_TICK {
-            let enabled = exact.choices(&self.last).enabled;
-            let next = if enabled.contains(&tick) {
+            let next = if exact.is_enabled(&self.last, &tick) {
                 ticks -= 1;
                 Some(tick.clone())
             } else {
-                exact.steps_at_limit(&self.last).into_iter().find(|step| enabled.contains(step))
+                exact.steps_at_limit(&self.last).into_iter().find(|step| exact.is_enabled(&self.last, step))
             };
             if !next.is_some_and(|step| self.take(step)) || ticks == 0 {
                 return;
@@ -147,7 +146,7 @@ impl<'a> Witness<'a> {
     fn take_like(&mut self, choice: &Choice) {
         let exact = self.exact;
         let program = exact.program();
-        let enabled = exact.choices(&self.last).enabled;
+        let enabled = exact.enabled_where(&self.last, choice.rule, &|_| true);
         let similar = enabled.into_iter().filter(|other| differ_only_in_time(program, choice, other));
         if let Some(step) = similar.min_by_key(|other| !other.chosen(program).eq(choice.chosen(program))) {
             self.take(step);

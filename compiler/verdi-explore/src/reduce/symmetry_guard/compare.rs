@@ -162,7 +162,9 @@ impl Comparison<'_> {
         first: &WorldMoves,
         ask: impl Fn(&IndexedWorld) -> WorldMoves,
     ) -> Verdict {
-        let mut second = ask(&self.world(world));
+        // The world before the first step is its own image, and its many moves are interpreted.
+        let image = self.world(world);
+        let mut second = if image == *world { first.clone() } else { ask(&image) };
         faults_agree(&first.faults, &second.faults)?;
         let mut moves: Vec<_> =
             first.moves.iter().map(|(choice, after)| (self.choice(*choice), after)).collect();
