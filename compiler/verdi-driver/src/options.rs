@@ -222,7 +222,8 @@ pub struct CheckOptions {
     /// Visit and count every world, even if the system uses `await`
     ///
     /// By default, a large search of such a system leaves out worlds that make no difference to any claim.
-    /// This flag also overrides the clause `reduce`.
+    /// This flag also overrides the clause `reduce`, and turns off the abstract search, which ends checks
+    /// whose packets pile up or whose versions keep rising.
     #[arg(long, conflicts_with = "reduce", help_heading = SEARCH, hide_short_help = true)]
     pub no_reduce: bool,
     /// Seed of random runs and bitstate searches
@@ -235,6 +236,8 @@ pub struct CheckOptions {
     #[arg(long, value_name = "N", default_value_t = 200, help_heading = SEARCH, hide_short_help = true)]
     pub steps: u64,
     /// Count every world, even after all properties are decided
+    ///
+    /// If there are infinitely many worlds, the search then ends only at a limit such as `--time`.
     #[arg(long, help_heading = SEARCH, hide_short_help = true)]
     pub count_all: bool,
 

@@ -5,10 +5,16 @@ use super::codes;
 codes! {
     V0702 "unbounded rule" r#"
 A rule of the network puts packets in flight and removes none, and nothing limits how often it fires. The
-number of worlds is infinite: the search continues until its memory or time is used up, and then ends as
-`inconclusive`.
+number of worlds is infinite. A search can often end anyway, by forgetting how many copies of a packet are in
+flight. Here it may end as `inconclusive`, for one of these reasons:
 
-Bound the rule in the check:
+- The check has a liveness property or uses `settled`.
+- A property counts packets, or a rule or monitor reads them.
+- The network keeps its packets in queues.
+- An option asks for exact worlds, such as `--no-reduce`, `--count-all`, `--disk`, `--checkpoint`, `--hosts`
+  or `--engine interp`.
+
+Remove the reason, or bound the rule in the check:
 
 ```
 check "one duplicate is survived" LockServ(clients: 2) {
@@ -20,6 +26,9 @@ check "one duplicate is survived" LockServ(clients: 2) {
 
 `bound packets <= n` and `bound depth <= n` make the number of worlds finite too. If the `packets` of the
 network are a `set`, adding a packet that is already there changes nothing, and no bound is needed.
+
+Do not bound `timeout` in a check with `late`, where that can stop time, or with liveness or `settled`, where
+it can make the property fail. Let the node stop sending instead.
 "#;
     V0703 "no checks" r#"
 The file is well formed but has no `check`, so nothing was explored. A check names a system, a network and the
