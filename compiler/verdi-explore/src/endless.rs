@@ -13,8 +13,10 @@
 //! | `abstraction`, `piles`, `serials`, `symmetry` | from a world to its abstract worlds |
 //! | `runs` | from a path of abstract worlds to a run |
 //! | `time` | whether time goes on in all worlds that an abstract one stands for |
+//! | `alone` | the abstract search without the fast one, for tests |
 
 mod abstraction;
+mod alone;
 mod growth;
 mod piles;
 mod rival;
@@ -31,6 +33,7 @@ use crate::bfs::explore_with_rival;
 use crate::progress::{Go, Progress};
 use crate::reduce::symmetry_guard::SymmetryGuard;
 use crate::{Coverage, Options, Outcome, Stats, StopReason};
+pub use alone::explore_abstract;
 pub(crate) use rival::Contender;
 use rival::Rival;
 use std::cell::{LazyCell, OnceCell};

@@ -45,7 +45,7 @@ mod vec_map;
 
 pub use bfs::{expected_collisions, explore_indexed, explore_with_checkpoints, renaming_count};
 pub use bitstate::{SwarmCoverage, SwarmOptions, swarm_indexed};
-pub use endless::{Forgotten, IfEndless, explore_to_end};
+pub use endless::{Forgotten, IfEndless, explore_abstract, explore_to_end};
 pub use liveness::{
     Doubt, Doubted, Hang, HangQuestion, HangsUnknown, LivenessOutcome, LivenessQuestion, Settling,
     explore_liveness, find_hang,

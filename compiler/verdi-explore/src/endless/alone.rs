@@ -1,0 +1,38 @@
+//! The abstract search by itself, for tests. Beside the fast search, its mistakes show only in deep runs.
+
+use super::rounds::Rounds;
+use super::serials::Gaps;
+use super::{Analysis, Context, Forgotten, IfEndless};
+use crate::{Coverage, Options, Outcome, StopReason};
+use verdi_core::Program;
+use verdi_core::reduce::{packet_uses, serials};
+use verdi_machine::IndexedModel;
+
+/// Searches the abstract worlds of a program, with all its serials renumbered. It stops with
+/// [`StopReason::Endless`] after about `work_max` steps, or if no precision is enough. `None` if there is no
+/// initial world.
+pub fn explore_abstract(
+    model: &dyn IndexedModel,
+    program: &Program,
+    options: &Options,
+    work_max: u64,
+) -> Option<(Outcome, Forgotten)> {
+    let analysis = Analysis { packets: packet_uses(program), serials: serials(program) };
+    let context = Context {
+        question: IfEndless { program, are_witnesses_real: &|| true, may_reduce: &|| false },
+        options,
+        analysis: &|| &analysis,
+        real: &move || model,
+        scratch: &move || model,
+        groups: &options.symmetric,
+    };
+    let all = analysis.serials.families.iter().enumerate();
+    let families = all.filter_map(|(family, serial)| Some((family, Gaps::least(serial)?))).collect();
+
+    let mut rounds = Rounds::new(context, families)?;
+    let mut end = None;
+    while end.is_none() && rounds.work() < work_max {
+        end = rounds.advance().break_value();
+    }
+    Some(rounds.outcome(end.flatten().unwrap_or(Coverage::Stopped(StopReason::Endless))))
+}
