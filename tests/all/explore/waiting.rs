@@ -85,6 +85,8 @@ fn sources() -> Vec<Source> {
     let has_wait = |text: &str| ["await", "sleep", "yield", "spawn"].iter().any(|word| text.contains(word));
     let files = ["examples", "stdlib", "tests", "compiler/bench"].into_iter().flat_map(programs);
     let files = files.filter(|path| !shown(path).starts_with("tests/suite/errors"));
+    // No full search ends on most of these programs.
+    let files = files.filter(|path| !shown(path).starts_with("tests/suite/endless"));
     // The checks in this folder spend their time on proofs.
     let files = files.filter(|path| !shown(path).starts_with("tests/proofs/by_hand"));
     let files = files.filter(|path| std::fs::read_to_string(path).is_ok_and(|text| has_wait(&text)));

@@ -19,6 +19,7 @@ mod disk;
 #[cfg(unix)]
 mod drive;
 mod emit;
+mod endless;
 mod endless_procs;
 mod evidence;
 mod explain;
