@@ -5,6 +5,7 @@
 
 mod checkpoints;
 mod disk;
+mod endless;
 mod engines;
 mod generated;
 mod random_runs;

@@ -11,6 +11,7 @@ use std::thread;
 pub mod agree;
 pub mod ast_interpreter;
 pub mod book;
+pub mod endless;
 pub mod expect;
 pub mod fixes;
 pub mod laws;

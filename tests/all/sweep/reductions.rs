@@ -15,7 +15,7 @@ pub(super) const SYMMETRY: &str = "with symmetry";
 pub(super) const AUTOMATIC: &str = "with automatic symmetry";
 
 /// The groups of up to four interchangeable nodes.
-fn groups(program: &Program) -> Vec<Vec<u32>> {
+pub(super) fn groups(program: &Program) -> Vec<Vec<u32>> {
     let groups = reduce::symmetry(program).into_all_groups(program).into_iter();
     groups
         .filter(|group| group.provisos.is_empty() && group.nodes.len() < 5)
