@@ -104,7 +104,7 @@ impl<'a, F: Tracer> Run<'a, F> {
 
     /// Makes a function the current one. Its arguments are in place, from the position `locals` on.
     fn open_frame(&mut self, func: FuncId, locals: usize, result: Option<LocalId>) {
-        self.locals.resize(locals + self.program.functions[func].locals.len(), Value::Bool(false));
+        self.locals.resize_with(locals + self.program.functions[func].locals.len(), || Value::Bool(false));
         self.current = Frame { func, next: 0, locals, loops: self.loops.len(), result };
     }
 

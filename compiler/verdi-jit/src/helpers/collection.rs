@@ -8,6 +8,9 @@ use crate::shared::Shared;
 use std::cmp::Ordering;
 use verdi_core::TyId;
 
+/// Up to so many elements, looking for equal words is faster than comparing compound keys by their order.
+const SCANNED_MAX: usize = 8;
+
 /// A collection that is read.
 #[derive(Clone, Copy)]
 pub(super) struct Elements<'a> {
@@ -35,6 +38,13 @@ impl<'a> Elements<'a> {
     pub(super) fn search(&self, shared: &Shared, ty: TyId, key: &[u64]) -> Result<usize, usize> {
         let known = |at: usize| &self.get(at)[..key.len()];
         let is_scalar = matches!(shared.layouts.get(ty).kind, Kind::Scalar);
+        if !is_scalar
+            && self.len <= SCANNED_MAX
+            && let Some(at) = (0..self.len).find(|at| known(*at).iter().zip(key).all(|(a, b)| a == b))
+        {
+            return Ok(at);
+        }
+
         let (mut from, mut to) = (0, self.len);
         while from < to {
             let middle = from.midpoint(to);
@@ -55,6 +65,7 @@ impl<'a> Elements<'a> {
 
 impl<'a> Run<'a> {
     /// The elements of an argument: a list or set of `item`s.
+    #[inline(always)]
     pub(super) fn elements(&self, at: usize) -> Elements<'a> {
         Elements::of(self.object(at), self.shared.words(self.item(at)))
     }

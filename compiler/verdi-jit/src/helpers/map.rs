@@ -29,6 +29,7 @@ impl<'a> Entries<'a> {
 
 impl<'a> Run<'a> {
     /// The first argument.
+    #[inline(always)]
     fn entries(&self) -> Option<Entries<'a>> {
         let shared = self.shared;
         let Kind::Map(key, value) = shared.layouts.get(self.call.args[0].ty).kind else { return None };
