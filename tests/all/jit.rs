@@ -1,5 +1,6 @@
 //! Compares the native engine with the interpreter.
 
+mod cold;
 mod dice;
 mod files;
 mod fuel;

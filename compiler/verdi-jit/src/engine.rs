@@ -55,8 +55,8 @@ impl Jit {
     }
 
     fn beside(interp: Interp, calls: u32, program: Arc<Program>) -> Self {
-        let uses = Uses::of_all(&program);
         let shared = Arc::new(Shared::new(program, interp.milestones().cloned()));
+        let uses = Uses::of_all(&shared.program, &shared.cold);
         Self { functions: Functions::new(&shared, calls), shared, uses, interp }
     }
 

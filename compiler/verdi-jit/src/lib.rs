@@ -9,6 +9,7 @@
 //! again and reports what and where, so that the faults of both engines agree by construction.
 
 mod chooser;
+mod cold;
 mod compile;
 mod context;
 mod convert;

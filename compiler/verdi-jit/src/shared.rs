@@ -1,6 +1,7 @@
 //! What everything that handles words needs: the program, how its values are laid out, and where interned ones are.
 #![expect(unsafe_code, reason = "comparison walks through the objects of a value")]
 
+use crate::cold::ColdCases;
 use crate::heap::Heap;
 use crate::layout::{Data, Kind, Layouts, deeper};
 use crate::object::Object;
@@ -15,6 +16,7 @@ pub(crate) struct Shared {
     pub(crate) program: Arc<Program>,
     pub(crate) layouts: Layouts,
     pub(crate) heap: Heap,
+    pub(crate) cold: ColdCases,
     /// Those that compiled code records. It has the addresses of their flags.
     pub(crate) milestones: Option<Arc<Milestones>>,
     /// For each node, its position in its kind, and its kind.
@@ -38,7 +40,17 @@ impl Shared {
             .map(|kind| positions(&layouts, kind.fields.values().map(|field| field.ty)))
             .collect();
         let var_from = positions(&layouts, program.network.vars.values().map(|var| var.ty));
-        Self { layouts, heap: Heap::new(), milestones, node_index, node_kind, field_from, var_from, program }
+        Self {
+            layouts,
+            heap: Heap::new(),
+            cold: ColdCases::of(&program),
+            milestones,
+            node_index,
+            node_kind,
+            field_from,
+            var_from,
+            program,
+        }
     }
 
     /// The first word of a field in its kind's state, and its number of words.

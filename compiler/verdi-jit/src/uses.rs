@@ -1,9 +1,11 @@
 //! Which parts of the context each function may read or write, with all that it calls.
 
+use crate::cold::ColdCases;
 use cranelift_entity::PrimaryMap;
 use std::collections::BTreeSet;
 use verdi_core::{
-    Ambient, FieldId, FuncId, Function, KindId, NodeAction, Program, RuleAction, Rvalue, StmtKind, VarId,
+    Ambient, FieldId, FuncId, Function, KindId, NodeAction, Program, RuleAction, Rvalue, Stmt, StmtKind,
+    VarId,
 };
 
 /// The parts of the context that a function may read or write. All of them must be there when it runs.
@@ -25,21 +27,28 @@ pub(crate) struct Uses {
     pub(crate) heads: bool,
     pub(crate) trace: bool,
     pub(crate) monitors: bool,
-    /// The functions that it calls itself.
+    /// The functions that its own compiled code calls.
     pub(crate) callees: BTreeSet<FuncId>,
-    /// The number of its own statements.
+    /// The number of its own statements that are compiled.
     pub(crate) stmts: usize,
 }
 
 impl Uses {
     /// What each function of a program uses.
-    pub(crate) fn of_all(program: &Program) -> PrimaryMap<FuncId, Uses> {
+    pub(crate) fn of_all(program: &Program, cold: &ColdCases) -> PrimaryMap<FuncId, Uses> {
         let mut all: PrimaryMap<FuncId, Uses> = program.functions.values().map(Uses::of_body).collect();
         for func in callees_first(&all) {
             for callee in all[func].callees.clone() {
                 let inner = all[callee].clone();
                 all[func].include(&inner);
             }
+        }
+
+        // Cold code counts for what a function reads and writes, but not for what is compiled with it.
+        for (func, function) in &program.functions {
+            let compiled = cold.all_compiled(function);
+            all[func].stmts = compiled.len();
+            all[func].callees = compiled.into_iter().filter_map(Stmt::callee).collect();
         }
         all
     }
@@ -62,7 +71,6 @@ impl Uses {
     fn of_body(function: &Function) -> Self {
         let mut uses = Self::default();
         for stmt in function.body.walk() {
-            uses.stmts += 1;
             uses.callees.extend(stmt.callee());
             match &stmt.kind {
                 StmtKind::Assign(_, Rvalue::Read(ambient)) => uses.read(ambient),

@@ -10,16 +10,23 @@ use std::sync::atomic::Ordering;
 use verdi_core::{Block, FuncId, Label, LocalId, NodeAction, Operand, RuleAction, Stmt, StmtKind};
 
 impl Emit<'_, '_> {
-    /// Compiles a block, up to the last statement that any path leads to.
+    /// Compiles a block, up to the last statement that any path leads to. A cold case fails instead.
     pub(super) fn block(&mut self, block: &Block) {
+        let compiled = self.shared.cold.compiled(self.function, block);
         deeper(|| {
-            for stmt in &block.stmts {
+            for stmt in compiled {
                 if !self.reachable {
                     break;
                 }
                 self.stmt(stmt);
             }
         });
+
+        if self.reachable && compiled.len() < block.stmts.len() {
+            self.b.ins().jump(self.fail, &[]);
+            self.pending = 0;
+            self.reachable = false;
+        }
     }
 
     fn stmt(&mut self, stmt: &Stmt) {
