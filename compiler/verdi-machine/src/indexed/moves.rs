@@ -95,7 +95,7 @@ impl Expansion<'_> {
     fn add_world_rules(&mut self, spent: RuleSet) {
         let (indexed, world) = (self.indexed, self.world);
         if !self.has_started() {
-            self.found = indexed.world_moves_by_values(world);
+            self.found = self.cache.first_moves(world, || indexed.world_moves_by_values(world));
             return;
         }
         let values = LazyCell::new(|| indexed.ids_to_world(world));

@@ -2,7 +2,7 @@
 
 use super::filter::Probe;
 use super::time::{NodeTime, Source};
-use crate::indexed::{Firing, Firings, IndexedModel, Mover, Outcome};
+use crate::indexed::{Firing, Firings, IndexedModel, IndexedWorld, Mover, Outcome, WorldMoves};
 use crate::machine::aging::Slip;
 use crate::{Fault, TimeFlow};
 use rustc_hash::FxHashMap;
@@ -16,6 +16,9 @@ use verdi_core::RuleId;
 
 /// A larger cache is emptied.
 const BYTES_MAX: u64 = 64 << 20;
+
+/// First worlds that take more bytes are not kept.
+const FIRST_BYTES_MAX: usize = 8 << 20;
 
 /// The size of a cache is measured after so many worlds.
 const USES_PER_MEASURE: u64 = 64;
@@ -55,6 +58,8 @@ pub(super) struct Cache {
     /// Whether the milestone of the first tick is recorded.
     pub(super) has_ticked: bool,
     pub(super) mover: Mover,
+    /// The world before the start, and its moves.
+    first: Option<(IndexedWorld, WorldMoves)>,
     /// By variables.
     pub(super) has_started: FxHashMap<u32, bool>,
     /// The firings of a world rule, by rule and variables.
@@ -79,7 +84,7 @@ pub(super) struct Cache {
     pub(super) aged_packets: FxHashMap<(u32, i64), u32>,
     /// The variables and the trace, by both and the shift.
     pub(super) aged_records: FxHashMap<(u32, u32, i64), (u32, u32)>,
-    /// What the outcomes own.
+    /// What the outcomes and the first worlds own.
     owned_bytes: usize,
     /// How often it was used, and its size when that was last measured.
     uses: u64,
@@ -87,6 +92,29 @@ pub(super) struct Cache {
 }
 
 impl Cache {
+    /// The moves of a world before the start. A search asks for them whenever it begins again.
+    pub(super) fn first_moves(
+        &mut self,
+        world: &IndexedWorld,
+        find: impl FnOnce() -> WorldMoves,
+    ) -> WorldMoves {
+        if let Some((known, moves)) = &self.first
+            && known == world
+        {
+            return moves.clone();
+        }
+
+        let found = find();
+        let worlds = found.moves.iter().filter_map(|(_, after)| after.as_ref().ok());
+        let ids: usize = worlds.map(|it| it.nodes.len() + it.remaining.len() + it.packets.len()).sum();
+        let bytes = size_of_val(found.moves.as_slice()) + size_of::<u32>() * ids;
+        if bytes <= FIRST_BYTES_MAX {
+            self.owned_bytes += bytes;
+            self.first = Some((world.clone(), found.clone()));
+        }
+        found
+    }
+
     pub(super) fn outcomes(&mut self, model: &dyn IndexedModel, firing: u32, state: u32) -> Outcomes {
         let known = self.outcomes.entry((firing, state)).or_insert_with(|| {
             let outcomes = model.outcomes(firing, state).map_err(Box::new)?;
