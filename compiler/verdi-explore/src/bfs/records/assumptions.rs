@@ -8,7 +8,6 @@
 //! `on step` once more. A world is *stable* if that changes no monitor. If every step leads to a stable
 //! world, such steps can be moved and left out. A first world need not be stable: no step is moved there.
 
-use super::view::RecordView;
 use super::{ExpansionContext, Worker};
 
 impl ExpansionContext<'_> {
@@ -16,14 +15,6 @@ impl ExpansionContext<'_> {
     #[inline]
     pub(super) fn assumes_stability(&self) -> bool {
         self.memo.lazy().is_some_and(|lazy| lazy.has_step_monitor)
-    }
-
-    /// Whether a step that changes nothing in a world would change a monitor.
-    #[inline]
-    pub(super) fn is_unstable(&self, worker: &mut Worker, record: &[u32]) -> bool {
-        let view = RecordView { context: self, record };
-        self.assumes_stability()
-            && worker.local.trace_after(self.memo.model, &view, &[]) != record[self.layout.trace()]
     }
 
     /// Checks that the world after a step is stable, unless it is a first world.

@@ -113,6 +113,12 @@ impl ExpansionContext<'_> {
         if self.dead.is_some() {
             deltas().for_each(|at| worker.dead.prefetch(at));
         }
+        if self.memo.lazy().is_some() {
+            for at in deltas() {
+                steps.roles.prefetch(at);
+                steps.prefetch_delta(at);
+            }
+        }
         if self.is_symmetric {
             for depth in [Depth::Entry, Depth::Sums] {
                 for record in chunk.records(self.layout).take(batch.worlds.len()) {
@@ -184,7 +190,14 @@ impl ExpansionContext<'_> {
         let builds_successors = worker.renumberer.as_mut().is_some_and(|renumberer| {
             renumberer.has_numbers(self.memo.model, &record[self.layout.node(0)..self.layout.vars()])
         });
-        let current = CurrentWorld { record, offset, fingerprint, skips_successors, builds_successors };
+        let current = CurrentWorld {
+            record,
+            offset,
+            fingerprint,
+            skips_successors,
+            builds_successors,
+            is_stable: false,
+        };
         worker.local.note_all_held_back(totals.held_back);
         if self.memo.lazy().is_some() && !skips_successors {
             self.take_lazily(worker, current, steps);

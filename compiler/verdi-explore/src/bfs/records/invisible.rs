@@ -16,16 +16,16 @@ impl ExpansionContext<'_> {
         self.shape.observer_reads.is_some() && self.dead.is_none()
     }
 
-    /// The trace after any invisible step from the current world.
+    /// The trace after any invisible step from a world.
     #[inline(never)]
-    pub(super) fn trace_after_invisible(&self, worker: &mut Worker, current: CurrentWorld<'_>) -> u32 {
-        worker.local.trace_after(self.memo.model, &RecordView { context: self, record: current.record }, &[])
+    pub(super) fn trace_after_invisible(&self, worker: &mut Worker, record: &[u32]) -> u32 {
+        worker.local.trace_after(self.memo.model, &RecordView { context: self, record }, &[])
     }
 
-    /// Whether an invisible step from the current world would change the state of an observer.
+    /// Whether an invisible step from a world would change the state of an observer.
     #[inline]
-    pub(super) fn is_trace_unstable(&self, worker: &mut Worker, current: CurrentWorld<'_>) -> bool {
-        self.trace_after_invisible(worker, current) != current.record[self.layout.trace()]
+    pub(super) fn is_unstable(&self, worker: &mut Worker, record: &[u32]) -> bool {
+        self.trace_after_invisible(worker, record) != record[self.layout.trace()]
     }
 
     /// Whether the current world has an invisible step that changes the trace. Observers run only if such a
@@ -44,7 +44,7 @@ impl ExpansionContext<'_> {
             // With observers, every simple step is invisible.
             step.is_simple || delta.is_invisible && has_room(delta.counter)
         });
-        has_invisible && self.is_trace_unstable(worker, current)
+        has_invisible && self.is_unstable(worker, current.record)
     }
 
     /// Takes the listed steps of a world, and builds the successors by invisible ones with their new trace.

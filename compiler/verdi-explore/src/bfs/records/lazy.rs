@@ -12,7 +12,7 @@
 //! depend on the order of steps, which follows their ids.
 
 use super::listing::Listing;
-use super::steps::{Class, NONE, Role, Roles, StepKind, StepTable};
+use super::steps::{Class, NONE, Role, Roles, Source, StepKind, StepTable};
 use super::view::{CurrentWorld, RecordView};
 use super::{ExpansionContext, Worker, fingerprints};
 use crate::bfs::slow::SlowStep;
@@ -67,6 +67,7 @@ pub(super) struct Chains {
     spare: Layer,
     listing: Listing,
     eager: Vec<u32>,
+    sent: Vec<u32>,
     disruptions: Vec<Cause>,
 }
 
@@ -129,16 +130,18 @@ impl ExpansionContext<'_> {
         let mut disruptions = take(&mut worker.chains.disruptions);
         let Census { quiet, branching, futile } = Census::of(&worker.steps, steps, &mut disruptions);
 
-        if quiet + futile > 0 && self.is_unstable(worker, current.record) {
+        let needs_stability = quiet + futile > 0 && self.assumes_stability();
+        let tested = CurrentWorld { is_stable: needs_stability, ..current };
+        if needs_stability && self.is_unstable(worker, current.record) {
             // A monitor sees every step from here.
             for at in steps {
                 let delta = worker.steps.listed[*at as usize].delta;
                 self.take_step(worker, current, delta);
             }
         } else if quiet == 0 || quiet > FIRST_STEPS_MAX || branching > BRANCHING_STEPS_MAX {
-            self.take_eagerly(worker, current, steps);
+            self.take_eagerly(worker, tested, steps, |_| false);
         } else {
-            self.take_with_chains(worker, current, steps, quiet, &disruptions);
+            self.take_with_chains(worker, tested, steps, quiet, &disruptions);
         }
         self.check_packet_bound(worker, current.record);
 
@@ -146,12 +149,19 @@ impl ExpansionContext<'_> {
         worker.chains.disruptions = disruptions;
     }
 
-    /// Takes all steps but the futile ones, in batches like a search without lazy steps.
-    fn take_eagerly(&self, worker: &mut Worker, current: CurrentWorld<'_>, steps: &[u32]) {
+    /// Takes all steps that are neither futile nor put off, in batches like a search without lazy steps.
+    fn take_eagerly(
+        &self,
+        worker: &mut Worker,
+        current: CurrentWorld<'_>,
+        steps: &[u32],
+        is_put_off: impl Fn(Role) -> bool,
+    ) {
         let mut eager = take(&mut worker.chains.eager);
         for &at in steps {
             let listed = worker.steps.listed[at as usize];
-            if worker.steps.roles.get(listed.delta).class != Class::Futile {
+            let role = worker.steps.roles.get(listed.delta);
+            if role.class != Class::Futile && !is_put_off(role) {
                 worker.local.transitions += u64::from(listed.is_simple);
                 eager.push(at);
             }
@@ -179,14 +189,20 @@ impl ExpansionContext<'_> {
         let may_wait = |role: Role| {
             matches!(role.class, Class::Quiet(_)) && !disruptions.contains(&Cause::Disruption(role.node))
         };
+        self.take_eagerly(worker, current, steps, may_wait);
+
         for at in steps {
-            match step(worker, at) {
-                (delta, role) if may_wait(role) => self.take_in_role(worker, current, delta, Goal::Dependent),
-                (_, Role { class: Class::Futile, .. }) => {}
-                (delta, _) => self.take_step(worker, current, delta),
+            let (delta, role) = step(worker, at);
+            if may_wait(role) {
+                self.take_in_role(worker, current, delta, Goal::Dependent);
             }
         }
-        let has_chains = self.continue_chains(worker, Goal::Dependent, CHAIN_STEPS.0 * quiet + CHAIN_STEPS.1);
+        let has_chains = self.continue_chains(
+            worker,
+            current.record,
+            Goal::Dependent,
+            CHAIN_STEPS.0 * quiet + CHAIN_STEPS.1,
+        );
         if has_chains && !disruptions.is_empty() {
             for at in steps {
                 let (delta, role) = step(worker, at);
@@ -194,7 +210,7 @@ impl ExpansionContext<'_> {
                     self.take_in_role(worker, current, delta, Goal::Crash);
                 }
             }
-            self.continue_chains(worker, Goal::Crash, CRASH_STEPS);
+            self.continue_chains(worker, current.record, Goal::Crash, CRASH_STEPS);
         }
     }
 
@@ -214,12 +230,12 @@ impl ExpansionContext<'_> {
     }
 
     /// Goes on from all chains, the shortest first, with at most some quiet steps. Returns whether the worlds after the
-    /// first steps were left unstored.
-    fn continue_chains(&self, worker: &mut Worker, goal: Goal, mut most: usize) -> bool {
+    /// first steps were left unstored. `stored` is the world in which the chains begin.
+    fn continue_chains(&self, worker: &mut Worker, stored: &[u32], goal: Goal, mut most: usize) -> bool {
         let (mut layer, mut has_gone_on) = (take(&mut worker.chains.spare), false);
         while !worker.chains.longer.chains.is_empty() {
             swap(&mut layer, &mut worker.chains.longer);
-            let quiet = self.list_next_steps(worker, &mut layer, goal, most);
+            let quiet = self.list_next_steps(worker, stored, &mut layer, goal, most);
             let mut steps = layer.steps.iter();
             for (&(path, _), record) in layer.chains.iter().zip(self.layout.records(&layer.records)) {
                 if quiet.is_none() {
@@ -228,8 +244,16 @@ impl ExpansionContext<'_> {
                 }
                 worker.chains.path = path;
                 let (offset, fingerprint, skips_successors) = Default::default();
-                let current =
-                    CurrentWorld { record, offset, fingerprint, skips_successors, builds_successors: true };
+                // Chains begin in a stable world, and change nothing that a monitor reads.
+                let is_stable = self.assumes_stability();
+                let current = CurrentWorld {
+                    record,
+                    offset,
+                    fingerprint,
+                    skips_successors,
+                    builds_successors: true,
+                    is_stable,
+                };
                 steps
                     .by_ref()
                     .map_while(|it| *it)
@@ -252,16 +276,32 @@ impl ExpansionContext<'_> {
     fn list_next_steps(
         &self,
         worker: &mut Worker,
+        stored: &[u32],
         layer: &mut Layer,
         goal: Goal,
         most: usize,
     ) -> Option<usize> {
         let (builder, mut quiet) = (self.step_builder(), 0);
-        let Worker { steps, local, chains: Chains { listing, .. }, .. } = worker;
+        let Worker { steps, local, chains: Chains { listing, sent, .. }, .. } = worker;
+        let stored_packets = &stored[self.layout.header_len()..];
         let mut held_back = 0;
         for (&(_, last), record) in layer.chains.iter().zip(self.layout.records(&layer.records)) {
+            let (node, last_step) = steps.roles.quiet(last);
+            let own_word = (*node != NONE).then(|| self.layout.node(*node as usize));
+            sent.clone_from(&last_step.sent);
+
+            // A step that goes on is at the chain's node, or draws a packet of its last step. Other steps
+            // matter only for their faults and bounds, which the stored world has shown unless their source
+            // has changed: a quiet step changes nothing that guards read, and counts only for reached bounds.
+            let is_wanted = |source: Source, packet: Option<u32>| {
+                let word = source.word as usize;
+                own_word == Some(word)
+                    || record[word] != stored[word]
+                    || packet.is_some_and(|it| sent.contains(&it) || !stored_packets.contains(&it))
+            };
             listing.begin(self.layout, steps, &[]);
-            held_back |= listing.add(&builder, steps, record).held_back;
+            held_back |= listing.add_wanted(&builder, steps, record, is_wanted).held_back;
+
             for listed in listing.steps().iter().map(|at| steps.listed[*at as usize]) {
                 let role = steps.roles.get(listed.delta);
                 let mut guard_faults = || {

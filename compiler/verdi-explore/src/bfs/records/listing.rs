@@ -99,21 +99,45 @@ impl Listing {
     /// Adds the steps of a world.
     #[inline(always)]
     pub(super) fn add(&mut self, builder: &StepBuilder<'_>, steps: &mut StepTable, record: &[u32]) -> Totals {
+        self.add_wanted(builder, steps, record, |_, _| true)
+    }
+
+    /// Adds the steps of some sources of a world. `is_wanted` gets each source with its packet, if any.
+    #[inline(always)]
+    pub(super) fn add_wanted(
+        &mut self,
+        builder: &StepBuilder<'_>,
+        steps: &mut StepTable,
+        record: &[u32],
+        is_wanted: impl Fn(Source, Option<u32>) -> bool + Copy,
+    ) -> Totals {
         let is_usual = builder.layout.store != PacketStore::Fifo;
-        let known =
-            if is_usual { write_known(builder, steps, record, &mut self.steps[self.len..]) } else { None };
-        let totals = known.unwrap_or_else(|| self.write_any(builder, steps, record));
+        let known = if is_usual {
+            write_known(builder, steps, record, is_wanted, &mut self.steps[self.len..])
+        } else {
+            None
+        };
+        let totals = known.unwrap_or_else(|| self.write_any(builder, steps, record, is_wanted));
         self.len += totals.len as usize;
         totals
     }
 
     /// Writes the steps of any world after the others.
     #[inline(never)]
-    fn write_any(&mut self, builder: &StepBuilder<'_>, steps: &mut StepTable, record: &[u32]) -> Totals {
+    fn write_any(
+        &mut self,
+        builder: &StepBuilder<'_>,
+        steps: &mut StepTable,
+        record: &[u32],
+        is_wanted: impl Fn(Source, Option<u32>) -> bool,
+    ) -> Totals {
         let (layout, mut totals) = (builder.layout, Totals::default());
         let (vars, packets) = (record[layout.vars()], &record[layout.header_len()..]);
         let exhausted = layout.exhausted(record);
-        let mut add = |steps: &mut StepTable, source: Source| {
+        let mut add = |steps: &mut StepTable, source: Source, packet: Option<u32>| {
+            if !is_wanted(source, packet) {
+                return;
+            }
             let key = source.key(record, exhausted);
             let list = steps.lists.get(key).copied().unwrap_or_else(|| builder.add_list(steps, key));
             while totals.add(&list, &mut self.steps[self.len..]).is_none() {
@@ -122,12 +146,12 @@ impl Listing {
         };
         for node in 0..builder.sources(steps, vars).nodes.len() {
             let source = builder.sources(steps, vars).nodes[node];
-            add(steps, source);
+            add(steps, source, None);
         }
         let mut add_packet = |packet: u32, is_head: bool| {
             let mut next = Some(builder.packet_source(steps, (vars, packet), is_head));
             while let Some(source) = next {
-                add(steps, source);
+                add(steps, source, Some(packet));
                 next = steps.source_after(source);
             }
         };
@@ -151,6 +175,7 @@ fn write_known(
     builder: &StepBuilder<'_>,
     steps: &StepTable,
     record: &[u32],
+    is_wanted: impl Fn(Source, Option<u32>) -> bool,
     to: &mut [u32],
 ) -> Option<Totals> {
     let (lists, mut totals) = (steps.lists.view(), Totals::default());
@@ -158,6 +183,7 @@ fn write_known(
         builder,
         steps,
         record,
+        is_wanted,
         #[inline(always)]
         |key| totals.add(lists.get(key)?, to),
     )?;
@@ -168,10 +194,16 @@ fn write_known(
 #[inline(never)]
 fn prefetch_lists(builder: &StepBuilder<'_>, steps: &StepTable, record: &[u32]) {
     let lists = steps.lists.view();
-    for_each_key(builder, steps, record, |key| {
-        lists.prefetch(key);
-        Some(())
-    });
+    for_each_key(
+        builder,
+        steps,
+        record,
+        |_, _| true,
+        |key| {
+            lists.prefetch(key);
+            Some(())
+        },
+    );
 }
 
 /// Calls a function with the keys of such a world, until it returns `None` or a packet has not exactly one known source.
@@ -180,19 +212,24 @@ fn for_each_key(
     builder: &StepBuilder<'_>,
     steps: &StepTable,
     record: &[u32],
+    is_wanted: impl Fn(Source, Option<u32>) -> bool,
     mut take: impl FnMut(ListKey) -> Option<()>,
 ) -> Option<()> {
     let layout = builder.layout;
     let (sources, exhausted) = (steps.sources(record[layout.vars()])?, layout.exhausted(record));
     for source in &sources.nodes {
-        take(source.key(record, exhausted))?;
+        if is_wanted(*source, None) {
+            take(source.key(record, exhausted))?;
+        }
     }
     let (of_packets, mut previous) = (sources.of_packets(true), u32::MAX);
     for &packet in &record[layout.header_len()..] {
         // Copies of a packet follow each other, and have the same steps.
         if std::mem::replace(&mut previous, packet) != packet {
             let source = of_packets.get(packet as usize)?.filter(|source| !source.has_next)?;
-            take(source.key(record, exhausted))?;
+            if is_wanted(source, Some(packet)) {
+                take(source.key(record, exhausted))?;
+            }
         }
     }
     Some(())

@@ -23,7 +23,10 @@ impl ExpansionContext<'_> {
         if current.skips_successors || current.builds_successors {
             return self.take_listed(worker, current, steps);
         }
-        if self.lists_invisible() && self.invisible_steps_change_trace(worker, current, steps) {
+        if self.lists_invisible()
+            && !current.is_stable
+            && self.invisible_steps_change_trace(worker, current, steps)
+        {
             return self.take_building_invisible(worker, current, steps);
         }
         if self.dead.is_some() {
@@ -103,7 +106,11 @@ impl ExpansionContext<'_> {
             return;
         }
 
-        if delta.is_invisible && !current.builds_successors && self.is_trace_unstable(worker, current) {
+        if delta.is_invisible
+            && !current.is_stable
+            && !current.builds_successors
+            && self.is_unstable(worker, current.record)
+        {
             self.take_built(worker, CurrentWorld { builds_successors: true, ..current }, at);
             return;
         }
@@ -133,8 +140,8 @@ impl ExpansionContext<'_> {
                 self.layout.append_after(current.record, delta, worker.steps.added_by(delta), &mut record)
             }
         }
-        if delta.is_invisible {
-            record[self.layout.trace()] = self.trace_after_invisible(worker, current);
+        if delta.is_invisible && !current.is_stable {
+            record[self.layout.trace()] = self.trace_after_invisible(worker, current.record);
         }
         self.push(worker, current, record, choice);
         true

@@ -52,4 +52,6 @@ pub(super) struct CurrentWorld<'r> {
     pub(super) skips_successors: bool,
     /// Whether each successor is built: its tickets may get other numbers, or it may not be stored.
     pub(super) builds_successors: bool,
+    /// Whether it is known that invisible steps from here leave the trace as it is.
+    pub(super) is_stable: bool,
 }

@@ -1,6 +1,7 @@
 //! What each step is to a search that takes quiet steps lazily.
 
 use super::NONE;
+use crate::bfs::prefetch::prefetch;
 use crate::bfs::steps::Step;
 use crate::reduce::waits::Lazy;
 use crate::vec_map::entry_or;
@@ -52,6 +53,11 @@ impl Roles {
     #[inline(always)]
     pub(in crate::bfs::records) fn get(&self, delta: u32) -> Role {
         self.roles.get(delta as usize).copied().unwrap_or(Self::OF_RULE)
+    }
+
+    #[inline(always)]
+    pub(in crate::bfs::records) fn prefetch(&self, delta: u32) {
+        prefetch(self.roles.as_ptr().wrapping_add(delta as usize));
     }
 
     pub(super) fn set(&mut self, delta: u32, role: Role) {

@@ -15,7 +15,7 @@ pub(crate) struct Source {
     /// Its position in [`StepTable::origins`].
     pub(super) id: u32,
     /// The position of that word. It is that of the variables if the steps happen at no node.
-    word: u32,
+    pub(crate) word: u32,
     /// The counters that may hold back its steps, a bit for each. If a step has another one, that is looked at in each world.
     counters: u32,
     /// Whether the source with the next id belongs to the same packet, which drives firings at several nodes.
