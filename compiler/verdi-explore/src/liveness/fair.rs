@@ -4,6 +4,7 @@ use super::graph::{Edge, Graph, IDENTITY, UNKNOWN};
 use super::labels::{ComponentFairness, Labels};
 use super::reduced::follow::Follower;
 use crate::StopReason;
+use crate::bfs::prefetch;
 use crate::progress::Progress;
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
@@ -142,6 +143,9 @@ impl<'g> CycleSearch<'g> {
                     self.index[world as usize] = visits;
                     stack.push(world);
                     path.push((world, graph.edges(world), visits));
+                    if world != root {
+                        self.prefetch_successors(world);
+                    }
                 }
                 let Some((world, edges, low)) = path.last_mut() else { break };
                 if let Some(edge) = edges.split_off_first() {
@@ -170,6 +174,17 @@ impl<'g> CycleSearch<'g> {
             }
         }
         ControlFlow::Continue((found, borders))
+    }
+
+    /// Prefetches the edges of the successors that are still to be visited. Below a root, the search jumps
+    /// between distant worlds.
+    #[inline]
+    fn prefetch_successors(&self, world: u32) {
+        for edge in self.graph.edges(world) {
+            if self.index.get(edge.to as usize) == Some(&0) {
+                prefetch(self.graph.edges(edge.to).as_ptr());
+            }
+        }
     }
 
     fn judge_component(
