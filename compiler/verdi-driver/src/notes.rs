@@ -59,6 +59,7 @@ pub enum Note {
 
     // Reductions that were used.
     CountedAsOne(Swapped),
+    SymmetryGivenUp(Swapped),
     FaultsTestedInSomeOrders,
     SymmetricHasNoEffect,
     VisitedSome {

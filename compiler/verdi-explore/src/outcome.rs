@@ -241,6 +241,8 @@ pub struct Stats {
     /// How many of the distinct worlds were not visited, because they differ from others only by swapping interchangeable nodes. 0 if the
     /// caller asked for this with [`Options::symmetric`](crate::Options::symmetric): then they do not count.
     pub omitted: u128,
+    /// Whether the fast search has given up recognizing interchangeable nodes.
+    pub lost_symmetry: bool,
     /// Whether steps were left out that only use up a packet or a firing of a bounded rule.
     pub skipped_futile: bool,
     /// Given if the search of a system that waits was [reduced](crate::Options::reduces_waits).
@@ -258,7 +260,8 @@ pub struct Stats {
 /// How the search of a system that waits was reduced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReducedWaits {
-    /// Whether worlds that differ only by swapping interchangeable nodes counted as one.
+    /// Whether worlds that differ only by swapping interchangeable nodes counted as one, unless the search
+    /// has [lost its symmetry](Stats::lost_symmetry).
     pub swaps_nodes: bool,
     /// Whether quiet steps were taken lazily.
     pub is_lazy: bool,

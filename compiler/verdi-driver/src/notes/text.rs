@@ -53,6 +53,9 @@ fn text(note: &Note) -> String {
         Note::CountedAsOne(swapped) => {
             format!("worlds that differ only by swapping {swapped} are counted as one")
         }
+        Note::SymmetryGivenUp(swapped) => format!(
+            "the search gave up symmetry: there are too many ways to swap {swapped}; try fewer nodes"
+        ),
         Note::FaultsTestedInSomeOrders => {
             "properties were tested for runtime errors in several orders of these nodes, not in all".into()
         }

@@ -37,6 +37,7 @@ pub(crate) fn try_encodings(
     let (options, mut begun) = (Options { reduces_waits, ..within(&plan, settings.options) }, None);
     let (is_saved, mut unsaved) = (checkpoints.has_file(), Checkpoints::new(Vec::new()));
     let mut result = SearchResult::stopped(StopReason::Memory, model.shape(), progress);
+    let mut lost_symmetry = false;
     for setup in setups(&plan, &options) {
         let options = &Options { worlds_max: setup.gives_way_at.or(options.worlds_max), ..options.clone() };
         let guard = SymmetryGuard::new(model, &setup.symmetry.groups, options);
@@ -48,7 +49,10 @@ pub(crate) fn try_encodings(
             false => with_all_packets(&memo, &setup, settings, progress, checkpoints, saved.take())?,
         };
         match ended {
-            None => result.stats.elapsed = progress.elapsed(),
+            None => {
+                result.stats.elapsed = progress.elapsed();
+                lost_symmetry = setup.symmetry.counts_all && !setup.takes_out_dead;
+            }
             // Only the next setup can be saved, so it has to follow however this one was stopped.
             Some(ended)
                 if setup.gives_way_at.is_some()
@@ -58,6 +62,7 @@ pub(crate) fn try_encodings(
             }
             Some(ended) => {
                 result = ended;
+                result.stats.lost_symmetry |= lost_symmetry;
                 break;
             }
         }

@@ -635,6 +635,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             transitions: self.tally.transitions,
             dead_packets: self.tally.dead_packets,
             omitted: self.tally.omitted,
+            lost_symmetry: self.space.has_lost_symmetry(),
             skipped_futile: self.space.memo().futile.as_ref().is_some_and(FutileSteps::has_met_any),
             reduced_waits: self.space.memo().waits.as_ref().map(Waits::summary),
             // The level that is about to be expanded counts as visited.

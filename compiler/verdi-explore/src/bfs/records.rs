@@ -95,6 +95,8 @@ pub(crate) struct Records<'a> {
     memo: &'a Memo<'a>,
     shape: &'a Shape,
     symmetry: Symmetry,
+    /// Whether any nodes are interchangeable, even if `symmetry` makes no use of that.
+    has_groups: bool,
     table: VisitedSet,
     /// Given if the search takes dead packets out of flight.
     dead: Option<&'a DeadPackets<'a>>,
@@ -122,7 +124,15 @@ impl<'a> Records<'a> {
             [symmetry.counts_all, symmetry.is_automatic].map(|it| it && strategy != SymmetryStrategy::None);
         let symmetry = Symmetry::new(classes, counts_all, is_automatic);
         let table = VisitedSet::new(INITIAL_HOMES, memory_max)?;
-        Ok(Self { memo, shape: model.shape(), symmetry, table, dead: None, share: None })
+        Ok(Self {
+            memo,
+            shape: model.shape(),
+            symmetry,
+            has_groups: !groups.is_empty(),
+            table,
+            dead: None,
+            share: None,
+        })
     }
 
     /// The same search without dead packets.
@@ -164,6 +174,10 @@ impl StateSpace for Records<'_> {
 
     fn memo(&self) -> &Memo<'_> {
         self.memo
+    }
+
+    fn has_lost_symmetry(&self) -> bool {
+        self.has_groups && self.symmetry.is_trivial()
     }
 
     fn saved_kind(&self) -> u64 {

@@ -26,6 +26,11 @@ pub(crate) trait StateSpace: Sync {
 
     fn memo(&self) -> &Memo<'_>;
 
+    /// Whether it was given interchangeable nodes, and tells all their orders apart.
+    fn has_lost_symmetry(&self) -> bool {
+        false
+    }
+
     /// What a checkpoint says instead of [`Self::KIND`].
     fn saved_kind(&self) -> u64 {
         Self::KIND

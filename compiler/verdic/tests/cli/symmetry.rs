@@ -114,6 +114,22 @@ fn numbers_that_name_nodes_are_swapped_in_a_service_and_shown_as_numbers() {
 }
 
 #[test]
+fn a_search_says_that_it_gave_up_symmetry() {
+    let text = "system Crowd {
+      node Fan[21] {
+        input Follow
+        state idol: Option<Fan> = None
+        on input Follow { choose other in Fan; idol := Some(other) }
+      }
+      invariant few: count(f in Fan if f.idol != None) <= 1
+    }
+    check \"linked\" Crowd { under async; bound input <= 1; symmetric Fan; holds few }";
+    let folder = Folder::new();
+    let report = verdic(&["check", &folder.file("crowd.verdi", text), "--symbolic", "off"]).out;
+    assert!(report.contains("gave up symmetry") && !report.contains("counted as one"), "{report}");
+}
+
+#[test]
 fn more_than_twenty_nodes_are_swapped_and_counted() {
     let text = "system Lamps {
       node Lamp[24] { input Press; state is_lit: bool = false; on input Press { is_lit := true } }

@@ -147,7 +147,10 @@ impl SymmetryReduction {
     /// Notes about the kinds that were used.
     pub(super) fn notes(&self, program: &Program, stats: &Stats) -> Vec<Note> {
         let mut notes = Vec::new();
-        if !self.used.is_empty() {
+        if stats.lost_symmetry {
+            let groups = if self.used.is_empty() { &self.automatic } else { &self.used };
+            notes.push(Note::SymmetryGivenUp(swapped(program, groups)));
+        } else if !self.used.is_empty() {
             notes.push(Note::CountedAsOne(swapped(program, &self.used)));
             notes.extend(self.has_provisos().then_some(Note::FaultsTestedInSomeOrders));
         } else if stats.reduced_waits.is_some_and(|reduced| reduced.swaps_nodes)
