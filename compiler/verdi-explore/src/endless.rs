@@ -16,7 +16,7 @@
 
 mod abstraction;
 mod growth;
-mod piles;
+pub(crate) mod piles;
 mod rival;
 mod rounds;
 mod runs;

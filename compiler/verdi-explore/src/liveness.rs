@@ -12,12 +12,14 @@
 //!
 //! A run may also stop forever if no fair step is enabled. So each world has an implicit self-loop.
 //!
-//! A large search first tries to show on a smaller graph that all properties hold (`reduced`).
+//! A large search first tries to show on a smaller graph that all properties hold (`reduced`). Of an
+//! infinite graph, only a part is built (`endless`).
 //!
 //! The same graph has the settled worlds (`own_steps`, `settled`), and the threads that hang in them
 //! (`hangs`).
 
 mod build;
+mod endless;
 mod fair;
 mod fingerprint;
 mod graph;
@@ -36,6 +38,7 @@ mod suspects;
 mod tests;
 mod truth;
 
+pub use endless::EndlessGraph;
 pub use hangs::{Hang, HangQuestion, HangsUnknown, find_hang};
 pub use settled::Settling;
 
@@ -73,6 +76,8 @@ pub struct LivenessOutcome {
     pub fault: Option<Run>,
     /// Why not all worlds were checked for faults, if a property may fault.
     pub stopped: Option<StopReason>,
+    /// The positions of the bounds that held back a step in a graph with piles, if a pass rests on it.
+    pub held_back: Vec<usize>,
     /// Whether the answers come from a graph with symmetry or fused steps.
     pub is_reduced: bool,
     /// The amount of work.
@@ -103,6 +108,8 @@ pub struct LivenessQuestion<'a> {
     pub expected: u64,
     /// Whether the graph keeps its worlds, and has no reductions. Properties of settled worlds imply this.
     pub keeps_worlds: bool,
+    /// It is given if the graph is expected to be infinite.
+    pub endless: Option<EndlessGraph<'a>>,
 }
 
 /// Some fair firings that a real system may never take.
@@ -131,15 +138,18 @@ pub fn explore_liveness(
     progress.begin_phase(Phase::Liveness);
     let has_settled = model.shape().properties.iter().any(|kind| kind.is_settled());
     let question = LivenessQuestion { keeps_worlds: question.keeps_worlds || has_settled, ..question };
+    if let Some(graph) = question.endless {
+        return endless::explore(model, question, graph, options, &mut progress);
+    }
 
     let groups = reductions::groups(options);
     let guard = SymmetryGuard::new(model, groups, options);
     if let Some(reductions) = Reductions::of(guard.model(), groups, question, options) {
         if question.expected <= options.large_from {
             let few = Options { worlds_max: Some(options.large_from), ..options.clone() };
-            let (evaluated, ..) = build(model, question, &few, None, &mut progress);
+            let (mut evaluated, ..) = build(model, question, &few, None, &mut progress);
             if evaluated.stopped != Some(StopReason::Worlds) {
-                return decide(model, question, evaluated, progress);
+                return decide(model, question, &mut evaluated, &mut progress);
             }
         }
         // Only the other graph can have a counterexample.
@@ -149,16 +159,16 @@ pub fn explore_liveness(
             return outcome;
         }
     }
-    let (evaluated, ..) = build(model, question, options, None, &mut progress);
-    decide(model, question, evaluated, progress)
+    let (mut evaluated, ..) = build(model, question, options, None, &mut progress);
+    decide(model, question, &mut evaluated, &mut progress)
 }
 
 /// Decides the properties on a graph without reductions.
 fn decide(
     model: &dyn IndexedModel,
     question: LivenessQuestion<'_>,
-    mut evaluated: EvaluatedGraph,
-    mut progress: Progress<'_>,
+    evaluated: &mut EvaluatedGraph,
+    progress: &mut Progress<'_>,
 ) -> LivenessOutcome {
     // Even a part of the graph may have a counterexample.
     progress.grant_grace(evaluated.stopped);
@@ -169,7 +179,7 @@ fn decide(
         doubted: Vec::new(),
         has_forgotten: evaluated.has_forgotten,
         vacuous: Vec::new(),
-        awaited: awaited(model, &evaluated),
+        awaited: awaited(model, evaluated),
         settling: Settling::default(),
         fault: evaluated.fault.as_ref().map(|(property, world, fault)| {
             let labels = evaluated.graph.path_to(*world).into_iter();
@@ -179,6 +189,7 @@ fn decide(
             }
         }),
         stopped: evaluated.stopped.filter(|_| model.shape().predicates.iter().any(may_fault)),
+        held_back: Vec::new(),
         is_reduced: false,
         stats: evaluated.stats,
     };
@@ -186,7 +197,7 @@ fn decide(
         return outcome;
     }
     for property in (0..model.shape().properties.len() as u32).map(PropertyId::from_u32) {
-        let Some((answer, trigger)) = answer(model, &evaluated, None, property, &mut progress) else {
+        let Some((answer, trigger)) = answer(model, evaluated, None, property, progress) else {
             continue;
         };
         if !trigger && answer == Answer::NotFound {
@@ -194,31 +205,38 @@ fn decide(
         }
         outcome.answers.push((property, answer));
     }
-    let assumed = evaluated.graph.labels.fairness.clone();
-    for (at, doubt) in question.doubts.iter().enumerate() {
-        if !evaluated.graph.labels.doubt(&assumed, doubt) {
-            continue;
-        }
-        for (property, _) in outcome.answers.iter().filter(|(_, answer)| *answer == Answer::NotFound) {
-            if let Some((Answer::Lasso(lasso), _)) =
-                answer(model, &evaluated, Some(doubt), *property, &mut progress)
-            {
-                let repeated = lasso.choices[lasso.back..].to_vec();
-                outcome.doubted.push(Doubted {
-                    property: *property,
-                    doubt: at,
-                    run: lasso.choices,
-                    repeated,
-                });
-            }
-        }
-    }
+    outcome.doubted = doubted(model, question.doubts, evaluated, &outcome.answers, progress);
 
     if question.keeps_worlds {
-        settled::decide(model, &evaluated, &mut outcome, &mut progress);
+        settled::decide(model, evaluated, &mut outcome, progress);
     }
     outcome.stats.elapsed = progress.elapsed();
     outcome
+}
+
+/// The loops that violate a property that holds, under each doubt. This changes the fairness of the graph.
+fn doubted(
+    model: &dyn IndexedModel,
+    doubts: &[Doubt<'_>],
+    evaluated: &mut EvaluatedGraph,
+    answers: &[(PropertyId, Answer)],
+    progress: &mut Progress<'_>,
+) -> Vec<Doubted> {
+    let assumed = evaluated.graph.labels.fairness.clone();
+    let mut found = Vec::new();
+    for (at, doubt) in doubts.iter().enumerate() {
+        if !evaluated.graph.labels.doubt(&assumed, doubt) {
+            continue;
+        }
+        for &(property, _) in answers.iter().filter(|(_, answer)| *answer == Answer::NotFound) {
+            if let Some((Answer::Lasso(lasso), _)) = answer(model, evaluated, Some(doubt), property, progress)
+            {
+                let repeated = lasso.choices[lasso.back..].to_vec();
+                found.push(Doubted { property, doubt: at, run: lasso.choices, repeated });
+            }
+        }
+    }
+    found
 }
 
 /// See [`LivenessOutcome::awaited`].

@@ -109,10 +109,8 @@ impl Analysis<'_> {
                 return PacketUse::Count;
             }
             PropertyKind::NoFault => return PacketUse::Monotone,
-            PropertyKind::LeadsTo
-            | PropertyKind::Eventually(_)
-            | PropertyKind::SettledInvariant
-            | PropertyKind::SettledReach => return PacketUse::Count,
+            PropertyKind::LeadsTo | PropertyKind::Eventually(_) => Change::Equal,
+            PropertyKind::SettledInvariant | PropertyKind::SettledReach => return PacketUse::Count,
         };
         if self.may_fault_by_packets(property) {
             return PacketUse::Count;
@@ -126,7 +124,10 @@ impl Analysis<'_> {
             Change::Decreasing | Change::Increasing => PacketUse::Presence,
             _ => PacketUse::Count,
         });
-        uses.fold(PacketUse::Monotone, Ord::max)
+
+        // One more packet can make a run unfair.
+        let least = if property.kind.is_live() { PacketUse::Presence } else { PacketUse::Monotone };
+        uses.fold(least, Ord::max)
     }
 
     /// Whether the packets may decide if a property has a runtime error, in the part that reads them or in a

@@ -123,7 +123,15 @@ impl Search<'_> {
         let machine = Machine::new(Interp::new(Arc::clone(program)));
         let (mut live, mut standstill) = (GraphFindings::default(), None);
         if time::undecided(&machine, &outcome).is_none() {
-            live = liveness::decide(reduced, reductions, request, &options, &mut outcome, &mut progress);
+            live = liveness::decide(
+                reduced,
+                reductions,
+                request,
+                &options,
+                &mut outcome,
+                &method_notes,
+                &mut progress,
+            );
             standstill = Standstill::find(program, &outcome, request.engine, &options, &mut progress);
         }
         reporter.done();

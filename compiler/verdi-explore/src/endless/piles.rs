@@ -4,7 +4,7 @@ use verdi_core::reduce::PacketUse;
 
 /// What a search does with equal packets. The number is the size from which on they are a pile, at least 2.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Piles {
+pub(crate) enum Piles {
     /// It keeps them all.
     Exact,
     /// Taking a packet from a pile leaves a pile, or one packet too few for a pile. This needs
@@ -20,7 +20,7 @@ pub(super) enum Piles {
 
 impl Piles {
     /// The fastest treatment that is sound, after a number of refinements.
-    pub(super) fn for_use(packet_use: PacketUse, refinements: u32) -> Self {
+    pub(crate) fn for_use(packet_use: PacketUse, refinements: u32) -> Self {
         match packet_use {
             PacketUse::Monotone => Self::Covered(1 + (4 << refinements)),
             PacketUse::Presence => Self::Counted(1 + (1 << refinements)),
@@ -40,12 +40,12 @@ impl Piles {
     }
 
     /// Whether some packets stand for more than they are.
-    pub(super) fn are_in(self, packets: &[u32]) -> bool {
+    pub(crate) fn are_in(self, packets: &[u32]) -> bool {
         !matches!(self, Self::Truncated(_)) && copies(packets).any(|copies| copies.len() >= self.size())
     }
 
     /// Removes the copies beyond the size of a pile.
-    pub(super) fn cut(self, packets: &mut Vec<u32>) {
+    pub(crate) fn cut(self, packets: &mut Vec<u32>) {
         let mut previous = None;
         let mut count = 0;
         packets.retain(|packet| {
@@ -55,7 +55,7 @@ impl Piles {
     }
 
     /// The packets with one more in each pile. A step takes at most one, so that stands for all larger piles.
-    pub(super) fn enlarged(self, packets: &[u32]) -> Vec<u32> {
+    pub(crate) fn enlarged(self, packets: &[u32]) -> Vec<u32> {
         resized(packets, |_, count| count + usize::from(count >= self.size()))
     }
 }

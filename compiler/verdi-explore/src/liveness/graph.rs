@@ -226,6 +226,7 @@ impl Graph {
 }
 
 /// The graph, with the values of the predicates in its worlds.
+#[derive(Default)]
 pub(super) struct EvaluatedGraph {
     pub(super) graph: Graph,
     /// The expanded worlds, if they were asked for.

@@ -88,6 +88,7 @@ pub(super) fn prove<'a>(
         settling: Default::default(),
         fault: None,
         stopped: None,
+        held_back: Vec::new(),
         is_reduced: true,
         stats: Stats { elapsed: progress.elapsed(), ..evaluated.stats },
     })

@@ -71,6 +71,9 @@ pub trait Promises {
     /// This is slow, and meant for the steps of world rules.
     fn removals(&self, world: &IndexedWorld, choice: u32) -> Update;
 
+    /// The id of the stream of a packet.
+    fn stream(&self, packet: u32) -> u32;
+
     /// The id of the stream of a packet, if that is an answer.
     fn stream_of_answer(&self, packet: u32) -> Option<u32>;
 
@@ -163,6 +166,11 @@ impl Promises for IndexedMachine<'_> {
             }
         }
         update
+    }
+
+    fn stream(&self, packet: u32) -> u32 {
+        let packet = self.packets.get(packet);
+        self.streams.id(self.machine.program().stream_of(&packet))
     }
 
     fn stream_of_answer(&self, packet: u32) -> Option<u32> {

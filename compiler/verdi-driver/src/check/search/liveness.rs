@@ -16,8 +16,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use verdi_core::{Expect, Fairness, FieldRole, Fire, Program, PropertyId, PropertyKind};
 use verdi_explore::{
-    Answer, Coverage, Doubt, Doubted, Go, LivenessOutcome, LivenessQuestion, Options, Outcome, Run, Settling,
-    Stats, StopReason, Unknown, replay,
+    Answer, Coverage, Doubt, Doubted, EndlessGraph, Go, LivenessOutcome, LivenessQuestion, Options, Outcome,
+    Run, Settling, Stats, StopReason, Unknown, replay,
 };
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Machine, Milestones, Model, World};
@@ -45,13 +45,14 @@ pub(crate) struct GraphFindings {
 const INPUTS: usize = 0;
 const RESTARTS: usize = 2;
 
-/// Adds the answers for liveness properties to an outcome.
+/// Adds the answers for liveness properties to an outcome. `method_notes` are those of its search.
 pub(super) fn decide(
     program: &Arc<Program>,
     reductions: &Reductions,
     request: &Request,
     options: &Options,
     outcome: &mut Outcome,
+    method_notes: &[Note],
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> GraphFindings {
     let live = program.properties.iter().filter(|(_, property)| property.kind.needs_graph());
@@ -77,15 +78,19 @@ pub(super) fn decide(
     ];
     let ticks_max = time::ticks_max(program);
     let expected = u64::try_from(outcome.stats.distinct).unwrap_or(u64::MAX);
-    let question = LivenessQuestion { doubts: &doubts, ticks_max, expected, keeps_worlds: false };
+    let has_only_piles = !method_notes.iter().any(|note| matches!(note, Note::Renumbered { .. }));
+    let endless = exact_worlds_max(&outcome.stats).map(|exact_worlds| EndlessGraph {
+        program,
+        exact_worlds,
+        has_only_piles,
+    });
+    let question = LivenessQuestion { doubts: &doubts, ticks_max, expected, keeps_worlds: false, endless };
+
     // A reduced search can only show that all properties hold. The interpreter gives a second opinion,
     // without shortcuts.
     let expects_loop = live.iter().any(|id| program.properties[*id].expect != Expect::Holds);
     let visits_all = options.visits_all || expects_loop || request.engine == EngineKind::Interp;
-    // Of an endless graph, only a part is searched, unless the check claims that there is a run to find.
-    let claims_run = expects_loop || live.iter().any(|id| program.properties[*id].kind.is_reach());
-    let own_limit = exact_worlds_max(&outcome.stats).filter(|_| options.worlds_max.is_none() && !claims_run);
-    let options = &Options { visits_all, worlds_max: own_limit.or(options.worlds_max), ..options.clone() };
+    let options = &Options { visits_all, ..options.clone() };
 
     let has_settled = live.iter().any(|id| program.properties[*id].kind.is_settled());
     let mut milestones = None;
@@ -122,11 +127,6 @@ pub(super) fn decide(
 
     reductions.restore_numbers(result.answers.iter_mut().map(|(_, answer)| answer), result.fault.as_mut());
     let mut notes = merge(program, outcome, result);
-    for answer in outcome.answers.iter_mut().filter(|_| own_limit.is_some()) {
-        if let Answer::Unknown(Unknown::Stopped(reason @ StopReason::Worlds)) = answer {
-            *reason = StopReason::Endless;
-        }
-    }
 
     let mut answers = live.iter().map(|id| &outcome.answers[id.as_u32() as usize]);
     if answers.any(is_stopped) && !outcome.is_stopped() {
@@ -263,6 +263,14 @@ fn missing_inputs(machine: &Machine, doubted: &Doubted) -> Option<String> {
 /// Adds the result of a liveness search to the outcome. Returns a note for each `~>` whose left side is never true.
 fn merge(program: &Program, outcome: &mut Outcome, result: LivenessOutcome) -> Vec<Note> {
     outcome.stats.elapsed += result.stats.elapsed;
+
+    // A search that covers worlds may never meet a bound that liveness depends on.
+    if let Coverage::Complete(limits) = &mut outcome.coverage {
+        limits.held_back.extend(result.held_back);
+        limits.held_back.sort_unstable();
+        limits.held_back.dedup();
+    }
+
     for (id, answer) in result.answers {
         outcome.answers[id.as_u32() as usize] = answer;
     }
