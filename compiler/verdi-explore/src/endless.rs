@@ -18,7 +18,7 @@
 mod abstraction;
 mod alone;
 mod growth;
-mod piles;
+pub(crate) mod piles;
 mod rival;
 mod rounds;
 mod runs;
