@@ -1,6 +1,8 @@
 use crate::machine::chooser::Chooser;
 use crate::{Env, Event, Fault, Machine, NodeEvent, PacketMove, World};
+use std::cell::OnceCell;
 use verdi_core::{Value, VarId};
+use verdi_values::List;
 
 /// The environment of a rule's body, which changes a world.
 pub(crate) struct RuleEnv<'a, 'c> {
@@ -13,6 +15,8 @@ pub(crate) struct RuleEnv<'a, 'c> {
     written: Option<Vec<Value>>,
     moved: Vec<PacketMove>,
     ran: Vec<NodeEvent>,
+    /// The packets in flight when the rule first read them after its event.
+    read_after_event: OnceCell<List>,
 }
 
 impl<'a, 'c> RuleEnv<'a, 'c> {
@@ -22,7 +26,16 @@ impl<'a, 'c> RuleEnv<'a, 'c> {
         chooser: &'a mut Chooser<'c>,
         picks_copies: bool,
     ) -> Self {
-        Self { chooser, machine, world, picks_copies, written: None, moved: Vec::new(), ran: Vec::new() }
+        Self {
+            chooser,
+            machine,
+            world,
+            picks_copies,
+            written: None,
+            moved: Vec::new(),
+            ran: Vec::new(),
+            read_after_event: OnceCell::new(),
+        }
     }
 
     /// Stores the written variables in the world. Returns the packets that the rule moved and the events at
@@ -34,8 +47,20 @@ impl<'a, 'c> RuleEnv<'a, 'c> {
         (self.moved, self.ran)
     }
 
-    /// What has become of a packet that the rule drew before its event.
+    fn read_packets(&self, packets: List) -> Value {
+        if !self.ran.is_empty() && self.machine.program().calls.is_some() {
+            self.read_after_event.get_or_init(|| self.world.packets.distinct());
+        }
+        Value::List(packets)
+    }
+
+    /// What has become of a packet that the rule drew before its event. One that it has read since then is up
+    /// to date, even if it is a new request that reuses a released ticket.
     fn after_releases(&self, packet: Value) -> Option<Value> {
+        if self.read_after_event.get().is_some_and(|read| read.as_slice().contains(&packet)) {
+            return Some(packet);
+        }
+
         self.ran
             .iter()
             .try_fold(packet, |packet, ran| self.machine.after_releases(ran.node, &ran.effects, packet))
@@ -82,15 +107,15 @@ impl Env for RuleEnv<'_, '_> {
     }
 
     fn packets(&self) -> Value {
-        Value::List(self.world.packets.all())
+        self.read_packets(self.world.packets.all())
     }
 
     fn distinct_packets(&self) -> Value {
-        Value::List(self.world.packets.distinct())
+        self.read_packets(self.world.packets.distinct())
     }
 
     fn heads(&self) -> Value {
-        Value::List(self.world.packets.heads())
+        self.read_packets(self.world.packets.heads())
     }
 
     fn store_var(&mut self, var: VarId, value: Value) {

@@ -8,8 +8,8 @@
 use super::footprint::Footprint;
 use std::collections::BTreeSet;
 use verdi_core::{
-    Ambient, Block, Context, Fire, Function, Label, LocalId, Op, Operand, Program, Rule, RuleAction, Rvalue,
-    Stmt, StmtKind,
+    Ambient, Block, Context, Function, Label, LocalId, Op, Operand, Program, Rule, RuleAction, Rvalue, Stmt,
+    StmtKind,
 };
 
 /// When a filter drops its packets.
@@ -38,13 +38,7 @@ impl Filter {
         if !analysis.only_filters(&function.body) {
             return None;
         }
-        let filter = analysis.order()?;
-
-        // A removal after an event follows the event's releases. It would miss a new request that reuses a
-        // released ticket. A crash sends no request.
-        let runs_handler = function.body.fires().any(|fire| !matches!(fire, Fire::Crash(_)));
-        let may_reuse_ticket = filter == Self::Last && runs_handler && program.calls.is_some();
-        (!may_reuse_ticket).then_some(filter)
+        analysis.order()
     }
 }
 
