@@ -6,6 +6,7 @@
 mod change_logs;
 pub mod collapse;
 mod facts;
+mod fold;
 mod keyed;
 mod machine;
 mod monotone;

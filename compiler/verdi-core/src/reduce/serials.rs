@@ -11,7 +11,7 @@
 //!
 //! - `places` unifies the places whose ints meet, and *pins* those whose exact values matter.
 //! - `machine` describes what the machine does with values, and `flow` what the code does.
-//! - `constants` finds the values that are known before a run, and so the code that never runs.
+//! - `constants` finds the calls that nobody makes, whose handlers never run.
 //! - `origins` follows each raise back to where its operand comes from.
 //! - `stride` adds up the raises of a step.
 //! - `shapes` finds the serials in a value.

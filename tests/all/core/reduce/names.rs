@@ -11,14 +11,17 @@ const WORLDS_MAX: usize = 2000;
 /// Each guest sends `number` to a desk. The desk runs `code` with that `id`, and keeps it in `last`.
 fn desk(number: &str, code: &str) -> String {
     format!(
-        "system Hotel {{
+        "let size = 3
+         fn number_of(n: Node): int {{ n.index + 1 }}
+         fn nobody(is_far: bool): int {{ if is_far {{ return -2 }}; -1 }}
+         system Hotel {{
            type Card(holder: Option<int>, uses: int)
            message Enter(id: int)
            node Desk {{
              state last: int = -1
              state cards: Map<int, Card> = map[]
              state rang: bool = false
-             on message Enter(id) {{ {code}; last := id }}
+             on message Enter(id) from sender {{ let _ = sender; {code}; last := id }}
            }}
            node Guest[3] {{ on start {{ send Enter({number}) to Desk }} }}
            node Cook[2] {{}}
@@ -58,6 +61,19 @@ fn names_keep_symmetry() {
         ("self.index + 1", "rang := exists g in Guest: g == Guest[0] && g.index + 1 == id", 2),
         ("self.index + 1", "let guest = Guest[id - 1]; rang := exists g in Guest: g == guest", 3),
         ("self.index", "rang := id == 2", 2),
+        ("self.index", "rang := last >= 0", 3),
+        ("self.index + 1", "rang := 0 > last", 3),
+        ("self.index", "rang := last > -1 && id < size", 3),
+        ("self.index", "rang := last == nobody(false)", 3),
+        ("self.index", "var none = -1; if last >= 0 { none := -2 }; rang := last == none", 3),
+        ("self.index", "rang := last in set[0, 1, 2]", 3),
+        ("number_of(self)", "rang := exists i in 1..Guest.len() + 1: i == last", 3),
+        ("self.index", "rang := sender.index == id; send Enter(id) to sender", 3),
+        (
+            "self.index",
+            "let others = [g for g in Guest if g != sender]; rang := exists g in others: g.index == last",
+            3,
+        ),
     ] {
         assert_eq!(swapped_guests(&desk(number, code)), swapped, "{code}");
     }
@@ -83,10 +99,20 @@ fn an_index_of_several_kinds_is_no_name() {
     for code in [
         "var n: Node = Guest[0]; if last != -1 { n := Cook[0] }; rang := n.index != id",
         "rang := [n for n in Node if n.index == id].len() == 4",
+        "rang := sender.index == id; send Enter(id) to self",
     ] {
         let text = desk("0", code).replace("node Desk", "node Maid[2] {}\n node Desk");
         assert!(with_nodes_for_names(&one(&text).program).is_none(), "{code}");
     }
+}
+
+#[test]
+fn a_forged_packet_may_come_from_any_kind() {
+    let network = "network forging extends async {
+          rule forge(p in packets, n in nodes) { packets.remove(p); deliver packet(n, p.dst, p.body) }
+        }";
+    let text = desk("self.index", "rang := sender.index == id").replace("under async", "under forging");
+    assert!(with_nodes_for_names(&one(&format!("{network}\n{text}")).program).is_none());
 }
 
 #[test]

@@ -6,6 +6,8 @@ use verdi_tests::models::of_text;
 
 /// `BODY` is a handler, and each comment marks a place for more text.
 const TEMPLATE: &str = "
+let leap = 5
+fn one_or_two(n: int): int { if n > 0 { return 1 }; 2 }
 fn plus(n: int, by: int): int { n + by }
 fn or_zero(n: Option<int>): int { n.or(0) }
 network custom extends crash {
@@ -55,6 +57,7 @@ fn assert_found(body: &str, edits: &[(&str, &str)], expected: &str) {
 fn a_raise_has_many_spellings() {
     assert_found("x := 1 + x", &[], "Main.x >0 +1 source");
     assert_found("let by = 2 * 5; let old = x; x := plus(old, by)", &[], "Main.x >0 +10 source");
+    assert_found("x += leap + 1", &[], "Main.x >0 +6 source");
     assert_found("x := max(x, y) + 1; y := -1", &[], "Main.x >0 +1");
     assert_found("let (a, b) = table[3]; table[3] := (a + 1, b * 2)", &[], "Main.table >0 +1");
 }
@@ -70,6 +73,7 @@ fn helpers_and_dead_code_pin_nothing() {
 fn other_arithmetic_pins_a_family() {
     assert_found("x += 1; assert x % 40 != 0", &[], "");
     assert_found("x += 1; y := x + -1", &[], "");
+    assert_found("x += one_or_two(k)", &[], "");
     assert_found("var by = 1; if k > 0 { by := 2 }; x += by", &[], "");
     assert_found("x += 1; for _ in 0..x {}", &[], "");
     assert_found("x += 1; for _ in x..40 {}", &[], "");
@@ -89,7 +93,7 @@ fn the_floor_is_the_greatest_constant() {
     assert_found("x += 1; assert x != y", &[("y: int = 0", "y: int = 40")], "Main.x >40 +1 source");
     assert_found("x += 1; for n in 0..=40 { assert x != n }", &[], "Main.x >40 +1 source");
     assert_found("x += 1", &[("// system", "invariant low: Main.x < 39 + 1")], "Main.x >40 +1 source");
-    assert_found("x += 1; assert x != y", &[("y: int = 0", "y: int = plus(20, 0) + 20")], "");
+    assert_found("x += 1; assert x != y", &[("y: int = 0", "y: int = max(20, 0) + 20")], "");
 }
 
 #[test]

@@ -1,25 +1,7 @@
-//! Values that are known before a run. Core has `-1` and `limit + 1` as operations, and keeps the code that a
-//! system's parameters switch off, or that serves a call which nobody makes. None of these pins a family.
+//! Core keeps the code that serves a call which nobody makes. That code pins no family.
 
-use crate::{CtorRole, Op, Program, Rvalue, StmtKind, Ty, TyId, Value};
+use crate::{CtorRole, Program, Rvalue, StmtKind, Ty, TyId, Value};
 use std::collections::BTreeSet;
-
-/// The result of an operation on constants, if the operation is a simple one and does not fault.
-pub(super) fn fold(op: Op, args: &[Value]) -> Option<Value> {
-    match (op, args) {
-        (Op::Add, [Value::Int(a), Value::Int(b)]) => a.checked_add(*b).map(Value::Int),
-        (Op::Sub, [Value::Int(a), Value::Int(b)]) => a.checked_sub(*b).map(Value::Int),
-        (Op::Mul, [Value::Int(a), Value::Int(b)]) => a.checked_mul(*b).map(Value::Int),
-        (Op::Div, [Value::Int(a), Value::Int(b)]) => a.checked_div(*b).map(Value::Int),
-        (Op::Neg, [Value::Int(a)]) => a.checked_neg().map(Value::Int),
-        (Op::Not, [Value::Bool(a)]) => Some(Value::Bool(!*a)),
-        (Op::Eq, [a, b]) => Some(Value::Bool(a == b)),
-        (Op::Ne, [a, b]) => Some(Value::Bool(a != b)),
-        (Op::Lt, [a, b]) | (Op::Gt, [b, a]) => Some(Value::Bool(a < b)),
-        (Op::Le, [a, b]) | (Op::Ge, [b, a]) => Some(Value::Bool(a <= b)),
-        _ => None,
-    }
-}
 
 /// The requests that no statement makes and no constant has, by type and constructor. The machine makes no
 /// request either.

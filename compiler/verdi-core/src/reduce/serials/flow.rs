@@ -44,6 +44,8 @@ pub(super) struct Flow<'p> {
 pub(super) struct Instance {
     params: Vec<Place>,
     pub(super) result: Place,
+    /// The result, if it is always the same. A top-level `let` is such a function.
+    constant: Option<Value>,
     pub(super) body: BodyId,
 }
 
@@ -55,6 +57,8 @@ struct Frame<'p> {
     /// The number of statements that assign each local. Being a parameter counts as one.
     assignments: SecondaryMap<LocalId, u32>,
     known: BTreeMap<LocalId, Value>,
+    /// The value of each reachable `return`, if it is known.
+    returned: Vec<Option<Value>>,
     /// The scopes that reachable statements leave.
     left: BTreeSet<Label>,
     /// Whether some path leads to the next statement.
@@ -136,6 +140,7 @@ impl<'p> Flow<'p> {
             result: self.places.fresh(),
             assignments: SecondaryMap::new(),
             known: BTreeMap::new(),
+            returned: Vec::new(),
             left: BTreeSet::new(),
             is_reachable: true,
         };
@@ -152,7 +157,8 @@ impl<'p> Flow<'p> {
 
         let outline = self.follow_block(&mut frame, &function.body);
         let params = frame.locals.values().take(function.params).copied().collect();
-        Instance { params, result: frame.result, body: self.bodies.push(outline) }
+        let constant = if frame.returned.len() == 1 { frame.returned.remove(0) } else { None };
+        Instance { params, result: frame.result, constant, body: self.bodies.push(outline) }
     }
 
     fn copy(&mut self, to: Place, from: Place) {
@@ -199,6 +205,9 @@ impl<'p> Flow<'p> {
             }
             StmtKind::Return(value) => {
                 if let Some(value) = value {
+                    let known = self.known(frame, *value);
+                    frame.returned.push(known);
+
                     let value = self.operand(frame, *value);
                     self.copy(frame.result, value);
                 }

@@ -1,7 +1,9 @@
 //! Numbers that only name nodes, such as `self.index` as the owner of a lock.
 //!
 //! An int is a *name* if it comes only from constants and from the `index` of the nodes of one kind, and is
-//! only stored, sent, tested for equality, shifted by a constant, or used as a position in a constant list.
+//! only stored, sent, tested for equality, compared with a constant, shifted by a constant, or used as a
+//! position in a constant list.
+//!
 //! `flow` finds these ints, and `rewrite` gives them the type `Below(int) | Of(Node) | Above(int)`. Numbers
 //! that belong to no node, such as -1 for nobody, are `Below` or `Above`.
 //!
@@ -9,7 +11,9 @@
 //! both programs have the same worlds and steps, and only the kinds and texts of their faults differ. Whether
 //! the new program is symmetric is left to the analysis of symmetry.
 
+mod constants;
 mod flow;
+mod kinds;
 mod rewrite;
 mod shapes;
 
@@ -95,6 +99,7 @@ pub fn with_nodes_for_names(program: &Program) -> Option<(Program, NameDecoder)>
         return None;
     }
 
+    let program = &constants::propagated(program);
     let flow = Flow::of(program);
     if flow.shapes.has_names() { rewrite::rewrite(program, flow) } else { None }
 }

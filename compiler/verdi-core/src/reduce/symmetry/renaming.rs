@@ -76,7 +76,7 @@ pub(super) fn names(value: &Value, node: u32) -> bool {
     find_node(value, &|other| other == node).is_some()
 }
 
-fn find_node(value: &Value, is_wanted: &dyn Fn(u32) -> bool) -> Option<u32> {
+pub(super) fn find_node(value: &Value, is_wanted: &dyn Fn(u32) -> bool) -> Option<u32> {
     let find = |value: &Value| find_node(value, is_wanted);
     match value {
         Value::Node(node) => is_wanted(*node).then_some(*node),

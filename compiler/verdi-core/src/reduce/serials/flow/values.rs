@@ -1,8 +1,8 @@
 //! Operands, assignments and operations.
 
 use super::{Flow, Frame};
+use crate::reduce::fold::fold;
 use crate::reduce::serials::SerialPlace;
-use crate::reduce::serials::constants::fold;
 use crate::reduce::serials::places::Place;
 use crate::reduce::serials::stride::{Effect, Raise};
 use crate::{Ambient, Durability, LocalId, Op, Operand, Part, Rvalue, SigTy, Span, TyId, Value};
@@ -84,6 +84,9 @@ impl Flow<'_> {
             Rvalue::Call(callee, args) => {
                 let instance = self.call_from(frame, *callee, args);
                 self.copy(to, instance.result);
+                if let Some(constant) = instance.constant {
+                    frame.learn(local, constant);
+                }
                 return Some(Effect::Call(instance.body));
             }
             Rvalue::Read(ambient) => self.read(frame, to, ambient),

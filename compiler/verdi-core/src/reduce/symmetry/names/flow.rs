@@ -1,12 +1,11 @@
 //! Where the ints of a program flow, and which of them must remain numbers.
 
 use super::Numbering;
+use super::kinds::Kinds;
 use super::shapes::{ShapeId, Shapes, Shift};
 use crate::*;
-use std::collections::BTreeMap;
-
-/// The most elements of a range that counts as a constant.
-const RANGE_MAX: i64 = 1 << 10;
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Something that holds values.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -26,6 +25,9 @@ impl Place {
 /// The shapes of all values of a program.
 pub(super) struct Flow<'a> {
     program: &'a Program,
+    kinds: Kinds,
+    /// Each use of a constant.
+    constants: Vec<(ShapeId, ConstId)>,
     pub(super) shapes: Shapes,
     pub(super) places: BTreeMap<Place, ShapeId>,
     /// The shapes of the operands of each statement, by function and then in the order of [`Block::walk`].
@@ -35,8 +37,14 @@ pub(super) struct Flow<'a> {
 
 impl<'a> Flow<'a> {
     pub(super) fn of(program: &'a Program) -> Self {
-        let mut flow =
-            Self { program, shapes: Shapes::new(program), places: BTreeMap::new(), operands: Vec::new() };
+        let mut flow = Self {
+            program,
+            kinds: Kinds::of(program),
+            constants: Vec::new(),
+            shapes: Shapes::new(program),
+            places: BTreeMap::new(),
+            operands: Vec::new(),
+        };
         flow.add_places();
         flow.link_binders();
         flow.pin_external_values();
@@ -48,6 +56,18 @@ impl<'a> Flow<'a> {
 
         flow.shapes.solve();
         flow
+    }
+
+    /// The indices of the names in all constants. Any other name belongs to a node.
+    pub(super) fn constant_indices(&self) -> BTreeSet<i64> {
+        let indices = RefCell::new(BTreeSet::new());
+        for (shape, id) in &self.constants {
+            self.shapes.convert(*shape, &self.program.consts[*id].value, |numbering, number| {
+                indices.borrow_mut().insert(number.as_int() - numbering.offset);
+                number.clone()
+            });
+        }
+        indices.into_inner()
     }
 
     fn add_places(&mut self) {
@@ -142,6 +162,8 @@ impl<'a> Flow<'a> {
             Operand::Local(local) => self.places[&Place::Local(func, local)],
             Operand::Const(id) => {
                 let shape = self.shapes.instantiate(program.consts[id].ty);
+                self.constants.push((shape, id));
+
                 // Shifting a large number may overflow, and shifting a name never does.
                 if !is_small(&program.consts[id].value) {
                     self.shapes.pin(shape);
@@ -209,7 +231,7 @@ impl<'a> Flow<'a> {
         let program = self.program;
         match NameOp::of(program, op, operands) {
             Some(NameOp::Index) => {
-                let kind = kind_of(program, &program.functions[func], operands[0]);
+                let kind = self.kinds.only(func, operands[0]);
                 match kind.and_then(|kind| Numbering::of(program, kind)) {
                     Some(numbering) => self.shapes.add_source(result, numbering),
                     None => self.shapes.pin(result),
@@ -219,7 +241,7 @@ impl<'a> Flow<'a> {
                 self.shapes.add_shift(Shift { from: args[operand], to: result, by })
             }
             Some(NameOp::Lookup(_)) => self.link_item(args[0], result),
-            Some(NameOp::Literal(_)) => {}
+            Some(NameOp::Compare { .. }) => {}
             None => {
                 let info = op.info();
                 let mut variables = [None; 2];
@@ -254,6 +276,7 @@ impl<'a> Flow<'a> {
 }
 
 /// An operation on ints that has a counterpart for names.
+#[derive(Clone, Copy)]
 pub(super) enum NameOp {
     /// The `index` of a node.
     Index,
@@ -261,8 +284,8 @@ pub(super) enum NameOp {
     Shift { operand: usize, by: i64 },
     /// An element of this constant list, as in `Worker[id]`.
     Lookup(ConstId),
-    /// A constant that is written with an operator, such as `-1` or `0..3`.
-    Literal(Value),
+    /// An inequality between the operand at this position and a constant, as in `owner >= 0`.
+    Compare { op: Op, operand: usize, limit: i64 },
 }
 
 impl NameOp {
@@ -277,11 +300,8 @@ impl NameOp {
             (Op::Add, _, Some(by)) => Self::Shift { operand: 0, by },
             (Op::Add, Some(by), _) => Self::Shift { operand: 1, by },
             (Op::Sub, _, Some(by)) => Self::Shift { operand: 0, by: -by },
-            (Op::Neg, Some(number), _) => Self::Literal(Value::Int(-number)),
-            (Op::Range | Op::RangeInclusive, Some(from), Some(to)) if to - from < RANGE_MAX => {
-                let end = to + i64::from(op == Op::RangeInclusive);
-                Self::Literal(Value::list((from..end).map(Value::Int).collect()))
-            }
+            (Op::Lt | Op::Le | Op::Gt | Op::Ge, _, Some(limit)) => Self::Compare { op, operand: 0, limit },
+            (Op::Lt | Op::Le | Op::Gt | Op::Ge, Some(limit), _) => Self::Compare { op, operand: 1, limit },
             (Op::ListIndex, ..) if let Operand::Const(list) = operands[0] => Self::Lookup(list),
             _ => return None,
         })
@@ -296,42 +316,5 @@ fn is_small(value: &Value) -> bool {
         Value::Map(entries) => entries.iter().all(|(key, item)| is_small(key) && is_small(item)),
         Value::Data(_, fields) => fields.iter().all(is_small),
         Value::Bool(_) | Value::Str(_) | Value::Node(_) | Value::Caller(_) => true,
-    }
-}
-
-/// The kind of a node, if it is always `self` or always comes from one constant. Nodes of different kinds
-/// can have equal indices, and would get different names.
-fn kind_of(program: &Program, function: &Function, mut operand: Operand) -> Option<KindId> {
-    for _ in 0..=function.locals.len() {
-        let local = match operand {
-            Operand::Const(id) => return kind_in(program, &program.consts[id].value),
-            Operand::Local(local) => local,
-        };
-        let mut assignments = function.body.walk().filter(|stmt| stmt.assigns() == Some(local));
-        let first = assignments.next()?;
-        if assignments.next().is_some() || (local.as_u32() as usize) < function.params {
-            return None;
-        }
-
-        operand = match (&first.kind, function.context) {
-            (StmtKind::Assign(_, Rvalue::Read(Ambient::SelfNode)), Context::Node(kind)) => return Some(kind),
-            (StmtKind::Assign(_, Rvalue::Use(from) | Rvalue::Choose(from)), _) => *from,
-            (StmtKind::Assign(_, Rvalue::Op(Op::ListIndex, operands)), _) => operands[0],
-            (StmtKind::For { list, .. }, _) => *list,
-            _ => return None,
-        };
-    }
-    None
-}
-
-/// The kind of a node, or of all nodes in a list.
-fn kind_in(program: &Program, value: &Value) -> Option<KindId> {
-    match value {
-        Value::Node(node) => Some(program.nodes[NodeId::from_u32(*node)].kind),
-        Value::List(items) => {
-            let kind = kind_in(program, items.first()?)?;
-            items.iter().all(|item| kind_in(program, item) == Some(kind)).then_some(kind)
-        }
-        _ => None,
     }
 }

@@ -3,9 +3,10 @@
 use super::flow::{Flow, NameOp, Place};
 use super::shapes::{ShapeId, Shapes};
 use super::{NameDecoder, Numbering, OF};
+use crate::reduce::fold::fold;
 use crate::*;
 use cranelift_entity::PrimaryMap;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The program with the type of names wherever `flow` has found one. `None` if its runs would be ambiguous.
 pub(super) fn rewrite(original: &Program, flow: Flow<'_>) -> Option<(Program, NameDecoder)> {
@@ -56,6 +57,7 @@ struct Rewriter<'a> {
     operands: &'a [Vec<ShapeId>],
     types: Types,
     name_ty: TyId,
+    constant_indices: BTreeSet<i64>,
     /// The new type of each shape, by its root.
     retyped: BTreeMap<ShapeId, TyId>,
     /// The copies of data types, by the original and the new types of its fields.
@@ -92,6 +94,7 @@ impl<'a> Rewriter<'a> {
             operands: &flow.operands,
             types,
             name_ty,
+            constant_indices: flow.constant_indices(),
             retyped: shapes.nominal().map(|shape| (shape, shapes.ty(shape))).collect(),
             copies: BTreeMap::new(),
             consts: PrimaryMap::new(),
@@ -159,6 +162,17 @@ impl<'a> Rewriter<'a> {
         self.intern(ty, self.shapes.convert(shape, value, Numbering::encode))
     }
 
+    /// The set of all possible names whose numbers pass a test.
+    fn names_where(&mut self, numbering: Numbering, test: impl Fn(&Value) -> bool) -> Operand {
+        let mut indices = self.constant_indices.clone();
+        indices.extend(0..numbering.node_count);
+        let numbers = indices.into_iter().map(|index| Value::Int(index + numbering.offset));
+        let names = Value::set(numbers.filter(test).map(|number| numbering.encode(&number)).collect());
+
+        let ty = self.types.intern(Ty::Set(self.name_ty));
+        self.intern(ty, names)
+    }
+
     fn rewrite_function(&mut self, func: FuncId, function: &mut Function) {
         for (id, local) in function.locals.iter_mut() {
             local.ty = self.retype_place(Place::Local(func, id));
@@ -214,7 +228,15 @@ impl<'a> Rewriter<'a> {
         match op {
             NameOp::Index => gives_names.then_some(Rvalue::Make(OF, operands)),
             NameOp::Shift { operand, .. } => gives_names.then_some(Rvalue::Use(operands[operand])),
-            NameOp::Literal(value) => gives_names.then(|| Rvalue::Use(self.encode(result, &value))),
+            NameOp::Compare { op, operand, limit } => {
+                let numbering = self.shapes.numbering(args[operand])?;
+                let names = self.names_where(numbering, |number| {
+                    let mut pair = [Value::Int(limit), Value::Int(limit)];
+                    pair[operand] = number.clone();
+                    fold(op, &pair) == Some(Value::Bool(true))
+                });
+                Some(Rvalue::Op(Op::SetContains, vec![names, operands[operand]]))
+            }
             NameOp::Lookup(list) => {
                 let numbering = self.shapes.numbering(args[1])?;
                 let items =
@@ -238,7 +260,7 @@ fn with_fields(data: &Data, tys: &[TyId]) -> Data {
 }
 
 /// The operands of a statement, in the order of [`Stmt::operands`].
-fn operands_mut(stmt: &mut StmtKind) -> Vec<&mut Operand> {
+pub(super) fn operands_mut(stmt: &mut StmtKind) -> Vec<&mut Operand> {
     match stmt {
         StmtKind::Assign(_, value) => match value {
             Rvalue::Op(_, all) | Rvalue::List(all) | Rvalue::Make(_, all) | Rvalue::Call(_, all) => {

@@ -202,7 +202,7 @@ impl Shapes {
         &self,
         shape: ShapeId,
         value: &Value,
-        name: fn(Numbering, &Value) -> Value,
+        name: impl Fn(Numbering, &Value) -> Value + Copy,
     ) -> Value {
         let part = |at: usize, value: &Value| self.convert(self.parts(shape)[at], value, name);
         match self.types.get(self.ty(shape)) {
