@@ -157,7 +157,7 @@ fn draws_inputs(program: &Program, rule: &Rule) -> bool {
 }
 
 /// Whether a function cannot fault: it has no calls and no loops, and none of its operations can fault.
-fn is_total(program: &Program, func: FuncId) -> bool {
+pub(super) fn is_total(program: &Program, func: FuncId) -> bool {
     program.functions[func].body.walk().all(|stmt| match &stmt.kind {
         StmtKind::Assign(_, Rvalue::Op(op, _)) => op.info().faults.is_empty(),
         StmtKind::Assign(..) => stmt.callee().is_none(),

@@ -3,9 +3,9 @@
 //! A rule is *spent* in a world if a bound holds back all its firings, and the search has already recorded
 //! every bound that could do so. Listing its firings would then tell the search nothing.
 
-use super::classes::{Class, ClassifiedRule};
-use verdi_core::reduce::may_fault;
-use verdi_core::{Fire, Program, RuleId};
+use super::classes::{Class, ClassifiedRule, is_total};
+use crate::machine::draw::FIRINGS_MAX;
+use verdi_core::{Fire, Operand, Program, Rule, RuleId, Stmt, StmtKind};
 
 /// A set of rules, among the first 64 of a network.
 #[derive(Clone, Copy, Debug, Default)]
@@ -87,10 +87,21 @@ fn can_be_spent(program: &Program, id: RuleId) -> bool {
         return false;
     }
 
-    // Bounds do not hide the faults of domains and guards, nor a step with too many choices.
+    // Bounds do not hide the faults of domains and guards, which include the limits on work and size. Nor do
+    // they hide too many firings or choices.
     let rule = &program.network.rules[id];
-    let mut listing = rule.binders.iter().map(|binder| binder.domain).chain(rule.guard);
-    !listing.any(|func| may_fault(program, func)) && !event_may_choose(program, id)
+    let has_total_guard = rule.guard.is_none_or(|guard| is_total(program, guard));
+    let has_few_firings = firing_count(program, rule).is_some_and(|count| count <= FIRINGS_MAX);
+    has_total_guard && has_few_firings && !event_may_choose(program, id)
+}
+
+/// The number of firings that a rule draws, if all its domains are constants, such as `nodes`.
+fn firing_count(program: &Program, rule: &Rule) -> Option<usize> {
+    rule.binders.iter().try_fold(1_usize, |count, binder| {
+        let stmts = program.functions[binder.domain].body.stmts.as_slice();
+        let [Stmt { kind: StmtKind::Return(Some(Operand::Const(domain))), .. }] = stmts else { return None };
+        Some(count.saturating_mul(program.consts[*domain].value.as_list().len()))
+    })
 }
 
 fn event_may_choose(program: &Program, rule: RuleId) -> bool {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use verdi_core::{Context, FuncId, Program, Value};
 use verdi_interp::Interp;
-use verdi_machine::{Engine, Env, Fault, IndexedModel, Machine};
+use verdi_machine::{Engine, Env, Fault, IndexedMachine, IndexedModel, Machine};
 use verdi_tests::models;
 
 const NOTES: &str = "
@@ -123,6 +123,27 @@ fn assert_spent_rules_hide_nothing(walk: &Walk<'_>) {
 fn spent_rules_hide_no_steps_and_no_bounds() {
     let bounds = "bound cut0 <= 0; bound cut1 <= 1 per node; bound cut2 <= 2; bound cut2 Left <= 0";
     compare(NOTES, "sync", &[FILTERS[2]; 3], bounds);
+}
+
+#[test]
+fn a_rule_that_may_exceed_a_limit_is_never_spent() {
+    let is_spent = |head: &str| {
+        let text = format!(
+            "system Crowd {{ node Member[33] {{}} }}
+            network own extends async {{ rule cut{head} {{ for p in packets {{ packets.remove(p) }} }} }}
+            check \"cuts\" Crowd {{ under own; bound cut <= 0; holds no_fault }}"
+        );
+        let (_, program) = models::of_text(&text).swap_remove(0);
+        let machine = Machine::new(Interp::new(program));
+        let model = IndexedMachine::new(&machine);
+        let bounds = &model.shape().world_rule_bounds;
+        bounds.are_all_in(bounds.spent(|_| 0, &[true]))
+    };
+
+    assert!(is_spent("(a in nodes, b in nodes) when a != b"));
+    assert!(!is_spent("(a in nodes, b in nodes, c in nodes, d in nodes)"));
+    assert!(!is_spent("(a in packets, b in packets)"));
+    assert!(!is_spent(" when forall a in packets: forall b in packets: a == b"));
 }
 
 #[test]
