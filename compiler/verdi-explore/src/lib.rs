@@ -47,8 +47,8 @@ pub use bfs::{expected_collisions, explore_indexed, explore_with_checkpoints, re
 pub use bitstate::{SwarmCoverage, SwarmOptions, swarm_indexed};
 pub use endless::{Forgotten, IfEndless, explore_abstract, explore_to_end};
 pub use liveness::{
-    Doubt, Doubted, Hang, HangQuestion, HangsUnknown, LivenessOutcome, LivenessQuestion, Settling,
-    explore_liveness, find_hang,
+    Doubt, Doubted, EndlessGraph, Hang, HangQuestion, HangsUnknown, LivenessOutcome, LivenessQuestion,
+    Settling, explore_liveness, find_hang,
 };
 pub use options::{DeadPacketUse, Options, Order, SymbolicUse, WaitReduction};
 pub use outcome::*;

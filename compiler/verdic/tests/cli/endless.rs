@@ -25,7 +25,7 @@ system Beacon {
   invariant few: packets.len() < 100000
   invariant of_six: Sink.gifts == 6 ==> Sink.gifts > 0
   invariant of_seven: Sink.gifts == 7 ==> Sink.gifts > 0
-  liveness hears: eventually Sink.heard
+  liveness hears: eventually Sink.heard && packets.len() != 100000
 }
 ";
 
@@ -161,4 +161,34 @@ check "it" Flood { under busy }
     let ended = check(text, &[]);
     assert!(ended.code == 0 && ended.says("20,011 worlds"), "{}{}", ended.out, ended.err);
     assert!(ended.says("pile up without end, so the search began again with `--reduce`"), "{}", ended.out);
+}
+
+/// Requests pile up, because each answer may come too late.
+const UPLOAD: &str = "
+system Upload {
+  node Store {
+    state has_file: bool = false
+    on call Put { has_file := true }
+  }
+  node User {
+    input Begin
+    state began: bool = false
+    state knows: bool = false
+    on input Begin when !began {
+      began := true
+      while !knows { knows := await Store.Put within 2s != None }
+    }
+  }
+  liveness stored: eventually Store.has_file
+  liveness confirmed: eventually User.knows
+}
+";
+
+#[test]
+fn a_pass_of_liveness_names_its_bounds_and_its_fair_inputs() {
+    let clauses = "under flaky; bound drop <= 2; holds stored; violates confirmed";
+    let ended = check(&format!("{UPLOAD}check \"it\" Upload {{ {clauses} }}\n"), &[]);
+    assert!(ended.code == 0 && ended.says(PILES), "{}{}", ended.out, ended.err);
+    assert!(ended.says("bounded stored") && ended.says("within drop <= 2"), "{}", ended.out);
+    assert!(ended.says("`stored` depends on the fairness of inputs"), "{}", ended.out);
 }

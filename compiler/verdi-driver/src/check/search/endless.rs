@@ -34,6 +34,7 @@ pub(in crate::check) fn tolerates_piles(program: &Program, request: &Request) ->
     let uses = packet_uses(program);
     is_allowed(program, request)
         && program.network.packets == PacketStore::Bag
+        && !program.properties.values().any(|property| property.kind.is_live())
         && uses.properties.iter().chain([&uses.steps]).all(|it| *it != PacketUse::Count)
 }
 
