@@ -46,6 +46,7 @@ use request::Request;
 use search::{Search, SearchResult, implicit_no_fault};
 use std::sync::Arc;
 use unbounded::endless_rules;
+use verdi_core::reduce::{PacketUse, packet_uses};
 use verdi_core::{Expect, Program, PropertyId, RuleId, Span};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::{Answer, Coverage, StopReason};
@@ -197,8 +198,20 @@ fn add_results(
             // One run is enough to show that time stops.
             row.trace.take_if(|_| std::mem::replace(&mut shows_standstill, true));
         }
-        // The implicit `no_fault` gets a row only if it is violated or is the only property.
-        if Some(id) != implicit || row.verdict == Verdict::Violated || program.properties.len() == 1 {
+        // The implicit `no_fault` gets a row only if it is violated, is the only property, or is all that a
+        // complete search has left undecided.
+        let is_only_doubt = || {
+            outcome.stats.is_abstract
+                && matches!(outcome.coverage, Coverage::Complete(_))
+                && outcome.answers.iter().filter(|it| matches!(it, Answer::Unknown(_))).count() == 1
+                && matches!(outcome.answers[id.as_u32() as usize], Answer::Unknown(_))
+                && packet_uses(program).properties[id.as_u32() as usize] == PacketUse::Count
+        };
+        if Some(id) != implicit
+            || is_only_doubt()
+            || row.verdict == Verdict::Violated
+            || program.properties.len() == 1
+        {
             report.rows.push(row);
         }
     }

@@ -46,6 +46,8 @@ use verdi_machine::IndexedModel;
 pub struct IfEndless<'a> {
     /// A program with the same runs, choice by choice.
     pub program: &'a Program,
+    /// Whether a rule without a bound adds packets.
+    pub is_likely: bool,
     /// Whether the real models have passed every milestone that the abstract search has.
     pub are_witnesses_real: &'a dyn Fn() -> bool,
     /// Whether the caller would begin again with more reductions after [`StopReason::Endless`].

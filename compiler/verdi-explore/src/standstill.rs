@@ -19,11 +19,16 @@ const STEPS: u64 = 400;
 /// The most worlds that follow one of a random or replayed run. There may be no end to them.
 const SAMPLED_WORLDS_MAX: u64 = 100_000;
 
+/// The most bytes of the worlds of an endless model that are searched.
+const NEAREST_BYTES: u64 = 32 << 20;
+
 /// The worlds in which a stop of time is looked for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Among {
     /// All that are reachable, the nearest first.
     All,
+    /// The nearest ones of infinitely many.
+    Nearest,
     /// Those of some random runs.
     Samples,
 }
@@ -46,11 +51,17 @@ pub fn find_standstill(
         sampler,
         predicates: PredicateCache::new(model.shape()),
         progress,
-        worlds_max: if among == Among::All { u64::MAX } else { SAMPLED_WORLDS_MAX },
+        worlds_max: if among == Among::Samples { SAMPLED_WORLDS_MAX } else { u64::MAX },
         memory_max: options.memory_max.unwrap_or(u64::MAX),
     };
     let found = match among {
         Among::All => search.breadth_first(),
+        Among::Nearest => {
+            search.memory_max = search.memory_max.min(NEAREST_BYTES);
+            search
+                .breadth_first()
+                .map_break(|it| if it == StopReason::Memory { StopReason::Endless } else { it })
+        }
         Among::Samples => search.at_random(),
     };
     match found {

@@ -1,4 +1,5 @@
-//! Every threshold that selects a search or a reduction. None of them changes a verdict, a count with `--no-reduce`, or the length of a run.
+//! Every threshold that selects a search or a reduction. None of them changes a count with `--no-reduce`. Only those
+//! for endless searches can leave a property undecided, or change the length of a run.
 //!
 //! To measure what a mechanism gains, switch it off, and compare the two builds with `verdi-bench slow --against`.
 
@@ -31,6 +32,9 @@ pub(crate) const CHAIN_STEPS: (usize, usize) = (8, 32);
 
 /// The same for all chains that lead up to crashes. These combine the threads of a node, and so would stored worlds.
 pub(crate) const CRASH_STEPS: usize = 1 << 13;
+
+/// A longer chain ends in a stored world. It is probably a retry loop, whose requests pile up.
+pub(crate) const CHAIN_LENGTH_MAX: u32 = 48;
 
 /// No step of a world is quiet if more than so many could be.
 pub(crate) const FIRST_STEPS_MAX: usize = 512;
@@ -78,8 +82,12 @@ pub(crate) const SHARE_OF_MEMORY: u64 = 4;
 
 // ---- endless searches ----
 
-/// Random runs look for growth once the fast search has cost so many steps.
+/// Random runs look for growth once the fast search has so many levels, and has cost so many steps.
+pub(crate) const ENDLESS_LEVELS: u64 = 5;
 pub(crate) const ENDLESS_FROM: u64 = 40_000;
+
+/// If a rule adds packets without a bound, they begin after so many steps, and may take as many at once.
+pub(crate) const LIKELY_ENDLESS_FROM: u64 = 4_000;
 
 /// How many steps they may have taken. Theirs are much slower, and a deep search is likelier to be endless.
 pub(crate) fn scouting_steps(steps: u64, levels: u64) -> u64 {
@@ -94,7 +102,11 @@ pub(crate) const GROWING_ROUNDS: u32 = 6;
 
 /// The work that the abstract search may have done. It is less if the fast one is expected to end by itself.
 pub(crate) fn abstract_work(effort: u64, expects_end: bool) -> u64 {
-    if expects_end { effort / 64 } else { effort.saturating_mul(4).min(2_000_000 + effort / 8) }
+    if expects_end {
+        effort / 64
+    } else {
+        effort.max(ENDLESS_FROM).saturating_mul(4).min(2_000_000 + effort / 8)
+    }
 }
 
 /// While the fast search runs, it may take up one in so many bytes of the memory.
@@ -105,6 +117,9 @@ pub(crate) const RISING_FROM: i64 = 8;
 
 /// It begins again with more precision after so many findings about a property without a real run.
 pub(crate) const SPURIOUS_MAX: u32 = 8;
+
+/// After so much work on refinements, it leaves the properties that called for them undecided if others remain.
+pub(crate) const REFINEMENT_WORK: u64 = 1 << 21;
 
 /// The least work for finding real worlds that pass its milestones.
 pub(crate) const WITNESS_WORK: u64 = 200_000;

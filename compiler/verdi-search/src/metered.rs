@@ -4,19 +4,26 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use verdi_core::{FuncId, Program, Value};
 use verdi_interp::{Interp, Tracer};
-use verdi_machine::{Engine, Env, Fault};
+use verdi_machine::{Budget, Engine, Env, Fault};
 
 /// An interpreter that counts the statements that it runs.
 #[derive(Debug)]
 pub struct MeteredEngine {
     interp: Interp,
     statements: AtomicU64,
+    limit: u64,
 }
 
 impl MeteredEngine {
     /// The engine of a program.
     pub fn new(program: Arc<Program>) -> Self {
-        Self { interp: Interp::new(program), statements: AtomicU64::new(0) }
+        Self { interp: Interp::new(program), statements: AtomicU64::new(0), limit: u64::MAX }
+    }
+
+    /// Makes it [abandon](Budget::abandon) the work after so many statements, even within a list of steps.
+    #[must_use]
+    pub fn with_limit(self, limit: u64) -> Self {
+        Self { limit, ..self }
     }
 
     /// The number of statements so far.
@@ -33,7 +40,9 @@ impl Engine for MeteredEngine {
     fn call(&self, func: FuncId, args: &[Value], env: &mut dyn Env) -> Result<Option<Value>, Fault> {
         let mut counter = Counter(0);
         let result = self.interp.call_traced(func, args, env, &mut counter);
-        self.statements.fetch_add(counter.0, Ordering::Relaxed);
+        if self.statements.fetch_add(counter.0, Ordering::Relaxed) > self.limit {
+            Budget::abandon();
+        }
         result
     }
 

@@ -1,6 +1,8 @@
 //! How a program depends on the packets in flight, for searches that forget the size of a *pile* of equal
 //! packets.
 
+mod quantifiers;
+
 use super::facts::{Facts, facts};
 use super::monotone::{Change, Monotonicity};
 use crate::{
@@ -8,6 +10,7 @@ use crate::{
     Rvalue, Stmt, StmtKind,
 };
 use cranelift_entity::SecondaryMap;
+use quantifiers::ignores_copies;
 
 /// What matters of the packets in flight. Each variant demands more of a search than the one before.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -106,14 +109,16 @@ impl Analysis<'_> {
             PropertyKind::NoFault
                 if self.program.properties.values().any(|it| self.may_fault_by_packets(it)) =>
             {
-                return PacketUse::Count;
+                let faulting =
+                    self.program.properties.values().filter(|other| self.may_fault_by_packets(other));
+                return faulting.map(|other| self.of_reads(other)).fold(PacketUse::Presence, Ord::max);
             }
             PropertyKind::NoFault => return PacketUse::Monotone,
             PropertyKind::LeadsTo | PropertyKind::Eventually(_) => Change::Equal,
             PropertyKind::SettledInvariant | PropertyKind::SettledReach => return PacketUse::Count,
         };
         if self.may_fault_by_packets(property) {
-            return PacketUse::Count;
+            return self.of_reads(property);
         }
 
         // The analysis compares sets of packets, so a result that is monotone does not depend on copies.
@@ -122,12 +127,19 @@ impl Analysis<'_> {
         let uses = readers.map(|part| match monotonicity.result(part.func) {
             change if change == helpful || change == Change::Equal => PacketUse::Monotone,
             Change::Decreasing | Change::Increasing => PacketUse::Presence,
+            _ if ignores_copies(self.program, part.func) => PacketUse::Presence,
             _ => PacketUse::Count,
         });
 
         // One more packet can make a run unfair.
         let least = if property.kind.is_live() { PacketUse::Presence } else { PacketUse::Monotone };
         uses.fold(least, Ord::max)
+    }
+
+    /// What both the value and the runtime errors of a property depend on.
+    fn of_reads(&self, property: &Property) -> PacketUse {
+        let only_quantifies = property.parts.iter().all(|part| ignores_copies(self.program, part.func));
+        if only_quantifies { PacketUse::Presence } else { PacketUse::Count }
     }
 
     /// Whether the packets may decide if a property has a runtime error, in the part that reads them or in a

@@ -160,7 +160,7 @@ impl<'a> Adviser<'a> {
     fn may_be_endless(&self, outcome: &Outcome) -> bool {
         let is_stopped = |answer: &Answer| matches!(answer, Answer::Unknown(Unknown::Stopped(_)));
         self.subject.request.base.worlds_max.is_none_or(|max| max >= GROWING_FROM)
-            && !matches!(outcome.coverage, Coverage::Complete(_))
+            && (outcome.stats.is_abstract || !matches!(outcome.coverage, Coverage::Complete(_)))
             && (outcome.is_stopped() || outcome.answers.iter().any(is_stopped))
     }
 
@@ -180,7 +180,7 @@ impl<'a> Adviser<'a> {
     /// Notes on a search that no limit has stopped. They do not depend on the clock.
     fn after_verdicts(&self, outcome: &Outcome) -> Vec<Note> {
         let stats = &outcome.stats;
-        if stats.distinct < LARGE_FROM {
+        if stats.distinct < LARGE_FROM || stats.is_abstract {
             return Vec::new();
         }
         let mut notes = lost_reductions(self.subject, stats);

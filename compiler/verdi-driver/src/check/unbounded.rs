@@ -75,7 +75,7 @@ fn only_adds_packets(machine: &Machine, world: &World, choice: &Choice) -> bool 
 }
 
 /// Rules without a bound that may put more packets in flight than they remove.
-fn unbounded_rules(program: &Program) -> Vec<RuleId> {
+pub(super) fn unbounded_rules(program: &Program) -> Vec<RuleId> {
     let is_finite = program.packets_max.is_some() || program.depth_max.is_some();
     if is_finite || program.network.packets == PacketStore::Set {
         return Vec::new();

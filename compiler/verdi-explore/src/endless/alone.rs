@@ -19,7 +19,7 @@ pub fn explore_abstract(
 ) -> Option<(Outcome, Forgotten)> {
     let analysis = Analysis { packets: packet_uses(program), serials: serials(program) };
     let context = Context {
-        question: IfEndless { program, are_witnesses_real: &|| true, may_reduce: &|| false },
+        question: IfEndless { program, is_likely: true, are_witnesses_real: &|| true, may_reduce: &|| false },
         options,
         analysis: &|| &analysis,
         real: &move || model,

@@ -16,6 +16,9 @@ use verdi_machine::{IndexedModel, IndexedWorld, hash_words};
 /// A run ends after so many returns to one abstract world without growth.
 const RETURNS_MAX: u64 = 6;
 
+/// Listing so many choices counts as one more step.
+const CHOICES_PER_STEP: u64 = 32;
+
 /// What grows in a loop.
 pub(super) struct Growth {
     pub(super) has_piles: bool,
@@ -141,6 +144,7 @@ impl<'a> GrowthScout<'a> {
             return false;
         }
         self.sampler.find_enabled();
+        self.steps += self.sampler.enabled().len() as u64 / CHOICES_PER_STEP;
 
         let neglect = |subject: u64| 2 * (hash_words([self.run, subject]) % 4).saturating_sub(1);
         let by_driver = self.sampler.enabled().chunk_by(|one, next| one.driver == next.driver);

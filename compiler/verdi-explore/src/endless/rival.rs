@@ -1,7 +1,8 @@
 //! The abstract search runs between the levels of the fast one, once that is seen to be endless.
 //!
-//! It takes over when it has ended and the fast search cannot end, or has had its time. So a search that ends by
-//! itself keeps its counts and its runs. Work is counted and not timed, so the same search wins on every machine.
+//! It takes over when it has ended and the fast search cannot end, or has had its time. So a search keeps its
+//! counts and its runs if it is finite, or soon finds all that it looks for. Work is counted and not timed, so the
+//! same search wins on every machine.
 
 use super::growth::{Growth, GrowthScout};
 use super::rounds::Rounds;
@@ -9,8 +10,8 @@ use super::{Context, Forgotten};
 use crate::cache::Tally;
 use crate::progress::Progress;
 use crate::tuning::{
-    ABSTRACT_SHARE_OF_MEMORY, ENDLESS_FROM, PATIENCE_FOR_END, PATIENCE_FOR_RUNS, REDUCE_FROM, abstract_work,
-    scouting_steps,
+    ABSTRACT_SHARE_OF_MEMORY, ENDLESS_FROM, ENDLESS_LEVELS, LIKELY_ENDLESS_FROM, PATIENCE_FOR_END,
+    PATIENCE_FOR_RUNS, REDUCE_FROM, abstract_work, scouting_steps,
 };
 use crate::{Answer, Coverage, DeadPacketUse, Outcome, StopReason};
 use std::ops::ControlFlow::{Break, Continue};
@@ -50,7 +51,8 @@ impl Contender for Rival<'_> {
     fn take_turn(&mut self, steps: u64, found: &Tally, progress: &mut Progress<'_>) -> bool {
         self.steps = self.steps.saturating_add(steps);
         self.levels += u64::from(steps > 0);
-        if self.effort() < ENDLESS_FROM {
+        let threshold = if self.context.question.is_likely { LIKELY_ENDLESS_FROM } else { ENDLESS_FROM };
+        if self.effort() < threshold || self.levels < ENDLESS_LEVELS {
             return false;
         }
 
@@ -95,9 +97,13 @@ impl<'a> Rival<'a> {
 
     /// Whether the check claims runs that would end the fast search.
     fn expects_end(&self) -> bool {
-        let options = self.context.options;
-        let is_expected = |property: usize| options.expected.contains(&PropertyId::from_u32(property as u32));
-        options.is_decided(self.context.question.program.properties.len(), is_expected)
+        self.context
+            .options
+            .is_decided(self.context.question.program.properties.len(), |it| self.is_expected(it))
+    }
+
+    fn is_expected(&self, property: usize) -> bool {
+        self.context.options.expected.contains(&PropertyId::from_u32(property as u32))
     }
 
     fn scout(&mut self, progress: &mut Progress<'_>) {
@@ -113,7 +119,10 @@ impl<'a> Rival<'a> {
         let Some(mut scout) = scout else { return };
 
         progress.postpone_report();
-        while scout.steps < scouting_steps(self.steps, self.levels) && progress.poll().is_continue() {
+        let head_start = if context.question.is_likely { LIKELY_ENDLESS_FROM } else { 0 };
+        while scout.steps < head_start + scouting_steps(self.steps, self.levels)
+            && progress.poll().is_continue()
+        {
             if let Some(Growth { has_piles, families }) = scout.advance() {
                 self.may_reduce = has_piles;
                 self.state =
@@ -165,6 +174,8 @@ impl<'a> Rival<'a> {
             is_proved || kinds[property].needs_graph()
         };
         let may_be_found = |property: usize| found.answers[property].is_none() && !is_hopeless(property);
+        let undecided =
+            || (0..kinds.len()).filter(|property| may_be_found(*property) && rounds.is_open(*property));
 
         let may_end = self.context.options.is_decided(kinds.len(), |property| !is_hopeless(property));
         let patience = match coverage {
@@ -173,6 +184,8 @@ impl<'a> Rival<'a> {
             _ if may_end => return false,
             // Without dead packets, there may be finitely many worlds after all.
             _ if self.context.options.dead_packets != DeadPacketUse::Keep => PATIENCE_FOR_END,
+            _ if undecided().any(|property| self.is_expected(property)) => return false,
+            _ if undecided().next().is_some() => PATIENCE_FOR_END,
             _ if self.awaited().any(may_be_found) => PATIENCE_FOR_RUNS,
             _ => 0,
         };

@@ -3,12 +3,13 @@
 use super::piles::Piles;
 use super::search::{AbstractSearch, Precision};
 use super::serials::{Families, Gaps, Obstacle};
+use super::steps::Stepper;
 use super::{Context, Forgotten};
 use crate::findings::Findings;
 use crate::progress::Progress;
-use crate::tuning::{RISING_FROM, SPURIOUS_MAX, WITNESS_WORK};
+use crate::tuning::{REFINEMENT_WORK, RISING_FROM, SPURIOUS_MAX, WITNESS_WORK};
 use crate::{Answer, Coverage, Outcome, StopReason, Unknown};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow::{self, Break, Continue};
 use verdi_core::PropertyKind;
 use verdi_core::reduce::PacketUse;
@@ -34,6 +35,11 @@ pub(super) struct Rounds<'a> {
     pub(super) findings: Findings,
     /// By property: how many of its findings had no real run. No search is complete while there are any.
     spurious: BTreeMap<usize, u32>,
+    /// The properties that have called for the last refinement, and those that are left undecided instead.
+    demanding: BTreeSet<usize>,
+    abandoned: BTreeSet<usize>,
+    /// The work before the first refinement, and before the current search.
+    unrefined_work: u64,
     earlier_work: u64,
 }
 
@@ -52,6 +58,9 @@ impl<'a> Rounds<'a> {
             answered: vec![false; model.shape().properties.len()],
             findings: Findings::new(&model.shape().properties),
             spurious: BTreeMap::new(),
+            demanding: BTreeSet::new(),
+            abandoned: BTreeSet::new(),
+            unrefined_work: 0,
             earlier_work: 0,
         })
     }
@@ -71,6 +80,10 @@ impl<'a> Rounds<'a> {
 
     /// Whether the current search would find an answer to a property if there is one.
     pub(super) fn decides(&self, property: usize) -> bool {
+        if self.abandoned.contains(&property) {
+            return false;
+        }
+
         let kind = self.kinds()[property];
         // The test for a stuck world looks several steps ahead, but a wide gap is wide only for one step.
         let looks_ahead = kind == PropertyKind::NoDeadlock && (self.context.scratch)().shape().may_get_stuck;
@@ -97,7 +110,8 @@ impl<'a> Rounds<'a> {
 
     /// Expands one world. It breaks with what was covered, or with `None` if no precision is enough.
     pub(super) fn advance(&mut self) -> ControlFlow<Option<Coverage>> {
-        if self.needed_use() != self.packet_use {
+        let is_overdue = self.refinements > 0 && self.work() > REFINEMENT_WORK + 16 * self.unrefined_work;
+        if is_overdue && self.abandon_demanding() || self.needed_use() != self.packet_use {
             return self.begin_proof();
         }
         let id = match self.search.advance() {
@@ -179,8 +193,13 @@ impl<'a> Rounds<'a> {
             self.spurious.values_mut().for_each(|count| *count = 0);
             return self.begin(Piles::Truncated(2 << self.refinements));
         }
+
+        self.demanding = self.spurious.keys().copied().collect();
         if self.refinements == REFINEMENTS_MAX {
-            return Break(None);
+            return if self.abandon_demanding() { self.begin_proof() } else { Break(None) };
+        }
+        if self.refinements == 0 {
+            self.unrefined_work = self.work();
         }
 
         self.refinements += 1;
@@ -190,6 +209,24 @@ impl<'a> Rounds<'a> {
             }
         }
         self.begin_proof()
+    }
+
+    /// Returns to the least precision without the properties that need more, if others are waiting for a verdict.
+    fn abandon_demanding(&mut self) -> bool {
+        let demanding = std::mem::take(&mut self.demanding);
+        let mut others =
+            self.context.options.awaited(self.answered.len()).filter(|it| !demanding.contains(it));
+        let has_fault = demanding.iter().any(|property| self.kinds()[*property] == PropertyKind::NoFault);
+        if demanding.is_empty() || has_fault || !others.any(|it| self.is_open(it) && self.decides(it)) {
+            return false;
+        }
+
+        self.abandoned.extend(demanding);
+        self.refinements = 0;
+        for (family, gaps) in self.families.iter_mut().filter(|(_, gaps)| **gaps != Gaps::Ignored) {
+            *gaps = Gaps::beyond_stride(&(self.context.analysis)().serials.families[*family]);
+        }
+        true
     }
 
     fn begin_proof(&mut self) -> ControlFlow<Option<Coverage>> {
@@ -211,6 +248,10 @@ impl<'a> Rounds<'a> {
 
     /// Searches only worlds that are real, until they have passed the milestones of the abstract ones.
     pub(super) fn confirm_witnesses(&self, progress: &mut Progress<'_>) {
+        if let Some(mut stepper) = Stepper::new((self.context.real)()) {
+            self.findings.answers.iter().flatten().for_each(|run| stepper.follow(run));
+        }
+
         let mut families = self.families.clone();
         families.retain(|_, gaps| *gaps == Gaps::Ignored);
         let piles = match self.search.abstraction.piles {

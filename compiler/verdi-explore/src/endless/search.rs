@@ -85,7 +85,9 @@ impl<'a> AbstractSearch<'a> {
     }
 
     fn add(&mut self, world: IndexedWorld, parent: Option<u32>) -> Result<(), Obstacle> {
+        let is_renumbered = !self.abstraction.serials.families.is_empty();
         for world in self.abstraction.apply(world)? {
+            self.stepper.work += if is_renumbered { 1 + world.packets.len() as u64 } else { 0 };
             self.store.insert(&world, parent);
         }
         Ok(())

@@ -1,7 +1,7 @@
 //! Checks single worlds and lists their steps.
 
 use crate::cache::{Finding, IndexedView, PredicateCache, Tally};
-use crate::{FaultSite, Sampler, StepOutcome};
+use crate::{FaultSite, Run, Sampler, StepOutcome};
 use verdi_machine::{Fault, IndexedModel, IndexedWorld, TimeFlow};
 
 /// The steps of a world.
@@ -85,6 +85,21 @@ impl<'a> Stepper<'a> {
     /// The steps of a world, without their faults and limits.
     pub(super) fn successors(&mut self, world: &IndexedWorld) -> Successors {
         self.expand(world, &mut Tally::new(self.model.shape()))
+    }
+
+    /// Checks and expands the worlds of a run, so that the model passes their milestones.
+    pub(super) fn follow(&mut self, run: &Run) {
+        let mut world = self.initial.clone();
+        let mut choices = run.choices.iter();
+        loop {
+            self.check(&world, &mut Tally::new(self.model.shape()));
+            let mut steps = self.successors(&world).worlds.into_iter();
+            let next = choices.next();
+            let Some((_, after)) = steps.find(|(choice, _)| Some(&self.model.choice(*choice)) == next) else {
+                return;
+            };
+            world = after;
+        }
     }
 
     /// The approximate size in bytes, with that of the model.

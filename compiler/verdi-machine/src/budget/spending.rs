@@ -81,6 +81,11 @@ impl Budget {
         Spending::current().poll(SHORT_LIST + STEPS_PER_READING - 1);
     }
 
+    /// Abandons the work of this thread, which must be inside [`Self::spend`], as if its time were over.
+    pub fn abandon() -> ! {
+        resume_unwind(Box::new(Exhausted::Time))
+    }
+
     /// Runs a part of the work that a budget is spent on.
     ///
     /// # Errors

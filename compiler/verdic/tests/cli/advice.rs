@@ -22,7 +22,7 @@ fn lamps(first: &str, guard: &str, clauses: &str) -> String {
              input Press
              state level: int = 0
              state first: int = {first}
-             on input Press when {guard} {{ level += 1 }}
+             on input Press when {guard} {{ level := level % 1000000 + 1 }}
            }}
            invariant lit: forall l in Lamp: l.level >= 0 && l.first >= 0
          }}
@@ -90,7 +90,7 @@ fn the_ends_of_waits_are_not_named_as_unbounded() {
 fn no_bound_is_recommended_on_timeouts_that_a_check_needs() {
     let system = "system S {
       node A { state term: int = 0; timer t every 1s; on timeout t { term += 1 } }
-      invariant positive: A.term >= 0
+      invariant positive: 2 * A.term >= 0
       liveness ever: eventually A.term == 1
     }";
     for (clauses, is_recommended) in [
@@ -143,7 +143,7 @@ fn packets_that_pile_up_only_while_a_node_is_down_are_named() {
       liveness hears: eventually B.heard
     }
     check \"c\" S { under restarts; clocks(delay: 1s, late: 0s); bound crash B <= 1; bound crash A <= 0 }";
-    let notes = notes(text, &["--max-worlds=1000"]);
+    let notes = notes(text, &["--max-worlds=1000", "--no-reduce"]);
     assert!(notes.contains("the number of `Beat` packets (line 3) grows"), "{notes}");
     assert!(!notes.contains("timeout"), "{notes}");
 }
@@ -254,7 +254,7 @@ fn no_bound_on_deliveries_is_recommended() {
             on start { send Ball to self }
             on message Ball { hits += 1; send Ball to self }
           }
-          invariant sane: A.hits >= 0
+          invariant sane: 2 * A.hits >= 0
         }
         check \"rally\" Rally { under async }";
     let notes = notes(text, &[TRIED]);

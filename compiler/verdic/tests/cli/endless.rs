@@ -69,6 +69,45 @@ fn a_goal_that_only_abstract_worlds_satisfy_is_not_reached() {
     assert!(ended.code == 1 && ended.says("unreached seven"), "{}", ended.out);
 }
 
+#[test]
+#[ignore = "long"]
+fn a_runtime_error_that_needs_a_large_pile_is_not_passed_over() {
+    let ended = beacon("holds modest; reaches some: 1 / (1000000 - packets.len()) == 0");
+    assert!(ended.code == 3 && ended.says("inconclusive no_fault"), "{}", ended.out);
+}
+
+#[test]
+fn a_claimed_run_that_needs_exact_worlds_is_awaited() {
+    let ended = beacon("holds modest; reaches flood: packets.len() == 1200");
+    assert!(ended.code == 0 && ended.says("reached flood"), "{}", ended.err);
+}
+
+#[test]
+fn a_quantifier_over_packets_may_compute() {
+    let ended = beacon("reaches odd: exists p in packets: p.dst == Sink && Sink.gifts * 2 == 3");
+    assert!(ended.says("unreached odd") && ended.says(PILES), "{}", ended.out);
+}
+
+/// Abstract worlds forget the parity of a wide gap.
+#[test]
+#[ignore = "long"]
+fn a_claim_that_no_precision_decides_holds_up_no_other() {
+    let text = "system Steps {
+      node Main {
+        input Lead | Follow
+        state ahead: int = 1
+        state behind: int = 0
+        on input Lead { ahead += 2 }
+        on input Follow when behind < ahead { behind += 2 }
+      }
+      invariant positive: Main.ahead > 0
+      invariant apart: Main.ahead != Main.behind
+    }
+    check \"it\" Steps { under async }";
+    let ended = check(text, &[]);
+    assert!(ended.says("exhaustive positive") && ended.says("inconclusive apart"), "{}", ended.out);
+}
+
 /// Both checks are large enough for the abstract search to be considered.
 #[test]
 fn finite_checks_keep_their_counts() {

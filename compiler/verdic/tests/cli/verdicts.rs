@@ -177,7 +177,7 @@ fn stopped_searches_name_the_rule_to_bound() {
     input Go
     state x: int = 0
     on input Go {{ {handler} }}
-    on message Ball {{ x := x + 1; send Ball to A }}
+    on message Ball {{ x := x * 1 + 1; send Ball to A }}
   }}
   invariant positive: A.x >= 0
   liveness ever: eventually A.x == 1
@@ -190,8 +190,8 @@ check \"c\" S {{
         )
     };
     for (handler, check, rule) in [
-        ("x := x + 1", "holds positive", "input"),
-        ("x := x + 1", "holds ever", "input"),
+        ("x := x * 1 + 1", "holds positive", "input"),
+        ("x := x * 1 + 1", "holds ever", "input"),
         ("send Ball to A", "bound input <= 1\n  holds positive", "deliver"),
     ] {
         let file = folder.file("grows.verdi", grows(handler, check));
@@ -300,7 +300,7 @@ fn an_endless_search_says_how_to_find_a_violation_of_liveness() {
     let folder = Folder::new();
     let program = "system S {
       node A { input Go; state count: int = 0; unfair on input Go { count += 1 } }
-      liveness counts: eventually A.count == 1
+      liveness counts: eventually A.count % 2 == 1
     }
     check \"c\" S { under async; holds counts }";
     let file = folder.file("counts.verdi", program);

@@ -128,6 +128,9 @@ impl Flow<'_> {
         let input = self.places.part(self.event, INPUT_BODY);
         let without_ints = self.places.fresh();
 
+        let mut fires = program.functions.values().flat_map(|function| function.body.fires());
+        let reboots = fires.any(|fire| matches!(fire, Fire::Reboot(_)));
+
         let mut handlers = Handlers::default();
         for kind in program.kinds.values() {
             let mut follow = |func: Option<FuncId>, args: &[Place]| Some(self.call(func?, args, &[]).body);
@@ -135,7 +138,7 @@ impl Flow<'_> {
             handlers.input.extend(follow(kind.on_input, &[without_ints, input]));
             handlers.message.extend(follow(kind.on_message, &[without_ints, message]));
             handlers.timeout.extend(follow(kind.on_timeout, &[without_ints]));
-            handlers.reboot.extend(follow(kind.on_reboot, &[]));
+            handlers.reboot.extend(follow(kind.on_reboot.filter(|_| reboots), &[]));
         }
         self.handlers = handlers;
     }

@@ -4,6 +4,7 @@ use super::Search;
 use super::recording::{Recording, milestones_of};
 use crate::check::reductions::Reductions;
 use crate::check::request::Request;
+use crate::check::unbounded::unbounded_rules;
 use crate::internal::assert_verified;
 use crate::notes::{Line, Note};
 use indexmap::IndexSet;
@@ -34,7 +35,8 @@ pub(in crate::check) fn tolerates_piles(program: &Program, request: &Request) ->
     let uses = packet_uses(program);
     is_allowed(program, request)
         && program.network.packets == PacketStore::Bag
-        && !program.properties.values().any(|property| property.kind.is_live())
+        && request.base.worlds_max.is_none()
+        && !program.properties.values().any(|property| property.kind.needs_graph())
         && uses.properties.iter().chain([&uses.steps]).all(|it| *it != PacketUse::Count)
 }
 
@@ -62,6 +64,7 @@ impl Search<'_> {
         let needs_graph = program.properties.values().any(|property| property.kind.needs_graph());
         let question = IfEndless {
             program: searched,
+            is_likely: !unbounded_rules(searched).is_empty(),
             are_witnesses_real: &|| recording.unconfirmed().is_empty(),
             may_reduce: &|| {
                 reductions.allows_second_try

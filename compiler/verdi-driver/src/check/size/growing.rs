@@ -104,7 +104,7 @@ pub(super) fn growing_parts(subject: Subject<'_>, budget: &Budget) -> Vec<Note> 
 
 /// The samples of a random run. `None` if the run or the time comes to an end.
 fn sample_run(program: &Arc<Program>, avoided: Avoided, seed: u64, budget: &Budget) -> Option<Vec<Sample>> {
-    let engine = Arc::new(MeteredEngine::new(Arc::clone(program)));
+    let engine = Arc::new(MeteredEngine::new(Arc::clone(program)).with_limit(4 * STATEMENTS_MAX));
     let machine = Machine::without_keys(Arc::clone(&engine));
     let is_avoided = |choice: &Choice| match avoided {
         Avoided::Nothing => false,

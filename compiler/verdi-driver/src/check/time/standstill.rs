@@ -32,6 +32,7 @@ impl Standstill {
     ) -> Option<Self> {
         program.clocks.as_ref().filter(|clocks| clocks.late.is_some() || clocks.delay.is_some())?;
         let among = match &outcome.coverage {
+            Coverage::Complete(limits) if limits.time_may_stop && outcome.stats.is_abstract => Among::Nearest,
             Coverage::Complete(limits) if limits.time_may_stop => Among::All,
             Coverage::Sampled => Among::Samples,
             Coverage::Complete(_) | Coverage::Decided | Coverage::Stopped(_) => return None,

@@ -18,7 +18,7 @@ use super::{ExpansionContext, Worker, fingerprints};
 use crate::bfs::slow::SlowStep;
 use crate::hash::splitmix64;
 use crate::reduce::waits::Lazy;
-use crate::tuning::{BRANCHING_STEPS_MAX, CHAIN_STEPS, CRASH_STEPS, FIRST_STEPS_MAX};
+use crate::tuning::{BRANCHING_STEPS_MAX, CHAIN_LENGTH_MAX, CHAIN_STEPS, CRASH_STEPS, FIRST_STEPS_MAX};
 use rustc_hash::FxHashSet;
 use std::mem::{swap, take};
 use verdi_machine::{Cause, Quiet};
@@ -320,7 +320,7 @@ impl ExpansionContext<'_> {
                     quiet += usize::from(matches!(role.class, Class::Quiet(_)));
                 }
             }
-            if quiet > most {
+            if quiet > most || layer.chains[0].0.length > CHAIN_LENGTH_MAX {
                 return None;
             }
             layer.steps.push(None);
