@@ -1,6 +1,6 @@
 use crate::machine::chooser::Chooser;
 use crate::{Env, Event, Fault, Machine, NodeEvent, PacketMove, World};
-use std::cell::OnceCell;
+use std::cell::RefCell;
 use verdi_core::{Value, VarId};
 use verdi_values::List;
 
@@ -15,8 +15,9 @@ pub(crate) struct RuleEnv<'a, 'c> {
     written: Option<Vec<Value>>,
     moved: Vec<PacketMove>,
     ran: Vec<NodeEvent>,
-    /// The packets in flight when the rule first read them after its event.
-    read_after_event: OnceCell<List>,
+    /// The new requests that reuse a released ticket, as the rule has read them after its event. Each may
+    /// equal an old request, so it has an allocation of its own and is recognized by its address.
+    new_requests: RefCell<Vec<Value>>,
 }
 
 impl<'a, 'c> RuleEnv<'a, 'c> {
@@ -34,7 +35,7 @@ impl<'a, 'c> RuleEnv<'a, 'c> {
             written: None,
             moved: Vec::new(),
             ran: Vec::new(),
-            read_after_event: OnceCell::new(),
+            new_requests: RefCell::default(),
         }
     }
 
@@ -48,16 +49,27 @@ impl<'a, 'c> RuleEnv<'a, 'c> {
     }
 
     fn read_packets(&self, packets: List) -> Value {
-        if !self.ran.is_empty() && self.machine.program().calls.is_some() {
-            self.read_after_event.get_or_init(|| self.world.packets.distinct());
+        if self.ran.is_empty() || self.machine.program().calls.is_none() {
+            return Value::List(packets);
         }
-        Value::List(packets)
+        Value::list(packets.iter().map(|packet| self.read_after_event(packet)).collect())
+    }
+
+    /// The releases have been applied to all older packets, so one that they would change is a new request.
+    fn read_after_event(&self, packet: &Value) -> Value {
+        if self.after_releases(packet.clone()).as_ref() == Some(packet) {
+            return packet.clone();
+        }
+
+        let request = Value::data(packet.tag(), packet.fields().to_vec());
+        self.new_requests.borrow_mut().push(request.clone());
+        request
     }
 
     /// What has become of a packet that the rule drew before its event. One that it has read since then is up
-    /// to date, even if it is a new request that reuses a released ticket.
+    /// to date.
     fn after_releases(&self, packet: Value) -> Option<Value> {
-        if self.read_after_event.get().is_some_and(|read| read.as_slice().contains(&packet)) {
+        if self.new_requests.borrow().iter().any(|new| std::ptr::eq(new.fields(), packet.fields())) {
             return Some(packet);
         }
 
