@@ -43,6 +43,15 @@ fn claims_that_need_exact_worlds_do_not_pass() {
     assert!(!undecided_claims("undecided.verdi").is_empty());
 }
 
+#[test]
+fn only_independent_rounds_ignore_copies() {
+    let undecided = undecided_claims("quantifiers.verdi");
+    let is_undecided = |name: &str| undecided.iter().any(|claim| claim.ends_with(name));
+
+    assert!(!is_undecided("even"), "{undecided:?}");
+    assert!(["by_length", "by_callee", "by_counter"].into_iter().all(is_undecided), "{undecided:?}");
+}
+
 /// Whether time may stop in a system whose only thread runs some statements.
 fn time_may_stop(statements: &str) -> bool {
     let text = format!(
