@@ -242,6 +242,8 @@ pub enum Quantity {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Swapped {
     pub(crate) kinds: Vec<String>,
+    /// The fields of inputs whose values are swapped, such as `Pay.id`.
+    pub(crate) domains: Vec<String>,
     pub(crate) except: Vec<String>,
 }
 

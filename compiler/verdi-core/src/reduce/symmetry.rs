@@ -45,7 +45,7 @@ use crate::{
 };
 use analysis::Analysis;
 pub use cases::case_arguments;
-pub use names::{NameDecoder, with_nodes_for_names};
+pub use names::{NameDecoder, may_swap_domains, swappable_domains, with_nodes_for_names};
 use renaming::Renaming;
 pub use strict::with_strict_properties;
 use writes::Writes;

@@ -280,7 +280,12 @@ Note::HangsBeyond { limits } => format!("single threads may hang in the runs tha
 impl Display for Swapped {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let but = if self.except.is_empty() { "" } else { " other than " };
-        write!(f, "{} nodes{but}{}", names(&self.kinds, ", "), names(&self.except, ", "))
+        let parts: Vec<String> = [(&self.kinds, "nodes"), (&self.domains, "values")]
+            .into_iter()
+            .filter(|(all, _)| !all.is_empty())
+            .map(|(all, noun)| format!("{} {noun}", names(all, ", ")))
+            .collect();
+        write!(f, "{}{but}{}", parts.join(" and "), names(&self.except, ", "))
     }
 }
 

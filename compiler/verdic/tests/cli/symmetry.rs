@@ -140,3 +140,17 @@ fn more_than_twenty_nodes_are_swapped_and_counted() {
     let report = verdic(&["check", &folder.file("lamps.verdi", text), "--symbolic", "off"]).out;
     assert!(report.contains("16,777,216 worlds") && report.contains("swapping"), "{report}");
 }
+
+#[test]
+fn values_of_a_domain_are_swapped_and_shown() {
+    let text = "system Shop {
+      node Bank { state paid: Set<int> = set[]; on call Book(id: int) { paid.insert(id) } }
+      node Till { input Pay(id: int); on input Pay(id) { await Bank.Book(id) } }
+      invariant few: Bank.paid.len() < 3
+    }
+    check \"pay\" Shop { under async; bound input <= 3; domain Pay.id = [701, 703, 709]; holds few }";
+    let folder = Folder::new();
+    let ended = verdic(&["check", &folder.file("pay.verdi", text), "--symmetry", "auto"]);
+    assert_eq!(ended.code, 1, "{}{}", ended.out, ended.err);
+    assert!(ended.out.contains("swapping `Pay.id` values") && ended.out.contains("709"), "{}", ended.out);
+}

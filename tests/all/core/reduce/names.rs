@@ -2,7 +2,7 @@
 
 use crate::core::reduce::programs::{one, repository};
 use crate::core::reduce::worlds::{all_nodes, verdicts};
-use verdi_core::reduce::symmetry::{symmetry, with_nodes_for_names};
+use verdi_core::reduce::symmetry::{swappable_domains, symmetry, with_nodes_for_names};
 use verdi_core::{Program, verify};
 use verdi_machine::Choice;
 
@@ -31,10 +31,15 @@ fn desk(number: &str, code: &str) -> String {
     )
 }
 
-/// The number of interchangeable guests, after a comparison of the rewritten program with the original.
 fn swapped_guests(text: &str) -> usize {
+    swapped_nodes(text, "Guest")
+}
+
+/// The number of interchangeable nodes of a kind, after comparing the rewritten program with the original.
+fn swapped_nodes(text: &str, kind: &str) -> usize {
     let original = one(text).program;
-    let Some((named, decoder)) = with_nodes_for_names(&original) else { return 0 };
+    let domains = Vec::from_iter(0..swappable_domains(&original).len());
+    let Some((named, decoder)) = with_nodes_for_names(&original, &domains) else { return 0 };
     assert_eq!(verify(&named), Ok(()), "{text}");
     let worlds = |program: &Program| all_nodes(program, WORLDS_MAX).map(|(_, count)| count);
     assert_eq!(worlds(&named), worlds(&original), "{text}");
@@ -49,7 +54,7 @@ fn swapped_guests(text: &str) -> usize {
     assert_eq!(found, verdicts(&original, WORLDS_MAX as u64), "{text}");
 
     let groups = symmetry(&named).into_all_groups(&named);
-    groups.iter().filter(|group| named.kinds[group.kind].name == "Guest").map(|group| group.nodes.len()).sum()
+    groups.iter().filter(|group| named.kinds[group.kind].name == kind).map(|group| group.nodes.len()).sum()
 }
 
 #[test]
@@ -95,6 +100,45 @@ fn other_uses_of_numbers_tell_nodes_apart() {
 }
 
 #[test]
+fn values_of_a_domain_are_swapped_unless_code_tells_them_apart() {
+    for (ty, none, domain, test, swapped) in [
+        ("int", "0", "1..=3", "id == last", 3),
+        ("int", "99", "[10, 20, 40]", "id == last", 3),
+        ("int", "-1", "1..=3", "last > 0", 3),
+        ("int", "0", "1..=3", "id == 2", 2),
+        ("int", "0", "1..=3", "id < last", 0),
+        ("int", "0", "1..=3", "id + 1 == 3", 0),
+        ("int", "0", "[1, 3]", "[7, 7, 8, 7][id] == 8", 0),
+        ("string", r#""""#, r#"["a", "b", "c"]"#, "id == last", 3),
+        ("string", r#""""#, r#"["a", "bc"]"#, "id.len() == 2", 0),
+    ] {
+        let text = format!(
+            "system Shop {{
+               node Till {{
+                 input Pay(id: {ty})
+                 state last: {ty} = {none}
+                 state rang: bool = false
+                 on input Pay(id) {{ rang := {test}; last := id }}
+               }}
+               invariant quiet: !Till.rang
+             }}
+             check \"till\" Shop {{ under crash; bound crash <= 1; domain Pay.id = {domain}; holds quiet }}"
+        );
+        assert_eq!(swapped_nodes(&text, "Pay.id"), swapped, "{test}");
+    }
+}
+
+#[test]
+fn no_nodes_are_added_under_skew() {
+    let text = "system Shop {
+          node Till[2] { input Pay(id: int); state last: int = 0; on input Pay(id) { last := id } }
+          invariant idle: forall t in Till: t.last == 0
+        }
+        check \"skew\" Shop { under async; clocks(tick: 1s, skew: 1s); domain Pay.id = [1, 2]; holds idle }";
+    assert!(swappable_domains(&one(text).program).is_empty());
+}
+
+#[test]
 fn an_index_of_several_kinds_is_no_name() {
     for code in [
         "var n: Node = Guest[0]; if last != -1 { n := Cook[0] }; rang := n.index != id",
@@ -102,7 +146,7 @@ fn an_index_of_several_kinds_is_no_name() {
         "rang := sender.index == id; send Enter(id) to self",
     ] {
         let text = desk("0", code).replace("node Desk", "node Maid[2] {}\n node Desk");
-        assert!(with_nodes_for_names(&one(&text).program).is_none(), "{code}");
+        assert!(with_nodes_for_names(&one(&text).program, &[]).is_none(), "{code}");
     }
 }
 
@@ -112,7 +156,7 @@ fn a_forged_packet_may_come_from_any_kind() {
           rule forge(p in packets, n in nodes) { packets.remove(p); deliver packet(n, p.dst, p.body) }
         }";
     let text = desk("self.index", "rang := sender.index == id").replace("under async", "under forging");
-    assert!(with_nodes_for_names(&one(&format!("{network}\n{text}")).program).is_none());
+    assert!(with_nodes_for_names(&one(&format!("{network}\n{text}")).program, &[]).is_none());
 }
 
 #[test]
@@ -125,7 +169,7 @@ fn numbers_that_observers_keep_are_no_names() {
         system Own { node M[2] { input Ask; output Told(n: int); on input Ask { output Told(self.index) } } }
         check \"own\" Own { under async; bound input <= 1; linearizable as Zero }";
     for text in [monitored.as_str(), specified] {
-        assert!(with_nodes_for_names(&one(text).program).is_none(), "{text}");
+        assert!(with_nodes_for_names(&one(text).program, &[]).is_none(), "{text}");
     }
 }
 
@@ -133,7 +177,7 @@ fn numbers_that_observers_keep_are_no_names() {
 #[ignore = "long"]
 fn rewritten_programs_of_the_repository_are_well_typed() {
     for case in repository() {
-        if let Some((named, _)) = with_nodes_for_names(&case.program) {
+        if let Some((named, _)) = with_nodes_for_names(&case.program, &[]) {
             assert_eq!(verify(&named), Ok(()), "{}", case.title);
         }
     }

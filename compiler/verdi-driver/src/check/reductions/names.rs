@@ -3,8 +3,8 @@
 use crate::check::time;
 use crate::internal::assert_verified;
 use std::sync::Arc;
-use verdi_core::Program;
 use verdi_core::reduce::symmetry::{NameDecoder, with_nodes_for_names};
+use verdi_core::{KindId, Program};
 use verdi_explore::{Answer, FaultSite, Run, replay};
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Fired, Machine, Model};
@@ -16,17 +16,22 @@ pub(super) struct Names {
 }
 
 impl Names {
-    /// The program with nodes for its names, if it has any.
-    pub(super) fn replace(program: &Program) -> Option<(Program, Self)> {
+    /// The program with nodes for its names and for the values of some domains, if it has any.
+    pub(super) fn replace(program: &Program, domains: &[usize]) -> Option<(Program, Self)> {
         // With `bound tick`, reports replay lassos on the program that was searched.
         let needs_graph = program.properties.values().any(|property| property.kind.needs_graph());
         if needs_graph && time::ticks_max(program).is_some() {
             return None;
         }
 
-        let (rewritten, decoder) = with_nodes_for_names(program)?;
+        let (rewritten, decoder) = with_nodes_for_names(program, domains)?;
         assert_verified(&rewritten);
         Some((rewritten, Self { original: Arc::new(program.clone()), decoder }))
+    }
+
+    /// Whether the nodes of a kind stand for the values of a domain.
+    pub(super) fn is_domain(&self, kind: KindId) -> bool {
+        !self.original.kinds.is_valid(kind)
     }
 
     /// Turns the runs that a search has found into runs of the original program.

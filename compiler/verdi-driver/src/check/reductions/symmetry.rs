@@ -5,9 +5,13 @@ use crate::check::request::{Groups, Wanted};
 use crate::internal::assert_verified;
 use crate::notes::{Note, Swapped};
 use std::sync::Arc;
+use verdi_core::reduce::symmetry::{may_swap_domains, swappable_domains};
 use verdi_core::reduce::{self, Group, Symmetry};
 use verdi_core::{KindId, Program};
 use verdi_explore::{Feature, ORDERS_MIN, Options, Plan, Stats, renaming_count};
+
+/// Values link the nodes that hold them. With more orders, that could slow down or end the swapping of nodes.
+const ORDERS_WITH_VALUES_MAX: u64 = 240;
 
 /// Whether it saves time to recognize worlds that differ only by the order of nodes, in groups of these sizes.
 pub(in crate::check) fn is_worthwhile(groups: impl Iterator<Item = usize>) -> bool {
@@ -82,7 +86,10 @@ impl SymmetryReduction {
         let is_wanted = wanted.asks_for_symmetry() || !program.symmetric.is_empty();
         // Two nodes pay where worlds are not packed into words anyway.
         let has_pair = program.kinds.values().any(|kind| kind.nodes.len() > 1);
-        let pairs_pay = takes_out_dead || has_pair && program.calls.is_some();
+        let swaps_values = program.calls.is_some()
+            && (program.symmetric.is_empty() || wanted.asks_for_symmetry())
+            && may_swap_domains(program);
+        let pairs_pay = swaps_values || takes_out_dead || has_pair && program.calls.is_some();
         let may_pay = pairs_pay || is_worthwhile(program.kinds.values().map(|kind| kind.nodes.len()));
         if !none.is_planned || !(is_wanted || may_pay) {
             return none;
@@ -105,15 +112,25 @@ impl SymmetryReduction {
                 best =
                     Self { rewritten: Some((Arc::new(rewritten), Box::new(plain.clone()))), names, ..wider };
             }
+            best.orders()
         };
         let tells_nodes_apart = !symmetry.refused.is_empty();
+        let mut orders = plain.orders();
         if let Some((strict, symmetry)) = made_strict(program, symmetry) {
-            consider(strict, symmetry, None);
+            orders = consider(strict, symmetry, None);
         }
-        if tells_nodes_apart && let Some((named, names)) = Names::replace(program) {
+
+        let mut consider_names = |domains: &[usize]| {
+            let (named, names) = Names::replace(program, domains)?;
             let symmetry = reduce::symmetry(&named);
             let (named, symmetry) = made_strict(&named, symmetry.clone()).unwrap_or((named, symmetry));
-            consider(named, symmetry, Some(Arc::new(names)));
+            Some(consider(named, symmetry, Some(Arc::new(names))))
+        };
+        if tells_nodes_apart {
+            orders = consider_names(&[]).unwrap_or(orders);
+        }
+        if swaps_values {
+            try_domains(program, orders, consider_names);
         }
         best
     }
@@ -146,27 +163,45 @@ impl SymmetryReduction {
 
     /// Notes about the kinds that were used.
     pub(super) fn notes(&self, program: &Program, stats: &Stats) -> Vec<Note> {
+        let describe = |groups: &[Group]| swapped(program, groups, self.names.as_deref());
         let mut notes = Vec::new();
         if stats.lost_symmetry {
             let groups = if self.used.is_empty() { &self.automatic } else { &self.used };
-            notes.push(Note::SymmetryGivenUp(swapped(program, groups)));
+            notes.push(Note::SymmetryGivenUp(describe(groups)));
         } else if !self.used.is_empty() {
-            notes.push(Note::CountedAsOne(swapped(program, &self.used)));
+            notes.push(Note::CountedAsOne(describe(&self.used)));
             notes.extend(self.has_provisos().then_some(Note::FaultsTestedInSomeOrders));
         } else if stats.reduced_waits.is_some_and(|reduced| reduced.swaps_nodes)
             || stats.is_abstract && !self.automatic.is_empty()
         {
-            notes.push(Note::CountedAsOne(swapped(program, &self.automatic)));
+            notes.push(Note::CountedAsOne(describe(&self.automatic)));
         } else if !self.is_planned && !self.is_off && !program.symmetric.is_empty() {
             notes.push(Note::SymmetricHasNoEffect);
         }
         if stats.omitted > 0 {
             notes.push(Note::VisitedSome {
                 visited: stats.distinct - stats.omitted,
-                swapped: swapped(program, &self.automatic),
+                swapped: describe(&self.automatic),
             });
         }
         notes
+    }
+}
+
+/// Adds domains one at a time, because one whose order matters can cost other groups their symmetry.
+/// `consider` tries some domains, and returns the most orders so far.
+fn try_domains(program: &Program, mut orders: u64, mut consider: impl FnMut(&[usize]) -> Option<u64>) {
+    let mut kept = Vec::new();
+    for (domain, size) in swappable_domains(program).into_iter().enumerate() {
+        if orders.saturating_mul(renaming_count(std::iter::once(size))) > ORDERS_WITH_VALUES_MAX {
+            continue;
+        }
+
+        let tried = [kept.as_slice(), &[domain]].concat();
+        if let Some(more) = consider(&tried).filter(|more| *more > orders) {
+            orders = more;
+            kept = tried;
+        }
     }
 }
 
@@ -187,11 +222,14 @@ fn names(program: &Program, kinds: impl Iterator<Item = KindId>) -> Vec<String> 
     kinds.map(|kind| program.kinds[kind].name.to_string()).collect()
 }
 
-fn swapped(program: &Program, groups: &[Group]) -> Swapped {
+fn swapped(program: &Program, groups: &[Group], replaced: Option<&Names>) -> Swapped {
+    let is_domain = |kind: &KindId| replaced.is_some_and(|replaced| replaced.is_domain(*kind));
+    let kinds = groups.iter().map(|group| group.kind);
     let of_kinds = groups.iter().flat_map(|group| &program.kinds[group.kind].nodes).map(|node| node.as_u32());
     let named = of_kinds.filter(|node| !groups.iter().any(|group| group.nodes.contains(node)));
     Swapped {
-        kinds: names(program, groups.iter().map(|group| group.kind)),
+        kinds: names(program, kinds.clone().filter(|kind| !is_domain(kind))),
+        domains: names(program, kinds.filter(is_domain)),
         except: named.map(|node| program.node_name(node).to_string()).collect(),
     }
 }

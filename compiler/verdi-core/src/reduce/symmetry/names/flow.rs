@@ -27,7 +27,7 @@ pub(super) struct Flow<'a> {
     program: &'a Program,
     kinds: Kinds,
     /// Each use of a constant.
-    constants: Vec<(ShapeId, ConstId)>,
+    pub(super) constants: Vec<(ShapeId, ConstId)>,
     pub(super) shapes: Shapes,
     pub(super) places: BTreeMap<Place, ShapeId>,
     /// The shapes of the operands of each statement, by function and then in the order of [`Block::walk`].
@@ -63,7 +63,7 @@ impl<'a> Flow<'a> {
         let indices = RefCell::new(BTreeSet::new());
         for (shape, id) in &self.constants {
             self.shapes.convert(*shape, &self.program.consts[*id].value, |numbering, number| {
-                indices.borrow_mut().insert(number.as_int() - numbering.offset);
+                indices.borrow_mut().insert(numbering.index(number));
                 number.clone()
             });
         }
@@ -240,7 +240,10 @@ impl<'a> Flow<'a> {
             Some(NameOp::Shift { operand, by }) => {
                 self.shapes.add_shift(Shift { from: args[operand], to: result, by })
             }
-            Some(NameOp::Lookup(_)) => self.link_item(args[0], result),
+            Some(NameOp::Lookup(_)) => {
+                self.link_item(args[0], result);
+                self.shapes.add_position(args[1]);
+            }
             Some(NameOp::Compare { .. }) => {}
             None => {
                 let info = op.info();
@@ -259,7 +262,9 @@ impl<'a> Flow<'a> {
     /// `variables` are the shapes of the signature's `A` and `B`.
     fn match_signature(&mut self, sig: SigTy, shape: ShapeId, variables: &mut [Option<ShapeId>; 2]) {
         match sig {
-            SigTy::Bool | SigTy::Str | SigTy::Node => {}
+            SigTy::Bool | SigTy::Node => {}
+            // The operation reads or builds this string.
+            SigTy::Str => self.shapes.pin(shape),
             // The operation computes with this int, or counts.
             SigTy::Int => self.shapes.pin(shape),
             SigTy::A => self.shapes.unify(*variables[0].get_or_insert(shape), shape),

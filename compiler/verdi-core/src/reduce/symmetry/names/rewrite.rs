@@ -137,7 +137,7 @@ impl<'a> Rewriter<'a> {
         let old = self.shapes.ty(root);
         let parts = self.retype_parts(root);
         let new = match *self.original.types.get(old) {
-            Ty::Int if self.shapes.numbering(root).is_some() => self.name_ty,
+            Ty::Int | Ty::Str if self.shapes.numbering(root).is_some() => self.name_ty,
             Ty::List(_) => self.types.intern(Ty::List(parts[0])),
             Ty::Set(_) => self.types.intern(Ty::Set(parts[0])),
             Ty::Map(..) => self.types.intern(Ty::Map(parts[0], parts[1])),
@@ -163,11 +163,13 @@ impl<'a> Rewriter<'a> {
     }
 
     /// The set of all possible names whose numbers pass a test.
-    fn names_where(&mut self, numbering: Numbering, test: impl Fn(&Value) -> bool) -> Operand {
+    fn names_where(&mut self, numbering: &Numbering, test: impl Fn(&Value) -> bool) -> Operand {
         let mut indices = self.constant_indices.clone();
         indices.extend(0..numbering.node_count);
         let numbers = indices.into_iter().map(|index| Value::Int(index + numbering.offset));
-        let names = Value::set(numbers.filter(test).map(|number| numbering.encode(&number)).collect());
+        let numbers = numbering.values.as_deref().map_or_else(|| numbers.collect(), <[Value]>::to_vec);
+        let names =
+            Value::set(numbers.into_iter().filter(test).map(|number| numbering.encode(&number)).collect());
 
         let ty = self.types.intern(Ty::Set(self.name_ty));
         self.intern(ty, names)

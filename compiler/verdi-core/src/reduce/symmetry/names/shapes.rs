@@ -1,5 +1,5 @@
-//! Shapes: types in which each occurrence of `int` is a variable. Shapes between which values flow are
-//! unified, as in type inference.
+//! Shapes: types in which each occurrence of `int` or `string` is a variable. Shapes between which values
+//! flow are unified, as in type inference.
 
 use super::Numbering;
 use crate::{DataRole, Program, SpecialTypes, Ty, TyId, Types, Value};
@@ -27,7 +27,7 @@ pub(super) struct Shapes {
     types: Types,
     all: PrimaryMap<ShapeId, Shape>,
     /// The types that have one shape and keep their ids: those that the machine knows, recursive ones, and
-    /// those without ints.
+    /// those without ints and strings.
     nominal: BTreeSet<TyId>,
     shared: BTreeMap<TyId, ShapeId>,
     /// The shapes whose ints must remain numbers, at any depth.
@@ -35,6 +35,10 @@ pub(super) struct Shapes {
     /// The results of `index`.
     sources: Vec<(ShapeId, Numbering)>,
     shifts: Vec<Shift>,
+    /// The ints that are positions in constant lists.
+    positions: Vec<ShapeId>,
+    /// The roots that are pinned, shifted or used as positions. [`Self::solve`] finds them.
+    computed: BTreeSet<ShapeId>,
     /// The names, by their roots. [`Self::solve`] finds them.
     numberings: BTreeMap<ShapeId, Numbering>,
 }
@@ -50,11 +54,11 @@ pub(super) struct Shift {
 impl Shapes {
     pub(super) fn new(program: &Program) -> Self {
         let types = &program.types;
-        let SpecialTypes { int, message, input, output, packet, invocation, event, .. } = program.special;
+        let SpecialTypes { message, input, output, packet, invocation, event, .. } = program.special;
         let is_nominal = |ty: &TyId| {
             [message, input, output, packet, invocation, event].contains(ty)
                 || types.is_time(*ty)
-                || !types.contains(*ty, |part| part == int)
+                || !types.contains(*ty, |part| matches!(types.get(part), Ty::Int | Ty::Str))
                 || types
                     .as_data(*ty)
                     .is_some_and(|(id, data)| data.role != DataRole::Plain || types.is_recursive(id))
@@ -67,6 +71,8 @@ impl Shapes {
             pinned: Vec::new(),
             sources: Vec::new(),
             shifts: Vec::new(),
+            positions: Vec::new(),
+            computed: BTreeSet::new(),
             numberings: BTreeMap::new(),
         }
     }
@@ -143,6 +149,10 @@ impl Shapes {
         self.shifts.push(shift);
     }
 
+    pub(super) fn add_position(&mut self, shape: ShapeId) {
+        self.positions.push(shape);
+    }
+
     /// Finds the names, after all unifications.
     pub(super) fn solve(&mut self) {
         let mut neighbours: BTreeMap<ShapeId, Vec<(ShapeId, i64)>> = BTreeMap::new();
@@ -156,14 +166,15 @@ impl Shapes {
         let mut todo = std::mem::take(&mut self.sources);
         while let Some((shape, numbering)) = todo.pop() {
             let root = self.root(shape);
-            match self.numberings.get(&root).copied() {
+            match self.numberings.get(&root).cloned() {
                 Some(known) if known != numbering => self.pin(root),
                 Some(_) => {}
                 None => {
-                    self.numberings.insert(root, numbering);
+                    self.numberings.insert(root, numbering.clone());
                     let offset = numbering.offset;
                     todo.extend(
-                        shifted(root).map(|(to, by)| (to, Numbering { offset: offset + by, ..numbering })),
+                        shifted(root)
+                            .map(|(to, by)| (to, Numbering { offset: offset + by, ..numbering.clone() })),
                     );
                 }
             }
@@ -171,7 +182,7 @@ impl Shapes {
 
         // Both sides of a shift are names, or neither is.
         let mut pinned = std::mem::take(&mut self.pinned);
-        let mut seen = BTreeSet::new();
+        let mut seen: BTreeSet<ShapeId> = BTreeSet::new();
         while let Some(shape) = pinned.pop() {
             let root = self.root(shape);
             if seen.insert(root) {
@@ -179,6 +190,20 @@ impl Shapes {
                 pinned.extend(self.parts(root).iter().copied().chain(shifted(root).map(|(to, _)| to)));
             }
         }
+
+        seen.extend(neighbours.keys());
+        seen.extend(self.positions.iter().map(|shape| self.root(*shape)));
+        self.computed = seen;
+    }
+
+    /// Whether the values of a root all come from constants, and are only copied and compared.
+    pub(super) fn is_opaque(&self, root: ShapeId) -> bool {
+        !self.computed.contains(&root) && !self.numberings.contains_key(&root)
+    }
+
+    /// Turns an [opaque](Self::is_opaque) root into a name.
+    pub(super) fn add_name(&mut self, root: ShapeId, numbering: Numbering) {
+        self.numberings.insert(root, numbering);
     }
 
     pub(super) fn has_names(&self) -> bool {
@@ -186,8 +211,8 @@ impl Shapes {
     }
 
     /// The numbering of a shape, if it is a name.
-    pub(super) fn numbering(&self, shape: ShapeId) -> Option<Numbering> {
-        self.numberings.get(&self.root(shape)).copied()
+    pub(super) fn numbering(&self, shape: ShapeId) -> Option<&Numbering> {
+        self.numberings.get(&self.root(shape))
     }
 
     /// Whether two shapes of one type encode each value in the same way.
@@ -202,14 +227,24 @@ impl Shapes {
         &self,
         shape: ShapeId,
         value: &Value,
-        name: impl Fn(Numbering, &Value) -> Value + Copy,
+        name: impl Fn(&Numbering, &Value) -> Value,
     ) -> Value {
-        let part = |at: usize, value: &Value| self.convert(self.parts(shape)[at], value, name);
+        self.map_leaves(shape, value, &mut |root, leaf| {
+            self.numbering(root).map_or_else(|| leaf.clone(), |numbering| name(numbering, leaf))
+        })
+    }
+
+    /// Replaces each int and string in a value. `replace` also gets the root of its shape.
+    pub(super) fn map_leaves(
+        &self,
+        shape: ShapeId,
+        value: &Value,
+        replace: &mut dyn FnMut(ShapeId, &Value) -> Value,
+    ) -> Value {
+        let mut part = |at: usize, value: &Value| self.map_leaves(self.parts(shape)[at], value, replace);
         match self.types.get(self.ty(shape)) {
-            Ty::Int => {
-                self.numbering(shape).map_or_else(|| value.clone(), |numbering| name(numbering, value))
-            }
-            Ty::Bool | Ty::Str | Ty::Node | Ty::Caller => value.clone(),
+            Ty::Int | Ty::Str => replace(self.root(shape), value),
+            Ty::Bool | Ty::Node | Ty::Caller => value.clone(),
             Ty::List(_) => Value::list(value.as_list().iter().map(|item| part(0, item)).collect()),
             Ty::Set(_) => Value::set(value.as_set().iter().map(|item| part(0, item)).collect()),
             Ty::Map(..) => {
@@ -218,7 +253,8 @@ impl Shapes {
             Ty::Data(_) => {
                 let tag = value.tag();
                 let fields = value.fields().iter().enumerate();
-                let fields = fields.map(|(at, field)| self.convert(self.field(shape, tag, at), field, name));
+                let fields =
+                    fields.map(|(at, field)| self.map_leaves(self.field(shape, tag, at), field, replace));
                 Value::data(tag, fields.collect())
             }
         }

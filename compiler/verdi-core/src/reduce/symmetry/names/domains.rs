@@ -1,0 +1,155 @@
+//! The values of a `domain` as names, such as the numbers of requests.
+//!
+//! Each value gets an inert node, which has no state, handlers, timers or inputs. Rules and properties draw
+//! nodes from constants, which list only the real ones, and no code takes the node out of a name. So nothing
+//! acts on an inert node, and swapping two of them only swaps their values.
+
+use super::flow::Flow;
+use super::shapes::ShapeId;
+use super::{Numbering, constants};
+use crate::*;
+use cranelift_entity::PrimaryMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+/// The ints or strings that inputs bring to one shape.
+#[derive(Clone)]
+pub(super) struct Domain {
+    root: ShapeId,
+    /// The first field of an input that has them, such as `Pay.id`.
+    label: String,
+    /// All constants that flow to the shape, in order.
+    values: Vec<Value>,
+    /// The positions of those that get nodes: from the least to the greatest value of the inputs.
+    positions: Range<usize>,
+}
+
+impl Domain {
+    /// Appends the inert nodes, as a kind that is named after the field.
+    pub(super) fn add_kind(&self, program: &mut Program) {
+        let kind = program.kinds.next_key();
+        let mut nodes = Vec::new();
+        for (index, value) in (0..).zip(&self.values[self.positions.clone()]) {
+            let name = match value {
+                Value::Str(text) => format!("{text:?}"),
+                number => number.as_int().to_string(),
+            };
+            nodes.push(program.nodes.push(NodeInfo { kind, index, name: name.into() }));
+        }
+
+        let ty = program.types.intern(Ty::List(program.special.invocation));
+        let empty = Operand::Const(program.consts.push(Const { ty, value: Value::list(Vec::new()) }));
+        let mut inputs = program.functions[program.kind_of(0).inputs].clone();
+        inputs.name = format!("#{kind}.inputs").into();
+        inputs.body.stmts = vec![Stmt { span: inputs.span, kind: StmtKind::Return(Some(empty)) }];
+
+        program.kinds.push(Kind {
+            name: self.label.as_str().into(),
+            nodes,
+            single: false,
+            fields: PrimaryMap::new(),
+            timers: Vec::new(),
+            handlers: Vec::new(),
+            on_start: None,
+            on_input: None,
+            on_message: None,
+            on_timeout: None,
+            on_reboot: None,
+            inputs: program.functions.push(inputs),
+        });
+    }
+}
+
+/// A quick test that every program with [`swappable_domains`] passes.
+pub fn may_swap_domains(program: &Program) -> bool {
+    // The ways to set the clocks depend on the number of nodes, and on which is the last.
+    let has_skew = program.clocks.as_ref().is_some_and(|clocks| clocks.skew > 0);
+    // `Flow` pins the inputs of these.
+    let shows_inputs = program.limits_operations()
+        || program.properties.values().any(|property| property.kind.needs_graph());
+    if !program.domain_limited || has_skew || shows_inputs || program.transformed.is_some() {
+        return false;
+    }
+
+    let mut first = BTreeMap::new();
+    inputs(program).any(|input| *first.entry(input.tag()).or_insert(input) != input)
+}
+
+/// The size of each domain whose values can become nodes. Fields whose values meet count as one domain.
+pub fn swappable_domains(program: &Program) -> Vec<usize> {
+    if !may_swap_domains(program) {
+        return Vec::new();
+    }
+
+    let program = &constants::propagated(program);
+    find(program, &mut Flow::of(program)).iter().map(|domain| domain.positions.len()).collect()
+}
+
+/// Turns the domains at some positions into names. Their kinds must be added in the order of the result.
+pub(super) fn select(program: &Program, flow: &mut Flow<'_>, wanted: &[usize]) -> Vec<Domain> {
+    if wanted.is_empty() {
+        return Vec::new();
+    }
+
+    let all = find(program, flow);
+    let selected: Vec<Domain> = wanted.iter().map(|at| all[*at].clone()).collect();
+    let mut first_node = program.nodes.len() as u32;
+    for Domain { root, values, positions, .. } in &selected {
+        let numbering = Numbering {
+            first_node,
+            node_count: positions.len() as i64,
+            offset: positions.start as i64,
+            values: Some(values.as_slice().into()),
+        };
+        flow.shapes.add_name(*root, numbering);
+        first_node += positions.len() as u32;
+    }
+    selected
+}
+
+fn find(program: &Program, flow: &mut Flow<'_>) -> Vec<Domain> {
+    let Some((_, data)) = program.types.as_data(program.special.input) else { return Vec::new() };
+    let input_shape = flow.shapes.instantiate(program.special.input);
+    let shapes = &flow.shapes;
+
+    let mut drawn: BTreeMap<ShapeId, (String, BTreeSet<Value>)> = BTreeMap::new();
+    for input in inputs(program) {
+        let ctor = &data.ctors[input.tag() as usize];
+        for (at, field) in input.fields().iter().enumerate() {
+            shapes.map_leaves(shapes.field(input_shape, input.tag(), at), field, &mut |root, leaf| {
+                let label = || format!("{}.{}", ctor.name, ctor.fields[at].0);
+                drawn.entry(root).or_insert_with(|| (label(), BTreeSet::new())).1.insert(leaf.clone());
+                leaf.clone()
+            });
+        }
+    }
+    drawn.retain(|root, (_, values)| values.len() > 1 && shapes.is_opaque(*root));
+
+    let mut possible: BTreeMap<ShapeId, BTreeSet<Value>> = BTreeMap::new();
+    for (shape, id) in &flow.constants {
+        shapes.map_leaves(*shape, &program.consts[*id].value, &mut |root, leaf| {
+            if drawn.contains_key(&root) {
+                possible.entry(root).or_default().insert(leaf.clone());
+            }
+            leaf.clone()
+        });
+    }
+
+    let domains = drawn.into_iter().filter_map(|(root, (label, own))| {
+        let values = Vec::from_iter(possible.remove(&root)?);
+        let first = values.binary_search(own.first()?).ok()?;
+        let end = values.binary_search(own.last()?).ok()? + 1;
+        Some(Domain { root, label, values, positions: first..end })
+    });
+    domains.collect()
+}
+
+/// The inputs of all kinds, once for each caller.
+fn inputs(program: &Program) -> impl Iterator<Item = &Value> {
+    let stmts = program.kinds.values().flat_map(|kind| &program.functions[kind.inputs].body.stmts);
+    let lists = stmts.filter_map(|stmt| match stmt.kind {
+        StmtKind::Return(Some(Operand::Const(id))) => Some(&program.consts[id].value),
+        _ => None,
+    });
+    lists.flat_map(|list| list.as_list().iter()).map(|invocation| &invocation.fields()[1])
+}
