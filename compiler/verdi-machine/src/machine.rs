@@ -13,6 +13,7 @@ mod observers;
 pub(crate) mod order;
 mod releases;
 mod standstill;
+pub(crate) mod starts;
 mod time;
 
 use crate::bounds::Bounds;

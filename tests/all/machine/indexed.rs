@@ -3,6 +3,7 @@
 mod filters;
 mod naive;
 mod renamed;
+mod starts;
 mod walk;
 
 use verdi_interp::Interp;

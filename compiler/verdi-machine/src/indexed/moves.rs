@@ -20,6 +20,7 @@ use super::{
 use crate::machine::draw::{Drawn, draw};
 use crate::machine::event::sends_output;
 use crate::machine::result;
+use crate::machine::starts::Starts;
 use crate::{Fault, TimeFlow, World};
 pub(super) use cache::MoveCaches;
 use cache::{Cache, Outcomes};
@@ -71,6 +72,22 @@ impl IndexedMachine<'_> {
         found
     }
 
+    /// The moves of a world that has not started.
+    fn start_moves(&self, world: &IndexedWorld) -> WorldMoves {
+        let Some(starts) = Starts::of(self.machine, &self.ids_to_world(world)) else {
+            return self.world_moves_by_values(world);
+        };
+
+        let mut found = WorldMoves::default();
+        for position in 0..starts.count {
+            self.machine.budget().poll(position);
+            let (choice, events, first) = starts.firing(position);
+            found.outputs |= sends_output(&events);
+            found.moves.push((self.choices.id(choice), Ok(self.world_to_ids(&first))));
+        }
+        found
+    }
+
     fn add_moves(&self, world: &World, rules: impl Iterator<Item = RuleId>, found: &mut WorldMoves) {
         let rules: Vec<RuleId> = rules.collect();
         let choices = self.machine.choices_of(world, rules.iter().copied());
@@ -95,7 +112,7 @@ impl Expansion<'_> {
     fn add_world_rules(&mut self, spent: RuleSet) {
         let (indexed, world) = (self.indexed, self.world);
         if !self.has_started() {
-            self.found = self.cache.first_moves(world, || indexed.world_moves_by_values(world));
+            self.found = self.cache.first_moves(world, || indexed.start_moves(world));
             return;
         }
         let values = LazyCell::new(|| indexed.ids_to_world(world));

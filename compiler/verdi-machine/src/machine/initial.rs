@@ -133,12 +133,17 @@ impl Machine {
     ) -> Result<(), Fault> {
         self.set_clocks(world, chooser)?;
         for node in 0..world.node_count() {
-            let kind = self.program().kind_of(node);
-            if kind.on_start.is_some() || kind.fields.values().any(|field| field.is_chosen) {
+            if self.has_start_event(node) {
                 ran.push(self.run_event(world, node, Event::Start, chooser)?);
             }
         }
         Ok(())
+    }
+
+    /// Whether a node runs a handler or chooses a field when it starts.
+    pub(super) fn has_start_event(&self, node: u32) -> bool {
+        let kind = self.program().kind_of(node);
+        kind.on_start.is_some() || kind.fields.values().any(|field| field.is_chosen)
     }
 
     /// Whether a world is any other than the one before [`Program::start`].
