@@ -81,7 +81,8 @@ struct Census {
 }
 
 impl Census {
-    /// Counts some listed steps, and collects the causes of those that disrupt a node.
+    /// Counts some listed steps, and collects the causes of those that disrupt a node. It stops once
+    /// the world [is too wide](Self::is_too_wide), which no further step can change.
     #[inline(always)]
     fn of(table: &StepTable, steps: &[u32], disruptions: &mut Vec<Cause>) -> Self {
         let mut census = Self::default();
@@ -93,10 +94,18 @@ impl Census {
             if let Class::Quiet(at) = role.class {
                 census.quiet += 1;
                 census.branching += usize::from(table.roles.quiet(at).1.branches);
+                if census.is_too_wide() {
+                    break;
+                }
             }
             census.futile += usize::from(role.class == Class::Futile);
         }
         census
+    }
+
+    /// Whether there are too many quiet steps for chains to pay.
+    fn is_too_wide(self) -> bool {
+        self.quiet > FIRST_STEPS_MAX || self.branching > BRANCHING_STEPS_MAX
     }
 }
 
@@ -128,7 +137,8 @@ impl ExpansionContext<'_> {
     #[inline(never)]
     pub(super) fn take_lazily(&self, worker: &mut Worker, current: CurrentWorld<'_>, steps: &[u32]) {
         let mut disruptions = take(&mut worker.chains.disruptions);
-        let Census { quiet, branching, futile } = Census::of(&worker.steps, steps, &mut disruptions);
+        let census = Census::of(&worker.steps, steps, &mut disruptions);
+        let Census { quiet, futile, .. } = census;
 
         let needs_stability = quiet + futile > 0 && self.assumes_stability();
         let tested = CurrentWorld { is_stable: needs_stability, ..current };
@@ -138,7 +148,7 @@ impl ExpansionContext<'_> {
                 let delta = worker.steps.listed[*at as usize].delta;
                 self.take_step(worker, current, delta);
             }
-        } else if quiet == 0 || quiet > FIRST_STEPS_MAX || branching > BRANCHING_STEPS_MAX {
+        } else if quiet == 0 || census.is_too_wide() {
             self.take_eagerly(worker, tested, steps, |_| false);
         } else {
             self.take_with_chains(worker, tested, steps, quiet, &disruptions);
