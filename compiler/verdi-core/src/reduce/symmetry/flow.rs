@@ -65,7 +65,7 @@ impl<'a> Analysis<'a> {
 
     /// Ends a path that continues elsewhere. If it leaves a shuffled loop, it is kept until the whole loop has been
     /// followed.
-    fn emit(&mut self, span: Span, to: Jump, state: State, value: Option<AbstractValue>) {
+    fn emit(&mut self, span: Span, to: Jump, mut state: State, value: Option<AbstractValue>) {
         let on_order = Dependence::OnOrder(span, OrderCause::Rounds);
         let loops = self.loops.len();
         let last = self.frames.len() - 1;
@@ -82,6 +82,10 @@ impl<'a> Analysis<'a> {
         let Some(place) = place else {
             return self.loops[loops - 1].exits.push(Exit { to, state, value });
         };
+        if to == Jump::Return {
+            // The caller reads no locals, so they need not be joined.
+            state.cells.truncate(self.places + EFFECT_CELLS);
+        }
         *place = join(place.take(), Some(state), on_order);
         if let (Jump::Return, Some(value)) = (to, value) {
             frame.value = Some(frame.value.map_or(value, |known| known.or(value, on_order)));

@@ -31,14 +31,16 @@ fn lost_symmetry(subject: Subject<'_>) -> Vec<Note> {
     if !has_several || !request.is_fast() || wanted.symmetry == Groups::None {
         return Vec::new();
     }
-    let symmetry = reduce::symmetry(program);
     let options = reductions.applied_to(Options::default());
     let swapped = [options.symmetric, options.interchangeable, options.small_groups].concat();
     let plan = Plan::new(plan::features(program, request, wanted));
     if !plan.uses(Feature::Symmetry) {
         // Whoever has asked for symmetry gets this note from the reductions.
         let is_news = !wanted.asks_for_symmetry()
-            && symmetry.groups.iter().any(|group| swapping(subject, group.kind, &swapped) != Swapping::Never);
+            && reduce::symmetry(program)
+                .groups
+                .iter()
+                .any(|group| swapping(subject, group.kind, &swapped) != Swapping::Never);
         let by_clause = plan.left_out.iter().find(|left_out| {
             left_out.feature == Feature::Symmetry
                 && matches!(left_out.obstacle, Feature::Ordered | Feature::Beginning)
@@ -49,10 +51,18 @@ fn lost_symmetry(subject: Subject<'_>) -> Vec<Note> {
             reason: left_out.reason,
         }));
     }
-    let note = |kind: KindId, reasons: &[Reason]| {
-        let would_swap = swapping(subject, kind, &swapped);
+
+    let is_lost = |kind: KindId| {
         let is_swapped = swapped.iter().flatten().any(|node| program.node_is(*node, kind));
-        if is_swapped || would_swap == Swapping::Never {
+        !is_swapped && swapping(subject, kind, &swapped) != Swapping::Never
+    };
+    if !program.kinds.iter().any(|(id, kind)| kind.nodes.len() > 1 && is_lost(id)) {
+        return Vec::new();
+    }
+
+    let symmetry = reduce::symmetry(program);
+    let note = |kind: KindId, reasons: &[Reason]| {
+        if !is_lost(kind) {
             return None;
         }
         // A line of the check's own file is one that the user can change.
@@ -62,7 +72,7 @@ fn lost_symmetry(subject: Subject<'_>) -> Vec<Note> {
             kind: program.kinds[kind].name.to_string(),
             line: Line::of(files, reason.span, span),
             reason: reason.text.clone(),
-            needs_clause: would_swap == Swapping::IfDeclared,
+            needs_clause: swapping(subject, kind, &swapped) == Swapping::IfDeclared,
         })
     };
     let refused = symmetry.refused.iter().filter_map(|refused| note(refused.kind, &refused.reasons));
