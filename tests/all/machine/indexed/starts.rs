@@ -9,7 +9,7 @@ const DICE: &str = r#"
   system Dice(limit: int) {
     message Roll(n: int)
     node Player[2] {
-      state began: Instant = now
+      state began: Time = now
       on start {
         choose sides in 1..3
         choose roll in 0..sides
