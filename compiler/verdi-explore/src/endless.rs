@@ -1,8 +1,8 @@
 //! Ends searches in which equal packets pile up or serials keep rising.
 //!
 //! An *abstract* world stands for all worlds that differ from it only in the sizes of their piles and in the
-//! wide gaps between their serials. A search of abstract worlds finds all that can happen, and perhaps more. So
-//! it proves passes, and a finding counts only with a run of the model itself.
+//! wide gaps between their serials. A search of abstract worlds finds all that can happen, and perhaps more.
+//! So it proves passes, and a finding counts only with a run of the model itself.
 //!
 //! | module | job |
 //! | --- | --- |

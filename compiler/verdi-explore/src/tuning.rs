@@ -1,5 +1,5 @@
-//! Every threshold that selects a search or a reduction. None of them changes a count with `--no-reduce`. Only those
-//! for endless searches can leave a property undecided, or change the length of a run.
+//! Every threshold that selects a search or a reduction. None of them changes a count with `--no-reduce`.
+//! Only those for endless searches can leave a property undecided, or change the length of a run.
 //!
 //! To measure what a mechanism gains, switch it off, and compare the two builds with `verdi-bench slow --against`.
 
@@ -103,7 +103,7 @@ pub(crate) const GROWING_ROUNDS: u32 = 6;
 /// The work that the abstract search may have done. It is less if the fast one is expected to end by itself.
 pub(crate) fn abstract_work(effort: u64, expects_end: bool) -> u64 {
     if expects_end {
-        effort / 64
+        LIKELY_ENDLESS_FROM + effort / 64
     } else {
         effort.max(ENDLESS_FROM).saturating_mul(4).min(2_000_000 + effort / 8)
     }
@@ -118,13 +118,15 @@ pub(crate) const RISING_FROM: i64 = 8;
 /// It begins again with more precision after so many findings about a property without a real run.
 pub(crate) const SPURIOUS_MAX: u32 = 8;
 
-/// After so much work on refinements, it leaves the properties that called for them undecided if others remain.
+/// After so much work on refinements, it leaves the properties that called for them undecided if others
+/// remain.
 pub(crate) const REFINEMENT_WORK: u64 = 1 << 21;
 
 /// The least work for finding real worlds that pass its milestones.
 pub(crate) const WITNESS_WORK: u64 = 200_000;
 
-/// After it has ended, the fast search may cost so many steps if it can find shorter runs, or so many if it can end.
+/// After it has ended, the fast search may cost so many steps if it can find shorter runs, or so many if it
+/// can end.
 pub(crate) const PATIENCE_FOR_RUNS: u64 = 1 << 20;
 pub(crate) const PATIENCE_FOR_END: u64 = 1 << 24;
 

@@ -93,8 +93,9 @@ impl<'p> Searcher<'p> {
         explore_indexed(self.models(), options, progress)
     }
 
-    /// The fast search, or an abstract one if it is endless. That one records the milestones of `scratch`. If its
-    /// program is another one with the same runs, the real runs of that program record those of `rewritten`.
+    /// The fast search, or an abstract one if it is endless. That one records the milestones of `scratch`. If
+    /// its program is another one with the same runs, the real runs of that program record those of
+    /// `rewritten`.
     #[must_use]
     pub fn fast_to_end<'s>(
         &self,

@@ -15,7 +15,8 @@ use quantifiers::ignores_copies;
 /// What matters of the packets in flight. Each variant demands more of a search than the one before.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum PacketUse {
-    /// Whatever can happen or be found in a world can also with more packets, and with more left of its bounds.
+    /// Whatever can happen or be found in a world can also with more packets, and with more left of its
+    /// bounds.
     Monotone,
     /// It matters which packets are in flight, but not how many copies stand next to each other.
     Presence,

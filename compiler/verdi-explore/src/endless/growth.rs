@@ -1,7 +1,7 @@
 //! Looks for a loop in which a world only gains copies of its packets, or raises its serials.
 //!
-//! A run takes the same step whenever it returns to an abstract world, so it repeats a loop for as long as the
-//! loop makes the world grow. What is found here only selects a search.
+//! A run takes the same step whenever it returns to an abstract world, so it repeats a loop for as long as
+//! the loop makes the world grow. What is found here only selects a search.
 
 use super::Analysis;
 use super::piles::{Piles, copies};
@@ -138,7 +138,8 @@ impl<'a> GrowthScout<'a> {
         Some((image, sizes))
     }
 
-    /// Takes the step that a seed selects. Each run neglects some rules, and some of their nodes and channels.
+    /// Takes the step that a seed selects. Each run neglects some rules, and some of their nodes and
+    /// channels.
     fn take_step(&mut self, seed: u64) -> bool {
         if self.predicates.expandable(self.model, &IndexedView(self.sampler.world())) != Ok(true) {
             return false;

@@ -10,8 +10,8 @@ pub(crate) enum Piles {
     /// Taking a packet from a pile leaves a pile, or one packet too few for a pile. This needs
     /// [`PacketUse::Presence`].
     Counted(usize),
-    /// A pile stays a pile, and a world is skipped if another one covers it (Karp and Miller, 1969). This needs
-    /// [`PacketUse::Monotone`].
+    /// A pile stays a pile, and a world is skipped if another one covers it (Karp and Miller, 1969). This
+    /// needs [`PacketUse::Monotone`].
     Covered(usize),
     /// Worlds are covered, but further copies are lost and piles are used up. This proves nothing, and finds
     /// runs that are real.

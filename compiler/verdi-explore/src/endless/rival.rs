@@ -1,8 +1,8 @@
 //! The abstract search runs between the levels of the fast one, once that is seen to be endless.
 //!
 //! It takes over when it has ended and the fast search cannot end, or has had its time. So a search keeps its
-//! counts and its runs if it is finite, or soon finds all that it looks for. Work is counted and not timed, so the
-//! same search wins on every machine.
+//! counts and its runs if it is finite, or soon finds all that it looks for. Work is counted and not timed,
+//! so the same search wins on every machine.
 
 use super::growth::{Growth, GrowthScout};
 use super::rounds::Rounds;

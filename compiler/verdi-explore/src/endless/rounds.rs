@@ -35,8 +35,7 @@ pub(super) struct Rounds<'a> {
     pub(super) findings: Findings,
     /// By property: how many of its findings had no real run. No search is complete while there are any.
     spurious: BTreeMap<usize, u32>,
-    /// The properties that have called for the last refinement, and those that are left undecided instead.
-    demanding: BTreeSet<usize>,
+    /// The properties that are left undecided, because they would need too much precision.
     abandoned: BTreeSet<usize>,
     /// The work before the first refinement, and before the current search.
     unrefined_work: u64,
@@ -58,7 +57,6 @@ impl<'a> Rounds<'a> {
             answered: vec![false; model.shape().properties.len()],
             findings: Findings::new(&model.shape().properties),
             spurious: BTreeMap::new(),
-            demanding: BTreeSet::new(),
             abandoned: BTreeSet::new(),
             unrefined_work: 0,
             earlier_work: 0,
@@ -110,8 +108,9 @@ impl<'a> Rounds<'a> {
 
     /// Expands one world. It breaks with what was covered, or with `None` if no precision is enough.
     pub(super) fn advance(&mut self) -> ControlFlow<Option<Coverage>> {
-        let is_overdue = self.refinements > 0 && self.work() > REFINEMENT_WORK + 16 * self.unrefined_work;
-        if is_overdue && self.abandon_demanding() || self.needed_use() != self.packet_use {
+        if self.is_overdue() && self.has_doubts() && self.abandon_demanding()
+            || self.needed_use() != self.packet_use
+        {
             return self.begin_proof();
         }
         let id = match self.search.advance() {
@@ -149,6 +148,11 @@ impl<'a> Rounds<'a> {
         matches!(self.search.abstraction.piles, Piles::Truncated(_))
     }
 
+    /// Whether refinements have cost much more than the searches before them.
+    fn is_overdue(&self) -> bool {
+        self.refinements > 0 && self.work() > REFINEMENT_WORK + 16 * self.unrefined_work
+    }
+
     fn has_doubts(&self) -> bool {
         self.spurious.keys().any(|property| self.is_open(*property))
     }
@@ -179,7 +183,8 @@ impl<'a> Rounds<'a> {
         rising.is_some()
     }
 
-    /// Goes on after a search that is complete, has too many spurious findings, or has the runs that it sought.
+    /// Goes on after a search that is complete, has too many spurious findings, or has the runs that it
+    /// sought.
     fn end_round(&mut self) -> ControlFlow<Option<Coverage>> {
         if !self.has_doubts() {
             let is_proof = !self.seeks_runs() && self.search.store.queued() == 0;
@@ -194,9 +199,12 @@ impl<'a> Rounds<'a> {
             return self.begin(Piles::Truncated(2 << self.refinements));
         }
 
-        self.demanding = self.spurious.keys().copied().collect();
-        if self.refinements == REFINEMENTS_MAX {
-            return if self.abandon_demanding() { self.begin_proof() } else { Break(None) };
+        let is_last = self.refinements == REFINEMENTS_MAX;
+        if (is_last || self.is_overdue()) && self.abandon_demanding() {
+            return self.begin_proof();
+        }
+        if is_last {
+            return Break(None);
         }
         if self.refinements == 0 {
             self.unrefined_work = self.work();
@@ -211,13 +219,14 @@ impl<'a> Rounds<'a> {
         self.begin_proof()
     }
 
-    /// Returns to the least precision without the properties that need more, if others are waiting for a verdict.
+    /// Returns to the least precision without the properties that need more, if others are waiting for a
+    /// verdict.
     fn abandon_demanding(&mut self) -> bool {
-        let demanding = std::mem::take(&mut self.demanding);
+        let demanding = BTreeSet::from_iter(self.spurious.keys().copied());
         let mut others =
             self.context.options.awaited(self.answered.len()).filter(|it| !demanding.contains(it));
         let has_fault = demanding.iter().any(|property| self.kinds()[*property] == PropertyKind::NoFault);
-        if demanding.is_empty() || has_fault || !others.any(|it| self.is_open(it) && self.decides(it)) {
+        if has_fault || !others.any(|it| self.is_open(it) && self.decides(it)) {
             return false;
         }
 

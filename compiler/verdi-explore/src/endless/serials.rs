@@ -8,8 +8,8 @@ use verdi_machine::{IndexedModel, IndexedWorld, Mover, WorldPart};
 /// How a wide gap is stored. After a step, it is still clear how many wide gaps lie between two numbers.
 const WIDE: i64 = 1 << 36;
 
-/// The greatest constant and the greatest stride of a family that is renumbered. With these, nothing overflows
-/// and no narrow gap is taken for a wide one.
+/// The greatest constant and the greatest stride of a family that is renumbered. With these, nothing
+/// overflows and no narrow gap is taken for a wide one.
 const FLOOR_MAX: u64 = 1 << 60;
 const STRIDE_MAX: i64 = 1 << 16;
 
@@ -36,7 +36,8 @@ impl Gaps {
         Self::WideFrom(serial.stride + 1)
     }
 
-    /// The stored gaps that a distance after a step stands for. There are several if it has narrowed a wide one.
+    /// The stored gaps that a distance after a step stands for. There are several if it has narrowed a wide
+    /// one.
     fn stored(self, distance: i64) -> impl Iterator<Item = i64> {
         let Self::WideFrom(wide_from) = self else { return (0..0).chain([WIDE]) };
         let wide_gaps = (distance + WIDE / 2) / WIDE;

@@ -178,7 +178,8 @@ impl<'a> Store<'a> {
             && includes(more_packets, fewer_packets)
     }
 
-    /// Makes piles of the packets that a loop has added. More packets lose nothing, so this cannot be unsound.
+    /// Makes piles of the packets that a loop has added. More packets lose nothing, so this cannot be
+    /// unsound.
     fn accelerated(&self, class: usize, mut resources: Resources, parent: Option<u32>) -> Resources {
         for earlier in self.lineage(parent).take(LOOP_MAX).map(|id| &self.entries[id as usize]) {
             if earlier.class as usize != class || !self.covers(&resources, &earlier.resources) {

@@ -1,8 +1,9 @@
 //! Whether time goes on in all worlds that an abstract one stands for.
 //!
 //! If time stops forever, it does so in a world whose *pressure* no run lowers; see
-//! [`verdi_machine::Model::may_stand_still`]. An abstract run may be one that no real world has. So a step counts
-//! here only if each of its abstract outcomes lowers the pressure, lets time pass, or has such a step again.
+//! [`verdi_machine::Model::may_stand_still`]. An abstract run may be one that no real world has. So a step
+//! counts here only if each of its abstract outcomes lowers the pressure, lets time pass, or has such a step
+//! again.
 
 use super::abstraction::Abstraction;
 use super::steps::{Stepper, Successors};

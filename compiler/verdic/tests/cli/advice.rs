@@ -39,9 +39,9 @@ fn nothing_is_recommended_without_a_trial() {
 #[test]
 fn a_recommended_bound_lets_the_search_end() {
     let bound = "bound input <= 2 per node";
-    let notes = notes(&lamps("self.index", "true", ""), &[TRIED]);
+    let notes = notes(&lamps("self.index % 4", "true", ""), &[TRIED]);
     assert!(notes.contains(&format!("with `{bound}`, this search would end")), "{notes}");
-    assert_eq!(check(&lamps("self.index", "true", bound), &[TRIED]).code, 0);
+    assert_eq!(check(&lamps("self.index % 4", "true", bound), &[TRIED]).code, 0);
 }
 
 #[test]
@@ -55,7 +55,8 @@ fn symmetric_is_recommended_only_where_the_search_would_use_it() {
 #[test]
 fn the_line_that_costs_symmetry_is_named() {
     let note = "no symmetry for `Lamp`, because of line 5: `.index` tells";
-    let (small, large) = (lamps("self.index", "level < 2", ""), lamps("self.index", "level < 12", ""));
+    let (small, large) =
+        (lamps("self.index % 4", "level < 2", ""), lamps("self.index % 4", "level < 12", ""));
     assert!(notes(&large, &[]).contains(note));
     assert!(notes(&small, &["--max-worlds=30"]).contains(note));
     assert_eq!(notes(&small, &[]), "[]");
@@ -64,7 +65,7 @@ fn the_line_that_costs_symmetry_is_named() {
 
 #[test]
 fn notes_do_not_depend_on_the_threads() {
-    let text = lamps("self.index", "true", "");
+    let text = lamps("self.index % 4", "true", "");
     assert_eq!(notes(&text, &[TRIED, "--workers=1"]), notes(&text, &[TRIED, "--workers=3"]));
 }
 
@@ -150,7 +151,7 @@ fn packets_that_pile_up_only_while_a_node_is_down_are_named() {
 
 #[test]
 fn a_counter_that_wraps_around_does_not_grow() {
-    let text = lamps("self.index", "true", "").replace("level += 1", "level := (level + 1) % 20");
+    let text = lamps("self.index % 4", "true", "").replace("level % 1000000 + 1", "(level + 1) % 20");
     let ended = check(&text, &["--max-worlds=1000"]);
     assert!(ended.code == 3 && !ended.out.contains("grows"), "{}", ended.out);
 }
@@ -282,7 +283,7 @@ fn a_trial_has_only_the_reductions_that_a_checkpoint_allows() {
 
 #[test]
 fn a_line_is_blamed_only_if_the_nodes_would_be_swapped_without_it() {
-    let four = lamps("self.index", "level < 12", "");
+    let four = lamps("self.index % 4", "level < 12", "");
     let two = four.replace("Lamp[4]", "Lamp[2]");
     assert!(!notes(&two, &["--max-worlds=30"]).contains("no symmetry"));
     assert!(notes(&two, &["--max-worlds=30", "--symmetry=auto"]).contains("no symmetry"));

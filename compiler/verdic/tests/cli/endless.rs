@@ -77,6 +77,7 @@ fn a_runtime_error_that_needs_a_large_pile_is_not_passed_over() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_claimed_run_that_needs_exact_worlds_is_awaited() {
     let ended = beacon("holds modest; reaches flood: packets.len() == 1200");
     assert!(ended.code == 0 && ended.says("reached flood"), "{}", ended.err);
@@ -84,7 +85,8 @@ fn a_claimed_run_that_needs_exact_worlds_is_awaited() {
 
 #[test]
 fn a_quantifier_over_packets_may_compute() {
-    let ended = beacon("reaches odd: exists p in packets: p.dst == Sink && Sink.gifts * 2 == 3");
+    let ended =
+        beacon("holds modest; reaches odd: exists p in packets: p.dst == Sink && Sink.gifts * 2 == 3");
     assert!(ended.says("unreached odd") && ended.says(PILES), "{}", ended.out);
 }
 

@@ -18,8 +18,8 @@ fn is_only_looped_over(function: &Function, list: LocalId) -> bool {
     readers.all(|stmt| matches!(&stmt.kind, StmtKind::For { body, .. } if !carries_values(function, body)))
 }
 
-/// Whether a round of a loop may read what an earlier one has assigned. A local is assigned before it is read, so
-/// such a local also has a value from outside the loop.
+/// Whether a round of a loop may read what an earlier one has assigned. A local is assigned before it is
+/// read, so such a local also has a value from outside the loop.
 fn carries_values(function: &Function, body: &Block) -> bool {
     let inside = assignments(body);
     let anywhere = assignments(&function.body);
