@@ -164,6 +164,8 @@ pub struct Kind {
     pub nodes: Vec<NodeId>,
     /// Whether it was declared without a count. Then it has one node, whose name has no index.
     pub single: bool,
+    /// Whether its nodes only stand for the values of a domain, so that nothing acts on them.
+    pub is_inert: bool,
     /// The fields of its state.
     pub fields: PrimaryMap<FieldId, Field>,
     /// Its timers, by their positions in [`Program::timers`].

@@ -79,6 +79,7 @@ fn add_nodes(program: &mut Program) {
         name: "N".into(),
         nodes: Vec::new(),
         single: false,
+        is_inert: false,
         fields: Default::default(),
         timers: Vec::new(),
         handlers: Vec::new(),

@@ -211,6 +211,7 @@ impl World {
                 name: format!("K{kind}").into(),
                 nodes: (first..first + nodes).map(|at| NodeId::from_u32(at as u32)).collect(),
                 single: false,
+                is_inert: false,
                 fields: Default::default(),
                 timers: vec![0],
                 handlers: Vec::new(),

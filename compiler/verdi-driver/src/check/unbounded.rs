@@ -171,7 +171,7 @@ fn is_bounded(program: &Program, rule: RuleId) -> bool {
             || events(program, rule, kind).into_iter().all(|event| is_selected(false, event))
     };
     program.bounds_on(rule).next().is_some()
-        || !selections.is_empty() && program.kinds.values().all(is_covered)
+        || !selections.is_empty() && program.kinds.values().filter(|kind| !kind.is_inert).all(is_covered)
 }
 
 /// The inputs, own timers or messages with which a rule can fire at a kind, as a [`Selection`] numbers them.

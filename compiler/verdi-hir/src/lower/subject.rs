@@ -127,6 +127,7 @@ impl<'a> Lowering<'a> {
                 name: kind.name.clone(),
                 nodes,
                 single,
+                is_inert: false,
                 fields: cranelift_entity::PrimaryMap::new(),
                 timers: kind.timers.clone(),
                 handlers: Vec::new(),

@@ -38,11 +38,13 @@ struct RuleBound {
 impl WorldRuleBounds {
     /// `counter_bounds` is [`super::Shape::counter_bounds`].
     pub(super) fn of(program: &Program, rules: &[ClassifiedRule], counter_bounds: &[u32]) -> Self {
+        // Inert nodes come last, and never use up their counters.
+        let acting_nodes = program.nodes.values().filter(|node| !program.kinds[node.kind].is_inert).count();
         let bounds_of = |rule: RuleId| -> Vec<RuleBound> {
             let bounds = program.bounds.iter().enumerate().filter(|(_, bound)| bound.rule == rule);
             let bounds = bounds.map(|(position, bound)| {
                 let own = (0_u32..).zip(counter_bounds).filter(|(_, of)| **of as usize == position);
-                let counters = own.map(|(counter, _)| counter).collect();
+                let counters = own.map(|(counter, _)| counter).take(acting_nodes.max(1)).collect();
                 RuleBound { position, counters, counts_all: bound.only.is_none() }
             });
             bounds.collect()

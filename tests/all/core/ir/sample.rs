@@ -88,6 +88,7 @@ pub(crate) fn sample() -> Sample {
         name: "Counter".into(),
         nodes: vec![NodeId::from_u32(0), NodeId::from_u32(1)],
         single: false,
+        is_inert: false,
         fields: [Field {
             name: "count".into(),
             role: FieldRole::Plain,

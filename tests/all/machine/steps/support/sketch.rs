@@ -59,6 +59,7 @@ impl Sketch {
             name: name.into(),
             nodes: Vec::new(),
             single: count.is_none(),
+            is_inert: false,
             fields: Default::default(),
             timers: Vec::new(),
             handlers: Vec::new(),

@@ -47,6 +47,7 @@ impl Domain {
             name: self.label.as_str().into(),
             nodes,
             single: false,
+            is_inert: true,
             fields: PrimaryMap::new(),
             timers: Vec::new(),
             handlers: Vec::new(),
