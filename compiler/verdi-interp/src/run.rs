@@ -326,6 +326,9 @@ impl<'a, F: Tracer> Run<'a, F> {
                 self.fuel = self.fuel.saturating_sub((elements / FUEL_CHUNK) as u64);
             }
         }
+        if let Some(result) = self.tracer.intercept(op, operands, &args[..operands.len()], span) {
+            return result;
+        }
         ops::eval(self.program, op, &mut args).map_err(|kind| {
             let key = operands.get(1).map(|operand| self.ty(*operand));
             let detail = detail(self.program, kind, op, &args[..operands.len()], key);

@@ -1,5 +1,5 @@
-use verdi_core::{FuncId, Value};
-use verdi_machine::Env;
+use verdi_core::{FuncId, Op, Operand, Span, Value};
+use verdi_machine::{Env, Fault};
 
 /// Receives what a call runs. A statement is identified by its position in the [`verdi_core::Block::walk`] of its
 /// function's body.
@@ -15,6 +15,18 @@ pub trait Tracer {
 
     /// A function that was called by another returns. `env` is the environment at the return.
     fn returned(&mut self, _func: FuncId, _value: Option<&Value>, _env: &dyn Env) {}
+
+    /// The result of an operation, if the tracer computes it in place of the interpreter.
+    #[inline]
+    fn intercept(
+        &mut self,
+        _op: Op,
+        _operands: &[Operand],
+        _args: &[Value],
+        _span: Span,
+    ) -> Option<Result<Value, Fault>> {
+        None
+    }
 }
 
 /// Ignores everything.

@@ -57,6 +57,7 @@ pub use machine::IndexedMachine;
 pub use mover::Mover;
 pub use numbers::{NumberedWait, Numbers, Renumberer};
 pub use promises::{Ending, Promise, Promises};
+pub use renaming::renamed;
 pub use saved::BadSave;
 pub use spent::{RuleSet, WorldRuleBounds};
 pub use states::States;

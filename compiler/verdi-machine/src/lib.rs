@@ -45,9 +45,9 @@ pub use indexed::{
     IndexedModel, IndexedWorld, Inspection, Mentions, Mover, Needs, NodeRef, NumberedWait, Numbers, Outcome,
     PacketOp, Predicate, Promise, Promises, Quiet, Release, Renaming, Renumberer, RuleSet, Script, Shape,
     StatePart, States, Storage, Threads, Ticket, Tickets, Update, WaitingThread, WorldMoves, WorldPart,
-    WorldRuleBounds, what_prevents_lazy_steps, what_sees_dead_packets,
+    WorldRuleBounds, renamed, what_prevents_lazy_steps, what_sees_dead_packets,
 };
-pub use machine::{Machine, TooManyFirstWorlds};
+pub use machine::{Machine, TimedSubject, TooManyFirstWorlds, WorldParts};
 pub use memory::resident_bytes;
 pub use milestones::{Milestone, Milestones, PartPremises, PremiseStatus, StmtId};
 pub use model::{Choice, Choices, Event, Fired, Model, NodeEvent, PacketMove, Step, StepClass, TimeFlow};

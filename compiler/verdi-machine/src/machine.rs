@@ -11,6 +11,7 @@ mod initial;
 mod model;
 mod observers;
 pub(crate) mod order;
+mod parts;
 mod releases;
 mod standstill;
 pub(crate) mod starts;
@@ -23,6 +24,7 @@ use crate::{Choice, Engine, Fault, NodeEvent, NodeState, PacketMove, Spending, S
 use chooser::{Chooser, ListCache};
 pub use first_worlds::TooManyFirstWorlds;
 use observers::{LinearizableObservers, linearizable_observers};
+pub use parts::{TimedSubject, WorldParts};
 use std::sync::{Arc, OnceLock};
 use verdi_core::{FuncId, Program};
 use verdi_values::Value;

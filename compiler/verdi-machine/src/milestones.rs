@@ -133,6 +133,25 @@ impl Milestones {
         milestones
     }
 
+    /// Milestones with flags at the same positions, none of them passed, and without premises.
+    #[must_use]
+    pub fn blank_copy(&self) -> Self {
+        let watched = self.positions.keys().filter_map(|milestone| match milestone {
+            Milestone::Ran(stmt) => Some(*stmt),
+            _ => None,
+        });
+        Self::new(Arc::clone(&self.program), &watched.collect())
+    }
+
+    /// Clears all flags, and returns the positions of those that were set.
+    pub fn take_flags(&self) -> Vec<usize> {
+        let set: Vec<usize> = (0..self.flags.len()).filter(|position| self.is_set(*position)).collect();
+        for position in &set {
+            self.flags[*position].store(0, Ordering::Relaxed);
+        }
+        set
+    }
+
     fn locate_watched(&mut self) {
         for (func, function) in &self.program.functions {
             for (position, stmt) in function.body.walk().enumerate() {

@@ -13,6 +13,13 @@ pub struct Choice {
 }
 
 impl Choice {
+    /// A *leap*: so many ticks in a row, as one step. A single tick is the ordinary firing.
+    pub fn ticks(program: &Program, count: u64) -> Self {
+        let Some(clocks) = &program.clocks else { unreachable!("ticks need clocks") };
+        let length = (count > 1).then(|| Self::typed(program.special.int, Value::Int(count as i64)));
+        Self { rule: clocks.tick, args: length.into_iter().collect() }
+    }
+
     /// The values of its binders.
     pub fn drawn(&self, program: &Program) -> &[Value] {
         &self.args[..program.network.rules[self.rule].binders.len()]

@@ -104,7 +104,8 @@ impl FunctionBuilder<'_, '_> {
         self.assign(span, self.lowering.core.special.int, Rvalue::Op(op, args.into()))
     }
 
-    /// -1, 0 or 1.
+    /// -1, 0 or 1. The sign of a time may only be used to compute flags and their assertions: `verdi-zones`,
+    /// where nothing is forgotten, recognizes the minimum with the constant 1 and takes it for 0.
     fn sign(&mut self, span: Span, value: Operand) -> Operand {
         let (least, most) = (self.int(-1), self.int(1));
         let capped = self.int_op(span, Op::Min, [value, most]);

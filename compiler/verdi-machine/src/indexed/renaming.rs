@@ -24,7 +24,7 @@ impl Cases {
 }
 
 /// The value with each node `i` replaced by `renaming[i]`; `None` if that does not change it.
-pub(super) fn renamed(renaming: &[u32], value: &Value) -> Option<Value> {
+pub fn renamed(renaming: &[u32], value: &Value) -> Option<Value> {
     match value {
         Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Caller(_) => None,
         Value::Node(node) => {

@@ -9,6 +9,9 @@ pub(crate) use cache::{CachedLists, ListCache};
 use smol_str::format_smolstr;
 use verdi_core::{FaultKind, RuleId, TyId, Value};
 
+/// Takes one of some values of a type, or `None` if there are none.
+pub(super) type Pick<'a> = &'a dyn Fn(TyId, &[Value]) -> Option<Value>;
+
 /// Answers each `choose` of a step.
 #[derive(Default)]
 pub(crate) struct Chooser<'a> {
@@ -17,6 +20,8 @@ pub(crate) struct Chooser<'a> {
     /// Given while all sequences are enumerated. Then `chosen` has the values of this run, in the same form.
     alternatives: Option<&'a mut Alternatives<Value>>,
     chosen: Vec<Value>,
+    /// Given if the caller answers each `choose` by itself.
+    pick: Option<Pick<'a>>,
     /// Whether the event happens even if there is nothing to choose from, which is then a fault.
     is_forced: bool,
     /// Whether it takes the first element where nothing is given.
@@ -43,6 +48,10 @@ impl<'a> Chooser<'a> {
         Self { given, ..Self::first() }
     }
 
+    pub(super) fn picking(pick: Pick<'a>) -> Self {
+        Self { pick: Some(pick), ..Self::default() }
+    }
+
     pub(crate) fn logged(positions: &'a [u32]) -> Self {
         Self { logged: positions, ..Self::first() }
     }
@@ -65,6 +74,9 @@ impl<'a> Chooser<'a> {
             let element = &alternatives.choose(among, among.len(), fuel)?[0];
             self.chosen.push(Choice::typed(ty, element.clone()));
             return Some(element.clone());
+        }
+        if let Some(pick) = self.pick {
+            return pick(ty, among);
         }
         let position = self.position(ty, among)?;
         self.positions.push(position as u32);

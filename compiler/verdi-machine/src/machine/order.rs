@@ -7,7 +7,7 @@ use verdi_core::{Fire, Ordered, PacketStore, Program, Rule, Value};
 
 impl Machine {
     /// Whether a firing delivers a packet that is behind another one.
-    pub(super) fn overtakes(&self, world: &World, firing: &Choice) -> bool {
+    pub fn overtakes(&self, world: &World, firing: &Choice) -> bool {
         let Some(ordered) = &self.program().ordered else { return false };
         self.delivered_in_order(firing).any(|packet| {
             let queue = world.packets.queue(packet);

@@ -79,7 +79,7 @@ pub(crate) struct Pending {
     /// Whether it delivers a packet that is as old as it may be.
     is_old: bool,
     /// Its timer, or the ticket of the wait that it ends.
-    key: Option<Value>,
+    pub(super) key: Option<Value>,
 }
 
 impl Machine {
@@ -267,7 +267,7 @@ impl Machine {
     }
 
     /// The packet that a rule delivers or the node whose timer it fires, if its firings can keep time from passing.
-    pub(crate) fn timed_subject(&self, rule: RuleId) -> Option<ActsOn> {
+    pub fn timed_subject(&self, rule: RuleId) -> Option<ActsOn> {
         self.tables.time.as_ref()?.subjects[rule.as_u32() as usize]
     }
 

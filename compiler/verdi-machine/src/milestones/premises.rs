@@ -102,6 +102,14 @@ impl Milestones {
         }
     }
 
+    /// Records that the flag at a position was set in a world that has changed, if it belongs to a premise.
+    pub fn set_flag_after_change(&self, position: usize) {
+        let Some(premises) = &self.premises else { return };
+        for flags in premises.parts.values().flat_map(|it| it.iter()).filter(|it| it.anywhere == position) {
+            premises.after_change.set_flag(flags.after_change);
+        }
+    }
+
     /// The premises that were true in a world that has changed.
     pub fn passed_after_change(&self) -> BTreeSet<Milestone> {
         self.premises.as_ref().map(|premises| premises.after_change.passed()).unwrap_or_default()
@@ -141,7 +149,8 @@ impl Machine {
         self.initial_worlds().flatten().map(|world| self.declared_fields(&world)).collect()
     }
 
-    fn declared_fields(&self, world: &World) -> Vec<Value> {
+    /// The values of the fields that the source declares, for all nodes.
+    pub fn declared_fields(&self, world: &World) -> Vec<Value> {
         let of_node = |node: u32| {
             let fields = self.program().kind_of(node).fields.iter();
             let declared = fields.filter(|(_, field)| field.role == FieldRole::Plain);

@@ -1,0 +1,97 @@
+//! Decides the invariants, monitors and `reaches` of a program with clocks, at a cost that does not depend on
+//! the length of its tick.
+//!
+//! A *shape* is a world with a variable for each instant, countdown and age of a packet. A *zone* bounds the
+//! differences of these variables in whole ticks. Together they stand for a set of the machine's worlds, so
+//! the meaning of time is that of the machine.
+//!
+//! | module | job |
+//! | --- | --- |
+//! | `zone` | zones and their operations |
+//! | `code` | runs the program on variables, once for each answer to its comparisons |
+//! | `shape` | takes the instants out of worlds, and swaps interchangeable nodes |
+//! | `graph` | the edges of each shape, which serve all of its zones |
+//! | `search` | one search of zones, exact or joined |
+//! | `strategy` | which searches decide a graph |
+//! | `skew` | which graphs cover all offsets of the clocks |
+//! | `replay` | turns a path into a run of the machine, and checks it there |
+
+mod code;
+mod finding;
+mod graph;
+mod obstacle;
+mod replay;
+mod report;
+mod search;
+mod shape;
+mod skew;
+mod strategy;
+mod work;
+mod zone;
+
+pub use obstacle::{Obstacle, Reason, obstacle_in};
+pub use report::Report;
+pub use work::{Poll, Progress};
+
+use std::sync::Arc;
+use verdi_core::{PropertyId, PropertyKind};
+use verdi_machine::Milestones;
+
+/// What to search.
+#[derive(Clone, Debug)]
+pub struct Request {
+    /// The program, which has clocks and forgets no instants. The milestones of real runs are recorded here.
+    pub milestones: Arc<Milestones>,
+    /// Milestones with the same flags, which also get those that only an over-approximation has passed.
+    pub possible: Option<Arc<Milestones>>,
+    /// The properties for which the search does not go on once all others are answered.
+    pub background: Vec<PropertyId>,
+    /// Groups of interchangeable nodes.
+    pub groups: Vec<Vec<u32>>,
+    /// When over-approximations are tried.
+    pub strategy: Strategy,
+    /// Whether the search goes on after all properties are answered, and fills [`Report::worlds`].
+    pub visits_all: bool,
+}
+
+/// When zones are joined and clocks are loose. No verdict depends on this.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Strategy {
+    /// Where that is likely to be faster.
+    #[default]
+    Auto,
+    /// Never.
+    Exact,
+    /// From the beginning.
+    Approximate,
+}
+
+impl Request {
+    /// The search of a program for all of its properties, without symmetry.
+    pub fn new(milestones: Arc<Milestones>) -> Self {
+        Self {
+            milestones,
+            possible: None,
+            background: Vec::new(),
+            groups: Vec::new(),
+            strategy: Strategy::Auto,
+            visits_all: false,
+        }
+    }
+}
+
+/// Whether zones decide properties of a kind. Covering keeps neither loops nor disabled steps.
+pub fn decides(kind: PropertyKind) -> bool {
+    matches!(kind, PropertyKind::Invariant | PropertyKind::Reach | PropertyKind::NoFault)
+}
+
+/// Searches a program on this thread. `poll` is called at the same points on every machine.
+pub fn search(request: &Request, poll: Poll<'_>) -> Report {
+    let work = work::Work::new(poll);
+    let mut results = report::Results::new(request);
+    let end = match obstacle_in(request.milestones.program()) {
+        Some(obstacle) => Err(obstacle.into()),
+        None => skew::search_all_offsets(request, &mut results, &work),
+    };
+    results.into_report(end, work.progress())
+}
