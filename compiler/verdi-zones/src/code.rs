@@ -18,8 +18,8 @@ use verdi_machine::{Engine, Env, Fault, Milestones};
 const PATHS_MAX: usize = 1 << 14;
 
 /// The work of a path, apart from its statements.
-const PATH_WORK: usize = 1_500;
-const STATEMENT_WORK: usize = 40;
+const PATH_WORK: usize = 2_500;
+const STATEMENT_WORK: usize = 80;
 
 /// The ticks from `min` to `max`, inclusive.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

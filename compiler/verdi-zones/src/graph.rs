@@ -24,7 +24,7 @@ use verdi_core::{Program, Span, Value};
 use verdi_machine::{Choice, Machine, World, WorldParts};
 
 /// The work of storing a successor, and the further work for each of its packets and each renaming.
-const SUCCESSOR_WORK: usize = 3_000;
+const SUCCESSOR_WORK: usize = 6_000;
 const PART_WORK: usize = 100;
 
 /// The bytes of an edge and its successor, apart from its guard and its sources.
@@ -189,14 +189,19 @@ impl<'g, 'a, 'w> Builder<'g, 'a, 'w> {
         self.steps.edges.push(Edge::new(guard, None, Target::Obstacle(obstacle)));
     }
 
+    /// The positions of the bounds that forbid a firing.
+    fn forbidding_bounds(&self, firing: &Choice) -> Vec<usize> {
+        let counters = self.graph.machine.counters_of(firing).into_iter();
+        counters.filter(|(_, counter)| self.instance.world.remaining[*counter] == 0).map(|it| it.0).collect()
+    }
+
     /// Adds an edge for each bound that forbids a firing. Returns whether there is one.
     fn add_bounds(&mut self, guard: &[Atom], firing: &Choice) -> bool {
-        let mut counters = self.graph.machine.counters_of(firing);
-        counters.retain(|(_, counter)| self.instance.world.remaining[*counter] == 0);
-        for (bound, _) in &counters {
+        let bounds = self.forbidding_bounds(firing);
+        for bound in &bounds {
             self.add_finding(guard, None, Finding::Bound(*bound));
         }
-        !counters.is_empty()
+        !bounds.is_empty()
     }
 
     /// The target of a step of the code at `span` that leads to a world.

@@ -60,9 +60,7 @@ impl Display for Reason {
             Self::Key => "an instant or a measured duration is in a set, or is the key of a map",
             Self::Size => "`take_bytes` measures values with instants",
             Self::FixedInstant => "a machine gets its time from a transformer",
-            Self::HiddenComparison => {
-                "packets, answers or recursive values with instants are compared or ordered"
-            }
+            Self::HiddenComparison => "packets or answers with instants are compared or ordered",
             Self::SimilarPackets => "a rule selects among packets that differ only in their times",
             Self::Depth => "`bound depth` counts ticks",
             Self::Constraint => "the `constraint` depends on time",

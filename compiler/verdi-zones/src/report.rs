@@ -131,7 +131,7 @@ impl<'a> Results<'a> {
             Err(Halt::Obstacle(obstacle)) => (Coverage::Stopped(StopReason::Interrupted), Some(obstacle)),
         };
         let stats = Stats {
-            distinct: (self.zones as u128).max(progress.zones.into()),
+            distinct: if self.zones > 0 { self.zones as u128 } else { progress.zones.into() },
             transitions: progress.steps.into(),
             bytes: progress.bytes,
             elapsed: self.began.elapsed(),

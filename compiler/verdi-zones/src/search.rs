@@ -21,6 +21,9 @@ use std::rc::Rc;
 /// How many zones the first round expands although it has learned something.
 const FIRST_ROUND: usize = 64;
 
+/// After so many zones, a round is too long to be repeated.
+const LONG_ROUND: usize = 4_096;
+
 /// How often a test for covering may split a zone.
 const SPLITS_MAX: usize = 32;
 
@@ -65,12 +68,16 @@ pub(crate) enum Mode {
 struct Round {
     /// [`Lessons::count`] at its beginning.
     lessons: usize,
+    /// Whether it began with the zones of the round before it.
+    is_resumed: bool,
     stored: Vec<Stored>,
     expanded: usize,
     /// The positions of the zones that are not covered.
     by_shape: SecondaryMap<ShapeId, Vec<usize>>,
     /// Whether each edge was taken.
     taken: SecondaryMap<ShapeId, Vec<bool>>,
+    /// Each joined zone that was expanded, after its position.
+    hulls: SecondaryMap<ShapeId, Vec<(usize, Rc<Zone>)>>,
     shape_count: usize,
     zone_count: usize,
     bytes: usize,
@@ -82,9 +89,6 @@ pub(crate) struct Search {
     round: Round,
     /// How many zones a round expands although it has learned something.
     round_length: usize,
-    /// Each joined zone that a shape has had, after the value of `visited` at the time.
-    hulls: SecondaryMap<ShapeId, Vec<(usize, Rc<Zone>)>>,
-    hull_bytes: usize,
     /// The findings that were not known, each with its route if that is real and a report may show it.
     pub(crate) found: BTreeMap<Finding, Option<Route>>,
     /// The zones that all rounds have expanded.
@@ -98,8 +102,6 @@ impl Search {
             lessons: Lessons::new(),
             round: Round::default(),
             round_length: FIRST_ROUND,
-            hulls: SecondaryMap::new(),
-            hull_bytes: 0,
             found: BTreeMap::new(),
             visited: 0,
         }
@@ -125,9 +127,10 @@ impl Search {
         }
 
         let has_learned = self.lessons.count > self.round.lessons;
+        let needs_round = has_learned || self.round.is_resumed && self.has_doubts(graph);
         let is_at_end = self.round.expanded == self.round.stored.len();
         if self.round.stored.is_empty()
-            || has_learned && (is_at_end || self.round.expanded >= self.round_length)
+            || needs_round && (is_at_end || self.round.expanded >= self.round_length)
         {
             self.begin_round(graph, starts)?;
         } else if is_at_end {
@@ -140,9 +143,28 @@ impl Search {
         Ok(false)
     }
 
+    /// The findings that are not known to be real.
+    pub(crate) fn doubtful(&self, graph: &Graph<'_, '_>) -> impl Iterator<Item = Finding> {
+        self.found.keys().copied().filter(|finding| !graph.known.contains(finding))
+    }
+
+    /// Whether a verdict depends on a doubtful finding. Such findings are sorted first.
+    pub(crate) fn has_doubts(&self, graph: &Graph<'_, '_>) -> bool {
+        self.doubtful(graph).next().is_some_and(Finding::affects_verdict)
+    }
+
+    /// A round that follows a long one keeps its zones, and expands each of them again. Zones that were
+    /// joined for lack of a test may be the cause of doubts, so these call for a fresh beginning.
     fn begin_round(&mut self, graph: &mut Graph<'_, '_>, starts: &[Start]) -> Result<(), Halt> {
         self.round_length = FIRST_ROUND.max(2 * self.round.expanded);
-        self.round = Round { lessons: self.lessons.count, ..Round::default() };
+        self.round.is_resumed = self.round.expanded >= LONG_ROUND && !self.has_doubts(graph);
+        if !self.round.is_resumed {
+            self.round = Round::default();
+            self.found.clear();
+        }
+
+        self.round.lessons = self.lessons.count;
+        self.round.expanded = 0;
         for (position, start) in starts.iter().enumerate() {
             self.arrive(graph, start.successor.shape, start.zone(), Origin::Start(position))?;
         }
@@ -166,7 +188,11 @@ impl Search {
         let sites = Rc::clone(graph.shapes.sites(shape));
         self.visited += 1;
         self.round.taken[shape].resize(steps.edges.len(), false);
-        graph.work.spend(100 + 30 * steps.edges.len())?;
+        if self.mode == Mode::Joined && !graph.is_loose() {
+            self.round.hulls[shape].push((at, Rc::clone(&zone)));
+            self.round.bytes += zone.bytes();
+        }
+        graph.work.spend(300 + 80 * steps.edges.len())?;
 
         for (position, edge) in steps.edges.iter().enumerate() {
             if matches!(&edge.target, Target::Finding(it) if graph.known.contains(it) || self.found.contains_key(it))
@@ -254,7 +280,7 @@ impl Search {
             self.store(graph, zone, Stored { shape, zone: None, origin, has_waited: false }, &tests)?;
         }
 
-        graph.work.count_step(self.round.zone_count, graph.bytes + self.round.bytes + self.hull_bytes);
+        graph.work.count_step(self.round.zone_count, graph.bytes + self.round.bytes);
         Ok(tests)
     }
 
@@ -269,11 +295,11 @@ impl Search {
         let Round { stored, by_shape, .. } = &mut self.round;
         let positions = &mut by_shape[entry.shape];
         let size = zone.size();
-        let mut work = 300 + 5 * size + 4 * tests.diagonals.len();
+        let mut work = 700 + 14 * size + 20 * tests.diagonals.len();
         let mut is_covered = |one: &Zone, by: &Zone| {
             let mut splits = SPLITS_MAX;
             let is_covered = one.is_covered_by(by, &tests.limits, &tests.diagonals, &mut splits);
-            work += 20 + size / 8 + 6 * size * (SPLITS_MAX - splits);
+            work += 40 + size / 3 + 12 * size * (SPLITS_MAX - splits);
             is_covered
         };
 
@@ -295,11 +321,7 @@ impl Search {
         positions.retain(|at| stored[*at].zone.take_if(|other| is_covered(other, &zone)).is_none());
         let forgotten = before - positions.len();
         let zone = Rc::new(zone);
-        let bytes = size * size_of::<i64>();
-        if self.mode == Mode::Joined && !graph.is_loose() {
-            self.hulls[entry.shape].push((self.visited, Rc::clone(&zone)));
-            self.hull_bytes += bytes;
-        }
+        let bytes = zone.bytes();
         positions.push(stored.len());
         stored.push(Stored { zone: Some(zone), ..entry });
 

@@ -18,7 +18,7 @@ const CROWDED_ZONES: usize = 4;
 const JOINED_SHARE: u64 = 8;
 
 /// The work that a confirmation always gets.
-const CONFIRMATION_WORK: u64 = 20_000_000;
+const CONFIRMATION_WORK: u64 = 40_000_000;
 
 /// Both searches of a graph.
 struct Turns<'s> {
@@ -70,16 +70,6 @@ impl<'s> Turns<'s> {
         }
     }
 
-    /// The findings of the joined search that are not known to be real.
-    fn doubtful(&self, graph: &Graph<'_, '_>) -> impl Iterator<Item = Finding> {
-        self.joined.found.keys().copied().filter(|finding| !graph.known.contains(finding))
-    }
-
-    /// Whether a verdict depends on a doubtful finding. Such findings are sorted first.
-    fn has_doubts(&self, graph: &Graph<'_, '_>) -> bool {
-        self.doubtful(graph).next().is_some_and(Finding::affects_verdict)
-    }
-
     /// Tries to confirm the doubtful findings that do or do not affect verdicts.
     fn confirm(
         &self,
@@ -88,7 +78,7 @@ impl<'s> Turns<'s> {
         of_verdicts: bool,
     ) -> Result<(), Halt> {
         let findings: Vec<Finding> =
-            self.doubtful(graph).filter(|it| it.affects_verdict() == of_verdicts).collect();
+            self.joined.doubtful(graph).filter(|it| it.affects_verdict() == of_verdicts).collect();
         let work_max = CONFIRMATION_WORK + self.joined_work / (2 * findings.len().max(1) as u64);
         for finding in findings {
             if !results.is_decided()
@@ -122,18 +112,18 @@ pub(crate) fn decide(
 
         // The joined search goes on after a finding, because its zones guide the way back.
         let has_just_ended = matches!(completed, Ok(Some(Mode::Joined)));
-        if turns.has_doubts(graph) && (has_just_ended || turns.joined_work >= next_confirmation) {
+        if turns.joined.has_doubts(graph) && (has_just_ended || turns.joined_work >= next_confirmation) {
             turns.confirm(graph, results, true)?;
             next_confirmation = 2 * turns.joined_work + 1;
-            if turns.has_doubts(graph) && turns.joined_share > 1 {
+            if turns.joined.has_doubts(graph) && turns.joined_share > 1 {
                 turns.joined_share /= 2;
             }
         }
 
         is_joined_complete |= has_just_ended;
-        if is_joined_complete && !turns.has_doubts(graph) {
+        if is_joined_complete && !turns.joined.has_doubts(graph) {
             turns.confirm(graph, results, false)?;
-            results.possible.extend(turns.doubtful(graph));
+            results.possible.extend(turns.joined.doubtful(graph));
             results.count(graph, &turns.joined);
             return Ok(());
         }
@@ -155,13 +145,13 @@ pub(crate) fn rule_out_more(
             Err(Halt::Obstacle(_)) => break,
             other => other?,
         };
-        if turns.exact.found.keys().any(|finding| finding.affects_verdict()) {
+        if turns.exact.has_doubts(graph) {
             break;
         }
 
         match completed {
             Some(Mode::Exact) => return Ok(Some(turns.exact.found.into_keys().collect())),
-            _ if turns.has_doubts(graph) => turns.joined_share = 0,
+            _ if turns.joined.has_doubts(graph) => turns.joined_share = 0,
             Some(Mode::Joined) => return Ok(Some(turns.joined.found.into_keys().collect())),
             None => {}
         }

@@ -123,6 +123,10 @@ impl Zone {
         self.bounds.len()
     }
 
+    pub(crate) fn bytes(&self) -> usize {
+        size_of_val(&*self.bounds)
+    }
+
     /// The greatest value of `plus - minus`.
     pub(crate) fn max(&self, plus: Var, minus: Var) -> Ticks {
         self.bounds[plus * self.var_count + minus]

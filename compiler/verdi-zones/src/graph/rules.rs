@@ -10,7 +10,7 @@ use crate::zone::Atom;
 use crate::{Obstacle, Reason};
 use verdi_core::{FaultKind, RuleId, Value};
 use verdi_explore::{ErrorHorizon, FaultSite};
-use verdi_machine::{Choice, Fault, PacketMove, Step, TimedSubject, World};
+use verdi_machine::{Choice, Fault, Milestones, PacketMove, Step, TimedSubject, World};
 
 /// What a rule does on one path.
 enum Attempt {
@@ -79,7 +79,10 @@ impl Builder<'_, '_, '_> {
             Err(fault) => return (firing.args, Attempt::Failed(fault)),
         }
 
-        let step = machine.step_picking(&self.world, &firing, &|_, among| self.graph.code.pick(among));
+        // A step that a bound forbids only shows whether it would be enabled.
+        let take = || machine.step_picking(&self.world, &firing, &|_, among| self.graph.code.pick(among));
+        let step =
+            if self.forbidding_bounds(&firing).is_empty() { take() } else { Milestones::unrecorded(take) };
         let is_refused = step.after.as_ref().is_err_and(|fault| fault.kind == FaultKind::NothingToChoose);
         if is_refused && !step.ran.iter().any(|ran| ran.event.is_forced()) {
             return (firing.args, Attempt::Disabled);

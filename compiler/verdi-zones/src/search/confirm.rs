@@ -44,7 +44,7 @@ impl Search {
             open: BTreeSet::new(),
         };
         let mut incoming: SecondaryMap<ShapeId, Vec<(ShapeId, usize)>> = SecondaryMap::new();
-        for (shape, _) in self.hulls.iter().filter(|(_, hulls)| !hulls.is_empty()) {
+        for (shape, _) in self.round.hulls.iter().filter(|(_, hulls)| !hulls.is_empty()) {
             for (position, edge) in graph.steps(shape)?.edges.iter().enumerate() {
                 match &edge.target {
                     Target::Shape(next) => incoming[next.shape].push((shape, position)),
@@ -94,8 +94,8 @@ impl Backward<'_> {
         }
 
         let all = Zone::all(graph.shapes.sites(shape).len());
-        let hulls = &self.forward.hulls[shape];
-        graph.work.spend(200 + 8 * all.size() + 20 * (hulls.len() + self.by_shape[shape].len()))?;
+        let hulls = &self.forward.round.hulls[shape];
+        graph.work.spend(500 + 30 * all.size() + 50 * (hulls.len() + self.by_shape[shape].len()))?;
         let zone =
             all.and(&atoms).and_then(|it| if edge.waits { it.before_waiting(&edge.guard) } else { Some(it) });
         let Some(zone) = zone.filter(Zone::is_in_range) else { return Ok(()) };

@@ -91,9 +91,15 @@ impl Lessons {
 
     /// A test that a whole zone passes cannot tell it from the zones that it covers. One that it fails can.
     pub(super) fn learn_unless_implied(&mut self, zone: &Zone, sites: &[Site], test: Atom) {
-        if !zone.implies(test) {
+        if !zone.implies(test) && !self.refutes_weaker(zone, sites, test) {
             self.learn(sites, test);
         }
+    }
+
+    /// Whether a zone fails a known diagonal that a test implies. All that it covers then fails both.
+    fn refutes_weaker(&self, zone: &Zone, sites: &[Site], test: Atom) -> bool {
+        let mut known = self.distances.get(&(sites[test.plus], sites[test.minus])).into_iter().flatten();
+        known.any(|&max| max >= test.max && zone.refutes(Atom { max, ..test }))
     }
 
     /// Hands the tests that can follow a step from a zone back to the variables that the step has copied.
