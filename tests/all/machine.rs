@@ -1,4 +1,5 @@
 //! `verdi-machine`: the steps between worlds, on values and on ids.
 
 mod indexed;
+mod leaps;
 mod steps;

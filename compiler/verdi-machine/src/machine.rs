@@ -8,6 +8,7 @@ pub(crate) mod draw;
 pub(crate) mod event;
 mod first_worlds;
 mod initial;
+mod leap;
 mod model;
 mod observers;
 pub(crate) mod order;
@@ -36,6 +37,8 @@ pub struct Machine {
     budget: Arc<Spending>,
     list_cache: ListCache,
     deadlock_tables: OnceLock<deadlock::DeadlockTables>,
+    /// The machine that takes the ticks of leaps. It interns nothing, so they need constant memory.
+    inside_leaps: OnceLock<Box<Machine>>,
 }
 
 /// The values that are computed once for a program.
@@ -101,6 +104,7 @@ impl Machine {
             budget: Spending::current(),
             list_cache: ListCache::default(),
             deadlock_tables: OnceLock::new(),
+            inside_leaps: OnceLock::new(),
         }
     }
 
@@ -131,7 +135,9 @@ impl Machine {
     /// or its wait ends. `None` if it leaves the network with that wait.
     pub fn packet_after(&self, before: &World, step: &Step<World>, packet: &Value) -> Option<Value> {
         if self.program().passes_time(step.choice.rule) {
-            let aging = self.aging(aging::Slip::of(&step.choice), |node| self.clock(before, node))?;
+            let ticks = step.choice.tick_count(self.program());
+            let slip = if step.choice.is_leap(self.program()) { None } else { aging::Slip::of(&step.choice) };
+            let aging = self.aging(slip, ticks, |node| self.clock(before, node))?;
             return aging.packet(packet).ok();
         }
         let released = |packet, ran: &NodeEvent| self.after_releases(ran.node, &ran.effects, packet);
@@ -154,6 +160,10 @@ impl Machine {
         world: &mut World,
         choice: &Choice,
     ) -> (Vec<PacketMove>, Vec<NodeEvent>, Result<(), Fault>) {
+        if choice.is_leap(self.program()) {
+            return (Vec::new(), Vec::new(), self.run_leap(world, choice));
+        }
+
         let mut chooser = Chooser::new(&choice.args[choice.drawn(self.program()).len()..]);
         self.run_choosing(world, choice, &mut chooser)
     }
@@ -189,7 +199,7 @@ impl Machine {
         if self.program().start == Some(choice.rule) {
             result = self.start_nodes(world, &mut ran, chooser);
         } else if self.program().passes_time(choice.rule) {
-            result = self.pass_time(world, choice, true);
+            result = self.pass_time(world, choice, 1, true);
         }
         (moved, ran, result)
     }

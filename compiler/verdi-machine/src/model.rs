@@ -20,6 +20,33 @@ impl Choice {
         Self { rule: clocks.tick, args: length.into_iter().collect() }
     }
 
+    /// Whether it is a [leap](Self::ticks), which may be malformed.
+    #[inline]
+    pub fn is_leap(&self, program: &Program) -> bool {
+        program.clocks.as_ref().is_some_and(|clocks| clocks.tick == self.rule) && !self.args.is_empty()
+    }
+
+    /// Whether it has to be looked up with [`Model::enabled_like`]: [`Model::choices`] lists no leaps, and
+    /// the starts may be too many.
+    pub fn is_start_or_leap(&self, program: &Program) -> bool {
+        program.start == Some(self.rule) || self.is_leap(program)
+    }
+
+    /// How many ticks it stands for: 1 for a tick or a slip, and 0 for an event or a malformed leap.
+    pub fn tick_count(&self, program: &Program) -> u64 {
+        if !self.is_leap(program) {
+            return u64::from(program.passes_time(self.rule));
+        }
+
+        let [arg @ Value::Data(_, fields)] = &self.args[..] else { return 0 };
+        match fields.last() {
+            Some(&Value::Int(count)) if *arg == Self::typed(program.special.int, Value::Int(count)) => {
+                u64::try_from(count).unwrap_or(0)
+            }
+            _ => 0,
+        }
+    }
+
     /// The values of its binders.
     pub fn drawn(&self, program: &Program) -> &[Value] {
         &self.args[..program.network.rules[self.rule].binders.len()]

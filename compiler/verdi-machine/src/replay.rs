@@ -1,6 +1,6 @@
 //! Replay of recorded choices.
 
-use crate::{Choice, Choices, Fault, Machine, Model, Step, World};
+use crate::{Choice, Fault, Machine, Model, Step, World};
 
 /// The first choice of a run that has no successor.
 #[derive(Clone, Debug)]
@@ -57,7 +57,7 @@ impl Machine {
     /// The reason why the step is not possible.
     pub fn try_step(&self, world: &World, choice: &Choice) -> Result<(Step<World>, World), Refusal> {
         if !self.is_enabled(world, choice) {
-            return Err(self.refusal(world, choice, &self.choices(world)));
+            return Err(self.refusal(world, choice));
         }
         let step = self.step(world, choice);
         let after = step.after.clone().map_err(Refusal::Faulted)?;
@@ -67,36 +67,30 @@ impl Machine {
         Ok((step, after))
     }
 
-    fn refusal(&self, world: &World, choice: &Choice, choices: &Choices) -> Refusal {
-        if !self.within_guard(world, choice) {
+    fn refusal(&self, world: &World, choice: &Choice) -> Refusal {
+        if !self.is_enabled(&without_bounds(world), choice) {
             return Refusal::Disabled;
         }
-        let counters = self.tables.bounds.counters(choice.rule, &choice.args);
-        let exhausted =
-            counters.filter(|(_, counter)| world.remaining[*counter] == 0).map(|(bound, _)| bound);
-        let held_back: Vec<usize> = exhausted.filter(|bound| choices.held_back.contains(bound)).collect();
-        if held_back.is_empty() { Refusal::Disabled } else { Refusal::HeldBack(held_back) }
-    }
 
-    /// Whether the choice would be enabled without bounds.
-    fn within_guard(&self, world: &World, choice: &Choice) -> bool {
-        self.unbounded_choices(world).contains(choice)
+        let firings = choice.tick_count(self.program()).max(1);
+        let counters = self.tables.bounds.counters(choice.rule, &choice.args);
+        let exhausted = counters.filter(|(_, counter)| u64::from(world.remaining[*counter]) < firings);
+        Refusal::HeldBack(exhausted.map(|(bound, _)| bound).collect())
     }
 
     /// The steps that bounds hold back in a world, each with the position of such a bound.
     pub fn held_back_steps(&self, world: &World) -> Vec<(Choice, usize)> {
         let mut found = Vec::new();
-        for choice in self.unbounded_choices(world) {
+        for choice in self.choices(&without_bounds(world)).enabled {
             let counters = self.tables.bounds.counters(choice.rule, &choice.args);
             let used_up = counters.filter(|(_, counter)| world.remaining[*counter] == 0);
             found.extend(used_up.map(|(bound, _)| (choice.clone(), bound)));
         }
         found
     }
+}
 
-    fn unbounded_choices(&self, world: &World) -> Vec<Choice> {
-        let mut unbounded = world.clone();
-        unbounded.remaining = world.remaining.iter().map(|_| u32::MAX).collect();
-        self.choices(&unbounded).enabled
-    }
+/// A copy of a world in which no bound holds a step back.
+fn without_bounds(world: &World) -> World {
+    World { remaining: world.remaining.iter().map(|_| u32::MAX).collect(), ..world.clone() }
 }

@@ -88,7 +88,9 @@ pub trait Promises {
 impl IndexedMachine<'_> {
     /// Whether a tick leaves a packet as it is.
     fn has_lasting_name(&self, packet: &Value) -> bool {
-        self.machine.aging(None, |_| Some(0)).is_none_or(|aging| aging.packet(packet).as_ref() == Ok(packet))
+        self.machine
+            .aging(None, 1, |_| Some(0))
+            .is_none_or(|aging| aging.packet(packet).as_ref() == Ok(packet))
     }
 
     /// What ends a packet, or changes its name.

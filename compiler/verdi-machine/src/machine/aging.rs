@@ -10,7 +10,7 @@ use verdi_core::{
     Program, Site, Ty, TyId, UNDECIDED, Value,
 };
 
-/// One tick or slip. It advances the clock of each node, and then lets all instants count from a later one.
+/// A slip or some ticks. It advances the clock of each node, then lets all instants count from a later one.
 pub(crate) struct Aging<'a> {
     machine: &'a Machine,
     program: &'a Program,
@@ -19,6 +19,8 @@ pub(crate) struct Aging<'a> {
     memory: Option<&'a Memory>,
     has_instants: &'a [bool],
     slip: Option<Slip>,
+    /// The time that passes.
+    pub(super) passes_us: i64,
     /// The instant from which all count afterwards.
     pub(crate) shift: i64,
 }
@@ -39,17 +41,20 @@ impl Slip {
 }
 
 impl Machine {
-    /// A tick or a slip, given the clock of each node. `None` for a program without clocks.
+    /// A slip or some ticks, given the clock of each node. `None` for a program without clocks. A countdown
+    /// ages correctly only if its range does not end before the last of the ticks.
     #[inline]
     pub(crate) fn aging(
         &self,
         slip: Option<Slip>,
+        ticks: u64,
         mut clock: impl FnMut(u32) -> Option<i64>,
     ) -> Option<Aging<'_>> {
         let (program, has_instants) = (self.program(), &self.tables.time.as_ref()?.has_instants);
         let clocks = program.clocks.as_ref()?;
         let memory = clocks.memory.as_ref();
-        let aging = Aging { machine: self, program, clocks, memory, has_instants, slip, shift: 0 };
+        let passes_us = clocks.step.checked_mul(ticks as i64)?;
+        let aging = Aging { machine: self, program, clocks, memory, has_instants, slip, passes_us, shift: 0 };
         let after =
             (0..program.nodes.len() as u32).filter_map(|node| Some(clock(node)? + aging.advance(node)));
         Some(Aging { shift: memory.and(after.min()).unwrap_or(0), ..aging })
@@ -59,7 +64,7 @@ impl Machine {
 impl Aging<'_> {
     /// How far the clock of a node advances.
     pub(crate) fn advance(&self, node: u32) -> i64 {
-        self.slip.filter(|slip| slip.node == node).map_or(1, |slip| slip.steps) * self.clocks.step
+        self.slip.filter(|slip| slip.node == node).map_or(1, |slip| slip.steps) * self.passes_us
     }
 
     pub(super) fn world(&self, world: &mut World) -> Result<(), Fault> {
@@ -134,7 +139,7 @@ impl Aging<'_> {
     /// The clock of its node decides when a countdown is over. How late it is then counts in steps.
     fn run(&self, countdown: Countdown, advance: i64) -> Countdown {
         let Countdown { left, slack, over } = countdown;
-        let later = if countdown.is_over() { over + self.clocks.step } else { 0 };
+        let later = if countdown.is_over() { over + self.passes_us } else { 0 };
         Countdown {
             left: (left - advance).max(0),
             slack: (slack - (advance - left).max(0)).max(0),
@@ -145,7 +150,7 @@ impl Aging<'_> {
     pub(crate) fn packet(&self, packet: &Value) -> Result<Value, Fault> {
         let mut fields = self.held(Holder::Packets, self.program.special.packet, packet)?.fields().to_vec();
         if let (Some(age), Some(delay)) = (fields.get_mut(3), self.clocks.delay) {
-            *age = Value::Int(delay.min(age.as_int() + self.clocks.step));
+            *age = Value::Int(delay.min(age.as_int() + self.passes_us));
         }
         Ok(Value::data(0, fields))
     }

@@ -83,6 +83,18 @@ impl<'a> Chooser<'a> {
         among.get(position).cloned()
     }
 
+    /// Whether all sequences of values are being enumerated.
+    pub(super) fn is_enumerating(&self) -> bool {
+        self.alternatives.is_some()
+    }
+
+    /// Chooses from a list of which only the first element is known. The caller has to validate the result.
+    pub(super) fn choose_unlisted(&mut self, ty: TyId, first: &Value) -> Option<Value> {
+        let given = self.given.first().map(Choice::untyped).filter(|(its, _)| *its == ty);
+        let candidate = given.map_or(first, |(_, value)| value).clone();
+        self.choose(ty, &[candidate], 0)
+    }
+
     fn position(&mut self, ty: TyId, among: &[Value]) -> Option<usize> {
         // A test has said nothing of the fairness of handlers.
         let is_unsaid =

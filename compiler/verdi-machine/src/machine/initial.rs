@@ -1,11 +1,13 @@
 use super::chooser::Chooser;
+use super::time::invalid_offset;
 use super::{Machine, Tables, pure, result};
 use crate::env::NodeEnv;
 use crate::packets::Packets;
 use crate::world::Interned;
 use crate::{Choice, Engine, Event, Fault, NodeEvent, NodeState, World};
+use std::cell::RefCell;
 use std::sync::Arc;
-use verdi_core::{Micros, Prefix, Program, Value};
+use verdi_core::{Micros, Prefix, Program, TyId, Value};
 
 impl Tables {
     /// Computes the initial states and the inputs of all nodes.
@@ -109,7 +111,7 @@ impl Machine {
             let choice = Choice { rule: *rule, args: args.clone() };
             // The later steps name instants as the test did.
             if self.program().passes_time(*rule) {
-                self.pass_time(world, &choice, false)?;
+                self.pass_time(world, &choice, 1, false)?;
                 self.notify_observers(world, &[], true);
                 continue;
             }
@@ -138,6 +140,33 @@ impl Machine {
             }
         }
         Ok(())
+    }
+
+    /// The first enabled start that begins with the values of `start`. No other start is tried.
+    pub(super) fn completed_start(&self, world: &World, start: &Choice) -> Option<Choice> {
+        if self.has_started(world) {
+            return None;
+        }
+
+        let chosen = RefCell::new(Vec::<Value>::new());
+        let pick = |ty: TyId, among: &[Value]| {
+            let position = chosen.borrow().len();
+            let (its, value) = start.args.get(position).map_or((ty, among.first()?), Choice::untyped);
+            // `set_clocks` validates the offsets.
+            if its != ty || position >= self.offset_count() && !among.contains(value) {
+                return None;
+            }
+            chosen.borrow_mut().push(Choice::typed(ty, value.clone()));
+            Some(value.clone())
+        };
+        let mut chooser = Chooser::picking(&pick);
+        chooser.is_trial = true;
+        let result = self.run_body(&mut world.clone(), start, &mut chooser).2;
+
+        let args = chosen.take();
+        let has_invalid_offset = self.program().clocks.iter().any(|it| result == Err(invalid_offset(it)));
+        let is_enabled = !has_invalid_offset && args.len() >= start.args.len();
+        is_enabled.then_some(Choice { rule: start.rule, args })
     }
 
     /// Whether a node runs a handler or chooses a field when it starts.

@@ -72,6 +72,12 @@ impl Model for Machine {
     }
 
     fn enabled_like(&self, world: &World, choice: &Choice) -> Vec<Choice> {
+        if choice.is_leap(self.program()) {
+            return Vec::from_iter(self.is_leap_enabled(world, choice).then(|| choice.clone()));
+        }
+        if self.program().start == Some(choice.rule) {
+            return Vec::from_iter(self.completed_start(world, choice));
+        }
         self.enabled_where(world, choice.rule, &|drawn| choice.args.starts_with(drawn))
     }
 

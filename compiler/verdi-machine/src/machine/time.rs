@@ -9,12 +9,13 @@ use crate::env::NodeEnv;
 use crate::{Choice, Env, Event, Fault, NodeState, World};
 use std::sync::{Arc, OnceLock};
 use verdi_core::{
-    ActsOn, Countdown, Durability, FaultKind, Field, FieldRole, Fire, Kind, Micros, Operand, Program, Rule,
-    RuleId, TimerRole, Value,
+    ActsOn, Clocks, Countdown, Durability, FaultKind, Field, FieldRole, Fire, Kind, Micros, Operand, Program,
+    Rule, RuleId, TimerRole, Value,
 };
 
 /// The fields of a node that hold countdowns.
-const COUNTDOWN_ROLES: [FieldRole; 3] = [FieldRole::Countdowns, FieldRole::Deadlines, FieldRole::Pauses];
+pub(super) const COUNTDOWN_ROLES: [FieldRole; 3] =
+    [FieldRole::Countdowns, FieldRole::Deadlines, FieldRole::Pauses];
 
 /// The tables for the passing of time.
 #[derive(Debug)]
@@ -47,7 +48,7 @@ impl TimeTables {
 }
 
 /// The countdowns in a field of a node, if it has that field.
-fn countdowns<'s>(kind: &Kind, state: &'s NodeState, role: FieldRole) -> &'s [(Value, Value)] {
+pub(super) fn countdowns<'s>(kind: &Kind, state: &'s NodeState, role: FieldRole) -> &'s [(Value, Value)] {
     kind.own_field(role).map_or(&[], |field| state.field(field).as_map())
 }
 
@@ -71,6 +72,11 @@ pub(super) fn begin_countdown(program: &Program, kind: &Kind, state: &mut NodeSt
         let entry = (Value::unit(timer), clocks.countdown(&program.timers[timer as usize]).into());
         change_countdowns(kind, state, FieldRole::Countdowns, |entries| entries.push(entry));
     }
+}
+
+/// The fault of a start that sets a clock in a way that `skew` does not allow.
+pub(super) fn invalid_offset(clocks: &Clocks) -> Fault {
+    Fault { kind: FaultKind::NothingToChoose, span: clocks.span, detail: "".into() }
 }
 
 /// A delivery, timeout or `resume` that is enabled, whatever the bounds are.
@@ -112,6 +118,12 @@ impl Machine {
         Ok(())
     }
 
+    /// How many of the values that the start chooses are offsets of clocks. They come first.
+    pub fn offset_count(&self) -> usize {
+        let has_skew = self.program().clocks.as_ref().is_some_and(|clocks| clocks.skew > 0);
+        if has_skew { self.program().nodes.len() } else { 0 }
+    }
+
     /// Chooses how far each clock is ahead of the slowest.
     pub(super) fn set_clocks(&self, world: &mut World, chooser: &mut Chooser<'_>) -> Result<(), Fault> {
         let Some(clocks) = self.program().clocks.as_ref().filter(|clocks| clocks.skew > 0) else {
@@ -122,12 +134,18 @@ impl Machine {
             let kind = self.program().kind_of(node);
             let Some(now) = kind.own_field(FieldRole::Clock) else { continue };
             let is_free = has_slowest || node + 1 < world.node_count();
-            let zero = [Micros::exact(0).into()];
-            let among = if is_free { self.clock_offsets() } else { &zero };
-            let Some(offset) = chooser.choose(kind.fields[now].ty, among, 0) else {
-                return Err(Fault { kind: FaultKind::NothingToChoose, span: clocks.span, detail: "".into() });
+            let zero = Value::from(Micros::exact(0));
+            let ty = kind.fields[now].ty;
+            let offset = match is_free && chooser.is_enumerating() {
+                true => chooser.choose(ty, self.clock_offsets(), 0),
+                false => chooser.choose_unlisted(ty, &zero),
             };
-            has_slowest |= offset == zero[0];
+
+            let allowed = 0..=if is_free { clocks.skew } else { 0 };
+            let is_valid = |it: Micros| it.is_exact() && allowed.contains(&it.us) && it.us % clocks.step == 0;
+            let offset =
+                offset.filter(|it| is_valid(Micros::of(it))).ok_or_else(|| invalid_offset(clocks))?;
+            has_slowest |= offset == zero;
             let state = self.with_first_clock(node, &world.nodes[node as usize].value, offset)?;
             world.nodes[node as usize] = self.tables.interner.state(state);
         }
@@ -379,12 +397,18 @@ impl Machine {
         Some(Pending { node, is_old, key })
     }
 
-    /// A step of `tick` or `slip`. Unless it `may_shift`, instants keep their values whatever the memory is.
-    pub(super) fn pass_time(&self, world: &mut World, choice: &Choice, may_shift: bool) -> Result<(), Fault> {
-        let aging = self.aging(Slip::of(choice), |node| self.clock(world, node).filter(|_| may_shift));
+    /// A slip or some ticks. Unless it `may_shift`, instants keep their values whatever the memory is.
+    pub(super) fn pass_time(
+        &self,
+        world: &mut World,
+        choice: &Choice,
+        ticks: u64,
+        may_shift: bool,
+    ) -> Result<(), Fault> {
+        let aging = self.aging(Slip::of(choice), ticks, |node| self.clock(world, node).filter(|_| may_shift));
         let (Some(clocks), Some(aging)) = (&self.program().clocks, aging) else { return Ok(()) };
         self.record(crate::Milestone::Tick);
-        self.count_pauses(world, clocks.step, clocks.late.unwrap_or(0));
+        self.count_pauses(world, aging.passes_us, clocks.late.unwrap_or(0));
         aging.world(world)
     }
 
@@ -395,7 +419,7 @@ impl Machine {
     }
 
     /// An `await until` is late for as long as it has been able to go on.
-    fn count_pauses(&self, world: &mut World, step: i64, late: i64) {
+    fn count_pauses(&self, world: &mut World, passes_us: i64, late: i64) {
         let paused: Vec<u32> =
             (0..world.node_count()).filter(|node| self.has_pauses(*node, world.node(*node))).collect();
         if paused.is_empty() {
@@ -408,7 +432,7 @@ impl Machine {
             change_countdowns(self.program().kind_of(node), &mut state, FieldRole::Pauses, |entries| {
                 for (ticket, countdown) in entries {
                     let is_ready = ready.iter().any(|it| it.node == node && it.key.as_ref() == Some(ticket));
-                    let over = if is_ready { late.min(Countdown::of(countdown).over + step) } else { 0 };
+                    let over = if is_ready { late.min(Countdown::of(countdown).over + passes_us) } else { 0 };
                     *countdown = Countdown { left: 0, slack: 0, over }.into();
                 }
             });

@@ -191,7 +191,7 @@ impl Expansion<'_> {
         let (indexed, world) = (self.indexed, self.world);
         let find = || Slip::of(&indexed.choices.get(firing.choice));
         let (slip, mut after) = (*self.cache.slips.entry(firing.choice).or_insert_with(find), world.clone());
-        let Some(aging) = indexed.machine.aging(slip, |node| self.time_at(node).clock) else {
+        let Some(aging) = indexed.machine.aging(slip, 1, |node| self.time_at(node).clock) else {
             return Ok(after);
         };
         for (state, node) in after.nodes.iter_mut().zip(0..) {

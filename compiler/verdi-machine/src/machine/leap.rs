@@ -1,0 +1,160 @@
+//! Leaps: many ticks as one step; see [`Choice::ticks`].
+//!
+//! A leap takes ordinary ticks, and skips those that must go like the last one. Code cannot read the age of a
+//! packet, and asks of a countdown only whether it is due. So until a packet or a countdown reaches a limit,
+//! code that has read no clock does the same in each tick.
+
+mod watch;
+
+use super::Machine;
+use super::time::{COUNTDOWN_ROLES, countdowns};
+use crate::{Choice, Fault, Model, World};
+use std::sync::Arc;
+use verdi_core::{Clocks, Countdown, FaultKind, FieldRole};
+use watch::{WatchedEngine, take_time_was_read};
+
+/// No leap takes a clock beyond this, so that later ticks cannot overflow it.
+const CLOCK_MAX_US: i64 = i64::MAX / 2;
+
+/// A test of a world inside a leap. The world belongs to the machine that is passed with it.
+type Test<'a> = &'a dyn Fn(&Machine, &World) -> bool;
+
+/// Why a leap has not come to its end.
+enum Stop {
+    /// The world after so many ticks has passed the test.
+    Found(u64),
+    Fault(Fault),
+}
+
+impl Machine {
+    /// The number of ticks up to the first world inside a leap that `is_wanted` accepts. The worlds before and
+    /// after the leap do not count. `is_wanted` must examine a world only through the machine that it is given.
+    pub fn find_in_leap(&self, world: &World, leap: &Choice, is_wanted: Test<'_>) -> Option<u64> {
+        match self.run_ticks(world, self.leap_length(world, leap)?, is_wanted) {
+            Err(Stop::Found(ticks)) => Some(ticks),
+            Ok(_) | Err(Stop::Fault(_)) => None,
+        }
+    }
+
+    /// Whether each tick of a leap is enabled, and the constraint holds between them.
+    pub(super) fn is_leap_enabled(&self, world: &World, leap: &Choice) -> bool {
+        let Some(count) = self.leap_length(world, leap) else { return false };
+        let tick = Choice::ticks(self.program(), 1);
+        let is_blocked = |machine: &Machine, inside: &World| {
+            machine.expandable(inside) != Ok(true) || !machine.is_enabled(inside, &tick)
+        };
+
+        let mut counters = self.tables.bounds.counters(tick.rule, &[]);
+        counters.all(|(_, counter)| u64::from(world.remaining[counter]) >= count)
+            && self.is_enabled(world, &tick)
+            && self.find_in_leap(world, leap, &is_blocked).is_none()
+    }
+
+    /// Takes the ticks of a leap, whether or not they are enabled.
+    #[cold]
+    pub(super) fn run_leap(&self, world: &mut World, leap: &Choice) -> Result<(), Fault> {
+        let count = self.leap_length(world, leap).ok_or_else(|| Fault {
+            kind: FaultKind::TooLarge,
+            span: self.leap_clocks().span,
+            detail: "the number of ticks is out of range".into(),
+        })?;
+
+        match self.run_ticks(world, count, &|_, _| false) {
+            Ok(after) => *world = self.assemble(after.parts()),
+            Err(Stop::Fault(fault)) => return Err(fault),
+            Err(Stop::Found(_)) => unreachable!("no world is wanted"),
+        }
+        Ok(())
+    }
+
+    fn leap_clocks(&self) -> &Clocks {
+        self.program().clocks.as_ref().unwrap_or_else(|| unreachable!("ticks need clocks"))
+    }
+
+    /// The number of ticks of a leap, unless it is malformed or too long for the clocks.
+    fn leap_length(&self, world: &World, leap: &Choice) -> Option<u64> {
+        let count = leap.tick_count(self.program());
+        if count == 0 || !leap.is_leap(self.program()) {
+            return None;
+        }
+
+        let latest = (0..world.node_count()).filter_map(|node| self.clock(world, node)).max().unwrap_or(0);
+        let end = (count as i64).checked_mul(self.leap_clocks().step)?.checked_add(latest)?;
+        (end <= CLOCK_MAX_US).then_some(count)
+    }
+
+    /// The world after some ticks. Its parts are not interned.
+    fn run_ticks(&self, world: &World, count: u64, is_wanted: Test<'_>) -> Result<World, Stop> {
+        let machine: &Machine = self.inside_leaps.get_or_init(|| {
+            let mut machine = Self::without_keys(WatchedEngine(Arc::clone(&self.engine)));
+            machine.budget = Arc::clone(&self.budget);
+            Box::new(machine)
+        });
+        let tick = Choice::ticks(self.program(), 1);
+
+        let mut world = world.clone();
+        let mut done = 0;
+        let mut rounds = 0;
+        while done < count {
+            self.budget.poll(rounds);
+            rounds += 1;
+
+            let before = world.clone();
+            take_time_was_read();
+            machine.run_rule(&mut world, &tick).2.map_err(Stop::Fault)?;
+            done += 1;
+            if done < count && is_wanted(machine, &world) {
+                return Err(Stop::Found(done));
+            }
+
+            if !take_time_was_read() && before.observers.value == world.observers.value {
+                let steady = self.steady_ticks(&before).saturating_sub(1).min(self.steady_ticks(&world));
+                let skipped = steady.min(count - done);
+                machine.skip_ticks(&mut world, &tick, skipped).map_err(Stop::Fault)?;
+                done += skipped;
+            }
+        }
+        Ok(world)
+    }
+
+    /// How many ticks can pass before the one in which a packet or a countdown reaches its next limit.
+    fn steady_ticks(&self, world: &World) -> u64 {
+        let clocks = self.leap_clocks();
+        let late = clocks.late.unwrap_or(0);
+        let mut nearest_us = i64::MAX;
+
+        if let Some(delay) = clocks.delay {
+            for packet in world.packets().iter().filter(|packet| !self.is_old(packet)) {
+                nearest_us = nearest_us.min(delay - packet.fields()[3].as_int());
+            }
+        }
+
+        for node in 0..world.node_count() {
+            for role in COUNTDOWN_ROLES {
+                for (_, countdown) in countdowns(self.program().kind_of(node), world.node(node), role) {
+                    let Countdown { left, slack, over } = Countdown::of(countdown);
+                    let distance_us = match role {
+                        // A pause counts only while its thread is ready, which shows after one tick.
+                        FieldRole::Pauses => (over > 0).then_some(late - over),
+                        _ => [left, slack, late - over].into_iter().find(|us| *us > 0),
+                    };
+                    nearest_us = nearest_us.min(distance_us.unwrap_or(i64::MAX));
+                }
+            }
+        }
+        ((nearest_us - 1).max(0) / clocks.step).unsigned_abs()
+    }
+
+    /// Takes [steady ticks](Self::steady_ticks) at once.
+    fn skip_ticks(&self, world: &mut World, tick: &Choice, count: u64) -> Result<(), Fault> {
+        if count == 0 {
+            return Ok(());
+        }
+
+        for (_, counter) in self.tables.bounds.counters(tick.rule, &[]) {
+            let remaining = &mut Arc::make_mut(&mut world.remaining)[counter];
+            *remaining = remaining.saturating_sub(u32::try_from(count).unwrap_or(u32::MAX));
+        }
+        self.pass_time(world, tick, count, true)
+    }
+}
