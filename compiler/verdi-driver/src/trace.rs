@@ -135,6 +135,8 @@ pub struct Step {
     pub fault: Option<String>,
     /// Its time, if the run has clocks.
     pub moment: Option<Moment>,
+    /// How many ticks it stands for: 0 for an event, 1 for a tick or a slip, and more for a leap.
+    pub ticks: u64,
 }
 
 impl Step {
@@ -159,6 +161,7 @@ impl Step {
             thread_changes: Vec::new(),
             fault: None,
             moment: None,
+            ticks: 0,
         }
     }
 

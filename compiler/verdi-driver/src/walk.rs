@@ -7,6 +7,7 @@ mod endings;
 mod evaluation;
 mod formula;
 mod growth;
+mod numbering;
 mod opening;
 mod refinement;
 mod state_ids;
@@ -32,7 +33,8 @@ use verdi_hir::{hir, lower};
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Machine, Model, World};
 
-/// For each step, its position among the steps that were possible.
+/// For each step, its position among the steps that were possible. A leap, and one of very many starts, has a
+/// number beyond all positions.
 pub type Path = [usize];
 
 /// The error for a path with a step that cannot be taken, because it is from another version of the program.
@@ -133,8 +135,7 @@ impl Walkable {
             let rule = step["rule"].as_str().unwrap_or_default();
             let args = step["args"].as_array().map(Vec::as_slice).unwrap_or_default();
             let Ok(choice) = choice_from(self.machine.program(), rule, args) else { break };
-            let possible = self.machine.choices(&before).enabled;
-            let Some(at) = possible.iter().position(|known| *known == choice) else { break };
+            let Some(at) = numbering::number_of(&self.machine, &before, &choice) else { break };
             path.push(at);
             world = self.machine.step(&before, &choice).after.ok();
         }
@@ -146,7 +147,7 @@ fn follow(machine: &Machine, path: &Path) -> anyhow::Result<Followed> {
     let mut run = Followed { choices: Vec::new(), worlds: vec![machine.initial().ok()] };
     for (position, &at) in path.iter().enumerate() {
         let taken = run.last_world().and_then(|world| {
-            let choice = machine.choices(world).enabled.into_iter().nth(at)?;
+            let choice = numbering::choice_of(machine, world, at)?;
             Some((machine.step(world, &choice).after.ok(), choice))
         });
         let (after, choice) = taken.ok_or(ImpossibleStep { position })?;

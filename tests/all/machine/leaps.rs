@@ -32,7 +32,7 @@ fn program_of(text: &str) -> Program {
 }
 
 fn sleeper(clauses: &str) -> (Machine, World) {
-    let program = program_of(&format!("{SLEEPER}check \"c\" S {{\n{clauses}\nholds Steps\n}}"));
+    let program = program_of(&format!("{SLEEPER}check \"c\" S {{\nunder async\n{clauses}\nholds Steps\n}}"));
     let machine = Machine::new(Interp::new(program));
     let world = machine.initial().expect("it has no fault");
     (machine, world)

@@ -103,6 +103,10 @@ pub(crate) fn replay_steps(
         }
     }
 
+    if file.back.is_some() && choices.iter().any(|choice| choice.is_leap(machine.program())) {
+        return Err(anyhow!("the trace of an infinite run must have a step for each tick").into());
+    }
+
     complete_choices(&machine, &mut choices);
     let fault = match machine.replay(&choices) {
         Ok(_) => None,
@@ -129,7 +133,7 @@ fn complete_choices(machine: &Machine, choices: &mut [Choice]) {
     let Ok(mut world) = machine.initial() else { return };
     let count = choices.len();
     for (at, choice) in choices.iter_mut().enumerate() {
-        let mut candidates = machine.choices(&world).enabled;
+        let mut candidates = enabled_for(machine, &world, Some(&*choice));
         candidates.retain(|it| it.rule == choice.rule && begins_with(machine.program(), it, choice));
 
         // Traces of earlier releases do not name the thread of a `resume` that faults in a condition.
@@ -141,6 +145,14 @@ fn complete_choices(machine: &Machine, choices: &mut [Choice]) {
         *choice = complete;
         let Ok(after) = after else { return };
         world = after;
+    }
+}
+
+/// The enabled choices that a saved step may mean. `saved` is `None` if it cannot be read literally.
+fn enabled_for(machine: &Machine, world: &World, saved: Option<&Choice>) -> Vec<Choice> {
+    match saved {
+        Some(saved) if saved.is_start_or_leap(machine.program()) => machine.enabled_like(world, saved),
+        _ => machine.choices(world).enabled,
     }
 }
 
@@ -192,6 +204,9 @@ fn refusal_text(machine: &Machine, choices: &[Choice], at: usize, why: &Refusal)
     let reason = match why {
         Refusal::NoInitialWorld(fault) => {
             return format!("the initial world cannot be computed: {}", fault_text(fault));
+        }
+        Refusal::Disabled if choices.get(at).is_some_and(|choice| choice.is_leap(program)) => {
+            "so much time cannot pass in this world".to_owned()
         }
         Refusal::Disabled => {
             "the rule cannot draw these values in this world, or its guard is false".to_owned()

@@ -182,12 +182,13 @@ impl<'a> Builder<'a> {
         acts.extend(gone.into_iter().map(Act::Lose));
         let world = after.as_ref().ok().or(self.world.as_ref());
         let moment = world.and_then(|world| self.stopwatch.moment(self.machine, choice, ran, world));
-        if moment.as_ref().is_some_and(|moment| moment.passes > 0) {
-            self.flight.age();
+        if let Some(moment) = moment.as_ref().filter(|moment| moment.passes > 0) {
+            self.flight.age(moment.passes);
         }
         let step = Step {
             number,
             moment,
+            ticks: choice.map_or(0, |choice| choice.tick_count(self.program)),
             rule: choice
                 .map_or("start", |choice| super::choice::rule_name(self.program, choice.rule))
                 .to_owned(),

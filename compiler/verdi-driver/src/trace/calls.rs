@@ -71,7 +71,9 @@ pub(super) fn ended_wait<'p>(program: &'p Program, world: &World, choice: &Choic
 /// What the nodes have chosen at the start: ` with Peer[0].deaf = false, Peer[1] choosing 2`.
 pub(super) fn first_values(machine: &Machine, choice: &Choice) -> String {
     let (program, Ok(world)) = (machine.program(), machine.initial_step().1) else { return String::new() };
-    let (mut chosen, mut texts) = (choice.chosen(program).map(|(ty, it)| show(program, ty, it)), Vec::new());
+    let mut chosen =
+        choice.chosen(program).skip(machine.offset_count()).map(|(ty, it)| show(program, ty, it));
+    let mut texts = Vec::new();
     for ran in machine.step(&world, choice).ran {
         let mut fields = program.kind_of(ran.node).fields.values().filter(|field| field.is_chosen);
         let node = program.node_name(ran.node);

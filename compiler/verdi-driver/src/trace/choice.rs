@@ -29,6 +29,10 @@ pub(crate) fn choosing(program: &Program, choice: &Choice) -> String {
 
 /// Like [`choosing`], in the words of a printer.
 pub(super) fn choosing_with(printer: ValuePrinter<'_>, choice: &Choice) -> String {
+    if choice.is_leap(printer.program) {
+        return String::new();
+    }
+
     let chosen = choice.chosen(printer.program).filter(|(ty, _)| !printer.program.is_hidden_ty(*ty));
     let shown: Vec<String> = chosen.map(|(ty, value)| printer.show(ty, value)).collect();
     if shown.is_empty() { String::new() } else { format!(" choosing {}", shown.join(", ")) }
@@ -71,7 +75,12 @@ pub fn choice_from(program: &Program, rule: &str, args: &[Json]) -> Result<Choic
         .map(|(binder, json)| json_to_value(program, binder.ty, json))
         .chain(chosen.iter().map(|json| chosen_from(program, json)))
         .collect();
-    Ok(Choice { rule: id, args: args? })
+
+    let choice = Choice { rule: id, args: args? };
+    if choice.is_leap(program) && choice.tick_count(program) == 0 {
+        return Err("the number of ticks must be a positive integer".to_owned());
+    }
+    Ok(choice)
 }
 
 fn is_chosen(json: &Json) -> bool {
@@ -93,6 +102,10 @@ pub(crate) fn describe(program: &Program, choice: &Choice) -> String {
 }
 
 fn firing(program: &Program, choice: &Choice) -> String {
+    if choice.is_leap(program) {
+        return amount(choice.tick_count(program), "tick");
+    }
+
     let rule = &program.network.rules[choice.rule];
     if let ([binder], [Value::Data(_, fields)]) = (rule.binders.as_slice(), choice.drawn(program))
         && binder.ty == program.special.packet

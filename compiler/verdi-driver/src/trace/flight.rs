@@ -82,15 +82,12 @@ impl<'a> Flight<'a> {
         }
     }
 
-    /// Makes the packets one step older, if they have ages.
-    pub(super) fn age(&mut self) {
-        let Some((step, delay)) = self.program.clocks.as_ref().and_then(|it| Some((it.step, it.delay?)))
-        else {
-            return;
-        };
+    /// Makes the packets older, if they have ages.
+    pub(super) fn age(&mut self, by_us: i64) {
+        let Some(delay) = self.program.clocks.as_ref().and_then(|it| it.delay) else { return };
         self.change(|packet| {
             let mut fields = packet.fields().to_vec();
-            fields[3] = Value::Int(delay.min(fields[3].as_int() + step));
+            fields[3] = Value::Int(delay.min(fields[3].as_int() + by_us));
             Some(Value::data(0, fields))
         });
     }

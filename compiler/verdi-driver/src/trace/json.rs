@@ -102,6 +102,9 @@ fn step_json(trace: &Trace, step: &Step) -> Json {
             value["late_us"] = moment.late.into();
         }
     }
+    if step.ticks > 1 {
+        value["ticks"] = step.ticks.into();
+    }
     if step.unsent {
         value["unsent"] = true.into();
     }

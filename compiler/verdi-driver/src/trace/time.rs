@@ -23,7 +23,7 @@ pub struct Moment {
 #[derive(Default)]
 pub(super) struct Stopwatch {
     at: i64,
-    /// Since when each countdown has been over, by node and by timer or ticket.
+    /// Since when each countdown has been over, or when it will be, by node and by timer or ticket.
     over_since: BTreeMap<(u32, Value), i64>,
 }
 
@@ -37,8 +37,8 @@ impl Stopwatch {
         world: &World,
     ) -> Option<Moment> {
         let (program, clocks) = (machine.program(), machine.program().clocks.as_ref()?);
-        let passing = choice.filter(|choice| clocks.passes_in(choice.rule));
-        let passes = if passing.is_some() { clocks.step } else { 0 };
+        let slip = choice.filter(|choice| clocks.slip == Some(choice.rule));
+        let passes = choice.map_or(0, |choice| choice.tick_count(program)) as i64 * clocks.step;
         self.at += passes;
         let fired = ran.first().and_then(|ran| {
             let Event::Timeout(timer) = ran.event else { return None };
@@ -49,20 +49,31 @@ impl Stopwatch {
             // Without a limit on lateness, a countdown is over where its range begins.
             Some(since + if clocks.late.is_none() { (info.to_us - info.from_us) as i64 } else { 0 })
         });
-        let over = (0..world.node_count()).flat_map(|node| {
+
+        let countdowns = (0..world.node_count()).flat_map(|node| {
             let fields = [FieldRole::Countdowns, FieldRole::Deadlines]
                 .into_iter()
                 .filter_map(move |it| program.kind_of(node).own_field(it));
             let entries = fields.flat_map(move |field| world.node(node).field(field).as_map().iter());
-            entries.filter(|(_, it)| Countdown::of(it).is_over()).map(move |(key, _)| (node, key.clone()))
+            entries.map(move |(key, it)| ((node, key.clone()), Countdown::of(it)))
         });
-        self.over_since =
-            over.map(|key| (key.clone(), self.over_since.get(&key).copied().unwrap_or(self.at))).collect();
+        // A countdown may end inside a leap, so its end is noted in advance.
+        let ends = countdowns.map(|(key, countdown)| {
+            let end = if countdown.is_over() {
+                self.over_since.get(&key).map_or(self.at, |end| self.at.min(*end))
+            } else {
+                let rest = countdown.left.saturating_add(countdown.slack).saturating_add(clocks.step - 1);
+                self.at.saturating_add(rest - rest % clocks.step)
+            };
+            (key, end)
+        });
+        self.over_since = ends.collect();
+
         Some(Moment {
             at: self.at,
             clocks: (0..world.node_count()).filter_map(|node| machine.clock(world, node)).collect(),
             passes,
-            slip: passing.and_then(|it| {
+            slip: slip.and_then(|it| {
                 Some((it.args.first()?.as_node() as usize, it.args.get(1)?.as_int() * passes))
             }),
             late: fired.map_or(0, |since| (self.at - since).max(0)),

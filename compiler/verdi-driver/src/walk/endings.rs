@@ -24,6 +24,11 @@ impl Walkable {
         if program.properties.iter().all(|(_, property)| property.kind.case_parts().is_none()) {
             return Vec::new();
         }
+        // A goal may be true only inside a leap, where the test of a loop does not look.
+        if run.choices.iter().any(|choice| choice.is_leap(program)) {
+            return Vec::new();
+        }
+
         let violated = |back: usize| -> Vec<Json> {
             program.properties.keys().filter_map(|property| self.loop_ending(run, property, back)).collect()
         };

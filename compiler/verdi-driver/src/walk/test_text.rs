@@ -10,6 +10,9 @@ use crate::{SilentReporter, commands::test_all, trace::Layer};
 use anyhow::{Context, bail};
 use std::path::PathBuf;
 
+/// A test has a line for each tick, so longer runs are refused.
+const TICKS_MAX: u64 = 10_000;
+
 impl Walkable {
     /// A test that takes the steps of a path. It ends with the expectation that a property is as it is in the last
     /// world. The test has been run, and passes.
@@ -22,7 +25,14 @@ impl Walkable {
         let world =
             run.last_world().context("the last step has a runtime error, and a test cannot expect that")?;
         let program = self.machine.program();
-        let taken = choices.iter().map(|choice| step_text(program, choice));
+        let ticks: u64 = choices.iter().map(|choice| choice.tick_count(program)).sum();
+        if ticks > TICKS_MAX {
+            bail!("a test would need a line for each of {ticks} ticks: save the run with `--out` instead");
+        }
+
+        let taken = choices.iter().flat_map(|choice| {
+            std::iter::repeat_n(step_text(program, choice), choice.tick_count(program).max(1) as usize)
+        });
         let mut steps: Vec<String> = program.clocks.iter().map(ToString::to_string).chain(taken).collect();
         let mut title = format!("{} steps of {}", choices.len(), self.check().title);
         if let Some(name) = property {

@@ -210,7 +210,7 @@ impl Walkable {
     /// The possible steps. For each, whether it changes anything, and which properties it makes false or reaches.
     fn possible(&self, world: &World, claims: &[ClaimAt<'_>], names: Option<&Names<'_>>) -> Json {
         let program = self.machine.program();
-        let choices = self.machine.choices(world);
+        let choices = super::numbering::listed(&self.machine, world);
         let steps: Vec<Json> = choices
             .enabled
             .iter()

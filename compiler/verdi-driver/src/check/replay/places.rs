@@ -5,8 +5,8 @@
 //! fits every wait with the same values, but stands for the same place throughout. If several waits fit, the
 //! reading whose steps have the effects that the trace records is taken.
 
-use super::begins_with;
 use super::file::{SavedStep, effects};
+use super::{begins_with, enabled_for};
 use crate::trace::values::{is_name, json_name};
 use crate::trace::{Layer, choice_args, choice_from, steps_json, trace_of};
 use serde_json::Value as Json;
@@ -89,7 +89,7 @@ impl Reader<'_> {
         let mut world = self.machine.initial().ok();
         if let Some(start) = self.start.first() {
             world = world.and_then(|before| {
-                let enabled = self.machine.choices(&before).enabled;
+                let enabled = self.machine.enabled_like(&before, start);
                 take(before, &enabled, start)
             });
         }
@@ -98,7 +98,8 @@ impl Reader<'_> {
         let mut forks_passed = 0;
         for step in self.steps {
             let Some(before) = world else { break };
-            let enabled = self.machine.choices(&before).enabled;
+            let literal = choice_from(self.machine.program(), &step.rule, &step.args).ok();
+            let enabled = enabled_for(self.machine, &before, literal.as_ref());
             let candidates = self.candidates(step, &enabled, &renaming);
 
             let mut taken = 0;

@@ -15,7 +15,7 @@ use verdi_core::{Expect, PropertyId, PropertyKind, Span};
 use verdi_diagnostics::Files;
 use verdi_explore::{FaultSite, Run};
 use verdi_hir::hir;
-use verdi_machine::{Fault, Machine, Model, World};
+use verdi_machine::{Choice, Fault, Machine, Model, World};
 
 /// See [`settled::value_after`].
 type SettledValue = Option<Result<bool, Fault>>;
@@ -102,17 +102,47 @@ impl<'a> Judge<'a> {
         // The world before the nodes have started is no world of the system.
         let mut positions = machine.program().uncounted_steps()..self.worlds.len();
         let is_no_fault = kind == PropertyKind::NoFault;
-        let prefix = match positions.find(|at| self.is_found_at(id, *at)) {
-            Some(at) => Run {
-                choices: run.choices[..at].to_vec(),
-                fault: if is_no_fault { self.fault_at(at) } else { None },
-            },
+        let up_to = |at: usize| Run {
+            choices: run.choices[..at].to_vec(),
+            fault: if is_no_fault { self.fault_at(at) } else { None },
+        };
+        let found = positions.find_map(|at| match self.is_found_at(id, at) {
+            true => Some(up_to(at)),
+            false => self.found_in_leap(id, at),
+        });
+        let prefix = match found {
+            Some(prefix) => prefix,
             None if is_no_fault && run.fault.is_some() => run.clone(),
             None => return None,
         };
 
         let verdict = if kind.is_reach() { Verdict::Reached } else { Verdict::Violated };
         Some((verdict, trace_for(machine, files, id, &prefix, layer)))
+    }
+
+    /// If a leap follows the world at a position: the run up to the first world inside it in which a claim
+    /// is violated or reached or, for `no_fault`, has a fault.
+    fn found_in_leap(&self, id: PropertyId, at: usize) -> Option<Run> {
+        let program = self.machine.program();
+        let kind = program.properties[id].kind;
+        let is_plain = |kind: PropertyKind| matches!(kind, PropertyKind::Invariant | PropertyKind::Reach);
+        let is_found = |machine: &Machine, world: &World| match kind {
+            PropertyKind::NoFault => program
+                .properties
+                .iter()
+                .any(|(claim, it)| is_plain(it.kind) && machine.holds(claim, world).is_err()),
+            _ => is_plain(kind) && machine.holds(id, world) == Ok(kind.is_reach()),
+        };
+        let ticks = self.machine.find_in_leap(&self.worlds[at], self.run.choices.get(at)?, &is_found)?;
+
+        let shorter = Choice::ticks(program, ticks);
+        let fault = match kind {
+            PropertyKind::NoFault => {
+                fault_in(self.machine, &self.machine.step(&self.worlds[at], &shorter).after.ok()?)
+            }
+            _ => None,
+        };
+        Some(Run { choices: self.run.choices[..at].iter().cloned().chain([shorter]).collect(), fault })
     }
 
     /// Whether the world at a position violates or reaches a property. A fault in the evaluation of a
