@@ -116,6 +116,8 @@ export interface Step {
   ignored?: boolean;
   /** In the run of an inner system: whether it received a packet that was not in flight. */
   unsent?: boolean;
+  /** If repeated rounds begin with this step: how many steps they have, and what a chart says instead. */
+  rounds?: { steps: number; text: string; changes: string[] };
   fault?: string;
 }
 

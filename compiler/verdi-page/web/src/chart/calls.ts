@@ -5,6 +5,8 @@ import type { Packet, Step } from '../api.ts';
 /** What a row shows. For a whole call, it is the step of the answer with all that both steps do. */
 export interface RowStep extends Step {
   request?: Packet;
+  /** The steps of the rounds that the row folds. */
+  hidden?: Step[];
 }
 
 function joined(request: Step, answer: Step): RowStep {
@@ -22,8 +24,9 @@ function joined(request: Step, answer: Step): RowStep {
 }
 
 /** Replaces the two steps of such calls by one. No row reaches into a loop, which begins after the step `loop`. */
-export function withWholeCalls(steps: readonly Step[], loop: number | null): RowStep[] {
-  const isRequest = (at: number) => steps[at]?.is_answered && steps[at + 1] && steps[at].step !== loop;
+export function withWholeCalls(steps: readonly RowStep[], loop: number | null): RowStep[] {
+  const isRequest = (at: number) =>
+    steps[at]?.is_answered && steps[at + 1] && !steps[at + 1]?.hidden && steps[at].step !== loop;
   return steps.flatMap((step, at) => {
     const before = steps[at - 1];
     if (isRequest(at)) return [];

@@ -1,4 +1,4 @@
-// The whole run as a sequence chart. A click on a row moves the cursor to that step.
+// The whole run as a sequence chart. A click on a row moves the cursor to that step. Folded rounds are open while the cursor is in them.
 
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { reveal } from '../reveal.ts';
@@ -9,6 +9,7 @@ import { useWidth } from '../width.ts';
 import { Drawing } from './drawing.tsx';
 import { ChartEnding } from './ending.tsx';
 import { LINE_PX, type Layout, type Row, layout, numbersOf } from './layout.ts';
+import { foldAround, withRoundsFolded } from './rounds.ts';
 
 /** How much of the rows above the cursor stays visible below the names of the nodes. */
 const CONTEXT_PX = 32;
@@ -32,6 +33,7 @@ function ChartRow({ row, numbers, tense, repeats, isFair, visit }: RowProps) {
         style={{ height: `${height}px`, '--labels': `${labels_px}px` }}
         title={step?.text}
         aria-current={tense === 'present' ? 'step' : undefined}
+        aria-expanded={step?.hidden ? false : undefined}
         onClick={visit}
       >
         <span class="spoken">{step ? `Step ${numbersOf(step)}: ${step.text}` : 'Start of the run'}</span>
@@ -100,22 +102,25 @@ export function Chart({ frame, visit }: { frame: Frame; visit: (at: number) => v
   const [body, room_px] = useWidth<HTMLDivElement>();
   const [withChanges, setWithChanges] = useState(false);
   const [inner, setInner] = useState(false);
+  const [allSteps, setAllSteps] = useState(false);
   const steps = (inner && run.inner) || run.steps;
+  const open = foldAround(steps, at - run.uncounted);
   const fair = run.endings[0]?.fair ?? [];
   const loop = loopOf(run);
   const beforeLoop = loop === null ? null : loop - run.uncounted;
   const chart = useMemo(
     () =>
-      layout(run.nodes, steps, room_px, {
+      layout(run.nodes, allSteps ? steps : withRoundsFolded(steps, open), room_px, {
         withChanges,
         failure: explanation(run),
         hasFairSteps: fair.length > 0,
         loop: beforeLoop,
         spawned: run.spawned,
       }),
-    [run, steps, room_px, withChanges],
+    [run, steps, room_px, withChanges, allSteps, open],
   );
   const positionOf = ({ step }: Row): number => (step ? step.step + run.uncounted : 0);
+  const targetOf = (row: Row): number => positionOf({ ...row, step: row.step?.hidden?.[0] ?? row.step });
   // The inner system has several rows for some steps. Steps in which it does nothing share a row, and so do ticks and the two steps of a call.
   const reached = chart.rows.map(positionOf).find((position) => position >= at) ?? at;
   const cursor = chart.rows.findLastIndex((row) => positionOf(row) <= reached);
@@ -140,6 +145,9 @@ export function Chart({ frame, visit }: { frame: Frame; visit: (at: number) => v
         ) : null}
         <p class="options">
           {run.inner ? <Toggle label="Inner system only" checked={inner} set={setInner} /> : null}
+          {steps.some(({ rounds }) => rounds) ? (
+            <Toggle label="All steps" checked={allSteps} set={setAllSteps} />
+          ) : null}
           <Toggle label="All changes" checked={withChanges} set={setWithChanges} />
         </p>
       </div>
@@ -163,7 +171,7 @@ export function Chart({ frame, visit }: { frame: Frame; visit: (at: number) => v
                 tense={positionOf(row) === reached ? 'present' : index < cursor ? 'past' : 'future'}
                 repeats={loop !== null && positionOf(row) > loop}
                 isFair={fair.includes(positionOf(row))}
-                visit={() => visit(positionOf(row))}
+                visit={() => visit(targetOf(row))}
               />
             ))}
           </ol>

@@ -30,8 +30,7 @@ export function flights(steps: readonly RowStep[]): Flight[] {
     };
     found.push({ packet, fate, isCopy, isAnswer, sent, ended });
   };
-  steps.forEach((step, at) => {
-    const row = at + 1;
+  const follow = (step: RowStep, row: number) => {
     if (step.packet && step.request) {
       // A whole call is drawn in its row, wherever its request was sent.
       const within = { fate: 'delivered', isCopy: false, sent: row, ended: row } as const;
@@ -45,7 +44,12 @@ export function flights(steps: readonly RowStep[]): Flight[] {
         origins.set(packet.copy, { packet, fate: 'pending', isCopy: act === 'add', sent: row, ended: row });
       }
     }
-  });
+  };
+  for (const [at, step] of steps.entries()) {
+    for (const part of step.hidden ?? [step]) follow(part, at + 1);
+  }
+
   for (const { packet } of found) origins.delete(packet.copy);
-  return [...found, ...origins.values()];
+  const drawn = found.filter(({ sent, ended }) => sent !== ended || !steps[sent - 1]?.hidden);
+  return [...drawn, ...origins.values()];
 }

@@ -1,6 +1,7 @@
 // The text that a sequence chart shows for a step.
 
 import type { Act, Explanation, Packet, Step } from '../api.ts';
+import type { RowStep } from './calls.ts';
 import { isRelevant } from './relevance.ts';
 
 /** A message that is longer than this is abbreviated in notes, if it does not fit on the line. */
@@ -35,13 +36,19 @@ function byMessage(kind: Label['kind'], prefix: string, packets: Packet[]): Labe
  * for which the run has no such step.
  */
 export function labels(
-  step: Step,
+  step: RowStep,
   pending: Packet[],
   withChanges: boolean,
   failure: Explanation | null = null,
 ): Label[] {
   const found: Label[] = [];
   const add = (kind: Label['kind'], text: string) => found.push({ kind, text });
+  if (step.hidden) {
+    add('note', `▸ ${step.text}`);
+    for (const change of step.rounds?.changes ?? []) add('change', change);
+    return found;
+  }
+
   const isBad = step.event === 'crash' || networkAct(step)?.act === 'lose';
   // An arrow says that a packet is delivered.
   add(isBad ? 'bad' : step.event === 'folded' ? 'note' : 'event', step.text.replace(/^deliver /, ''));

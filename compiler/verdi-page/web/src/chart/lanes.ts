@@ -1,6 +1,7 @@
 // The lanes of a sequence chart. Each node has one. If threads of a node overlap in time, each of them has a lane beside the node's.
 
 import type { Step } from '../api.ts';
+import type { RowStep } from './calls.ts';
 
 export interface Lane {
   node: string;
@@ -25,10 +26,11 @@ export function threadAt(node: string, step: Step | null | undefined): string | 
 }
 
 /** The lifetimes of the user's threads, the oldest first. A name can be used again after its thread has ended. */
-export function lifetimes(steps: readonly Step[]): Lifetime[] {
+export function lifetimes(steps: readonly RowStep[]): Lifetime[] {
   const found: Lifetime[] = [];
   for (const [at, step] of steps.entries()) {
-    for (const { node, thread, is_end, in_service } of step.threads ?? []) {
+    const changes = (step.hidden ?? [step]).flatMap(({ threads }) => threads ?? []);
+    for (const { node, thread, is_end, in_service } of changes) {
       if (in_service) continue;
       let life = found.find((it) => it.node === node && it.thread === thread && it.last === Infinity);
       if (!life) {
@@ -37,6 +39,7 @@ export function lifetimes(steps: readonly Step[]): Lifetime[] {
         found.push(life);
       }
       if (is_end) life.last = at + 1;
+      if (step.hidden && life.first === life.last) found.splice(found.lastIndexOf(life), 1);
     }
   }
   return found.sort((a, b) => a.first - b.first);

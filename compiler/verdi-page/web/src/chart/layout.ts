@@ -219,7 +219,7 @@ export function layout(
     // An event happens after the time that passes before it. A row that only says so is centred in its gap.
     const labels_px = ROW_PADDING_PX + (step?.event === 'folded' ? gap_px / 2 : gap_px);
     const own_px = lines.length * LINE_PX + 2 * ROW_PADDING_PX + gap_px;
-    const time_ms = !step ? start_ms : gap_px > 0 ? (step.at_ms ?? null) : null;
+    const time_ms = !step ? start_ms : gap_px > 0 || step.hidden ? (step.at_ms ?? null) : null;
     const point = { x, y: height + labels_px + LINE_PX / 2 };
     rows.push({ step, top: height, height: own_px, time_ms, labels_px, point, hasDot, lines });
     height += own_px;

@@ -2,6 +2,7 @@
 
 import type { Step } from '../api.ts';
 import { passing } from '../run/time.ts';
+import type { RowStep } from './calls.ts';
 
 /** The gap for the shortest time that passes in a run, unless that would make the longest one too large. */
 const GAP_MIN_PX = 16;
@@ -31,13 +32,13 @@ export function withoutTicks(steps: readonly Step[], loop: number | null): Step[
   return found;
 }
 
-/** For each step, the room that stands for the time that passes in it. */
-export function gaps(steps: readonly Step[]): number[] {
+/** For each step, the room that stands for the time that passes in it. Folded rounds get none. */
+export function gaps(steps: readonly RowStep[]): number[] {
   let now_ms = 0;
-  const passed_ms = steps.map(({ at_ms = now_ms }) => {
+  const passed_ms = steps.map(({ at_ms = now_ms, hidden }) => {
     const before_ms = now_ms;
     now_ms = at_ms;
-    return Math.max(0, at_ms - before_ms);
+    return hidden ? 0 : Math.max(0, at_ms - before_ms);
   });
   const positive = passed_ms.filter((length_ms) => length_ms > 0);
   const px_per_ms = Math.min(GAP_MIN_PX / Math.min(...positive), GAP_MAX_PX / Math.max(...positive));
