@@ -152,7 +152,7 @@ fn check(session: &Arc<Session>, title: &str, reporter: &mut dyn Reporter) -> an
             verdict(report)
         },
         text: texts.join("\n"),
-        chart: row.and_then(|row| row.trace.as_ref().map(|trace| svg(trace, &title(row)))),
+        chart: row.and_then(|row| row.trace.as_ref().map(|trace| svg(trace, &title(row), &Style::PLAIN))),
         path: row.and_then(|row| path_of_row(session, report, row)).unwrap_or_default(),
         version: 0,
     }))
@@ -181,7 +181,7 @@ fn test(session: &Session, title: &str, reporter: &mut dyn Reporter) -> Ran {
         TestOutcome::Failed { message, .. } => (false, format!("✗ {message}")),
     };
     let text = test_text(&session.files, report, &Style::PLAIN);
-    let chart = Some(svg(&report.trace, &report.name));
+    let chart = Some(svg(&report.trace, &report.name, &Style::PLAIN));
     Ok(RunResult { expected, summary, text, chart, path: Vec::new(), version: 0 })
 }
 

@@ -34,6 +34,7 @@ impl Console {
             color: color(args.color, is_terminal),
             width: args.width.map(usize::from).or(width.filter(|_| is_terminal)).unwrap_or(100).max(20),
             ascii: args.ascii || (is_terminal && no_unicode()),
+            all_steps: args.all_steps,
         };
         let columns = |size: Option<(terminal_size::Width, terminal_size::Height)>| {
             size.map(|(width, _)| width.0.into())

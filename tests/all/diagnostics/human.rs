@@ -39,7 +39,7 @@ fn several_files_and_narrow_terminals() {
         "`b.verdi` has no `Entry` that another file could use",
     )
     .also(at(b, text, "Entries"), "this is near");
-    let style = Style { width: 40, ascii: true, color: false };
+    let style = Style { width: 40, ascii: true, ..Style::PLAIN };
     insta::assert_snapshot!(human_styled(&files, &[diagnostic], &style));
 }
 

@@ -1,7 +1,7 @@
 //! The geometry of charts in SVG: no label covers a line, a symbol or another label.
 
 use verdi_core::Program;
-use verdi_diagnostics::render::width;
+use verdi_diagnostics::render::{Style, width};
 use verdi_driver::render::svg;
 use verdi_driver::trace::{Layer, Trace, trace_of};
 use verdi_explore::Walk;
@@ -63,7 +63,7 @@ fn area(element: roxmltree::Node<'_, '_>) -> Area {
 
 /// Returns the number of labels.
 pub(super) fn assert_legible(trace: &Trace, title: &str) -> usize {
-    let text = svg(trace, title);
+    let text = svg(trace, title, &Style::PLAIN);
     let document = roxmltree::Document::parse(&text).expect("it is well formed");
     let [right, bottom] = ["width", "height"].map(|name| number(document.root_element(), name));
     let is_drawn =

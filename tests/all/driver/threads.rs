@@ -68,7 +68,7 @@ fn a_database_shows_transactions_locks_and_who_is_held_back() {
     );
     let drawn = chart(&trace, &Style::PLAIN);
     assert!(drawn.lines().any(|line| line.starts_with("1-2") && line.contains("═Begin → t1═")), "{drawn}");
-    let diagram = mermaid(&trace);
+    let diagram = mermaid(&trace, &Style::PLAIN);
     assert!(diagram.contains("n1->>n0: Begin → t1\n") && diagram.contains("waits forever"), "{diagram}");
 }
 

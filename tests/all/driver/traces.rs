@@ -125,7 +125,7 @@ fn chart_at_every_width() {
 #[test]
 fn ascii_is_ascii() {
     let trace = lock_server();
-    let style = Style { ascii: true, width: 80, color: false };
+    let style = Style { ascii: true, width: 80, ..Style::PLAIN };
     let both = trace_text(&trace, &style) + &chart(&trace, &style);
     assert!(both.is_ascii(), "{both}");
     insta::assert_snapshot!(both);
@@ -159,7 +159,7 @@ fn many_nodes_are_left_out_or_refused() {
 #[test]
 fn diagrams_for_other_tools() {
     let trace = lock_server();
-    insta::assert_snapshot!("mermaid", mermaid(&trace));
+    insta::assert_snapshot!("mermaid", mermaid(&trace, &Style::PLAIN));
     insta::assert_snapshot!("steps", serde_json::to_string_pretty(&steps_json(&trace)).unwrap());
     insta::assert_snapshot!("itf", serde_json::to_string_pretty(&trace_itf(&trace, "lock server")).unwrap());
 }
@@ -169,7 +169,7 @@ fn svg_is_well_formed_whatever_the_text() {
     let mut trace = lock_server();
     trace.nodes[1] = "</text><script>\u{1}".into();
     trace.steps[1].rule = "a & b".into();
-    let text = svg(&trace, "\"locks\" <& more>");
+    let text = svg(&trace, "\"locks\" <& more>", &Style::PLAIN);
     let document = roxmltree::Document::parse(&text).unwrap();
     assert_eq!(document.root_element().tag_name().name(), "svg");
     assert!(document.descendants().all(|node| node.tag_name().name() != "script"));
@@ -178,7 +178,7 @@ fn svg_is_well_formed_whatever_the_text() {
     trace.nodes[2] = "漢".repeat(50);
     trace.ending.details.push("w".repeat(900));
     super::charts::assert_legible(&Trace { back: Some(3), ..trace }, &"a long title ".repeat(20));
-    insta::assert_snapshot!("svg", svg(&lock_server(), "lock server"));
+    insta::assert_snapshot!("svg", svg(&lock_server(), "lock server", &Style::PLAIN));
 }
 
 #[test]
@@ -190,6 +190,6 @@ fn an_empty_trace_is_no_problem() {
         chart(&lock_server(), &at_width(columns));
         trace_text(&lock_server(), &at_width(columns));
     }
-    roxmltree::Document::parse(&svg(&trace, "")).unwrap();
-    mermaid(&trace);
+    roxmltree::Document::parse(&svg(&trace, "", &Style::PLAIN)).unwrap();
+    mermaid(&trace, &Style::PLAIN);
 }

@@ -1,4 +1,4 @@
-/// The capabilities of the terminal or file that text is written to.
+/// The capabilities of the terminal or file that text is written to, and how much is shown there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Style {
     /// Whether it supports ANSI colours.
@@ -7,11 +7,13 @@ pub struct Style {
     pub width: usize,
     /// Whether it supports only ASCII.
     pub ascii: bool,
+    /// Whether long runs are shown without folding their repeated rounds.
+    pub all_steps: bool,
 }
 
 impl Style {
     /// Unicode without colours, 100 columns wide. The style for pipes and files.
-    pub const PLAIN: Style = Style { color: false, width: 100, ascii: false };
+    pub const PLAIN: Style = Style { color: false, width: 100, ascii: false, all_steps: false };
 
     /// `text` in the colour of `paint`, or unchanged without colours.
     pub fn paint(&self, paint: Paint, text: &str) -> String {

@@ -48,8 +48,7 @@ struct Layout {
 
 /// The whole chart, with a legend. If the lanes do not fit, a message that says so.
 pub fn chart(trace: &Trace, style: &Style) -> String {
-    let visible = trace.visible();
-    let trace = &*visible.with_ticks_joined();
+    let trace = &trace.condensed(style.all_steps);
     let all: Vec<usize> = (0..trace.nodes.len()).collect();
     let rows = trace.rows();
     let digits = rows.iter().map(|row| row.numbers.len()).max().unwrap_or(0);
@@ -217,6 +216,13 @@ impl Chart<'_> {
             }
             Event::Crash { at } => rows.push(self.mark(*at, symbols.crash, &step.rule, Paint::Bad)),
             Event::Reboot { at } => rows.push(self.mark(*at, symbols.reboot, &step.rule, Paint::Good)),
+            Event::Rounds(text) => {
+                for line in wrap(text, self.canvas(false).width()) {
+                    let mut canvas = self.canvas(false);
+                    canvas.text(0, &line, Paint::Faint);
+                    rows.push(canvas);
+                }
+            }
             Event::Folded { .. } => {
                 let mut canvas = self.canvas(true);
                 let text = clip(&self.trace.headline(step), canvas.width(), self.style.ascii);

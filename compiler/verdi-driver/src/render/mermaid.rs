@@ -2,12 +2,11 @@
 
 use crate::trace::{Act, Event, Row, Step, Trace};
 use std::fmt::Write;
-use verdi_diagnostics::render::printable;
+use verdi_diagnostics::render::{Style, printable};
 
-/// The diagram, without the Markdown code fence.
-pub fn mermaid(trace: &Trace) -> String {
-    let visible = trace.visible();
-    let trace = &*visible.with_ticks_joined();
+/// The diagram, without the Markdown code fence. Of the style, only `all_steps` applies.
+pub fn mermaid(trace: &Trace, style: &Style) -> String {
+    let trace = &trace.condensed(style.all_steps);
     let mut out = String::from("sequenceDiagram\n  autonumber\n");
     let outside = trace.steps.iter().any(|step| {
         matches!(step.event, Event::Input { .. })
@@ -84,7 +83,7 @@ fn event(out: &mut String, trace: &Trace, row: &Row<'_>) {
         Event::Crash { at } => writeln!(out, "  Note over n{at}: ⚡ {}", escape(&step.rule)),
         Event::Reboot { at } => writeln!(out, "  Note over n{at}: ↻ {}", escape(&step.rule)),
         Event::Network if !step.acts.is_empty() => Ok(()),
-        Event::Network | Event::Folded { .. } => {
+        Event::Network | Event::Rounds(_) | Event::Folded { .. } => {
             writeln!(out, "  Note {}: {}", over_all(trace), escape(&trace.headline(step)))
         }
     };

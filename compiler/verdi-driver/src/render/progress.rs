@@ -60,7 +60,7 @@ mod tests {
             elapsed: Duration::from_secs(20),
             ..Stats::default()
         };
-        let lines = |width| progress_lines("a check", &stats, &Style { color: false, width, ascii: false });
+        let lines = |width| progress_lines("a check", &stats, &Style { width, ..Style::PLAIN });
         let figures = "12.3M worlds (1.0G generated) · queue 45.7M · depth 1000 · 50.0M/s · 99.0 MiB";
         assert_eq!(lines(80), ["a check", figures]);
         assert!(lines(100)[1].starts_with("12,345,678 worlds"), "{:?}", lines(100));

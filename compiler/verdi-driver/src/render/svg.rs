@@ -10,6 +10,7 @@ mod text;
 use crate::trace::{Row, Trace};
 use std::collections::BTreeMap;
 use text::{CHARACTER, LINE, Line};
+use verdi_diagnostics::render::Style;
 
 /// The space around the chart. Like all lengths here, it is in pixels.
 const MARGIN: usize = 16;
@@ -79,10 +80,9 @@ impl<'t> Layout<'t> {
     }
 }
 
-/// The chart with a title, on a white background.
-pub fn svg(trace: &Trace, title: &str) -> String {
-    let visible = trace.visible();
-    let trace = &*visible.with_ticks_joined();
+/// The chart with a title, on a white background. Of the style, only `all_steps` applies.
+pub fn svg(trace: &Trace, title: &str, style: &Style) -> String {
+    let trace = &trace.condensed(style.all_steps);
     let heading = text::of_title(title);
     let layout = Layout::new(trace, MARGIN + heading.len() * LINE + ROW_GAP);
     let columns = COLUMNS_MAX + ((layout.text_start() - MARGIN) as f64 / CHARACTER) as usize;

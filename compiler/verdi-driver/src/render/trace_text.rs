@@ -12,8 +12,7 @@ const LINES_MAX: usize = 6;
 
 /// The steps, and an explanation of the last world.
 pub fn trace_text(trace: &Trace, style: &Style) -> String {
-    let visible = trace.visible();
-    let trace = &*visible.with_ticks_joined();
+    let trace = &trace.condensed(style.all_steps);
     let mut out = String::new();
     let rows = trace.rows();
     let widest = rows.iter().map(|row| row.numbers.len()).max().unwrap_or(0);
@@ -31,6 +30,10 @@ pub fn trace_text(trace: &Trace, style: &Style) -> String {
     }
     for handle in trace.handle_lines() {
         out.push_str(&indented(&wrap_painted(&handle, digits + 7, Paint::Faint, style), digits + 5, 2));
+    }
+    if trace.steps.iter().any(|step| matches!(step.event, Event::Rounds(_))) {
+        let hint = wrap_painted("`--all-steps` shows every round", digits + 5, Paint::Faint, style);
+        out.push_str(&indented(&hint, digits + 5, 0));
     }
     ending(&mut out, trace, style);
     out
@@ -119,7 +122,7 @@ fn headline_paint(step: &Step) -> Paint {
         _ if step.is_tick() => Paint::Faint,
         _ if step.moment.as_ref().is_some_and(|moment| moment.late > 0) => Paint::Doubt,
         Event::Crash { .. } | Event::Network => Paint::Doubt,
-        Event::Start | Event::Folded { .. } => Paint::Faint,
+        Event::Start | Event::Rounds(_) | Event::Folded { .. } => Paint::Faint,
         _ => Paint::Name,
     }
 }

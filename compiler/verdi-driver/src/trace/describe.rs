@@ -74,6 +74,7 @@ impl Trace {
             },
             Event::Crash { at } | Event::Reboot { at } => format!("{rule} {}", self.node(*at)),
             Event::Network => self.passing_time(step).unwrap_or_else(|| self.quiet_headline(step)),
+            Event::Rounds(text) => text.clone(),
             Event::Folded { steps: 1, of } => format!("(1 step of {of})"),
             Event::Folded { steps, of } => format!("({steps} steps of {of})"),
         }

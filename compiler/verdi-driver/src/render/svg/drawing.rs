@@ -47,7 +47,9 @@ impl Drawing<'_> {
 
     fn origin(&self, packet: &Packet) -> Point {
         let first = self.layout.rows.first().map_or(self.layout.top, |row| row.y);
-        self.point(packet.src, self.layout.y_of_step.get(&packet.sent_in).copied().unwrap_or(first))
+        // A row of folded steps has the number of the last one.
+        let row = self.layout.y_of_step.range(packet.sent_in..).next();
+        self.point(packet.src, row.map_or(first, |(_, y)| *y))
     }
 
     /// Straight lines through some points.

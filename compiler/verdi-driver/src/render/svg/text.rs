@@ -84,7 +84,7 @@ pub(super) fn of_title(title: &str) -> Vec<Line> {
 pub(super) fn of_step(trace: &Trace, step: &Step) -> Vec<Line> {
     let color = match step.event {
         _ if step.is_tick() => QUIET,
-        Event::Start | Event::Folded { .. } => QUIET,
+        Event::Start | Event::Rounds(_) | Event::Folded { .. } => QUIET,
         Event::Crash { .. } => RED,
         Event::Network => AMBER,
         Event::Input { .. } | Event::Deliver(_) | Event::Timeout { .. } | Event::Reboot { .. } => INK,

@@ -143,19 +143,19 @@ fn write_run(
     (Run { trace, origin }, title): (Run<'_>, &str),
     wire: &dyn Fn(&CheckReport, &Row) -> Option<serde_json::Value>,
 ) -> anyhow::Result<()> {
+    let plain = &Style { all_steps: console.style.all_steps, ..Style::PLAIN };
     let chart =
-        files.chart.iter().try_for_each(|path| console.write_report(path, &render::svg(trace, title)));
+        files.chart.iter().try_for_each(|path| console.write_report(path, &render::svg(trace, title, plain)));
     if let Some((path, format)) = files.out_with_format() {
         let text = match (format, origin) {
             (Format::Text, _) => {
-                let plain = &Style::PLAIN;
                 let title = printable(title);
                 format!("{title}\n\n{}\n{}", render::trace_text(trace, plain), render::chart(trace, plain))
             }
             (Format::Json, Origin::Check(check, row)) => format!("{:#}\n", replay::trace_file(check, row)),
             (Format::Json, Origin::Test(test)) => format!("{:#}\n", replay::test_trace_file(test)),
             (Format::Itf, _) => format!("{:#}\n", render::trace_itf(trace, title)),
-            (Format::Mermaid, _) => render::mermaid(trace),
+            (Format::Mermaid, _) => render::mermaid(trace, plain),
             (Format::Html, Origin::Check(check, row)) => {
                 verdi_page::saved_run(session, check, row, wire(check, row))?
             }
