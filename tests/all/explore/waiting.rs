@@ -87,6 +87,7 @@ fn sources() -> Vec<Source> {
     let files = files.filter(|path| !shown(path).starts_with("tests/suite/errors"));
     // No full search ends on most of these programs.
     let files = files.filter(|path| !shown(path).starts_with("tests/suite/endless"));
+    let files = files.filter(|path| !shown(path).starts_with("tests/suite/zones/durations"));
     // The checks in this folder spend their time on proofs.
     let files = files.filter(|path| !shown(path).starts_with("tests/proofs/by_hand"));
     let files = files.filter(|path| std::fs::read_to_string(path).is_ok_and(|text| has_wait(&text)));

@@ -52,6 +52,8 @@ fn test_program(path: &str) {
     match parts[..] {
         ["tests", "suite", "errors", subject, _] => errors::assert_stated(path, subject),
         ["tests", "suite", "large", ..] => verdicts::assert_well_typed(path),
+        // It takes seconds, so a long test of `all::zones` requires its verdicts.
+        ["tests", "suite", "zones", "durations", "election.verdi"] => verdicts::assert_well_typed(path),
         ["tests", "suite", "peers", ..] => verdicts::assert_first_check(path),
         ["tests", "suite", "transformers", name, "bugs", _] => verdicts::assert_bug_is_found(path, name),
         _ => verdicts::assert_stated(path, &[]),
