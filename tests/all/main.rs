@@ -27,6 +27,7 @@ mod suite;
 mod sweep;
 mod syntax;
 mod values;
+mod zones;
 
 /// The allocator of `verdic`.
 #[global_allocator]

@@ -4,6 +4,7 @@
 //! and the check asks for the shortest run to each value of it.
 
 mod code;
+pub mod relays;
 
 use std::collections::BTreeSet;
 
