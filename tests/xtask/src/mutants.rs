@@ -16,8 +16,12 @@ pub(crate) use copy::plant;
 /// The variable with the number of the mistake to make.
 pub(crate) const MUTANT_VARIABLE: &str = "VERDI_MUTANT";
 
-const LISTS: [&str; 3] =
-    ["tests/mutants/proofs.txt", "tests/mutants/searches.txt", "tests/mutants/endless.txt"];
+const LISTS: [&str; 4] = [
+    "tests/mutants/proofs.txt",
+    "tests/mutants/searches.txt",
+    "tests/mutants/endless.txt",
+    "tests/mutants/zones.txt",
+];
 
 pub(crate) struct Mutant {
     pub(crate) number: usize,
