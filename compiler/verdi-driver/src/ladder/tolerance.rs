@@ -1,18 +1,26 @@
-//! How much is too much? The least skew, delay, lateness and number of slips that break each property of a check with clocks.
+//! The margins of a check with clocks: how much skew, delay, lateness and slip each property tolerates.
 //!
-//! More of each only adds runs, so a property that one amount breaks is broken by any greater one. The amounts are doubled, and then halved.
+//! The check's own amount is doubled until the property no longer holds, and the last interval is bisected.
+//! Every probe is an ordinary search with the check's tick, because slips and `bound tick` count in ticks.
 
 use super::Climb;
 use crate::check::prepare::{bound_options, prepare};
 use crate::check::time;
+use crate::check::verdict::limits;
 use crate::options::{BoundFlag, CheckOptions, ClocksFlag};
 use crate::reporter::Reporter;
-use crate::results::{Row, Verdict};
+use crate::results::{Limit, Row, Verdict};
 use crate::trace::Trace;
 use smol_str::SmolStr;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use verdi_core::{Ambient, Clocks, FieldRole, Micros, Program, Rvalue, SLIP, StmtKind, TimerRole};
+use verdi_core::{
+    Ambient, Clocks, FieldRole, Micros, Program, Property, PropertyKind, Rvalue, SLIP, StmtKind, TimerRole,
+};
+
+/// An undecided probe uses up the whole limit of a search. Bisection towards it therefore ends once the
+/// interval is this many times shorter than the amount that holds.
+const UNDECIDED_PRECISION: i64 = 4;
 
 /// A way in which time can be hostile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,6 +49,16 @@ impl Strain {
     /// The least amount, in ticks or slips.
     fn least(self) -> i64 {
         i64::from(self == Self::Delay)
+    }
+
+    /// The amount of the first probe, in ticks or slips. `None` if the check sets no limit.
+    fn first(self, clocks: &Clocks) -> Option<i64> {
+        match self {
+            Self::Skew => Some(clocks.skew / clocks.step),
+            Self::Delay => clocks.delay.map(|us| us / clocks.step),
+            Self::Late => clocks.late.map(|us| us / clocks.step),
+            Self::Slips => Some(0),
+        }
     }
 
     /// Whether a program could notice it.
@@ -78,13 +96,19 @@ pub struct Tolerance {
     pub property: String,
     /// The strain.
     pub strain: Strain,
-    /// Whether it holds however much there is.
+    /// The tick of all probes, in microseconds.
+    pub tick: i64,
+    /// Whether it holds without a limit on the strain.
     pub is_unlimited: bool,
     /// The most with which it is known to hold: microseconds, or a number of slips.
     pub holds_with: Option<i64>,
+    /// If a pass says nothing about smaller amounts: all amounts with which the property has passed.
+    pub holds_only_with: Option<Vec<i64>>,
+    /// The limits that the pass with the greatest amount has reached.
+    pub limits: Vec<Limit>,
     /// The least that is known to break it.
     pub broken_by: Option<Breach>,
-    /// The least with which a search did not decide it.
+    /// The next amount above `holds_with` that was tried, if its search did not decide the property.
     pub undecided_with: Option<i64>,
 }
 
@@ -102,8 +126,24 @@ pub struct Breach {
 impl Tolerance {
     /// An amount of its strain as text.
     pub fn show(&self, amount: i64) -> String {
-        if self.strain == Strain::Slips { amount.to_string() } else { Micros::exact(amount).to_string() }
+        if self.strain == Strain::Slips { amount.to_string() } else { decimal_duration(amount) }
     }
+}
+
+/// A duration as `2.3s` rather than `2300ms`. It is never rounded.
+fn decimal_duration(us: i64) -> String {
+    const SECOND: i64 = 1_000_000;
+    if us < SECOND || us % SECOND == 0 {
+        return Micros::exact(us).to_string();
+    }
+    let fraction = format!("{:06}", us % SECOND);
+    format!("{}.{}s", us / SECOND, fraction.trim_end_matches('0'))
+}
+
+/// Whether a pass also covers all smaller amounts. More of a strain only adds runs, but an added run may be
+/// the way out of a deadlock or of a settled world.
+fn is_monotone(kind: PropertyKind) -> bool {
+    kind != PropertyKind::NoDeadlock && !kind.is_settled()
 }
 
 /// The tolerances of all properties of a check. There are none without `clocks`.
@@ -132,7 +172,7 @@ pub(super) fn measure(climb: Climb<'_>, reporter: &mut dyn Reporter) -> anyhow::
         for (id, property) in
             program.properties.iter().filter(|(id, it)| is_claimed(*id) && !it.kind.is_reach())
         {
-            found.push((id, probe.tolerance(id.as_u32() as usize, &property.name, most)?));
+            found.push((id, probe.tolerance(id.as_u32() as usize, property, most)?));
         }
     }
     found.sort_by_key(|(id, _)| *id);
@@ -145,45 +185,115 @@ struct Probe<'a> {
     clocks: &'a Clocks,
     strain: Strain,
     reporter: &'a mut dyn Reporter,
-    /// The rows of each search, by the number of ticks or slips; `None` for the check as it is. A search that was refused has no rows.
-    results: BTreeMap<Option<i64>, Vec<Row>>,
+    /// The searches by their number of ticks or slips; `None` for the check as it is.
+    results: BTreeMap<Option<i64>, Probed>,
+}
+
+/// The result of one search. One that was refused has no rows.
+#[derive(Default)]
+struct Probed {
+    rows: Vec<Row>,
+    limits: Vec<Limit>,
+}
+
+impl Probed {
+    fn holds(&self, property: usize) -> bool {
+        self.rows
+            .get(property)
+            .is_some_and(|row| matches!(row.verdict, Verdict::Exhaustive | Verdict::Bounded))
+    }
+
+    fn breaks(&self, property: usize) -> bool {
+        self.rows.get(property).is_some_and(|row| row.verdict == Verdict::Violated)
+    }
+}
+
+/// What the searches so far say about the margin of one property, in ticks or slips.
+#[derive(Default)]
+struct Bracket {
+    /// The amounts below `broken` with which the property holds, in ascending order.
+    passed: Vec<i64>,
+    /// The least undecided amount between the last pass and `broken`.
+    undecided: Option<i64>,
+    /// The least amount that breaks the property.
+    broken: Option<i64>,
+}
+
+impl Bracket {
+    /// The next amount to try, from `least` to `most`.
+    fn next_amount(&self, least: i64, most: i64) -> Option<i64> {
+        let Some(&safe) = self.passed.last() else {
+            return (self.undecided.or(self.broken) != Some(least)).then_some(least);
+        };
+
+        let doubled = safe.saturating_mul(2).max(1);
+        match (self.undecided, self.broken) {
+            (Some(undecided), _) => {
+                let is_wide = undecided - safe > (safe / UNDECIDED_PRECISION).max(1);
+                is_wide.then_some(doubled.min(safe.midpoint(undecided)))
+            }
+            (None, Some(broken)) => (broken - safe > 1).then_some(safe.midpoint(broken)),
+            (None, None) => (safe < most).then_some(doubled.min(most)),
+        }
+    }
 }
 
 impl Probe<'_> {
-    /// Tries at most `most` ticks or slips.
-    fn tolerance(&mut self, property: usize, name: &str, most: i64) -> anyhow::Result<Tolerance> {
-        let holds = |verdict| matches!(verdict, Verdict::Exhaustive | Verdict::Bounded);
-        let Clocks { step, delay, late, .. } = *self.clocks;
-        let has_no_limit =
-            self.strain == Strain::Delay && delay.is_none() || self.strain == Strain::Late && late.is_none();
-        let is_unlimited = has_no_limit && holds(self.verdict(None, property)?);
-        let (mut safe, mut beyond) = (None::<i64>, None::<i64>);
-        loop {
-            let next = match (safe, beyond) {
-                (None, None) if !is_unlimited => self.strain.least(),
-                (Some(safe), None) if safe < most => most.min((2 * safe).max(1)),
-                (Some(safe), Some(beyond)) if safe + 1 < beyond => safe.midpoint(beyond),
-                _ => break,
-            };
-            *(if holds(self.verdict(Some(next), property)?) { &mut safe } else { &mut beyond }) = Some(next);
-        }
-        let amount = |count: i64| if self.strain == Strain::Slips { count } else { count * step };
-        let rows = self.results.iter().filter_map(|(count, rows)| Some(((*count)?, rows.get(property)?)));
-        let broken = rows.into_iter().find(|(_, row)| row.verdict == Verdict::Violated);
+    /// The margin of the property at a position. Doubling ends at `most` ticks or slips.
+    fn tolerance(&mut self, at: usize, property: &Property, most: i64) -> anyhow::Result<Tolerance> {
+        let first = self.strain.first(self.clocks);
+        self.try_amount(first)?;
+        let is_unlimited = first.is_none() && self.results[&first].holds(at);
+        let bracket = if is_unlimited { Bracket::default() } else { self.narrow(at, most)? };
+
+        let unit = if self.strain == Strain::Slips { 1 } else { self.clocks.step };
+        let amount = |count: i64| count * unit;
+        let safe = bracket.passed.last().copied();
+        let pass = self.results.get(&safe).filter(|probed| probed.holds(at));
+        let Climb { session, check, .. } = self.climb;
         Ok(Tolerance {
-            property: name.to_owned(),
+            property: property.name.to_string(),
             strain: self.strain,
+            tick: self.clocks.step,
             is_unlimited,
             holds_with: safe.map(amount),
-            undecided_with: beyond.filter(|count| Some(*count) != broken.map(|it| it.0)).map(amount),
-            broken_by: broken.map(|(count, row)| Breach {
+            holds_only_with: (!is_monotone(property.kind))
+                .then(|| bracket.passed.iter().copied().map(amount).collect()),
+            limits: pass.map(|probed| probed.limits.clone()).unwrap_or_default(),
+            undecided_with: bracket.undecided.map(amount),
+            broken_by: bracket.broken.map(|count| Breach {
                 amount: amount(count),
-                steps: row.trace.as_ref().map(Trace::len),
-                again: self
-                    .options_for(Some(count))
-                    .command(self.climb.session.file_of(self.climb.check.span), &self.climb.check.title),
+                steps: self.results[&Some(count)].rows[at].trace.as_ref().map(Trace::len),
+                again: self.options_for(Some(count)).command(session.file_of(check.span), &check.title),
             }),
         })
+    }
+
+    /// Searches until no amount is left to try for a property.
+    fn narrow(&mut self, property: usize, most: i64) -> anyhow::Result<Bracket> {
+        while let Some(count) = self.bracket(property).next_amount(self.strain.least(), most) {
+            self.try_amount(Some(count))?;
+        }
+        Ok(self.bracket(property))
+    }
+
+    /// Reads all searches, including those that were made for other properties.
+    fn bracket(&self, property: usize) -> Bracket {
+        let mut bracket = Bracket::default();
+        for (count, probed) in &self.results {
+            let Some(count) = *count else { continue };
+            if probed.breaks(property) {
+                bracket.broken = Some(count);
+                break;
+            }
+            if probed.holds(property) {
+                bracket.passed.push(count);
+                bracket.undecided = None;
+            } else {
+                bracket.undecided.get_or_insert(count);
+            }
+        }
+        bracket
     }
 
     fn options_for(&self, count: Option<i64>) -> CheckOptions {
@@ -208,25 +318,53 @@ impl Probe<'_> {
         CheckOptions { clocks: Some(ClocksFlag(given)), ..options }
     }
 
-    fn verdict(&mut self, count: Option<i64>, property: usize) -> anyhow::Result<Verdict> {
+    fn try_amount(&mut self, count: Option<i64>) -> anyhow::Result<()> {
         if !self.results.contains_key(&count) {
-            let rows = self.search(&self.options_for(count))?;
-            self.results.insert(count, rows);
+            let probed = self.search(&self.options_for(count))?;
+            self.results.insert(count, probed);
         }
-        Ok(self.results[&count].get(property).map_or(Verdict::Inconclusive, |row| row.verdict))
+        Ok(())
     }
 
-    fn search(&mut self, options: &CheckOptions) -> anyhow::Result<Vec<Row>> {
+    fn search(&mut self, options: &CheckOptions) -> anyhow::Result<Probed> {
         let Climb { session, check, request, .. } = self.climb;
         let prepared = prepare(session, check, &bound_options(options)).ok();
         let Some(prepared) = prepared.filter(|_| !request.base.budget.is_interrupted()) else {
-            return Ok(Vec::new());
+            return Ok(Probed::default());
         };
+
         let program = Arc::new(prepared.lowered.program);
         let title = format!("{}: {}", check.title, time::assumptions(&program).join(", "));
-        match self.climb.search(&program, &title, &prepared.network, self.reporter) {
-            Ok(result) => Ok(self.climb.rows(&result)),
-            Err(error) => error.into_diagnostics().map(|_| Vec::new()),
-        }
+        let result = match self.climb.search(&program, &title, &prepared.network, self.reporter) {
+            Ok(result) => result,
+            Err(error) => return error.into_diagnostics().map(|_| Probed::default()),
+        };
+
+        // The number of slips is named as an assumption about time.
+        let mut limits = limits(&program, &result.outcome.coverage);
+        limits.retain(|limit| !matches!(limit, Limit::Bound { is_on_slips: true, .. }));
+        Ok(Probed { rows: self.climb.rows(&result), limits })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_margin_is_never_rounded() {
+        let shown = [0, 250_000, 2_300_000, 1_000_001, 120_000_000].map(decimal_duration);
+        assert_eq!(shown, ["0s", "250ms", "2.3s", "1.000001s", "2min"]);
+    }
+
+    #[test]
+    fn only_a_violation_is_approached_to_the_tick() {
+        let next = |undecided, broken| Bracket { passed: vec![100], undecided, broken }.next_amount(0, 1_000);
+        assert_eq!(next(None, None), Some(200));
+        assert_eq!(next(None, Some(102)), Some(101));
+        assert_eq!(next(None, Some(101)), None);
+        assert_eq!(next(Some(900), None), Some(200));
+        assert_eq!(next(Some(150), Some(200)), Some(125));
+        assert_eq!(next(Some(125), Some(200)), None);
     }
 }

@@ -9,6 +9,7 @@ use crate::numbers::{alternatives, amount};
 use crate::report::{Cell, Ladder, LadderRow, Limit, Strain, Tolerance, Verdict};
 use indexmap::IndexSet;
 use serde_json::{Value as Json, json};
+use verdi_core::Micros;
 use verdi_diagnostics::render::{Paint, Style, clip, width, wrap};
 
 /// The table, a sentence for each property, and the commands that repeat the violations.
@@ -78,10 +79,9 @@ fn tolerances_text(tolerances: &[Tolerance], style: &Style) -> String {
     let mut out = String::new();
     for of_property in tolerances.chunk_by(|one, next| one.property == next.property) {
         let name = style.paint(Paint::Strong, &shown_line(&of_property[0].property, style));
-        out.push_str(&format!(
-            "\n  {name} {}\n",
-            style.paint(Paint::Faint, "if one assumption about time changes")
-        ));
+        let tick = Micros::exact(of_property[0].tick);
+        let heading = format!("if one assumption about time changes, in steps of {tick}");
+        out.push_str(&format!("\n  {name} {}\n", style.paint(Paint::Faint, &heading)));
         for tolerance in of_property {
             let paint = match (&tolerance.broken_by, tolerance.undecided_with) {
                 (Some(_), _) => Paint::Bad,
@@ -100,13 +100,29 @@ fn tolerances_text(tolerances: &[Tolerance], style: &Style) -> String {
     out
 }
 
-fn tolerance_text(tolerance: &Tolerance) -> String {
-    if tolerance.is_unlimited {
-        return "holds with any".to_owned();
+/// The amounts with which a property holds, and the limits of that pass.
+fn margin_text(tolerance: &Tolerance) -> Option<String> {
+    let mut text = match (&tolerance.holds_only_with, tolerance.is_unlimited) {
+        (None, true) => "holds with any".to_owned(),
+        (None, false) => format!("holds up to {}", tolerance.show(tolerance.holds_with?)),
+        (Some(_), true) => "holds without a limit".to_owned(),
+        (Some(amounts), false) => {
+            let amounts: Vec<String> = amounts.iter().map(|it| tolerance.show(*it)).collect();
+            format!("holds with {}", alternatives(amounts.iter())?)
+        }
+    };
+
+    if !tolerance.is_unlimited && tolerance.broken_by.is_none() && tolerance.undecided_with.is_none() {
+        text.push_str(", the most that was tried");
     }
-    let is_open_ended = tolerance.broken_by.is_none() && tolerance.undecided_with.is_none();
-    let untried = if is_open_ended { ", the most that was tried" } else { "" };
-    let holds = tolerance.holds_with.map(|most| format!("holds up to {}{untried}", tolerance.show(most)));
+    if !tolerance.limits.is_empty() {
+        text.push_str(&format!(" (limited by {})", Limit::list(&tolerance.limits)));
+    }
+    Some(text)
+}
+
+fn tolerance_text(tolerance: &Tolerance) -> String {
+    let holds = margin_text(tolerance);
     let undecided =
         tolerance.undecided_with.map(|least| format!("not decided with {}", tolerance.show(least)));
     let broken = tolerance.broken_by.as_ref().map(|breach| {
@@ -129,6 +145,9 @@ fn tolerance_json(tolerance: &Tolerance) -> Json {
         "unit": if tolerance.strain == Strain::Slips { "slips" } else { "us" },
         "unlimited": tolerance.is_unlimited,
         "holds_with": tolerance.holds_with,
+        "holds_only_with": tolerance.holds_only_with,
+        "limits": tolerance.limits.iter().map(Limit::to_string).collect::<Vec<_>>(),
+        "tick_us": tolerance.tick,
         "undecided_with": tolerance.undecided_with,
         "broken_by": breach.map(|it| it.amount),
         "steps": breach.and_then(|it| it.steps),

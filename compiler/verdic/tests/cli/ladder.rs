@@ -223,3 +223,50 @@ fn a_narrow_table_does_not_say_that_a_goal_holds() {
     let ended = verdic(&["check", &file, "--ladder", "--width", "50"]);
     assert_says(&ended, "many  never  never  never  never  never");
 }
+
+/// The greeting must arrive in less than 2.4 seconds.
+const DEADLINE: &str = "system S {
+  message Hello
+  node A { on start { send Hello to B } }
+  node B {
+    state due: Time = now + 2400ms
+    state is_late: bool = false
+    on message Hello { is_late := now >= due }
+  }
+  invariant punctual: !B.is_late
+  invariant ends_well: settled ==> !B.is_late
+}";
+
+#[test]
+fn a_margin_has_real_units_on_either_side_of_the_delay_of_the_check() {
+    for delay in ["2s", "4s"] {
+        let ended = climb(
+            DEADLINE,
+            &format!("under async; clocks(tick: 400ms, delay: {delay}); holds punctual"),
+            &[],
+        );
+        assert_says(&ended, "if one assumption about time changes, in steps of 400ms");
+        assert_says(&ended, "delay  holds up to 2s; broken by 2.4s");
+    }
+}
+
+#[test]
+fn a_margin_names_the_bound_that_hides_a_violation() {
+    let ended = climb(DEADLINE, "under async; clocks(delay: 1200ms); bound tick <= 1; holds punctual", &[]);
+    assert_says(&ended, "delay  holds up to 7.2s, the most that was tried (limited by tick <= 1)");
+}
+
+#[test]
+fn a_margin_of_settled_worlds_lists_the_amounts_that_passed() {
+    let ended = climb(DEADLINE, "under async; clocks(delay: 800ms); holds ends_well", &[]);
+    assert_says(&ended, "delay  holds with 800ms or 1.6s; broken by 2.4s");
+}
+
+#[test]
+#[ignore = "long"]
+fn zones_find_a_margin_of_many_ticks() {
+    let system = DEADLINE.replace("2400ms", "1h");
+    let flags = ["--zones", "only", "--max-worlds", "1000"];
+    let ended = climb(&system, "under async; clocks(delay: 100ms); holds punctual", &flags);
+    assert_says(&ended, "delay  holds up to 3599.9s; broken by 1h");
+}
