@@ -37,7 +37,7 @@ in practice, state that with `clocks(late: …)`.
     V0753 "a shorter tick shows a violation" r#"
 Time passes in ticks. Unless `tick:` says otherwise, a tick is the greatest duration that divides all those of
 the program. A strict comparison of instants may need a moment between two ticks, so a check that passes is
-repeated with half the tick. That search has found a violation.
+repeated with shorter ticks. One of these searches has found a violation.
 
 Add the `tick:` of the warning to `clocks` to see the run. If your system really acts only on whole ticks, give
 its tick instead.

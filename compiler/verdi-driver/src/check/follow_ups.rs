@@ -2,6 +2,7 @@
 
 mod places;
 mod threads;
+mod tick;
 mod time;
 
 pub(super) use time::restarted_timers;

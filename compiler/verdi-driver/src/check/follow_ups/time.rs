@@ -1,25 +1,22 @@
-//! Repeats a check with more exact time: with `clocks` if it relies on a timer that is restarted, and with
-//! half the tick if it compares instants.
+//! Repeats a check with `clocks` if it relies on a timer that is restarted.
 
 use super::{FollowUp, is_pass};
 use crate::check::prepare::prepare;
 use crate::check::request::Request;
-use crate::check::{self, time};
+use crate::check::{self, Checked};
 use crate::notes::Note;
 use crate::numbers::alternatives;
-use crate::options::CheckOptions;
+use crate::options::{CheckOptions, ZoneUse};
 use crate::reporter::Reporter;
-use crate::results::{CheckReport, Row, Verdict};
+use crate::results::{CheckReport, Verdict};
 use std::collections::BTreeSet;
-use verdi_core::{
-    DataStyle, Expect, Micros, NodeAction, Operand, Program, PropertyKind, Stmt, StmtKind, TICK,
-};
+use verdi_core::{NodeAction, Operand, Program, Stmt, StmtKind};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_hir::hir::{self, ClaimKind};
 use verdi_hir::lower;
 
 /// The most worlds of a repeated check. They take about a second at most.
-const WORLDS_MAX: u64 = 100_000;
+pub(super) const WORLDS_MAX: u64 = 100_000;
 
 impl FollowUp<'_> {
     /// A warning for each liveness property that relies on a restarted timer, and fails with `clocks`.
@@ -29,8 +26,8 @@ impl FollowUp<'_> {
             return Vec::new();
         }
         let timed = hir::Check { clocks: Some(hir::Clocks::bare(self.check.span)), ..self.check.clone() };
-        let rows =
-            self.repeat(timed, &lower::Options { clocks: Default::default(), ..self.lowering.clone() });
+        let lowering = lower::Options { clocks: Default::default(), ..self.lowering.clone() };
+        let rows = self.repeat(timed, &lowering, WORLDS_MAX).map(|it| it.report.rows).unwrap_or_default();
 
         let mut warnings = Vec::new();
         for (id, timers) in &self.result.graph.needs_timers {
@@ -56,77 +53,23 @@ impl FollowUp<'_> {
         warnings
     }
 
-    /// The warning about a pass that half the tick turns into a violation.
-    pub(super) fn coarse_tick(self, report: &mut CheckReport) -> Option<Diagnostic> {
-        let program = self.result.machine.program();
-        let clocks = program.clocks.as_ref()?;
-        let has_tick = self.check.clocks.as_ref()?.tick.is_some() || self.lowering.clocks.tick.is_some();
-        if has_tick || clocks.step % 2 != 0 || !self.uses_instants(program) {
-            return None;
-        }
-
-        let mut lowering = self.lowering.clone();
-        lowering.clocks.tick = Some(clocks.step / 2);
-        if let Some(ticks) = time::ticks_max(program) {
-            lowering.bounds.retain(|bound| bound.rule != TICK);
-            lowering.bounds.push(lower::ExtraBound {
-                rule: TICK.into(),
-                limit: ticks.saturating_mul(2),
-                per_node: false,
-            });
-        }
-        let mut rows = self.repeat(self.check.clone(), &lowering);
-        // The implicit `no_fault` has no row while it holds.
-        rows.retain(|row| match report.rows.iter().find(|own| own.property == row.property) {
-            Some(own) => is_pass(own),
-            None => row.kind == Some(PropertyKind::NoFault) && row.expect == Expect::Holds,
-        });
-
-        let tick = Micros::exact(clocks.step / 2).to_string();
-        let Some(violated) = rows.iter().find(|row| row.verdict == Verdict::Violated) else {
-            if rows.is_empty() || !rows.iter().all(is_pass) {
-                report.notes.push(Note::ShorterTickUndecided { tick });
-            }
-            return None;
-        };
-        let message = format!("`{}` is violated with `tick: {tick}`", violated.property);
-        let warning = Diagnostic::warning(codes::V0753, clocks.span, message)
-            .label(format!("time passes in steps of {} here", Micros::exact(clocks.step)));
-        let bound = if time::ticks_max(program).is_some() { ", and double `bound tick`" } else { "" };
-        Some(warning.note(format!(
-            "to see the run, add `tick: {tick}` to the `clocks` of \"{}\"{bound}",
-            self.check.title
-        )))
-    }
-
-    /// Whether the user's code computes an instant. Timers alone cannot tell a moment between two ticks.
-    fn uses_instants(self, program: &Program) -> bool {
-        let mut own =
-            program.functions.values().filter(|function| !self.session.is_library(function.span.file));
-        own.any(|function| {
-            let mut assigned = function
-                .body
-                .walk()
-                .filter(|stmt| !self.session.is_library(stmt.span.file))
-                .filter_map(Stmt::assigns);
-            assigned.any(|local| program.types.style(function.locals[local].ty) == Some(DataStyle::Time))
-        })
-    }
-
-    /// The verdicts of a short search of a variant of the check. There are none if it is refused.
-    fn repeat(self, mut check: hir::Check, lowering: &lower::Options) -> Vec<Row> {
+    /// A short search of a variant of the check, with ticks. `None` if it is refused.
+    pub(super) fn repeat(
+        self,
+        mut check: hir::Check,
+        lowering: &lower::Options,
+        worlds_max: u64,
+    ) -> Option<Checked> {
         check.claims.retain(|claim| !matches!(claim.kind, ClaimKind::Refines(..)));
-        let options = CheckOptions { worlds_max: Some(WORLDS_MAX), ..CheckOptions::default() };
+        let options =
+            CheckOptions { worlds_max: Some(worlds_max), zones: ZoneUse::Off, ..CheckOptions::default() };
         let mut request =
             Request { wants_advice: false, ..Request::new(&options, &Unobserved).for_check(&check) };
         request.base.budget = self.request.base.budget.clone();
         request.base.memory_max = self.request.base.memory_max;
 
-        let Ok(Ok(prepared)) = request.base.budget.spend(|| prepare(self.session, &check, lowering)) else {
-            return Vec::new();
-        };
-        let checked = check::run(self.session, &check, prepared, &request, &options, &mut Unobserved);
-        checked.map(|checked| checked.report.rows).unwrap_or_default()
+        let prepared = request.base.budget.spend(|| prepare(self.session, &check, lowering)).ok()?.ok()?;
+        check::run(self.session, &check, prepared, &request, &options, &mut Unobserved).ok()
     }
 }
 

@@ -62,3 +62,46 @@ fn half_the_tick_finds_a_moment_between_two_ticks() {
     window("> opened", "clocks(tick: 4s)").assert_passes_with(&[]);
     window(">= opened + 4s", "clocks").assert_passes_with(&[]);
 }
+
+/// A check of the claim that `count` different instants never lie strictly within a window.
+fn instants_within(count: usize, window: &str, clauses: &str) -> String {
+    let waits = "await until now > last; last := now; ".repeat(count);
+    format!(
+        "system Crowd {{
+           node App {{
+             state last: Time = now
+             state fits: bool = false
+             on start {{ let first = now; {waits} fits := now < first + {window} }}
+           }}
+           invariant never_fits: !App.fits
+         }}
+         check \"crowd\" Crowd {{ under async; clocks; {clauses} }}"
+    )
+}
+
+#[test]
+fn zones_name_a_tick_that_shows_the_violation() {
+    for (count, window, tick) in [(2, "1s", "250ms"), (2, "3s", "1s"), (1, "9us", "3us"), (1, "7us", "1us")] {
+        let text = instants_within(count, window, "");
+        for zones in ["auto", "only"] {
+            let report = check(&text, &["--zones", zones]);
+            report.assert_passes_with(&["V0753"]);
+            report.assert_says(&format!("`tick: {tick}`"));
+        }
+        assert_eq!(check(&text, &["--clocks", &format!("tick={tick}")]).verdicts(), ["violated"]);
+    }
+}
+
+#[test]
+fn a_shorter_tick_keeps_the_time_that_a_bound_allows() {
+    check(&instants_within(2, "1s", "bound tick <= 1"), &[]).assert_says("`bound tick <= 4`");
+    check(&instants_within(2, "1s", "bound tick <= 0"), &[]).assert_passes_with(&[]);
+}
+
+#[test]
+fn half_the_tick_is_tried_without_zones() {
+    for (clauses, zones) in [("bound depth <= 9", "auto"), ("", "off")] {
+        check(&instants_within(1, "1s", clauses), &["--zones", zones]).assert_passes_with(&["V0753"]);
+        check(&instants_within(2, "1s", clauses), &["--zones", zones]).assert_passes_with(&[]);
+    }
+}

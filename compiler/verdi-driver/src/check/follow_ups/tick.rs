@@ -1,0 +1,270 @@
+//! Looks for violations that need a moment between two ticks.
+//!
+//! Zones search with a much shorter tick. Their work is limited to about that of the searches before them.
+//! Ticks search with half the tick, which also covers the programs and claims that zones do not decide.
+
+use super::time::WORLDS_MAX;
+use super::{FollowUp, is_pass};
+use crate::check::prepare::prepare;
+use crate::check::request::Request;
+use crate::check::search::Search;
+use crate::check::time::ticks_max;
+use crate::check::turns::defers_first_worlds;
+use crate::check::verdict::verdict_of;
+use crate::notes::Note;
+use crate::options::ZoneUse;
+use crate::results::{CheckReport, Verdict};
+use std::sync::Arc;
+use verdi_core::{Clocks, DataStyle, Expect, Micros, Program, PropertyKind, Stmt, TICK};
+use verdi_diagnostics::{Diagnostic, codes};
+use verdi_hir::lower;
+
+/// Zones divide the tick into at least this many parts, if it has so many microseconds.
+const FINE_PARTS: i64 = 100;
+
+/// The divisions of the tick that a warning prefers, because their runs are easier to read.
+const FRIENDLY_PARTS: [i64; 5] = [2, 3, 4, 5, 10];
+
+/// The work that zones always get. It takes about as long as compiling a small check.
+const BASE_WORK: u64 = 10_000_000;
+
+/// The least and the most work of zones that takes as long as one world of a search with ticks.
+const WORLD_WORK_MIN: u64 = 1_000;
+const WORLD_WORK_MAX: u64 = 10_000;
+
+/// With a duration of so many ticks, ticks are unlikely to get far, and get no more time than zones.
+const LONG_TICKS: i64 = 100;
+
+/// What a shorter tick does to the passes of a check.
+#[derive(PartialEq, Eq)]
+enum Finding {
+    Holds,
+    Undecided,
+    Violated(Violation),
+}
+
+#[derive(PartialEq, Eq)]
+struct Violation {
+    property: String,
+    /// The number of parts into which the tick was divided.
+    parts: i64,
+}
+
+/// A check that is repeated with shorter ticks.
+#[derive(Clone, Copy)]
+struct Subdivision<'a> {
+    pass: FollowUp<'a>,
+    report: &'a CheckReport,
+    program: &'a Program,
+    clocks: &'a Clocks,
+}
+
+impl FollowUp<'_> {
+    /// The warning about a pass that a shorter tick turns into a violation.
+    pub(super) fn coarse_tick(self, report: &mut CheckReport) -> Option<Diagnostic> {
+        let program = self.result.machine.program();
+        let clocks = program.clocks.as_ref()?;
+        let has_tick = self.check.clocks.as_ref()?.tick.is_some() || self.lowering.clocks.tick.is_some();
+        if has_tick || clocks.step == 1 || !self.uses_instants(program) {
+            return None;
+        }
+
+        let subdivision = Subdivision { pass: self, report: &*report, program, clocks };
+        match subdivision.search() {
+            Finding::Holds => None,
+            Finding::Violated(violation) => Some(subdivision.warning(&violation)),
+            Finding::Undecided => {
+                let parts = if clocks.step % 2 == 0 { 2 } else { fine_parts(clocks.step) };
+                let tick = Micros::exact(clocks.step / parts).to_string();
+                report.notes.push(Note::ShorterTickUndecided { tick });
+                None
+            }
+        }
+    }
+
+    /// Whether the user's code computes an instant. Timers alone cannot tell a moment between two ticks.
+    fn uses_instants(self, program: &Program) -> bool {
+        let mut own =
+            program.functions.values().filter(|function| !self.session.is_library(function.span.file));
+        own.any(|function| {
+            let mut assigned = function
+                .body
+                .walk()
+                .filter(|stmt| !self.session.is_library(stmt.span.file))
+                .filter_map(Stmt::assigns);
+            assigned.any(|local| program.types.style(function.locals[local].ty) == Some(DataStyle::Time))
+        })
+    }
+}
+
+impl Subdivision<'_> {
+    /// Begins with the kind of search that has finished the check itself.
+    fn search(self) -> Finding {
+        let stats = &self.pass.result.outcome.stats;
+        if stats.counts_zones { self.search_after_zones(stats.zone_work) } else { self.search_after_ticks() }
+    }
+
+    fn search_after_ticks(self) -> Finding {
+        let (half, half_worlds) = self.search_half(WORLDS_MAX);
+        if matches!(half, Finding::Violated(_)) {
+            return half;
+        }
+
+        let worlds = self.pass.result.outcome.stats.visited().min(WORLDS_MAX) + half_worlds;
+        match self.search_fine(BASE_WORK + worlds * WORLD_WORK_MIN) {
+            Finding::Undecided => half,
+            decided => decided,
+        }
+    }
+
+    fn search_after_zones(self, work: u64) -> Finding {
+        // A shorter tick has a few more zones.
+        let work_max = BASE_WORK + work + work / 4;
+        let fine = self.search_fine(work_max);
+        if fine != Finding::Undecided || defers_first_worlds(self.program, self.pass.check, self.pass.request)
+        {
+            return fine;
+        }
+
+        let is_long = self.clocks.longest / self.clocks.step >= LONG_TICKS;
+        let worlds_max = if is_long { (work_max / WORLD_WORK_MAX).min(WORLDS_MAX) } else { WORLDS_MAX };
+        self.search_half(worlds_max).0
+    }
+
+    /// Searches with ticks of half the length. Also returns the number of visited worlds.
+    fn search_half(self, worlds_max: u64) -> (Finding, u64) {
+        let checked =
+            self.lowering(2).and_then(|it| self.pass.repeat(self.pass.check.clone(), &it, worlds_max));
+        let Some(checked) = checked else { return (Finding::Undecided, 0) };
+
+        let rows =
+            checked.report.rows.iter().filter(|row| self.has_passed(&row.property, row.kind, row.expect));
+        let verdicts: Vec<_> = rows.map(|row| (row.property.as_str(), row.verdict)).collect();
+        let worlds = checked.result.as_ref().map_or(0, |result| result.outcome.stats.visited());
+        (Finding::of(&verdicts, 2), worlds)
+    }
+
+    /// Searches with zones and a much shorter tick.
+    fn search_fine(self, work_max: u64) -> Finding {
+        // The steps of a test fit only its own tick.
+        if self.pass.request.zones == ZoneUse::Off
+            || self.pass.check.from.is_some()
+            || verdi_zones::obstacle_in(self.program).is_some()
+        {
+            return Finding::Undecided;
+        }
+
+        let mut work_left = work_max;
+        match self.search_zones(fine_parts(self.clocks.step), &mut work_left) {
+            Finding::Violated(violation) => Finding::Violated(self.with_friendly_tick(violation, work_max)),
+            // A slip shrinks with the tick, so this pass says nothing about half the tick.
+            Finding::Holds if self.clocks.slip.is_some() => Finding::Undecided,
+            finding => finding,
+        }
+    }
+
+    /// Replaces a violation by one with the longest friendly tick, if zones find any.
+    fn with_friendly_tick(self, violation: Violation, mut work_left: u64) -> Violation {
+        for parts in FRIENDLY_PARTS {
+            if parts < violation.parts
+                && work_left > 0
+                && let Finding::Violated(friendly) = self.search_zones(parts, &mut work_left)
+            {
+                return friendly;
+            }
+        }
+        violation
+    }
+
+    /// Searches with zones, and subtracts their work.
+    fn search_zones(self, parts: i64, work_left: &mut u64) -> Finding {
+        let Some(program) = self.lower(parts) else { return Finding::Undecided };
+        let FollowUp { session, check, .. } = self.pass;
+        let request = &Request { watched: None, ..self.pass.request.clone() };
+        let search = Search {
+            request,
+            check,
+            files: &session.files,
+            title: &check.title,
+            network: &self.report.network,
+        };
+
+        let outcome = search.zones(&program, *work_left).run(&mut |_| Ok(())).outcome;
+        *work_left = work_left.saturating_sub(outcome.stats.zone_work);
+
+        let passes =
+            program.properties.iter().filter(|(_, it)| self.has_passed(&it.name, Some(it.kind), it.expect));
+        let verdicts: Vec<_> =
+            passes.map(|(id, it)| (it.name.as_str(), verdict_of(&program, &outcome, id).verdict)).collect();
+        Finding::of(&verdicts, parts)
+    }
+
+    /// Whether a property has passed in the check itself. The implicit `no_fault` has no row while it holds.
+    fn has_passed(self, name: &str, kind: Option<PropertyKind>, expect: Expect) -> bool {
+        match self.report.rows.iter().find(|own| own.property == name) {
+            Some(own) => is_pass(own),
+            None => kind == Some(PropertyKind::NoFault) && expect == Expect::Holds,
+        }
+    }
+
+    fn lower(self, parts: i64) -> Option<Arc<Program>> {
+        let FollowUp { session, check, request, .. } = self.pass;
+        let lowering = self.lowering(parts)?;
+        let prepared = request.base.budget.spend(|| prepare(session, check, &lowering)).ok()?.ok()?;
+        Some(Arc::new(prepared.lowered.program))
+    }
+
+    /// The options that divide the tick, with a `bound tick` that allows as much time as before. `None` if a
+    /// check could not have that tick or that bound.
+    fn lowering(self, parts: i64) -> Option<lower::Options> {
+        let ticks = self.scaled_tick_bound(parts);
+        if self.clocks.step % parts != 0 || ticks.is_some_and(|limit| u32::try_from(limit).is_err()) {
+            return None;
+        }
+
+        let mut lowering = self.pass.lowering.clone();
+        lowering.clocks.tick = Some(self.clocks.step / parts);
+        if let Some(limit) = ticks {
+            lowering.bounds.retain(|bound| bound.rule != TICK);
+            lowering.bounds.push(lower::ExtraBound { rule: TICK.into(), limit, per_node: false });
+        }
+        Some(lowering)
+    }
+
+    fn scaled_tick_bound(self, parts: i64) -> Option<u64> {
+        ticks_max(self.program).map(|ticks| ticks.saturating_mul(parts.unsigned_abs()))
+    }
+
+    fn warning(self, violation: &Violation) -> Diagnostic {
+        let tick = Micros::exact(self.clocks.step / violation.parts);
+        let message = format!("`{}` is violated with `tick: {tick}`", violation.property);
+        let bound = self
+            .scaled_tick_bound(violation.parts)
+            .map(|ticks| format!(", and write `bound tick <= {ticks}`"));
+        let advice = format!(
+            "to see the run, add `tick: {tick}` to the `clocks` of \"{}\"{}",
+            self.pass.check.title,
+            bound.unwrap_or_default()
+        );
+        Diagnostic::warning(codes::V0753, self.clocks.span, message)
+            .label(format!("time passes in steps of {} here", Micros::exact(self.clocks.step)))
+            .note(advice)
+    }
+}
+
+impl Finding {
+    /// Sums up the verdicts that some properties have with a tick that is divided into `parts`.
+    fn of(verdicts: &[(&str, Verdict)], parts: i64) -> Self {
+        if let Some((property, _)) = verdicts.iter().find(|(_, verdict)| *verdict == Verdict::Violated) {
+            return Self::Violated(Violation { property: (*property).to_owned(), parts });
+        }
+        let holds = !verdicts.is_empty() && verdicts.iter().all(|(_, verdict)| verdict.is_pass());
+        if holds { Self::Holds } else { Self::Undecided }
+    }
+}
+
+/// The number of parts into which zones divide a tick. It is even if the tick is, so that the moments of half
+/// the tick are among theirs.
+fn fine_parts(step: i64) -> i64 {
+    (FINE_PARTS..=10 * FINE_PARTS).find(|parts| step % parts == 0 && parts % 2 == step % 2).unwrap_or(step)
+}
