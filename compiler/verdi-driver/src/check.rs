@@ -2,6 +2,7 @@
 //!
 //! `prepare` lowers a check to a closed program, and `request` says what the flags ask of its search. `decide` makes one `attempt` after the
 //! other: `plan` and `reductions` say what it may leave out, `search` runs it, and `second_opinion` and `time` say whether it has to begin again.
+//! With clocks, `turns` runs zones beside these attempts.
 //! `verdict` turns the outcome into verdicts; `evidence` and `lasso` explain counterexamples, and `size` says why a search is large.
 //! `never`, `unclaimed` and `follow_ups` say what a pass does not cover.
 
@@ -25,6 +26,7 @@ mod second_opinion;
 pub(crate) mod settled;
 pub(crate) mod size;
 pub(crate) mod time;
+mod turns;
 mod unbounded;
 pub(crate) mod unclaimed;
 pub(crate) mod verdict;
@@ -82,15 +84,15 @@ pub(crate) fn run(
     let mut program = Arc::new(lowered.program);
     let reductions = Reductions::of(&program, request, request.reductions, check.span)?;
     let budget = &request.base.budget;
-    if let Ok(Err(found)) =
-        budget.spend(|| Machine::new(Interp::new(Arc::clone(&program))).limit_first_worlds())
-    {
-        return Err(too_many_first_worlds(found, check).into());
+
+    if !turns::defers_first_worlds(&program, check, request) {
+        limit_first_worlds(&program, check, budget)?;
+        let endless = rules_without_end(reductions.searched(&program), budget);
+        for rule in endless.into_iter().filter(|_| !search::endless::tolerates_piles(&program, request)) {
+            reporter.warn(&session.files, unbounded_warning(&program, rule, check));
+        }
     }
-    let endless = rules_without_end(reductions.searched(&program), budget);
-    for rule in endless.into_iter().filter(|_| !search::endless::tolerates_piles(&program, request)) {
-        reporter.warn(&session.files, unbounded_warning(&program, rule, check));
-    }
+
     let decide = |claim| {
         let result = budget.spend(|| refinement::decide(&program, claim, request, reporter, &report));
         result.unwrap_or_else(|limit| refinement::stopped(claim, limit.into()))
@@ -140,6 +142,14 @@ fn accept_one_violation(rows: &mut [Row]) {
         if matches!(row.verdict, Verdict::Exhaustive | Verdict::Bounded | Verdict::Sampled) {
             (row.expect, row.expected) = (Expect::Holds, true);
         }
+    }
+}
+
+/// Refuses a program whose first worlds are too many to list.
+fn limit_first_worlds(program: &Arc<Program>, check: &hir::Check, budget: &Budget) -> Result<(), Error> {
+    match budget.spend(|| Machine::new(Interp::new(Arc::clone(program))).limit_first_worlds()) {
+        Ok(Err(found)) => Err(too_many_first_worlds(found, check).into()),
+        Ok(Ok(())) | Err(_) => Ok(()),
     }
 }
 

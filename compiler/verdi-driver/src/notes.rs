@@ -181,6 +181,13 @@ pub enum Note {
     },
 
     // Time and liveness.
+    NoZones {
+        line: Line,
+        reason: verdi_zones::Reason,
+    },
+    ZonesDidNotEnd,
+    RunsOfZones,
+    OnlyTicksDecide,
     BoundStopsTime {
         bound: String,
         limit: &'static str,

@@ -85,6 +85,18 @@ pub enum SymbolicChoice {
     Auto,
 }
 
+/// Whether checks with `clocks` are searched with zones, whose cost does not depend on the tick.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
+pub enum ZoneUse {
+    /// Ticks and zones take turns, and the first to finish decides.
+    #[default]
+    Auto,
+    /// Only zones search. What they do not decide is inconclusive.
+    Only,
+    /// Only ticks search.
+    Off,
+}
+
 /// The values of `--por`. The search is the same for all of them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
 pub enum PorUse {
@@ -222,8 +234,8 @@ pub struct CheckOptions {
     /// Visit and count every world, even if the system uses `await`
     ///
     /// By default, a large search of such a system leaves out worlds that make no difference to any claim.
-    /// This flag also overrides the clause `reduce`, and turns off the abstract search, which ends checks
-    /// whose packets pile up or whose versions keep rising.
+    /// This flag also overrides the clause `reduce`, and turns off zones and the abstract search, which ends
+    /// checks whose packets pile up or whose versions keep rising.
     #[arg(long, conflicts_with = "reduce", help_heading = SEARCH, hide_short_help = true)]
     pub no_reduce: bool,
     /// Seed of random runs and bitstate searches
@@ -253,6 +265,9 @@ pub struct CheckOptions {
     /// Explore worlds that differ only in their packets together
     #[arg(long, value_enum, default_value_t, value_name = "WHEN", help_heading = REDUCTIONS, hide_short_help = true)]
     pub symbolic: SymbolicChoice,
+    /// Explore worlds that differ only in their times together
+    #[arg(long, value_enum, default_value_t, value_name = "WHEN", help_heading = REDUCTIONS, hide_short_help = true)]
+    pub zones: ZoneUse,
 
     /// Maximum number of steps in a run
     #[arg(long, value_name = "N", help_heading = LIMITS)]
@@ -348,6 +363,7 @@ impl CheckOptions {
             StopReason::Worlds => options.worlds_max = None,
             StopReason::Interrupted
             | StopReason::Endless
+            | StopReason::NeedsTicks
             | StopReason::PeerLost
             | StopReason::Disk(_)
             | StopReason::Asymmetry(_) => {}

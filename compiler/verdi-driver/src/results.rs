@@ -122,6 +122,8 @@ impl Row {
 pub struct Work {
     /// Distinct worlds. 0 for random runs; for bitstate searches, the most that one search distinguished.
     pub distinct: u128,
+    /// Whether `distinct` counts zones instead.
+    pub counts_zones: bool,
     /// Firings.
     pub transitions: u128,
     /// Levels of a breadth-first search.
@@ -133,15 +135,20 @@ pub struct Work {
 }
 
 impl Work {
+    /// What `distinct` counts, in the singular.
+    pub fn unit(&self) -> &'static str {
+        if self.counts_zones { "zone" } else { "world" }
+    }
+
     /// The work that a search reports in its statistics.
     pub(crate) fn of(stats: &Stats) -> Self {
-        let Stats { distinct, transitions, levels, runs, elapsed, .. } = *stats;
-        Self { distinct, transitions, levels, runs, elapsed }
+        let Stats { distinct, counts_zones, transitions, levels, runs, elapsed, .. } = *stats;
+        Self { distinct, counts_zones, transitions, levels, runs, elapsed }
     }
 
     /// The same without the world before [`verdi_core::Program::start`].
     pub(crate) fn without_start(self, program: &verdi_core::Program) -> Self {
-        let one = program.uncounted_steps() as u64;
+        let one = if self.counts_zones { 0 } else { program.uncounted_steps() as u64 };
         Self {
             distinct: self.distinct.saturating_sub(one.into()),
             levels: self.levels.saturating_sub(one),

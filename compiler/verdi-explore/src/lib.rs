@@ -23,6 +23,7 @@ mod endless;
 mod findings;
 mod hash;
 mod jobs;
+mod level_hook;
 mod liveness;
 mod memory;
 mod options;
@@ -46,6 +47,7 @@ mod vec_map;
 pub use bfs::{expected_collisions, explore_indexed, explore_with_checkpoints, renaming_count};
 pub use bitstate::{SwarmCoverage, SwarmOptions, swarm_indexed};
 pub use endless::{Forgotten, IfEndless, explore_abstract, explore_to_end};
+pub use level_hook::{Level, LevelHook};
 pub use liveness::{
     Doubt, Doubted, EndlessGraph, Hang, HangQuestion, HangsUnknown, LivenessOutcome, LivenessQuestion,
     Settling, explore_liveness, find_hang,

@@ -197,6 +197,8 @@ pub enum StopReason {
     Interrupted,
     /// Packets pile up or serials keep rising, so the search would not end.
     Endless,
+    /// Only zones have searched, and they cannot decide this.
+    NeedsTicks,
     /// Another process of a shared search cannot be reached any more.
     PeerLost,
     /// The folder of [`disk`](crate::Options::disk) is full, or cannot be read or written.
@@ -251,6 +253,8 @@ pub struct Stats {
     pub sets: u64,
     /// Whether the worlds are those of an [abstract search](crate::explore_to_end).
     pub is_abstract: bool,
+    /// Whether zones are counted in place of worlds. There are no levels then.
+    pub counts_zones: bool,
     /// The time since the start.
     pub elapsed: Duration,
     /// What the search is doing.

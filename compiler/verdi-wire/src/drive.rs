@@ -112,6 +112,7 @@ pub fn drive(
     report.again = subject.command(options);
     report.work = Work {
         distinct: graph.state_count() as u128,
+        counts_zones: false,
         transitions: transitions.into(),
         levels: 0,
         runs: tally.runs,

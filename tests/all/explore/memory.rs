@@ -2,14 +2,19 @@
 
 use verdi_driver::commands::{check_all, replay_trace};
 use verdi_driver::fs::Memory;
-use verdi_driver::options::CheckOptions;
+use verdi_driver::options::{CheckOptions, ZoneUse};
 use verdi_driver::report::Verdict;
 use verdi_driver::{Reporter, Session, SilentReporter, replay};
 use verdi_tests::run;
 
 /// The number of worlds of the only check of a text, whose verdicts must be as it states.
 fn worlds(text: &str) -> u128 {
-    let options = CheckOptions { workers: Some(1), worlds_max: Some(100_000), ..CheckOptions::default() };
+    let options = CheckOptions {
+        zones: ZoneUse::Off,
+        workers: Some(1),
+        worlds_max: Some(100_000),
+        ..CheckOptions::default()
+    };
     let checked = run::check_text(text, &options);
     let [check] = &checked.report.checks[..] else { panic!("{}\n{text}", checked.rendered) };
     assert!(check.rows.iter().all(|row| row.expected), "{:#?}\n{text}", check.rows);
@@ -148,7 +153,12 @@ const DOG: &str = "system S {
 
 #[test]
 fn a_limit_that_stops_the_search_for_liveness_is_no_runtime_error() {
-    let options = CheckOptions { workers: Some(1), worlds_max: Some(500), ..CheckOptions::default() };
+    let options = CheckOptions {
+        zones: ZoneUse::Off,
+        workers: Some(1),
+        worlds_max: Some(500),
+        ..CheckOptions::default()
+    };
     let checked = run::check_text(&DOG.replace("left -= 1; ", ""), &options);
     let past = &checked.report.checks[0].rows[0];
     assert!(past.reason.as_ref().is_some_and(|it| it.contains("limit on worlds")), "{}", checked.rendered);
@@ -158,7 +168,12 @@ fn a_limit_that_stops_the_search_for_liveness_is_no_runtime_error() {
 /// The length of the lasso that violates `alive`. It must replay, and all verdicts must be as stated.
 fn steps_of_replayed_lasso(text: &str, worlds_max: u64) -> usize {
     let session = Session::load(&Memory::new().with("a.verdi", text), &["a.verdi".into()]);
-    let options = CheckOptions { workers: Some(1), worlds_max: Some(worlds_max), ..CheckOptions::default() };
+    let options = CheckOptions {
+        zones: ZoneUse::Off,
+        workers: Some(1),
+        worlds_max: Some(worlds_max),
+        ..CheckOptions::default()
+    };
     let report = check_all(&session, &options, &mut SilentReporter).expect("no check is named").report;
     let check = &report.checks[0];
     let row = check.rows.iter().find(|row| row.property == "alive").expect("it is claimed");
@@ -233,7 +248,7 @@ fn searches_of_chain(sites: usize, elements: usize, age: &str) -> usize {
          check \"it\" S {{ under async; clocks(tick: 1s); domain Up.i = 0..{elements} }}"
     );
     let session = Session::load(&Memory::new().with("a.verdi", text.as_str()), &["a.verdi".into()]);
-    let options = CheckOptions { workers: Some(1), ..CheckOptions::default() };
+    let options = CheckOptions { zones: ZoneUse::Off, workers: Some(1), ..CheckOptions::default() };
     let mut searches = Searches(0);
     let report = check_all(&session, &options, &mut searches).expect("no check is named").report;
     assert!(report.checks[0].rows.iter().all(|row| row.expected), "{:#?}", report.checks[0].rows);

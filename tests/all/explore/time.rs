@@ -2,7 +2,7 @@
 
 use std::panic::catch_unwind;
 use verdi_core::{Memory, Program};
-use verdi_driver::options::CheckOptions;
+use verdi_driver::options::{CheckOptions, ZoneUse};
 use verdi_driver::report::{CheckReport, Verdict};
 use verdi_explore::{Answer, Coverage, Go, Options, Outcome, explore_indexed};
 use verdi_interp::Interp;
@@ -85,7 +85,12 @@ enum End {
 /// Compares the report of the driver, which forgets, with a search in absolute times, to the depth that both have completed.
 fn compare_with_absolute_times(seed: u64, text: &str, program: Program) -> End {
     const WORLDS_MAX: u64 = 600;
-    let options = CheckOptions { workers: Some(1), worlds_max: Some(WORLDS_MAX), ..CheckOptions::default() };
+    let options = CheckOptions {
+        zones: ZoneUse::Off,
+        workers: Some(1),
+        worlds_max: Some(WORLDS_MAX),
+        ..CheckOptions::default()
+    };
     let checked = run::check_text(text, &options);
     if checked.diagnostics.iter().any(|reported| reported.code == "V0529") {
         return End::NeedsBound;

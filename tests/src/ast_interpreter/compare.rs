@@ -14,6 +14,7 @@ use crate::run::{self, Checked};
 /// The options of `verdic` under which the results are comparable.
 fn options(worlds_max: usize) -> CheckOptions {
     CheckOptions {
+        zones: verdi_driver::options::ZoneUse::Off,
         symmetry: SymmetryUse::Off,
         workers: Some(1),
         tests: false,

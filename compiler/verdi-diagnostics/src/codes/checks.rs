@@ -131,6 +131,7 @@ check "leases do not overlap" Lease() {
 ```"#;
     V0529 "time needs a bound" r#"A check with `clocks` needs no bound on time, because it forgets instants that are too old to matter. That is
 impossible if a program compares such instants with each other, keeps them in a set or as keys of a map, or computes with their age.
+Zones can compare old instants, but they decide neither liveness nor deadlocks.
 
 Compare with `now` instead, as in `now - last > timeout`, or count with an `int`. Otherwise, limit the time that passes: `bound tick <= 10`."#;
     V0530 "a `program` does not fit its system" r#"A `program` tells `verdic drive` whether each node kind is a real process, a real server, or

@@ -128,11 +128,12 @@ Change the arguments. If the system is right for them, change the requirement.
     V0708 "too many initial worlds" r#"
 A search begins by listing all initial worlds. Each value that a node chooses at its start, and each clock that `skew`
 lets begin at another time, multiplies their number. It must stay below 1,048,576. Nothing was explored.
+Zones need no list of the clocks, but they decide neither liveness nor deadlocks.
 
 ```
 system Fleet {
   node Server[5] { state booted: Time = now }
-  invariant past: forall s in Server: s.booted <= s.now
+  liveness past: eventually forall s in Server: s.booted <= s.now
 }
 
 check "a second of skew" Fleet { under async; clocks(tick: 1ms, skew: 1s) }   // error

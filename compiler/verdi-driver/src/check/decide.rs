@@ -7,6 +7,7 @@ use super::search::{Search, SearchResult};
 use super::second_opinion;
 use super::time::standstill::Standstill;
 use super::time::{self, Schedule};
+use super::turns;
 use crate::Error;
 use crate::notes::Note;
 use crate::reporter::Reporter;
@@ -29,6 +30,22 @@ struct Abandoned {
 /// # Errors
 /// No memory of instants is long enough, or a file or a worker cannot be used.
 pub(crate) fn decide_properties(
+    search: Search<'_>,
+    program: &Arc<Program>,
+    requested: &Reductions,
+    reporter: &mut dyn Reporter,
+) -> Result<SearchResult, Error> {
+    if turns::has_zones(program, search.check, search.request) {
+        return turns::decide(search, program, requested, reporter);
+    }
+    decide_with_ticks(search, program, requested, reporter)
+}
+
+/// Decides the properties of a program by a search of its worlds, in which time passes tick by tick.
+///
+/// # Errors
+/// See [`decide_properties`].
+pub(super) fn decide_with_ticks(
     search: Search<'_>,
     program: &Arc<Program>,
     requested: &Reductions,

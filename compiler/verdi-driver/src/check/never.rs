@@ -36,11 +36,11 @@ impl<'a> Record<'a> {
         let recording = result.recording.as_ref()?;
         let milestones: &Milestones = &recording.milestones;
         let program = milestones.program();
+        let stats = &result.outcome.stats;
         let mut unknown =
-            if result.outcome.stats.is_abstract { recording.unconfirmed() } else { BTreeSet::new() };
+            if stats.is_abstract || stats.counts_zones { recording.unconfirmed() } else { BTreeSet::new() };
         if recording.tries_packets {
             // A small search has one thread, so a handler that nothing has run is the same every time.
-            let stats = &result.outcome.stats;
             let may_vary = stats.dead_packets > 0 || stats.distinct > Options::default().parents_max.into();
             for func in program.with_callees(program.kinds.values().filter_map(|kind| kind.on_message)) {
                 for (position, stmt) in program.functions[func].body.walk().enumerate() {

@@ -4,7 +4,8 @@ use crate::coverage::Points;
 use crate::limits::{budget, default_limit};
 use crate::notes::Note;
 use crate::options::{
-    BoundFlag, CheckOptions, CollapseUse, EngineKind, Layer, PorUse, SearchOrder, SymbolicChoice, SymmetryUse,
+    BoundFlag, CheckOptions, CollapseUse, EngineKind, Layer, PorUse, SearchOrder, SymbolicChoice,
+    SymmetryUse, ZoneUse,
 };
 use crate::reporter::Reporter;
 use std::path::PathBuf;
@@ -22,6 +23,8 @@ pub(crate) struct Request {
     pub(crate) method: Method,
     pub(crate) engine: EngineKind,
     pub(crate) reductions: Wanted,
+    /// `Off` also if another flag needs single worlds.
+    pub(crate) zones: ZoneUse,
     pub(crate) storage: Storage,
     /// The order, the seed, the threads and the limits, without any reduction.
     pub(crate) base: Options,
@@ -90,7 +93,7 @@ impl Request {
             under: _,
             clocks: _,
             tests: _,
-            coverage: _,
+            coverage,
             bounds,
             depth,
             engine,
@@ -106,6 +109,7 @@ impl Request {
             collapse,
             por,
             symbolic,
+            zones,
             worlds_max,
             memory,
             time,
@@ -158,11 +162,15 @@ impl Request {
         };
         let storage =
             Storage { disk, hosts, save_to: checkpoint, save_every: checkpoint_every, resume_from: resume };
+        let needs_worlds =
+            !matches!(method, Method::Fast) || !storage.is_in_memory() || no_reduce || count_all || coverage;
+        let zones = if zones == ZoneUse::Auto && needs_worlds { ZoneUse::Off } else { zones };
         let notes = Vec::from_iter((por != PorUse::Off).then_some(Note::PorHasNoEffect));
         Self {
             method,
             engine,
             reductions,
+            zones,
             storage,
             base,
             layer,
@@ -220,6 +228,11 @@ impl Wanted {
 }
 
 impl Storage {
+    /// Whether worlds are kept only in the memory of this process.
+    pub(crate) fn is_in_memory(&self) -> bool {
+        self.disk.is_none() && self.hosts.is_none() && !self.has_checkpoint()
+    }
+
     /// Whether the search is saved, or resumed.
     pub(crate) fn has_checkpoint(&self) -> bool {
         self.save_to.is_some() || self.resume_from.is_some()

@@ -9,9 +9,11 @@ mod order;
 mod recording;
 mod shrinking;
 mod swarm;
+mod zones;
 
 pub(crate) use liveness::{GraphFindings, is_disconnect};
 pub(crate) use recording::Recording;
+pub(super) use zones::{ZoneOutcome, ZoneSearch};
 
 use super::reductions::Reductions;
 use super::request::{Method, Request};
@@ -71,6 +73,7 @@ pub(crate) struct SearchResult {
 /// Its parts do not go together, or a file that it names cannot be used.
 pub(crate) fn validate(request: &Request, checks: usize) -> anyhow::Result<()> {
     plan::validate(request)?;
+    zones::validate(request)?;
     checkpoint::validate(&request.storage, checks)?;
     disk::validate(request)?;
     hosts::validate(&request.storage)
@@ -97,6 +100,10 @@ impl Search<'_> {
         let started = Instant::now();
         let reported = Cell::new(Stats::default());
         let mut progress = |stats: &Stats| {
+            if stats.counts_zones {
+                reporter.progress(self.title, stats);
+                return Go::On;
+            }
             reported.set(*stats);
             reporter.progress(&phase_title(self.title, reduced, stats.phase), stats);
             if reporter.takes_advice() {

@@ -26,7 +26,7 @@ use verdi_explore::{Answer, Coverage, Options, Outcome, Phase, Stats, StopReason
 use verdi_machine::Budget;
 
 /// A search that has taken so long may have no end.
-const HINT_FROM: Duration = Duration::from_secs(1);
+pub(super) const HINT_FROM: Duration = Duration::from_secs(1);
 
 /// Searches that take less time need no measurements, and none are made if less is left.
 const MEASURE_FROM: Duration = Duration::from_secs(5);

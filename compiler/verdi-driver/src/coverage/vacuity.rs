@@ -206,7 +206,8 @@ pub(crate) fn check_warnings(check: &hir::Check, report: &CheckReport) -> Vec<Di
             out.push(Diagnostic::warning(codes::V0734, row.span, message).label("true in the initial world"));
         }
     }
-    let stays = report.work.distinct == 1 && report.limits.contains(&Limit::Constraint);
+    let stays =
+        !report.work.counts_zones && report.work.distinct == 1 && report.limits.contains(&Limit::Constraint);
     if let (Some(constraint), true) = (check.constraints.first(), stays) {
         let message = "this constraint is false in the initial world, so nothing was explored";
         out.push(

@@ -240,6 +240,14 @@ Note::HangsBeyond { limits } => format!("single threads may hang in the runs tha
         Note::ShorterTickUndecided { tick } => {
             format!("a short search could not tell whether this also holds with `tick: {tick}`")
         }
+        Note::NoZones { line, reason } => format!("zones do not apply because of {line}: {reason}"),
+        Note::ZonesDidNotEnd => "a search with zones did not end either; `--zones only` lets it go on".into(),
+        Note::RunsOfZones => "runs that were found with zones need not be the shortest".into(),
+        Note::OnlyTicksDecide => {
+            "liveness, `settled` and `deadlock free` are searched tick by tick: claim them in another check, \
+             whose durations are a few ticks"
+                .into()
+        }
         Note::CrashesHideDeadlocks => {
             "`deadlock_free` holds wherever a node could crash or reboot, even if a bound forbids that: check \
              it under a network without crashes"
@@ -326,6 +334,7 @@ pub(crate) fn stop_reason(reason: StopReason) -> String {
         StopReason::Time => "the search reached the time limit",
         StopReason::Interrupted => "the search was interrupted",
         StopReason::Endless => "packets or numbers grow without end, and this property needs exact worlds",
+        StopReason::NeedsTicks => "zones cannot decide this",
         StopReason::PeerLost => "the connection to a worker was lost",
         StopReason::Asymmetry(_) => "the search found that its nodes are not interchangeable",
         StopReason::Disk(why) => {

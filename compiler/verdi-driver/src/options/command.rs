@@ -31,6 +31,7 @@ impl CheckOptions {
             collapse,
             por,
             symbolic,
+            zones,
             depth,
             worlds_max,
             memory,
@@ -68,6 +69,7 @@ impl CheckOptions {
         line.changed("collapse", *collapse);
         line.changed("por", *por);
         line.changed("symbolic", *symbolic);
+        line.changed("zones", *zones);
         line.changed("engine", *engine);
         match *search {
             SearchOrder::Bfs | SearchOrder::Dfs | SearchOrder::RANDOM => line.changed("search", *search),

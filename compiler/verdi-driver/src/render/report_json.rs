@@ -67,6 +67,8 @@ fn row_json(files: &Files, check: &CheckReport, row: &Row) -> Json {
     });
     if !check.assumptions.is_empty() {
         value["assumptions"] = check.assumptions.clone().into();
+        let has_zones = check.work.counts_zones && row.kind.is_some_and(verdi_zones::decides);
+        value["time_search"] = if has_zones { "zones" } else { "ticks" }.into();
     }
     add_overrides(&mut value, check);
     if let Some(trace) = &row.trace {

@@ -130,14 +130,14 @@ fn meaning(row: &Row, report: &CheckReport) -> Option<String> {
 }
 
 fn work_text(report: &CheckReport, timed: bool) -> String {
-    let Work { distinct, transitions, levels, runs, elapsed } = report.work;
+    let Work { distinct, transitions, levels, runs, elapsed, .. } = report.work;
     let mut parts = Vec::new();
     if runs > 0 {
         parts.push(amount(runs, "run"));
     }
     if distinct > 0 {
         let at_least = if matches!(report.options.search, SearchOrder::Swarm(_)) { "at least " } else { "" };
-        parts.push(format!("{at_least}{}", amount(distinct, "world")));
+        parts.push(format!("{at_least}{}", amount(distinct, report.work.unit())));
     }
     parts.push(amount(transitions, "step"));
     if levels > 0 {

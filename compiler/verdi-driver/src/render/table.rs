@@ -4,7 +4,7 @@ use super::lines::{indented, wrap_painted};
 use super::report_text::{check_text, heading, shows_trace, sign};
 use super::verdict::within;
 use crate::notes::Note;
-use crate::numbers::grouped;
+use crate::numbers::{amount, grouped};
 use crate::report::{CheckReport, Verdict};
 use indexmap::IndexSet;
 use verdi_diagnostics::render::{Paint, Style, printable, width};
@@ -85,7 +85,13 @@ fn columns(rows: &[(&Check, CheckReport)], style: &Style) -> Option<Vec<Vec<Cell
             None => plain("-"),
         }));
     }
-    columns.push(column("worlds", &|_, report| plain(&grouped(report.work.distinct))));
+
+    let are_all_zones = rows.iter().all(|(_, report)| report.work.counts_zones);
+    columns.push(column(if are_all_zones { "zones" } else { "worlds" }, &|_, report| {
+        let work = report.work;
+        let needs_unit = work.counts_zones && !are_all_zones;
+        plain(&if needs_unit { amount(work.distinct, work.unit()) } else { grouped(work.distinct) })
+    }));
     Some(columns)
 }
 

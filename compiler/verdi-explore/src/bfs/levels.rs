@@ -20,7 +20,7 @@ use crate::reduce::waits::Waits;
 use crate::storage::checkpoint::{Checkpoints, RestoredSearch, SearchState, save_large_counts};
 use crate::storage::disk::{Disk, ParentLog};
 use crate::tuning::{EXPECTED_PARENTS_MAX, PARENTS_SHARE_OF_MEMORY};
-use crate::{Coverage, FaultSite, Options, Stats, StopReason};
+use crate::{Coverage, FaultSite, Level, Options, Stats, StopReason};
 use link::Link;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, PoisonError};
@@ -29,6 +29,9 @@ use verdi_machine::{Budget, Shape};
 
 /// Fewer worlds are not worth a thread.
 const SHARE_MIN: usize = 256;
+
+/// The most steps that a world is expected to have.
+const STEPS_PER_WORLD_MAX: u128 = 16;
 
 /// After how many new worlds the memory is checked.
 pub(crate) const VISITED_PER_CHECK: u64 = 1 << 20;
@@ -212,12 +215,28 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
                 self.merge(Tally { omitted, ..Tally::new(self.settings.shape) }, None)?;
                 return Ok(Some(coverage));
             }
+            self.call_hook();
             self.levels += 1;
             self.begin_level();
             self.limit_parents();
             level = self.advance(level)?;
         }
         Ok(self.decided())
+    }
+
+    /// Gives the caller's hook its turn before the next level.
+    fn call_hook(&mut self) {
+        let Some(hook) = &self.settings.options.level_hook else { return };
+        let expanded = u128::from(self.visited().saturating_sub(self.queue)) + self.tally.omitted;
+        // The steps to the first worlds say nothing of later ones.
+        let steps_per_world = (self.tally.transitions / expanded.max(1)).clamp(1, STEPS_PER_WORLD_MAX);
+        let level = Level { depth: self.levels, steps: self.queue * steps_per_world as u64 };
+
+        // If a limit is reached, the level's own check finds that again.
+        let progress = &mut *self.progress;
+        hook.before_level(level, &mut |stats| {
+            progress.check(|| stats);
+        });
     }
 
     /// Expands a level, and returns the next one.

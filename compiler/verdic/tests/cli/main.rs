@@ -65,6 +65,7 @@ mod waiting;
 mod wide_choices;
 mod workbench;
 mod worker;
+mod zones;
 
 #[cfg(unix)]
 use common::interrupt;

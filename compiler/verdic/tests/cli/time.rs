@@ -127,7 +127,7 @@ fn the_ladder_finds_the_least_delay_that_breaks_a_property() {
 }
 
 #[test]
-fn instants_that_are_compared_for_ever_need_a_bound_on_time() {
+fn instants_that_are_compared_for_ever_need_zones_or_a_bound_on_time() {
     let system = "system Stamps {
       node A { input Mark | Look; state one: Time = now; state other: Time = now; state is_later: bool = true
         on input Mark { other := now }
@@ -136,7 +136,10 @@ fn instants_that_are_compared_for_ever_need_a_bound_on_time() {
       invariant later: A.is_later
     }";
     let folder = Folder::new();
-    let ended = verdic(&["check", &file(&folder, system, "Stamps", "clocks")]);
+    let path = file(&folder, system, "Stamps", "clocks");
+    assert_eq!(verdic(&["check", &path]).code, 0);
+
+    let ended = verdic(&["check", &path, "--zones", "off"]);
     assert!(
         ended.code == 2 && ended.err.contains("V0529") && ended.err.contains("bound tick"),
         "{}",

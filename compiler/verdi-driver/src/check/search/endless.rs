@@ -22,8 +22,7 @@ const EXACT_WORLDS_MAX: u64 = 100_000;
 
 /// Whether an abstract search may take over. It keeps its worlds in the memory of one process.
 pub(super) fn is_allowed(program: &Program, request: &Request) -> bool {
-    let storage = &request.storage;
-    let is_in_memory = storage.disk.is_none() && storage.hosts.is_none() && !storage.has_checkpoint();
+    let is_in_memory = request.storage.is_in_memory();
     // The search reports runtime errors as answers to this property.
     let has_no_fault = program.properties.values().any(|property| property.kind == PropertyKind::NoFault);
     let wants_all_worlds = request.reductions.waits == WaitReduction::Never || request.base.count_all;
@@ -87,7 +86,7 @@ impl Search<'_> {
     }
 
     /// The note on code in the check's file that only abstract worlds have come to.
-    fn unconfirmed_note(self, program: &Program, recording: &Recording) -> Option<Note> {
+    pub(super) fn unconfirmed_note(self, program: &Program, recording: &Recording) -> Option<Note> {
         let mut spans =
             Vec::from_iter(recording.unconfirmed().into_iter().filter_map(|it| span_of(program, it)));
         spans.retain(|span| span.file == self.check.span.file);

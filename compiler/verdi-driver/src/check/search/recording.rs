@@ -13,7 +13,7 @@ pub(crate) struct Recording {
     pub(crate) milestones: Arc<Milestones>,
     /// Those of real runs of the same program with compacted logs, if an abstract search would need that.
     pub(super) of_compacted: OnceLock<Arc<Milestones>>,
-    /// Those of an abstract search, if one has begun. They may be in no real run.
+    /// Those of an abstract search or of joined zones, if there are any. They may be in no real run.
     pub(super) of_abstract_worlds: OnceLock<Arc<Milestones>>,
     /// Whether the search may ask which packets are dead. It then delivers them in states that they never
     /// meet, and which ones depends on its threads.
@@ -38,6 +38,15 @@ impl Recording {
             of_abstract_worlds: OnceLock::new(),
             tries_packets: request.is_fast() && options.dead_packets != DeadPacketUse::Keep,
         })
+    }
+
+    pub(super) fn for_zones(program: &Arc<Program>, request: &Request) -> Self {
+        Self {
+            milestones: milestones_of(program, request),
+            of_compacted: OnceLock::new(),
+            of_abstract_worlds: OnceLock::from(milestones_of(program, request)),
+            tries_packets: false,
+        }
     }
 
     /// What `read` finds in the milestones of all real runs.

@@ -1,0 +1,128 @@
+//! How much work zones get for the steps of ticks.
+//!
+//! A unit of work takes about a nanosecond. With short durations, most steps of ticks are cached and take
+//! a few hundred at most. With long ones, most states are new, and a step takes one or two thousand.
+
+use crate::options::ZoneUse;
+use verdi_core::{FieldRole, Program};
+use verdi_explore::Level;
+use verdi_machine::TooManyFirstWorlds;
+
+/// From so many ticks on, the longest duration of a check is medium, or long.
+const MEDIUM_TICKS: u64 = 20;
+const LONG_TICKS: u64 = 100;
+
+/// From so many offsets of the clocks on, zones have their first turn before the first worlds are listed.
+const MANY_OFFSETS: u64 = 4_000;
+
+/// The cost in steps of a first world, of a level besides its worlds, and of compiling a program.
+const STEPS_PER_FIRST_WORLD: u64 = 10;
+const STEPS_PER_LEVEL: u64 = 64;
+const STEPS_PER_ATTEMPT: u64 = 2_000;
+
+/// The first work that zones get for a step, until their bonus is used up.
+const BONUS_PER_STEP: u64 = 30_000;
+
+/// Under any limit on worlds, zones may do so much work.
+const WORK_MIN: u64 = 10_000_000;
+
+/// The shares of both searches in one check.
+#[derive(Clone, Copy)]
+pub(super) struct Pace {
+    /// Whether the durations are long enough for zones to be of likely help.
+    pub(super) favors_zones: bool,
+    /// The steps that ticks take before zones begin.
+    head_start: u64,
+    /// The work that zones get soon after that.
+    bonus: u64,
+    work_per_step: u64,
+    /// The work for each world of a limit on worlds.
+    work_per_world: u64,
+    /// The most work of zones in a check that ticks refuse. It may have no end.
+    pub(super) work_after_refusal: u64,
+}
+
+impl Pace {
+    const SHORT: Self = Self {
+        favors_zones: false,
+        head_start: 300_000,
+        bonus: 0,
+        work_per_step: 40,
+        work_per_world: 1_000,
+        work_after_refusal: 1_000_000_000,
+    };
+    const MEDIUM: Self = Self {
+        favors_zones: true,
+        head_start: 150_000,
+        bonus: 30_000_000,
+        work_per_step: 200,
+        work_per_world: 5_000,
+        work_after_refusal: 3_000_000_000,
+    };
+    const LONG: Self = Self {
+        favors_zones: true,
+        head_start: 30_000,
+        bonus: 2_000_000_000,
+        work_per_step: 700,
+        work_per_world: 20_000,
+        work_after_refusal: 10_000_000_000,
+    };
+
+    pub(super) fn of(program: &Program, zones: ZoneUse) -> Self {
+        match longest_ticks(program) {
+            _ if zones == ZoneUse::Only || has_many_offsets(program) => Self::LONG,
+            LONG_TICKS.. => Self::LONG,
+            MEDIUM_TICKS..LONG_TICKS => Self::MEDIUM,
+            _ => Self::SHORT,
+        }
+    }
+
+    /// The work that zones may have done when ticks have taken so many steps.
+    pub(super) fn work_after(self, steps: u64) -> u64 {
+        let steps = steps.saturating_sub(self.head_start);
+        let bonus = steps.saturating_mul(BONUS_PER_STEP).min(self.bonus);
+        steps.saturating_mul(self.work_per_step).saturating_add(bonus)
+    }
+
+    /// The most work of zones under a limit on worlds.
+    pub(super) fn work_for_worlds(self, worlds_max: u64) -> u64 {
+        worlds_max.saturating_mul(self.work_per_world).max(WORK_MIN)
+    }
+}
+
+/// What ticks pay for a level.
+pub(super) fn steps_of_level(level: Level) -> u64 {
+    level.steps.saturating_add(if level.depth == 0 { STEPS_PER_ATTEMPT } else { STEPS_PER_LEVEL })
+}
+
+/// What ticks pay for listing the first worlds. They refuse too many at no cost.
+pub(super) fn steps_of_start(program: &Program) -> u64 {
+    let offsets = offset_count(program);
+    if offsets < TooManyFirstWorlds::LIMIT as u64 { offsets * STEPS_PER_FIRST_WORLD } else { 0 }
+}
+
+pub(super) fn has_many_offsets(program: &Program) -> bool {
+    offset_count(program) >= MANY_OFFSETS
+}
+
+/// In how many ways `skew` sets the clocks. If the last node has one, some clock is the slowest.
+fn offset_count(program: &Program) -> u64 {
+    let Some(clocks) = &program.clocks else { return 1 };
+    let has_clock = |node: &u32| program.kind_of(*node).own_field(FieldRole::Clock).is_some();
+    let mut nodes = 0..program.nodes.len() as u32;
+    let count = nodes.clone().filter(has_clock).count() as u32;
+    let ahead = (clocks.skew / clocks.step).unsigned_abs();
+
+    let has_slowest = nodes.next_back().is_some_and(|last| has_clock(&last));
+    let excluded = if has_slowest { ahead.saturating_pow(count) } else { 0 };
+    (ahead + 1).checked_pow(count).map_or(u64::MAX, |all| all - excluded)
+}
+
+/// The longest duration that can pass, in ticks.
+fn longest_ticks(program: &Program) -> u64 {
+    let Some(clocks) = &program.clocks else { return 0 };
+    let assumed = [Some(clocks.longest), Some(clocks.skew), clocks.delay, clocks.late];
+    let timers = program.timers.iter().map(|timer| timer.from_us);
+    let longest_us = assumed.into_iter().flatten().map(i64::unsigned_abs).chain(timers).max().unwrap_or(0);
+    (longest_us / clocks.step.unsigned_abs()).min(crate::check::time::ticks_max(program).unwrap_or(u64::MAX))
+}
