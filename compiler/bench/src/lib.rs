@@ -11,5 +11,6 @@ pub mod plot;
 pub mod race;
 pub mod slow;
 pub mod table;
+pub mod timed;
 pub mod tools;
 pub mod waiting;

@@ -1,4 +1,4 @@
-//! `verdi-bench race`, `verdi-bench waiting`, `verdi-bench slow` and `verdi-bench instructions`.
+//! The commands of `verdi-bench`: `race`, `waiting`, `timed`, `slow` and `instructions`.
 
 use std::fs;
 use std::io::{Write, stderr, stdout};
@@ -12,7 +12,7 @@ use verdi_bench::instructions::{self, Change, Cost};
 use verdi_bench::models::{MODELS, Model, Scale};
 use verdi_bench::race::{self, Clock, race};
 use verdi_bench::tools::{Setup, TOOLS, Tool, build_verdic};
-use verdi_bench::{places, plot, slow, table, waiting};
+use verdi_bench::{places, plot, slow, table, timed, waiting};
 
 /// Races verdic against other model checkers
 #[derive(Parser)]
@@ -27,6 +27,8 @@ enum Command {
     Race(Race),
     /// Time verdic and Spin, with its C compiler, on models that call services
     Waiting(Waiting),
+    /// Time zones, ticks and Spin on models with clocks, as the tick shrinks
+    Timed(Timed),
     /// Run the models that are slow for their size, in turns with another build of verdic
     Slow(Slow),
     /// Count the instructions that a transition costs verdic, against the recorded figures
@@ -82,6 +84,15 @@ struct Waiting {
 }
 
 #[derive(Args)]
+struct Timed {
+    /// A search that takes longer is stopped, and not tried with shorter ticks
+    #[arg(long, default_value_t = 10, value_name = "SECONDS")]
+    limit: u64,
+    #[command(flatten)]
+    places: Places,
+}
+
+#[derive(Args)]
 struct Slow {
     /// The other verdic
     #[arg(long, value_name = "PATH")]
@@ -129,6 +140,11 @@ fn main() -> Result<ExitCode> {
         Command::Waiting(Waiting { rounds, places }) => {
             let rows = waiting::compare(&places.setup()?.verdic, rounds.max(1), &mut stderr())?;
             stdout().write_all(waiting::show(&rows).as_bytes())?;
+            Ok(ExitCode::SUCCESS)
+        }
+        Command::Timed(Timed { limit, places }) => {
+            let rows = timed::compare(&places.setup()?.verdic, Duration::from_secs(limit), &mut stderr())?;
+            stdout().write_all(timed::show(&rows).as_bytes())?;
             Ok(ExitCode::SUCCESS)
         }
         Command::Slow(Slow { against, rounds, places }) => {

@@ -42,6 +42,18 @@ pub(crate) struct Claim {
 }
 
 impl Report {
+    /// Reads the output of a [`check_command`].
+    pub(crate) fn of(run: &Run) -> Result<Self> {
+        // A model may have a violation.
+        if let Some(failure) = run.failure.as_ref().filter(|it| *it != "exit code 1") {
+            bail!("{failure}\n{}", run.output);
+        }
+
+        // The other lines tell of progress.
+        let json = run.output.lines().find(|line| line.starts_with('{')).context("there is no report")?;
+        Ok(serde_json::from_str(json)?)
+    }
+
     /// The most worlds of any check.
     pub(crate) fn worlds(&self) -> u64 {
         self.checks.iter().map(|claim| claim.distinct).max().unwrap_or(0)
@@ -52,6 +64,10 @@ impl Claim {
     /// Whether a complete search has found no violation.
     pub(crate) fn holds(&self) -> bool {
         ["exhaustive", "bounded"].contains(&self.verdict.as_str())
+    }
+
+    pub(crate) fn is_violated(&self) -> bool {
+        self.verdict == "violated"
     }
 }
 
@@ -86,15 +102,16 @@ fn measure(file: &Path, builds: [&Path; 2], rounds: usize, log: &mut dyn Write) 
 
 /// Checks a file with one worker.
 pub(crate) fn check(verdic: &Path, file: &Path) -> Result<(Run, Report)> {
-    let run = run(Command::new(verdic).args(["check", "--json", "--workers", "1"]).arg(file), LIMIT)?;
-    // A model may have a violation.
-    if let Some(failure) = run.failure.as_ref().filter(|it| *it != "exit code 1") {
-        bail!("{} on {}: {failure}\n{}", verdic.display(), file.display(), run.output);
-    }
-    // The other lines tell of progress.
-    let json = run.output.lines().find(|line| line.starts_with('{')).context("there is no report")?;
-    let report = serde_json::from_str(json)?;
+    let run = run(&mut check_command(verdic, file), LIMIT)?;
+    let report = Report::of(&run).with_context(|| format!("{} on {}", verdic.display(), file.display()))?;
     Ok((run, report))
+}
+
+/// The command that checks a file with one worker, and prints a [`Report`].
+pub(crate) fn check_command(verdic: &Path, file: &Path) -> Command {
+    let mut command = Command::new(verdic);
+    command.args(["check", "--json", "--workers", "1"]).arg(file);
+    command
 }
 
 /// A table in Markdown, whose last line has the geometric mean of the gains.

@@ -1,7 +1,7 @@
-//! Spin: models in Promela, searched depth first by a program that it generates.
+//! Spin: models in Promela, searched by a program that it generates.
 
 use std::fs;
-use std::path::PathBuf;
+use std::path::Path;
 use std::process::Command;
 
 use anyhow::{Context, Result};
@@ -35,23 +35,33 @@ fn macros(model: &Model) -> (Vec<String>, Vec<String>) {
     (spin, compiler)
 }
 
-/// With the switches that make Spin fastest here: all of a world is stored, in one piece. Of its ways to use several
-/// processors this is the fastest that finds every world.
+/// Of Spin's ways to use several processors, this is the fastest that finds every world.
 pub(super) fn prepare(model: &Model, threads: usize) -> Result<Command> {
-    let folder: PathBuf = places::scratch().join("spin").join(format!("{} on {threads}", model.name()));
-    fs::create_dir_all(&folder).with_context(|| folder.display().to_string())?;
-    let (spin, compiler) = macros(model);
+    let (spin, mut compiler) = macros(model);
+    compiler.extend((threads > 1).then(|| format!("-DNCORE={threads}")));
     let source = places::peers().join(format!("spin/{}.pml", model.family.file()));
+
+    let mut command = compile(&format!("{} on {threads}", model.name()), &source, &spin, &compiler)?;
+    command.args(["-m10000", "-w25"]);
+    Ok(command)
+}
+
+/// Builds a search in the scratch folder `name`, with macros for Spin and for the compiler, and returns its
+/// command. The switches make Spin fastest here: all of a world is stored, in one piece.
+pub(crate) fn compile(name: &str, source: &Path, spin: &[String], compiler: &[String]) -> Result<Command> {
+    let folder = places::scratch().join("spin").join(name);
+    fs::create_dir_all(&folder).with_context(|| folder.display().to_string())?;
     must(Command::new("spin").args(spin).arg("-a").arg(source).current_dir(&folder))?;
+
     let switches =
         ["-O3", "-march=native", "-w", "-DSAFETY", "-DNOREDUCE", "-DNOCOMP", "-DNOBOUNDCHECK", "-DNOFAIR"];
     let mut gcc = Command::new("gcc");
-    gcc.args((threads > 1).then(|| format!("-DNCORE={threads}")));
     gcc.args(switches).arg("-DMEMLIM=12000").args(compiler).args(["pan.c", "-o", "pan"]);
     must(gcc.current_dir(&folder))?;
+
     let mut command = Command::new(folder.join("pan"));
     // It writes a trail where it runs.
-    command.args(["-m10000", "-w25"]).current_dir(folder);
+    command.current_dir(folder);
     Ok(command)
 }
 
