@@ -18,7 +18,7 @@ const SYSTEMS: [&str; 2] = ["Fischer", "Lease"];
 /// The longest wait that violates the invariant, in both models.
 const MARGIN: Duration = Duration::from_millis(200);
 
-const TICKS_US: [u64; 5] = [100_000, 20_000, 10_000, 1_000, 10];
+const TICKS_US: [u64; 4] = [100_000, 10_000, 1_000, 10];
 
 /// The search for a violation is not timed, and may take so many times the limit.
 const VIOLATION_LIMITS: u32 = 6;
