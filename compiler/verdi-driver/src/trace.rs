@@ -20,6 +20,7 @@ mod names;
 mod printer;
 mod recorded;
 mod requests;
+mod rounds;
 mod rows;
 mod threads;
 mod time;
@@ -243,6 +244,8 @@ pub enum Event {
     },
     /// None: only the network changes.
     Network,
+    /// In lists and charts: repeated rounds, with the line that is shown instead.
+    Rounds(String),
     /// In a view of one layer: steps in which nothing happened there.
     Folded {
         /// The number of steps.
@@ -260,7 +263,7 @@ impl Event {
                 Some(*at)
             }
             Self::Deliver(packet) => Some(packet.dst),
-            Self::Start | Self::Network | Self::Folded { .. } => None,
+            Self::Start | Self::Network | Self::Rounds(_) | Self::Folded { .. } => None,
         }
     }
 }
@@ -359,7 +362,10 @@ impl Trace {
             |one: &Step, next: &Step| one.is_tick() && next.is_tick() && Some(one.number) != self.back;
         let joined = self.steps.chunk_by(joins).map(|steps| {
             let mut last = steps[steps.len() - 1].clone();
-            last.moment.iter_mut().for_each(|moment| moment.passes *= steps.len() as i64);
+            last.ticks = steps.iter().map(|step| step.ticks).sum();
+            if let Some(moment) = &mut last.moment {
+                moment.passes = steps.iter().flat_map(|step| &step.moment).map(|it| it.passes).sum();
+            }
             last
         });
         Cow::Owned(Self { steps: joined.collect(), ..self.clone() })
@@ -369,7 +375,7 @@ impl Trace {
     pub fn is_numbered(&self, at: usize) -> bool {
         let step = &self.steps[at];
         let before = at.checked_sub(1).map(|at| self.steps[at].number);
-        !matches!(step.event, Event::Folded { .. }) && before != Some(step.number)
+        !matches!(step.event, Event::Rounds(_) | Event::Folded { .. }) && before != Some(step.number)
     }
 
     /// For an infinite run: the position of the first step of its cycle.

@@ -10,6 +10,7 @@ mod growth;
 mod numbering;
 mod opening;
 mod refinement;
+mod rounds;
 mod state_ids;
 mod step_text;
 mod test_text;

@@ -255,6 +255,8 @@ pub struct Stats {
     pub is_abstract: bool,
     /// Whether zones are counted in place of worlds. There are no levels then.
     pub counts_zones: bool,
+    /// The counted work of a search with zones that has ended. A unit takes about a nanosecond.
+    pub zone_work: u64,
     /// The time since the start.
     pub elapsed: Duration,
     /// What the search is doing.

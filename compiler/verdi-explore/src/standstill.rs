@@ -71,11 +71,15 @@ pub fn find_standstill(
 }
 
 /// The length of the shortest prefix of a run after which time stops, if there is one. The run counts up to
-/// its first fault or limit of the check.
+/// its first limit of the check. `first` is the position of the first world in which the nodes have started.
 ///
 /// # Errors
 /// Too many worlds follow the run without a tick.
-pub fn find_standstill_in_run(model: &dyn IndexedModel, run: &[Choice]) -> Result<Option<usize>, StopReason> {
+pub fn find_standstill_in_run(
+    model: &dyn IndexedModel,
+    worlds: &[IndexedWorld],
+    first: usize,
+) -> Result<Option<usize>, StopReason> {
     let Ok(sampler) = Sampler::new(model) else { return Ok(None) };
     let options = Options::default();
     let mut go_on = |_: &Stats| Go::On;
@@ -88,14 +92,12 @@ pub fn find_standstill_in_run(model: &dyn IndexedModel, run: &[Choice]) -> Resul
         memory_max: u64::MAX,
     };
 
-    let mut worlds = vec![search.sampler.world().clone()];
-    for (depth, choice) in run.iter().enumerate() {
-        let mut next = search.successors(&worlds[depth], depth as u64).worlds.into_iter();
-        let Some((_, after)) = next.find(|(id, _)| model.choice(*id) == *choice) else { break };
-        worlds.push(after);
+    // Time has not stopped in a run that goes on to a limit of the check.
+    if worlds.len() <= first || (first..worlds.len()).any(|at| search.is_closed(&worlds[at], at as u64)) {
+        return Ok(None);
     }
 
-    match search.first_stop(&worlds) {
+    match search.first_stop(worlds, first) {
         Continue(length) => Ok(length),
         Break(reason) => Err(reason),
     }
@@ -154,7 +156,7 @@ impl Search<'_> {
     fn at_random(&mut self) -> ControlFlow<StopReason, Option<Vec<u32>>> {
         for number in 0..RUNS {
             let (mut run, worlds) = self.random_run(number)?;
-            if let Some(length) = self.first_stop(&worlds)? {
+            if let Some(length) = self.first_stop(&worlds, 0)? {
                 run.truncate(length);
                 return Continue(Some(run));
             }
@@ -163,14 +165,18 @@ impl Search<'_> {
     }
 
     /// The position of the first world of a run in which time stops. Time also stops in all later worlds, so
-    /// a binary search finds it.
-    fn first_stop(&mut self, worlds: &[IndexedWorld]) -> ControlFlow<StopReason, Option<usize>> {
+    /// a binary search finds it. The worlds before the position `first` are not asked.
+    fn first_stop(
+        &mut self,
+        worlds: &[IndexedWorld],
+        first: usize,
+    ) -> ControlFlow<StopReason, Option<usize>> {
         let mut length = worlds.len() - 1;
         if !self.stops(&worlds[length], length as u64)? {
             return Continue(None);
         }
 
-        let mut too_short = 0;
+        let mut too_short = first;
         while too_short < length {
             let middle = too_short.midpoint(length);
             match self.stops(&worlds[middle], middle as u64)? {

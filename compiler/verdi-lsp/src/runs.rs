@@ -160,7 +160,7 @@ fn check(session: &Arc<Session>, title: &str, reporter: &mut dyn Reporter) -> an
 
 /// The verdict on a check in a few words.
 fn verdict(report: &CheckReport) -> String {
-    let worlds = amount(report.work.distinct, "world");
+    let worlds = amount(report.work.distinct, report.work.unit());
     if let Some(row) = report.rows.iter().find(|row| !row.expected && row.verdict != Verdict::Inconclusive) {
         let steps = row.trace.as_ref().map(|trace| format!(" in {} steps", trace.len())).unwrap_or_default();
         return format!("✗ {} is {}{steps}", row.property, row.verdict.name());

@@ -134,6 +134,7 @@ impl<'a> Results<'a> {
             distinct: if self.zones > 0 { self.zones as u128 } else { progress.zones.into() },
             transitions: progress.steps.into(),
             bytes: progress.bytes,
+            zone_work: progress.work,
             elapsed: self.began.elapsed(),
             ..Stats::default()
         };

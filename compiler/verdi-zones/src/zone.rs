@@ -1,6 +1,9 @@
 //! Zones as difference bound matrices (Dill, 1989). All numbers are ticks. No bound is strict, so each
 //! operation is exact on the integers.
 
+#[cfg(test)]
+mod tests;
+
 /// A number of ticks.
 pub(crate) type Ticks = i64;
 

@@ -33,6 +33,9 @@ pub(crate) struct OutputArgs {
     /// Draw with ASCII characters only
     #[arg(long, global = true, hide_short_help = true)]
     pub(crate) ascii: bool,
+    /// Show every step of a long run, without folding repeated rounds
+    #[arg(long, global = true, hide_short_help = true)]
+    pub(crate) all_steps: bool,
     /// Number of columns to draw in [default: width of the terminal, or 100]
     #[arg(
         long,

@@ -30,7 +30,9 @@ pub fn progress_lines(title: &str, stats: &Stats, style: &Style) -> Vec<String> 
 fn figures(stats: &Stats, number: fn(u128) -> String) -> String {
     let rate = stats.transitions as f64 / stats.elapsed.as_secs_f64().max(0.001);
     let mut parts = Vec::new();
-    if stats.distinct > 0 {
+    if stats.counts_zones {
+        parts.push(format!("{} zones ({} generated)", number(stats.distinct), number(stats.transitions)));
+    } else if stats.distinct > 0 {
         parts.push(format!("{} worlds ({} generated)", number(stats.distinct), number(stats.transitions)));
         parts.push(format!("queue {}", number(stats.queue.into())));
         parts.push(format!("depth {}", stats.levels.saturating_sub(1)));

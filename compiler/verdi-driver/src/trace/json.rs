@@ -75,7 +75,7 @@ fn step_json(trace: &Trace, step: &Step) -> Json {
             value["steps"] = (*steps).into();
             value["of"] = of.clone().into();
         }
-        Event::Start | Event::Crash { .. } | Event::Reboot { .. } | Event::Network => {}
+        Event::Start | Event::Crash { .. } | Event::Reboot { .. } | Event::Network | Event::Rounds(_) => {}
     }
     value["handlers"] = step
         .handlers
@@ -123,7 +123,7 @@ fn event_name(event: &Event) -> &'static str {
         Event::Crash { .. } => "crash",
         Event::Reboot { .. } => "reboot",
         Event::Network => "network",
-        Event::Folded { .. } => "folded",
+        Event::Rounds(_) | Event::Folded { .. } => "folded",
     }
 }
 

@@ -1,6 +1,7 @@
 //! A world with the steps that led to it and those that are possible, as JSON.
 
 use super::refinement::ClaimAt;
+use super::rounds::{marked_steps, with_rounds};
 use super::state_ids::{reads_json, with_state_ids};
 use super::step_text::step_text;
 use super::world::world_json;
@@ -14,6 +15,7 @@ use crate::trace::{
 };
 use serde_json::{Value as Json, json};
 use verdi_core::{Program, PropertyId, PropertyKind, Value};
+use verdi_diagnostics::render::Style;
 use verdi_explore::Run;
 use verdi_machine::{Choice, Fired, Model, World};
 
@@ -31,9 +33,11 @@ impl Walkable {
         let world = self.world_after(&run, path.len(), builder.names());
         let possible = run.last_world().map(|world| self.possible(world, &claims, builder.names()));
         let trace = builder.finish(Layer::All);
+        let endings = json!(self.endings(&run));
+        let marked = marked_steps(&endings[0], program.uncounted_steps());
         let inner = program.transformed.as_ref().and_then(|_| {
             let inner = trace_of(&self.machine, &run.choices, Layer::Inner);
-            inner.view.map(|view| with_state_ids(steps_json(&view), &view))
+            inner.view.map(|view| with_rounds(with_state_ids(steps_json(&view), &view), &view, &marked))
         });
         let mut properties = self.properties(&run);
         properties.extend(claims.iter().map(ClaimAt::property));
@@ -41,12 +45,12 @@ impl Walkable {
             "path": path,
             "uncounted": program.uncounted_steps(),
             "nodes": trace.nodes,
-            "steps": self.steps(&trace),
+            "steps": with_rounds(self.steps(&trace), &trace, &marked),
             "spawned": self.spawned_at_start(&trace),
             "handles": trace.handle_lines(),
             "inner": inner,
             "fault": trace.steps.last().and_then(|step| step.fault.clone()),
-            "endings": self.endings(&run),
+            "endings": endings,
             "world": world,
             "subjects": claims.iter().map(ClaimAt::world).collect::<Vec<_>>(),
             "properties": properties,
@@ -85,7 +89,7 @@ impl Walkable {
     /// A step is not possible.
     pub fn chart(&self, path: &Path) -> anyhow::Result<String> {
         let choices = self.follow(path)?.choices;
-        Ok(svg(&trace_of(&self.machine, &choices, Layer::default()), &self.check().title))
+        Ok(svg(&trace_of(&self.machine, &choices, Layer::default()), &self.check().title, &Style::PLAIN))
     }
 
     /// The worlds of a path in the Informal Trace Format.

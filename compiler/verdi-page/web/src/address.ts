@@ -21,7 +21,7 @@ export interface Address {
 }
 
 const number = (text: string | null): number | null =>
-  text !== null && /^\d{1,9}$/.test(text) ? Number(text) : null;
+  text !== null && /^\d{1,16}$/.test(text) ? Number(text) : null;
 
 function parsePath(text: string): Path {
   const steps = text.split('.').filter(Boolean).map(number);

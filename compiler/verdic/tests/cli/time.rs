@@ -123,7 +123,7 @@ fn the_ladder_finds_the_least_delay_that_breaks_a_property() {
     assert!(of("delay")["again"].as_str().is_some_and(|it| it.contains("--clocks tick=500ms,delay=1500ms")));
     assert_eq!(verdic(&["check", &path, "--clocks", "delay=1500ms"]).code, 1);
     let text = verdic(&["check", &path, "--ladder"]).out;
-    assert!(text.contains("delay  holds up to 1s; broken by 1500ms"), "{text}");
+    assert!(text.contains("delay  holds up to 1s (limited by input <= 1); broken by 1.5s"), "{text}");
 }
 
 #[test]

@@ -191,8 +191,12 @@ impl<'a> Judge<'a> {
 
     /// If time stops in the run, adds a row for each property without a finding. The first row shows the run.
     fn add_standstill(&self, open: &[PropertyId], rows: &mut Vec<Row>) {
-        let Some(last) = self.worlds.last().filter(|_| !open.is_empty()) else { return };
-        let Some(standstill) = Standstill::in_run(self.machine, &self.run.choices, last) else { return };
+        if open.is_empty() {
+            return;
+        }
+        let Some(standstill) = Standstill::in_run(self.machine, &self.run.choices, &self.worlds) else {
+            return;
+        };
 
         let mut trace = standstill.trace(self.machine, self.layer);
         for &id in open {

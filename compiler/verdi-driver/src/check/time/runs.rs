@@ -58,7 +58,10 @@ pub(crate) fn matching_choices(
     let drawn = choice.drawn(to.program());
     let may_match = |other: &[Value]| matching.all(binders.iter().map(|binder| binder.ty), drawn, other);
 
-    let mut choices = to.enabled_where(world, choice.rule, &may_match);
+    let mut choices = match choice.is_start_or_leap(to.program()) {
+        true => to.enabled_like(world, choice),
+        false => to.enabled_where(world, choice.rule, &may_match),
+    };
     choices.retain(|other| matching.choices(choice, other));
     choices
 }

@@ -44,10 +44,14 @@ impl Standstill {
         }
     }
 
-    /// Decides whether time stops in a run that ends in the world `last`.
-    pub(in crate::check) fn in_run(machine: &Machine, run: &[Choice], last: &World) -> Option<Self> {
+    /// Decides whether time stops in a run, given its worlds.
+    pub(in crate::check) fn in_run(machine: &Machine, run: &[Choice], worlds: &[World]) -> Option<Self> {
         machine.program().clocks.as_ref().filter(|clocks| clocks.late.is_some() || clocks.delay.is_some())?;
-        match find_standstill_in_run(&IndexedMachine::new(machine), run) {
+        let last = worlds.last()?;
+
+        let indexed = IndexedMachine::new(machine);
+        let ids: Vec<_> = worlds.iter().map(|world| indexed.world_to_ids(world)).collect();
+        match find_standstill_in_run(&indexed, &ids, machine.program().uncounted_steps()) {
             Ok(length) => length.map(|length| Self::After(run[..length].to_vec())),
             // Many steps that are due at once exhaust the search too, although time goes on after them.
             Err(reason) => machine.may_stand_still(last).then_some(Self::Undecided(reason)),

@@ -213,15 +213,14 @@ pub(super) fn decides_liveness(forgetful: &Machine, run: (&Machine, &[Choice])) 
     let is_open = |world: &World| {
         let mut live = forgetful.program().properties.iter().filter(|(_, it)| it.kind.is_live());
         forgetful.choices(world).faults.iter().any(|(_, fault)| is_undecided(fault))
-            || forgetful.has_started(world)
-                && live.any(|(id, property)| {
-                    (0..property.parts.len())
-                        .any(|part| forgetful.part_holds(id, part, world).is_err_and(|it| is_undecided(&it)))
-                })
+            || live.any(|(id, property)| {
+                (0..property.parts.len())
+                    .any(|part| forgetful.part_holds(id, part, world).is_err_and(|it| is_undecided(&it)))
+            })
     };
     translate(run, forgetful, &|_| true)
         .and_then(|own| verdi_explore::replay(forgetful, &own).ok())
-        .is_some_and(|worlds| !worlds.iter().any(is_open))
+        .is_some_and(|worlds| !worlds.iter().filter(|it| forgetful.has_started(it)).any(is_open))
 }
 
 fn has_undecided_step(machine: &Machine, world: &World) -> bool {

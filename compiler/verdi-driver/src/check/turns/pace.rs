@@ -20,9 +20,6 @@ const STEPS_PER_FIRST_WORLD: u64 = 10;
 const STEPS_PER_LEVEL: u64 = 64;
 const STEPS_PER_ATTEMPT: u64 = 2_000;
 
-/// The first work that zones get for a step, until their bonus is used up.
-const BONUS_PER_STEP: u64 = 30_000;
-
 /// Under any limit on worlds, zones may do so much work.
 const WORK_MIN: u64 = 10_000_000;
 
@@ -33,8 +30,6 @@ pub(super) struct Pace {
     pub(super) favors_zones: bool,
     /// The steps that ticks take before zones begin.
     head_start: u64,
-    /// The work that zones get soon after that.
-    bonus: u64,
     work_per_step: u64,
     /// The work for each world of a limit on worlds.
     work_per_world: u64,
@@ -46,7 +41,6 @@ impl Pace {
     const SHORT: Self = Self {
         favors_zones: false,
         head_start: 300_000,
-        bonus: 0,
         work_per_step: 40,
         work_per_world: 1_000,
         work_after_refusal: 1_000_000_000,
@@ -54,7 +48,6 @@ impl Pace {
     const MEDIUM: Self = Self {
         favors_zones: true,
         head_start: 150_000,
-        bonus: 30_000_000,
         work_per_step: 200,
         work_per_world: 5_000,
         work_after_refusal: 3_000_000_000,
@@ -62,7 +55,6 @@ impl Pace {
     const LONG: Self = Self {
         favors_zones: true,
         head_start: 30_000,
-        bonus: 2_000_000_000,
         work_per_step: 700,
         work_per_world: 20_000,
         work_after_refusal: 10_000_000_000,
@@ -80,8 +72,7 @@ impl Pace {
     /// The work that zones may have done when ticks have taken so many steps.
     pub(super) fn work_after(self, steps: u64) -> u64 {
         let steps = steps.saturating_sub(self.head_start);
-        let bonus = steps.saturating_mul(BONUS_PER_STEP).min(self.bonus);
-        steps.saturating_mul(self.work_per_step).saturating_add(bonus)
+        steps.saturating_mul(self.work_per_step)
     }
 
     /// The most work of zones under a limit on worlds.
