@@ -33,12 +33,18 @@ pub(crate) struct Range {
 pub(crate) struct Path {
     /// The answers to its comparisons.
     pub(crate) guard: Vec<Atom>,
-    /// Whether an answer has assumed some offsets of loose clocks.
-    pub(crate) is_loose: bool,
+    /// The tests under which all offsets of loose clocks give these answers.
+    pub(crate) certain: Vec<Atom>,
     /// The flags of the milestones that it has passed.
     pub(crate) flags: Vec<usize>,
     /// If this is given, its result means nothing.
     pub(crate) obstacle: Option<Obstacle>,
+}
+
+impl Path {
+    pub(crate) fn is_loose(&self) -> bool {
+        self.guard != self.certain
+    }
 }
 
 /// One of several answers.
@@ -165,6 +171,11 @@ impl Code {
         Ok(Range { min: ticks + plus.min - minus.max, max: ticks + plus.max - minus.min })
     }
 
+    /// Whether the current path has assumed some offsets so far.
+    pub(crate) fn is_path_loose(&self) -> bool {
+        self.oracle().path.is_loose()
+    }
+
     /// The nodes whose offsets have mattered so far.
     pub(crate) fn compared_clocks(&self) -> BTreeSet<u32> {
         self.oracle().compared_clocks.clone()
@@ -193,7 +204,7 @@ impl Code {
 
         let is_yes = oracle.decide(2) == 0;
         oracle.path.guard.push(if is_yes { yes } else { no });
-        oracle.path.is_loose |= range.min < range.max;
+        oracle.path.certain.push(if is_yes { no } else { yes }.negated());
         Ok(is_yes)
     }
 }

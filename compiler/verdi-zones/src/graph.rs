@@ -5,6 +5,7 @@ mod claims;
 mod rules;
 mod starts;
 mod time;
+mod twins;
 mod urgency;
 
 pub(crate) use starts::Start;

@@ -1,5 +1,7 @@
 //! What keeps zones from deciding a check.
 
+mod packet_order;
+
 use std::fmt::{self, Display, Formatter};
 use verdi_core::{PacketStore, Program, Span};
 
@@ -45,8 +47,8 @@ pub enum Reason {
     Unsettled,
     /// Urgent steps may follow each other forever.
     Standstill,
-    /// With loose clocks, it is open whether an urgent step is enabled.
-    LooseUrgency,
+    /// A runtime error may depend on the order of packets with instants.
+    PacketOrder,
     /// The machine has refused a run.
     NoRun,
 }
@@ -70,7 +72,7 @@ impl Display for Reason {
             Self::TooManyPaths => "a step or a claim has too many outcomes",
             Self::Unsettled => "instants are compared at ever greater distances",
             Self::Standstill => "steps that are due at once may follow each other forever",
-            Self::LooseUrgency => "a step waits for the clock of another node",
+            Self::PacketOrder => "a quantifier over packets with instants may have a runtime error",
             Self::NoRun => "a run that they found could not be replayed",
         })
     }
@@ -84,11 +86,16 @@ pub fn obstacle_in(program: &Program) -> Option<Obstacle> {
         return Some(Obstacle { span, reason });
     }
 
-    // A set would merge packets whose instants are equal.
     let store = program.ordered.as_ref().map_or(program.network.packets, |ordered| ordered.declared);
     let sends_times = program.types.contains(program.special.message, |ty| program.types.is_time(ty));
-    if store == PacketStore::Set && sends_times && program.keeps_instants() {
-        return Some(Obstacle { span: clocks.span, reason: Reason::HiddenComparison });
+    if sends_times && program.keeps_instants() {
+        // A set would merge packets whose instants are equal.
+        if store == PacketStore::Set {
+            return Some(Obstacle { span: clocks.span, reason: Reason::HiddenComparison });
+        }
+        if let Some(span) = packet_order::fallible_loop(program).filter(|_| store == PacketStore::Bag) {
+            return Some(Obstacle { span, reason: Reason::PacketOrder });
+        }
     }
     program.depth_max.map(|_| Obstacle { span: clocks.span, reason: Reason::Depth })
 }

@@ -40,11 +40,11 @@ impl Atom {
         Self { plus: self.minus, minus: self.plus, max: -self.max - 1 }
     }
 
-    /// The test before a step that is equivalent to this one after it. Its sources must be exact.
+    /// The test before a step under which this one can pass after it.
     pub(crate) fn before(self, sources: &[Source]) -> Self {
         let plus = sources[self.plus];
         let minus = sources[self.minus];
-        Self { plus: plus.var, minus: minus.var, max: self.max - plus.max + minus.max }
+        Self { plus: plus.var, minus: minus.var, max: self.max - plus.min + minus.max }
     }
 }
 

@@ -3,21 +3,22 @@
 use super::urgency::Urgent;
 use super::{Builder, Edge};
 use crate::code::Path;
-use crate::code::term::may_be_equal;
 use crate::finding::Finding;
 use crate::work::Halt;
-use crate::zone::Atom;
+use crate::zone::{Atom, Var};
 use crate::{Obstacle, Reason};
 use verdi_core::{FaultKind, RuleId, Value};
 use verdi_explore::{ErrorHorizon, FaultSite};
-use verdi_machine::{Choice, Fault, Milestones, PacketMove, Step, TimedSubject, World};
+use verdi_machine::{Choice, Fault, Milestones, Step, TimedSubject, World};
 
 /// What a rule does on one path.
-enum Attempt {
-    Disabled,
-    /// A domain or the guard has a runtime error.
-    Failed(Fault),
-    Taken(Box<Step<World>>, Option<TimedSubject>),
+struct Attempt {
+    drawn: Vec<Value>,
+    /// Whether what it draws, or its guard, depends on the offsets of loose clocks.
+    is_drawn_loosely: bool,
+    /// `None` if it is disabled. An error is one of a domain or of the guard.
+    step: Result<Option<Step<World>>, Fault>,
+    subject: Option<TimedSubject>,
 }
 
 impl Builder<'_, '_, '_> {
@@ -29,28 +30,29 @@ impl Builder<'_, '_, '_> {
                 continue;
             }
 
-            let may_hold_time = !urgent.is_empty() && self.graph.machine.timed_subject(id).is_some();
             let attempts = self.paths(rule.span, |it| it.attempt(id))?;
-            for (path, (_, attempt)) in &attempts {
-                // Time would wait for a step that only other offsets enable.
-                if may_hold_time && path.is_loose && !matches!(attempt, Attempt::Taken(_, Some(_))) {
-                    self.add_obstacle(
-                        &path.guard,
-                        Obstacle { span: rule.span, reason: Reason::LooseUrgency },
-                    );
-                }
-
-                let is_drawn = |packet: &Value| attempts.iter().any(|(_, (args, _))| args.contains(packet));
-                match attempt {
-                    Attempt::Disabled => {}
-                    Attempt::Failed(fault) => self.add_error(&path.guard, None, fault),
-                    Attempt::Taken(step, _) if self.selects_by_position(step, &is_drawn) => {
+            let is_drawn = |drawn: &[Value]| attempts.iter().any(|(_, it)| it.drawn == drawn);
+            for (path, attempt) in &attempts {
+                match &attempt.step {
+                    Ok(None) => {}
+                    Err(fault) => self.add_error(&path.guard, None, fault),
+                    Ok(Some(step)) if self.may_confuse_twins(step, &is_drawn) => {
                         self.add_obstacle(
                             &path.guard,
                             Obstacle { span: rule.span, reason: Reason::SimilarPackets },
                         );
                     }
-                    Attempt::Taken(step, subject) => self.add_step(path, step, subject.as_ref(), urgent)?,
+                    Ok(Some(step)) => {
+                        // Time waits for a step even if a bound forbids it.
+                        let mut subjects = Vec::new();
+                        for own in
+                            urgent.iter_mut().filter(|it| Some(&it.subject) == attempt.subject.as_ref())
+                        {
+                            own.enable(certainly_enabled(path, attempt, &attempts));
+                            subjects.push(own.var());
+                        }
+                        self.add_step(path, step, subjects)?;
+                    }
                 }
             }
         }
@@ -69,65 +71,37 @@ impl Builder<'_, '_, '_> {
         rule.guard.map_or(Ok(true), |guard| Ok(machine.evaluate(&self.world, guard, &firing.args)?.as_bool()))
     }
 
-    /// What a rule draws, and what comes of it.
-    fn attempt(&self, rule: RuleId) -> (Vec<Value>, Attempt) {
+    fn attempt(&self, rule: RuleId) -> Attempt {
         let machine = &self.graph.machine;
         let mut firing = Choice { rule, args: Vec::new() };
-        match self.draw(&mut firing) {
-            Ok(true) if !machine.overtakes(&self.world, &firing) => {}
-            Ok(_) => return (firing.args, Attempt::Disabled),
-            Err(fault) => return (firing.args, Attempt::Failed(fault)),
-        }
+        let is_enabled =
+            self.draw(&mut firing).map(|holds| holds && !machine.overtakes(&self.world, &firing));
+        let is_drawn_loosely = self.graph.code.is_path_loose();
 
+        let step = is_enabled.map(|is_enabled| if is_enabled { self.take(&firing) } else { None });
+        let subject = step.iter().flatten().find_map(|step| machine.subject_of(&self.world, step));
+        Attempt { drawn: firing.args, is_drawn_loosely, step, subject }
+    }
+
+    /// The step of a firing, unless its handler refuses it.
+    fn take(&self, firing: &Choice) -> Option<Step<World>> {
+        let take =
+            || self.graph.machine.step_picking(&self.world, firing, &|_, among| self.graph.code.pick(among));
         // A step that a bound forbids only shows whether it would be enabled.
-        let take = || machine.step_picking(&self.world, &firing, &|_, among| self.graph.code.pick(among));
         let step =
-            if self.forbidding_bounds(&firing).is_empty() { take() } else { Milestones::unrecorded(take) };
+            if self.forbidding_bounds(firing).is_empty() { take() } else { Milestones::unrecorded(take) };
+
         let is_refused = step.after.as_ref().is_err_and(|fault| fault.kind == FaultKind::NothingToChoose);
-        if is_refused && !step.ran.iter().any(|ran| ran.event.is_forced()) {
-            return (firing.args, Attempt::Disabled);
-        }
-        let subject = machine.subject_of(&self.world, &step);
-        (firing.args, Attempt::Taken(Box::new(step), subject))
+        (!is_refused || step.ran.iter().any(|ran| ran.event.is_forced())).then_some(step)
     }
 
-    /// Whether the machine might take another packet than the one that a step takes. It sorts equal packets
-    /// by age, and removes the first of equal ones from a queue. That does not matter if the rule treats
-    /// both alike.
-    fn selects_by_position(&self, step: &Step<World>, is_drawn: &dyn Fn(&Value) -> bool) -> bool {
-        let packets = &self.instance.world.packets;
-        let moved = step.moved.iter().map(|(PacketMove::Added(packet) | PacketMove::Removed(packet))| packet);
-
-        moved.clone().any(|taken| {
-            let Some(position) = packets.iter().position(|packet| packet == taken) else { return false };
-            let is_similar = |(at, other): &(usize, &Value)| match self.graph.shapes.keeps_order(taken) {
-                true => *at < position && may_be_equal(taken, other),
-                false => taken.fields()[..3] == other.fields()[..3],
-            };
-            let mut similar = packets.iter().enumerate().filter(is_similar).map(|(_, other)| other);
-            let is_own = step.choice.args.contains(taken);
-            similar.any(|other| !(moved.clone().any(|it| it == other) || is_own && is_drawn(other)))
-        })
-    }
-
-    fn add_step(
-        &mut self,
-        path: &Path,
-        step: &Step<World>,
-        subject: Option<&TimedSubject>,
-        urgent: &mut [Urgent],
-    ) -> Result<(), Halt> {
-        // Time waits for a step even if a bound forbids it.
-        let is_held_back = self.add_bounds(&path.guard, &step.choice);
-        let mut subjects = Vec::new();
-        for own in urgent.iter_mut().filter(|it| Some(&it.subject) == subject) {
-            own.enable(&path.guard);
-            subjects.push(own.var());
+    fn add_step(&mut self, path: &Path, step: &Step<World>, subjects: Vec<Var>) -> Result<(), Halt> {
+        if self.add_bounds(&path.guard, &step.choice) {
+            return Ok(());
         }
 
         let program = self.graph.program;
         match &step.after {
-            _ if is_held_back => {}
             Err(fault) => self.add_error(&path.guard, Some(&step.choice), fault),
             Ok(after) if program.packets_max.is_some_and(|max| after.packet_count() > max) => {
                 self.add_finding(&path.guard, None, Finding::TooManyPackets);
@@ -149,4 +123,13 @@ impl Builder<'_, '_, '_> {
         let horizon = ErrorHorizon::of(fault, FaultSite::Step).unwrap_or(ErrorHorizon::Program);
         self.add_finding(guard, choice, Finding::Error(horizon));
     }
+}
+
+/// Where the subject of an attempt has a step with all offsets of loose clocks. Time must not wait for a step
+/// that only other offsets enable.
+fn certainly_enabled<'p>(path: &'p Path, attempt: &Attempt, all: &[(Path, Attempt)]) -> &'p [Atom] {
+    let mut alternatives = all.iter().filter(|(path, other)| path.is_loose() && other.drawn == attempt.drawn);
+    let may_be_disabled = path.is_loose()
+        && (attempt.is_drawn_loosely || alternatives.any(|(_, other)| other.subject != attempt.subject));
+    if may_be_disabled { &path.certain } else { &path.guard }
 }

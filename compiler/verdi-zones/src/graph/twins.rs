@@ -1,0 +1,61 @@
+//! *Twins* are packets that differ only in their variables. The machine sorts them by age, and cannot tell
+//! them apart if their times are equal. Zones apply only if a rule treats them alike.
+
+use super::Builder;
+use crate::code::term::may_be_equal;
+use verdi_core::{Operand, Program, RuleAction, RuleId, Stmt, StmtKind, Value};
+use verdi_machine::{PacketMove, Step, World};
+
+impl Builder<'_, '_, '_> {
+    /// Whether the machine might take a twin of a packet that a step takes. `is_drawn` says whether the rule
+    /// also draws some other values.
+    pub(super) fn may_confuse_twins(&self, step: &Step<World>, is_drawn: &dyn Fn(&[Value]) -> bool) -> bool {
+        let program = self.graph.program;
+        let packets = &self.instance.world.packets;
+        let drawn = step.choice.drawn(program);
+        let moved = step.moved.iter().map(|(PacketMove::Added(packet) | PacketMove::Removed(packet))| packet);
+
+        let confuses = |taken: &Value, twin: &Value, is_ahead: bool| {
+            // The machine removes the first of equal packets from a queue. Elsewhere, lowering has ruled out
+            // that the order of instants matters, but not that of ages.
+            let may_be_taken = if self.graph.shapes.keeps_order(taken) {
+                is_ahead
+            } else {
+                taken.fields()[..3] == twin.fields()[..3]
+            };
+            let swapped: Vec<Value> =
+                drawn.iter().map(|it| if it == taken { twin } else { it }).cloned().collect();
+            let is_treated_alike =
+                moved.clone().any(|it| it == twin) || swapped != drawn && is_drawn(&swapped);
+            may_be_taken && !is_treated_alike || !takes_packets_singly(program, step.choice.rule)
+        };
+
+        packets.iter().enumerate().any(|(position, taken)| {
+            let mut twins =
+                packets.iter().enumerate().filter(|(_, it)| *it != taken && may_be_equal(taken, it));
+            step.choice.packets(program).chain(moved.clone()).any(|it| it == taken)
+                && twins.any(|(at, twin)| confuses(taken, twin, at < position))
+        })
+    }
+}
+
+/// Whether a rule draws at most one packet, and removes none twice. The second removal might hit a twin.
+fn takes_packets_singly(program: &Program, rule: RuleId) -> bool {
+    let rule = &program.network.rules[rule];
+    let has_packet = |ty| program.types.contains(ty, |part| part == program.special.packet);
+    let removed = |stmt: &Stmt| match stmt.kind {
+        StmtKind::Rule(RuleAction::RemovePacket(packet)) => Some(packet),
+        _ => None,
+    };
+    let repeats_removal = |stmt: &Stmt| match &stmt.kind {
+        StmtKind::For { element, body, .. } => {
+            body.walk().filter_map(removed).any(|it| it != Operand::Local(*element))
+        }
+        _ => false,
+    };
+
+    let body = &program.functions[rule.body].body;
+    rule.binders.iter().filter(|binder| has_packet(binder.ty)).count() <= 1
+        && body.walk().filter_map(removed).count() <= 1
+        && !body.walk().any(repeats_removal)
+}
