@@ -212,6 +212,11 @@ impl<'a> Rival<'a> {
             Coverage::Stopped(StopReason::Memory | StopReason::Worlds) => {
                 let work = abstract_work(self.effort(), false).saturating_mul(4);
                 self.search(work, self.context.options.memory_max, progress);
+                if let State::Running(rounds) = &mut self.state
+                    && rounds.abandon_refinement()
+                {
+                    self.search(work.saturating_mul(2), self.context.options.memory_max, progress);
+                }
             }
             Coverage::Stopped(StopReason::Time | StopReason::Interrupted) => {}
             _ => return (fast, None),

@@ -35,6 +35,8 @@ pub(super) struct Rounds<'a> {
     pub(super) findings: Findings,
     /// By property: how many of its findings had no real run. No search is complete while there are any.
     spurious: BTreeMap<usize, u32>,
+    /// The properties that called for the last refinement.
+    refined_for: BTreeSet<usize>,
     /// The properties that are left undecided, because they would need too much precision.
     abandoned: BTreeSet<usize>,
     /// The work before the first refinement, and before the current search.
@@ -57,6 +59,7 @@ impl<'a> Rounds<'a> {
             answered: vec![false; model.shape().properties.len()],
             findings: Findings::new(&model.shape().properties),
             spurious: BTreeMap::new(),
+            refined_for: BTreeSet::new(),
             abandoned: BTreeSet::new(),
             unrefined_work: 0,
             earlier_work: 0,
@@ -211,6 +214,7 @@ impl<'a> Rounds<'a> {
         }
 
         self.refinements += 1;
+        self.refined_for = self.spurious.keys().copied().collect();
         for gaps in self.families.values_mut() {
             if let Gaps::WideFrom(size) = gaps {
                 *size *= 2;
@@ -222,7 +226,16 @@ impl<'a> Rounds<'a> {
     /// Returns to the least precision without the properties that need more, if others are waiting for a
     /// verdict.
     fn abandon_demanding(&mut self) -> bool {
-        let demanding = BTreeSet::from_iter(self.spurious.keys().copied());
+        self.abandon(self.spurious.keys().copied().collect())
+    }
+
+    /// Gives up a refinement for which there is no room. Returns whether a search of the other properties has
+    /// begun.
+    pub(super) fn abandon_refinement(&mut self) -> bool {
+        self.refinements > 0 && self.abandon(self.refined_for.clone()) && self.begin_proof().is_continue()
+    }
+
+    fn abandon(&mut self, demanding: BTreeSet<usize>) -> bool {
         let mut others =
             self.context.options.awaited(self.answered.len()).filter(|it| !demanding.contains(it));
         let has_fault = demanding.iter().any(|property| self.kinds()[*property] == PropertyKind::NoFault);

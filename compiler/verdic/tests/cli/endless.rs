@@ -106,7 +106,7 @@ fn a_claim_that_no_precision_decides_holds_up_no_other() {
       invariant apart: Main.ahead != Main.behind
     }
     check \"it\" Steps { under async }";
-    let ended = check(text, &[]);
+    let ended = check(text, &["--max-worlds", "200000"]);
     assert!(ended.says("exhaustive positive") && ended.says("inconclusive apart"), "{}", ended.out);
 }
 
