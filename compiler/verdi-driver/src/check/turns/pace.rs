@@ -20,6 +20,12 @@ const STEPS_PER_FIRST_WORLD: u64 = 10;
 const STEPS_PER_LEVEL: u64 = 64;
 const STEPS_PER_ATTEMPT: u64 = 2_000;
 
+/// The steps of a system that waits take so many times as long.
+const WAITS_FACTOR: u64 = 3;
+
+/// The work of zones for a step of a search whose ticks are interpreted.
+const WORK_PER_INTERPRETED_STEP: u64 = 2_500;
+
 /// Under any limit on worlds, zones may do so much work.
 const WORK_MIN: u64 = 10_000_000;
 
@@ -61,12 +67,21 @@ impl Pace {
     };
 
     pub(super) fn of(program: &Program, zones: ZoneUse) -> Self {
-        match longest_ticks(program) {
+        let mut pace = match longest_ticks(program) {
             _ if zones == ZoneUse::Only || has_many_offsets(program) => Self::LONG,
             LONG_TICKS.. => Self::LONG,
             MEDIUM_TICKS..LONG_TICKS => Self::MEDIUM,
             _ => Self::SHORT,
+        };
+
+        if program.waits() {
+            pace.work_per_step *= WAITS_FACTOR;
         }
+        if counts_pauses(program) {
+            pace.head_start = Self::LONG.head_start;
+            pace.work_per_step = WORK_PER_INTERPRETED_STEP;
+        }
+        pace
     }
 
     /// The work that zones may have done when ticks have taken so many steps.
@@ -79,6 +94,12 @@ impl Pace {
     pub(super) fn work_for_worlds(self, worlds_max: u64) -> u64 {
         worlds_max.saturating_mul(self.work_per_world).max(WORK_MIN)
     }
+}
+
+/// Whether ticks count how late a `yield` or an `await until` is, for which they run the interpreter.
+fn counts_pauses(program: &Program) -> bool {
+    program.clocks.as_ref().is_some_and(|clocks| clocks.late > Some(0))
+        && program.kinds.values().any(|kind| kind.own_field(FieldRole::Pauses).is_some())
 }
 
 /// What ticks pay for a level.
