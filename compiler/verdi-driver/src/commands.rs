@@ -1,7 +1,7 @@
 //! The commands: one function for each thing that `verdic check` and `verdic run --tests` do with a session.
 
 use crate::check::follow_ups::FollowUp;
-use crate::check::prepare::{abandoned, bound_options, lowering_options, prepare};
+use crate::check::prepare::{COMPILING, abandoned, bound_options, lowering_options, prepare};
 use crate::check::replay::{TracedCheck, find_traced_check, replay};
 use crate::check::request::Request;
 use crate::check::{self, Checked, search, unclaimed};
@@ -56,7 +56,7 @@ pub fn check_all(
             let prepared = match request.base.budget.spend(|| prepare(session, check, &lowering)) {
                 Ok(prepared) => prepared.map_err(Error::from),
                 Err(limit) => {
-                    ended.push((*check, abandoned(session, check, options, limit)));
+                    ended.push((*check, abandoned(session, check, options, COMPILING, limit)));
                     continue;
                 }
             };
@@ -180,7 +180,7 @@ pub fn ladder_all(
         let own = match request.base.budget.spend(|| prepare(session, check, &bound_options(options))) {
             Ok(own) => own.map_err(Error::from),
             Err(limit) => {
-                let report = abandoned(session, check, options, limit);
+                let report = abandoned(session, check, options, COMPILING, limit);
                 reporter.checked(&report);
                 result.report.checks.push(report);
                 continue;
@@ -207,7 +207,10 @@ pub fn replay_trace(
 ) -> anyhow::Result<CommandResult> {
     let TracedCheck { file, check, options } = find_traced_check(session, text, options)?;
     let mut result = CommandResult::default();
-    match replay(session, check, &file, &options, reporter) {
+
+    let budget = Request::new(&options, reporter).base.budget;
+    let replayed = budget.spend(|| replay(session, check, &file, &options, reporter));
+    match replayed.unwrap_or_else(|limit| Ok(abandoned(session, check, &options, "the replay", limit))) {
         Ok(report) => {
             reporter.checked(&report);
             result.report.checks.push(report);

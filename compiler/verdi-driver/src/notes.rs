@@ -185,6 +185,9 @@ pub enum Note {
         line: Line,
         reason: verdi_zones::Reason,
     },
+    DecidedByZones {
+        verdicts: Vec<String>,
+    },
     ZonesDidNotEnd,
     RunsOfZones,
     OnlyTicksDecide,

@@ -136,7 +136,7 @@ impl Walkable {
             let rule = step["rule"].as_str().unwrap_or_default();
             let args = step["args"].as_array().map(Vec::as_slice).unwrap_or_default();
             let Ok(choice) = choice_from(self.machine.program(), rule, args) else { break };
-            let Some(at) = numbering::number_of(&self.machine, &before, &choice) else { break };
+            let Some((at, choice)) = numbering::find(&self.machine, &before, choice) else { break };
             path.push(at);
             world = self.machine.step(&before, &choice).after.ok();
         }

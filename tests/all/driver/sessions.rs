@@ -500,3 +500,61 @@ fn an_unknown_title_is_an_error_that_lists_the_others() {
     assert_eq!(error(&["a", "b"]), "no title of a check contains `x`; the checks are\n  a\n  b");
     assert_eq!(error(&[]), "no title of a check contains `x`: there are no checks");
 }
+
+/// Its invariant is false after 86 billion ticks.
+const AGING: &str = r#"
+system Aging {
+  node N { state born: Time = now }
+  invariant young: N.now - N.born < 24000h
+}
+check "alone" Aging { under async; clocks(tick: 1ms); holds young }
+"#;
+
+/// Its invariant needs few zones, and its liveness needs billions of worlds.
+const SLEEPERS: &str = r#"
+system Sleepers {
+  node N[3] { state woke: bool = false; input Go; on input Go { sleep 1h; woke := true } }
+  invariant asleep: !N[0].woke
+  liveness wakes: always eventually N[0].woke
+}
+check "both" Sleepers { under async; clocks(tick: 1ms); bound input <= 3; holds asleep, wakes }
+"#;
+
+/// Interrupts a search when it is told what zones have decided.
+#[derive(Default)]
+struct Advised(String, Arc<AtomicBool>);
+
+impl Reporter for Advised {
+    fn advise(&mut self, text: &str) {
+        if text.contains("Ctrl-C") && text.starts_with("zones") {
+            self.0.push_str(text);
+            self.1.store(true, Ordering::Relaxed);
+        }
+    }
+
+    fn interrupt(&self) -> Arc<AtomicBool> {
+        Arc::clone(&self.1)
+    }
+}
+
+#[test]
+fn what_zones_have_decided_is_told_while_ticks_go_on() {
+    let session = Session::load(&Memory::new().with("a.verdi", SLEEPERS), &[PathBuf::from("a.verdi")]);
+    let mut advised = Advised::default();
+    let found = check_all(&session, &CheckOptions::default(), &mut advised).unwrap();
+    assert!(advised.0.contains("that `asleep` is violated."), "{}", advised.0);
+    assert_eq!(found.report.exit(), Exit::Failed);
+}
+
+#[test]
+fn the_replay_of_a_long_leap_can_be_interrupted() {
+    let session = Session::load(&Memory::new().with("a.verdi", AGING), &[PathBuf::from("a.verdi")]);
+    let options = CheckOptions::default();
+    let found = check_all(&session, &options, &mut SilentReporter).unwrap();
+    let check = &found.report.checks[0];
+    let trace = replay::trace_file(check, &check.rows[0]).to_string();
+
+    let mut stopped = Impatient(None, Arc::new(true.into()));
+    let replayed = replay_trace(&session, &trace, &options, &mut stopped).unwrap();
+    assert_eq!(replayed.report.checks[0].rows[0].verdict, Verdict::Inconclusive);
+}

@@ -52,17 +52,21 @@ pub(crate) fn try_lower(
     Some(prepare(session, check, &lowering).ok()?.lowered.program)
 }
 
-/// The report of a check whose lowering has reached a limit.
+/// The work of lowering a check, as a report names it.
+pub(crate) const COMPILING: &str = "compiling the check";
+
+/// The report of a check in which some `work` has reached a limit.
 pub(crate) fn abandoned(
     session: &Session,
     check: &hir::Check,
     options: &CheckOptions,
+    work: &str,
     limit: Exhausted,
 ) -> CheckReport {
     let own_network = check.network.map(|id| session.program.networks[id].name.as_str());
     let network = options.under.as_deref().or(own_network).unwrap_or_default();
 
-    let reason = Some(format!("compiling the check {}", stopped_by(limit)));
+    let reason = Some(format!("{work} {}", stopped_by(limit)));
     let row = Row { reason, ..Row::of_whole("check", check, Verdict::Inconclusive) };
     CheckReport { rows: vec![row], ..CheckReport::new(check, session.file_of(check.span), network, options) }
 }

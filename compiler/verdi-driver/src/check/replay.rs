@@ -158,7 +158,7 @@ fn enabled_for(machine: &Machine, world: &World, saved: Option<&Choice>) -> Vec<
 
 /// Whether a choice of a rule begins with the values of a saved one. A trace has only the names of timers, and
 /// waits with different durations have timers of one name.
-fn begins_with(program: &Program, choice: &Choice, saved: &Choice) -> bool {
+pub(crate) fn begins_with(program: &Program, choice: &Choice, saved: &Choice) -> bool {
     let binders = &program.network.rules[choice.rule].binders;
     let name = |timer: &Value| &program.timers[timer.tag() as usize].name;
     let is_same = |(at, (one, other)): (usize, (&Value, &Value))| {

@@ -2,8 +2,10 @@
 //!
 //! Work is counted and not timed, so the same search wins on every machine. `pace` says how much of it zones
 //! get, `worker` runs them piece by piece, and `merge` combines the results if neither search decides all.
+//! `news` tells the user what zones have found while ticks go on.
 
 mod merge;
+mod news;
 mod pace;
 mod worker;
 
@@ -16,6 +18,7 @@ use crate::Error;
 use crate::notes::Note;
 use crate::options::ZoneUse;
 use crate::reporter::Reporter;
+use news::{News, NewsReporter};
 use pace::Pace;
 use std::fmt::{self, Debug, Formatter};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -25,7 +28,7 @@ use verdi_core::Program;
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::{Coverage, Level, LevelHook, Stats, StopReason};
 use verdi_hir::hir;
-use verdi_zones::{Obstacle, decides};
+use verdi_zones::decides;
 use worker::Worker;
 
 /// While ticks run, zones may take up one in so many bytes of the memory.
@@ -102,7 +105,7 @@ fn run_ticks(
     let mut request = search.request.clone();
     request.base.level_hook = Some(Arc::<Turns>::clone(turns));
     let search = Search { request: &request, ..search };
-    let mut reporter = ObstacleReporter { inner: reporter, search, untold: Some(&turns.obstacle) };
+    let mut reporter = NewsReporter { inner: reporter, search, untold: Some(&turns.news) };
     let ended =
         catch_unwind(AssertUnwindSafe(|| decide_with_ticks(search, program, requested, &mut reporter)));
     match ended {
@@ -178,12 +181,13 @@ struct Overtaken;
 
 /// The search with zones, as the one with ticks sees it.
 struct Turns {
+    program: Arc<Program>,
     pace: Pace,
     /// Whether zones can decide all properties.
     may_win: bool,
     /// The most memory of zones while ticks run.
     bytes_max: u64,
-    obstacle: OnceLock<Obstacle>,
+    news: OnceLock<Obstacle>,
     state: Mutex<State>,
 }
 
@@ -199,10 +203,11 @@ impl Turns {
         let pace = Pace::of(program, search.request.zones);
         let work_max = base.worlds_max.map_or(u64::MAX, |worlds| pace.work_for_worlds(worlds));
         Self {
+            program: Arc::clone(program),
             pace,
             may_win: are_all_for_zones(program),
             bytes_max: base.memory_max.map_or(u64::MAX, |max| max / SHARE_OF_MEMORY),
-            obstacle: OnceLock::new(),
+            news: OnceLock::new(),
             state: Mutex::new(State { worker: Worker::new(search.zones(program, work_max)), tick_steps: 0 }),
         }
     }
@@ -223,9 +228,7 @@ impl Turns {
         state.worker.run_until(work, self.bytes_max, report);
 
         let Some(zones) = state.worker.outcome() else { return false };
-        if let Some(obstacle) = zones.obstacle {
-            self.obstacle.get_or_init(|| obstacle);
-        }
+        self.news.get_or_init(|| News::of(&self.program, zones));
         self.may_win && !zones.outcome.is_stopped()
     }
 
@@ -252,37 +255,5 @@ impl LevelHook for Turns {
 impl Debug for Turns {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         f.debug_struct("Turns").finish_non_exhaustive()
-    }
-}
-
-/// Tells the user of a long search with ticks why zones will not end it.
-struct ObstacleReporter<'a> {
-    inner: &'a mut dyn Reporter,
-    search: Search<'a>,
-    /// `None` once the user was told.
-    untold: Option<&'a OnceLock<Obstacle>>,
-}
-
-impl Reporter for ObstacleReporter<'_> {
-    fn progress(&mut self, check: &str, stats: &Stats) {
-        self.inner.progress(check, stats);
-        if stats.elapsed >= super::size::HINT_FROM
-            && let Some(obstacle) = self.untold.and_then(OnceLock::get)
-        {
-            self.untold = None;
-            self.inner.advise(&self.search.obstacle_note(*obstacle).to_string());
-        }
-    }
-
-    fn takes_advice(&self) -> bool {
-        self.inner.takes_advice()
-    }
-
-    fn advise(&mut self, text: &str) {
-        self.inner.advise(text);
-    }
-
-    fn done(&mut self) {
-        self.inner.done();
     }
 }

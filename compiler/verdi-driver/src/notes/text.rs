@@ -241,6 +241,11 @@ Note::HangsBeyond { limits } => format!("single threads may hang in the runs tha
             format!("a short search could not tell whether this also holds with `tick: {tick}`")
         }
         Note::NoZones { line, reason } => format!("zones do not apply because of {line}: {reason}"),
+        Note::DecidedByZones { verdicts } => format!(
+            "zones have found that {}. The rest is searched tick by tick, which may take long. For a report \
+             now, stop the search (Ctrl-C) or use `--zones only`",
+            verdicts.join(", ")
+        ),
         Note::ZonesDidNotEnd => "a search with zones did not end either; `--zones only` lets it go on".into(),
         Note::RunsOfZones => "runs that were found with zones need not be the shortest".into(),
         Note::OnlyTicksDecide => {

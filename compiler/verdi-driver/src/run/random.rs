@@ -3,7 +3,7 @@
 use super::run_row;
 use crate::Error;
 use crate::check::evidence::explain_world;
-use crate::check::prepare::{Prepared, abandoned, lowering_options, prepare};
+use crate::check::prepare::{COMPILING, Prepared, abandoned, lowering_options, prepare};
 use crate::check::rules::NetworkFault;
 use crate::limits::{budget, stopped_by};
 use crate::numbers::amount;
@@ -37,7 +37,7 @@ pub fn run_random(
     let mut budget = budget(options.time, options.memory, 1, reporter);
     let Prepared { lowered, network, notes } = match budget.spend(|| prepare(session, check, &lowering)) {
         Ok(prepared) => prepared?,
-        Err(limit) => return Ok(abandoned(session, check, options, limit)),
+        Err(limit) => return Ok(abandoned(session, check, options, COMPILING, limit)),
     };
     let machine = Machine::new(Interp::new(lowered.program));
 

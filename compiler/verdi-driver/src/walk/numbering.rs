@@ -3,6 +3,7 @@
 //! A step that the page lists has its position in the list. The other numbers count from [`UNLISTED`]. A leap
 //! adds its ticks. A start adds a number with one digit for each value that it chooses, the lowest first.
 
+use crate::check::replay::begins_with;
 use std::cell::{Cell, RefCell};
 use verdi_core::{Micros, TyId, Value};
 use verdi_machine::{Choice, Choices, Machine, Model, World};
@@ -28,11 +29,23 @@ pub(super) fn listed(machine: &Machine, world: &World) -> Choices {
     }
 }
 
-/// The number of a step, unless the step is not possible or the number is too large.
-pub(super) fn number_of(machine: &Machine, world: &World, choice: &Choice) -> Option<usize> {
-    if let Some(position) = listed(machine, world).enabled.iter().position(|known| known == choice) {
-        return Some(position);
+/// The step that a trace means, with its number. `None` if it is not possible or the number is too large.
+pub(super) fn find(machine: &Machine, world: &World, saved: Choice) -> Option<(usize, Choice)> {
+    let is_meant = |known: &Choice| {
+        known.rule == saved.rule
+            && known.args.len() == saved.args.len()
+            && begins_with(machine.program(), known, &saved)
+    };
+    let mut enabled = listed(machine, world).enabled;
+    let exact = enabled.iter().position(|known| *known == saved);
+
+    match exact.or_else(|| enabled.iter().position(is_meant)) {
+        Some(position) => Some((position, enabled.swap_remove(position))),
+        None => Some((unlisted_number(machine, world, &saved)?, saved)),
     }
+}
+
+fn unlisted_number(machine: &Machine, world: &World, choice: &Choice) -> Option<usize> {
     if !machine.is_enabled(world, choice) {
         return None;
     }

@@ -106,3 +106,12 @@ fn a_run_with_leaps_is_written_as_a_page_and_as_itf() {
     let itf: Value = serde_json::from_str(&saved(&folder, "run.itf.json")).expect("it is JSON");
     assert_eq!(itf["states"].as_array().map(Vec::len), Some(5));
 }
+
+#[test]
+fn a_page_tells_sleeps_of_different_durations_apart() {
+    let folder = Folder::new();
+    let program = folder.file("stamp.verdi", STAMP.replace("sleep 1h", "sleep 1h; sleep 2h"));
+    let ended = verdic(&["check", &program, "--zones", "only", "--out", &folder.path("run.html")]);
+    assert_eq!(ended.code, 1, "{}", ended.err);
+    assert!(folder.read("run.html").contains("2h pass"));
+}
