@@ -266,7 +266,7 @@ pub struct CheckOptions {
     #[arg(long, value_enum, default_value_t, value_name = "WHEN", help_heading = REDUCTIONS, hide_short_help = true)]
     pub symbolic: SymbolicChoice,
     /// Explore worlds that differ only in their times together
-    #[arg(long, value_enum, default_value_t, value_name = "WHEN", help_heading = REDUCTIONS, hide_short_help = true)]
+    #[arg(long, value_enum, default_value_t, value_name = "WHEN", help_heading = REDUCTIONS, hide_short_help = true, conflicts_with = "coverage")]
     pub zones: ZoneUse,
 
     /// Maximum number of steps in a run

@@ -7,6 +7,7 @@
 //! the primitive operations.
 
 mod code;
+mod comparisons;
 mod detail;
 mod flatten;
 mod last;
@@ -77,6 +78,16 @@ impl Engine for Interp {
 
     fn call(&self, func: FuncId, args: &[Value], env: &mut dyn Env) -> Result<Option<Value>, Fault> {
         self.call_traced(func, args, env, &mut ())
+    }
+
+    fn call_logged(
+        &self,
+        func: FuncId,
+        args: &[Value],
+        env: &mut dyn Env,
+        log: fn(Value),
+    ) -> Option<Result<Option<Value>, Fault>> {
+        Some(self.call_traced(func, args, env, &mut comparisons::ComparisonLog(log)))
     }
 
     fn another(&self, program: &Arc<Program>) -> Arc<dyn Engine> {

@@ -16,6 +16,12 @@ pub trait Tracer {
     /// A function that was called by another returns. `env` is the environment at the return.
     fn returned(&mut self, _func: FuncId, _value: Option<&Value>, _env: &dyn Env) {}
 
+    /// The list that code gets when it reads `packets` or `heads`, given that of the environment.
+    #[inline]
+    fn arrange_packets(&mut self, packets: Value, _span: Span) -> Value {
+        packets
+    }
+
     /// The result of an operation, if the tracer computes it in place of the interpreter.
     #[inline]
     fn intercept(

@@ -27,6 +27,18 @@ pub trait Engine: Send + Sync {
     /// discards them.
     fn call(&self, func: FuncId, args: &[Value], env: &mut dyn Env) -> Result<Option<Value>, Fault>;
 
+    /// Runs a function, and tells `log` the order of each two values that it compares, and each value that it
+    /// sorts, measures or uses as a key. `None` if this engine cannot, and so has run nothing.
+    fn call_logged(
+        &self,
+        _func: FuncId,
+        _args: &[Value],
+        _env: &mut dyn Env,
+        _log: fn(Value),
+    ) -> Option<Result<Option<Value>, Fault>> {
+        None
+    }
+
     /// An engine of the same kind for another program, such as the machine of a specification.
     fn another(&self, program: &Arc<Program>) -> Arc<dyn Engine>;
 
@@ -48,6 +60,16 @@ impl<E: Engine + ?Sized> Engine for Arc<E> {
 
     fn call(&self, func: FuncId, args: &[Value], env: &mut dyn Env) -> Result<Option<Value>, Fault> {
         (**self).call(func, args, env)
+    }
+
+    fn call_logged(
+        &self,
+        func: FuncId,
+        args: &[Value],
+        env: &mut dyn Env,
+        log: fn(Value),
+    ) -> Option<Result<Option<Value>, Fault>> {
+        (**self).call_logged(func, args, env, log)
     }
 
     fn another(&self, program: &Arc<Program>) -> Arc<dyn Engine> {

@@ -2,6 +2,7 @@
 //! It never sees a zone, so its results serve all zones of a shape.
 
 mod operations;
+mod packet_order;
 pub(crate) mod term;
 
 use crate::work::{Halt, Work};
@@ -61,8 +62,8 @@ struct Oracle {
     /// How many of the decisions the current path has passed.
     depth: usize,
     statements: usize,
-    /// The nodes whose offsets have mattered on any path.
-    compared_clocks: BTreeSet<u32>,
+    /// The pairs of nodes whose clocks were compared on any path, in both orders.
+    compared_clocks: BTreeSet<(u32, u32)>,
 }
 
 impl Oracle {
@@ -99,6 +100,8 @@ pub(crate) struct Code {
     /// With *loose* clocks, the offsets that each node's clock may have. Each comparison may assume other
     /// ones, which over-approximates the runs. Otherwise this is empty, and offsets are constants of a shape.
     pub(crate) offsets: Vec<Range>,
+    /// Whether code needs the packets in the machine's order.
+    sorts_packets: bool,
     oracle: Mutex<Oracle>,
 }
 
@@ -107,7 +110,15 @@ impl Code {
         let Some(clocks) = milestones.program().clocks.clone() else { unreachable!("zones need clocks") };
         let milestones = Arc::new(milestones.blank_copy());
         let interp = Interp::recording(&milestones);
-        Self { interp, milestones, clocks, offsets: offsets.to_vec(), oracle: Mutex::default() }
+        let sorts_packets = packet_order::has_fallible_loop(milestones.program());
+        Self {
+            interp,
+            milestones,
+            clocks,
+            offsets: offsets.to_vec(),
+            sorts_packets,
+            oracle: Mutex::default(),
+        }
     }
 
     fn oracle(&self) -> MutexGuard<'_, Oracle> {
@@ -159,12 +170,11 @@ impl Code {
 
     /// What a term adds to its variables.
     pub(crate) fn range_of(&self, term: Term) -> Result<Range, Reason> {
-        let offset = |clock: Option<u32>| {
-            let Some(node) = clock else { return Range::default() };
-            self.oracle().compared_clocks.insert(node);
-            self.offsets[node as usize]
-        };
+        if let Some((one, other)) = term.clocks.plus.zip(term.clocks.minus) {
+            self.oracle().compared_clocks.extend([(one, other), (other, one)]);
+        }
 
+        let offset = |clock: Option<u32>| clock.map_or(Range::default(), |node| self.offsets[node as usize]);
         let ticks = self.ticks(term.us)?;
         let plus = offset(term.clocks.plus);
         let minus = offset(term.clocks.minus);
@@ -176,8 +186,8 @@ impl Code {
         self.oracle().path.is_loose()
     }
 
-    /// The nodes whose offsets have mattered so far.
-    pub(crate) fn compared_clocks(&self) -> BTreeSet<u32> {
+    /// The pairs of nodes whose clocks were compared so far, in both orders.
+    pub(crate) fn compared_clocks(&self) -> BTreeSet<(u32, u32)> {
         self.oracle().compared_clocks.clone()
     }
 
@@ -221,6 +231,18 @@ impl Tracer for Call<'_> {
     }
 
     fn entered(&mut self, _func: FuncId, _stmt: u32) {}
+
+    fn arrange_packets(&mut self, packets: Value, span: Span) -> Value {
+        if !self.code.sorts_packets {
+            return packets;
+        }
+
+        let mut sorted = packets.as_list().to_vec();
+        if let Err(reason) = self.code.sort_packets(&mut sorted) {
+            self.code.oracle().path.obstacle.get_or_insert(Obstacle { span, reason });
+        }
+        Value::list(sorted)
+    }
 
     fn intercept(
         &mut self,

@@ -1,7 +1,5 @@
 //! What keeps zones from deciding a check.
 
-mod packet_order;
-
 use std::fmt::{self, Display, Formatter};
 use verdi_core::{PacketStore, Program, Span};
 
@@ -47,8 +45,6 @@ pub enum Reason {
     Unsettled,
     /// Urgent steps may follow each other forever.
     Standstill,
-    /// A runtime error may depend on the order of packets with instants.
-    PacketOrder,
     /// The machine has refused a run.
     NoRun,
 }
@@ -72,7 +68,6 @@ impl Display for Reason {
             Self::TooManyPaths => "a step or a claim has too many outcomes",
             Self::Unsettled => "instants are compared at ever greater distances",
             Self::Standstill => "steps that are due at once may follow each other forever",
-            Self::PacketOrder => "a quantifier over packets with instants may have a runtime error",
             Self::NoRun => "a run that they found could not be replayed",
         })
     }
@@ -88,14 +83,9 @@ pub fn obstacle_in(program: &Program) -> Option<Obstacle> {
 
     let store = program.ordered.as_ref().map_or(program.network.packets, |ordered| ordered.declared);
     let sends_times = program.types.contains(program.special.message, |ty| program.types.is_time(ty));
-    if sends_times && program.keeps_instants() {
-        // A set would merge packets whose instants are equal.
-        if store == PacketStore::Set {
-            return Some(Obstacle { span: clocks.span, reason: Reason::HiddenComparison });
-        }
-        if let Some(span) = packet_order::fallible_loop(program).filter(|_| store == PacketStore::Bag) {
-            return Some(Obstacle { span, reason: Reason::PacketOrder });
-        }
+    // A set would merge packets whose instants are equal.
+    if store == PacketStore::Set && sends_times && program.keeps_instants() {
+        return Some(Obstacle { span: clocks.span, reason: Reason::HiddenComparison });
     }
     program.depth_max.map(|_| Obstacle { span: clocks.span, reason: Reason::Depth })
 }

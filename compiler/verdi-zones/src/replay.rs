@@ -1,5 +1,5 @@
-//! Gives each step of a route its earliest time, and takes it on the ordinary machine. No run is reported that
-//! the machine refuses, or that does not show its finding there.
+//! Gives each step of a route its earliest time, and takes it on the ordinary machine. No run is reported
+//! that the machine refuses, or that does not show its finding there.
 
 use crate::Reason;
 use crate::code::term::{Clamp, Term, map_terms};

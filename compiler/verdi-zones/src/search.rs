@@ -1,7 +1,8 @@
 //! A breadth-first search of shapes with zones.
 //!
-//! A zone is skipped if a stored one covers it, given the tests that its variables can still meet. These tests
-//! are learned from the edges, so the search runs in rounds. Only a round that learned nothing is complete.
+//! A zone is skipped if a stored one covers it, given the tests that its variables can still meet. These
+//! tests are learned from the edges, so the search runs in rounds. Only a round that learned nothing is
+//! complete.
 
 mod confirm;
 mod lessons;
@@ -59,7 +60,8 @@ struct Stored {
 pub(crate) enum Mode {
     /// All that it finds is real.
     Exact,
-    /// Joins the zones of a shape whose instants are in the same order. It finds everything, and perhaps more.
+    /// Joins the zones of a shape whose instants are in the same order. It finds everything, and perhaps
+    /// more.
     Joined,
 }
 

@@ -17,7 +17,7 @@ use rustc_hash::FxBuildHasher;
 use std::rc::Rc;
 use std::sync::Arc;
 use symmetry::Symmetry;
-use verdi_core::{FaultKind, Kind, PacketStore, Span, Value};
+use verdi_core::{FaultKind, Kind, Span, Value};
 use verdi_machine::{Engine, Fault, NodeState, WorldParts};
 
 /// The most variables of a shape. The size of a zone is the square of their number.
@@ -159,19 +159,10 @@ impl Shapes {
             let packet = &self.parts.get(piece.part).1;
             let sent =
                 piece.sources.last().map(|source| if source.var == NOW { Var::MAX } else { source.var });
-            let rank = (!self.keeps_order(packet)).then_some((piece.part, sent));
+            let rank = (!self.code.keeps_order(packet)).then_some((piece.part, sent));
             (packet.fields()[0].as_node(), packet.fields()[1].as_node(), rank)
         });
         layout
-    }
-
-    /// Whether a packet has a place in a queue.
-    pub(crate) fn keeps_order(&self, packet: &Value) -> bool {
-        let program = self.code.program();
-        match &program.ordered {
-            Some(ordered) => ordered.declared == PacketStore::Fifo || ordered.has(packet),
-            None => program.network.packets == PacketStore::Fifo,
-        }
     }
 
     pub(crate) fn instance(&self, shape: ShapeId) -> Instance {

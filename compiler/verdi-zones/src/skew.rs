@@ -1,7 +1,7 @@
 //! Covers all offsets that `skew` allows.
 //!
-//! Extreme offsets are searched first. Loose clocks then show that a whole box of offsets finds no more. Where
-//! they cannot, the box is halved. The slowest clock always has the offset 0.
+//! Extreme offsets are searched first. Loose clocks then show that a whole box of offsets finds no more.
+//! Where they cannot, the box is halved. The slowest clock always has the offset 0.
 
 use crate::code::Range;
 use crate::graph::{Graph, Start};
@@ -15,6 +15,10 @@ use std::collections::BTreeSet;
 /// A search with loose clocks may take so many times the work of the extreme offsets, and so much more.
 const LOOSE_SHARE: u64 = 8;
 const LOOSE_WORK: u64 = 100_000_000;
+
+/// The offset of a clock that is compared with several others often cancels out, unless it is loose. So its
+/// range is kept this many times narrower.
+const SHARED_CLOCK_WEIGHT: Ticks = 256;
 
 /// The work of setting up a graph.
 const GRAPH_WORK: usize = 200_000;
@@ -43,7 +47,7 @@ pub(crate) fn search_all_offsets(
         }
 
         let mut compared = BTreeSet::new();
-        if may_be_loose && widest(&ranges, |_| true).is_some() {
+        if may_be_loose && widest(&ranges, |_| 1).is_some() {
             work.spend(GRAPH_WORK)?;
             let mut loose = Graph::new(request, &ranges, work);
             loose.known.clone_from(&graph.known);
@@ -56,12 +60,17 @@ pub(crate) fn search_all_offsets(
         }
 
         // If the clocks that were compared are exact, any point of the box may show what was found.
-        let to_halve = widest(&ranges, |node| compared.contains(&(node as u32)));
+        let to_halve =
+            widest(&ranges, |node| match compared.iter().filter(|it| it.0 as usize == node).count() {
+                0 => 0,
+                1 => 1,
+                _ => SHARED_CLOCK_WEIGHT,
+            });
         let corner: Vec<Ticks> = ranges.iter().map(|range| range.min).collect();
         if to_halve.is_none() && searched.insert(corner.clone()) {
             search_exactly(&mut graph, &[corner], results)?;
         }
-        if let Some(node) = to_halve.or_else(|| widest(&ranges, |_| true)) {
+        if let Some(node) = to_halve.or_else(|| widest(&ranges, |_| 1)) {
             boxes.extend(halves(&ranges, node));
         }
     }
@@ -94,10 +103,10 @@ fn search_exactly(
     Ok(starts)
 }
 
-/// The node with the most offsets among some, if it has several.
-fn widest(ranges: &[Range], is_wanted: impl Fn(usize) -> bool) -> Option<usize> {
-    let width = |node: &usize| ranges[*node].max - ranges[*node].min;
-    (0..ranges.len()).filter(|node| is_wanted(*node) && width(node) > 0).max_by_key(width)
+/// The node whose range has the greatest weighted width, unless that is 0.
+fn widest(ranges: &[Range], weight: impl Fn(usize) -> Ticks) -> Option<usize> {
+    let width = |node: &usize| (ranges[*node].max - ranges[*node].min) * weight(*node);
+    (0..ranges.len()).filter(|node| width(node) > 0).max_by_key(width)
 }
 
 fn halves(ranges: &[Range], node: usize) -> [Vec<Range>; 2] {

@@ -501,11 +501,11 @@ fn an_unknown_title_is_an_error_that_lists_the_others() {
     assert_eq!(error(&[]), "no title of a check contains `x`: there are no checks");
 }
 
-/// Its invariant is false after 86 billion ticks.
+/// Its invariant is false after 86 billion ticks. It sorts the present, so a replay can skip none.
 const AGING: &str = r#"
 system Aging {
   node N { state born: Time = now }
-  invariant young: N.now - N.born < 24000h
+  invariant young: [N.born, N.now].sorted()[1] - N.born < 24000h
 }
 check "alone" Aging { under async; clocks(tick: 1ms); holds young }
 "#;

@@ -132,3 +132,10 @@ fn malformed_leaps_are_refused() {
         assert!(machine.step(&world, &leap).after.is_err(), "{leap:?}");
     }
 }
+
+#[test]
+fn a_leap_finds_the_one_tick_in_which_a_comparison_differs() {
+    let (machine, world) = sleeper("clocks(tick: 1us, late: 1s)\nconstraint A.now - A.since != 10min");
+    let is_enabled = |count| machine.is_enabled(&world, &Choice::ticks(machine.program(), count));
+    assert_eq!([600_000_000, 600_000_001, 2_000_000_000].map(is_enabled), [true, false, false]);
+}

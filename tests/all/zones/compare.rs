@@ -90,19 +90,18 @@ fn compare_variant(program: &Program, ticks: &Ticks, variant: Variant, work_max:
     if ticks.is_complete {
         differences.extend(surplus("zones", &facts, &ticks.facts));
         differences.extend(views.as_ref().and_then(|views| surplus("zones", views, &ticks.views)));
-        // A search may or may not run the code of a step that a bound holds back.
-        let holds_back_code =
-            |fact: &Fact| matches!(fact, Fact::Bound(at) if !program.passes_time(program.bounds[*at].rule));
-        if !ticks.facts.iter().any(holds_back_code) {
-            differences.extend(surplus("zones", &request.milestones.passed(), &ticks.milestones));
-        }
+        differences.extend(surplus("zones", &request.milestones.passed(), &ticks.milestones));
     }
 
     let Coverage::Complete(limits) = &report.outcome.coverage else {
         return Comparison { extent: Extent::Little, differences };
     };
     differences.extend(surplus("ticks", &ticks.facts, &facts));
-    differences.extend(surplus("ticks", &ticks.milestones, &possible.passed()));
+    // Ticks may record the code of a step that a bound holds back.
+    let holds_back_code = |at: &usize| !program.passes_time(program.bounds[*at].rule);
+    if !limits.held_back.iter().any(holds_back_code) {
+        differences.extend(surplus("ticks", &ticks.milestones, &possible.passed()));
+    }
     differences.extend(views.as_ref().and_then(|views| surplus("ticks", &ticks.views, views)));
     if ticks.time_stops && !limits.time_may_stop {
         differences.push("only ticks find that time stops".to_owned());

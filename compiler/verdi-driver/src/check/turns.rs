@@ -187,7 +187,7 @@ struct Turns {
     may_win: bool,
     /// The most memory of zones while ticks run.
     bytes_max: u64,
-    news: OnceLock<Obstacle>,
+    news: OnceLock<News>,
     state: Mutex<State>,
 }
 

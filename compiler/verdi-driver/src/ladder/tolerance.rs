@@ -22,6 +22,12 @@ use verdi_core::{
 /// interval is this many times shorter than the amount that holds.
 const UNDECIDED_PRECISION: i64 = 4;
 
+/// Probes close to a margin cost most, so bisection towards a violation ends at this precision.
+const BROKEN_PRECISION: i64 = 100;
+
+/// The most slips that are tried. Each one multiplies the worlds and the zones.
+const SLIPS_MAX: i64 = 16;
+
 /// A way in which time can be hostile.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Strain {
@@ -168,6 +174,7 @@ pub(super) fn measure(climb: Climb<'_>, reporter: &mut dyn Reporter) -> anyhow::
         .into_iter()
         .filter(|it| it.applies_to(program))
     {
+        let most = if strain == Strain::Slips { most.min(SLIPS_MAX) } else { most };
         let mut probe = Probe { climb, clocks, strain, reporter, results: BTreeMap::new() };
         for (id, property) in
             program.properties.iter().filter(|(id, it)| is_claimed(*id) && !it.kind.is_reach())
@@ -232,7 +239,9 @@ impl Bracket {
                 let is_wide = undecided - safe > (safe / UNDECIDED_PRECISION).max(1);
                 is_wide.then_some(doubled.min(safe.midpoint(undecided)))
             }
-            (None, Some(broken)) => (broken - safe > 1).then_some(safe.midpoint(broken)),
+            (None, Some(broken)) => {
+                (broken - safe > (safe / BROKEN_PRECISION).max(1)).then_some(safe.midpoint(broken))
+            }
             (None, None) => (safe < most).then_some(doubled.min(most)),
         }
     }

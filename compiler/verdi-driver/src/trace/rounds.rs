@@ -1,8 +1,8 @@
 //! Folds the repeated rounds of a long run, for lists, charts and the page alike.
 //!
 //! Activities with different periods interleave differently each time, so nothing here looks for a period.
-//! Instead, [`notable`] selects the events that must be shown, and whole rounds are folded between two of them.
-//! The time is linear in the text of the run, up to a logarithm.
+//! Instead, [`notable`] selects the events that must be shown, and whole rounds are folded between two of
+//! them. The time is linear in the text of the run, up to a logarithm.
 
 mod notable;
 mod pattern;
@@ -78,8 +78,8 @@ impl Trace {
         Some(Fold { summary: summary::of_rounds(self, steps.clone()), steps })
     }
 
-    /// The names of the events that begin rounds, each with its positions, the most frequent first. Timeouts and
-    /// inputs begin rounds. Where there are none, every event does.
+    /// The names of the events that begin rounds, each with its positions, the most frequent first. Timeouts
+    /// and inputs begin rounds. Where there are none, every event does.
     fn activities(&self, steps: Range<usize>) -> Vec<(String, Vec<usize>)> {
         let is_trigger = |step: &Step| matches!(step.event, Event::Timeout { .. } | Event::Input { .. });
         let has_triggers = self.steps[steps.clone()].iter().any(is_trigger);
@@ -114,7 +114,8 @@ impl Trace {
         }
     }
 
-    /// The numbers of the steps that the ending refers to, and of the step before the cycle of an infinite run.
+    /// The numbers of the steps that the ending refers to, and of the step before the cycle of an infinite
+    /// run.
     fn cited_steps(&self) -> BTreeSet<usize> {
         let mut cited: BTreeSet<usize> = self.back.into_iter().collect();
         for text in self.ending_texts() {

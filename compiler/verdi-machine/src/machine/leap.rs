@@ -1,8 +1,8 @@
 //! Leaps: many ticks as one step; see [`Choice::ticks`].
 //!
-//! A leap takes ordinary ticks, and skips those that must go like the last one. Code cannot read the age of a
-//! packet, and asks of a countdown only whether it is due. So until a packet or a countdown reaches a limit,
-//! code that has read no clock does the same in each tick.
+//! A leap takes ordinary ticks, and skips those between two that go alike. Until a packet or a countdown
+//! reaches a limit, each time that code computes is a linear function of the present. So if all comparisons
+//! have the same results in two ticks, they also have them in each tick between.
 
 mod watch;
 
@@ -10,8 +10,8 @@ use super::Machine;
 use super::time::{COUNTDOWN_ROLES, countdowns};
 use crate::{Choice, Fault, Model, World};
 use std::sync::Arc;
-use verdi_core::{Clocks, Countdown, FaultKind, FieldRole};
-use watch::{WatchedEngine, take_time_was_read};
+use verdi_core::{Clocks, Countdown, FaultKind, FieldRole, Value};
+use watch::{WatchedEngine, logged};
 
 /// No leap takes a clock beyond this, so that later ticks cannot overflow it.
 const CLOCK_MAX_US: i64 = i64::MAX / 2;
@@ -26,9 +26,18 @@ enum Stop {
     Fault(Fault),
 }
 
+/// One tick of a leap.
+struct Probe {
+    after: World,
+    is_wanted: bool,
+    /// The comparisons of all code. `None` if they are unknown, or a monitor has changed.
+    log: Option<Vec<Value>>,
+}
+
 impl Machine {
-    /// The number of ticks up to the first world inside a leap that `is_wanted` accepts. The worlds before and
-    /// after the leap do not count. `is_wanted` must examine a world only through the machine that it is given.
+    /// The number of ticks up to the first world inside a leap that `is_wanted` accepts. The worlds before
+    /// and after the leap do not count. `is_wanted` must examine a world only through the machine that it is
+    /// given.
     pub fn find_in_leap(&self, world: &World, leap: &Choice, is_wanted: Test<'_>) -> Option<u64> {
         match self.run_ticks(world, self.leap_length(world, leap)?, is_wanted) {
             Err(Stop::Found(ticks)) => Some(ticks),
@@ -95,26 +104,46 @@ impl Machine {
         let mut world = world.clone();
         let mut done = 0;
         let mut rounds = 0;
+        let mut stride = count;
         while done < count {
             self.budget.poll(rounds);
             rounds += 1;
 
-            let before = world.clone();
-            take_time_was_read();
-            machine.run_rule(&mut world, &tick).2.map_err(Stop::Fault)?;
             done += 1;
-            if done < count && is_wanted(machine, &world) {
+            let near = machine.probe(&world, (done < count).then_some(is_wanted)).map_err(Stop::Fault)?;
+            if near.is_wanted {
                 return Err(Stop::Found(done));
             }
+            let steady = self.steady_ticks(&world).saturating_sub(1).min(self.steady_ticks(&near.after));
+            world = near.after;
 
-            if !take_time_was_read() && before.observers.value == world.observers.value {
-                let steady = self.steady_ticks(&before).saturating_sub(1).min(self.steady_ticks(&world));
-                let skipped = steady.min(count - done);
-                machine.skip_ticks(&mut world, &tick, skipped).map_err(Stop::Fault)?;
-                done += skipped;
+            // The last tick is not tested, so it is taken by itself.
+            let span = steady.min(stride).min((count - done).saturating_sub(1));
+            if span > 1 && near.log.is_some() {
+                let mut skipped = world.clone();
+                let far = machine.skip_ticks(&mut skipped, &tick, span - 1);
+                match far.and_then(|()| machine.probe(&skipped, Some(is_wanted))) {
+                    Ok(far) if !far.is_wanted && far.log == near.log => {
+                        world = far.after;
+                        done += span;
+                        stride = stride.saturating_mul(2);
+                    }
+                    _ => stride = (span / 2).max(2),
+                }
             }
         }
         Ok(world)
+    }
+
+    /// Takes a tick, and tests the world after it.
+    fn probe(&self, world: &World, test: Option<Test<'_>>) -> Result<Probe, Fault> {
+        let mut after = world.clone();
+        let (is_wanted, log) = logged(|| {
+            let ticked = self.run_rule(&mut after, &Choice::ticks(self.program(), 1)).2;
+            ticked.map(|()| test.is_some_and(|test| test(self, &after)))
+        });
+        let log = log.filter(|_| after.observers.value == world.observers.value);
+        Ok(Probe { after, is_wanted: is_wanted?, log })
     }
 
     /// How many ticks can pass before the one in which a packet or a countdown reaches its next limit.
@@ -147,10 +176,6 @@ impl Machine {
 
     /// Takes [steady ticks](Self::steady_ticks) at once.
     fn skip_ticks(&self, world: &mut World, tick: &Choice, count: u64) -> Result<(), Fault> {
-        if count == 0 {
-            return Ok(());
-        }
-
         for (_, counter) in self.tables.bounds.counters(tick.rule, &[]) {
             let remaining = &mut Arc::make_mut(&mut world.remaining)[counter];
             *remaining = remaining.saturating_sub(u32::try_from(count).unwrap_or(u32::MAX));

@@ -90,7 +90,7 @@ impl Code {
         }
     }
 
-    fn compare_all(&self, one: &[Value], other: &[Value]) -> Result<Ordering, Reason> {
+    pub(super) fn compare_all(&self, one: &[Value], other: &[Value]) -> Result<Ordering, Reason> {
         let mut orders = one.iter().zip(other).map(|(a, b)| self.compare(a, b));
         orders.find(|order| *order != Ok(Ordering::Equal)).unwrap_or(Ok(one.len().cmp(&other.len())))
     }

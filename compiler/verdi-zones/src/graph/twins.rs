@@ -3,7 +3,7 @@
 
 use super::Builder;
 use crate::code::term::may_be_equal;
-use verdi_core::{Operand, Program, RuleAction, RuleId, Stmt, StmtKind, Value};
+use verdi_core::{Operand, Program, RuleAction, RuleId, Rvalue, Stmt, StmtKind, Value};
 use verdi_machine::{PacketMove, Step, World};
 
 impl Builder<'_, '_, '_> {
@@ -15,18 +15,25 @@ impl Builder<'_, '_, '_> {
         let drawn = step.choice.drawn(program);
         let moved = step.moved.iter().map(|(PacketMove::Added(packet) | PacketMove::Removed(packet))| packet);
 
+        // For each move of a packet, whether it is added.
+        let moves = |packet: &Value| -> Vec<bool> {
+            let own = step.moved.iter().zip(moved.clone()).filter(|(_, it)| *it == packet);
+            own.map(|(how, _)| matches!(how, PacketMove::Added(_))).collect()
+        };
         let confuses = |taken: &Value, twin: &Value, is_ahead: bool| {
             // The machine removes the first of equal packets from a queue. Elsewhere, lowering has ruled out
             // that the order of instants matters, but not that of ages.
-            let may_be_taken = if self.graph.shapes.keeps_order(taken) {
+            let may_be_taken = if self.graph.code.keeps_order(taken) {
                 is_ahead
             } else {
                 taken.fields()[..3] == twin.fields()[..3]
             };
             let swapped: Vec<Value> =
                 drawn.iter().map(|it| if it == taken { twin } else { it }).cloned().collect();
-            let is_treated_alike =
-                moved.clone().any(|it| it == twin) || swapped != drawn && is_drawn(&swapped);
+            let is_treated_alike = match drawn.contains(taken) {
+                true => is_drawn(&swapped) && (moves(twin).is_empty() || moves(twin) == moves(taken)),
+                false => !moves(twin).is_empty() && moves(twin) == moves(taken),
+            };
             may_be_taken && !is_treated_alike || !takes_packets_singly(program, step.choice.rule)
         };
 
@@ -48,14 +55,23 @@ fn takes_packets_singly(program: &Program, rule: RuleId) -> bool {
         _ => None,
     };
     let repeats_removal = |stmt: &Stmt| match &stmt.kind {
-        StmtKind::For { element, body, .. } => {
-            body.walk().filter_map(removed).any(|it| it != Operand::Local(*element))
-        }
+        StmtKind::For { body, .. } => body.walk().filter_map(removed).any(|it| !is_element_of(stmt, it)),
         _ => false,
     };
 
+    // Several filters may follow each other, since each removes all twins or none.
     let body = &program.functions[rule.body].body;
+    let is_element = |packet: Operand| body.walk().any(|it| is_element_of(it, packet));
     rule.binders.iter().filter(|binder| has_packet(binder.ty)).count() <= 1
-        && body.walk().filter_map(removed).count() <= 1
+        && (body.walk().filter_map(removed).count() <= 1 || body.walk().filter_map(removed).all(is_element))
         && !body.walk().any(repeats_removal)
+}
+
+/// Whether a statement is a loop in which an operand is only ever a copy of the element.
+fn is_element_of(stmt: &Stmt, operand: Operand) -> bool {
+    let (StmtKind::For { element, body, .. }, Operand::Local(local)) = (&stmt.kind, operand) else {
+        return false;
+    };
+    let assignments = body.walk().filter(|it| it.assigns() == Some(local)).map(|it| &it.kind);
+    assignments.eq([&StmtKind::Assign(local, Rvalue::Use(Operand::Local(*element)))])
 }

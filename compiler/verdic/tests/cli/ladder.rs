@@ -268,5 +268,5 @@ fn zones_find_a_margin_of_many_ticks() {
     let system = DEADLINE.replace("2400ms", "1h");
     let flags = ["--zones", "only", "--max-worlds", "1000"];
     let ended = climb(&system, "under async; clocks(delay: 100ms); holds punctual", &flags);
-    assert_says(&ended, "delay  holds up to 3599.9s; broken by 1h");
+    assert_says(&ended, "delay  holds up to 3584s; broken by 3609.6s");
 }

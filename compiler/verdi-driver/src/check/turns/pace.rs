@@ -4,7 +4,7 @@
 //! a few hundred at most. With long ones, most states are new, and a step takes one or two thousand.
 
 use crate::options::ZoneUse;
-use verdi_core::{FieldRole, Program};
+use verdi_core::{FieldRole, Program, PropertyKind};
 use verdi_explore::Level;
 use verdi_machine::TooManyFirstWorlds;
 
@@ -80,6 +80,13 @@ impl Pace {
         if counts_pauses(program) {
             pace.head_start = Self::LONG.head_start;
             pace.work_per_step = WORK_PER_INTERPRETED_STEP;
+        }
+        // The test for a deadlock looks ahead to the end of a countdown, in every world.
+        if longest_ticks(program) >= LONG_TICKS
+            && program.properties.values().any(|it| it.kind == PropertyKind::NoDeadlock)
+        {
+            pace.head_start = 0;
+            pace.work_per_step = pace.work_per_step.max(longest_ticks(program).min(WORK_MIN));
         }
         pace
     }

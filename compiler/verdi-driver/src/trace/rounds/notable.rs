@@ -59,8 +59,8 @@ fn is_fault(step: &Step) -> bool {
         || step.acts.iter().any(|act| matches!(act, Act::Add(_) | Act::Lose(_)))
 }
 
-/// The positions at which a regular number has a rare increment, or a new one: a counter is reset, a term rises,
-/// or a round takes longer.
+/// The positions at which a regular number has a rare increment, or a new one: a counter is reset, a term
+/// rises, or a round takes longer.
 fn exceptions(occurrences: &[Occurrence], column: usize) -> Vec<usize> {
     let mut increments: IndexMap<i64, Vec<usize>> = IndexMap::new();
     for pair in occurrences.windows(2) {
