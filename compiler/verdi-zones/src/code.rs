@@ -110,7 +110,7 @@ impl Code {
         let Some(clocks) = milestones.program().clocks.clone() else { unreachable!("zones need clocks") };
         let milestones = Arc::new(milestones.blank_copy());
         let interp = Interp::recording(&milestones);
-        let sorts_packets = packet_order::has_fallible_loop(milestones.program());
+        let sorts_packets = packet_order::may_skip_packets(milestones.program());
         Self {
             interp,
             milestones,

@@ -57,6 +57,16 @@ impl Engine for RecordingInterp {
         result
     }
 
+    fn call_logged(
+        &self,
+        func: FuncId,
+        args: &[Value],
+        env: &mut dyn Env,
+        log: fn(Value),
+    ) -> Option<Result<Option<Value>, Fault>> {
+        self.interp.call_logged(func, args, env, log)
+    }
+
     fn another(&self, program: &Arc<Program>) -> Arc<dyn Engine> {
         self.interp.another(program)
     }

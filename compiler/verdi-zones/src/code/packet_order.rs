@@ -5,7 +5,7 @@
 use super::Code;
 use crate::Reason;
 use rustc_hash::FxHashSet;
-use verdi_core::{Function, Operand, PacketStore, Program, Rvalue, Stmt, StmtKind, Ty, Value};
+use verdi_core::{Function, Operand, PacketStore, Program, Stmt, StmtKind, Ty, Value};
 
 impl Code {
     /// Whether a packet has a place in a queue.
@@ -33,10 +33,10 @@ impl Code {
     }
 }
 
-/// Whether a loop over the packets may have a runtime error in only some of their orders.
-pub(super) fn has_fallible_loop(program: &Program) -> bool {
+/// Whether a loop over the packets may stop early. Any of its rounds may fault, if only for lack of fuel.
+pub(super) fn may_skip_packets(program: &Program) -> bool {
     let mut loops = program.functions.values().flat_map(|function| loops_over_packets(program, function));
-    loops.any(|it| may_stop_early(it) && may_fault(program, it))
+    loops.any(may_stop_early)
 }
 
 fn inside(stmt: &Stmt) -> impl Iterator<Item = &Stmt> {
@@ -73,14 +73,5 @@ fn may_stop_early(stmt: &Stmt) -> bool {
         }
         StmtKind::Leave(label) => !inner_labels.contains(label),
         kind => matches!(kind, StmtKind::Return(_)),
-    })
-}
-
-fn may_fault(program: &Program, stmt: &Stmt) -> bool {
-    let callees = program.with_callees(inside(stmt).filter_map(Stmt::callee));
-    let called = callees.into_iter().flat_map(|func| program.functions[func].body.walk());
-    inside(stmt).chain(called).any(|inner| match &inner.kind {
-        StmtKind::Assign(_, Rvalue::Op(op, _)) => !op.info().faults.is_empty(),
-        kind => matches!(kind, StmtKind::Assert(..)),
     })
 }

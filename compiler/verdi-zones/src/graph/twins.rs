@@ -3,7 +3,7 @@
 
 use super::Builder;
 use crate::code::term::may_be_equal;
-use verdi_core::{Operand, Program, RuleAction, RuleId, Rvalue, Stmt, StmtKind, Value};
+use verdi_core::{Ambient, Block, Operand, Program, RuleAction, RuleId, Rvalue, Stmt, StmtKind, Value};
 use verdi_machine::{PacketMove, Step, World};
 
 impl Builder<'_, '_, '_> {
@@ -54,24 +54,29 @@ fn takes_packets_singly(program: &Program, rule: RuleId) -> bool {
         StmtKind::Rule(RuleAction::RemovePacket(packet)) => Some(packet),
         _ => None,
     };
+    let body = &program.functions[rule.body].body;
     let repeats_removal = |stmt: &Stmt| match &stmt.kind {
-        StmtKind::For { body, .. } => body.walk().filter_map(removed).any(|it| !is_element_of(stmt, it)),
+        StmtKind::For { body: round, .. } => {
+            round.walk().filter_map(removed).any(|it| !is_filtered_in(body, stmt, it))
+        }
         _ => false,
     };
 
     // Several filters may follow each other, since each removes all twins or none.
-    let body = &program.functions[rule.body].body;
-    let is_element = |packet: Operand| body.walk().any(|it| is_element_of(it, packet));
+    let is_element = |packet: Operand| body.walk().any(|it| is_filtered_in(body, it, packet));
     rule.binders.iter().filter(|binder| has_packet(binder.ty)).count() <= 1
         && (body.walk().filter_map(removed).count() <= 1 || body.walk().filter_map(removed).all(is_element))
         && !body.walk().any(repeats_removal)
 }
 
-/// Whether a statement is a loop in which an operand is only ever a copy of the element.
-fn is_element_of(stmt: &Stmt, operand: Operand) -> bool {
-    let (StmtKind::For { element, body, .. }, Operand::Local(local)) = (&stmt.kind, operand) else {
-        return false;
+/// Whether a statement of a body is a loop over all packets, and an operand is a copy of its element.
+fn is_filtered_in(body: &Block, stmt: &Stmt, packet: Operand) -> bool {
+    let StmtKind::For { element, list, .. } = stmt.kind else { return false };
+    let is_only_assigned = |operand: Operand, value: Rvalue| {
+        let Operand::Local(local) = operand else { return false };
+        let assignments = body.walk().filter(|it| it.assigns() == Some(local)).map(|it| &it.kind);
+        assignments.eq([&StmtKind::Assign(local, value)])
     };
-    let assignments = body.walk().filter(|it| it.assigns() == Some(local)).map(|it| &it.kind);
-    assignments.eq([&StmtKind::Assign(local, Rvalue::Use(Operand::Local(*element)))])
+    is_only_assigned(list, Rvalue::Read(Ambient::Packets))
+        && is_only_assigned(packet, Rvalue::Use(Operand::Local(element)))
 }
