@@ -108,6 +108,9 @@ pub struct Step {
     pub args: Vec<(String, String)>,
     /// What the binders drew, as JSON, to replay the step.
     pub choice: Vec<Json>,
+    /// The timers that it drew, after the positions of their binders. JSON has only their names, which several
+    /// timers may share.
+    pub timers: Vec<(usize, u32)>,
     /// What its handler chose, as tests write it after the step: ` choosing 1`. May be empty.
     pub choosing: String,
     /// The call whose answer it brings.
@@ -148,6 +151,7 @@ impl Step {
             rule: rule.to_owned(),
             args: Vec::new(),
             choice: Vec::new(),
+            timers: Vec::new(),
             choosing: String::new(),
             call: None,
             thread: None,

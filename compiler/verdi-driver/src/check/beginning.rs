@@ -6,7 +6,7 @@ use crate::player::play;
 use crate::results::TestOutcome;
 use crate::session::Session;
 use crate::session::constants::evaluate;
-use crate::trace::{Layer, Trace, choice_from, fault_text};
+use crate::trace::{Layer, Trace, fault_text};
 use verdi_core::{Prefix, Program};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_hir::{Tickets, hir, lower};
@@ -46,7 +46,7 @@ pub(super) fn begin(
         return Err(vec![refusal("a step of this test could end several waits").note(note)]);
     }
     let firings = trace.steps.iter().skip(1).map(|step| {
-        let choice = choice_from(program, &step.rule, &step.choice).map_err(|why| vec![refusal(&why)])?;
+        let choice = step.choice_in(program).map_err(|why| vec![refusal(&why)])?;
         Ok((choice.rule, choice.args))
     });
     let firings = firings.collect::<Result<_, Vec<Diagnostic>>>()?;

@@ -11,7 +11,6 @@ use crate::player::play;
 use crate::results::TestOutcome;
 use crate::session::Session;
 use crate::session::constants::evaluate;
-use crate::trace::choice_from;
 use crate::trace::values::emitted::to_plain;
 use anyhow::anyhow;
 use serde_json::{Map, Value as Json, json};
@@ -75,8 +74,7 @@ pub fn of_test(session: &Session, test: &hir::Test) -> Result<String, Error> {
     let (_, trace) = play(session, deployed, Layer::All);
     // The first step is the start, which is a choice only if nodes choose how to begin.
     let steps = trace.steps.iter().skip(1 - program.uncounted_steps());
-    let choices: Result<Vec<Choice>, String> =
-        steps.map(|step| choice_from(&program, &step.rule, &step.choice)).collect();
+    let choices: Result<Vec<Choice>, String> = steps.map(|step| step.choice_in(&program)).collect();
     let choices =
         choices.map_err(|why| anyhow!("a step of \"{}\" cannot be read again: {why}", test.title))?;
     Ok(of_choices(&Machine::new(Interp::new(program)), choices))

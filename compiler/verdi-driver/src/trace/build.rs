@@ -1,7 +1,7 @@
 //! Replays a run and records it as a [`Trace`].
 
 use super::calls::{self, EndedWait};
-use super::choice::choice_args;
+use super::choice::{choice_args, drawn_timers};
 use super::diff::{FOLDED, differences, internal_differences};
 use super::flight::Flight;
 use super::names::{Followed, Names};
@@ -198,6 +198,7 @@ impl<'a> Builder<'a> {
             thread_changes: followed.changes,
             args: choice.map_or_else(Vec::new, |choice| self.args(choice)),
             choice: choice.map_or_else(Vec::new, |choice| choice_args(self.program, choice)),
+            timers: choice.map_or_else(Vec::new, |choice| drawn_timers(self.program, choice)),
             handlers: self.handlers(ran),
             handles_call: ran.iter().any(|ran| calls::handles_call(self.program, ran)),
             span: self.span(choice, ran),

@@ -132,3 +132,23 @@ fn firing(program: &Program, choice: &Choice) -> String {
         format!("{}({})", rule.name, args.join(", "))
     }
 }
+
+/// See [`super::Step::timers`].
+pub(super) fn drawn_timers(program: &Program, choice: &Choice) -> Vec<(usize, u32)> {
+    let drawn = program.network.rules[choice.rule].binders.iter().zip(&choice.args).enumerate();
+    drawn
+        .filter(|(_, (binder, _))| binder.ty == program.special.timer)
+        .map(|(at, (_, it))| (at, it.tag()))
+        .collect()
+}
+
+impl super::Step {
+    /// Its choice in another program of the same system.
+    pub(crate) fn choice_in(&self, program: &Program) -> Result<Choice, String> {
+        let mut choice = choice_from(program, &self.rule, &self.choice)?;
+        for &(binder, timer) in &self.timers {
+            choice.args[binder] = Value::unit(timer);
+        }
+        Ok(choice)
+    }
+}
