@@ -104,3 +104,22 @@ fn zones_alone_make_no_random_runs() {
     let ended = check(PING, FINE, &["--zones=only", "--simulate"]);
     assert!(ended.code == 2 && ended.err.contains("cannot be combined"), "{}", ended.err);
 }
+
+/// `risky` divides by zero unless the lamp that is lit comes first.
+const LAMPS: &str = "system S {
+  node Lamp[3] {
+    input Press; state since: Time = now; state level: int = 0
+    on input Press { since := now; level := 1 }
+  }
+  invariant sane: forall l in Lamp: l.since <= l.now
+  invariant risky: (exists l in Lamp: l.level == 1) ==> exists l in Lamp: 1 / l.level == 1
+}";
+
+#[test]
+fn claims_that_compare_instants_keep_their_symmetry() {
+    let zones = |flags: &[&str]| check(LAMPS, "clocks; holds sane", &[&["--zones", "only"], flags].concat());
+    assert!(zones(&[]).says("2 zones") && zones(&["--no-reduce"]).says("4 zones"), "{}", zones(&[]).out);
+
+    let ended = check(LAMPS, "clocks; holds risky", &["--zones", "only"]);
+    assert!(ended.code == 1 && ended.says("Press at Lamp[1]"), "{}", ended.out);
+}

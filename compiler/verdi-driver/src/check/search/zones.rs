@@ -7,8 +7,9 @@ use crate::check::{plan, time};
 use crate::notes::{Line, Note};
 use crate::options::ZoneUse;
 use std::sync::Arc;
-use verdi_core::{Program, PropertyId, PropertyKind, reduce};
-use verdi_explore::{Answer, Coverage, Feature, Outcome, Plan, Stats, StopReason, Unknown};
+use verdi_core::reduce::{self, Group};
+use verdi_core::{Program, PropertyId, PropertyKind};
+use verdi_explore::{Answer, Coverage, FaultSite, Feature, Outcome, Plan, Run, Stats, StopReason, Unknown};
 use verdi_interp::Interp;
 use verdi_machine::{Machine, Meter};
 use verdi_zones::{Obstacle, Poll, Progress, Report, decides};
@@ -42,18 +43,41 @@ pub(super) fn validate(request: &Request) -> anyhow::Result<()> {
 impl ZoneSearch {
     /// Searches on this thread. `pause` is called at the same points on every machine.
     pub(in crate::check) fn run(&self, pause: Poll<'_>) -> ZoneOutcome {
+        let groups = self.groups(&self.program);
+        if groups.iter().all(|group| group.provisos.is_empty()) {
+            return self.run_on(&self.program, groups, 0, pause);
+        }
+
+        // Strict properties keep the symmetry, but may fault where those of the program do not.
+        let strict = Arc::new(reduce::with_strict_properties(&self.program, &groups));
+        let first = self.run_on(&strict, self.groups(&strict), 0, pause);
+        if !first.may_have_faulty_claim(&strict) {
+            return first;
+        }
+        self.run_on(&self.program, groups, first.outcome.stats.zone_work, pause)
+    }
+
+    /// Searches a program after some earlier work, with those of its groups that have no provisos.
+    fn run_on(
+        &self,
+        program: &Arc<Program>,
+        groups: Vec<Group>,
+        earlier_work: u64,
+        pause: Poll<'_>,
+    ) -> ZoneOutcome {
         let base = &self.request.base;
-        let recording = Recording::for_zones(&self.program, &self.request);
+        let recording = Recording::for_zones(program, &self.request);
         let request = verdi_zones::Request {
             possible: recording.of_abstract_worlds.get().cloned(),
             background: self.implicit.into_iter().collect(),
-            groups: self.groups(),
+            groups: groups.into_iter().filter(|it| it.provisos.is_empty()).map(|it| it.nodes).collect(),
             ..verdi_zones::Request::new(Arc::clone(&recording.milestones))
         };
 
         let zones_max = base.worlds_max.unwrap_or(u64::MAX);
         let meter = Meter::new(base.budget.clone());
         let mut poll = |progress: Progress| -> Result<(), StopReason> {
+            let progress = Progress { work: earlier_work + progress.work, ..progress };
             if progress.zones > zones_max || progress.work > self.work_max {
                 return Err(StopReason::Worlds);
             }
@@ -69,6 +93,7 @@ impl ZoneSearch {
                 Err(limit) => return self.stopped(limit.into()),
             };
 
+        outcome.stats.zone_work += earlier_work;
         if obstacle.is_some() {
             outcome.coverage = Coverage::Stopped(StopReason::NeedsTicks);
         }
@@ -81,20 +106,29 @@ impl ZoneSearch {
         ZoneOutcome { outcome, obstacle: None, recording: None }
     }
 
-    /// The groups of nodes that are interchangeable without provisos, as far as the flags allow any.
-    fn groups(&self) -> Vec<Vec<u32>> {
+    /// The groups of nodes that are interchangeable, as far as the flags allow any.
+    fn groups(&self, program: &Program) -> Vec<Group> {
         let wanted = self.request.reductions;
         let plan = Plan::new(plan::features(&self.program, &self.request, wanted));
         if wanted.are_final || !plan.uses(Feature::Symmetry) {
             return Vec::new();
         }
 
-        let groups = reduce::symmetry(&self.program).into_all_groups(&self.program);
-        groups.into_iter().filter(|group| group.provisos.is_empty()).map(|group| group.nodes).collect()
+        reduce::symmetry(program).into_all_groups(program)
     }
 }
 
 impl ZoneOutcome {
+    /// Whether a runtime error of a property or of the constraint may have changed an answer.
+    fn may_have_faulty_claim(&self, program: &Program) -> bool {
+        let is_of_property = |answer: &Answer| {
+            matches!(answer, Answer::Found(Run { fault: Some((_, FaultSite::Property(_))), .. }))
+        };
+        !self.outcome.undecided.is_empty()
+            || self.outcome.answers.iter().any(is_of_property)
+            || program.constraint.is_some() && self.outcome.has_fault(program)
+    }
+
     /// Whether there is a run that the check does not expect.
     pub(in crate::check) fn refutes_claim(&self, program: &Program) -> bool {
         let mut answers = program.properties.values().zip(&self.outcome.answers);
@@ -137,7 +171,7 @@ impl Search<'_> {
         notes.extend(idle_bounds(program, self.request));
         notes.extend(time::standstill::notes(program, &outcome.coverage));
         if let (Some(recording), Coverage::Complete(_)) = (&recording, &outcome.coverage) {
-            notes.extend(self.unconfirmed_note(program, recording));
+            notes.extend(self.unconfirmed_note(recording.milestones.program(), recording));
         }
 
         SearchResult {
