@@ -77,11 +77,13 @@ fn a_pile_neither_stops_time_nor_hides_a_stop() {
     assert!(time_may_stop("loop { send Ball to self; yield }"));
 }
 
-/// The loop would end for any gap but the real one.
+/// The loop would end for any gap but the real one. Without the sleep, the first world would show the stop,
+/// and it has no wide gap.
 #[test]
 fn a_wide_gap_hides_no_stop_of_time() {
     assert!(time_may_stop(
         "for _ in 0..5 { high += 1; yield }
+         sleep 1s
          loop {
            var n = low
            for _ in 0..5 { n += 1; yield }
