@@ -79,8 +79,12 @@ fn timed_files() -> Vec<PathBuf> {
     files.retain(|path| {
         !shown(path).starts_with("tests/suite/errors") && !path.ends_with("zones/obstacles.verdi")
     });
-    files
-        .retain(|path| read_to_string(path).unwrap().lines().any(|it| it.trim_start().starts_with("clocks")));
+    files.retain(|path| {
+        read_to_string(path)
+            .unwrap()
+            .lines()
+            .any(|it| it.trim_start().starts_with("clocks") || it.contains("; clocks"))
+    });
 
     let mut files = shard(files);
     files.push(root().join("tests/suite/lang/time_timers.verdi"));
