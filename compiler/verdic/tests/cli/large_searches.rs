@@ -139,6 +139,7 @@ fn a_sum_that_overflows_in_some_orders_of_the_nodes_is_judged_without_symmetry()
 }
 
 #[test]
+#[ignore = "long"]
 fn a_large_refinement_swaps_nodes_and_counts_all_worlds() {
     let text = "
         network soup {

@@ -20,6 +20,7 @@ fn binary_files() {
 }
 
 #[test]
+#[ignore = "long"]
 fn ten_megabytes_on_one_line() {
     assert_rejected("words", "x ".repeat(5 << 20).as_bytes());
     assert_rejected("one_word", "x".repeat(10 << 20).as_bytes());

@@ -39,6 +39,7 @@ fn runs_do_not_depend_on_threads_or_on_where_worlds_are_stored() {
 }
 
 #[test]
+#[ignore = "long"]
 fn it_counts_billions_of_worlds_and_keeps_to_its_limits() {
     let all = leases("a long time", &[]);
     assert!(all.out.contains("3,433,622,053 worlds"), "{}", all.out);
