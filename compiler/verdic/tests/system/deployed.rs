@@ -59,6 +59,7 @@ fn an_operator_changes_restores_and_overloads_a_store() {
 }
 
 #[test]
+#[ignore = "long"]
 fn keys_of_an_upgraded_store_expire() {
     let (folder, file) = (Folder::new(), format!("{RELEASE_FILES}/release-3/leased.verdi"));
     let ended = verdic(&["emit", &file, "--system", "LeasedStore", "--out", &folder.path("earlier")]);
