@@ -9,6 +9,8 @@ mod news;
 mod pace;
 mod worker;
 
+pub(super) use pace::LONG_TICKS;
+
 use super::decide::decide_with_ticks;
 use super::limit_first_worlds;
 use super::reductions::Reductions;

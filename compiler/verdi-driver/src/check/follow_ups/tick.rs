@@ -9,7 +9,7 @@ use crate::check::prepare::prepare;
 use crate::check::request::Request;
 use crate::check::search::Search;
 use crate::check::time::ticks_max;
-use crate::check::turns::defers_first_worlds;
+use crate::check::turns::{LONG_TICKS, defers_first_worlds};
 use crate::check::verdict::verdict_of;
 use crate::notes::Note;
 use crate::options::ZoneUse;
@@ -31,9 +31,6 @@ const BASE_WORK: u64 = 10_000_000;
 /// The least and the most work of zones that takes as long as one world of a search with ticks.
 const WORLD_WORK_MIN: u64 = 1_000;
 const WORLD_WORK_MAX: u64 = 10_000;
-
-/// With a duration of so many ticks, ticks are unlikely to get far, and get no more time than zones.
-const LONG_TICKS: i64 = 100;
 
 /// What a shorter tick does to the passes of a check.
 #[derive(PartialEq, Eq)]
@@ -126,7 +123,8 @@ impl Subdivision<'_> {
             return fine;
         }
 
-        let is_long = self.clocks.longest / self.clocks.step >= LONG_TICKS;
+        // With long durations, ticks are unlikely to get far, and get no more time than zones.
+        let is_long = (self.clocks.longest / self.clocks.step).unsigned_abs() >= LONG_TICKS;
         let worlds_max = if is_long { (work_max / WORLD_WORK_MAX).min(WORLDS_MAX) } else { WORLDS_MAX };
         self.search_half(worlds_max).0
     }

@@ -10,7 +10,7 @@ use verdi_machine::TooManyFirstWorlds;
 
 /// From so many ticks on, the longest duration of a check is medium, or long.
 const MEDIUM_TICKS: u64 = 20;
-const LONG_TICKS: u64 = 100;
+pub(in crate::check) const LONG_TICKS: u64 = 100;
 
 /// From so many offsets of the clocks on, zones have their first turn before the first worlds are listed.
 const MANY_OFFSETS: u64 = 4_000;
