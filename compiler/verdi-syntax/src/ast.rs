@@ -24,7 +24,7 @@ pub use expressions::{
     Arg, Arm, ArmBody, Clauses, CollectionKind, Condition, ElseBranch, Expr, ExprKind, FoldKind,
     QuantifierKind,
 };
-pub use functions::{ConstantDecl, FnDecl, Param, ProcDecl};
+pub use functions::{ConstantDecl, FnDecl, FunctionLiteral, Param, ProcDecl};
 pub use networks::{Fairness, NetworkDecl, NetworkItem, NetworkUse, RestrictDecl, RuleDecl};
 pub use nodes::{
     Binder, Durability, Event, Handler, Instance, NodeDecl, NodeHead, NodeItem, Schedule, StateDecl,

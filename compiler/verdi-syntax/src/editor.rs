@@ -40,7 +40,7 @@ fn class(tok: Tok) -> Option<TokenClass> {
         Tok::Int | Tok::Duration => TokenClass::Number,
         Tok::Str => TokenClass::String,
         Tok::Underscore => return None,
-        tok if tok.is_word() || tok == Tok::NotIn => TokenClass::Keyword,
+        tok if tok.is_word() || matches!(tok, Tok::NotIn | Tok::LetElse) => TokenClass::Keyword,
         _ => return None,
     })
 }

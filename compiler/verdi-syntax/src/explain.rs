@@ -151,8 +151,17 @@ impl Failure<'_> {
 }
 
 /// Terminals that messages do not mention.
-const HIDDEN: &[&str] =
-    &["error expression", "error line", "why,", "?", "<=>", "compound", "lambda arrow", "lambda bar"];
+const HIDDEN: &[&str] = &[
+    "error expression",
+    "error line",
+    "why,",
+    "?",
+    "<=>",
+    "compound",
+    "lambda arrow",
+    "lambda bar",
+    "let else",
+];
 
 const OPERATOR: &str = "an operator";
 
@@ -175,7 +184,7 @@ impl Group {
 
 const OPERANDS: &[&str] = &[
     "number", "duration", "string", "true", "false", "lower", "upper", "self", "(", "[", "{", "set", "map",
-    "count", "if", "match", "forall", "exists", "!", "-", "await",
+    "count", "if", "match", "forall", "exists", "!", "-", "await", "fn",
 ];
 
 const GROUPS: &[Group] = &[
@@ -225,6 +234,7 @@ const GROUPS: &[Group] = &[
             "count",
             "if",
             "match",
+            "fn",
             "forall",
             "exists",
             "!",
@@ -242,7 +252,7 @@ const GROUPS: &[Group] = &[
         name: "a type",
         shown_by: &["lower", "upper", "("],
         unless: "number",
-        members: &["lower", "upper", "("],
+        members: &["lower", "upper", "(", "fn"],
     },
     Group {
         name: OPERATOR,

@@ -175,7 +175,11 @@ const STATEMENTS: &[Row] = &[
     (&["new"], Some(""), NO_NEW),
     (&["UNCHANGED"], Some(""), "fields that a handler does not assign keep their values: remove this"),
     (&["EXCEPT"], None, "an entry of a map is changed in place: `m[key] := value`"),
-    (&["lambda"], None, "functions are not values: use a comprehension, such as `[x for x in xs if x > 1]`"),
+    (
+        &["lambda"],
+        None,
+        "a function is passed as `fn(x) { x > 1 }`, and a list is filtered with `[x for x in xs if x > 1]`",
+    ),
     (&["pass", "skip"], None, "an empty block is written `{ }`"),
     (&["delete", "del"], None, "an element is removed with `m.remove(key)`"),
 ];

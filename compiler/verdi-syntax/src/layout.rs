@@ -35,9 +35,14 @@
 //! 8. `await`, and the words that go with it, are keywords before an operand on the same line; see [`waiting`].
 //! 9. At the start of a statement, `spawn` is a keyword before a name, and `loop` and `while` are keywords if the
 //!    statement has a block; see [`loops`].
+//!
+//! The `else` of a `let` becomes a separate token; see [`let_else`].
 
+mod let_else;
 mod loops;
 mod waiting;
+
+pub(crate) use let_else::classify_else;
 
 use crate::blocks::BlockKind;
 use crate::brackets::Brackets;
@@ -52,6 +57,7 @@ const COUNT_MAX: usize = 10_000;
 pub(crate) fn layout(text: &str, tokens: &[Lexeme], brackets: &Brackets, block: BlockKind) -> Vec<Spanned> {
     let mut layout = Layout::new(text, tokens, block);
     layout.run(brackets, usize::MAX);
+    classify_else(&mut layout.out);
     layout.out
 }
 

@@ -30,11 +30,16 @@ pub fn free_names(expression: &str) -> Vec<&str> {
     let (mut used, mut bound) = (Vec::new(), Vec::new());
     // Whether the current token is in a binder or a pattern, and whether a comma would begin another binder.
     let (mut is_binding, mut has_binders) = (false, false);
+    let mut is_in_parameters = false;
     for (at, lexeme) in tokens.iter().enumerate() {
         let text = &expression[lexeme.start as usize..lexeme.end as usize];
         let before = at.checked_sub(1).map(|at| tokens[at].tok);
         let after = tokens.get(at + 1).map(|it| it.tok);
         match lexeme.tok {
+            Tok::Fn if before != Some(Tok::Dot) && after != Some(Tok::Colon) => is_in_parameters = true,
+            Tok::LBrace if is_in_parameters => (is_in_parameters, is_binding) = (false, false),
+            Tok::LowerName if is_in_parameters => bound.push(text),
+            _ if is_in_parameters => {}
             Tok::Forall | Tok::Exists | Tok::For => (is_binding, has_binders) = (true, true),
             Tok::LowerName if text == "count" && after == Some(Tok::LParen) => {
                 (is_binding, has_binders) = (true, true)

@@ -22,7 +22,7 @@ use crate::builder::{Builder, ParsedLine};
 use crate::combine;
 use crate::explain::Failure;
 use crate::grammar::StartParser;
-use crate::layout::{is_infix, soft_keyword};
+use crate::layout::{classify_else, is_infix, soft_keyword};
 use crate::lexer::raw;
 use crate::token::{Spanned, Tok};
 
@@ -143,6 +143,7 @@ impl<'a> LineParser<'a> {
                     self.reparsed += at + tokens.len() / 16;
                     self.builder.added.extend(meant.added);
                     tokens.splice(meant.replaced, meant.tokens);
+                    classify_else(&mut tokens);
                     continue;
                 }
             }

@@ -11,6 +11,7 @@ use crate::lexer::ends_operand;
 use crate::token::{SOFT_KEYWORDS, Spanned, Tok};
 
 mod control;
+mod functions;
 mod literals;
 mod operators;
 mod types;
@@ -21,7 +22,8 @@ pub(crate) use types::initial_value;
 impl Failure<'_> {
     /// The first mistake that explains the error. The order matters.
     pub(crate) fn slip(&self) -> Option<Diagnostic> {
-        self.body_after_equals()
+        self.function_head()
+            .or_else(|| self.body_after_equals())
             .or_else(|| self.timer_arguments())
             .or_else(|| self.timed_condition())
             .or_else(|| self.thread_or_loop_as_value())
@@ -61,16 +63,6 @@ impl Failure<'_> {
     /// Whether an operand ends before the unexpected token.
     fn after_operand(&self) -> bool {
         self.tok(-1).is_some_and(ends_operand)
-    }
-
-    fn dangling_else(&self) -> Option<Diagnostic> {
-        if self.tok(0)? != Tok::Else {
-            return None;
-        }
-        Some(
-            Diagnostic::error(V0101, self.span(), "this `else` does not belong to an `if`")
-                .note("it follows the `}` of an `if`, without a `;` between them"),
-        )
     }
 
     /// The text of the tokens `from..to`. Operators and words of other languages are replaced with their equivalents.
@@ -221,8 +213,14 @@ impl Failure<'_> {
     /// What the missing braces belong to.
     fn owner(&self) -> Option<String> {
         let before = &self.tokens[self.line.start..self.at];
-        let keyword = before.iter().rev().find(|t| {
-            matches!(t.1, Tok::If | Tok::Else | Tok::For | Tok::Match | Tok::Fn) || self.declares(t.1)
+        let mut depth = 0_i32;
+        let mut outside_parentheses = before.iter().rev().filter(|t| {
+            depth = (depth + i32::from(t.1 == Tok::RParen) - i32::from(t.1 == Tok::LParen)).max(0);
+            depth == 0
+        });
+        let keyword = outside_parentheses.find(|t| {
+            matches!(t.1, Tok::If | Tok::Else | Tok::LetElse | Tok::For | Tok::Match | Tok::Fn)
+                || self.declares(t.1)
         })?;
         Some(match keyword.1 {
             Tok::KwOn => "handler".to_owned(),

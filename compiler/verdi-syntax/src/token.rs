@@ -128,6 +128,7 @@ tokens! {
         Unknown "an unknown character",
         LineEnd "the end of the line",
         NotIn "not in",
+        LetElse "else",
         AssertComma ",",
         LambdaArrow "=>",
         LambdaBar "|",

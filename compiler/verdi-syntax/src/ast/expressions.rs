@@ -1,6 +1,6 @@
 //! Expressions.
 
-use super::{BinaryOp, Block, Name, Pattern, UnaryOp};
+use super::{BinaryOp, Block, FunctionLiteral, Name, Pattern, UnaryOp};
 use smol_str::SmolStr;
 use verdi_diagnostics::Span;
 
@@ -73,6 +73,8 @@ pub enum ExprKind {
     Match(Box<Expr>, Vec<Arm>),
     /// `{ … }`.
     Block(Block),
+    /// `fn(x) { … }`.
+    Function(Box<FunctionLiteral>),
     /// `x => e` or `|x| e` as an argument, which is always an error, with the span of the parameters.
     Lambda(Span, Vec<Name>, Box<Expr>),
     /// Could not be parsed.

@@ -1,6 +1,6 @@
 //! Functions, procs and their parameters.
 
-use super::{Block, Doc, Expr, Name, Type};
+use super::{Block, Doc, Expr, Name, Pattern, Type};
 use verdi_diagnostics::Span;
 
 /// `name: T = default`, a parameter of a system, transformer, function or proc. The checker rejects defaults of
@@ -66,4 +66,15 @@ pub struct ConstantDecl {
     pub ty: Option<Type>,
     /// Its value.
     pub value: Expr,
+}
+
+/// `fn(x, y: T) { … }` or `fn Name(x) { … }`, as an expression.
+#[derive(Clone, Debug)]
+pub struct FunctionLiteral {
+    /// The name under which runs show it. It starts with a capital letter.
+    pub name: Option<Name>,
+    /// Its parameters, each with its type if that is written.
+    pub params: Vec<(Pattern, Option<Type>)>,
+    /// Its body.
+    pub body: Block,
 }

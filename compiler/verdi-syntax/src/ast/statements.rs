@@ -29,6 +29,8 @@ pub struct Stmt {
 pub enum StmtKind {
     /// `let p = e`, `let p: T = e`.
     Let(Pattern, Option<Type>, Expr),
+    /// `let p = e else { … }`. The block runs if the pattern does not match.
+    LetElse(Pattern, Option<Type>, Expr, Block),
     /// `var x = e`, `var x: T = e`.
     Var(Name, Option<Type>, Expr),
     /// `place := e`.

@@ -70,6 +70,8 @@ pub enum TypeKind {
     Member(Name, Name),
     /// `(A, B)`; `()` is the empty tuple.
     Tuple(Vec<Type>),
+    /// `fn(A, B): R`.
+    Function(Vec<Type>, Box<Type>),
     /// Could not be parsed.
     Error,
 }

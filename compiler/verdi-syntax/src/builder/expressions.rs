@@ -6,7 +6,7 @@ use verdi_diagnostics::{Diagnostic, Span};
 use super::{Builder, WithDepth, unnest};
 use crate::ast::{
     Arg, Arm, ArmBody, BinaryOp, Block, Clauses, CollectionKind, Condition, ElseBranch, Expr, ExprKind,
-    FoldKind, Name, Pattern, PatternKind, QuantifierKind, Stmt, UnaryOp,
+    FoldKind, FunctionLiteral, Name, Pattern, PatternKind, QuantifierKind, Stmt, Type, UnaryOp,
 };
 use crate::literal;
 
@@ -196,6 +196,19 @@ impl Builder<'_> {
         };
         let other = self.else_block(block(y));
         self.if_expr(l, r, Condition::Expr(c), block(x), Some(other))
+    }
+
+    pub(crate) fn function(
+        &mut self,
+        l: u32,
+        r: u32,
+        name: Option<Name>,
+        params: Vec<(Pattern, Option<Type>)>,
+        body: WithDepth<Block>,
+    ) -> Expr {
+        let name = name.map(|name| self.capital(name, "a function literal"));
+        let literal = FunctionLiteral { name, params, body: body.node };
+        self.expr(l, r, body.depth, ExprKind::Function(Box::new(literal)))
     }
 
     /// A lambda of another language, as an argument. Checking reports it, since the fix depends on types.

@@ -4,7 +4,7 @@ use verdi_diagnostics::codes::V0115;
 use verdi_diagnostics::{Diagnostic, Span};
 
 use super::{Builder, WithDepth, unnest};
-use crate::ast::{Block, Condition, Expr, Pattern, Stmt, StmtKind};
+use crate::ast::{Block, Condition, Expr, Pattern, Stmt, StmtKind, Type};
 
 impl Builder<'_> {
     pub(crate) fn stmt(&mut self, l: u32, r: u32, depth: u16, kind: StmtKind) -> WithDepth<Stmt> {
@@ -13,6 +13,21 @@ impl Builder<'_> {
 
     pub(crate) fn expr_stmt(&mut self, l: u32, r: u32, e: Expr) -> WithDepth<Stmt> {
         self.stmt(l, r, e.depth, StmtKind::Expr(e))
+    }
+
+    pub(crate) fn let_else(
+        &mut self,
+        l: u32,
+        r: u32,
+        p: Pattern,
+        ty: Option<Type>,
+        e: Expr,
+        otherwise: WithDepth<Block>,
+    ) -> WithDepth<Stmt> {
+        match self.deeper(self.span(l, r), e.depth.max(otherwise.depth)) {
+            Some(depth) => self.stmt(l, r, depth, StmtKind::LetElse(p, ty, e, otherwise.node)),
+            None => self.stmt(l, r, 1, StmtKind::Error),
+        }
     }
 
     pub(crate) fn assign(&mut self, l: u32, r: u32, place: Expr, value: Expr) -> WithDepth<Stmt> {

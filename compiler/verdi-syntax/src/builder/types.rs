@@ -27,6 +27,18 @@ impl Builder<'_> {
         self.ty(l, r, TypeKind::Member(of, name), 0)
     }
 
+    pub(crate) fn function_type(
+        &mut self,
+        l: u32,
+        r: u32,
+        params: Vec<WithDepth<Type>>,
+        result: WithDepth<Type>,
+    ) -> WithDepth<Type> {
+        let (params, deepest) = unnest(params);
+        let deepest = deepest.max(result.depth);
+        self.ty(l, r, TypeKind::Function(params, Box::new(result.node)), deepest)
+    }
+
     /// A single type in parentheses is not a tuple.
     pub(crate) fn tuple_type(&mut self, l: u32, r: u32, mut parts: Vec<WithDepth<Type>>) -> WithDepth<Type> {
         if parts.len() == 1

@@ -38,11 +38,14 @@ impl Spacing {
     fn mark_types(&mut self, tokens: &[FormatToken<'_>], open: usize) {
         let mut marked = Vec::new();
         let mut depth = 0_usize;
+        let mut has_function = false;
         for (at, token) in tokens.iter().enumerate().skip(open).take(TYPE_ARGS_MAX) {
+            has_function |= token.tok == Tok::Fn;
             match token.tok {
                 Tok::Lt => depth += 1,
                 Tok::Gt => depth -= 1,
                 Tok::LParen | Tok::RParen | Tok::Comma | Tok::Dot | Tok::Comment => continue,
+                Tok::Fn | Tok::Colon if has_function => continue,
                 tok if tok == Tok::UpperName || tok == Tok::LowerName => continue,
                 _ => return,
             }
@@ -94,7 +97,7 @@ pub(super) fn has_space_before(tokens: &[FormatToken<'_>], at: usize, spacing: &
         Tok::LParen if matches!(before.tok, Tok::RuleName | Tok::KwAssert) => here.space_before,
         Tok::LParen => {
             !(called
-                || matches!(before.tok, Tok::KwCount | Tok::KwClocks)
+                || matches!(before.tok, Tok::Fn | Tok::KwCount | Tok::KwClocks)
                 || is_type_close(before.tok, at - 1, spacing))
         }
         Tok::LSquare => !(called || matches!(before.tok, Tok::KwSet | Tok::KwMap)),

@@ -60,7 +60,7 @@ impl Failure<'_> {
         };
         let error = Diagnostic::error(V0120, self.span(), "a choice is written `if c { … } else { … }`");
         if self.tok(0) == Some(Tok::If) && self.after_operand() {
-            let other = self.next_at_level(self.at + 1, |t| t.1 == Tok::Else)?;
+            let other = self.next_at_level(self.at + 1, |t| matches!(t.1, Tok::Else | Tok::LetElse))?;
             let (from, to) = (self.start_of(self.at), self.end_of(other));
             let value = self.between(from, self.at);
             let (c, otherwise) = (self.between(self.at + 1, other), self.between(other + 1, to));
@@ -89,6 +89,28 @@ impl Failure<'_> {
             return Some(error);
         }
         Some(error.fix(format!("write `{fixed}`"), self.span_between(first, to), fixed))
+    }
+
+    /// An `else` that belongs to nothing, or to a `let` whose value ends with `}`.
+    pub(super) fn dangling_else(&self) -> Option<Diagnostic> {
+        let here = self.tok(0).filter(|tok| matches!(tok, Tok::Else | Tok::LetElse))?;
+        let (message, note) = if self.expects("let else") && self.tok(-1) == Some(Tok::RBrace) {
+            (
+                "a value that ends with `}` needs parentheses before the `else` of a `let`",
+                "write `let pattern = (…) else { … }`",
+            )
+        } else if here == Tok::LetElse && matches!(self.head()?.1, Tok::Let | Tok::Var) {
+            (
+                "this `else` does not belong to an `if`",
+                "without an `if`, it can only end the statement `let pattern = value else { … }`",
+            )
+        } else {
+            (
+                "this `else` does not belong to an `if`",
+                "it follows the `}` of an `if`, without a `;` between them",
+            )
+        };
+        Some(Diagnostic::error(V0101, self.span(), message).note(note))
     }
 
     /// `fn f(x: int): int = x + 1`.

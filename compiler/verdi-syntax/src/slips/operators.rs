@@ -98,9 +98,9 @@ impl Failure<'_> {
                 return Some(error.fix("remove it", span, ""));
             }
             (Tok::Bar | Tok::OrOr, _) if self.expects("!") => {
-                let error = Diagnostic::error(V0119, span, "functions are not values");
+                let error = Diagnostic::error(V0119, span, "a function is written with `fn`");
                 return Some(error.note(
-                    "declare the function with `fn name(x: int): int { … }`, and call it by its name",
+                    "declare it with `fn name(x: int): int { … }`, or pass `fn(x) { … }` as an argument",
                 ));
             }
             _ => return None,

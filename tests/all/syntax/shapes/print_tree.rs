@@ -70,6 +70,12 @@ pub(crate) fn expr(e: &Expr) -> String {
             format!("(match {}{})", expr(e), arms.collect::<String>())
         }
         ExprKind::Block(b) => block(b),
+        ExprKind::Function(literal) => {
+            let name = literal.name.as_ref().map(|name| format!(" {}", name.text)).unwrap_or_default();
+            let params: Vec<_> =
+                literal.params.iter().map(|(p, t)| format!("{}{}", pattern(p), annotation(t))).collect();
+            format!("(fn{name}({}) {})", params.join(", "), block(&literal.body))
+        }
         ExprKind::Lambda(_, names, e) => {
             let names: Vec<&str> = names.iter().map(|name| name.text.as_str()).collect();
             format!("({}) => {}", names.join(", "), expr(e))
@@ -97,6 +103,9 @@ pub(crate) fn block(b: &Block) -> String {
 pub(crate) fn stmt(s: &Stmt) -> String {
     match &s.kind {
         StmtKind::Let(p, t, e) => format!("let {}{} = {}", pattern(p), annotation(t), expr(e)),
+        StmtKind::LetElse(p, t, e, b) => {
+            format!("let {}{} = {} <else> {}", pattern(p), annotation(t), expr(e), block(b))
+        }
         StmtKind::Var(n, t, e) => format!("var {}{} = {}", n.text, annotation(t), expr(e)),
         StmtKind::AwaitUntil(e) => format!("<await until> {}", expr(e)),
         StmtKind::Sleep(duration) => format!("<sleep> {}", expr(duration)),
@@ -152,6 +161,7 @@ pub(crate) fn ty(t: &Type) -> String {
         TypeKind::Named(n, args) => format!("{}<{}>", n.text, list(args)),
         TypeKind::Member(s, n) => format!("{}.{}", s.text, n.text),
         TypeKind::Tuple(parts) => format!("({})", list(parts)),
+        TypeKind::Function(params, result) => format!("(fn({}): {})", list(params), ty(result)),
         TypeKind::Error => "ERROR".to_owned(),
     }
 }
