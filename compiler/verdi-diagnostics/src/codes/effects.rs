@@ -27,7 +27,8 @@ for x in xs { if x > best { best := x } }
 ```"#;
     V0404 "state of another node" r#"A handler can read only the fields of its own node, by their plain names.
 In a distributed system, a node cannot look into another one. Let the other node send the value in a message.
-Properties can read the state of every node: `n.field`."#;
+Properties can read the state of every node: `n.field`. Initial values cannot, because they are computed before
+there is a world."#;
     V0405 "not an input or output of this node" r#"The node does not declare this input or output. Each node
 kind declares its own:
 
@@ -41,7 +42,11 @@ node Client[2] {
 only its own timers."#;
     V0408 "recursion" r#"Functions and procs cannot call themselves, directly or through others. This
 guarantees that every step terminates. To process a collection, use a comprehension, `sum(…)`, `max(…)`, or
-a `for` loop with a `var`."#;
+a `for` loop with a `var`.
+
+A function counts as calling whatever its function literals call, and every `fn` that it passes as an argument.
+A literal also cannot capture itself, which could happen if it uses a function parameter and is passed back to
+that parameter through a cycle of calls."#;
     V0409 "ghost state affects the system" r#"Ghost fields exist only for properties: a deployed node does not
 have them. A handler may write any value to them, but nothing else may depend on them: no field that is not
 ghost, no message, output, timer, assertion or guard, and no `if` that controls any of these.

@@ -17,7 +17,7 @@ remove the declaration."#;
 runs. An earlier handler takes all events of this one. Put the more specific handler first, or give the
 earlier one a guard: `on message Lock when queue.is_empty() { }`."#;
     V0605 "redundant pattern" r#"The arms before this one match every value that it matches, so it is never
-reached. Or the pattern of an `if let` matches everything, so its `else` is never reached."#;
+reached. Or the pattern of an `if let` or a `let … else` matches everything, so its `else` is never reached."#;
     V0606 "unreachable code" r#"The code before this always returns, so this code never runs."#;
     V0607 "timer without effect" r#"A timer declared with `after …` runs only if a handler starts it with
 `start t`. A timer that fires has an effect only if there is an `on timeout t`. One of these is missing here."#;
@@ -40,4 +40,12 @@ on reboot { emit(inner.reboot()) }
 `seq_num` and `reliable` are not meant for networks with crashes. `reliable_durable` is."#;
     V0611 "repeated key" r#"A map has one value for each key. If `map[…]` has a key twice, the later entry
 replaces the earlier one. Remove one of them, or correct its key."#;
+    V0612 "name keeps its earlier meaning" r#"The names that the condition of an `await until` binds are in scope
+after it. But a name that already has a meaning keeps that meaning. Give the pattern another name:
+
+```verdi
+let id = 0
+await until job is Some(id)        // after this, `id` is still 0
+await until job is Some(next_id)   // after this, `next_id` is the job
+```"#;
 }

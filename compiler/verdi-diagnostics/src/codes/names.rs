@@ -82,7 +82,7 @@ check "it is safe" seq_num(LockServ(clients: 2)) { under busy }
 `start patience`."#;
     V0213 "not a value" r#"This name does not stand for a value. It is either a function without its
 arguments, or an entry of the history, which can only be matched. To call a function, add its arguments:
-`is_majority(votes)`."#;
+`is_majority(votes)`. Its name alone is allowed only as the argument for a parameter with a function type."#;
     V0214 "name in the wrong letter case" r#"Types, type parameters, node kinds, constructors, messages,
 inputs, outputs and systems start with a capital letter. Everything else starts with a small letter: fields,
 variables, functions, procs, timers, properties, networks and transformers. This is how readers and patterns

@@ -169,6 +169,7 @@ a && b || !c               // not: a /\ b \/ ~c
 forall x in s: p           // not: \A x \in s : p
 if c { a } else { b }      // not: c ? a : b, IF c THEN a ELSE b
 [x for x in xs if x > 1]   // not: xs.filter(x => x > 1)
+fn(x) { x > 1 }            // not: x => x > 1, |x| x > 1
 set[1, 2]                  // not: {1, 2}
 state log: List<int> = []  // not: int[], [int], List[int]
 ```"#;

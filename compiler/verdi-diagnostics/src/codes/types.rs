@@ -45,7 +45,7 @@ let p: Pair<int, bool> = Pair(1, true)
 - `[…]` indexes lists and maps.
 - `&&` and `||` work on bools."#;
     V0309 "not callable" r#"Only functions, procs, methods and constructors can be called. A node kind cannot:
-its first node is `Client[0]`. Functions cannot be used as values."#;
+its first node is `Client[0]`. A variable can be called only if it is a parameter with a function type."#;
     V0310 "match is not exhaustive" r#"A `match` must handle every value. The message shows values that no arm
 matches.
 
@@ -59,9 +59,10 @@ match role {
 
 Add an arm for them. `_ => …` matches everything that is left."#;
     V0311 "pattern may not match" r#"The pattern of a `let` or `for` must match every value, because there is
-no alternative if it does not match. Use `if let` or `match` instead:
+no alternative if it does not match. Give the `let` an `else`, or use `if let` or `match`:
 
 ```verdi
+let Some(next) = queue.first() else { return }
 if let Some(next) = queue.first() { send Locked to next }
 match queue.first() { Some(next) => …, None => … }
 ```"#;
@@ -127,4 +128,33 @@ timer retry after 1s   // `start retry` or `start retry after 2s`
 timer expiry           // only `start expiry after ttl`
 timer beat every 1s    // only `start beat`
 ```"#;
+    V0340 "function not allowed here" r#"A function can only be an argument. Only a parameter of a `fn`, a
+`proc`, a call or a node from a library can have a function type. Its argument is a literal, the name of a
+declared `fn`, or another such parameter.
+
+```verdi
+fn total(items: List<int>, weight: fn(int): int): int { sum(weight(item) for item in items) }
+
+total([1, 2], fn(n) { n * n })
+```
+
+Such a parameter can be called, passed on, and used in a literal. A function cannot be compared, returned or
+bound by `let`, and cannot be part of state, a message or any other type. To store a choice of functions,
+declare a type with a constructor for each, and `match` on it."#;
+    V0341 "type of a parameter is unknown" r#"A function literal takes the types of its parameters from the
+function type that is expected. The other arguments are checked first, then the literals from left to right. If
+they leave the type of a parameter open, state it:
+
+```verdi
+total([], fn(entry: Entry) { entry.term })
+```"#;
+    V0342 "`else` of a `let` does not leave" r#"The `else` block of a `let` runs if the pattern does not match.
+The names of the pattern then have no values, so every path through the block must end in `return`, `break` or
+`continue`.
+
+```verdi
+let Some(next) = queue.first() else { return }
+```
+
+To go on with a default, write `let n = numbers.first().or(0)`, or use `match`."#;
 }
