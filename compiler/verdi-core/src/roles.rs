@@ -94,6 +94,8 @@ pub enum CtorRole {
     PlaceInCall(PlaceNames),
     /// The place at which a thread waits for its first step in the proc of this name.
     Spawn(SmolStr),
+    /// A function that is passed to a call or proc, with its source. The fields are what it has captured.
+    Function(SmolStr),
 }
 
 /// The names of a place at which a handler waits. The name of its constructor, such as `line 9#1`, is the one
@@ -111,7 +113,12 @@ impl CtorRole {
     pub fn place_names(&self) -> Option<&PlaceNames> {
         match self {
             Self::Place(names) | Self::PlaceInCall(names) => Some(names),
-            Self::Plain | Self::Request | Self::Answer(_) | Self::Release | Self::Spawn(_) => None,
+            Self::Plain
+            | Self::Request
+            | Self::Answer(_)
+            | Self::Release
+            | Self::Spawn(_)
+            | Self::Function(_) => None,
         }
     }
 

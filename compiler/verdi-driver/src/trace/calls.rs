@@ -17,7 +17,11 @@ pub(super) fn part_of_call<'v>(program: &Program, body: &'v Value) -> Option<Par
     match ctor.role {
         CtorRole::Answer(_) => Some(Part::Answer(body.fields().last()?)),
         CtorRole::Request | CtorRole::Release => Some(Part::Request(body.fields().last()?.fields().first())),
-        CtorRole::Plain | CtorRole::Place(_) | CtorRole::PlaceInCall(_) | CtorRole::Spawn(_) => None,
+        CtorRole::Plain
+        | CtorRole::Place(_)
+        | CtorRole::PlaceInCall(_)
+        | CtorRole::Spawn(_)
+        | CtorRole::Function(_) => None,
     }
 }
 
