@@ -31,6 +31,7 @@ use verdi_syntax::ast::{Item, Module, Name, UseSource};
 const FILES_MAX: usize = 1000;
 
 /// The files of a command, their syntax trees, the program that they form, and all diagnostics.
+#[derive(Clone)]
 pub struct Session {
     /// The texts of all files; those of the library come first.
     pub files: Files,

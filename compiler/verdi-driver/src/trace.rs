@@ -72,7 +72,7 @@ pub struct Trace {
     pub view: Option<Box<Trace>>,
     /// The same steps without names for threads and handles, if these steps have any. Only it has `states` then.
     pub full: Option<Box<Trace>>,
-    /// The name of each handle, and the value that it stands for.
+    /// The name of each handle and function literal, and what it stands for.
     pub handles: Vec<(String, String)>,
     /// For each node, whether its own name is not enough to name its threads. Empty if threads have no names.
     pub has_threads: Vec<bool>,

@@ -84,7 +84,7 @@ impl<'a> Emitter<'a> {
             | Ty::Event
             | Ty::Subject(_)
             | Ty::Effects
-            | Ty::Infer(_)
+            | Ty::Fn(_) | Ty::Infer(_)
             | Ty::Error => "()".into(),
         }
     }
@@ -126,7 +126,7 @@ impl<'a> Emitter<'a> {
             | Ty::Event
             | Ty::Subject(_)
             | Ty::Effects
-            | Ty::Infer(_)
+            | Ty::Fn(_) | Ty::Infer(_)
             | Ty::Error => false,
         }
     }
@@ -174,7 +174,7 @@ impl<'a> Emitter<'a> {
             | Ty::Event
             | Ty::Subject(_)
             | Ty::Effects
-            | Ty::Infer(_)
+            | Ty::Fn(_) | Ty::Infer(_)
             | Ty::Error => false,
         }
     }

@@ -50,7 +50,7 @@ impl<'a> Form<'a> {
             | ExprKind::Trace
             | ExprKind::Monitor(..)
             | ExprKind::Choose(_)
-            | ExprKind::Wait(..)
+            | ExprKind::Apply(..) | ExprKind::Wait(..)
             | ExprKind::Waiting(_)
             | ExprKind::Duration(_)
             | ExprKind::Now(_)

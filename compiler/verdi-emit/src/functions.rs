@@ -6,7 +6,7 @@ use crate::names::{NameScope, snake};
 use crate::package::imported;
 use crate::signature::Signature;
 use std::collections::BTreeMap;
-use verdi_hir::hir::FnId;
+use verdi_hir::hir::{FnId, Ty};
 
 /// The functions that emitted code calls.
 pub(crate) struct Functions {
@@ -63,6 +63,16 @@ impl Emitter<'_> {
             }
             signature = found;
         }
+    }
+
+    /// `::<T>` for the call of a literal or a specialized copy. These have all type parameters of their caller,
+    /// and Rust cannot infer those that their signatures lack.
+    pub(crate) fn explicit_type_args(&mut self, id: FnId, type_args: &[Ty]) -> String {
+        if type_args.is_empty() || !self.program.fns[id].role.is_for_argument() {
+            return String::new();
+        }
+        let type_args: Vec<String> = type_args.iter().map(|ty| self.ty(ty)).collect();
+        format!("::<{}>", type_args.join(", "))
     }
 
     /// Emits a function with an assumed signature. Returns the code, and the signature that it requires.

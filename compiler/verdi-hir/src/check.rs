@@ -2,14 +2,15 @@
 //!
 //! There are three passes. [`resolve::collect`] gives every declaration an id, so their order does not
 //! matter. [`resolve::signatures`] resolves the types that declarations state. Then [`items`] has each
-//! [`body`] checked on its own. [`waits`] and [`proofs`] add their parts of the language, and [`editor`]
-//! records what editors ask for.
+//! [`body`] checked on its own. [`functions`], [`waits`] and [`proofs`] add their parts of the language, and
+//! [`editor`] records what editors ask for.
 //!
 //! Every error is reported once: what could not be resolved gets the type [`hir::Ty::Error`], which is compatible
 //! with every type.
 
 mod body;
 mod editor;
+mod functions;
 mod items;
 mod proofs;
 mod resolve;
@@ -21,6 +22,9 @@ use crate::lower::Evaluate;
 pub use body::flow::diverges;
 pub(crate) use body::flow::diverges_stmt;
 pub(crate) use body::usefulness::cover_input;
+pub(crate) use body::infer::subst;
+pub(crate) use items::recursion::cycles;
+pub(crate) use resolve::types::size;
 use indexmap::IndexMap;
 use resolve::owner::Owner;
 use resolve::scope::{Aliases, ModuleScope, OwnerScope, UsedNames};
@@ -121,6 +125,7 @@ fn run<'a>(checker: Checker<'a>, evaluate: Option<Evaluate<'_>>) -> Checker<'a> 
         checker.tables(&tables, evaluate);
         checker.recursion();
     }
+    checker.translate_functions_of_networks();
     checker.beginnings();
     checker.lints();
     checker
@@ -143,29 +148,32 @@ fn up_to_waits(mut checker: Checker<'_>) -> Checker<'_> {
     checker.delay_bodies();
     checker.proof_claims();
     checker.instance_bodies();
+    checker.translate_functions();
     checker.mappings();
     checker.rewrite_waits();
     checker
 }
 
 /// Checks the steps of a script that runs on `subject` under `network` and `clocks`, all of `program`.
+/// The program gets the functions that the steps pass.
 pub fn check_steps(
-    program: &Program,
+    program: &mut Program,
     subject: &hir::Subject,
     (network, clocks): (Option<hir::NetworkId>, Option<&hir::Clocks>),
     steps: &[ast::TestStep],
 ) -> (Vec<hir::TestStep>, Vec<Diagnostic>) {
-    let mut checker = Checker::of_program(program.clone());
+    let mut checker = Checker::of_program(std::mem::take(program));
     let steps = checker.script(subject, (network, clocks), steps);
+    *program = checker.program;
     let mut diagnostics = checker.diagnostics;
     verdi_diagnostics::sort(&mut diagnostics);
     (steps, diagnostics)
 }
 
 /// Checks an expression of any type that reads a world of `subject` under `network`, both of `program`. `text` is that of
-/// the expression's file.
+/// the expression's file. The program gets the functions that the expression passes.
 pub fn check_expression(
-    program: &Program,
+    program: &mut Program,
     subject: &hir::Subject,
     network: Option<hir::NetworkId>,
     (expr, text): (&ast::Expr, &str),
@@ -173,9 +181,10 @@ pub fn check_expression(
     let module = &ast::Module::default();
     let sources =
         [Source { file: expr.span.file, module, text, imports: Vec::new(), role: Role::User, root: false }];
-    let mut checker = Checker { sources: &sources, ..Checker::of_program(program.clone()) };
+    let mut checker = Checker { sources: &sources, ..Checker::of_program(std::mem::take(program)) };
     let scope = checker.scope(0, subject.clone(), network);
     let code = checker.chosen(&scope, expr);
+    *program = checker.program;
     verdi_diagnostics::sort(&mut checker.diagnostics);
     (code, checker.diagnostics)
 }
@@ -201,6 +210,7 @@ pub(crate) struct Checker<'a> {
     refused: Vec<(hir::TransformerId, hir::SystemId)>,
     /// The system or transformer that declares the messages and inputs in the patterns that are being checked.
     pattern_owner: Owner,
+    functions: functions::PassedFunctions,
     proofs: proofs::proof::Proofs<'a>,
     foresight: waits::threads::Foresight,
     /// The values of `for` in the check that is being checked.
@@ -229,6 +239,7 @@ impl<'a> Checker<'a> {
             applications: Vec::new(),
             refused: Vec::new(),
             pattern_owner: Owner::Module,
+functions: functions::PassedFunctions::default(),
             proofs: proofs::proof::Proofs::default(),
             foresight: waits::threads::Foresight::default(),
             row: items::table::Row::default(),
@@ -240,6 +251,10 @@ impl<'a> Checker<'a> {
         checker.declare_builtins();
         checker
     }
+
+    fn has_errors(&self) -> bool {
+ self.diagnostics.iter().any(Diagnostic::is_error)
+ }
 
     fn report(&mut self, diagnostic: Diagnostic) {
         self.diagnostics.push(diagnostic);

@@ -303,7 +303,7 @@ impl Elaboration<'_> {
         };
         for origin in [Origin::Transformer, Origin::Subject] {
             let ids: Vec<FnId> =
-                self.program.fns.iter().filter(|(_, def)| of(origin, def)).map(|(id, _)| id).collect();
+                self.program.fns.iter().filter(|(_, def)| of(origin, def) && !def.role.is_for_argument()).map(|(id, _)| id).collect();
             ids.into_iter().for_each(|id| {
                 self.function(origin, id);
             });

@@ -47,7 +47,7 @@ pub use systems::{
     Timer, Transformer, Written,
 };
 pub use threads::{Kept, ThreadOrigin, ThreadView, WaitLevel, WaitName, WaitPlace, WaitPlaces};
-pub use types::{CtorRef, SubjectTy, Ty, TypeDef, Variant};
+pub use types::{CtorRef, FnTy, SubjectTy, Ty, TypeDef, Variant};
 pub use verdi_core::{Durability, Eventuality, Expect, Fairness, FieldId, Fire, KindId, Span};
 
 use cranelift_entity::PrimaryMap;

@@ -5,6 +5,7 @@ mod build;
 mod check;
 pub mod editor;
 mod elaborate;
+mod functions;
 pub mod hir;
 pub mod known;
 pub mod lower;

@@ -45,10 +45,21 @@ impl WrittenOrder<'_> {
         let mut stmts = Vec::new();
         for ((_, operand), is_hoisted) in written.into_iter().zip(is_hoisted) {
             if is_hoisted {
-                *operand = named(self.locals, &mut stmts, "#operand", operand.clone());
+                self.name(operand, &mut stmts);
             }
         }
         stmts
+    }
+
+    /// Puts an operand into a variable. No variable holds a function, so a closure gets one for each capture.
+    fn name(&mut self, operand: &mut Expr, stmts: &mut Vec<Stmt>) {
+        if !operand.ty.is_function() {
+            *operand = named(self.locals, stmts, "#operand", operand.clone());
+        } else if let ExprKind::Call(_, _, captures) = &mut operand.kind {
+            for capture in captures {
+                self.name(capture, stmts);
+            }
+        }
     }
 }
 
@@ -195,7 +206,7 @@ impl Footprint {
             | ExprKind::Monitor(..)
             | ExprKind::Waiting(_) => _ = self.reads.insert(Resource::Surroundings),
             ExprKind::Op(op, _) => self.may_fault |= !op.info().faults.is_empty(),
-            ExprKind::Call(..) | ExprKind::Machine(..) | ExprKind::Fold(..) => self.may_fault = true,
+            ExprKind::Call(..) | ExprKind::Apply(..) | ExprKind::Machine(..) | ExprKind::Fold(..) => self.may_fault = true,
             ExprKind::InnerHandler(..) => {
                 self.writes.insert(Resource::Inner);
                 self.may_fault = true;

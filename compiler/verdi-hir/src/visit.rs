@@ -7,6 +7,8 @@
 //!
 //! Every `match` lists all variants, so that a new statement or expression compiles only with its children listed here.
 
+pub(crate) mod declarations;
+
 use crate::hir::{
     Clauses, Code, Condition, Countdown, CtorRef, Expr, ExprKind, Fire, LocalId, Pattern, PatternKind, Place,
     PlaceRoot, PlaceStepKind, Stmt, StmtKind, Ty,
@@ -127,6 +129,10 @@ macro_rules! visitor {
                         for ty in tys {
                             self.visit_ty(span, ty);
                         }
+                        self.walk_exprs(args);
+                    }
+                    ExprKind::Apply(function, args) => {
+                        self.visit_expr(function);
                         self.walk_exprs(args);
                     }
                     ExprKind::Map(entries) => {

@@ -85,7 +85,7 @@ impl Points {
     pub(super) fn new(session: &Session) -> Self {
         let library = session.files.ids().filter(|file| session.is_library(*file)).collect();
         let (program, mut points) = (&session.program, Self { library, ..Self::default() });
-        for def in program.fns.values() {
+        for def in program.fns.values().filter(|def| def.role != verdi_hir::hir::FnRole::Dispatch) {
             points.function(FunctionKind::Fn, def.name.to_string(), def.span, &def.code);
         }
         for system in program.systems.values() {

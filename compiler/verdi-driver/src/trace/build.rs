@@ -139,6 +139,11 @@ impl<'a> Builder<'a> {
         self.trace.view = self.view(layer).map(Box::new);
         self.trace.in_flight = self.flight.live();
         self.trace.handles = self.names().map(|names| names.handles.legend.clone()).unwrap_or_default();
+        let literals = super::handles::literals(self.program);
+        if !literals.is_empty() {
+            self.trace.handles.extend(literals);
+            self.trace.drop_unused_handles();
+        }
         self.trace.full = self.full.map(|full| Box::new(full.finish(Layer::All)));
         self.trace
     }

@@ -81,6 +81,16 @@ impl Handles {
     }
 }
 
+/// The constructor and the source of each function literal. They follow the handles in the legend of a run.
+pub(super) fn literals(program: &Program) -> BTreeSet<(String, String)> {
+    let ctors = program.types.all_data().flat_map(|(_, data)| &data.ctors);
+    let literals = ctors.filter_map(|ctor| match &ctor.role {
+        CtorRole::Function(source) if !source.is_empty() => Some((ctor.name.to_string(), source.to_string())),
+        _ => None,
+    });
+    literals.collect()
+}
+
 /// Whether a value of a type is a part of `whole`, or all of it.
 fn occurs(program: &Program, part: (TyId, &Value), ty: TyId, whole: &Value) -> bool {
     let is_in = |ty: &TyId, inner: &Value| occurs(program, part, *ty, inner);

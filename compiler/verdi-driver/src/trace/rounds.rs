@@ -132,7 +132,7 @@ impl Trace {
     }
 
     /// Removes the handles that only folded steps have named from the legend.
-    fn drop_unused_handles(&mut self) {
+    pub(super) fn drop_unused_handles(&mut self) {
         let mut texts: Vec<String> = self.ending_texts().cloned().collect();
         texts.extend(self.in_flight.iter().map(|packet| packet.body.clone()));
         for step in &self.steps {

@@ -8,6 +8,7 @@ use super::formula::{Cases, Child, Part, split};
 use super::{Path, Walkable, follow};
 use crate::check::prepare::prepare;
 use crate::trace::fault_text;
+use crate::Session;
 use anyhow::Context;
 use serde_json::{Value as Json, json};
 use verdi_core::{FuncId, Ty, TyId, Value, show};
@@ -35,7 +36,7 @@ impl Walkable {
     /// There is no such property, or a step is not possible.
     pub fn evaluate_property(&self, path: &Path, name: &str) -> anyhow::Result<Json> {
         let code = self.code_of(name).with_context(|| format!("there is no formula `{name}`"))?;
-        self.evaluate(path, code, &self.session.files)
+        self.evaluate(path, code, &self.session)
     }
 
     /// Evaluates an expression along a path. It can read all that a property can. If it has a mistake, the result is
@@ -44,7 +45,8 @@ impl Walkable {
     /// # Errors
     /// A step is not possible.
     pub fn evaluate_expression(&self, path: &Path, text: &str) -> anyhow::Result<Json> {
-        let mut files = self.session.files.clone();
+        let mut session = Session::clone(&self.session);
+let Session { files, program, .. } = &mut session;
         let file = files.add("expression", format!("{PREFIX}{text}"));
         let (steps, diagnostics) = verdi_syntax::parse_steps(file, files.text(file));
         if let Some(error) = first_error(&diagnostics) {
@@ -54,11 +56,11 @@ impl Walkable {
             [TestStep { kind: TestStepKind::Expect(expr), choosing, .. }] if choosing.is_empty() => expr,
             _ => return Ok(json!({ "error": { "message": "expected a single expression", "notes": [] } })),
         };
-        let (check, program) = (self.check(), &self.session.program);
+        let check = self.check();
         let network = self.lowering.network.or(check.network);
         let (code, diagnostics) =
             verdi_hir::check_expression(program, &check.subject, network, (expr, files.text(file)));
-        first_error(&diagnostics).map_or_else(|| self.evaluate(path, &code, &files), Ok)
+        first_error(&diagnostics).map_or_else(|| self.evaluate(path, &code, &session), Ok)
     }
 
     /// The source of an invariant or `reaches` claim.
@@ -83,12 +85,13 @@ impl Walkable {
 
     /// Lowers the check again with the probes of some code, and follows the path there. The worlds of that model may
     /// have more than those of the check, such as a history for `trace`, but the same steps are possible.
-    fn evaluate(&self, path: &Path, code: &Code, files: &Files) -> anyhow::Result<Json> {
+    fn evaluate(&self, path: &Path, code: &Code, session: &Session) -> anyhow::Result<Json> {
+let files = &session.files;
         let (whole, probes) = split(code);
         // An expression may tell nodes apart.
         let check = hir::Check { symmetric: Vec::new(), ..self.check().clone() };
         let lowered =
-            match prepare(&self.session, &check, &lower::Options { probes, ..self.lowering.clone() }) {
+            match prepare(session, &check, &lower::Options { probes, ..self.lowering.clone() }) {
                 Ok(prepared) => prepared.lowered,
                 Err(diagnostics) => {
                     return first_error(&diagnostics).context("the expression cannot be evaluated");

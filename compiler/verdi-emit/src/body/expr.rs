@@ -75,7 +75,7 @@ impl<'a> Body<'_, 'a> {
             ExprKind::Scope(label, body) => {
                 RustExpr::atom(format!("({{ {} }})", self.labelled(*label, body)))
             }
-            ExprKind::Call(id, _, args) => {
+            ExprKind::Call(id, type_args, args) => {
                 let signature = self.emitter.callee(*id);
                 let args: Vec<String> = (1..)
                     .zip(args)
@@ -86,7 +86,8 @@ impl<'a> Body<'_, 'a> {
                     })
                     .collect();
                 let name = path(&self.emitter.names.functions, &signature.name);
-                let mut call = format!("{name}({})", args.join(", "));
+                let type_args = self.emitter.explicit_type_args(*id, type_args);
+let mut call = format!("{name}{type_args}({})", args.join(", "));
                 if let Site::Node(_) = self.site {
                     call += &self.emitter.after_call(*id);
                 }
@@ -109,7 +110,7 @@ impl<'a> Body<'_, 'a> {
             | ExprKind::Monitor(..)
             | ExprKind::Trace => self.unsupported(e.span, "an expression that reads the world"),
             // Waits and the expressions of transformers are rewritten before, and programs with errors are never emitted.
-            ExprKind::Wait(..)
+            ExprKind::Wait(..) | ExprKind::Apply(..)
             | ExprKind::EffectsField(..)
             | ExprKind::InnerState(_)
             | ExprKind::InnerHandler(..)

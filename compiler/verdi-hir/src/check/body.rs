@@ -25,6 +25,7 @@ pub(super) mod time;
 pub(super) mod usefulness;
 
 use super::Checker;
+use super::functions::literals::Literals;
 use super::proofs::ghost_code::GhostCode;
 use super::resolve::owner::Owner;
 use super::resolve::types::{TypeScope, size};
@@ -172,6 +173,7 @@ pub(crate) struct BodyChecker<'c, 'a> {
     /// The name of the proc after the `await` that is being checked.
     pub(crate) awaited: Option<Span>,
     pub(crate) loops: Loops,
+    pub(crate) literals: Literals,
     pub(crate) deferred: Vec<DeferredCheck>,
     /// Whether a statement could not be parsed: it may have declared the names that seem to be missing.
     pub(crate) holes: bool,
@@ -208,6 +210,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
             callee: Span::default(),
             awaited: None,
             loops: Loops::default(),
+literals: Literals::default(),
             deferred: Vec::new(),
         }
     }
@@ -219,6 +222,11 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
     pub(crate) fn error(&mut self, code: verdi_diagnostics::Code, span: Span, message: impl Into<String>) {
         self.report(Diagnostic::error(code, span, message));
     }
+
+    /// Whether an error was reported in this body.
+    pub(crate) fn has_errors(&self) -> bool {
+self.checker.diagnostics[self.reported..].iter().any(Diagnostic::is_error)
+}
 
     pub(crate) fn show(&mut self, ty: &Ty) -> String {
         let ty = self.infer.resolve(ty);
@@ -280,6 +288,9 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
 
     /// Checks an expression that must be of type `expected`. `what` describes its role in messages.
     pub(crate) fn check(&mut self, e: &ast::Expr, expected: &Ty, what: fmt::Arguments<'_>) -> Expr {
+if let Ty::Fn(expected) = expected {
+return self.function_argument(e, expected, what);
+}
         let expr = self.expr(e, Some(expected));
         self.expect(&expr, expected, what);
         expr
@@ -361,9 +372,11 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
     ) -> (Code, Option<Expr>) {
         let mut exprs: Vec<&mut Expr> = std::iter::once(&mut body).chain(&mut guard).collect();
         self.settle(&mut exprs, pattern);
+self.define_literals();
         self.unused();
         self.known_locals();
         self.complete(exprs);
+self.translate_late(&mut body);
         self.checker.effects.bodies.push((id, self.effects));
         (Code { params, locals: self.locals, body }, guard)
     }
@@ -395,9 +408,10 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
         }
         exprs.iter_mut().for_each(|expr| resolver.visit_expr(expr));
         pattern.into_iter().for_each(|pattern| resolver.visit_pattern(pattern));
-        let annotations = &mut self.ghost.annotations;
-        annotations.statements.values_mut().flatten().for_each(|(_, stmt)| resolver.visit_stmt(stmt));
-        annotations.clauses_mut().for_each(|it| resolver.visit_expr(it));
+self.ghost.annotations.visit(&mut resolver, |_| true);
+for literal in &mut self.literals.lifted {
+literal.visit(&mut resolver);
+}
         if let Some(span) = resolver.too_large {
             return self.error(codes::V0318, span, "the type of this expression is too large");
         }
@@ -405,6 +419,9 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
         self.checker.pattern_owner = self.env.owner;
         let mut matches = PatternChecker { checker: self.checker };
         exprs.iter().for_each(|expr| matches.visit_expr(expr));
+for literal in &self.literals.lifted {
+matches.visit_code(&literal.code);
+}
         let annotations = &mut self.ghost.annotations;
         annotations.statements.values().flatten().for_each(|(_, stmt)| matches.visit_stmt(stmt));
         annotations.clauses_mut().for_each(|it| matches.visit_expr(it));
@@ -422,7 +439,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
     fn unused(&mut self) {
         let root = self.checker.sources.get(self.env.module).is_some_and(|source| source.root);
         // After an error, the use may be what was wrong.
-        if !root || self.holes || self.checker.diagnostics[self.reported..].iter().any(Diagnostic::is_error) {
+        if !root || self.holes || self.has_errors() {
             return;
         }
         for (id, local) in &self.locals {

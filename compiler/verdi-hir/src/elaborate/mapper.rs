@@ -326,7 +326,8 @@ impl Mapper<'_, '_> {
             // These refer to nothing that a system declares, other than by types and constructors.
             (
                 same @ (ExprKind::Choose(_)
-                | ExprKind::Wait(..)
+                | ExprKind::Apply(..)
+| ExprKind::Wait(..)
                 | ExprKind::Waiting(_)
                 | ExprKind::Int(_)
                 | ExprKind::Bool(_)

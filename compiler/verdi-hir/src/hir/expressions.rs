@@ -113,8 +113,11 @@ pub enum ExprKind {
     /// Code without a value, which a [`Leave`](super::StmtKind::Leave) with this label can end early. One is around a
     /// loop that has a `break`, and one around a body that has a `continue`.
     Scope(Label, Box<Expr>),
-    /// A call of a pure function, with its type arguments.
+    /// A call of a pure function, with its type arguments. With the type [`Ty::Fn`], it is a closure: the
+    /// function gets its other arguments later.
     Call(FnId, Vec<Ty>, Vec<Expr>),
+    /// The call of a function parameter. Code that is lowered, emitted or proved has none.
+    Apply(Box<Expr>, Vec<Expr>),
     /// In a node: a call of a proc of the same kind.
     CallProc(ProcId, Vec<Expr>),
     /// In a node: any element of a list. If there is none, the step is not enabled.

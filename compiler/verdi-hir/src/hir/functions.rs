@@ -41,6 +41,22 @@ pub enum FnRole {
     Timeout,
     /// The requests or the answers of a thread. The function reads tickets, and shows none.
     ThreadPackets,
+    /// A function literal. Its first parameters are what it captures.
+    Literal {
+        /// Whether the source gives it a name.
+        is_named: bool,
+    },
+    /// The copy of a function for some function arguments.
+    Specialized,
+    /// Applying or converting a function argument. It has no source of its own.
+    Dispatch,
+}
+
+impl FnRole {
+    /// Whether the function was added for a function argument, so that no name in the source refers to it.
+    pub fn is_for_argument(self) -> bool {
+        matches!(self, Self::Literal { .. } | Self::Specialized | Self::Dispatch)
+    }
 }
 
 /// A pure function.
@@ -75,4 +91,11 @@ pub struct FnDef {
     pub read_inputs: Vec<u32>,
     /// Its body.
     pub code: Code,
+}
+
+impl FnDef {
+    /// Whether a parameter has a function type. Only copies of such a function are called.
+    pub(crate) fn takes_functions(&self) -> bool {
+        self.code.params.iter().any(|param| self.code.locals[*param].ty.is_function())
+    }
 }

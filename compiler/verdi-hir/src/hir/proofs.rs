@@ -1,6 +1,7 @@
 //! Proofs by hand. Their code stands beside that of the system, so whatever reads a handler does not meet it.
 
 use super::{Code, Expr, LocalId, NetVar, Span, Stmt};
+use crate::visit::VisitorMut;
 use smol_str::SmolStr;
 use std::collections::BTreeMap;
 
@@ -52,13 +53,28 @@ pub struct Annotations {
 impl Annotations {
     /// The expressions of all `keeps`, `requires` and `ensures`.
     pub(crate) fn clauses_mut(&mut self) -> impl Iterator<Item = &mut Expr> {
-        let of_loops = self
-            .loops
-            .values_mut()
-            .flat_map(|it| it.olds.iter_mut().map(|old| &mut old.1).chain(&mut it.conditions));
-        of_loops.chain(self.contracts.values_mut().flat_map(|it| {
+        self.clauses_of(|_| true)
+    }
+
+    /// The clauses of the loops and procs with these bodies.
+    fn clauses_of(&mut self, is_selected: impl Fn(Span) -> bool + Copy) -> impl Iterator<Item = &mut Expr> {
+        let loops = self.loops.iter_mut().filter(move |(body, _)| is_selected(**body));
+        let contracts = self.contracts.iter_mut().filter(move |(body, _)| is_selected(**body));
+        let of_loops = loops.flat_map(|(_, it)| it.olds.iter_mut().map(|old| &mut old.1).chain(&mut it.conditions));
+        of_loops.chain(contracts.flat_map(|(_, it)| {
             it.olds.iter_mut().map(|old| &mut old.1).chain(&mut it.requires).chain(&mut it.ensures)
         }))
+    }
+
+    /// Visits the statements and clauses of the selected blocks.
+    pub(crate) fn visit(&mut self, visitor: &mut impl VisitorMut, is_selected: impl Fn(Span) -> bool + Copy) {
+        let blocks = self.statements.iter_mut().filter(|(block, _)| is_selected(**block));
+        for (_, stmt) in blocks.flat_map(|(_, stmts)| stmts) {
+            visitor.visit_stmt(stmt);
+        }
+        for clause in self.clauses_of(is_selected) {
+            visitor.visit_expr(clause);
+        }
     }
 
     /// The ghost statements of all blocks in some code.

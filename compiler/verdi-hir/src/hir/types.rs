@@ -53,6 +53,8 @@ pub enum Ty {
     Subject(SubjectTy),
     /// In a transformer: `S.Effects`, with `sends: List<(S.Message, Node)>` and `outputs: List<S.Output>`.
     Effects,
+    /// `fn(A, B): C`. Code that is lowered, emitted or proved has none.
+    Fn(Box<FnTy>),
     /// A type parameter.
     Param(TyParamId),
     /// An inference variable. None is left after type checking.
@@ -61,7 +63,20 @@ pub enum Ty {
     Error,
 }
 
+/// The type of a function parameter.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct FnTy {
+    /// The types of the arguments.
+    pub params: Vec<Ty>,
+    /// The type of the result.
+    pub result: Ty,
+}
+
 impl Ty {
+    pub(crate) fn is_function(&self) -> bool {
+        matches!(self, Self::Fn(_))
+    }
+
     /// The types directly inside this one: elements, keys and values, parts of a tuple, type arguments.
     pub fn parts(&self) -> impl Iterator<Item = &Self> {
         let (parts, more): (&[Self], &[Self]) = match self {
@@ -70,6 +85,7 @@ impl Ty {
                 (std::slice::from_ref(key.as_ref()), std::slice::from_ref(value.as_ref()))
             }
             Self::Tuple(parts) | Self::Data(_, parts) => (parts, &[]),
+Self::Fn(ty) => (&ty.params, std::slice::from_ref(&ty.result)),
             Self::Bool
             | Self::Int
             | Self::Str
@@ -103,6 +119,7 @@ impl Ty {
                 (std::slice::from_mut(key.as_mut()), std::slice::from_mut(value.as_mut()))
             }
             Self::Tuple(parts) | Self::Data(_, parts) => (parts, &mut []),
+Self::Fn(ty) => (&mut ty.params, std::slice::from_mut(&mut ty.result)),
             Self::Bool
             | Self::Int
             | Self::Str
@@ -223,6 +240,12 @@ impl CtorRef {
 }
 
 impl super::Program {
+    /// Whether a type has taken the place of a function type.
+    pub(crate) fn stands_for_functions(&self, ty: &Ty) -> bool {
+        let Ty::Data(id, _) = ty else { return false };
+        self.types[*id].ctors.first().is_some_and(|ctor| matches!(ctor.role, CtorRole::Function(_)))
+    }
+
     /// The declaration of a constructor. `members` declare the messages, inputs and outputs.
     pub(crate) fn variant<'p>(
         &'p self,

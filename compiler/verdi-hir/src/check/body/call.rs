@@ -5,6 +5,7 @@ use super::cond::is_capital;
 use super::infer::subst;
 use super::summaries::FnCall;
 use super::{BodyChecker, Context};
+use crate::check::functions::literals::PURE_NOTE;
 use crate::check::resolve::scope::CtorOrKind;
 use crate::check::resolve::signatures::param_tys;
 use crate::check::resolve::suggest::did_you_mean;
@@ -69,10 +70,11 @@ impl BodyChecker<'_, '_> {
 
     /// Checks the arguments of a call that is already in error, to report errors in them.
     pub(crate) fn failed(&mut self, span: Span, args: &[ast::Arg]) -> Expr {
-        let values = args.iter().filter(|arg| !matches!(arg.value.kind, ast::ExprKind::Lambda(..)));
-        values.for_each(|arg| {
-            self.expr(&arg.value, None);
-        });
+        let values = args.iter().filter(|arg| !self.is_function(&arg.value));
+let values: Vec<&ast::Arg> = values.collect();
+        for arg in values {
+self.expr(&arg.value, None);
+}
         error(span)
     }
 
@@ -136,8 +138,14 @@ impl BodyChecker<'_, '_> {
     }
 
     fn call_lower_case(&mut self, span: Span, name: &ast::Name, args: &[ast::Arg]) -> Expr {
+if let Some(call) = self.call_parameter(span, name, args) {
+return call;
+}
         if let Some(local) = self.find_local(&name.text) {
             self.info[local].used = true;
+if self.locals[local].ty == Ty::Error {
+return self.failed(span, args);
+}
             self.error(
                 codes::V0309,
                 name.span,
@@ -190,7 +198,7 @@ impl BodyChecker<'_, '_> {
         args: &[ast::Arg],
     ) -> Expr {
         match args.split_first() {
-            Some((first, rest)) if !matches!(first.value.kind, ast::ExprKind::Lambda(..)) => {
+            Some((first, rest)) if !self.is_function(&first.value) => {
                 let first = self.expr(&first.value, None);
                 self.foreign_call(report, span, name, Some(&first), rest, true)
             }
@@ -217,13 +225,22 @@ impl BodyChecker<'_, '_> {
         }
         self.call_span = span;
         let matched = self.match_args(what, params, args);
-        let mut values = Vec::new();
-        for (slot, (name, ty)) in matched.slots.iter().zip(params) {
-            let Some(arg) = slot else { continue };
-            values.push(self.check(&arg.value, ty, format_args!("`{name}` of {what}")));
+
+        // Literals come last, because the other arguments give their parameters types.
+        let given = matched.slots.iter().enumerate().filter_map(|(at, arg)| Some((at, (*arg)?)));
+        let mut given: Vec<(usize, &ast::Arg)> = given.collect();
+        given.sort_by_key(|(at, arg)| {
+            let is_literal = matches!(arg.value.kind, ast::ExprKind::Function(_));
+            params[*at].1.is_function().then_some((is_literal, arg.span))
+        });
+
+        let mut values = vec![None; params.len()];
+        for (at, arg) in given {
+            let (name, ty) = &params[at];
+            values[at] = Some(self.check(&arg.value, ty, format_args!("`{name}` of {what}")));
         }
         self.missing_args(what, span, params, &matched);
-        (values.len() == params.len()).then_some(values)
+        values.into_iter().collect()
     }
 
     fn call_fn(&mut self, span: Span, name: &ast::Name, id: FnId, args: &[ast::Arg]) -> Expr {
@@ -259,6 +276,7 @@ impl BodyChecker<'_, '_> {
                         guard or a comprehension";
             let note =
                 if self.ghost.is_current { crate::check::proofs::ghost_code::GHOST_NOTE } else { note };
+let note = if self.is_in_literal() { PURE_NOTE } else { note };
             self.report(Diagnostic::error(codes::V0401, name.span, message).note(note));
             return self.failed(span, args);
         }

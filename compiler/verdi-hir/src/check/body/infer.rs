@@ -5,6 +5,7 @@
 //! a supertype, since nothing depends on it yet.
 
 use crate::hir::{Ty, TyParamId};
+use rustc_hash::FxHashSet;
 
 /// The most types that a type may consist of. Only programs that double a type repeatedly exceed it.
 pub(crate) const PARTS_MAX: u32 = 2000;
@@ -40,6 +41,21 @@ impl Infer {
             if let Ty::Infer(var) = var {
                 self.vars[*var as usize].soft = false;
             }
+        }
+    }
+
+    /// Ends the widening of all variables that a type depends on.
+    pub(crate) fn harden_within(&mut self, ty: &Ty) {
+        let mut seen = FxHashSet::default();
+        let mut open = vec![ty.clone()];
+        while let Some(ty) = open.pop() {
+            if let Ty::Infer(var) = ty
+                && seen.insert(var)
+            {
+                self.vars[var as usize].soft = false;
+                open.extend(self.vars[var as usize].ty.clone());
+            }
+            open.extend(ty.parts().cloned());
         }
     }
 

@@ -9,7 +9,7 @@ use crate::check::resolve::owner::Owner;
 use crate::check::resolve::scope::CtorOrKind;
 use crate::check::resolve::signatures::index_of;
 use crate::check::resolve::suggest::did_you_mean;
-use crate::hir::{Durability, Expr, ExprKind, FieldId, FnId, KindId, NetworkId, ProcId, Ty};
+use crate::hir::{Durability, Expr, ExprKind, FieldId, FnId, KindId, LocalId, NetworkId, ProcId, Ty};
 use cranelift_entity::EntityRef;
 use smol_str::SmolStr;
 use verdi_core::Op;
@@ -24,10 +24,10 @@ impl BodyChecker<'_, '_> {
     pub(crate) fn name(&mut self, name: &ast::Name, hint: Option<&Ty>) -> Expr {
         self.offer_values(name, hint);
         if is_capital(&name.text) {
-            self.capitalised_name(name, hint)
-        } else {
-            self.lower_case_name(name, hint)
-        }
+return self.capitalised_name(name, hint);
+}
+let value = self.lower_case_name(name, hint);
+if value.ty.is_function() { self.misplaced_function(name.span, hint) } else { value }
     }
 
     /// Whether a name is that of a value that the program declares.
@@ -88,15 +88,19 @@ impl BodyChecker<'_, '_> {
         }
     }
 
-    fn lower_case_name(&mut self, name: &ast::Name, hint: Option<&Ty>) -> Expr {
-        let span = name.span;
-        if let Some(id) = self.find_local(&name.text) {
+    pub(crate) fn read_local(&mut self, span: Span, id: LocalId) -> Expr {
             self.info[id].used = true;
             self.checker.refer(span, self.locals[id].span);
             if let Some(ghost) = self.info[id].ghost {
                 self.taint.get_or_insert(ghost);
             }
-            return make(span, self.locals[id].ty.clone(), ExprKind::Local(id));
+            make(span, self.locals[id].ty.clone(), ExprKind::Local(id))
+    }
+
+    fn lower_case_name(&mut self, name: &ast::Name, hint: Option<&Ty>) -> Expr {
+        let span = name.span;
+        if let Some(id) = self.find_local(&name.text) {
+            return self.read_local(span, id);
         }
         if name.text == "self" {
             return self.self_node(span);
@@ -171,7 +175,7 @@ impl BodyChecker<'_, '_> {
         Some(make(name.span, ty, ExprKind::Field(id)))
     }
 
-    fn value_param(&mut self, name: &ast::Name) -> Option<Expr> {
+    pub(crate) fn value_param(&mut self, name: &ast::Name) -> Option<Expr> {
         let params = self.checker.value_params(self.env.owner);
         let at = params.iter().take(self.env.params_seen).position(|param| param.name == name.text)?;
         let (ty, declaration) = (self.env.here(params[at].ty.clone()), params[at].span);

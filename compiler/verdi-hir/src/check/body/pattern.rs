@@ -46,6 +46,9 @@ impl BodyChecker<'_, '_> {
     }
 
     fn pattern(&mut self, p: &ast::Pattern, ty: &Ty, bindings: &mut Bindings) -> Pattern {
+        if ty.is_function() {
+            return self.function_pattern(p, bindings);
+        }
         let kind = match &p.kind {
             ast::PatternKind::Wildcard => PatternKind::Wildcard,
             ast::PatternKind::Bind(name) => self.bind_name(name, ty, bindings),
@@ -69,6 +72,19 @@ impl BodyChecker<'_, '_> {
             ast::PatternKind::Error => PatternKind::Error,
         };
         Pattern { span: p.span, ty: ty.clone(), kind }
+    }
+
+    /// The pattern for a function in a request, before functions have constructors.
+    fn function_pattern(&mut self, p: &ast::Pattern, bindings: &mut Bindings) -> Pattern {
+        if !matches!(p.kind, ast::PatternKind::Wildcard) {
+            self.refuse_function_pattern(p.span);
+
+            // The names are still bound, so that their uses are no further errors.
+            let before = self.checker.diagnostics.len();
+            self.pattern(p, &Ty::Error, bindings);
+            self.checker.diagnostics.truncate(before);
+        }
+        crate::build::wildcard(p.span, Ty::Error)
     }
 
     fn bind_name(&mut self, name: &ast::Name, ty: &Ty, bindings: &mut Bindings) -> PatternKind {

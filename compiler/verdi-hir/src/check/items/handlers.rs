@@ -43,10 +43,8 @@ impl<'a> Checker<'a> {
     }
 
     /// A span without trailing white space.
-    fn trimmed(&self, span: Span) -> Span {
-        let source = self.sources.iter().find(|source| source.file == span.file);
-        let text =
-            source.and_then(|source| source.text.get(span.start as usize..span.end as usize)).unwrap_or("");
+    pub(crate) fn trimmed(&self, span: Span) -> Span {
+let text = self.source_of(span);
         Span { end: span.start + text.trim_end().len() as u32, ..span }
     }
 

@@ -6,7 +6,7 @@ use crate::check::body::{BodyChecker, Context, Env};
 use crate::check::resolve::collect::DeclaredNetwork;
 use crate::check::resolve::owner::Owner;
 use crate::hir::{Code, Expr, ExprKind, FnId, NetworkId, Param};
-use crate::visit::VisitorMut;
+use crate::visit::{VisitorMut, declarations};
 use rustc_hash::FxHashMap;
 use smol_str::SmolStr;
 use verdi_syntax::ast;
@@ -100,14 +100,7 @@ impl<'a> Checker<'a> {
                 None => copies.visit_code(&mut fns[*id].code),
             }
         }
-        network.vars.iter_mut().for_each(|var| copies.visit_code(&mut var.init));
-        for rule in &mut network.rules {
-            let codes = rule.domains.iter_mut().chain(&mut rule.guards).chain([&mut rule.body]);
-            codes.for_each(|code| copies.visit_code(code));
-        }
-        for guard in &mut network.resume_guards {
-            copies.visit_code(guard);
-        }
+        declarations::network(&mut copies, &mut network);
         network.name = name;
         let copy = self.program.networks.push(network);
         let heads =

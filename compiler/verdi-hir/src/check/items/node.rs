@@ -248,10 +248,13 @@ impl<'a> Checker<'a> {
 
     /// The source of a span, on one line.
     pub(crate) fn text_of(&self, span: Span) -> SmolStr {
+        self.source_of(span).split_whitespace().collect::<Vec<_>>().join(" ").into()
+    }
+
+    /// The source of a span, as it is written.
+    pub(crate) fn source_of(&self, span: Span) -> &'a str {
         let source = self.sources.iter().find(|source| source.file == span.file);
-        let text =
-            source.and_then(|source| source.text.get(span.start as usize..span.end as usize)).unwrap_or("");
-        text.split_whitespace().collect::<Vec<_>>().join(" ").into()
+        source.and_then(|source| source.text.get(span.start as usize..span.end as usize)).unwrap_or("")
     }
 }
 

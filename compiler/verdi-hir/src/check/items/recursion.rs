@@ -30,7 +30,7 @@ impl Checker<'_> {
         graph
     }
 
-    fn fn_cycles(&mut self) {
+    pub(crate) fn fn_cycles(&mut self) {
         let graph = self.fn_graph();
         let nodes: Vec<FnId> = self.program.fns.keys().collect();
         for (path, span) in cycles(&nodes, |id| graph[id].clone()) {

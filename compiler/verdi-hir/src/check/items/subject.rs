@@ -7,7 +7,8 @@ use crate::check::resolve::owner::Owner;
 use crate::check::resolve::scope::{OwnerScope, TypeName};
 use crate::check::resolve::suggest::did_you_mean;
 use crate::elaborate;
-use crate::hir::{Code, Param, Subject, SystemId, TransformerId, Ty, TyParamId};
+use crate::hir::{Code, FnDef, FnId, Param, Program, Subject, SystemId, TransformerId, Ty, TyParamId};
+use rustc_hash::FxHashSet;
 use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
@@ -278,7 +279,7 @@ impl<'a> Checker<'a> {
         for (ty, def) in self.program.types.iter().skip(first_type) {
             scope.types.insert(def.name.clone(), TypeName::Data(ty));
         }
-        for (id, def) in self.program.fns.iter().filter(|(_, def)| def.system == Some(new)) {
+        for (id, def) in nameable_fns(&self.program).filter(|(_, def)| def.system == Some(new)) {
             scope.fns.entry(def.name.clone()).or_insert(id);
         }
         let kinds = &self.program.systems[new].members.kinds;
@@ -312,6 +313,16 @@ impl<'a> Checker<'a> {
             }
         }
     }
+}
+
+/// The functions that checks of transformed systems and scripts can name. The function of a node does not hide
+/// one at the top of the user's file.
+pub(super) fn nameable_fns(program: &Program) -> impl Iterator<Item = (FnId, &FnDef)> {
+    let declared = || program.fns.iter().filter(|(_, def)| !def.role.is_for_argument());
+    let is_users = |def: &FnDef| !program.library_files.contains(&def.span.file);
+    let at_top = declared().map(|(_, def)| def).filter(|def| def.system.is_none() && def.transformer.is_none());
+    let at_top: FxHashSet<&str> = at_top.filter(|def| is_users(def)).map(|def| def.name.as_str()).collect();
+    declared().filter(move |(_, def)| !(def.of_node && at_top.contains(def.name.as_str())))
 }
 
 fn mentions_param(ty: &Ty) -> bool {

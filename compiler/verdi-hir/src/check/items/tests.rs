@@ -41,13 +41,13 @@ impl<'a> Checker<'a> {
     pub(crate) fn of_program(program: Program) -> Checker<'static> {
         let mut checker = Checker::new(&[]);
         let mut module = ModuleScope::default();
-        for (id, ty) in &program.types {
+        for (id, ty) in program.types.iter().filter(|(id, _)| !program.stands_for_functions(&Ty::Data(*id, Vec::new()))) {
             let system = ty.system.map(Owner::System);
             let scope = system.map(|owner| checker.owners.entry(owner).or_default());
             let types = scope.map_or(&mut module.types, |scope| &mut scope.types);
             types.entry(ty.name.clone()).or_insert(TypeName::Data(id));
         }
-        for (id, def) in &program.fns {
+        for (id, def) in super::subject::nameable_fns(&program) {
             let system = def.system.map(Owner::System);
             let scope = system.map(|owner| checker.owners.entry(owner).or_default());
             scope.map_or(&mut module.fns, |scope| &mut scope.fns).entry(def.name.clone()).or_insert(id);

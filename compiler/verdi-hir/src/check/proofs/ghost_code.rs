@@ -67,7 +67,7 @@ impl<'a> BodyChecker<'_, 'a> {
     pub(crate) fn proof_stmt(&mut self, span: Span, stmt: &ProofStmt) -> StmtKind {
         let message = match stmt {
             ProofStmt::Ghost(inner) => return self.stmt(inner).kind,
-            ProofStmt::Assert(e, uses) if self.ghost.is_current => {
+            ProofStmt::Assert(e, uses) if self.ghost.is_current && !self.is_in_literal() => {
                 return StmtKind::Assert(self.obligation(e, uses), self.checker.text_of(e.span));
             }
             ProofStmt::Assert(..) => "only a `ghost assert` is proved, and can say what its proof uses",
@@ -95,6 +95,10 @@ impl<'a> BodyChecker<'_, 'a> {
 
     /// Reports if it is not.
     fn allows_ghost_code(&mut self, span: Span) -> bool {
+if self.is_in_literal() {
+self.error(codes::V0418, span, "code for a proof cannot stand in a function literal");
+return false;
+}
         if self.ghost.claim_from.is_some() {
             self.error(codes::V0418, span, "what is to be proved cannot have `keeps` in it");
             return false;

@@ -17,6 +17,9 @@ use verdi_core::{CtorRole, FieldRole, TimerRole};
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast::{self, NodeItem, Schedule, SystemBody, SystemItem, TypeBody};
 
+/// Resolves the type of a field. Only those of calls can be functions.
+type Resolve<'a> = fn(&mut Checker<'a>, &TypeScope, &ast::Type) -> Ty;
+
 /// Whether a variant is an input or an output.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Direction {
@@ -83,7 +86,7 @@ impl<'a> Checker<'a> {
             let scope = TypeScope { module: item.module, owner: item.owner, params: item.params.clone() };
             let ctors = match &item.decl.body {
                 TypeBody::Alias(_) => Vec::new(),
-                TypeBody::Record(fields) => vec![self.fielded(&scope, &item.decl.name, fields)],
+                TypeBody::Record(fields) => vec![self.fielded(&scope, &item.decl.name, fields, Self::resolve_type)],
                 TypeBody::Variants(variants) => self.variant_decls(&scope, variants),
             };
             self.program.types[item.id].ctors = ctors;
@@ -104,25 +107,25 @@ impl<'a> Checker<'a> {
     }
 
     fn variant_decl(&mut self, scope: &TypeScope, decl: &ast::VariantDecl) -> Variant {
-        self.fielded(scope, &decl.name, &decl.fields)
+        self.fielded(scope, &decl.name, &decl.fields, Self::resolve_type)
     }
 
-    fn fielded(&mut self, scope: &TypeScope, name: &ast::Name, fields: &[ast::FieldDecl]) -> Variant {
+    fn fielded(&mut self, scope: &TypeScope, name: &ast::Name, fields: &[ast::FieldDecl], resolve: Resolve<'a>) -> Variant {
         self.declare_labels(name.span, fields.iter().map(|field| &field.name));
         Variant {
             name: name.text.clone(),
             role: CtorRole::Plain,
             span: name.span,
-            fields: self.field_decls(scope, fields),
+            fields: self.field_decls(scope, fields, resolve),
         }
     }
 
-    fn field_decls(&mut self, scope: &TypeScope, fields: &[ast::FieldDecl]) -> Vec<(SmolStr, Ty)> {
+    fn field_decls(&mut self, scope: &TypeScope, fields: &[ast::FieldDecl], resolve: Resolve<'a>) -> Vec<(SmolStr, Ty)> {
         let mut known: IndexMap<SmolStr, Span> = IndexMap::new();
         let mut result = Vec::new();
         for field in fields {
             self.capital(&field.name, "field", false);
-            let ty = self.resolve_type(scope, &field.ty);
+            let ty = resolve(self, scope, &field.ty);
             if self.is_new(known.get(&field.name.text).copied(), &field.name, "field") {
                 known.insert(field.name.text.clone(), field.name.span);
                 result.push((field.name.text.clone(), ty));
@@ -170,7 +173,8 @@ impl<'a> Checker<'a> {
         for param in params {
             self.capital(&param.name, "parameter", false);
             let ty = match &param.ty {
-                Some(ty) => self.resolve_type(&scope, ty),
+                Some(ty) if owner.system().is_some_and(|id| self.is_library_node(id)) => self.resolve_param_type(&scope, ty),
+Some(ty) => self.resolve_type(&scope, ty),
                 // The parser has reported it.
                 None => Ty::Error,
             };
@@ -227,7 +231,7 @@ impl<'a> Checker<'a> {
                 "the nodes of a transformer cannot have calls",
             ));
         }
-        let request = self.variant_decl(scope, call);
+        let request = self.fielded(scope, &call.name, &call.fields, Self::resolve_param_type);
         let result =
             result.as_ref().map(|ty| self.resolve_type(scope, ty)).filter(|ty| *ty != Ty::Tuple(Vec::new()));
         let asker = from.as_ref().and_then(|binder| binder.ty.as_ref()).and_then(|written| {
@@ -412,7 +416,7 @@ impl<'a> Checker<'a> {
         for param in params {
             self.capital(&param.name, "parameter", false);
             let ty = match &param.ty {
-                Some(ty) => self.resolve_type(scope, ty),
+                Some(ty) => self.resolve_param_type(scope, ty),
                 // The parser has reported it.
                 None => Ty::Error,
             };

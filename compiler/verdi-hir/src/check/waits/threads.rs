@@ -69,6 +69,9 @@ impl Checker<'_> {
         let known = Vec::from_iter(named.iter().map(known));
         let mut common = known.first().cloned().unwrap_or_default();
         common.retain(|it| known.iter().all(|others| others.contains(it)));
+        // The types for functions come after the properties that would read them.
+        let rewritten = self.foresight.earlier.as_ref().filter(|_| !self.foresight.is_late);
+        common.retain(|(_, ty)| !rewritten.unwrap_or(&self.program).stands_for_functions(ty));
         let positions = |own: &[(SmolStr, Ty)]| {
             common.iter().filter_map(|it| own.iter().position(|own| own == it)).collect()
         };

@@ -439,8 +439,9 @@ impl BodyChecker<'_, '_> {
         rest: bool,
     ) -> Vec<Pattern> {
         let declared = &variant.fields;
-        let mut fields = Vec::from_iter(
-            declared.iter().map(|(_, ty)| ty.clone()).chain([unit()]).map(|ty| build::wildcard(span, ty)),
+        let ty_of = |ty: &Ty| if ty.is_function() { unit() } else { ty.clone() };
+ let mut fields = Vec::from_iter(
+            declared.iter().map(|(_, ty)| ty_of(ty)).chain([unit()]).map(|ty| build::wildcard(span, ty)),
         );
         let is_whole = rest
             || args.is_empty()

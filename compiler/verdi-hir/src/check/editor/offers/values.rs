@@ -113,7 +113,7 @@ impl BodyChecker<'_, '_> {
         if context == Context::Rule {
             word("nodes", Ty::List(Box::new(Ty::Node)));
         }
-        if self.has_clock() {
+        if self.has_clock() && !self.is_in_literal() {
             word("now", Ty::Time);
         }
         if at_node && self.in_transformer() {
@@ -163,6 +163,13 @@ impl BodyChecker<'_, '_> {
         let mut offers = Vec::new();
         for (offer, params, result) in found {
             let detail = self.signature_text(&params, result.as_ref());
+            // A function that is passed gets no parentheses.
+            if let Some(Ty::Fn(expected)) = hint {
+                let fits = params.len() == expected.params.len() && result.is_some_and(|result| self.fits(&result, Some(&expected.result)));
+                offers.extend((offer.kind == OfferKind::Function).then_some(Offer { detail, fits, ..offer }));
+                continue;
+            }
+
             let arguments = Some(params.into_iter().map(|(name, _)| name).collect());
             let fits = result.is_some_and(|result| self.fits(&result, hint));
             offers.push(Offer { detail, arguments, fits, ..offer });
