@@ -529,12 +529,13 @@ module.exports = grammar({
 
     // Types
 
-    _type: ($) => choice($.primitive_type, $.type_identifier, $.generic_type, $.member_type, $.tuple_type),
+    _type: ($) => choice($.primitive_type, $.type_identifier, $.generic_type, $.member_type, $.tuple_type, $.function_type),
 
     primitive_type: (_) => choice('bool', 'int', 'string'),
     generic_type: ($) => seq(field('name', $.type_identifier), '<', commaSep1($._type), '>'),
     member_type: ($) => seq(field('system', $.type_identifier), '.', field('name', $.type_identifier)),
     tuple_type: ($) => seq('(', commaSep($._type), ')'),
+    function_type: ($) => seq('fn', '(', commaSep($._type), ')', ':', field('result', $._type)),
 
     // Statements
 
@@ -576,7 +577,14 @@ module.exports = grammar({
       ),
 
     let_statement: ($) =>
-      seq('let', field('pattern', $._pattern), optional(seq(':', field('type', $._type))), '=', field('value', $._expression)),
+      seq(
+        'let',
+        field('pattern', $._pattern),
+        optional(seq(':', field('type', $._type))),
+        '=',
+        field('value', $._expression),
+        optional(seq('else', field('else', $.block))),
+      ),
     var_statement: ($) => seq('var', $._slot),
     assignment: ($) => seq(field('place', $._expression), choice(':=', '+=', '-='), field('value', $._expression)),
     send_statement: ($) => seq('send', field('message', $._expression), 'to', field('to', $._expression)),
@@ -636,6 +644,7 @@ module.exports = grammar({
         $.quantified_expression,
         $.if_expression,
         $.match_expression,
+        $.function_literal,
         $.block,
       ),
 
@@ -731,6 +740,10 @@ module.exports = grammar({
     _arms: ($) => seq($.arm, repeat(seq($._arm_end, $.arm)), optional($._arm_end)),
     _arm_end: ($) => choice($._ends, seq(',', optional($._ends))),
     arm: ($) => seq(field('pattern', $._pattern), '=>', field('body', $._statement)),
+
+    function_literal: ($) =>
+      seq('fn', field('name', optional($._constructor)), '(', commaSep($.literal_parameter), ')', field('body', $.block)),
+    literal_parameter: ($) => seq(field('pattern', $._pattern), optional(seq(':', field('type', $._type)))),
 
     // Patterns
 

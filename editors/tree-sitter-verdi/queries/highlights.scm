@@ -92,6 +92,7 @@
 
 (self) @variable.builtin
 (parameter name: (identifier) @variable.parameter)
+(literal_parameter pattern: (identifier) @variable.parameter)
 (binder name: (identifier) @variable.parameter)
 (restrict_declaration binder: (identifier) @variable.parameter)
 (state_declaration name: (identifier) @variable.member)
@@ -107,6 +108,10 @@
 (packets_declaration discipline: (identifier) @constant.builtin)
 (service_declaration protocol: (identifier) @constant.builtin)
 ((await_expression quorum: (identifier) @constant.builtin) (#any-of? @constant.builtin "all" "majority"))
+; `settled` is a name, except as a condition of a claim.
+((binary_expression left: (identifier) @constant.builtin operator: ["&&" "==>"]) (#eq? @constant.builtin "settled"))
+((binary_expression operator: "&&" right: (identifier) @constant.builtin) (#eq? @constant.builtin "settled"))
+((reaches_clause goal: (identifier) @constant.builtin) (#eq? @constant.builtin "settled"))
 (wildcard) @character.special
 
 ; Punctuation

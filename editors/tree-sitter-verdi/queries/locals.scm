@@ -3,6 +3,7 @@
 [
   (source_file)
   (function_declaration)
+  (function_literal)
   (system_declaration)
   (transformer_declaration)
   (proof_declaration)
@@ -46,6 +47,7 @@
 
 (parameter name: (identifier) @local.definition.parameter)
 (handler call: (variant (fields (field name: (identifier) @local.definition.parameter))))
+(literal_parameter pattern: (identifier) @local.definition.parameter)
 (binder name: (identifier) @local.definition.parameter)
 (restrict_declaration binder: (identifier) @local.definition.parameter)
 (state_declaration name: (identifier) @local.definition.field)

@@ -143,7 +143,7 @@ static bool is_before_operand(TSLexer *lexer, bool apart) {
 
 // Whether a name or a number follows, and not a word that goes on after an operand, as in `send await to n`.
 static bool is_before_name(TSLexer *lexer) {
-  static const char *const always[] = {"in", "is", "not", "if", "for", "when", NULL};
+  static const char *const always[] = {"in", "is", "not", "if", "else", "for", "when", NULL};
   static const char *const before_an_operand[] = {"to", "at", "from", "under", "uses", "of", "within", NULL};
 
   char word[WORD_MAX];

@@ -32,6 +32,11 @@ test('a soft keyword that is used as a name has no colour', () => {
   assert.deepEqual(coloured('state := max(from, to)'), []);
 });
 
+test('`settled` has a colour as the condition of a claim', () => {
+  assert.deepEqual(coloured('invariant a: settled ==> n.settled'), ['keyword invariant', 'keyword settled']);
+  assert.deepEqual(coloured('settled := f(settled)'), []);
+});
+
 test('the words of a `program` have a colour only there', () => {
   const keywords = (line: string) =>
     tokens(line)

@@ -21,12 +21,17 @@ const OF_PROGRAMS = new Map([
   ['reset', { before: /(?:^|[;{])\s*$/, after: /^\s*=(?![=>])/ }],
 ]);
 
+/** Whether the word between two texts is a whole condition of a claim. */
+const isCondition = (before: string, after: string) =>
+  /(?:^|[:(]|&&)\s*$/.test(before) && /^\s*(?:&&|==>|[;}]|\/\/|if\b|$)/.test(after);
+
 function kindOf(text: string, before: string, after: string): Token['kind'] {
   if (text.startsWith('//')) return 'comment';
   if (text.startsWith('"')) return 'string';
   if (/^(?:\d|true$|false$)/.test(text)) return 'literal';
   if (/^[A-Z]/.test(text)) return 'type';
   if (HARD.has(text)) return 'keyword';
+  if (text === 'settled' && isCondition(before, after)) return 'keyword';
   // An arm of a `match` may be a jump, and end with a comma.
   if (/^(?:break|continue)$/.test(text) && /=> *$/.test(before)) return 'keyword';
   // `start = "…"` is a rule of a `program`, like `reset = "…"`. Elsewhere, `start` is a usual soft keyword.
