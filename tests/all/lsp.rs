@@ -4,6 +4,7 @@ mod calls;
 mod client;
 mod features;
 mod files;
+mod functions;
 mod mappings;
 mod programs;
 mod protocol;

@@ -166,7 +166,17 @@ pub(crate) fn completion(
     }
     let mut items = words(&cursor, range, form.snippets);
     let at_start = !items.is_empty();
-    let offers = ask(documents, path, &cursor).offers;
+
+    let found = ask(documents, path, &cursor);
+    if found.signature.is_some_and(|signature| expects_function(&cursor, &signature)) {
+        items.push(if form.snippets {
+            snippet("fn", snippets::LITERAL, range)
+        } else {
+            keyword("fn", range)
+        });
+    }
+
+    let offers = found.offers;
     for (at, offer) in offers.iter().enumerate() {
         // At the start of a line of statements, a keyword is as likely as a name.
         let order = format!("{}{at:04}", if offer.fits { 'a' } else { 'c' });
@@ -197,19 +207,29 @@ fn words(cursor: &Cursor<'_>, range: Range, with_gaps: bool) -> Vec<CompletionIt
     let with_gaps = with_gaps && !words.contains(&"reset") && words != ["node"];
     for word in words {
         items.push(keyword(word, range));
-        if let Some((shown, text)) = snippets::of_line(word).filter(|_| with_gaps) {
-            items.push(CompletionItem {
-                label: shown.to_owned(),
-                kind: Some(CompletionItemKind::SNIPPET),
-                filter_text: Some(word.to_owned()),
-                sort_text: Some(format!("b{word}~")),
-                insert_text_format: Some(InsertTextFormat::SNIPPET),
-                text_edit: Some(edit(range, text.to_owned())),
-                ..CompletionItem::default()
-            });
+        if let Some(line) = snippets::of_line(word).filter(|_| with_gaps) {
+            items.push(snippet(word, line, range));
         }
     }
     items
+}
+
+/// Whether the cursor begins the argument for a parameter with a function type.
+fn expects_function(cursor: &Cursor<'_>, signature: &Signature) -> bool {
+    let begins_argument = cursor.text[..cursor.start].trim_end().ends_with(['(', ',', ':']);
+    begins_argument && signature.parameters.get(signature.active).is_some_and(|it| it.contains(": fn("))
+}
+
+fn snippet(word: &str, (shown, text): (&str, &str), range: Range) -> CompletionItem {
+    CompletionItem {
+        label: shown.to_owned(),
+        kind: Some(CompletionItemKind::SNIPPET),
+        filter_text: Some(word.to_owned()),
+        sort_text: Some(format!("b{word}~")),
+        insert_text_format: Some(InsertTextFormat::SNIPPET),
+        text_edit: Some(edit(range, text.to_owned())),
+        ..CompletionItem::default()
+    }
 }
 
 fn keyword(word: &str, range: Range) -> CompletionItem {

@@ -10,8 +10,9 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     ("type", "type Name = …", "Declares a type: variants, a record, or another name for a type."),
     (
         "fn",
-        "fn name(…): Type { … }",
-        "Declares a function. It only computes a value, and cannot be recursive.",
+        "fn name(…): Type { … }\nfn(x) { … }\nfn(Type): Type",
+        "Declares a function. It only computes a value, and cannot be recursive. A literal `fn(x) { … }` is the \
+         argument for a parameter with a function type, and copies the variables that it reads.",
     ),
     (
         "system",
@@ -172,6 +173,11 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
         "bound resume <= n\nresume node",
         "The rule that lets a handler continue after a `yield` or an `await until`, and a spawned thread begin.",
     ),
+    (
+        "is_given",
+        "is_given(parameter): bool",
+        "In a node at the top of a file: whether the instance has an argument for the parameter.",
+    ),
     ("waiting", "waiting(node): int", "In a property: the number of handlers that wait at a node."),
     (
         "threads",
@@ -207,10 +213,20 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     ),
     ("at", "input Name(…) at node", "Names the node where an event happens."),
     ("self", "self", "The node that runs this code."),
-    ("let", "let pattern = value", "Gives a name to a value that does not change."),
+    (
+        "let",
+        "let pattern = value\nlet pattern = value else { … }",
+        "Gives a name to a value that does not change. If the pattern does not match, the `else` block runs.",
+    ),
     ("var", "var name = value", "Declares a variable, which `:=` changes."),
     (
-        "if else",
+        "else",
+        "if condition { … } else { … }\nlet pattern = value else { … }",
+        "Runs if the condition is false, or the pattern does not match. After `let`, the block must leave by \
+         `return`, `break` or `continue`.",
+    ),
+    (
+        "if",
         "if condition { … } else { … }",
         "Chooses by a condition. With `let`, the condition is that a value matches a pattern.",
     ),

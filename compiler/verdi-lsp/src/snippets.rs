@@ -37,10 +37,14 @@ const LINES: &[(&str, &str, &str)] = &[
     ("bound", "bound rule <= n", "bound ${1:drop} <= ${2:1}"),
     ("domain", "domain Input.field = […]", "domain ${1:Input}.${2:field} = [$0]"),
     ("reaches", "reaches name: …", "reaches ${1:name}: $0"),
+    ("let", "let … = … else { … }", "let ${1:Some(x)} = ${2:value} else { ${3:return} }"),
     ("if", "if … { … }", "if ${1:condition} {\n  $0\n}"),
     ("for", "for … in … { … }", "for ${1:x} in ${2:xs} {\n  $0\n}"),
     ("match", "match … { … }", "match ${1:value} {\n  $0\n}"),
 ];
+
+/// A function literal: what is shown, and the text with its gaps.
+pub(crate) const LITERAL: (&str, &str) = ("fn(…) { … }", "fn($1) { $0 }");
 
 /// What a line can look like that begins with a word.
 pub(crate) fn of_line(word: &str) -> Option<(&'static str, &'static str)> {
@@ -65,6 +69,7 @@ const AFTER: &[(&str, &[&str])] = &[
 
 /// The words that can come later in a line, by its first word.
 const LATER: &[(&str, &[&str])] = &[
+    ("let", &["else"]),
     ("send", &["to"]),
     ("broadcast", &["to"]),
     ("output", &["to"]),

@@ -142,7 +142,24 @@ fn contains(name: &str, query: &str) -> bool {
     query.chars().flat_map(char::to_lowercase).all(|wanted| letters.any(|letter| letter == wanted))
 }
 
-/// Declarations of several lines, and blocks of comments.
+/// The offsets of the braces that stand directly in parentheses, as those of a function literal do.
+fn blocks_in_arguments(file: FileId, text: &str) -> Vec<(u32, u32)> {
+    let mut open: Vec<(&str, u32)> = Vec::new();
+    let mut found = Vec::new();
+    for (token, span) in verdi_syntax::tokens(file, text) {
+        if matches!(token, "(" | "[" | "{") {
+            open.push((token, span.start));
+        } else if matches!(token, ")" | "]" | "}")
+            && let Some(("{", start)) = open.pop()
+            && open.last().is_some_and(|(outer, _)| *outer == "(")
+        {
+            found.push((start, span.start));
+        }
+    }
+    found
+}
+
+/// Declarations and function literals of several lines, and blocks of comments.
 pub(crate) fn folds(analysis: &Analysis, file: FileId) -> Vec<FoldingRange> {
     let lines = analysis.lines(file);
     let mut found = Vec::new();
@@ -150,6 +167,10 @@ pub(crate) fn folds(analysis: &Analysis, file: FileId) -> Vec<FoldingRange> {
         let whole = declaration.whole;
         found.push((lines.line(whole.start), lines.line(whole.end), None));
     });
+    for (start, end) in blocks_in_arguments(file, lines.text()) {
+        found.push((lines.line(start), lines.line(end), None));
+    }
+
     let comments = classes(file, lines.text()).into_iter().filter(|(class, _)| *class == TokenClass::Comment);
     let mut block: Option<(u32, u32)> = None;
     for line in comments.map(|(_, span)| lines.line(span.start)) {

@@ -61,6 +61,14 @@ pub(crate) fn tokens(analysis: &Analysis, file: FileId) -> Vec<SemanticToken> {
             .or_else(|| analysis.local(declared).map(|_| SemanticTokenType::VARIABLE))
             .or_else(|| operations.get(&place).map(|()| SemanticTokenType::FUNCTION))
     };
+    // Runs and tests use the name of a function literal as a constructor.
+    let of_literal = |place: Span| {
+        let (before, name) = lines.text().split_at_checked(place.start as usize)?;
+        let is_literal = before.trim_end_matches(' ').rsplit([' ', '(', ',']).next() == Some("fn")
+            && name.starts_with(char::is_uppercase);
+        is_literal.then_some(SemanticTokenType::ENUM_MEMBER)
+    };
+
     let (mut last_line, mut last_start) = (0, 0);
     let mut found = Vec::new();
     for (class, place) in classes(file, lines.text()) {
@@ -69,7 +77,7 @@ pub(crate) fn tokens(analysis: &Analysis, file: FileId) -> Vec<SemanticToken> {
             TokenClass::Number => Some(SemanticTokenType::NUMBER),
             TokenClass::String => Some(SemanticTokenType::STRING),
             TokenClass::Comment => Some(SemanticTokenType::COMMENT),
-            TokenClass::Name => of_name(place),
+            TokenClass::Name => of_name(place).or_else(|| of_literal(place)),
         };
         let Some(token_type) = ty.and_then(|ty| TYPES.iter().position(|known| *known == ty)) else {
             continue;
