@@ -4,6 +4,7 @@ mod data;
 mod errors;
 mod format;
 mod formatting;
+mod functions;
 mod limits;
 mod mutations;
 mod properties;

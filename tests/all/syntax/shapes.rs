@@ -36,6 +36,39 @@ fn table(parse: fn(&str) -> String, rows: &[(&str, &str)]) {
 }
 
 #[test]
+fn function_literals_and_types() {
+    table(
+        statements,
+        &[
+            ("f(fn() { 1 })", "f((fn() {1}))"),
+            ("f(by: fn Take((a, _), to: int,) { a })", "f(by: (fn Take((a, _), to: int) {a}))"),
+            ("f(fn(x) {\n let y = x\n -y\n},\n 1)", "f((fn(x) {let y = x; (-y)}), 1)"),
+            ("if f(fn(x) { x }) { 1 }", "(if f((fn(x) {x})) {1})"),
+            ("match f(fn(x) { x }) { _ => 1 }", "(match f((fn(x) {x})) [_ => 1])"),
+            ("for y in f(fn(x) { x }) { y }", "for y in f((fn(x) {x})) {y};"),
+            ("while (f(fn(x) {\n g()\n x\n})) { 1 }", "<while> f((fn(x) {g(); x})) {1};"),
+            ("f(fn: a.fn)", "f(fn: a.fn)"),
+            ("let g: fn(K, V): Set<K> = h", "let g: (fn(K, V): Set<K>) = h;"),
+            ("let g: fn(): fn(A): (A, B) = h", "let g: (fn(): (fn(A): (A, B))) = h;"),
+        ],
+    );
+}
+
+#[test]
+fn an_else_belongs_to_a_let_unless_it_follows_a_brace() {
+    table(
+        statements,
+        &[
+            ("let Some(x) = a else { return }", "let <Some(x)> = a <else> {return;};"),
+            ("let [x]: List<T> = a\n else { break }\n x", "let [x]: List<T> = a <else> {break}; x"),
+            ("let [x] = f(fn() { 1 }) else { break }", "let [x] = f((fn() {1})) <else> {break};"),
+            ("let x = if a { b }\n else { c }", "let x = (if a {b} else {c});"),
+            ("let 1 = (if a { b } else { c }) else { d }", "let 1 = (if a {b} else {c}) <else> {d};"),
+        ],
+    );
+}
+
+#[test]
 fn spawn_loop_and_while_are_keywords_only_where_no_name_can_stand() {
     for keyword in [
         "spawn f(1)",
