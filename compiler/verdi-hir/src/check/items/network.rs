@@ -366,37 +366,56 @@ struct MisplacedEvent {
     why: &'static str,
 }
 
-/// The number of events on the path with the most, which must not exceed one.
-fn events(e: &Expr, looped: bool) -> Result<usize, MisplacedEvent> {
-    match &e.kind {
-        ExprKind::Block(stmts, result) => {
-            let mut sum = 0;
-            for stmt in stmts {
-                let own = events_of(stmt, looped)?;
-                if sum + own > 1 {
-                    return Err(MisplacedEvent {
-                        span: stmt.span,
-                        why: "a rule can only make one event happen, and this is a second one",
-                    });
-                }
-                sum += own;
-            }
-            let last = result.as_ref().map_or(Ok(0), |result| events(result, looped))?;
-            Ok(sum + last)
+/// The number of events on the path with the most.
+#[derive(Clone, Copy, Default)]
+struct Events {
+    /// Among all paths through some code. It must not exceed one.
+    most: usize,
+    /// Among the paths that may not return.
+    continuing: usize,
+}
+
+impl Events {
+    /// The events of a choice between two branches.
+    fn or(self, other: Self) -> Self {
+        Self { most: self.most.max(other.most), continuing: self.continuing.max(other.continuing) }
+    }
+
+    /// The events of this code, followed by the code at `span`.
+    fn then(self, next: Self, span: Span) -> Result<Self, MisplacedEvent> {
+        let most = self.most.max(self.continuing + next.most);
+        if most > 1 {
+            let why = "a rule can only make one event happen, and this is a second one";
+            return Err(MisplacedEvent { span, why });
         }
-        ExprKind::If(_, then, other) => {
-            let then = events(then, looped)?;
-            Ok(then.max(other.as_ref().map_or(Ok(0), |other| events(other, looped))?))
-        }
-        ExprKind::Scope(_, body) => events(body, looped),
-        ExprKind::Match(_, arms) => {
-            arms.iter().try_fold(0, |most, arm| Ok(most.max(events(&arm.body, looped)?)))
-        }
-        _ => Ok(0),
+        Ok(Self { most, continuing: self.continuing + next.continuing })
     }
 }
 
-fn events_of(stmt: &Stmt, looped: bool) -> Result<usize, MisplacedEvent> {
+fn events(e: &Expr, looped: bool) -> Result<Events, MisplacedEvent> {
+    match &e.kind {
+        ExprKind::Block(stmts, result) => {
+            let mut sum = Events::default();
+            for stmt in stmts {
+                sum = sum.then(events_of(stmt, looped)?, stmt.span)?;
+            }
+            if let Some(result) = result {
+                sum = sum.then(events(result, looped)?, result.span)?;
+            }
+
+            let returns = crate::check::diverges(e) && e.leaves().is_empty();
+            Ok(if returns { Events { continuing: 0, ..sum } } else { sum })
+        }
+        ExprKind::If(_, then, Some(other)) => Ok(events(then, looped)?.or(events(other, looped)?)),
+        ExprKind::If(_, body, None) | ExprKind::Scope(_, body) => events(body, looped),
+        ExprKind::Match(_, arms) => {
+            arms.iter().try_fold(Events::default(), |all, arm| Ok(all.or(events(&arm.body, looped)?)))
+        }
+        _ => Ok(Events::default()),
+    }
+}
+
+fn events_of(stmt: &Stmt, looped: bool) -> Result<Events, MisplacedEvent> {
     match &stmt.kind {
         StmtKind::Fire(_) => {
             if looped {
@@ -405,12 +424,11 @@ fn events_of(stmt: &Stmt, looped: bool) -> Result<usize, MisplacedEvent> {
                     why: "a rule can only make one event happen, so events cannot be in a loop",
                 });
             }
-            Ok(1)
+            Ok(Events { most: 1, continuing: 1 })
         }
-        StmtKind::Expr(e) => events(e, looped),
+        StmtKind::Let(_, e) | StmtKind::Expr(e) => events(e, looped),
         StmtKind::For(_, _, body) | StmtKind::Loop(body) => events(body, true),
-        StmtKind::Let(..)
-        | StmtKind::Assign(..)
+        StmtKind::Assign(..)
         | StmtKind::Update(..)
         | StmtKind::Send(..)
         | StmtKind::Broadcast(..)
@@ -423,7 +441,7 @@ fn events_of(stmt: &Stmt, looped: bool) -> Result<usize, MisplacedEvent> {
         | StmtKind::Leave(_)
         | StmtKind::Spawn { .. }
         | StmtKind::AddPacket(_)
-        | StmtKind::RemovePacket(_) => Ok(0),
+        | StmtKind::RemovePacket(_) => Ok(Events::default()),
     }
 }
 
