@@ -3,6 +3,7 @@
 use super::BodyChecker;
 use super::build::error;
 use super::expr::ValueUse;
+use super::foreign_functions::{METHOD_NOTE, is_literal};
 use super::foreign_words::{self, Operands};
 use super::place::error_stmt;
 use crate::hir::{Expr, StmtKind, Ty};
@@ -64,18 +65,11 @@ impl BodyChecker<'_, '_> {
         let ty = first.map_or(Ty::Error, |first| self.infer.shallow(&first.ty));
         let mut function = None;
         for arg in rest {
-            if let ast::ExprKind::Lambda(params, names, body) = &arg.value.kind {
-                if !matches!(body.kind, ast::ExprKind::Block(_)) {
-                    self.lambda(&ty, names, body);
-                }
-                let params = self.checker.text_of(*params).to_string();
-                let body = match &body.kind {
-                    ast::ExprKind::Block(ast::Block { stmts, result: Some(result), .. })
-                        if stmts.is_empty() =>
-                    {
-                        result.span
-                    }
-                    _ => body.span,
+            if is_literal(&arg.value) {
+                let Some((params, body)) = self.literal_for_method(&ty, &arg.value) else {
+                    self.checker.diagnostics.extend(inner);
+                    self.report(if is_function { report } else { report.note(METHOD_NOTE) });
+                    return error(span);
                 };
                 function = Some((params, self.operand_text(body, &mut inner)));
             } else {
@@ -109,24 +103,6 @@ impl BodyChecker<'_, '_> {
         self.corrections.push(Correction { span, text, report: self.checker.diagnostics.len() });
         self.report(report);
         Expr { ty: meant_ty(template, &ty), ..error(span) }
-    }
-
-    /// Checks the body of a function that is passed to a method of such a receiver.
-    fn lambda(&mut self, receiver: &Ty, names: &[ast::Name], body: &ast::Expr) {
-        let element = match receiver {
-            Ty::List(t) | Ty::Set(t) => t.as_ref().clone(),
-            _ => Ty::Error,
-        };
-        self.without_effects(|b| {
-            b.scoped(|b| {
-                for name in names {
-                    let ty = if names.len() == 1 { element.clone() } else { Ty::Error };
-                    let id = b.declare(name, ty, false);
-                    b.info[id].used = true;
-                }
-                b.expr(body, None);
-            });
-        });
     }
 
     /// Whether there is no operator next to an expression, so that its correction needs no parentheses.
@@ -203,16 +179,6 @@ impl BodyChecker<'_, '_> {
             format!(" := {place} {sign} 1"),
         ));
         true
-    }
-
-    /// `x => e` that is not an argument of a method.
-    pub(crate) fn function_as_value(&mut self, e: &ast::Expr) -> Expr {
-        self.report(
-            Diagnostic::error(codes::V0118, e.span, "functions are not values and cannot be passed").note(
-                "declare the function with `fn`, and call it by its name; implication is written `==>`",
-            ),
-        );
-        error(e.span)
     }
 
     /// Reports `place *= e`, or `+=` on a collection. `ty` is that of the place, whose errors follow so many diagnostics.

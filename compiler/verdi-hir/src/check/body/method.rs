@@ -137,7 +137,7 @@ impl BodyChecker<'_, '_> {
         let op = match self.method_named(&receiver.ty, name, args.len()) {
             Ok(op) => op,
             Err(Some(report)) => return self.foreign_call(*report, span, name, Some(&receiver), args, false),
-            Err(None) if args.iter().any(|arg| matches!(arg.value.kind, ast::ExprKind::Lambda(..))) => {
+            Err(None) if args.iter().any(|arg| super::foreign_functions::is_literal(&arg.value)) => {
                 let report =
                     Diagnostic::error(codes::V0208, name.span, format!("there is no method `{}`", name.text));
                 return self.foreign_call(report, span, name, Some(&receiver), args, false);
