@@ -155,6 +155,13 @@ impl GhostRemover {
     }
 
     fn is_ghost(&self, e: &Expr) -> bool {
+        // The block of a `let … else` adds nothing to the value, and loses its ghost state like any other.
+        if let Form::If(Condition::Let(_, value), then, Some(otherwise)) = Form::of(e)
+            && verdi_hir::diverges(otherwise)
+        {
+            return self.is_ghost(value) || self.is_ghost(then);
+        }
+
         let mut ghost = false;
         visit::preorder(e, |node| {
             if let TreeNode::Expr(e) = node {

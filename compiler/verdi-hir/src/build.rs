@@ -85,6 +85,26 @@ pub(crate) fn bind(span: Span, local: LocalId, ty: Ty) -> Pattern {
     Pattern { span, ty, kind: PatternKind::Bind(local) }
 }
 
+/// The value of one variable, or the tuple of the values of several.
+pub(crate) fn read_all(span: Span, variables: &[LocalId], locals: &PrimaryMap<LocalId, Local>) -> Expr {
+    let value = |local: &LocalId| read(span, *local, locals[*local].ty.clone());
+    match variables {
+        [only] => value(only),
+        _ => tuple(span, variables.iter().map(value).collect()),
+    }
+}
+
+/// The pattern that binds variables to a value of [`read_all`].
+pub(crate) fn bind_all(span: Span, variables: &[LocalId], locals: &PrimaryMap<LocalId, Local>) -> Pattern {
+    let part = |local: &LocalId| bind(locals[*local].span, *local, locals[*local].ty.clone());
+    if let [only] = variables {
+        return part(only);
+    }
+    let parts: Vec<Pattern> = variables.iter().map(part).collect();
+    let ty = Ty::Tuple(parts.iter().map(|part| part.ty.clone()).collect());
+    Pattern { span, ty, kind: PatternKind::Tuple(parts) }
+}
+
 /// The pattern `(first, second)`.
 pub(crate) fn pair(first: Pattern, second: Pattern) -> Pattern {
     let ty = Ty::Tuple(vec![first.ty.clone(), second.ty.clone()]);

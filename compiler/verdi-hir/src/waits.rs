@@ -47,7 +47,7 @@ use verdi_core::{CtorRole, DataRole, Fairness, FieldRole, FileId, HIDDEN, Op, Pl
 
 pub(crate) use reach::reached;
 pub use rest::waits;
-pub(crate) use rest::{operands, stmt_operands};
+pub(crate) use rest::{free_variables, operands, stmt_operands, with_own_variables};
 pub use unmade::Unmade;
 pub(crate) use views::define_view;
 

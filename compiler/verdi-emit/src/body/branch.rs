@@ -222,9 +222,14 @@ impl<'a> Body<'_, 'a> {
         {
             return format!("if let {} = {} {{ {body} }}", rust_pattern.text, scrutinee.text);
         }
+
+        // After `await until`, a single arm takes apart a value that is known to match.
+        let is_partial = arms.len() == 1 && self.is_refutable(&arms[0].pattern);
+        let rest = is_partial.then(|| "_ => unreachable!(\"the pattern is known to match\"),".to_owned());
         let arms: Vec<String> = all
             .into_iter()
             .map(|(rust_pattern, body)| format!("{} => {{ {body} }}", rust_pattern.text))
+            .chain(rest)
             .collect();
         format!("match {} {{ {} }}", without_parentheses(&scrutinee.text), arms.join("\n"))
     }

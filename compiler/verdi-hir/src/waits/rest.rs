@@ -183,7 +183,7 @@ impl Visitor for Variables {
 }
 
 /// The variables that an expression needs and does not bind.
-pub(super) fn free_variables(expr: &Expr) -> BTreeSet<LocalId> {
+pub(crate) fn free_variables(expr: &Expr) -> BTreeSet<LocalId> {
     Variables::of(expr).free()
 }
 
@@ -206,7 +206,7 @@ pub(super) fn with_used_variables(params: Vec<LocalId>, body: Expr, locals: &Loc
 }
 
 /// A copy of an expression that binds other variables.
-pub(super) fn with_own_variables(expr: &Expr, locals: &mut Locals) -> Expr {
+pub(crate) fn with_own_variables(expr: &Expr, locals: &mut Locals) -> Expr {
     let bound = Variables::of(expr).bound.into_iter();
     let mut copy = expr.clone();
     Rename(bound.map(|local| (local, locals.push(locals[local].clone()))).collect()).visit_expr(&mut copy);

@@ -76,7 +76,7 @@ impl BodyChecker<'_, '_> {
 
     /// Whether the program may have declared a value of this name. Only in handlers and procs is it certain that it
     /// has not.
-    fn is_declared(&self, name: &str) -> bool {
+    pub(super) fn is_declared(&self, name: &str) -> bool {
         !matches!(self.env.context, Context::Handler | Context::Proc(_))
             || self.find_local(name).is_some()
             || self
@@ -147,6 +147,10 @@ impl BodyChecker<'_, '_> {
         self.checker.used.fields.insert((owner, kind, index_of(field)));
         self.checker.refer_to_field(name.span, owner, kind, field);
         match self.env.context {
+            Context::Const if self.env.initializes_monitor => {
+                self.report_state_in_monitor_init(span, name, &field_ty);
+                return error(span);
+            }
             Context::Handler | Context::Proc(_) | Context::Const => {
                 self.report(
                     Diagnostic::error(

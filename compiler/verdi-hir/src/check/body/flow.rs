@@ -44,6 +44,7 @@ impl BodyChecker<'_, '_> {
         if !ghosts.is_empty() {
             self.ghost.annotations.statements.insert(block.span, ghosts);
         }
+        self.close_until_names();
         self.scopes.pop();
         expr
     }

@@ -22,6 +22,9 @@ impl BodyChecker<'_, '_> {
     pub(crate) fn stmt(&mut self, s: &ast::Stmt) -> Stmt {
         let kind = match &s.kind {
             ast::StmtKind::Let(pattern, ty, e) => self.let_stmt(pattern, ty.as_ref(), e),
+            ast::StmtKind::LetElse(pattern, ty, e, otherwise) => {
+                self.let_else(s.span, pattern, ty.as_ref(), e, otherwise)
+            }
             ast::StmtKind::Var(name, ty, e) => self.var_stmt(name, ty.as_ref(), e),
             ast::StmtKind::Assign(place, e) => self.assign(s.span, place, e),
             ast::StmtKind::Compound(place, sign, e) => self.compound(s.span, place, *sign, e),
@@ -70,7 +73,7 @@ impl BodyChecker<'_, '_> {
     }
 
     /// The value of a `let` or `var`, its type, and where ghost state was read for it.
-    fn bound_value(&mut self, ty: Option<&ast::Type>, e: &ast::Expr) -> (Expr, Ty, Option<Span>) {
+    pub(super) fn bound_value(&mut self, ty: Option<&ast::Type>, e: &ast::Expr) -> (Expr, Ty, Option<Span>) {
         let scope = self.env.types();
         let stated = ty.map(|ty| self.checker.resolve_type(&scope, ty));
         let (expr, ghost) = self.tracking_ghost(|b| match &stated {

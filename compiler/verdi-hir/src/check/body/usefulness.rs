@@ -407,7 +407,7 @@ fn alternatives(pat: Pat) -> Vec<Pat> {
     }
 }
 
-/// Warns about an `if let` whose pattern matches every value.
+/// Warns about an `if let` or `let … else` whose pattern matches every value.
 pub(crate) fn check_if_let(checker: &mut Checker<'_>, pattern: &Pattern, ty: &Ty) {
     let Some(pat) = strip(pattern) else { return };
     if *ty != Ty::Error && uncovered(checker, ty, &[pat]).is_empty() {
@@ -431,7 +431,10 @@ pub(crate) fn check_irrefutable(checker: &mut Checker<'_>, pattern: &Pattern, wh
             pattern.span,
             format!("the pattern of {what} must match every value, but `{}` is not matched", first.value),
         );
-        report = report.note("use `if let … { } else { }` or `match`");
+        let written = checker.text_of(pattern.span);
+        report = report.note(format!(
+            "say what happens otherwise: `let {written} = … else {{ … }}`, with `return`, `break` or `continue`"
+        ));
         checker.report(report);
     }
 }

@@ -169,8 +169,8 @@ impl<'a> Checker<'a> {
             let mut field = self.state_field(&scope, state);
             if let Some(init) = &state.init {
                 let what = format!("the initial value of `{}`", state.name.text);
-                field.init =
-                    self.const_code(Env::new(module, owner, Context::Const), init, &field.ty.clone(), &what);
+                let env = Env { initializes_monitor: true, ..Env::new(module, owner, Context::Const) };
+                field.init = self.const_code(env, init, &field.ty.clone(), &what);
             }
             if self.is_new(known.get(&state.name.text).copied(), &state.name, "field") {
                 known.insert(state.name.text.clone(), state.name.span);
@@ -254,6 +254,22 @@ impl BodyChecker<'_, '_> {
             return Some(error(span));
         }
         Some(make(span, field.ty.clone(), ExprKind::Monitor(position as u32, Some(id))))
+    }
+
+    /// Reports that the initial value of a monitor's field reads a field of a node, which is of type `ty`.
+    pub(crate) fn report_state_in_monitor_init(&mut self, span: Span, field: &ast::Name, ty: &Ty) {
+        let shown = self.show(ty);
+        let read = self.checker.text_of(span);
+        let message = "the initial value of a monitor cannot read the state of a node";
+        self.report(
+            Diagnostic::error(codes::V0404, span, message)
+                .label("this is computed before there is a world")
+                .note(format!("write the value that `{}` has after `on start`", field.text))
+                .note(format!(
+                    "if that varies, begin with `Option<{shown}> = None`, and store `Some({read})` in `on step`; \
+                     the first step then has no earlier value"
+                )),
+        );
     }
 
     /// The pattern of a monitor's event, and the kind that its node must have.
