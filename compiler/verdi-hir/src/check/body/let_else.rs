@@ -48,8 +48,15 @@ impl BodyChecker<'_, '_> {
         let checked = self.block(block, ValueUse::Discarded);
         self.ghost_control = control;
 
+        // A value at the end is meant as a default. That it is unused would be the wrong advice.
+        let last = block.result.as_ref().map(|result| result.span);
+        self.checker
+            .diagnostics
+            .pop_if(|report| report.code == codes::V0412 && Some(report.primary.span) == last);
+
         // A statement with an error may be the one that was meant to leave.
-        let has_errors = self.holes || self.checker.diagnostics[reported..].iter().any(Diagnostic::is_error);
+        let has_errors =
+            self.holes || self.checker.diagnostics.iter().skip(reported).any(Diagnostic::is_error);
         if !has_errors && !diverges(&checked) {
             let message = "the `else` of a `let` must leave by `return`, `break` or `continue`";
             let end = Span { start: block.span.end.saturating_sub(1), ..block.span };
