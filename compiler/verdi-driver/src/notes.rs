@@ -41,6 +41,9 @@ pub enum Note {
         gaps: Vec<Gap>,
         cause: Option<Cause>,
     },
+    SkippedRow {
+        kind: String,
+    },
     Unsettled {
         limits: Vec<String>,
     },

@@ -270,6 +270,11 @@ fn described(prover: Prover<'_, '_>, target: &Target<'_>, mut report: ProofRepor
         let unused = target.timing.assumed.and_then(|it| clocks::unused_note(it, has_timers));
         report.notes.extend(unused.filter(|note| !report.notes.contains(note)));
     }
+    if target.timing.assumed.is_none() {
+        let stopped = verdi_hir::lower::stopped_clocks(&session.program, target.system);
+        report.notes.extend(stopped.map(|note| note + ".").filter(|note| !report.notes.contains(note)));
+    }
+
     let mut assumptions = assumptions(session, &system.members);
     let own: Vec<String> = report.assumptions.drain(..).filter(|it| !assumptions.contains(it)).collect();
     assumptions.extend(own);

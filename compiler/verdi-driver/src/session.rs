@@ -7,6 +7,7 @@ pub mod fs;
 mod overrides;
 pub(crate) mod reload;
 mod select;
+pub mod services;
 pub mod stamps;
 pub mod stdlib;
 
@@ -354,7 +355,7 @@ impl Session {
             (diagnostics, names) = (checked.diagnostics, checked.names);
             self.with_proofs = Some(checked.program).into();
         }
-        self.program = program;
+        self.program = hir::Program { watched_stores: self.watched_stores(), ..program };
         self.names = names;
         // A declaration that could not be parsed may contain what a warning misses.
         let parsed = !self.has_errors();

@@ -2,7 +2,8 @@
 //! name from here.
 //!
 //! Transformers and services are known by name, and only if a file of the library declares them. [`raft`] and
-//! [`sessions`] are also recognized by their declarations, so that users can deploy changed copies.
+//! [`sessions`] are also recognized by their declarations, so that users can deploy changed copies. So are
+//! brokers, transactions and the test of an `Update`.
 
 pub mod raft;
 pub(crate) mod released_lines;
@@ -41,6 +42,8 @@ pub mod sessions {
 
 /// The declarations of `std.services`.
 pub mod services {
+    /// The name of the module.
+    pub const MODULE: &str = "std.services";
     /// The folder with the module's files.
     pub const FOLDER: &str = "stdlib/services/";
 
@@ -61,6 +64,11 @@ pub mod services {
     pub const ORDERED: &str = "ordered";
     /// The broker's parameter that lets it repeat messages at any time.
     pub const REPEATS: &str = "repeats";
+
+    /// The database's function that looks for a row in the map of an `Update`.
+    pub const IS_AMONG: &str = "is_among";
+    /// The parameters of [`IS_AMONG`].
+    pub const IS_AMONG_PARAMS: [&str; 2] = ["value", "changes"];
 
     /// The constructor of the handle of a database's transaction.
     pub const TRANSACTION: &str = "Transaction";

@@ -42,7 +42,7 @@ mod types;
 mod waits;
 mod wrapped;
 
-pub use clocks::fired_timer;
+pub use clocks::{fired_timer, stopped_clocks};
 pub use lowered_system::{LoweredSystem, lower_system};
 pub use machine::lower_machine;
 pub use refine::Refinement;
@@ -148,11 +148,16 @@ pub fn lower_check(
     lowering.define_surroundings(network, &check.ordered);
     lowering.without.clone_from(&options.without);
     lowering.replaced_bounds.clone_from(&options.bounds);
-    lowering.note_liveness(check);
+    let lost_fairness = lowering.note_liveness(check);
     lowering.refuse_disorder(check.span);
     let inputs = lowering.check_inputs(check);
     lowering.define_kinds(&inputs);
-    let details = lowering.add_check(check, &inputs, options);
+    let mut details = lowering.add_check(check, &inputs, options);
+    details.notes.extend(lost_fairness);
+    if check.clocks.is_none() && !options.recorded_clocks {
+        details.notes.extend(stopped_clocks(program, lowering.system));
+    }
+
     lowering.finish_clocks(check.span);
     match &check.from {
         Some(from) => lowering.match_beginning(check, from, &inputs),

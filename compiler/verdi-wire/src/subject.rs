@@ -13,7 +13,8 @@ use verdi_diagnostics::{Diagnostic, codes};
 use verdi_driver::prepare::{lowering_options, prepare};
 use verdi_driver::session::select_checks;
 use verdi_driver::{Error, Session};
-use verdi_hir::hir::{Check, Hole, Mapping, Piece, Protocol, Role};
+use verdi_hir::hir::{Check, Hole, Mapping, Piece, Program, Protocol, Role, Ty};
+use verdi_hir::known::services::{TRANSACTION, TRANSACTION_FIELDS};
 use verdi_interp::Interp;
 use verdi_machine::Machine;
 
@@ -135,8 +136,12 @@ impl Subject<'_> {
         let rules = Rules::new(self.mapping, program, lowered.probes.iter().map(parameter).collect());
         self.refuse_absent_nodes(&rules)?;
         // The guards of the library's services stand for the pool of the client, and for the order of a connection.
+        // So do those on transactions in a user's copy of the database.
         let is_own = |call: &&verdi_hir::hir::Call| {
-            call.guard.is_some() && !self.session.program.library_files.contains(&call.span.file)
+            let mut types = call.request.fields.iter().map(|(_, ty)| ty).chain(&call.result);
+            call.guard.is_some()
+                && !self.session.program.library_files.contains(&call.span.file)
+                && !types.any(|ty| is_transaction(&self.session.program, ty))
         };
         let servers = rules.ids().filter(|node| rules.nodes[*node].protocol() != Protocol::Http);
         let of_server = |node: NodeId| {
@@ -168,6 +173,13 @@ impl Subject<'_> {
         }
         Ok(())
     }
+}
+
+/// Whether a type is the handle of a database's transaction.
+fn is_transaction(program: &Program, ty: &Ty) -> bool {
+    let Ty::Data(id, _) = ty else { return false };
+    let [ctor] = program.types[*id].ctors.as_slice() else { return false };
+    ctor.name == TRANSACTION && ctor.fields.iter().map(|(label, _)| label).eq(&TRANSACTION_FIELDS)
 }
 
 impl Instance {

@@ -2,11 +2,12 @@
 //!
 //! The engines of the search record the [milestones](Milestones) that they pass. `gaps` selects those of the
 //! others that are worth mentioning: `live` tells it what constants switch off, and `events` what the check
-//! excludes.
+//! excludes. `skipped_rows` reports the updates of a database that had no effect.
 
 pub(super) mod events;
 mod gaps;
 mod live;
+pub(crate) mod skipped_rows;
 
 use super::search::SearchResult;
 use crate::notes::{Cause, Gap, Note};
@@ -115,7 +116,11 @@ pub(super) fn notes(session: &Session, check: &hir::Check, result: &SearchResult
     };
     let is_deadlock_free = passes().any(|row| row.kind == Some(PropertyKind::NoDeadlock));
     let is_cut = is_deadlock_free && !record.has_missed(Milestone::DeadlockLimit);
-    by_cause.into_iter().map(note).chain(is_cut.then_some(Note::DeadlockLimit)).collect()
+
+    let mut notes = skipped_rows::notes(&record);
+    notes.extend(by_cause.into_iter().map(note));
+    notes.extend(is_cut.then_some(Note::DeadlockLimit));
+    notes
 }
 
 /// The note for a check that claims `linearizable` and has no clause `clients`. It needs no search.

@@ -13,7 +13,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
 use verdi_core::{FileId, Program, RuleId, Span};
 use verdi_hir::hir::{
-    self, ClaimKind, Code, CtorRef, Event, Expr, PatternKind, PropertyKind, Subject, SystemId, WaitFor,
+    self, ClaimKind, Code, CtorRef, Event, Expr, FnRole, PatternKind, PropertyKind, Subject, SystemId,
+    WaitFor,
 };
 use verdi_hir::visit::Visitor;
 use walk::{CodeRole, Walk};
@@ -85,7 +86,7 @@ impl Points {
     pub(super) fn new(session: &Session) -> Self {
         let library = session.files.ids().filter(|file| session.is_library(*file)).collect();
         let (program, mut points) = (&session.program, Self { library, ..Self::default() });
-        for def in program.fns.values() {
+        for def in program.fns.values().filter(|def| !matches!(def.role, FnRole::IsGiven(_))) {
             points.function(FunctionKind::Fn, def.name.to_string(), def.span, &def.code);
         }
         for system in program.systems.values() {

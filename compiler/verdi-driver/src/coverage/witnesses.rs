@@ -8,7 +8,7 @@ use super::points::{FunctionPoint, Points};
 use super::report::FunctionKind;
 use super::rules::{is_ruled_out, triggers};
 use super::source::CountSource;
-use crate::check::never::Record;
+use crate::check::never::{Record, skipped_rows};
 use crate::check::search::SearchResult;
 use crate::results::CheckReport;
 use crate::session::Session;
@@ -93,7 +93,8 @@ pub(crate) fn milestones(program: &Arc<Program>, points: &Points) -> Milestones 
     let handlers = points.functions.iter().filter(|point| is_handler(point));
     let of_handlers: Vec<CountSource> = handlers.map(|point| points.witness_of(point)).collect();
     let of_claims = points.claims.iter().flat_map(|point| [&point.evaluated, &point.witness]);
-    let watched = of_handlers.iter().chain(of_claims).flat_map(|source| index.statements(source)).collect();
+    let mut watched = skipped_rows::watched(program);
+    watched.extend(of_handlers.iter().chain(of_claims).flat_map(|source| index.statements(source)));
 
     let implications = points.claims.iter().filter(|point| point.need == Need::Premise);
     let premises = implications.flat_map(|point| index.statements(&point.witness));

@@ -223,6 +223,10 @@ fn text(note: &Note) -> String {
         ),
 Note::Unsettled { limits } => format!("`settled` says nothing about the runs that are cut short by {}", limits.join(", ")),
 Note::HangsBeyond { limits } => format!("single threads may hang in the runs that are cut short by {}", limits.join(", ")),
+        Note::SkippedRow { kind } => format!(
+            "an update of `{kind}` can leave a row alone, because its map lacks the row's value; \
+             `UpdateWhere` and `ModifyWhere` take functions instead"
+        ),
         Note::DeadlockLimit => format!(
             "some worlds count as no deadlock only because more than {} worlds follow them",
             grouped(verdi_machine::Machine::DEADLOCK_WORLDS_MAX as u64)

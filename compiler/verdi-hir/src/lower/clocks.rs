@@ -49,6 +49,18 @@ pub(super) fn may_slip(program: &hir::Program, check: &hir::Check, options: &Opt
     bounded.chain(stepped).any(|rule| rule == core::SLIP)
 }
 
+/// The note for a verdict without `clocks`, if a user's service in the system reads `now`. The library's
+/// services need none: they are written so that their timers stand in for the time.
+pub fn stopped_clocks(program: &hir::Program, system: hir::SystemId) -> Option<String> {
+    let is_stopped =
+        |read: Span| program.library_clocks.contains(&read) && !program.library_files.contains(&read.file);
+    let kinds = program.systems[crate::innermost(program, system)].members.kinds.values();
+    let stopped = kinds.filter(|kind| crate::reads::clock_read_by(kind).is_some_and(is_stopped));
+    let names: Vec<String> = stopped.map(|kind| format!("`{}`", kind.name)).collect();
+    (!names.is_empty())
+        .then(|| format!("`now` stands still in {}; add `clocks` to let time pass", names.join(" and ")))
+}
+
 /// The positions of the binders with the node and the timer, if a rule fires a timer that it draws.
 pub fn fired_timer(rule: &hir::Rule) -> Option<[usize; 2]> {
     let binder = |it: &Expr| {

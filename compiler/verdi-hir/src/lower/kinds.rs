@@ -76,13 +76,10 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// Whether a field is the log of the library's `Watched`, outside any transformer.
+    /// Whether a field is the log of `Watched` or of an unchanged copy, outside any transformer.
     fn is_change_log(&self, field: &hir::Field) -> bool {
-        let file = field.span.file;
-        field.name == services::CHANGES
-            && field.depth == 0
-            && self.hir.library_files.contains(&file)
-            && self.hir.systems.values().any(|it| it.name == services::WATCHED && it.span.file == file)
+        let declares_it = |node: &Span| node.file == field.span.file && node.touches(field.span.start);
+        field.name == services::CHANGES && field.depth == 0 && self.hir.watched_stores.iter().any(declares_it)
     }
 
     fn inputs_function(&mut self, id: KindId, kind: &hir::Kind, inputs: &Inputs) -> FuncId {

@@ -36,7 +36,8 @@ impl<'a> Lowering<'a> {
     }
 
     /// Notes whether fairness matters to a check. That of a handler does not reach through a transformer, whose steps are others.
-    pub(super) fn note_liveness(&mut self, check: &Check) {
+    /// Returns a note if a user's service loses its strong fairness in this way.
+    pub(super) fn note_liveness(&mut self, check: &Check) -> Option<String> {
         let properties = &self.members().properties;
         let named = check.claims.iter().filter_map(|claim| match &claim.kind {
             ClaimKind::Holds(it) | ClaimKind::Violates(it) => Some(it),
@@ -54,12 +55,15 @@ impl<'a> Lowering<'a> {
         let inner = |system: &SystemId| self.hir.systems[*system].transformed.map(|(_, subject)| subject);
         let kinds = std::iter::successors(inner(&self.system), inner)
             .flat_map(|it| self.hir.systems[it].members.kinds.values());
-        // Users cannot change the library, and a handler that loses its strong fairness only adds runs.
+
+        // A service is written for any system, and a handler that loses its strong fairness only adds runs.
+        let is_own = |handler: &hir::Handler| !self.hir.library_files.contains(&handler.span.file);
         let is_optional = |handler: &hir::Handler| {
-            handler.fairness == Some(Fairness::Strong) && self.hir.library_files.contains(&handler.span.file)
+            handler.fairness == Some(Fairness::Strong) && (!is_own(handler) || self.is_of_service(handler))
         };
-        let mut handlers = kinds.flat_map(|kind| &kind.handlers);
-        let declared = handlers.find(|handler| handler.fairness.is_some() && !is_optional(handler));
+        let handlers: Vec<&hir::Handler> = kinds.flat_map(|kind| &kind.handlers).collect();
+        let weakened = handlers.iter().find(|handler| is_own(handler) && is_optional(handler));
+        let declared = handlers.iter().find(|handler| handler.fairness.is_some() && !is_optional(handler));
         if let Some(handler) = declared.filter(|_| self.has_liveness) {
             let message = "the fairness of a handler has no meaning under a transformer";
             let error = Diagnostic::error(codes::V0419, handler.span, message);
@@ -69,6 +73,18 @@ impl<'a> Lowering<'a> {
                     .note("declare the fairness in the network"),
             );
         }
+
+        let weakened = weakened.filter(|_| self.has_liveness)?;
+        Some(format!("`{}` loses its strong fairness under a transformer", weakened.name))
+    }
+
+    /// Whether a handler is declared by a node at the top of a file.
+    fn is_of_service(&self, handler: &hir::Handler) -> bool {
+        self.hir.systems.values().filter(|system| system.is_node).any(|node| {
+            let mut handlers = node.members.kinds.values().flat_map(|kind| &kind.handlers);
+            handlers.any(|it| it.span == handler.span)
+                || node.members.calls.iter().any(|it| it.span == handler.span)
+        })
     }
 
     /// Reports a rule of the network that has the name of the one that was added.

@@ -3,11 +3,12 @@
 use crate::console::Console;
 use anyhow::bail;
 use verdi_driver::report::Exit;
+use verdi_driver::session::services;
 use verdi_driver::stdlib::{self, LibraryModule};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct StdlibArgs {
-    /// Module to print, such as `std.network` [default: all modules]
+    /// Module or service to print, such as `std.network` or `Cache` [default: all modules]
     #[arg(value_name = "NAME")]
     name: Option<String>,
     /// List the modules
@@ -37,7 +38,15 @@ pub(crate) fn run(args: &StdlibArgs, console: &Console) -> anyhow::Result<Exit> 
         Some(name) => match stdlib::find(name).or_else(|| by_last_name(name)) {
             Some(module) => console.out(&stdlib::text_of(module.name)),
             None => {
-                bail!("the standard library has no module `{name}`; its modules are {}", names.join(", "))
+                let Some(source) = services::source_of(name) else {
+                    let services: Vec<&str> = services::sources().map(|(service, _)| service).collect();
+                    bail!(
+                        "the standard library has no module `{name}`; its modules are {}, and its services are {}",
+                        names.join(", "),
+                        services.join(", ")
+                    );
+                };
+                console.out(source);
             }
         },
     }

@@ -1,5 +1,6 @@
 //! Where a search records which code it has run.
 
+use crate::check::never::skipped_rows;
 use crate::check::request::Request;
 use crate::coverage;
 use std::collections::BTreeSet;
@@ -24,7 +25,7 @@ pub(crate) struct Recording {
 pub(super) fn milestones_of(program: &Arc<Program>, request: &Request) -> Arc<Milestones> {
     Arc::new(match &request.watched {
         Some(points) => coverage::milestones(program, points),
-        None => Milestones::new(Arc::clone(program), &Default::default()),
+        None => Milestones::new(Arc::clone(program), &skipped_rows::watched(program)),
     })
 }
 

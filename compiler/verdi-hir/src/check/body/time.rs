@@ -79,8 +79,8 @@ impl BodyChecker<'_, '_> {
             return None;
         }
         if has_clock {
-            let source = self.checker.sources.iter().find(|source| source.file == name.span.file);
-            if source.is_some_and(|source| source.role != crate::check::Role::User) {
+            let is_in_service = self.env.owner.system().is_some_and(|id| self.checker.is_library_node(id));
+            if is_in_service || self.checker.program.library_files.contains(&name.span.file) {
                 self.checker.program.library_clocks.push(name.span);
             }
             return Some(make(name.span, Ty::Time, ExprKind::Now(None)));

@@ -4,7 +4,7 @@ use super::instances::Instance;
 use crate::check::Checker;
 use crate::check::waits::waiting::fires_timers;
 use crate::hir::{Check, WaitFor};
-use crate::known::services::{BROKER, ORDERED, RECEIVE, REPEATS};
+use crate::known::services::{ORDERED, RECEIVE, REPEATS};
 use crate::waits;
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_syntax::ast;
@@ -28,10 +28,11 @@ impl<'a> Checker<'a> {
         found
     }
 
-    /// Whether an instance is a broker of the library that may be unordered, and says nothing about `repeats`.
+    /// Whether an instance is a broker that may be unordered, and says nothing about `repeats`. A broker is
+    /// known by its parameters, so that a user's copy is one too.
     fn is_broker_without_repeats(&self, instance: &Instance<'a>) -> bool {
         let node = &self.program.systems[instance.node];
-        let is_broker = node.name == BROKER && self.program.library_files.contains(&node.span.file);
+        let is_broker = [ORDERED, REPEATS].iter().all(|name| node.params.iter().any(|it| it.name == *name));
         let ordered = self.written_argument(instance, ORDERED);
         let is_ordered = ordered.is_some_and(|it| matches!(it.value.kind, ast::ExprKind::Bool(true)));
         is_broker && !is_ordered && self.written_argument(instance, REPEATS).is_none()

@@ -1,15 +1,19 @@
-//! Removes the calls of `std.services` that a system does not make, so that they cost it nothing.
+//! Removes the calls of services that a system does not make, so that they cost it nothing.
 //!
 //! Saved traces tell messages and waits of one name apart by their positions. The calls that a node has
 //! always had therefore stay, and those that follow them move nothing in a system that does without them.
+//! For the same reason, a user's node keeps all its calls, unless it asks to be tailored with `is_given`.
 
+use super::instances::Instance;
+use super::unused_procs::remove_unused_procs;
 use crate::check::Checker;
 use crate::hir::{Expr, ExprKind, Members, SystemId, Wait, WaitFor};
 use crate::known::services::FIXED_CALLS;
 use crate::visit::VisitorMut;
 
 impl Checker<'_> {
-    /// Removes the calls that a system does not need. Nothing but its waits may refer to a call yet.
+    /// Removes the calls that a system does not need, and the procs that only they reach. Nothing but its
+    /// waits may refer to a call yet.
     pub(crate) fn remove_unused_calls(&mut self, system: SystemId) {
         let optional = self.optional_calls(system);
         if optional.is_empty() {
@@ -25,17 +29,28 @@ impl Checker<'_> {
         });
         let calls = (0_u32..).zip(std::mem::take(&mut members.calls));
         members.calls = calls.filter(|(at, _)| !unused.contains(at)).map(|(_, call)| call).collect();
+
+        let kinds: Vec<_> = self.tailored_instances(system).iter().map(|instance| instance.kind).collect();
+        for kind in kinds {
+            remove_unused_procs(&mut self.program.systems[system].members, kind);
+        }
+    }
+
+    /// The instances in a system that lose the code which it does not need.
+    fn tailored_instances(&self, system: SystemId) -> Vec<&Instance<'_>> {
+        let is_tailored = |node: SystemId| {
+            self.program.library_files.contains(&self.program.systems[node].span.file)
+                || self.uses_is_given(node)
+        };
+        self.declared.instances.iter().filter(|it| it.system == system && is_tailored(it.node)).collect()
     }
 
     /// The positions of the calls that a system has only if it makes them.
     fn optional_calls(&self, system: SystemId) -> Vec<u32> {
         let calls = &self.program.systems[system].members.calls;
         let mut optional = Vec::new();
-        for instance in self.declared.instances.iter().filter(|it| it.system == system) {
+        for instance in self.tailored_instances(system) {
             let node = &self.program.systems[instance.node];
-            if !self.program.library_files.contains(&node.span.file) {
-                continue;
-            }
             let fixed = FIXED_CALLS.iter().find(|(name, _)| node.name == *name).map_or(0, |it| it.1);
             let own = (0_u32..).zip(calls).filter(|(_, call)| call.kind == instance.kind);
             optional.extend(own.skip(fixed).map(|(at, _)| at));

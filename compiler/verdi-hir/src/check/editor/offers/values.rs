@@ -161,6 +161,10 @@ impl BodyChecker<'_, '_> {
             built_in("timers", Ty::List(Box::new(Ty::Timer)));
         }
         let mut offers = Vec::new();
+        if self.node_with_arguments().is_some() {
+            let offer = plain("is_given", OfferKind::Function, "(parameter): bool");
+            offers.push(Offer { arguments: Some(vec!["parameter".into()]), ..offer });
+        }
         for (offer, params, result) in found {
             let detail = self.signature_text(&params, result.as_ref());
             let arguments = Some(params.into_iter().map(|(name, _)| name).collect());

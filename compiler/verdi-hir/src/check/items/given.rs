@@ -1,0 +1,122 @@
+//! `is_given(p)`: whether an instance of a node has an argument for a parameter.
+//!
+//! In the node, it is a call of a function with the role [`FnRole::IsGiven`]. No such call is left in an
+//! instance, and neither is the code that its value rules out.
+
+mod fold;
+
+use super::constants::constant_def;
+use super::instances::Instance;
+use super::unused_procs::{for_each_body, remove_unused_procs};
+use crate::build;
+use crate::check::Checker;
+use crate::check::body::BodyChecker;
+use crate::check::body::build::{error, make};
+use crate::check::resolve::suggest::did_you_mean;
+use crate::hir::{Expr, ExprKind, FnDef, FnRole, SystemId, Ty};
+use crate::visit::VisitorMut;
+use fold::Fold;
+use verdi_diagnostics::{Diagnostic, Span, codes};
+use verdi_syntax::ast;
+
+impl BodyChecker<'_, '_> {
+    /// Checks `is_given(p)`. Its argument is a name, and no expression.
+    pub(crate) fn call_is_given(&mut self, span: Span, args: &[ast::Arg]) -> Expr {
+        let Some(node) = self.node_with_arguments() else {
+            let message = "only the body of a node at the top of a file can use `is_given`";
+            let note = "it says whether an instance of that node has an argument for a parameter";
+            self.report(Diagnostic::error(codes::V0421, span, message).note(note));
+            return error(span);
+        };
+        let Some(name) = only_name(args) else {
+            self.error(codes::V0421, span, "`is_given` takes the name of one parameter of the node");
+            return error(span);
+        };
+        let Some(position) = self.resolve_node_parameter(node, name) else { return error(span) };
+
+        let function = self.checker.program.fns.push(FnDef {
+            role: FnRole::IsGiven(position),
+            system: Some(node),
+            of_node: true,
+            result: Ty::Bool,
+            code: build::code(build::boolean(span, false)),
+            ..constant_def("#is_given".into(), span)
+        });
+        make(span, Ty::Bool, ExprKind::Call(function, Vec::new(), Vec::new()))
+    }
+
+    /// The node whose arguments this code can ask about. The default of a parameter has none.
+    pub(crate) fn node_with_arguments(&self) -> Option<SystemId> {
+        let is_default = self.env.params_seen != usize::MAX;
+        self.env.owner.system().filter(|id| self.checker.is_library_node(*id) && !is_default)
+    }
+
+    /// The position of a parameter of a node. Reports a name that refers to anything else.
+    fn resolve_node_parameter(&mut self, node: SystemId, name: &ast::Name) -> Option<u32> {
+        if let Some(local) = self.find_local(&name.text) {
+            self.info[local].used = true;
+            let message = format!("`{}` is a variable here, not a parameter of the node", name.text);
+            self.error(codes::V0421, name.span, message);
+            return None;
+        }
+
+        let node = &self.checker.program.systems[node];
+        let Some(position) = node.params.iter().position(|param| param.name == name.text) else {
+            let message = format!("the node `{}` has no parameter `{}`", node.name, name.text);
+            let report = Diagnostic::error(codes::V0421, name.span, message);
+            let names = node.params.iter().map(|param| param.name.as_str());
+            let report = did_you_mean(report, name.span, &name.text, names);
+            self.report(report);
+            return None;
+        };
+
+        let declaration = node.params[position].span;
+        self.checker.refer(name.span, declaration);
+        self.checker.used.params.insert((self.env.owner, position as u32));
+        Some(position as u32)
+    }
+}
+
+fn only_name(args: &[ast::Arg]) -> Option<&ast::Name> {
+    let [ast::Arg { label: None, spread: false, value, .. }] = args else { return None };
+    if let ast::ExprKind::Name(name) = &value.kind { Some(name) } else { None }
+}
+
+impl Checker<'_> {
+    /// Whether the code of a node has `is_given`.
+    pub(super) fn uses_is_given(&self, node: SystemId) -> bool {
+        self.program
+            .fns
+            .values()
+            .any(|def| def.system == Some(node) && matches!(def.role, FnRole::IsGiven(_)))
+    }
+
+    /// Decides `is_given` in an instance that has just been copied. `is_given` has the value for each
+    /// parameter, and the instance's functions are those from the position `first_fn` on.
+    pub(super) fn fold_given(&mut self, instance: &Instance<'_>, is_given: &[bool], first_fn: usize) {
+        if !self.uses_is_given(instance.node) {
+            return;
+        }
+
+        let functions: Vec<_> = self.program.fns.iter().skip(first_fn).collect();
+        let mut fold = Fold::new(&functions, is_given);
+        for def in self.program.fns.values_mut().skip(first_fn) {
+            fold.visit_expr(&mut def.code.body);
+        }
+
+        // A proc that loses its last wait may take the last wait from its callers.
+        let members = &mut self.program.systems[instance.system].members;
+        loop {
+            for_each_body(members, instance.kind, |body| fold.visit_expr(body));
+            if !fold.find_procs_without_waits(&members.kinds[instance.kind]) {
+                break;
+            }
+        }
+
+        // A deployed node has a wait for each guard of a call.
+        for call in members.calls.iter_mut().filter(|call| call.kind == instance.kind) {
+            call.guard.take_if(|guard| matches!(guard.kind, ExprKind::Bool(true)));
+        }
+        remove_unused_procs(members, instance.kind);
+    }
+}
