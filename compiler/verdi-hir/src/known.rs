@@ -51,6 +51,9 @@ pub mod services {
     pub const FIXED_CALLS: [(&str, usize); 5] =
         [("ObjectStore", 4), ("Cache", 7), (BROKER, 3), ("Database", 16), (WATCHED, 6)];
 
+    /// A node that declares a function of this name loses its unused calls, like those of the library.
+    pub const DROPS_UNUSED_CALLS: &str = "_drops_unused_calls";
+
     /// The node that models a store with watches.
     pub const WATCHED: &str = "Watched";
     /// The store's log. [`verdi_core::reduce::with_compacted_logs`] depends on how the store uses it.

@@ -39,14 +39,14 @@ pub(crate) fn run(args: &StdlibArgs, console: &Console) -> anyhow::Result<Exit> 
             Some(module) => console.out(&stdlib::text_of(module.name)),
             None => {
                 let Some(source) = services::source_of(name) else {
-                    let services: Vec<&str> = services::sources().map(|(service, _)| service).collect();
+                    let services: Vec<&str> = services::all().map(|(service, _)| service).collect();
                     bail!(
                         "the standard library has no module `{name}`; its modules are {}, and its services are {}",
                         names.join(", "),
                         services.join(", ")
                     );
                 };
-                console.out(source);
+                console.out(&source);
             }
         },
     }

@@ -84,7 +84,7 @@ fn only_name(args: &[ast::Arg]) -> Option<&ast::Name> {
 
 impl Checker<'_> {
     /// Whether the code of a node has `is_given`.
-    pub(super) fn uses_is_given(&self, node: SystemId) -> bool {
+    fn uses_is_given(&self, node: SystemId) -> bool {
         self.program
             .fns
             .values()

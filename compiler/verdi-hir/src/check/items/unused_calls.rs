@@ -2,13 +2,13 @@
 //!
 //! Saved traces tell messages and waits of one name apart by their positions. The calls that a node has
 //! always had therefore stay, and those that follow them move nothing in a system that does without them.
-//! For the same reason, a user's node keeps all its calls, unless it asks to be tailored with `is_given`.
+//! For the same reason, a user's node keeps all its calls, unless it declares [`DROPS_UNUSED_CALLS`].
 
 use super::instances::Instance;
 use super::unused_procs::remove_unused_procs;
 use crate::check::Checker;
 use crate::hir::{Expr, ExprKind, Members, SystemId, Wait, WaitFor};
-use crate::known::services::FIXED_CALLS;
+use crate::known::services::{DROPS_UNUSED_CALLS, FIXED_CALLS};
 use crate::visit::VisitorMut;
 
 impl Checker<'_> {
@@ -40,7 +40,11 @@ impl Checker<'_> {
     fn tailored_instances(&self, system: SystemId) -> Vec<&Instance<'_>> {
         let is_tailored = |node: SystemId| {
             self.program.library_files.contains(&self.program.systems[node].span.file)
-                || self.uses_is_given(node)
+                || self
+                    .program
+                    .fns
+                    .values()
+                    .any(|def| def.system == Some(node) && def.name == DROPS_UNUSED_CALLS)
         };
         self.declared.instances.iter().filter(|it| it.system == system && is_tailored(it.node)).collect()
     }
