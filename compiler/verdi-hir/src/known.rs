@@ -2,7 +2,8 @@
 //! name from here.
 //!
 //! Transformers and services are known by name, and only if a file of the library declares them. [`raft`] and
-//! [`sessions`] are also recognized by their declarations, so that users can deploy changed copies.
+//! [`sessions`] are also recognized by their declarations, so that users can deploy changed copies. So are
+//! brokers, transactions and the test of an `Update`.
 
 pub mod raft;
 pub(crate) mod released_lines;
@@ -41,12 +42,17 @@ pub mod sessions {
 
 /// The declarations of `std.services`.
 pub mod services {
+    /// The name of the module.
+    pub const MODULE: &str = "std.services";
     /// The folder with the module's files.
     pub const FOLDER: &str = "stdlib/services/";
 
     /// How many calls of each node, from its first, every instance has.
     pub const FIXED_CALLS: [(&str, usize); 5] =
         [("ObjectStore", 4), ("Cache", 7), (BROKER, 3), ("Database", 16), (WATCHED, 6)];
+
+    /// A node that declares a function of this name loses its unused calls, like those of the library.
+    pub const DROPS_UNUSED_CALLS: &str = "_drops_unused_calls";
 
     /// The node that models a store with watches.
     pub const WATCHED: &str = "Watched";
@@ -61,6 +67,11 @@ pub mod services {
     pub const ORDERED: &str = "ordered";
     /// The broker's parameter that lets it repeat messages at any time.
     pub const REPEATS: &str = "repeats";
+
+    /// The database's function that looks for a row in the map of an `Update`.
+    pub const IS_AMONG: &str = "is_among";
+    /// The parameters of [`IS_AMONG`].
+    pub const IS_AMONG_PARAMS: [&str; 2] = ["value", "changes"];
 
     /// The constructor of the handle of a database's transaction.
     pub const TRANSACTION: &str = "Transaction";
