@@ -8,7 +8,7 @@ use std::process::Command;
 use rustix::process::Signal;
 
 use crate::servers::{PATIENCE, Server, installed};
-use crate::services::check;
+use crate::services::{check, list};
 
 const KEYS: [i64; 2] = [1, 2];
 
@@ -19,8 +19,11 @@ const HOUR_S: i64 = 3600;
 const DELETE_IF_EQUAL: &str =
     "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end";
 
+/// How Redis and the model refuse a time to live.
+const INVALID_TTL: &str = "invalid expire time";
+
 const SYSTEM: &str = "
-use std.services.{Cache, Lifetime}
+use std.services.{Cache, Edit, Lifetime}
 
 type Call =
   | Get(k: int)
@@ -38,7 +41,7 @@ system Cached(persists: bool) {
   node Redis = Cache<int, int>(persists: persists, counters: map[n: n for n in -9..=9])
 
   node Client {
-    input Ask(request: Call)
+    input Ask(request: Call) | Run(edits: List<Edit<int, int>>)
     state lifetime: Lifetime = NoEntry
     on input Ask(Get(k)) { await Redis.Get(k) }
     on input Ask(Set(k, v)) { await Redis.Set(k, v) }
@@ -50,6 +53,9 @@ system Cached(persists: bool) {
     on input Ask(Increment(k, by)) { await Redis.Increment(k, by) }
     on input Ask(Expire(k, hours)) { await Redis.Expire(k, hours * 1h) }
     on input Ask(TimeToLive(k)) { lifetime := await Redis.TimeToLive(k) }
+    on input Run(edits) {
+      await Redis.Eval(fn(entries) { if entries.get(1) == Some(8) { ([], None) } else { (edits, entries.get(2)) } })
+    }
   }
 }
 ";
@@ -66,6 +72,59 @@ enum Call {
     Increment(i64, i64),
     Expire(i64, i64),
     TimeToLive(i64),
+}
+
+/// The steps of a test up to the delivery of a call.
+fn request(call: Call) -> String {
+    format!("input Ask({call:?}) at Client\ndeliver {} from Client to Redis\n", name_of(call))
+}
+
+fn name_of(call: Call) -> String {
+    format!("{call:?}").chars().take_while(char::is_ascii_alphabetic).collect()
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Edit {
+    Store(i64, i64),
+    StoreFor(i64, i64, i64),
+    StoreKeepingTtl(i64, i64),
+    Discard(i64),
+}
+
+impl Edit {
+    fn in_lua(self) -> String {
+        match self {
+            Self::Store(k, v) => format!("redis.call('set', KEYS[{k}], {v})"),
+            Self::StoreFor(k, v, hours) => {
+                format!("redis.call('set', KEYS[{k}], {v}, 'EX', {})", hours * HOUR_S)
+            }
+            Self::StoreKeepingTtl(k, v) => format!("redis.call('set', KEYS[{k}], {v}, 'KEEPTTL')"),
+            Self::Discard(k) => format!("redis.call('del', KEYS[{k}])"),
+        }
+    }
+
+    fn in_verdi(self) -> String {
+        match self {
+            Self::StoreFor(k, v, hours) => format!("StoreFor({k}, {v}, {hours} * 1h)"),
+            Self::Store(..) | Self::StoreKeepingTtl(..) | Self::Discard(_) => format!("{self:?}"),
+        }
+    }
+}
+
+/// The command that does in Lua what the input `Run` does.
+fn script_command(edits: &[Edit]) -> String {
+    let edits: Vec<String> = edits.iter().map(|edit| edit.in_lua()).collect();
+    format!(
+        "EVAL \"if redis.call('get', KEYS[1]) == '8' then return nil end \
+         local result = redis.call('get', KEYS[2]) {} return result\" 2 1 2",
+        edits.join(" ")
+    )
+}
+
+/// The steps of a test up to the delivery of a script.
+fn script_request(edits: &[Edit]) -> String {
+    let edits = list(edits.iter().map(|edit| edit.in_verdi()));
+    format!("input Run({edits}) at Client\ndeliver Eval from Client to Redis\n")
 }
 
 struct Redis {
@@ -93,16 +152,20 @@ impl Redis {
         Self { stream, _server: server }
     }
 
-    /// Sends an inline command. Returns the text of the reply, unless it is nil.
-    fn ask(&mut self, command: &str) -> Option<String> {
+    /// Sends an inline command. Returns the text of the reply, unless it is nil, or that of the error.
+    fn try_ask(&mut self, command: &str) -> Result<Option<String>, String> {
         self.stream.get_mut().write_all(format!("{command}\r\n").as_bytes()).expect("the server runs");
         let mut lines = (&mut self.stream).lines().map(|line| line.expect("the server answers"));
         match lines.next().expect("the server answers").split_at(1) {
-            ("$", "-1") => None,
-            ("$", _) => lines.next(),
-            ("+" | ":", text) => Some(text.to_owned()),
-            (_, error) => panic!("{command}: {error}"),
+            ("$", "-1") => Ok(None),
+            ("$", _) => Ok(lines.next()),
+            ("+" | ":", text) => Ok(Some(text.to_owned())),
+            (_, error) => Err(error.to_owned()),
         }
+    }
+
+    fn ask(&mut self, command: &str) -> Option<String> {
+        self.try_ask(command).unwrap_or_else(|error| panic!("{command}: {error}"))
     }
 
     fn number(&mut self, command: &str) -> i64 {
@@ -142,13 +205,14 @@ impl Redis {
                 String::new()
             }
         };
-        let request = format!("{call:?}");
-        let (name, _) = request.split_once('(').expect("every call has a key");
-        format!(
-            "input Ask({request}) at Client\n\
-             deliver {name} from Client to Redis\n\
-             deliver answer {name}{answer} from Redis to Client\n{expectation}"
-        )
+        let name = name_of(call);
+        format!("{}deliver answer {name}{answer} from Redis to Client\n{expectation}", request(call))
+    }
+
+    /// Runs a script. Returns the steps of a test that runs it too, and gets the same answer.
+    fn eval(&mut self, edits: &[Edit]) -> String {
+        let answer = self.ask(&script_command(edits)).map_or("None".into(), |v| format!("Some({v})"));
+        format!("{}deliver answer Eval({answer}) from Redis to Client\n", script_request(edits))
     }
 
     fn read_all(&mut self) -> String {
@@ -175,9 +239,12 @@ impl Redis {
     }
 }
 
+fn repeat(persists: bool, steps: &str) -> Result<(), String> {
+    check(&format!("{SYSTEM}\ntest \"as Redis\" for Cached({persists}) under crash {{\n{steps}}}\n"))
+}
+
 fn assert_repeats(persists: bool, steps: &str) {
-    let program = format!("{SYSTEM}\ntest \"as Redis\" for Cached({persists}) under crash {{\n{steps}}}\n");
-    check(&program).unwrap_or_else(|report| panic!("{report}"));
+    repeat(persists, steps).unwrap_or_else(|report| panic!("{report}"));
 }
 
 #[test]
@@ -201,6 +268,7 @@ fn every_call_in_every_state_answers_as_redis() {
                 Call::Increment(1, -8),
                 Call::Expire(1, 1),
                 Call::Expire(1, 0),
+                Call::Expire(1, -1),
             ] {
                 steps += &[first, second, call].map(|call| redis.call(call)).concat();
                 steps += &redis.read_all();
@@ -208,6 +276,53 @@ fn every_call_in_every_state_answers_as_redis() {
         }
     }
     assert_repeats(false, &steps);
+}
+
+#[test]
+#[ignore = "needs redis"]
+fn scripts_edit_as_in_redis() {
+    let program = installed("redis-server", []);
+    let folder = tempfile::tempdir().expect("there is room for a folder");
+    let mut redis = Redis::start(&program, folder.path(), false);
+    let edits =
+        |k, v| [Edit::Store(k, v), Edit::StoreFor(k, v, v), Edit::StoreKeepingTtl(k, v), Edit::Discard(k)];
+
+    let mut steps = String::new();
+    for before in [Call::Delete(1), Call::Set(1, 7), Call::Set(1, 8), Call::SetFor(1, 7, 2)] {
+        for first in edits(1, 3) {
+            for second in KEYS.into_iter().flat_map(|key| edits(key, 4)) {
+                steps += &redis.call(before);
+                steps += &redis.eval(&[first, second]);
+                steps += &redis.read_all();
+            }
+        }
+    }
+    assert_repeats(false, &steps);
+}
+
+#[test]
+#[ignore = "needs redis"]
+fn a_new_value_needs_a_positive_ttl_as_in_redis() {
+    let program = installed("redis-server", []);
+    let folder = tempfile::tempdir().expect("there is room for a folder");
+    let mut redis = Redis::start(&program, folder.path(), false);
+
+    for before in [Call::Delete(1), Call::Set(1, 7)] {
+        for hours in [0, -1] {
+            let edits = [Edit::StoreFor(1, 3, hours)];
+            for (command, refused) in [
+                (format!("SET 1 3 EX {}", hours * HOUR_S), request(Call::SetFor(1, 3, hours))),
+                (format!("SET 1 3 NX EX {}", hours * HOUR_S), request(Call::SetIfAbsentFor(1, 3, hours))),
+                (script_command(&edits), script_request(&edits)),
+            ] {
+                let steps = redis.call(before) + &refused;
+                let error = redis.try_ask(&command).expect_err("Redis refuses it");
+                assert!(error.contains(INVALID_TTL), "{error}");
+                let report = repeat(false, &steps).expect_err("the model refuses it");
+                assert!(report.contains(INVALID_TTL), "{report}");
+            }
+        }
+    }
 }
 
 #[test]
@@ -233,6 +348,15 @@ fn expiry_evictions_and_crashes_lose_what_redis_loses() {
             steps += "crash Redis\nreboot Redis\n";
             steps += &redis.read_all();
         }
+
+        // A script does not see an expired entry, and its edits reach the disk.
+        steps += &redis.call(Call::SetFor(2, 7, 1));
+        steps += &redis.outlive(2);
+        steps += &redis.eval(&[Edit::StoreKeepingTtl(2, 4), Edit::StoreKeepingTtl(1, 5)]);
+        drop(redis);
+        redis = Redis::start(&program, folder.path(), persists);
+        steps += "crash Redis\nreboot Redis\n";
+        steps += &redis.read_all();
         assert_repeats(persists, &steps);
     }
 }
