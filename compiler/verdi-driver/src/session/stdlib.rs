@@ -47,6 +47,7 @@ pub const MODULES: &[LibraryModule] = &[
     module!("std.services", "services/database.verdi", Visibility::Nowhere),
     module!("std.services", "services/cache.verdi", Visibility::Nowhere),
     module!("std.services", "services/watched.verdi", Visibility::Nowhere),
+    module!("std.services", "services/log.verdi", Visibility::Nowhere),
     module!("std.generic", "generic.verdi", Visibility::Nowhere),
     module!(
         "std.transformers.seq_num",

@@ -28,7 +28,7 @@ macro_rules! recipe {
     };
 }
 
-const TEMPLATES: [Template; 13] = [
+const TEMPLATES: [Template; 14] = [
     Template {
         name: "counter",
         about: "a lost update",
@@ -47,6 +47,7 @@ const TEMPLATES: [Template; 13] = [
     recipe!("retries", "a request that is sent twice"),
     recipe!("database", "transactions and their isolation"),
     recipe!("queue", "workers that take jobs, and may crash"),
+    recipe!("log", "a consumer group that reads a Kafka topic"),
     recipe!("cache", "a cache in front of a database"),
     recipe!("saga", "steps across services, with compensation"),
     recipe!("lease", "a lease, and clocks that disagree"),
