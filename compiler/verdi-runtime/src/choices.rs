@@ -2,7 +2,8 @@
 
 use crate::data::Data;
 use crate::{Fault, FaultKind, List, Random};
-use std::cell::RefCell;
+use std::any::Any;
+use std::cell::{Cell, RefCell};
 
 /// The choices of one event.
 #[derive(Clone, Debug)]
@@ -38,6 +39,18 @@ struct Draw {
 thread_local! {
     /// `None` outside of [`Choices::during`].
     static CURRENT: RefCell<Option<Choices>> = const { RefCell::new(None) };
+    /// Whether the current event comes from a journal.
+    static IS_REPLAYED: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Runs an event from a journal. An earlier release of a service may have had fewer choices, so a choice that
+/// the journal lacks takes the first element. A choice among `()` only decides whether the event can happen,
+/// and so succeeds even without elements.
+pub(crate) fn replaying<T>(event: impl FnOnce() -> T) -> T {
+    IS_REPLAYED.set(true);
+    let result = event();
+    IS_REPLAYED.set(false);
+    result
 }
 
 impl Choices {
@@ -112,7 +125,10 @@ fn element<T: Data>(among: &List<T>, pick: impl FnOnce(&mut Choices) -> Option<u
 /// If there is none. The node then puts the event off.
 #[track_caller]
 pub fn choose<T: Data>(among: &List<T>) -> Result<T, Fault> {
-    element(among, |choices| choices.next(among.iter().count() as u32, true))
+    let is_replayed = IS_REPLAYED.get();
+    let chosen = element(among, |choices| choices.next(among.iter().count() as u32, !is_replayed));
+    let unit: &dyn Any = &();
+    chosen.or_else(|fault| unit.downcast_ref::<T>().filter(|_| is_replayed).cloned().ok_or(fault))
 }
 
 /// The value of a `state … in` until its node starts.
@@ -192,6 +208,17 @@ mod tests {
         }
         tried.sort_unstable();
         assert_eq!(tried, [[0, 0], [0, 1], [0, 2], [1, 0], [1, 1], [1, 2]]);
+    }
+
+    #[test]
+    fn a_replayed_event_passes_the_choices_that_its_journal_lacks() {
+        let numbers: List<i64> = (0..100).collect();
+        let twice = || [choose(&numbers), choose(&numbers)];
+        assert_eq!(replaying(|| Choices::given(&[7]).during(twice)), [Ok(7), Ok(0)]);
+
+        assert_eq!(replaying(|| choose(&List::<()>::new())), Ok(()));
+        assert!(replaying(|| choose(&List::<i64>::new())).is_err());
+        assert!(choose(&List::<()>::new()).is_err());
     }
 
     #[test]

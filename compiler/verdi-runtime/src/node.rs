@@ -12,7 +12,7 @@ mod tickets;
 mod time_tests;
 mod timers;
 
-use crate::choices::Choices;
+use crate::choices::{Choices, replaying};
 use crate::clock::{self, Clock};
 use crate::machine::{Applied, record};
 use crate::process::{Caller, Effects, Handled, Process, Purpose, Timer, Wire};
@@ -206,7 +206,7 @@ impl<P: Process> Node<P> {
         if let Event::At(time, _) = event {
             self.clock = Clock::after(time);
         }
-        self.run(event, &mut Effects::new())?;
+        replaying(|| self.run(event, &mut Effects::new()))?;
         self.at += 1;
         self.process.take_changed();
         (self.changed_at, self.taken, self.on_disk) = (self.at, self.at, self.at);
