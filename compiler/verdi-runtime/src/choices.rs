@@ -44,8 +44,8 @@ thread_local! {
 }
 
 /// Runs an event from a journal. An earlier release of a service may have had fewer choices, so a choice that
-/// the journal lacks takes the first element. A choice among `()` only decides whether the event can happen,
-/// and so succeeds even without elements.
+/// the journal lacks takes the first element. A service puts a request off by choosing from no numbers. This
+/// event has happened already, so that choice gives 0.
 pub(crate) fn replaying<T>(event: impl FnOnce() -> T) -> T {
     IS_REPLAYED.set(true);
     let result = event();
@@ -127,8 +127,8 @@ fn element<T: Data>(among: &List<T>, pick: impl FnOnce(&mut Choices) -> Option<u
 pub fn choose<T: Data>(among: &List<T>) -> Result<T, Fault> {
     let is_replayed = IS_REPLAYED.get();
     let chosen = element(among, |choices| choices.next(among.iter().count() as u32, !is_replayed));
-    let unit: &dyn Any = &();
-    chosen.or_else(|fault| unit.downcast_ref::<T>().filter(|_| is_replayed).cloned().ok_or(fault))
+    let zero: &dyn Any = &0_i64;
+    chosen.or_else(|fault| zero.downcast_ref::<T>().filter(|_| is_replayed).cloned().ok_or(fault))
 }
 
 /// The value of a `state … in` until its node starts.
@@ -216,9 +216,9 @@ mod tests {
         let twice = || [choose(&numbers), choose(&numbers)];
         assert_eq!(replaying(|| Choices::given(&[7]).during(twice)), [Ok(7), Ok(0)]);
 
-        assert_eq!(replaying(|| choose(&List::<()>::new())), Ok(()));
-        assert!(replaying(|| choose(&List::<i64>::new())).is_err());
-        assert!(choose(&List::<()>::new()).is_err());
+        assert_eq!(replaying(|| choose(&List::<i64>::new())), Ok(0));
+        assert!(replaying(|| choose(&List::<bool>::new())).is_err());
+        assert!(choose(&List::<i64>::new()).is_err());
     }
 
     #[test]
