@@ -8,6 +8,7 @@
 
 mod calls;
 mod check;
+mod closures;
 pub mod compare;
 mod constructors;
 mod evaluator;

@@ -81,8 +81,17 @@ impl<'a> Evaluator<'a> {
                 (Some(node), Namespace::Layer(layer)) => Ok(self.state(node, layer + 1)),
                 _ => unsupported("`inner` outside of a node"),
             },
+            _ if self.callee(name).is_some() => Ok(self.declared_function(name, types)),
             _ => unsupported(format!("the name {name}")),
         }
+    }
+
+    /// Whether the code of a node has a variable, field, parameter or constant with this name.
+    pub(super) fn is_in_scope(&mut self, name: &str) -> bool {
+        self.locals.iter().any(|(known, _)| known == name)
+            || self.own_fields().is_some_and(|fields| fields.contains_key(name))
+            || self.scope(self.layer()).params.contains_key(name)
+            || self.system.program.constant(self.file(), name).is_some()
     }
 
     /// The nodes of a kind: a list, or a single node if the kind has no count.
@@ -252,6 +261,9 @@ impl<'a> Evaluator<'a> {
                 own.into_iter().chain(args.iter().flat_map(|arg| self.constructor_types(arg))).collect()
             }
             TypeKind::Tuple(parts) => parts.iter().flat_map(|part| self.constructor_types(part)).collect(),
+            TypeKind::Function(params, result) => {
+                params.iter().chain([&**result]).flat_map(|part| self.constructor_types(part)).collect()
+            }
             TypeKind::Member(..) | TypeKind::Error => Vec::new(),
         }
     }
@@ -316,6 +328,7 @@ impl<'a> Evaluator<'a> {
                 let parts = parts.iter().map(|part| self.values_of(part)).collect::<Outcome<Vec<_>>>()?;
                 return Ok(product(&parts).into_iter().map(Value::Tuple).collect());
             }
+            TypeKind::Function(..) => return unsupported("all functions of a type"),
             TypeKind::Member(..) | TypeKind::Error => {
                 return unsupported("all values of a type of a subject");
             }

@@ -12,7 +12,7 @@ use super::world::World;
 use crate::oracle::picks::Picks;
 
 /// The declaration whose names are in scope.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Namespace {
     File(usize),
     Layer(usize),
@@ -23,7 +23,7 @@ pub(super) enum Namespace {
 }
 
 /// What code may read besides variables and parameters.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Access {
     Nothing,
     /// The fields of the node that runs it.
@@ -36,7 +36,7 @@ pub(super) enum Access {
     Rule,
 }
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Frame {
     pub(super) namespace: Namespace,
     pub(super) access: Access,

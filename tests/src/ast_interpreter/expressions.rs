@@ -5,7 +5,7 @@ use verdi_syntax::ast::{
     QuantifierKind, UnaryOp,
 };
 
-use super::constructors::is_capital;
+use super::constructors::{is_capital, is_name};
 use super::evaluator::{Access, Callee, Evaluator};
 use super::methods::method;
 use super::value::{ConstructorType, Outcome, Value, fault, unsupported};
@@ -105,6 +105,7 @@ impl<'a> Evaluator<'a> {
             ExprKind::Await { quorum, call, within } => {
                 self.awaited(quorum.as_deref(), call, within.as_deref())?
             }
+            ExprKind::Function(literal) => self.literal(e.span, literal, types),
             ExprKind::Error | ExprKind::Lambda(..) => return unsupported("what could not be parsed"),
         })
     }
@@ -297,10 +298,18 @@ impl<'a> Evaluator<'a> {
     }
 
     fn named_call(&mut self, name: &str, args: &'a [Arg]) -> Outcome {
+        if let Some(closure) = self.function_parameter(name) {
+            return self.call_closure(closure, args);
+        }
         if let Some(callee) = self.callee(name) {
             let values = self.arguments(&callee, args)?;
             return self.call(&callee, values);
         }
+        if let ("is_given", [param], Some(node)) = (name, args, self.frame.node) {
+            let given = &self.system.nodes[node].given;
+            return Ok(Value::Bool(given.iter().any(|known| is_name(&param.value, known))));
+        }
+
         let mut values: Vec<Value> = args.iter().map(|arg| self.value(&arg.value)).collect::<Outcome<_>>()?;
         match (name, values.as_slice()) {
             ("max", [a, b]) => Ok(a.max(b).clone()),

@@ -90,7 +90,7 @@ fn bytes(value: &Value) -> i64 {
         Value::Map(map) => map.iter().map(|(key, value)| 1 + bytes(key) + bytes(value)).sum(),
         Value::Data(data) => data.fields.iter().map(|(_, field)| bytes(field)).sum(),
         Value::State(layers) => layers.iter().flatten().map(|(_, field)| bytes(field)).sum(),
-        Value::Bool(_) | Value::Node(_) | Value::Caller(_) | Value::Timer(..) => 0,
+        Value::Bool(_) | Value::Node(_) | Value::Caller(_) | Value::Timer(..) | Value::Function(_) => 0,
     }
 }
 

@@ -1,12 +1,15 @@
 //! The files of a program, and the declarations that names refer to.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 
 use smol_str::SmolStr;
 use verdi_diagnostics::{FileId, Span};
 use verdi_driver::stdlib::{self, Visibility};
 use verdi_syntax::ast::{
-    FnDecl, Item, Module, Name, NetworkDecl, SystemDecl, TransformerDecl, TypeDecl, UseSource,
+    FnDecl, FunctionLiteral, Item, Module, Name, NetworkDecl, SystemDecl, TransformerDecl, TypeDecl,
+    UseSource,
 };
 
 /// The rule that `clocks` adds to a network that fires no timers.
@@ -22,6 +25,8 @@ struct File {
     path: PathBuf,
     text: String,
     module: Module,
+    /// A slot for the offset of each `fn` in the text. See [`Program::literal`].
+    literals: BTreeMap<usize, OnceLock<FunctionLiteral>>,
     /// The imported names, with the files that declare them.
     imports: Vec<(SmolStr, usize)>,
     /// Whether its names are in scope in every file.
@@ -53,7 +58,15 @@ impl Program {
                 _ => None,
             })
             .collect();
-        self.files.push(File { path: path.to_owned(), text, module, imports: Vec::new(), is_global });
+        let literals = text.match_indices("fn").map(|(offset, _)| (offset, OnceLock::new())).collect();
+        self.files.push(File {
+            path: path.to_owned(),
+            text,
+            module,
+            literals,
+            imports: Vec::new(),
+            is_global,
+        });
         for (source, names) in uses {
             if let Some(used) = self.import(path, &source) {
                 let imports = names.into_iter().map(|name| (name.text, used));
@@ -89,6 +102,12 @@ impl Program {
     /// The source text of a span.
     pub(super) fn text(&self, span: Span) -> &str {
         &self.files[span.file.0 as usize].text[span.start as usize..span.end as usize]
+    }
+
+    /// The function literal at a span, once it has been evaluated. Values do not borrow the syntax tree, so a
+    /// closure finds its code here.
+    pub(super) fn literal(&self, span: Span) -> &OnceLock<FunctionLiteral> {
+        &self.files[span.file.0 as usize].literals[&(span.start as usize)]
     }
 
     /// The first declaration with a name that `pick` accepts, in a file, its imports and the library.

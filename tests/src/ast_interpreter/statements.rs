@@ -60,18 +60,7 @@ impl<'a> Evaluator<'a> {
     fn execute(&mut self, stmt: &'a Stmt) -> Outcome<()> {
         let layer = self.layer();
         match &stmt.kind {
-            StmtKind::AwaitUntil(e) => {
-                self.wait(Some((End::Resume, Deadline::default())), None)?;
-                let is_ready = self.value(e);
-                if is_ready.is_err() {
-                    // Time does not wait for a thread whose condition faults.
-                    self.is_urgent = false;
-                    self.resumed = None;
-                }
-                if !is_ready?.as_bool()? {
-                    return Err(Stop::Disabled);
-                }
-            }
+            StmtKind::AwaitUntil(e) => self.await_until(e)?,
             StmtKind::Sleep(e) => {
                 let deadline = self.deadline_after(e, None)?;
                 self.wait(Some((End::Sleep, deadline)), None)?;
@@ -80,6 +69,13 @@ impl<'a> Evaluator<'a> {
             StmtKind::Let(pattern, ty, e) => {
                 let value = self.typed(ty.as_ref(), e)?;
                 self.matches(pattern, &value);
+            }
+            StmtKind::LetElse(pattern, ty, e, otherwise) => {
+                let value = self.typed(ty.as_ref(), e)?;
+                if !self.matches(pattern, &value) {
+                    self.run(otherwise)?;
+                    return unsupported("an `else` of `let` that does not leave");
+                }
             }
             StmtKind::Var(name, ty, e) => {
                 let value = self.typed(ty.as_ref(), e)?;
@@ -160,6 +156,27 @@ impl<'a> Evaluator<'a> {
             }
             StmtKind::Error => return unsupported("what could not be parsed"),
         }
+        Ok(())
+    }
+
+    fn await_until(&mut self, condition: &'a Expr) -> Outcome<()> {
+        self.wait(Some((End::Resume, Deadline::default())), None)?;
+
+        let before = self.locals.len();
+        let is_ready = self.test(condition);
+        if is_ready.is_err() {
+            // Time does not wait for a thread whose condition faults.
+            self.is_urgent = false;
+            self.resumed = None;
+        }
+        if !is_ready? {
+            return Err(Stop::Disabled);
+        }
+
+        // A name that was in scope before keeps its meaning.
+        let mut bound = self.locals.split_off(before);
+        bound.retain(|(name, _)| !self.is_in_scope(name));
+        self.locals.extend(bound);
         Ok(())
     }
 

@@ -30,6 +30,8 @@ pub(super) struct Node<'a> {
     pub(super) single: bool,
     /// The node at the top of a file that it is an instance of, with its parameters.
     pub(super) library: Option<Layer<'a>>,
+    /// The parameters for which the instance has an argument.
+    pub(super) given: Vec<SmolStr>,
 }
 
 /// A network with the networks that it extends, starting with the outermost base, and their files. Then the parameters of each.
@@ -62,25 +64,44 @@ impl<'a> System<'a> {
         let mut system = Self { row: row.clone(), ..Self::of(program, layers(program, 0, row, subject)?) };
         system.nodes = nodes(&system, 0)?;
         for node in 0..system.nodes.len() {
-            system.nodes[node].library = system.library_of(node)?;
+            system.instantiate(node)?;
         }
         Ok(system)
     }
 
-    fn library_of(&self, node: usize) -> Outcome<Option<Layer<'a>>> {
+    /// Gives a node its declarations and parameters, if it is an instance.
+    fn instantiate(&mut self, node: usize) -> Outcome<()> {
         let home = self.nodes[node].home;
         let Some(instance) = self.declaration(home, node).and_then(|decl| decl.instance.as_ref()) else {
-            return Ok(None);
+            return Ok(());
         };
         let Some((file, SystemDecl { params, body: SystemBody::Members(items), .. })) =
             self.program.system(self.layers[home].file, &instance.name.text)
         else {
             return unsupported(format!("the node {}", instance.name.text));
         };
-        let given =
-            |e| Evaluator::new(self, World::default(), Namespace::Layer(home), Access::Nothing).value(e);
-        let there = Layer { file, items, params: Fields::new() };
-        arguments(self.program, given, there, params, &instance.args).map(Some)
+
+        let mut library = Layer { file, items, params: Fields::new() };
+        self.nodes[node].library = Some(library.clone());
+        for (at, param) in params.iter().enumerate() {
+            let name = &param.name.text;
+            let given = argument_for(at, param, &instance.args);
+            let Some(e) = given.or(param.default.as_ref()) else {
+                return unsupported(format!("no value for {name}"));
+            };
+
+            // An argument is in the scope of the system, and a default in that of the node.
+            let value = {
+                let mut evaluator =
+                    Evaluator::new(self, World::default(), Namespace::Layer(home), Access::Nothing);
+                evaluator.frame.node = given.is_none().then_some(node);
+                evaluator.value(e)?
+            };
+            library.params.insert(name.clone(), value);
+            self.nodes[node].library = Some(library.clone());
+            self.nodes[node].given.extend(given.map(|_| name.clone()));
+        }
+        Ok(())
     }
 
     fn of(program: &'a Program, layers: Vec<Layer<'a>>) -> Self {
@@ -171,17 +192,21 @@ fn arguments<'a>(
     args: &'a [Arg],
 ) -> Outcome<Layer<'a>> {
     for (at, param) in params.iter().enumerate() {
-        let labelled =
-            args.iter().find(|arg| arg.label.as_ref().is_some_and(|label| label.text == param.name.text));
-        let given = labelled.or_else(|| args.get(at).filter(|arg| arg.label.is_none()));
-        let value = match (given, &param.default) {
-            (Some(arg), _) => argument(&arg.value)?,
+        let value = match (argument_for(at, param, args), &param.default) {
+            (Some(given), _) => argument(given)?,
             (None, Some(default)) => constant(program, &there, default)?,
             (None, None) => return unsupported(format!("no value for {}", param.name.text)),
         };
         there.params.insert(param.name.text.clone(), value);
     }
     Ok(there)
+}
+
+/// The argument for the parameter at a position.
+fn argument_for<'a>(at: usize, param: &Param, args: &'a [Arg]) -> Option<&'a Expr> {
+    let labelled =
+        args.iter().find(|arg| arg.label.as_ref().is_some_and(|label| label.text == param.name.text));
+    labelled.or_else(|| args.get(at).filter(|arg| arg.label.is_none())).map(|arg| &arg.value)
 }
 
 /// Evaluates an expression that uses only parameters and functions.
@@ -230,6 +255,7 @@ fn nodes<'a>(system: &System<'a>, layer: usize) -> Outcome<Vec<Node<'a>>> {
                     index,
                     single,
                     library: None,
+                    given: Vec::new(),
                 }));
             }
         }

@@ -4,6 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use smol_str::SmolStr;
 
+use super::closures::Closure;
+
 /// Named values: the state of a node in one layer, parameters, variables of a network.
 pub(super) type Fields = BTreeMap<SmolStr, Value>;
 
@@ -22,6 +24,7 @@ pub(super) enum Value {
     Set(BTreeSet<Value>),
     Map(BTreeMap<Value, Value>),
     Data(Box<Data>),
+    Function(Box<Closure>),
     /// The fields of a node in each layer, starting with the outermost. Layers outside the state are empty.
     State(Vec<Fields>),
 }

@@ -54,6 +54,8 @@ fn in_core(value: &Value) -> CoreValue {
         Value::Data(data) => {
             CoreValue::data(data.rank as u32, data.fields.iter().map(|(_, it)| in_core(it)).collect())
         }
+        // Only a request has a function, and its body is not visible.
+        Value::Function(_) => CoreValue::tuple(Vec::new()),
         Value::Timer(..) | Value::State(_) => unreachable!("only transformers keep these in fields"),
     }
 }
