@@ -70,6 +70,25 @@ do: for # in 0..peers { if # == $k { $jump }; if $bool { $jump }; send Num(#) to
 do: for # in @q { %n := %n + 1; if # == $peer { $jump } } ¦ for # in P { if # in @s { $jump }; %s.insert(#) }
 ";
 
+/// Further productions, for functions as arguments, `let … else` and names that `await until` binds.
+const FUNCTIONS: &str = "
+change: fn(#) { # + $int } ¦ fn(#) { if $bool { return $int }; # } ¦ fn(#) { # - @n } ¦ successor
+int: apply($int, $change) ¦ twice($k, $change) ¦ apply($peer, fn(#) { @m.get(#, $k) })
+bool: apply($int, fn(#) { # $cmp $int }) ¦ has(@l, fn(#) { # $cmp $int }) ¦ has(@q, fn(#) { # != $peer })
+do: let Some(#) = @o else { return }; send Ping to # ¦ let Some(#) = @l.get($k) else { $do; return }; %l.push(#)
+do: let (true, #) = ($bool, $int) else { return }; send Num(#) to H ¦ send Num(twice($int, $change)) to H
+do: await until @o is Some(#); send Ping to # ¦ await until Some($int) is Some(#) && # > 0; send Num(#) to H
+claim: (forall # in P: apply($k, $change) $cmp $int)
+";
+
+/// The functions that [`FUNCTIONS`] names.
+const DECLARATIONS: &str = "
+fn apply<T, U>(value: T, change: fn(T): U): U { change(value) }
+fn twice(value: int, change: fn(int): int): int { apply(apply(value, change), fn(once) { change(once) }) }
+fn has<T>(items: List<T>, fits: fn(T): bool): bool { exists item in items: fits(item) }
+fn successor(value: int): int { value + 1 }
+";
+
 /// How deep productions nest before only the simplest are chosen.
 const DEPTH: usize = 2;
 
@@ -82,6 +101,12 @@ pub fn write(seed: u64) -> String {
 pub fn write_with_jumps(seed: u64) -> String {
     static WITH_JUMPS: LazyLock<String> = LazyLock::new(|| [GRAMMAR, JUMPS, JUMPS].concat());
     write_from(seed, &WITH_JUMPS)
+}
+
+/// Such a system with function literals, `let … else` and names that `await until` binds.
+pub fn write_with_functions(seed: u64) -> String {
+    static WITH_FUNCTIONS: LazyLock<String> = LazyLock::new(|| [GRAMMAR, FUNCTIONS].concat());
+    write_from(seed, &WITH_FUNCTIONS) + DECLARATIONS
 }
 
 fn write_from(seed: u64, grammar: &'static str) -> String {

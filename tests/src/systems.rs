@@ -3,6 +3,7 @@
 mod checks;
 mod disguise;
 mod expressions;
+mod functions;
 mod handlers;
 mod library;
 mod loops;
@@ -65,6 +66,14 @@ pub fn write_with_threads(seed: u64) -> System {
     Writer { has_waits: true, has_loops: true, ..writer }.all()
 }
 
+/// A system with threads that also has functions as arguments, `let … else` and names from `await until`.
+pub fn write_with_functions(seed: u64) -> System {
+    let writer = if seed.is_multiple_of(4) { Writer::reducible(seed) } else { Writer::new(seed) };
+    let mut system = Writer { has_waits: true, has_loops: true, has_functions: true, ..writer }.all();
+    system.text += functions::DECLARATIONS;
+    system
+}
+
 /// A small system of a seed for tests of emission. Its names and strings are difficult to write in Rust.
 pub fn write_small(seed: u64) -> System {
     let mut writer = Writer::new(seed);
@@ -109,6 +118,8 @@ struct Writer {
     has_waits: bool,
     /// Whether handlers jump, repeat and spawn. The same holds for random numbers.
     has_loops: bool,
+    /// Whether code has the forms of [`functions`]. If not, no random number is drawn for them.
+    has_functions: bool,
     /// Whether the current statement is in a loop.
     is_in_loop: bool,
     waits: Waits,
@@ -141,6 +152,7 @@ impl Writer {
             has_requests: false,
             has_waits: false,
             has_loops: false,
+            has_functions: false,
             is_in_loop: false,
             waits: Waits::default(),
             network: Network::default(),
@@ -281,7 +293,11 @@ impl Writer {
         let outputs = (0..self.random.below(2))
             .map(|at| self.constructor(format!("{}Out{at}", self.kinds[kind].name), 1))
             .collect();
-        let procedure = self.one_in(4).then(|| self.simple_type());
+        let procedure = if self.has_functions && self.one_in(2) {
+            Some(Type::Function)
+        } else {
+            self.one_in(4).then(|| self.simple_type())
+        };
         if self.has_requests && self.one_in(4) {
             fields.push((handlers::COUNTS[0].to_owned(), Type::Int));
         }

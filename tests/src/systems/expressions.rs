@@ -6,12 +6,16 @@ use super::{Writer, types::Constructor};
 impl Writer {
     /// An expression with a maximum nesting depth.
     pub(super) fn expression(&mut self, ty: &Type, depth: usize) -> String {
+        if *ty == Type::Function {
+            return self.kept_function(depth);
+        }
         if self.waits.left > 0 && self.one_in(10) {
             return self.waiting_operand(ty);
         }
         if depth == 0 || self.one_in(3) {
             return self.leaf(ty);
         }
+
         let depth = depth - 1;
         if self.one_in(8) {
             self.uses("conditional");
@@ -24,11 +28,12 @@ impl Writer {
         }
         match ty {
             Type::Bool => self.truth(depth),
+            Type::Int if self.has_functions && self.one_in(3) => self.applied(depth),
             Type::Int => self.number(depth),
             Type::Option(of) => self.option(ty, of, depth),
             Type::List(of) => self.list(ty, of, depth),
             Type::Set(of) => self.set(ty, of, depth),
-            Type::Map(..) | Type::Text | Type::Node | Type::Kind(_) => self.leaf(ty),
+            Type::Map(..) | Type::Text | Type::Node | Type::Kind(_) | Type::Function => self.leaf(ty),
             Type::Variant => {
                 let constructors = self.variant.clone();
                 let constructor = self.pick(&constructors).expect("there are two");
@@ -64,9 +69,10 @@ impl Writer {
         self.named_that(fits).map(|(name, _)| name)
     }
 
-    /// An expression in scope whose type satisfies a condition.
+    /// An expression in scope whose type satisfies a condition. It is never a function.
     pub(super) fn named_that(&mut self, fits: impl Fn(&Type) -> bool) -> Option<(String, Type)> {
-        let fitting: Vec<_> = self.scope.iter().filter(|(_, known)| fits(known)).cloned().collect();
+        let values = self.scope.iter().filter(|(_, known)| *known != Type::Function);
+        let fitting: Vec<_> = values.filter(|(_, known)| fits(known)).cloned().collect();
         self.pick(&fitting)
     }
 
@@ -90,6 +96,7 @@ impl Writer {
                 self.node_of(kind)
             }
             Type::Kind(kind) => self.node_of(*kind),
+            Type::Function => self.kept_function(0),
             Type::Variant => {
                 let constructors = self.variant.clone();
                 let constructor = self.pick(&constructors).expect("there are two");

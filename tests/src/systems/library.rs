@@ -23,7 +23,13 @@ impl Writer {
     pub(super) fn instance(&mut self, kind: usize) -> String {
         let kept = self.kinds[kind].fields[0].1.clone();
         let most = ["", ", 1", ", p0: p0 + 1"][self.random.below(3)];
-        format!("= Cell<{kept}>({}{most})", self.literal(&kept))
+        let change = if self.has_functions && !self.one_in(3) {
+            self.uses("function for a node");
+            [", change: successor", ", change: fn(x) { (x + p0) % 3 }"][self.random.below(2)]
+        } else {
+            ""
+        };
+        format!("= Cell<{kept}>({}{most}{change})", self.literal(&kept))
     }
 
     /// The node, if a kind is an instance of it. A parameter and a function have the names of those of the system.
@@ -35,8 +41,15 @@ impl Writer {
         let swaps = ["= 0", "= 0", "in 0..2"][self.random.below(3)];
         let pause = ["", "", "yield", "await until swaps != 1", "await self.Get"][self.random.below(5)];
         let store = ["kept := f0", "choose value in [f0, first]\nkept := value"][self.random.below(2)];
+        let (change, counted) = match self.has_functions {
+            true => (
+                ", change: fn(int): int = fn(x) { x * p0 }",
+                "if is_given(change) { change(swaps) } else { f(twice(swaps, change)) }",
+            ),
+            false => ("", "f(swaps)"),
+        };
         format!(
-            "node Cell<T>(first: T, p0: int = 2) {{
+            "node Cell<T>(first: T, p0: int = 2{change}) {{
                {durable}state kept: T = first
                state swaps: int {swaps}
                timer forget after 10ms
@@ -46,7 +59,7 @@ impl Writer {
                  let old = kept
                  {pause}
                  {store}
-                 swaps := f(swaps)
+                 swaps := {counted}
                  start forget
                  old
                }}

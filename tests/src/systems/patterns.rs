@@ -39,7 +39,7 @@ impl Writer {
     }
 
     /// A value for a pattern, alone or in a tuple.
-    fn subject(&mut self, depth: usize) -> (String, Type) {
+    pub(super) fn subject(&mut self, depth: usize) -> (String, Type) {
         let number = self.expression(&Type::Int, depth.min(1));
         match self.named_that(|_| true) {
             Some((name, ty)) if self.one_in(2) => (name, ty),

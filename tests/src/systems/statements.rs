@@ -13,7 +13,7 @@ impl Writer {
     }
 
     pub(super) fn statement(&mut self, depth: usize) -> String {
-        if let Some(statement) = self.control(depth) {
+        if let Some(statement) = self.function_or_binding().or_else(|| self.control(depth)) {
             return statement;
         }
         if self.waits.left > 0 && self.one_in(4) {

@@ -20,6 +20,8 @@ pub(super) enum Type {
     Set(Box<Type>),
     Map(Box<Type>, Box<Type>),
     Pair(Box<Type>, Box<Type>),
+    /// A function from ints to ints. Only parameters have this type.
+    Function,
 }
 
 impl fmt::Display for Type {
@@ -31,6 +33,7 @@ impl fmt::Display for Type {
             Self::Node => f.write_str("Node"),
             Self::Kind(kind) => f.write_str(["A", "B", "C"][*kind]),
             Self::Variant => f.write_str("V"),
+            Self::Function => f.write_str("fn(int): int"),
             Self::Record => f.write_str("R"),
             Self::Option(of) => write!(f, "Option<{of}>"),
             Self::List(of) => write!(f, "List<{of}>"),

@@ -40,7 +40,10 @@ impl Writer {
         for at in 0..self.between(usize::from(kind == 0), 2) {
             // Calls of different kinds, and a call and a message, may have the same name.
             let name = if at == 0 && self.one_in(4) { "M0".to_owned() } else { format!("{name}Call{at}") };
-            let request = self.constructor(name, 1);
+            let mut request = self.constructor(name, 1);
+            if self.has_functions && !self.one_in(3) {
+                request.fields.push(Type::Function);
+            }
             let result = [None, Some(Type::Bool), Some(Type::Int), Some(self.simple_type())];
             let result = self.pick(&result).flatten();
             self.waits.calls.push(Call { kind, request, result });
@@ -84,6 +87,7 @@ impl Writer {
             lines.push(self.wait());
         }
         let tally = self.tally();
+        lines.extend(self.function_parameter().map(|change| format!("{tally} := {change}({tally})")));
         lines.push(format!("{tally} := ({tally} + 1) % 3"));
         lines.extend(result.map(|ty| self.expression(&ty, 1)));
         self.scope.truncate(scope);
