@@ -91,16 +91,33 @@ fn system_that_waits(text: String, worlds_max: u64) -> String {
 
 #[test]
 fn both_agree_on_random_systems_that_wait() {
-    compare_systems_that_wait(systems::write_with_waits);
+    compare_systems_that_wait(systems::write_with_waits, 120);
 }
 
 #[test]
 fn both_agree_on_random_threads_and_loops() {
-    compare_systems_that_wait(systems::write_with_threads);
+    compare_systems_that_wait(systems::write_with_threads, 120);
 }
 
-fn compare_systems_that_wait(write: fn(u64) -> systems::System) {
-    let seeds = seeds(120);
+#[test]
+fn both_agree_on_random_systems_with_functions() {
+    compare_systems_that_wait(systems::write_with_functions, 80);
+}
+
+/// The interpreter has closures, whereas the compiler translates them to constructors and copies.
+#[test]
+fn both_agree_on_every_check_about_function_literals() {
+    for name in ["literals", "literals_in_calls", "literals_in_nodes", "literals_in_properties"] {
+        let path = root().join("tests/suite/lang").join(name).with_extension("verdi");
+        let compared = compare::compare_file(&path, 300).expect("the program is there");
+        assert_eq!(compared.differences, Vec::<String>::new(), "{name}");
+        assert_eq!(compared.unsupported, Vec::<String>::new(), "{name}");
+        assert!(!compared.checks.is_empty(), "{name}");
+    }
+}
+
+fn compare_systems_that_wait(write: fn(u64) -> systems::System, count: u64) {
+    let seeds = seeds(count);
     let worlds_max = 150;
     let compared = on_all_cores(&seeds, |seed| {
         let text = system_that_waits(write(*seed).text, worlds_max);

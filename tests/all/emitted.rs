@@ -433,6 +433,7 @@ fn emitted_operations_and_corner_cases_do_what_the_interpreter_does() {
     batch.add_operations();
     batch.add_order();
     batch.add_file("tests/suite/lang/emitted/clashes.verdi", 8);
+    batch.add_file("tests/suite/lang/emitted/literals.verdi", 40);
     batch.add_file("tests/suite/lang/emitted/guards.verdi", 8);
     batch.add_file("compiler/verdic/tests/system/deployed/clocks.verdi", 100);
     batch.run();
@@ -495,10 +496,21 @@ fn many_more_emitted_handlers_do() {
 #[ignore = "long"]
 fn emitted_handlers_that_wait_or_read_clocks_do() {
     let count = if verdi_sample::is_soak() { 64 } else { 24 };
-    let generated: [Generated; 3] = [
+    let generated: [Generated; 4] = [
         (systems::write_with_waits, "waiting", count),
+        (systems::write_with_functions, "higher-order", count),
         (systems::write_with_threads, "threaded", count),
         (timed::write, "timed", count),
     ];
     batch(&["tests/suite/contract", "tests/suite/applications"], &generated).run();
+}
+
+#[test]
+#[ignore = "long"]
+fn emitted_services_that_take_functions_do() {
+    let mut batch = Batch::new();
+    for name in ["comments", "tickets", "billing"] {
+        batch.add_file(&format!("tests/suite/contract/functions_{name}.verdi"), 50);
+    }
+    batch.run();
 }

@@ -268,6 +268,26 @@ fn generated_jumps_and_threads_take_steps_that_the_translation_allows() {
     compare_generated(|seed| systems::write_with_threads(seed).text, 8, 12);
 }
 
+#[test]
+fn generated_functions_take_steps_that_the_translation_allows() {
+    // The comparison skips a program with errors, whereas `load_text` fails.
+    let texts: Vec<String> = (0..16).map(provable::write_with_functions).collect();
+    for text in &texts {
+        load_text(text);
+    }
+    for form in ["fn(x", "successor)", "else { return }", "await until"] {
+        assert!(texts.iter().filter(|text| text.contains(form)).count() >= 3, "few systems have `{form}`");
+    }
+
+    compare_generated(provable::write_with_functions, 16, 6);
+}
+
+#[test]
+#[ignore = "long"]
+fn generated_calls_with_functions_take_steps_that_the_translation_allows() {
+    compare_generated(|seed| systems::write_with_functions(seed).text, 16, 12);
+}
+
 /// The operations of which the solver need not exclude any wrong value: it knows too little about them.
 const APPROXIMATED: [&str; 5] = ["Mul", "StrLen", "StrConcat", "SetSubsets", "SetSubsetsText"];
 

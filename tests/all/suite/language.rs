@@ -38,7 +38,7 @@ fn the_suite_and_the_generator_use_every_statement() {
     assert!(missing.is_empty(), "no program of tests/suite/lang or net has the statements {missing:?}");
     // Many generated systems run under a network of the library.
     let mut generated = statements(&text(root().join("stdlib/network.verdi")));
-    for write in [systems::write, systems::write_with_waits, systems::write_with_threads, timed::write] {
+    for write in [systems::write, systems::write_with_waits, systems::write_with_functions, timed::write] {
         generated.extend((0..200).flat_map(|seed| statements(&write(seed).text)));
     }
     let missing: Vec<_> = all.difference(&generated).collect();

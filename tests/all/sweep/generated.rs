@@ -104,6 +104,12 @@ fn searches_agree_on_threads_and_loops() {
     compare_systems_that_wait(systems::write_with_threads, 48);
 }
 
+#[test]
+#[ignore = "long"]
+fn searches_agree_on_systems_with_functions() {
+    compare_systems_that_wait(systems::write_with_functions, 120);
+}
+
 fn compare_systems_that_wait(write: fn(u64) -> System, count: u64) {
     let tally = sweep(&seeds(count), write, |seed, text| {
         let tickets =
@@ -129,6 +135,25 @@ fn reductions_agree_on_systems_with_requests() {
         subject(seed, text).compare(&[&[count_answers as Comparison], REDUCTIONS].concat())
     });
     tally.require(&[(LARGE, 2)]);
+}
+
+#[test]
+fn the_generator_passes_functions_in_every_way() {
+    let written: Vec<System> = (0..120).map(systems::write_with_functions).collect();
+    for feature in [
+        "function for a fn",
+        "function for a call or proc",
+        "function for a node",
+        "function in a property",
+        "function that is passed on",
+        "declared function as an argument",
+        "return in a literal",
+        "let else",
+        "name from await until",
+    ] {
+        let times = written.iter().filter(|system| system.uses.contains(feature)).count();
+        assert!(times * 20 >= written.len(), "only {times} use `{feature}`");
+    }
 }
 
 #[test]

@@ -36,6 +36,7 @@ mod ladder;
 mod large_searches;
 mod layer;
 mod leaps;
+mod literals;
 mod liveness;
 mod long_runs;
 mod lsp;

@@ -19,6 +19,14 @@ fn commands_scripts_and_transactions_are_calls() {
 
 #[test]
 #[ignore = "needs python, redis"]
+fn a_rule_matches_what_a_literal_has_captured() {
+    let stage = with_redis();
+    stage.assert("VARIANT=script scripted.verdi --check hits", 0, &["agrees"]);
+    stage.assert("VARIANT=script scripted.verdi --check misses", 1, &["Hit(key: \"misses\")"]);
+}
+
+#[test]
+#[ignore = "needs python, redis"]
 fn a_state_is_compared_at_the_end_of_a_run() {
     let stage = with_redis();
     stage.assert(
