@@ -4,9 +4,16 @@
 
 mod cache;
 mod compatibility;
+mod constraints;
 mod database;
+mod pool;
+mod predicates;
+mod programs;
+mod replay;
 mod schedules;
+mod sessions;
 mod statement;
+mod table;
 
 use std::process::{Command, Stdio};
 

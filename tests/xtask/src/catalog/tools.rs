@@ -22,6 +22,7 @@ const TOOLS: &[Tool] = &[
     Tool { name: "npm", probe: "command -v npm" },
     Tool { name: "postgresql", probe: "command -v initdb || ls /usr/lib/postgresql/*/bin/initdb" },
     Tool { name: "psycopg", probe: "python3 -c 'import psycopg'" },
+    Tool { name: "psycopg_pool", probe: "python3 -c 'import psycopg_pool'" },
     Tool { name: "python", probe: "python3 -c 'import sys; assert sys.version_info >= (3, 10)'" },
     Tool { name: "redis", probe: "command -v redis-server" },
     Tool { name: "valgrind", probe: "command -v valgrind" },

@@ -83,6 +83,11 @@ impl Postgres {
         Self { server: Server::start(&mut postgres, Signal::INT), folder, port }
     }
 
+    /// Tells libpq how to log in through the Unix socket.
+    pub(crate) fn connection_string(&self) -> String {
+        format!("host='{}' port={} user=verdi dbname=postgres", self.folder.path().display(), self.port)
+    }
+
     pub(crate) fn connect(&mut self) -> Connection {
         let socket = self.folder.path().join(format!(".s.PGSQL.{}", self.port));
         self.server.connect(|| Connection::open(&socket))

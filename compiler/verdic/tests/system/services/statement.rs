@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use crate::services::list;
+use crate::services::table::{Change, Filter, Order, columns_sql, entry, insert_sql};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Isolation {
@@ -61,9 +62,29 @@ pub(crate) enum IfLocked {
 impl IfLocked {
     fn sql(self) -> &'static str {
         match self {
-            Self::Wait => "FOR UPDATE",
-            Self::NoWait => "FOR UPDATE NOWAIT",
-            Self::SkipLocked => "FOR UPDATE SKIP LOCKED",
+            Self::Wait => "",
+            Self::NoWait => "NOWAIT",
+            Self::SkipLocked => "SKIP LOCKED",
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(clippy::enum_variant_names, reason = "these are the names of the library")]
+pub(crate) enum LockMode {
+    ForKeyShare,
+    ForShare,
+    ForNoKeyUpdate,
+    ForUpdate,
+}
+
+impl LockMode {
+    fn sql(self) -> &'static str {
+        match self {
+            Self::ForKeyShare => "FOR KEY SHARE",
+            Self::ForShare => "FOR SHARE",
+            Self::ForNoKeyUpdate => "FOR NO KEY UPDATE",
+            Self::ForUpdate => "FOR UPDATE",
         }
     }
 }
@@ -99,6 +120,20 @@ pub(crate) enum Statement {
     SessionLock(i64),
     TrySessionLock(i64),
     SessionUnlock(i64),
+    /// An `Update` whose map has one old value and one new value.
+    Replace(i64, i64, i64),
+    ReadLocked(i64, LockMode),
+    SelectWhere(Filter),
+    LockWhere(Filter, Order, i64, LockMode, IfLocked),
+    UpdateWhere(Filter, Change),
+    DeleteWhere(Filter),
+    Upsert(i64, i64, Change),
+    GetWhere(Filter),
+    ModifyWhere(Filter, Change),
+    RemoveWhere(Filter),
+    PutOrModify(i64, i64, Change),
+    /// The server ends the connection of the session's transaction, and the client does not notice yet.
+    Disconnect,
 }
 
 use Statement::*;
@@ -116,7 +151,21 @@ impl Statement {
                 | CompareAndSet(..)
                 | GetFirst(..)
                 | Modify(..)
+                | GetWhere(..)
+                | ModifyWhere(..)
+                | RemoveWhere(..)
+                | PutOrModify(..)
         )
+    }
+
+    /// Whether it may lock several rows, in an order that the server chooses.
+    pub(crate) fn locks_in_any_order(self) -> bool {
+        match self {
+            UpdateWhere(filter, _) | ModifyWhere(filter, _) | DeleteWhere(filter) | RemoveWhere(filter) => {
+                !matches!(filter, Filter::HasKey(_) | Filter::HasEntry(_))
+            }
+            _ => matches!(self, UpdateAll(_)),
+        }
     }
 
     pub(crate) fn sql(self) -> String {
@@ -128,48 +177,77 @@ impl Statement {
             ReadForUpdate(k) => format!("SELECT k, v FROM t WHERE k = {k} FOR UPDATE"),
             Scan | GetAll => format!("SELECT k, v FROM t {oldest_first}"),
             Write(k, v) | Put(k, v) => {
-                format!("INSERT INTO t VALUES ({k}, {v}) ON CONFLICT (k) DO UPDATE SET v = {v}")
+                // Assigning `u` takes the strongest lock. Tests write no entry only to rows that have none.
+                let unique = if entry(v) == 0 { "" } else { ", u = excluded.u" };
+                let update = format!("UPDATE SET p = excluded.p, n = excluded.n{unique}");
+                format!("{} ON CONFLICT (k) DO {update}", insert_sql(k, v))
             }
             Insert(k, v) | PutIfAbsent(k, v) => {
-                format!("INSERT INTO t VALUES ({k}, {v}) ON CONFLICT DO NOTHING RETURNING k")
+                format!("{} ON CONFLICT DO NOTHING RETURNING k", insert_sql(k, v))
             }
             Delete(k) | Remove(k) => format!("DELETE FROM t WHERE k = {k} RETURNING k"),
-            CompareAndSet(k, old, v) => {
-                format!("UPDATE t SET v = {v} WHERE k = {k} AND v = {old} RETURNING k")
+            CompareAndSet(k, old, v) | Replace(k, old, v) => {
+                let new = columns_sql(v);
+                format!("UPDATE t SET (p, u, n) = ({new}) WHERE k = {k} AND v = {old} RETURNING k, v")
             }
             Commit => "COMMIT".into(),
             Rollback => "ROLLBACK".into(),
             Next => "SELECT nextval('s')".into(),
             Select(search, limit) | GetFirst(search, limit) => search.sql(limit),
-            SelectForUpdate(search, limit, if_locked) => format!("{} {}", search.sql(limit), if_locked.sql()),
+            SelectForUpdate(search, limit, if_locked) => {
+                format!("{} FOR UPDATE {}", search.sql(limit), if_locked.sql())
+            }
             Update(k, by) | Modify(k, by) => {
-                format!("UPDATE t SET v = v + {by} WHERE k = {k} AND v % 2 = 0 RETURNING k, v")
+                format!("UPDATE t SET n = n + {by} WHERE k = {k} AND v % 2 = 0 RETURNING k, v")
             }
             UpdateAll(by) => {
-                format!("UPDATE t SET v = v + {by} WHERE k IN (1, 2, 3) AND v % 2 = 0 RETURNING k, v")
+                format!("UPDATE t SET n = n + {by} WHERE k IN (1, 2, 3) AND v % 2 = 0 RETURNING k, v")
             }
             AdvisoryLock(k) => format!("SELECT 1 FROM pg_advisory_xact_lock({k})"),
             TryAdvisoryLock(k) => format!("SELECT 1 WHERE pg_try_advisory_xact_lock({k})"),
             SessionLock(k) => format!("SELECT 1 FROM pg_advisory_lock({k})"),
             TrySessionLock(k) => format!("SELECT 1 WHERE pg_try_advisory_lock({k})"),
             SessionUnlock(k) => format!("SELECT 1 WHERE pg_advisory_unlock({k})"),
+            ReadLocked(k, mode) => format!("SELECT k, v FROM t WHERE k = {k} {}", mode.sql()),
+            SelectWhere(filter) | GetWhere(filter) => format!("SELECT k, v FROM t WHERE {}", filter.sql()),
+            LockWhere(filter, order, limit, mode, if_locked) => {
+                let select = SelectWhere(filter).sql();
+                format!("{select} ORDER BY {} LIMIT {limit} {} {}", order.sql(), mode.sql(), if_locked.sql())
+            }
+            UpdateWhere(filter, change) | ModifyWhere(filter, change) => {
+                format!("UPDATE t SET {} WHERE {} RETURNING k, v", change.sql(), filter.sql())
+            }
+            DeleteWhere(filter) | RemoveWhere(filter) => {
+                format!("DELETE FROM t WHERE {} RETURNING k, v", filter.sql())
+            }
+            Upsert(k, v, change) | PutOrModify(k, v, change) => {
+                format!("{} ON CONFLICT (k) DO UPDATE SET {} RETURNING k, v", insert_sql(k, v), change.sql())
+            }
+            Disconnect => unreachable!("no client sends it"),
+        }
+    }
+
+    /// What the call answers if the statement fails.
+    pub(crate) fn failure(self) -> Answer {
+        match self {
+            PutIfAbsent(..) | Remove(..) | CompareAndSet(..) | Modify(..) => self.answer(&[]),
+            _ => Answer::Failed,
         }
     }
 
     /// What the rows that PostgreSQL has returned mean.
     pub(crate) fn answer(self, rows: &[Vec<i64>]) -> Answer {
         match self {
-            Begin | Write(..) | Put(..) | Commit | Rollback | AdvisoryLock(..) | SessionLock(..) => {
-                Answer::Done
-            }
-            Read(..) | ReadForUpdate(..) | Get(..) | Update(..) | Modify(..) => {
-                Answer::Value(rows.last().map(|row| row[1]))
-            }
+            Begin | Write(..) | Put(..) | Commit | Rollback | AdvisoryLock(..) | SessionLock(..)
+            | Disconnect => Answer::Done,
+            Read(..) | ReadForUpdate(..) | Get(..) | Update(..) | Modify(..) | Replace(..)
+            | ReadLocked(..) | Upsert(..) | PutOrModify(..) => Answer::Value(rows.last().map(|row| row[1])),
             Next => Answer::Value(Some(rows[0][0])),
-            Scan | GetAll | UpdateAll(..) => {
+            Scan | GetAll | UpdateAll(..) | SelectWhere(..) | UpdateWhere(..) | DeleteWhere(..)
+            | GetWhere(..) | ModifyWhere(..) | RemoveWhere(..) => {
                 Answer::Rows(Table(rows.iter().map(|row| (row[0], row[1])).collect()))
             }
-            Select(..) | SelectForUpdate(..) | GetFirst(..) => {
+            Select(..) | SelectForUpdate(..) | GetFirst(..) | LockWhere(..) => {
                 Answer::Found(rows.iter().map(|row| (row[0], row[1])).collect())
             }
             Insert(..) | PutIfAbsent(..) | Delete(..) | Remove(..) | CompareAndSet(..)
