@@ -60,8 +60,12 @@ pub fn run_script(
     let network = other_network.or(check.network);
     let file = session.add_text(name, script.as_ref()).map_err(|error| *error)?;
     let (steps, mut diagnostics) = verdi_syntax::parse_steps(file, session.files.text(file));
-    let (steps, more) =
-        verdi_hir::check_steps(&mut session.program, &check.subject, (network, check.clocks.as_ref()), &steps);
+    let (steps, more) = verdi_hir::check_steps(
+        &mut session.program,
+        &check.subject,
+        (network, check.clocks.as_ref()),
+        &steps,
+    );
     diagnostics.extend(more);
     if diagnostics.iter().any(Diagnostic::is_error) {
         return Err(diagnostics.into());

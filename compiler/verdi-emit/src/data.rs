@@ -84,7 +84,8 @@ impl<'a> Emitter<'a> {
             | Ty::Event
             | Ty::Subject(_)
             | Ty::Effects
-            | Ty::Fn(_) | Ty::Infer(_)
+            | Ty::Fn(_)
+            | Ty::Infer(_)
             | Ty::Error => "()".into(),
         }
     }
@@ -126,7 +127,8 @@ impl<'a> Emitter<'a> {
             | Ty::Event
             | Ty::Subject(_)
             | Ty::Effects
-            | Ty::Fn(_) | Ty::Infer(_)
+            | Ty::Fn(_)
+            | Ty::Infer(_)
             | Ty::Error => false,
         }
     }
@@ -174,7 +176,8 @@ impl<'a> Emitter<'a> {
             | Ty::Event
             | Ty::Subject(_)
             | Ty::Effects
-            | Ty::Fn(_) | Ty::Infer(_)
+            | Ty::Fn(_)
+            | Ty::Infer(_)
             | Ty::Error => false,
         }
     }

@@ -50,7 +50,8 @@ impl<'a> Form<'a> {
             | ExprKind::Trace
             | ExprKind::Monitor(..)
             | ExprKind::Choose(_)
-            | ExprKind::Apply(..) | ExprKind::Wait(..)
+            | ExprKind::Apply(..)
+            | ExprKind::Wait(..)
             | ExprKind::Waiting(_)
             | ExprKind::Duration(_)
             | ExprKind::Now(_)

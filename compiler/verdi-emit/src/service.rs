@@ -130,7 +130,8 @@ fn kind(ty: &Ty) -> &'static str {
         | Ty::Subject(_)
         | Ty::Effects
         | Ty::Param(_)
-        | Ty::Fn(_) | Ty::Infer(_)
+        | Ty::Fn(_)
+        | Ty::Infer(_)
         | Ty::Error => "Json",
     }
 }

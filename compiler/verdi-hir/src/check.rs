@@ -21,13 +21,13 @@ use crate::hir::{self, Program};
 use crate::lower::Evaluate;
 pub use body::flow::diverges;
 pub(crate) use body::flow::diverges_stmt;
-pub(crate) use body::usefulness::cover_input;
 pub(crate) use body::infer::subst;
-pub(crate) use items::recursion::cycles;
-pub(crate) use resolve::types::size;
+pub(crate) use body::usefulness::cover_input;
 use indexmap::IndexMap;
+pub(crate) use items::recursion::cycles;
 use resolve::owner::Owner;
 use resolve::scope::{Aliases, ModuleScope, OwnerScope, UsedNames};
+pub(crate) use resolve::types::size;
 use rustc_hash::FxHashMap;
 use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, FileId, Span};
@@ -239,7 +239,7 @@ impl<'a> Checker<'a> {
             applications: Vec::new(),
             refused: Vec::new(),
             pattern_owner: Owner::Module,
-functions: functions::PassedFunctions::default(),
+            functions: functions::PassedFunctions::default(),
             proofs: proofs::proof::Proofs::default(),
             foresight: waits::threads::Foresight::default(),
             row: items::table::Row::default(),
@@ -253,8 +253,8 @@ functions: functions::PassedFunctions::default(),
     }
 
     fn has_errors(&self) -> bool {
- self.diagnostics.iter().any(Diagnostic::is_error)
- }
+        self.diagnostics.iter().any(Diagnostic::is_error)
+    }
 
     fn report(&mut self, diagnostic: Diagnostic) {
         self.diagnostics.push(diagnostic);

@@ -302,8 +302,13 @@ impl Elaboration<'_> {
             Origin::Subject => def.system == Some(s),
         };
         for origin in [Origin::Transformer, Origin::Subject] {
-            let ids: Vec<FnId> =
-                self.program.fns.iter().filter(|(_, def)| of(origin, def) && !def.role.is_for_argument()).map(|(id, _)| id).collect();
+            let ids: Vec<FnId> = self
+                .program
+                .fns
+                .iter()
+                .filter(|(_, def)| of(origin, def) && !def.role.is_for_argument())
+                .map(|(id, _)| id)
+                .collect();
             ids.into_iter().for_each(|id| {
                 self.function(origin, id);
             });

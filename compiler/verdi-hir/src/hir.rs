@@ -79,8 +79,10 @@ pub struct Program {
     pub mappings: Vec<Mapping>,
     /// The built-in types.
     pub builtin: Builtin,
-    /// The places at which nodes of the library read their clock. In a check without `clocks`, time stands still for them.
+    /// Where the library and the nodes at the top of files read `now`. Without `clocks`, it stands still.
     pub library_clocks: Vec<Span>,
+    /// The declarations of `Watched` and of its unchanged copies. The session finds them, by their text.
+    pub watched_stores: Vec<Span>,
     /// The files of the library.
     pub library_files: Vec<verdi_diagnostics::FileId>,
     /// For each transformed system whose machine has no time: the statements and arms of its transformer that it lacks for this reason.

@@ -206,7 +206,9 @@ impl Footprint {
             | ExprKind::Monitor(..)
             | ExprKind::Waiting(_) => _ = self.reads.insert(Resource::Surroundings),
             ExprKind::Op(op, _) => self.may_fault |= !op.info().faults.is_empty(),
-            ExprKind::Call(..) | ExprKind::Apply(..) | ExprKind::Machine(..) | ExprKind::Fold(..) => self.may_fault = true,
+            ExprKind::Call(..) | ExprKind::Apply(..) | ExprKind::Machine(..) | ExprKind::Fold(..) => {
+                self.may_fault = true
+            }
             ExprKind::InnerHandler(..) => {
                 self.writes.insert(Resource::Inner);
                 self.may_fault = true;

@@ -178,6 +178,11 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
         "is_given(parameter): bool",
         "In a node at the top of a file: whether the instance has an argument for the parameter.",
     ),
+    (
+        "is_called",
+        "is_called(Name): bool",
+        "In a node at the top of a file: whether the system makes this call of the instance.",
+    ),
     ("waiting", "waiting(node): int", "In a property: the number of handlers that wait at a node."),
     (
         "threads",

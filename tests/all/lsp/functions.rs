@@ -61,3 +61,39 @@ fn a_literal_folds_and_its_name_is_a_constructor() {
     let constructor = tokens["data"].as_array().unwrap().chunks(5).find(|token| token[3] == enum_member);
     assert_eq!(constructor.unwrap()[2], "Twice".len());
 }
+
+const TICKETS: &str = "type Row(sold: int, price: int)
+
+system Tickets {
+  node Db {
+    state row: Row = Row(0, 1)
+    on call Fits(accepts: fn(Row): bool): bool { accepts(row) }
+  }
+
+  node Web {
+    input Buy(seats: int)
+    state limit: int = 3
+
+    on input Buy(seats) {
+      await Db.Fits(fn(stored) { stored.sold + seats <= limit })
+      limit := 0
+    }
+  }
+}
+";
+
+#[test]
+fn a_literal_in_a_call_is_completed_with_its_parameters_and_captures() {
+    let body = "stored.sold + seats <= limit";
+    for (old, new, name, expected) in [
+        (body, "0 < ¦", "seats", true),
+        (body, "0 < ¦", "limit", true),
+        (body, "0 < stored.¦", "price", true),
+        ("{ accepts(row) }", "{ acc¦ }", "accepts", true),
+        ("limit := 0", "limit := s¦", "seats", true),
+        ("limit := 0", "limit := s¦", "stored", false),
+    ] {
+        let offers = Client::open("untitled:tickets", TICKETS).offers(old, new);
+        assert_eq!(offers.iter().any(|offer| offer == name), expected, "`{name}` at {new}: {offers:?}");
+    }
+}

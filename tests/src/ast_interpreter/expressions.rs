@@ -305,7 +305,7 @@ impl<'a> Evaluator<'a> {
             let values = self.arguments(&callee, args)?;
             return self.call(&callee, values);
         }
-        if let ("is_given", [param], Some(node)) = (name, args, self.frame.node) {
+        if let ("is_given" | "is_called", [param], Some(node)) = (name, args, self.frame.node) {
             let given = &self.system.nodes[node].given;
             return Ok(Value::Bool(given.iter().any(|known| is_name(&param.value, known))));
         }

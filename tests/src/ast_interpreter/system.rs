@@ -30,7 +30,7 @@ pub(super) struct Node<'a> {
     pub(super) single: bool,
     /// The node at the top of a file that it is an instance of, with its parameters.
     pub(super) library: Option<Layer<'a>>,
-    /// The parameters for which the instance has an argument.
+    /// The parameters for which the instance has an argument, and the calls that its system makes.
     pub(super) given: Vec<SmolStr>,
 }
 
@@ -100,6 +100,16 @@ impl<'a> System<'a> {
             library.params.insert(name.clone(), value);
             self.nodes[node].library = Some(library.clone());
             self.nodes[node].given.extend(given.map(|_| name.clone()));
+        }
+
+        // Without types, every capitalized name after a dot counts as a call of this node.
+        let declarations = self.layers[home].items;
+        for item in declarations {
+            let SystemItem::Node(decl) = item else { continue };
+            let tails =
+                self.program.text(decl.span).split('.').filter(|it| it.starts_with(char::is_uppercase));
+            let names = tails.filter_map(|tail| tail.split(|c: char| !c.is_alphanumeric()).next());
+            self.nodes[node].given.extend(names.map(SmolStr::new));
         }
         Ok(())
     }

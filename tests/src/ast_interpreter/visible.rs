@@ -28,10 +28,20 @@ impl World {
     pub(super) fn visible(&self) -> Visible {
         let nodes = self.nodes.iter().map(|node| {
             let fields = node.layers.iter().flatten().map(|(name, value)| (name.clone(), in_core(value)));
-            (fields.collect(), node.waits.len(), node.clock)
+            (fields.filter(is_compared).collect(), node.waits.len(), node.clock)
         });
         Visible { nodes: nodes.collect(), packets: ends(self.packets.iter().map(in_core)) }
     }
+}
+
+/// An internal set or map that is empty counts as absent, because the compiler removes it if no code uses it.
+fn is_compared((name, value): &(SmolStr, CoreValue)) -> bool {
+    let is_empty = match value {
+        CoreValue::Set(items) => items.is_empty(),
+        CoreValue::Map(pairs) => pairs.is_empty(),
+        _ => false,
+    };
+    !(is_empty && name.starts_with('_'))
 }
 
 fn ends(packets: impl Iterator<Item = CoreValue>) -> Vec<(u32, u32)> {
@@ -97,7 +107,7 @@ fn visible(program: &Program, world: &verdi_machine::World) -> Visible {
             FieldRole::Internal if field.depth == 0 => Some((field.declared_name()?.into(), value(id))),
             _ => None,
         });
-        (declared.collect(), waiting, clock)
+        (declared.filter(is_compared).collect(), waiting, clock)
     });
     Visible { nodes: nodes.collect(), packets: ends(world.packets().iter().cloned()) }
 }

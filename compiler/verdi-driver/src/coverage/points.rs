@@ -86,7 +86,9 @@ impl Points {
     pub(super) fn new(session: &Session) -> Self {
         let library = session.files.ids().filter(|file| session.is_library(*file)).collect();
         let (program, mut points) = (&session.program, Self { library, ..Self::default() });
-        for def in program.fns.values().filter(|def| !matches!(def.role, FnRole::IsGiven(_) | FnRole::Dispatch)) {
+        for def in
+            program.fns.values().filter(|def| !matches!(def.role, FnRole::IsGiven(_) | FnRole::Dispatch))
+        {
             points.function(FunctionKind::Fn, def.name.to_string(), def.span, &def.code);
         }
         for system in program.systems.values() {

@@ -44,6 +44,8 @@ pub const MODULES: &[LibraryModule] = &[
     module!("std.services", "services/common.verdi", Visibility::Nowhere),
     module!("std.services", "services/object_store.verdi", Visibility::Nowhere),
     module!("std.services", "services/broker.verdi", Visibility::Nowhere),
+    module!("std.services", "services/database_types.verdi", Visibility::Nowhere),
+    module!("std.services", "services/database_state.verdi", Visibility::Nowhere),
     module!("std.services", "services/database.verdi", Visibility::Nowhere),
     module!("std.services", "services/cache.verdi", Visibility::Nowhere),
     module!("std.services", "services/watched.verdi", Visibility::Nowhere),
@@ -125,9 +127,9 @@ pub fn files_of(name: &str) -> impl Iterator<Item = &'static LibraryModule> {
 /// The module with a full name as one valid file: its files without their imports from each other.
 pub fn text_of(name: &str) -> String {
     let own_import = format!("use {name}.");
-    let texts = files_of(name).map(|file| match file.text.split_once('\n') {
-        Some((first, rest)) if first.starts_with(&own_import) => rest.trim_start(),
-        _ => file.text,
+    let texts = files_of(name).map(|file| {
+        let imports = file.text.split_inclusive('\n').take_while(|line| line.starts_with(&own_import));
+        file.text[imports.map(str::len).sum::<usize>()..].trim_start()
     });
     texts.collect::<Vec<_>>().join("\n")
 }

@@ -6,9 +6,9 @@
 
 use super::formula::{Cases, Child, Part, split};
 use super::{Path, Walkable, follow};
+use crate::Session;
 use crate::check::prepare::prepare;
 use crate::trace::fault_text;
-use crate::Session;
 use anyhow::Context;
 use serde_json::{Value as Json, json};
 use verdi_core::{FuncId, Ty, TyId, Value, show};
@@ -46,7 +46,7 @@ impl Walkable {
     /// A step is not possible.
     pub fn evaluate_expression(&self, path: &Path, text: &str) -> anyhow::Result<Json> {
         let mut session = Session::clone(&self.session);
-let Session { files, program, .. } = &mut session;
+        let Session { files, program, .. } = &mut session;
         let file = files.add("expression", format!("{PREFIX}{text}"));
         let (steps, diagnostics) = verdi_syntax::parse_steps(file, files.text(file));
         if let Some(error) = first_error(&diagnostics) {
@@ -86,17 +86,16 @@ let Session { files, program, .. } = &mut session;
     /// Lowers the check again with the probes of some code, and follows the path there. The worlds of that model may
     /// have more than those of the check, such as a history for `trace`, but the same steps are possible.
     fn evaluate(&self, path: &Path, code: &Code, session: &Session) -> anyhow::Result<Json> {
-let files = &session.files;
+        let files = &session.files;
         let (whole, probes) = split(code);
         // An expression may tell nodes apart.
         let check = hir::Check { symmetric: Vec::new(), ..self.check().clone() };
-        let lowered =
-            match prepare(session, &check, &lower::Options { probes, ..self.lowering.clone() }) {
-                Ok(prepared) => prepared.lowered,
-                Err(diagnostics) => {
-                    return first_error(&diagnostics).context("the expression cannot be evaluated");
-                }
-            };
+        let lowered = match prepare(session, &check, &lower::Options { probes, ..self.lowering.clone() }) {
+            Ok(prepared) => prepared.lowered,
+            Err(diagnostics) => {
+                return first_error(&diagnostics).context("the expression cannot be evaluated");
+            }
+        };
         let machine = &Machine::new(Interp::new(lowered.program));
         let worlds = follow(machine, path)?.worlds;
         let values = worlds.iter().map(|world| {

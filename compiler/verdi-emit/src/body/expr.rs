@@ -87,7 +87,7 @@ impl<'a> Body<'_, 'a> {
                     .collect();
                 let name = path(&self.emitter.names.functions, &signature.name);
                 let type_args = self.emitter.explicit_type_args(*id, type_args);
-let mut call = format!("{name}{type_args}({})", args.join(", "));
+                let mut call = format!("{name}{type_args}({})", args.join(", "));
                 if let Site::Node(_) = self.site {
                     call += &self.emitter.after_call(*id);
                 }
@@ -110,7 +110,8 @@ let mut call = format!("{name}{type_args}({})", args.join(", "));
             | ExprKind::Monitor(..)
             | ExprKind::Trace => self.unsupported(e.span, "an expression that reads the world"),
             // Waits and the expressions of transformers are rewritten before, and programs with errors are never emitted.
-            ExprKind::Wait(..) | ExprKind::Apply(..)
+            ExprKind::Wait(..)
+            | ExprKind::Apply(..)
             | ExprKind::EffectsField(..)
             | ExprKind::InnerState(_)
             | ExprKind::InnerHandler(..)

@@ -11,8 +11,10 @@ pub(super) mod expr;
 mod fields;
 pub(super) mod flow;
 mod foreign;
+mod foreign_functions;
 pub(super) mod foreign_words;
 pub(super) mod infer;
+mod let_else;
 mod loops;
 pub(super) mod method;
 mod names;
@@ -22,6 +24,7 @@ pub(super) mod place;
 mod stmt;
 pub(super) mod summaries;
 pub(super) mod time;
+mod until;
 pub(super) mod usefulness;
 
 use super::Checker;
@@ -86,6 +89,8 @@ pub(crate) struct Env {
     pub(crate) monitor: Vec<(SmolStr, Span, Ty)>,
     /// Whether it can read the state of all monitors.
     pub(crate) reads_monitors: bool,
+    /// Whether it is the initial value of a field of a monitor.
+    pub(crate) initializes_monitor: bool,
     /// The type arguments of the owner, in a check or test of a generic system.
     pub(crate) ty_args: Vec<(TyParamId, Ty)>,
     /// The number of value parameters that it can read. A default can read those before it.
@@ -103,6 +108,7 @@ impl Env {
             network: None,
             monitor: Vec::new(),
             reads_monitors: false,
+            initializes_monitor: false,
             ty_args: Vec::new(),
             params_seen: usize::MAX,
         }
@@ -173,6 +179,7 @@ pub(crate) struct BodyChecker<'c, 'a> {
     /// The name of the proc after the `await` that is being checked.
     pub(crate) awaited: Option<Span>,
     pub(crate) loops: Loops,
+    until: until::UntilNames,
     pub(crate) literals: Literals,
     pub(crate) deferred: Vec<DeferredCheck>,
     /// Whether a statement could not be parsed: it may have declared the names that seem to be missing.
@@ -210,7 +217,8 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
             callee: Span::default(),
             awaited: None,
             loops: Loops::default(),
-literals: Literals::default(),
+            until: until::UntilNames::default(),
+            literals: Literals::default(),
             deferred: Vec::new(),
         }
     }
@@ -225,8 +233,8 @@ literals: Literals::default(),
 
     /// Whether an error was reported in this body.
     pub(crate) fn has_errors(&self) -> bool {
-self.checker.diagnostics[self.reported..].iter().any(Diagnostic::is_error)
-}
+        self.checker.diagnostics[self.reported..].iter().any(Diagnostic::is_error)
+    }
 
     pub(crate) fn show(&mut self, ty: &Ty) -> String {
         let ty = self.infer.resolve(ty);
@@ -241,6 +249,13 @@ self.checker.diagnostics[self.reported..].iter().any(Diagnostic::is_error)
         let result = f(self);
         self.scopes.pop();
         result
+    }
+
+    /// Runs `f` in a new scope; also returns the variables whose names it has left in that scope.
+    pub(crate) fn with_bindings<R>(&mut self, f: impl FnOnce(&mut Self) -> R) -> (R, Vec<LocalId>) {
+        self.scopes.push(Scope::default());
+        let result = f(self);
+        (result, self.scopes.pop().unwrap_or_default().into_values().collect())
     }
 
     /// Adds a variable without bringing its name into scope.
@@ -288,9 +303,9 @@ self.checker.diagnostics[self.reported..].iter().any(Diagnostic::is_error)
 
     /// Checks an expression that must be of type `expected`. `what` describes its role in messages.
     pub(crate) fn check(&mut self, e: &ast::Expr, expected: &Ty, what: fmt::Arguments<'_>) -> Expr {
-if let Ty::Fn(expected) = expected {
-return self.function_argument(e, expected, what);
-}
+        if let Ty::Fn(expected) = expected {
+            return self.function_argument(e, expected, what);
+        }
         let expr = self.expr(e, Some(expected));
         self.expect(&expr, expected, what);
         expr
@@ -372,11 +387,12 @@ return self.function_argument(e, expected, what);
     ) -> (Code, Option<Expr>) {
         let mut exprs: Vec<&mut Expr> = std::iter::once(&mut body).chain(&mut guard).collect();
         self.settle(&mut exprs, pattern);
-self.define_literals();
+        self.define_literals();
         self.unused();
         self.known_locals();
+        self.bind_until_names(exprs[0]);
         self.complete(exprs);
-self.translate_late(&mut body);
+        self.translate_late(&mut body);
         self.checker.effects.bodies.push((id, self.effects));
         (Code { params, locals: self.locals, body }, guard)
     }
@@ -408,10 +424,10 @@ self.translate_late(&mut body);
         }
         exprs.iter_mut().for_each(|expr| resolver.visit_expr(expr));
         pattern.into_iter().for_each(|pattern| resolver.visit_pattern(pattern));
-self.ghost.annotations.visit(&mut resolver, |_| true);
-for literal in &mut self.literals.lifted {
-literal.visit(&mut resolver);
-}
+        self.ghost.annotations.visit(&mut resolver, |_| true);
+        for literal in &mut self.literals.lifted {
+            literal.visit(&mut resolver);
+        }
         if let Some(span) = resolver.too_large {
             return self.error(codes::V0318, span, "the type of this expression is too large");
         }
@@ -419,9 +435,9 @@ literal.visit(&mut resolver);
         self.checker.pattern_owner = self.env.owner;
         let mut matches = PatternChecker { checker: self.checker };
         exprs.iter().for_each(|expr| matches.visit_expr(expr));
-for literal in &self.literals.lifted {
-matches.visit_code(&literal.code);
-}
+        for literal in &self.literals.lifted {
+            matches.visit_code(&literal.code);
+        }
         let annotations = &mut self.ghost.annotations;
         annotations.statements.values().flatten().for_each(|(_, stmt)| matches.visit_stmt(stmt));
         annotations.clauses_mut().for_each(|it| matches.visit_expr(it));

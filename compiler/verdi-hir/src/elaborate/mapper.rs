@@ -327,7 +327,7 @@ impl Mapper<'_, '_> {
             (
                 same @ (ExprKind::Choose(_)
                 | ExprKind::Apply(..)
-| ExprKind::Wait(..)
+                | ExprKind::Wait(..)
                 | ExprKind::Waiting(_)
                 | ExprKind::Int(_)
                 | ExprKind::Bool(_)

@@ -126,13 +126,13 @@ impl Elaboration<'_> {
             Ty::Set(inner) => Ty::Set(Box::new(self.ty(origin, inner))),
             Ty::Map(key, value) => Ty::Map(Box::new(self.ty(origin, key)), Box::new(self.ty(origin, value))),
             Ty::Tuple(parts) => Ty::Tuple(parts.iter().map(|part| self.ty(origin, part)).collect()),
-Ty::Fn(_) => {
-let mut mapped = ty.clone();
-for part in mapped.parts_mut() {
-*part = self.ty(origin, part);
-}
-mapped
-}
+            Ty::Fn(_) => {
+                let mut mapped = ty.clone();
+                for part in mapped.parts_mut() {
+                    *part = self.ty(origin, part);
+                }
+                mapped
+            }
             Ty::Data(id, args) => {
                 let args = args.iter().map(|arg| self.ty(origin, arg)).collect();
                 Ty::Data(self.data(origin, *id), args)

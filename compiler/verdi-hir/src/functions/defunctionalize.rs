@@ -10,7 +10,11 @@ use smol_str::SmolStr;
 
 /// Rewrites the nodes of a system or transformer. Every function value in them is a closure afterwards, and is
 /// applied or passed to a `fn`. `sources` has the text of functions by their spans.
-pub(crate) fn defunctionalize(program: &mut Program, home: Home, sources: &FxHashMap<Span, SmolStr>) -> Result<(), Failure> {
+pub(crate) fn defunctionalize(
+    program: &mut Program,
+    home: Home,
+    sources: &FxHashMap<Span, SmolStr>,
+) -> Result<(), Failure> {
     let Some(members) = home.members(program) else { return Ok(()) };
     let flow = Flow::of(members)?;
     if flow.slots.is_empty() {
@@ -66,7 +70,9 @@ impl Rewriter<'_, '_> {
         self.visit_code(code);
 
         let body = code.body.span;
-        ghost_code.visit(self, |block| block.file == body.file && body.start <= block.start && block.end <= body.end);
+        ghost_code.visit(self, |block| {
+            block.file == body.file && body.start <= block.start && block.end <= body.end
+        });
     }
 
     /// The slot that an expression reads, and its value as data.
@@ -82,7 +88,8 @@ impl Rewriter<'_, '_> {
         } else if let ExprKind::Call(function, type_args, captures) = argument.kind.clone() {
             let closure = self.dispatch.flow.closures.get_index_of(&(function, type_args));
             let as_data = |capture: Expr| self.read_slot(&capture).map_or(capture, |(_, value)| value);
-            *argument = self.dispatch.make(argument.span, slot, closure, captures.into_iter().map(as_data).collect());
+            *argument =
+                self.dispatch.make(argument.span, slot, closure, captures.into_iter().map(as_data).collect());
         }
     }
 }

@@ -29,7 +29,12 @@ pub(super) struct Dispatch<'d> {
 
 impl<'d> Dispatch<'d> {
     /// `sources` has the text of functions by their spans.
-    pub(super) fn new(program: &'d mut Program, home: Home, flow: &'d Flow, sources: &FxHashMap<Span, SmolStr>) -> Self {
+    pub(super) fn new(
+        program: &'d mut Program,
+        home: Home,
+        flow: &'d Flow,
+        sources: &FxHashMap<Span, SmolStr>,
+    ) -> Self {
         // Slots refer to each other, so all get their ids first.
         let mut types = PrimaryMap::new();
         let mut appliers = PrimaryMap::new();
@@ -71,7 +76,11 @@ impl<'d> Dispatch<'d> {
     /// The value of a slot for a closure that reaches it, or the unused value.
     pub(super) fn make(&self, span: Span, slot: SlotId, closure: Option<usize>, captures: Vec<Expr>) -> Expr {
         let tag = closure.map_or(0, |closure| self.flow.slots[slot].closures.range(..=closure).count());
-        Expr { span, ty: self.ty(slot), kind: ExprKind::Make(CtorRef::Data(self.types[slot], tag as u32), captures) }
+        Expr {
+            span,
+            ty: self.ty(slot),
+            kind: ExprKind::Make(CtorRef::Data(self.types[slot], tag as u32), captures),
+        }
     }
 
     /// The closure that applies the value of a slot.
@@ -90,11 +99,17 @@ impl<'d> Dispatch<'d> {
         Expr { span: value.span, ty: self.ty(to), kind: ExprKind::Call(conversion, Vec::new(), vec![value]) }
     }
 
-    fn define_type(&mut self, slot: SlotId, names: &FxHashMap<FnId, SmolStr>, sources: &FxHashMap<Span, SmolStr>) {
+    fn define_type(
+        &mut self,
+        slot: SlotId,
+        names: &FxHashMap<FnId, SmolStr>,
+        sources: &FxHashMap<Span, SmolStr>,
+    ) {
         let declared = &self.flow.slots[slot];
         let mut taken = UniqueNames::default();
         let mut ctors = Vec::new();
-        for ((id, _), closure) in declared.closures.iter().filter_map(|at| self.flow.closures.get_index(*at)) {
+        for ((id, _), closure) in declared.closures.iter().filter_map(|at| self.flow.closures.get_index(*at))
+        {
             let def = &self.program.fns[*id];
             let mut labels = UniqueNames::default();
             let labels = def.code.params.iter().map(|param| labels.add(&def.code.locals[*param].name));
@@ -103,7 +118,12 @@ impl<'d> Dispatch<'d> {
                 Captured::Function(inner) => self.ty(*inner),
             });
             let role = CtorRole::Function(sources.get(&def.span).cloned().unwrap_or_default());
-            ctors.push(Variant { name: taken.add(&names[id]), role, span: def.span, fields: labels.zip(tys).collect() });
+            ctors.push(Variant {
+                name: taken.add(&names[id]),
+                role,
+                span: def.span,
+                fields: labels.zip(tys).collect(),
+            });
         }
 
         let role = CtorRole::Function(SmolStr::default());
@@ -116,10 +136,12 @@ impl<'d> Dispatch<'d> {
         let ty = &self.flow.slots[slot].ty;
         let mut code = build::code(nothing(span));
         let value = add_param(&mut code, "function", self.ty(slot));
-        let args: Vec<Expr> = ty.params.iter().map(|param| add_param(&mut code, "argument", param.clone())).collect();
+        let args: Vec<Expr> =
+            ty.params.iter().map(|param| add_param(&mut code, "argument", param.clone())).collect();
 
         self.match_on(&mut code, slot, value, |closure, fields| {
-            let Some(((id, type_args), closure)) = closure.and_then(|at| self.flow.closures.get_index(at)) else {
+            let Some(((id, type_args), closure)) = closure.and_then(|at| self.flow.closures.get_index(at))
+            else {
                 return fault(span, ty.result.clone());
             };
             let captures = closure.captures.iter().zip(fields).map(|(captured, field)| match captured {
@@ -149,7 +171,13 @@ impl<'d> Dispatch<'d> {
 
     /// Makes the body of some code a `match` on the value of a slot. `arm` gets each closure with its fields,
     /// and `None` for the unused constructor.
-    fn match_on(&self, code: &mut Code, slot: SlotId, value: Expr, arm: impl Fn(Option<usize>, Vec<Expr>) -> Expr) {
+    fn match_on(
+        &self,
+        code: &mut Code,
+        slot: SlotId,
+        value: Expr,
+        arm: impl Fn(Option<usize>, Vec<Expr>) -> Expr,
+    ) {
         let span = value.span;
         let id = self.types[slot];
         let closures = std::iter::once(None).chain(self.flow.slots[slot].closures.iter().copied().map(Some));

@@ -177,7 +177,12 @@ pub(super) fn callee(kind: KindId, expr: &Expr) -> Option<Routine> {
 fn bodies(members: &Members) -> Vec<Body<'_>> {
     let mut bodies = Vec::new();
     for (at, call) in (0..).zip(&members.calls) {
-        bodies.push(Body { routine: Routine::Call(at), kind: call.kind, name: &call.request.name, code: &call.code });
+        bodies.push(Body {
+            routine: Routine::Call(at),
+            kind: call.kind,
+            name: &call.request.name,
+            code: &call.code,
+        });
     }
     for (kind, declared) in &members.kinds {
         for (id, proc) in &declared.procs {

@@ -144,7 +144,8 @@ impl<'s> Specializer<'s> {
             };
             let passed = &self.program.fns[id];
             let names = passed.code.params.iter().map(|capture| &passed.code.locals[*capture].name);
-            let captures = names.zip(captures).map(|(name, value)| add_param(&mut copy.code, name, value.ty.clone()));
+            let captures =
+                names.zip(captures).map(|(name, value)| add_param(&mut copy.code, name, value.ty.clone()));
             closures.0.insert(param, ExprKind::Call(id, tys.to_vec(), captures.collect()));
             copy.code.locals[param].ty = unit();
             copy.reads_world |= passed.reads_world;

@@ -106,7 +106,7 @@ pub enum ExprKind {
     Is(Box<Expr>, Pattern),
     /// `if`; the first branch sees what the condition binds. Without `else` it has no value.
     If(Condition, Box<Expr>, Option<Box<Expr>>),
-    /// `match`, which is exhaustive.
+    /// `match`. It is exhaustive, or follows an `await until` and has one arm that is known to match.
     Match(Box<Expr>, Vec<Arm>),
     /// `{ … }`, with the last expression if its value is used.
     Block(Vec<Stmt>, Option<Box<Expr>>),

@@ -41,6 +41,10 @@ pub enum FnRole {
     Timeout,
     /// The requests or the answers of a thread. The function reads tickets, and shows none.
     ThreadPackets,
+    /// `is_given(p)` in a node at the top of a file, with the position of `p`. No instance calls it.
+    IsGiven(u32),
+    /// `is_called(Name)` in such a node, with the position among its calls. No instance calls it.
+    IsCalled(u32),
     /// A function literal. Its first parameters are what it captures.
     Literal {
         /// Whether the source gives it a name.

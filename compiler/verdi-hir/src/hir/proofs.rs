@@ -60,7 +60,8 @@ impl Annotations {
     fn clauses_of(&mut self, is_selected: impl Fn(Span) -> bool + Copy) -> impl Iterator<Item = &mut Expr> {
         let loops = self.loops.iter_mut().filter(move |(body, _)| is_selected(**body));
         let contracts = self.contracts.iter_mut().filter(move |(body, _)| is_selected(**body));
-        let of_loops = loops.flat_map(|(_, it)| it.olds.iter_mut().map(|old| &mut old.1).chain(&mut it.conditions));
+        let of_loops =
+            loops.flat_map(|(_, it)| it.olds.iter_mut().map(|old| &mut old.1).chain(&mut it.conditions));
         of_loops.chain(contracts.flat_map(|(_, it)| {
             it.olds.iter_mut().map(|old| &mut old.1).chain(&mut it.requires).chain(&mut it.ensures)
         }))

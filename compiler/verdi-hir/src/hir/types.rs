@@ -85,7 +85,7 @@ impl Ty {
                 (std::slice::from_ref(key.as_ref()), std::slice::from_ref(value.as_ref()))
             }
             Self::Tuple(parts) | Self::Data(_, parts) => (parts, &[]),
-Self::Fn(ty) => (&ty.params, std::slice::from_ref(&ty.result)),
+            Self::Fn(ty) => (&ty.params, std::slice::from_ref(&ty.result)),
             Self::Bool
             | Self::Int
             | Self::Str
@@ -119,7 +119,7 @@ Self::Fn(ty) => (&ty.params, std::slice::from_ref(&ty.result)),
                 (std::slice::from_mut(key.as_mut()), std::slice::from_mut(value.as_mut()))
             }
             Self::Tuple(parts) | Self::Data(_, parts) => (parts, &mut []),
-Self::Fn(ty) => (&mut ty.params, std::slice::from_mut(&mut ty.result)),
+            Self::Fn(ty) => (&mut ty.params, std::slice::from_mut(&mut ty.result)),
             Self::Bool
             | Self::Int
             | Self::Str

@@ -105,7 +105,8 @@ impl<'a> FunctionBuilder<'_, 'a> {
             ExprKind::Choose(list) => self.choose(expr, list),
             ExprKind::Waiting(node) => self.waiting(span, node),
             // Waits and what only transformers have are replaced by now, and a program with errors is never lowered.
-            ExprKind::Wait(..) | ExprKind::Apply(..)
+            ExprKind::Wait(..)
+            | ExprKind::Apply(..)
             | ExprKind::EffectsField(..)
             | ExprKind::InnerState(_)
             | ExprKind::InnerHandler(..)

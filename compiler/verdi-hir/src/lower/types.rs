@@ -116,7 +116,9 @@ impl Lowering<'_> {
                 (None, None) => self.unit(),
             },
             // Nothing uses the type of a branch that never ends. The others do not occur after elaboration.
-            Ty::Wrapper(..) | Ty::Subject(_) | Ty::Effects | Ty::Fn(_) | Ty::Infer(_) | Ty::Error => self.unit(),
+            Ty::Wrapper(..) | Ty::Subject(_) | Ty::Effects | Ty::Fn(_) | Ty::Infer(_) | Ty::Error => {
+                self.unit()
+            }
         }
     }
 

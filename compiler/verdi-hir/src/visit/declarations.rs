@@ -61,9 +61,15 @@ pub(crate) fn members(visitor: &mut impl VisitorMut, members: &mut Members) {
     each(visitor, &mut members.requires);
     for property in &mut members.properties {
         match &mut property.kind {
-            PropertyKind::Invariant { code, .. } | PropertyKind::Settled { code, .. } => visitor.visit_code(code),
-            PropertyKind::LeadsTo(binders, from, to) => each(visitor, binders.domains.iter_mut().chain([from, to])),
-            PropertyKind::Eventually(_, binders, code) => each(visitor, binders.domains.iter_mut().chain([code])),
+            PropertyKind::Invariant { code, .. } | PropertyKind::Settled { code, .. } => {
+                visitor.visit_code(code)
+            }
+            PropertyKind::LeadsTo(binders, from, to) => {
+                each(visitor, binders.domains.iter_mut().chain([from, to]))
+            }
+            PropertyKind::Eventually(_, binders, code) => {
+                each(visitor, binders.domains.iter_mut().chain([code]))
+            }
         }
     }
     for monitor in &mut members.monitors {

@@ -111,7 +111,7 @@ impl<'p> Translator<'p> {
                 chosen
             }
             ExprKind::Now(node) => self.now(expr.span, node.as_deref()),
-ExprKind::Apply(..) => give_up("a function argument that is not translated"),
+            ExprKind::Apply(..) => give_up("a function argument that is not translated"),
             ExprKind::Wait(..) => give_up("a wait that is not rewritten"),
             ExprKind::Waiting(_) if self.has_subject() => give_up("the waits of any system"),
             ExprKind::Waiting(node) => self.expr(node).by_case(|node| {

@@ -100,7 +100,8 @@ impl Translator<'_> {
             | Ty::Wrapper(..)
             | Ty::Subject(_)
             | Ty::Effects
-            | Ty::Fn(_) | Ty::Infer(_)
+            | Ty::Fn(_)
+            | Ty::Infer(_)
             | Ty::Error => give_up("the nodes of a replicated machine"),
         };
         self.depth_of_type.set(self.depth_of_type.get() - 1);

@@ -54,6 +54,7 @@ mod replays;
 mod requirements;
 mod run;
 mod second_versions;
+mod service_copies;
 mod shortcuts;
 mod swarm;
 mod symbolic;

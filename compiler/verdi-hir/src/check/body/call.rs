@@ -71,10 +71,10 @@ impl BodyChecker<'_, '_> {
     /// Checks the arguments of a call that is already in error, to report errors in them.
     pub(crate) fn failed(&mut self, span: Span, args: &[ast::Arg]) -> Expr {
         let values = args.iter().filter(|arg| !self.is_function(&arg.value));
-let values: Vec<&ast::Arg> = values.collect();
+        let values: Vec<&ast::Arg> = values.collect();
         for arg in values {
-self.expr(&arg.value, None);
-}
+            self.expr(&arg.value, None);
+        }
         error(span)
     }
 
@@ -138,14 +138,14 @@ self.expr(&arg.value, None);
     }
 
     fn call_lower_case(&mut self, span: Span, name: &ast::Name, args: &[ast::Arg]) -> Expr {
-if let Some(call) = self.call_parameter(span, name, args) {
-return call;
-}
+        if let Some(call) = self.call_parameter(span, name, args) {
+            return call;
+        }
         if let Some(local) = self.find_local(&name.text) {
             self.info[local].used = true;
-if self.locals[local].ty == Ty::Error {
-return self.failed(span, args);
-}
+            if self.locals[local].ty == Ty::Error {
+                return self.failed(span, args);
+            }
             self.error(
                 codes::V0309,
                 name.span,
@@ -276,7 +276,7 @@ return self.failed(span, args);
                         guard or a comprehension";
             let note =
                 if self.ghost.is_current { crate::check::proofs::ghost_code::GHOST_NOTE } else { note };
-let note = if self.is_in_literal() { PURE_NOTE } else { note };
+            let note = if self.is_in_literal() { PURE_NOTE } else { note };
             self.report(Diagnostic::error(codes::V0401, name.span, message).note(note));
             return self.failed(span, args);
         }
@@ -302,6 +302,8 @@ let note = if self.is_in_literal() { PURE_NOTE } else { note };
             "packet" if self.env.context == Context::RefinementMapping => {
                 return Some(self.construct(span, name.span, CtorRef::SubjectPacket, Some(args), None));
             }
+            "is_called" => return Some(self.call_is_called(span, args)),
+            "is_given" => return Some(self.call_is_given(span, args)),
             "packet" if at_network => {
                 return Some(self.construct(span, name.span, CtorRef::Packet, Some(args), None));
             }

@@ -108,7 +108,7 @@ impl BodyChecker<'_, '_> {
         }
         let report = Diagnostic::error(codes::V0401, span, format!("{what} is not allowed here"));
         self.report(match self.env.context {
-_ if self.is_in_literal() => report.label("in a function literal").note(PURE_NOTE),
+            _ if self.is_in_literal() => report.label("in a function literal").note(PURE_NOTE),
             _ if self.ghost.is_current => report.label("in ghost code").note(GHOST_NOTE),
             Context::Fn => report.label("in a function").note(
                 "a function only computes a value; the actions of a node belong in a handler or a `proc`",

@@ -55,7 +55,7 @@ impl BodyChecker<'_, '_> {
             ast::ExprKind::Await { quorum, call, within } => {
                 self.await_expr(e.span, quorum.as_deref(), call, within.as_deref())
             }
-ast::ExprKind::Function(_) => self.misplaced_function(e.span, hint),
+            ast::ExprKind::Function(_) => self.misplaced_function(e.span, hint),
             ast::ExprKind::Lambda(..) => self.function_as_value(e),
             ast::ExprKind::Error => error(e.span),
         }

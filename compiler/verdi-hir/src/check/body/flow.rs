@@ -119,12 +119,18 @@ impl BodyChecker<'_, '_> {
 
     /// `return`, `return e`.
     pub(crate) fn return_stmt(&mut self, span: Span, e: Option<&ast::Expr>) -> StmtKind {
-let is_expression = self.effect_free_depth > 0 || matches!(self.env.context, Context::Const | Context::Requirement | Context::World | Context::RefinementMapping);
-if is_expression && !self.returns_from_literal() {
+        let is_expression = self.effect_free_depth > 0
+            || matches!(
+                self.env.context,
+                Context::Const | Context::Requirement | Context::World | Context::RefinementMapping
+            );
+        if is_expression && !self.returns_from_literal() {
             self.error(codes::V0402, span, "there is nothing to return from here");
             return super::place::error_stmt(span);
         }
-        if let (Some(ghost), Context::Handler | Context::Proc(_)) = (self.ghost_control, self.env.context) && !self.is_in_literal() {
+        if let (Some(ghost), Context::Handler | Context::Proc(_)) = (self.ghost_control, self.env.context)
+            && !self.is_in_literal()
+        {
             self.report(
                 Diagnostic::error(codes::V0409, span, "what follows this `return` depends on ghost state")
                     .also(ghost, "ghost state is read here"),

@@ -146,7 +146,11 @@ impl BodyChecker<'_, '_> {
         if open.effect_free_depth != self.effect_free_depth {
             let report =
                 Diagnostic::error(codes::V0402, name.span, format!("`{}` is not allowed here", name.text));
-            self.report(report.note(if self.is_in_literal() { "a function literal cannot leave a loop around it; `return` leaves the literal" } else { "guards, comprehensions and ghost code cannot leave a loop around them" }));
+            self.report(report.note(if self.is_in_literal() {
+                "a function literal cannot leave a loop around it; `return` leaves the literal"
+            } else {
+                "guards, comprehensions and ghost code cannot leave a loop around them"
+            }));
             return error_stmt(name.span);
         }
         self.refuse_ghost_jump(name.span, open, &format!("what follows this `{}`", name.text));

@@ -23,11 +23,12 @@ impl BodyChecker<'_, '_> {
     #[inline(never)]
     pub(crate) fn name(&mut self, name: &ast::Name, hint: Option<&Ty>) -> Expr {
         self.offer_values(name, hint);
+        self.note_read_after_until(name);
         if is_capital(&name.text) {
-return self.capitalised_name(name, hint);
-}
-let value = self.lower_case_name(name, hint);
-if value.ty.is_function() { self.misplaced_function(name.span, hint) } else { value }
+            return self.capitalised_name(name, hint);
+        }
+        let value = self.lower_case_name(name, hint);
+        if value.ty.is_function() { self.misplaced_function(name.span, hint) } else { value }
     }
 
     /// Whether a name is that of a value that the program declares.
@@ -89,12 +90,12 @@ if value.ty.is_function() { self.misplaced_function(name.span, hint) } else { va
     }
 
     pub(crate) fn read_local(&mut self, span: Span, id: LocalId) -> Expr {
-            self.info[id].used = true;
-            self.checker.refer(span, self.locals[id].span);
-            if let Some(ghost) = self.info[id].ghost {
-                self.taint.get_or_insert(ghost);
-            }
-            make(span, self.locals[id].ty.clone(), ExprKind::Local(id))
+        self.info[id].used = true;
+        self.checker.refer(span, self.locals[id].span);
+        if let Some(ghost) = self.info[id].ghost {
+            self.taint.get_or_insert(ghost);
+        }
+        make(span, self.locals[id].ty.clone(), ExprKind::Local(id))
     }
 
     fn lower_case_name(&mut self, name: &ast::Name, hint: Option<&Ty>) -> Expr {

@@ -87,9 +87,9 @@ impl BodyChecker<'_, '_> {
 
     fn place_root(&mut self, name: &ast::Name) -> Option<Target> {
         self.offer_values(name, None);
-if self.refuse_change_in_literal(name) {
-return None;
-}
+        if self.refuse_change_in_literal(name) {
+            return None;
+        }
         let is_own = |first: usize| self.find_local(&name.text).is_some_and(|id| id.index() >= first);
         if !self.ghost.claim_from.is_none_or(is_own) {
             self.error(
@@ -225,7 +225,8 @@ return None;
         match target.place.root {
             PlaceRoot::Local(id) => {
                 if let Some(ghost) = ghost.or(target.tainted).or(self.ghost_control)
-                    && matches!(self.env.context, Context::Handler | Context::Proc(_)) && !self.is_in_literal()
+                    && matches!(self.env.context, Context::Handler | Context::Proc(_))
+                    && !self.is_in_literal()
                 {
                     let name = self.locals[id].name.clone();
                     self.report(

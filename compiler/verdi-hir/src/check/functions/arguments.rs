@@ -14,11 +14,18 @@ use verdi_syntax::ast;
 impl BodyChecker<'_, '_> {
     /// Checks the argument of a parameter with a function type. `what` describes its role in messages.
     #[inline(never)]
-    pub(crate) fn function_argument(&mut self, e: &ast::Expr, expected: &FnTy, what: fmt::Arguments<'_>) -> Expr {
+    pub(crate) fn function_argument(
+        &mut self,
+        e: &ast::Expr,
+        expected: &FnTy,
+        what: fmt::Arguments<'_>,
+    ) -> Expr {
         self.checker.functions.is_used = true;
         let expected_ty = Ty::Fn(Box::new(expected.clone()));
         let named = match &e.kind {
-            ast::ExprKind::Function(literal) => return self.function_literal(e.span, literal, expected, what),
+            ast::ExprKind::Function(literal) => {
+                return self.function_literal(e.span, literal, expected, what);
+            }
             ast::ExprKind::Lambda(..) => return self.foreign_lambda(e),
             ast::ExprKind::Name(name) if !self.checker.is_cursor(name.span) => self.named_function(name),
             _ => None,
@@ -120,7 +127,8 @@ impl BodyChecker<'_, '_> {
 
         if args.len() != ty.params.len() {
             let expected = arguments(ty.params.len());
-            let message = format!("`{}` takes {expected}, but {} {} given", name.text, args.len(), are(args.len()));
+            let message =
+                format!("`{}` takes {expected}, but {} {} given", name.text, args.len(), are(args.len()));
             self.error(codes::V0303, span, message);
             return Some(self.failed(span, args));
         }

@@ -25,8 +25,13 @@ impl BodyChecker<'_, '_> {
     /// Gives the parameters and the body of a literal variables of their own. Returns code whose parameters
     /// are the captures in alphabetical order, and the values of the captures.
     pub(super) fn lift(&mut self, span: Span, patterns: &mut [Pattern], mut body: Expr) -> (Code, Vec<Expr>) {
-        let mut lifter =
-            Lifter { outer: self, span, locals: PrimaryMap::new(), own: FxHashMap::default(), captures: IndexMap::new() };
+        let mut lifter = Lifter {
+            outer: self,
+            span,
+            locals: PrimaryMap::new(),
+            own: FxHashMap::default(),
+            captures: IndexMap::new(),
+        };
         lifter.walk_patterns(patterns);
         lifter.visit_expr(&mut body);
 
@@ -93,13 +98,15 @@ impl Lifter<'_, '_, '_> {
 
     fn refuse_clock(&mut self, span: Span) {
         let note = "it may run later, or on another node: write `let time = now` before it, and use `time`";
-        self.outer.report(Diagnostic::error(codes::V0414, span, "a function literal cannot read `now`").note(note));
+        self.outer
+            .report(Diagnostic::error(codes::V0414, span, "a function literal cannot read `now`").note(note));
     }
 }
 
 impl VisitorMut for Lifter<'_, '_, '_> {
     fn visit_local(&mut self, local: &mut LocalId) {
-        *local = *self.own.entry(*local).or_insert_with(|| self.locals.push(self.outer.locals[*local].clone()));
+        *local =
+            *self.own.entry(*local).or_insert_with(|| self.locals.push(self.outer.locals[*local].clone()));
     }
 
     fn visit_expr(&mut self, expr: &mut Expr) {
@@ -115,7 +122,9 @@ impl VisitorMut for Lifter<'_, '_, '_> {
             ExprKind::Packets if is_in_rule => Capture::BuiltIn("packets"),
             ExprKind::Timers(_) if is_in_rule => return self.capture_for_all_nodes("timers", expr),
             ExprKind::Inputs(_) => return self.capture_for_all_nodes("inputs", expr),
-            ExprKind::Now(None) | ExprKind::Machine(MachineOp::Now, _) => return self.refuse_clock(expr.span),
+            ExprKind::Now(None) | ExprKind::Machine(MachineOp::Now, _) => {
+                return self.refuse_clock(expr.span);
+            }
             _ => return self.walk_expr(expr),
         };
         *expr = self.capture(capture, expr.clone());

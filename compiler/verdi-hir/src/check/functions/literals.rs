@@ -116,7 +116,8 @@ impl BodyChecker<'_, '_> {
 
     /// Runs `check` in the scope of a new literal.
     fn in_literal<R>(&mut self, check: impl FnOnce(&mut Self) -> R) -> R {
-        let open = OpenLiteral { first_local: self.locals.len(), effect_free_depth: self.effect_free_depth + 1 };
+        let open =
+            OpenLiteral { first_local: self.locals.len(), effect_free_depth: self.effect_free_depth + 1 };
         let outer = self.literals.current.replace(open);
         let result = self.result.take();
         let settled_words = self.settled_words.take();

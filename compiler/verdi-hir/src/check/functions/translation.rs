@@ -18,7 +18,8 @@ impl Checker<'_> {
 
         let systems = self.program.systems.iter().filter(|(_, system)| !system.is_node);
         let systems = systems.map(|(id, _)| Home::System(id));
-        let homes: Vec<Home> = systems.chain(self.program.transformers.keys().map(Home::Transformer)).collect();
+        let homes: Vec<Home> =
+            systems.chain(self.program.transformers.keys().map(Home::Transformer)).collect();
         for &home in &homes {
             if !self.has_errors() {
                 let outcome = functions::defunctionalize(&mut self.program, home, &self.functions.sources);
@@ -28,7 +29,8 @@ impl Checker<'_> {
 
         let of_networks: FxHashSet<FnId> = self.network_fns().collect();
         let is_due = |id: &FnId| {
-            !of_networks.contains(id) && !self.program.fns[*id].system.is_some_and(|it| self.is_library_node(it))
+            !of_networks.contains(id)
+                && !self.program.fns[*id].system.is_some_and(|it| self.is_library_node(it))
         };
         let fns: Vec<FnId> = self.program.fns.keys().filter(is_due).collect();
         self.specialize(fns, |specializer| {

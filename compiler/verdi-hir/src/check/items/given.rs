@@ -1,12 +1,14 @@
-//! `is_given(p)`: whether an instance of a node has an argument for a parameter.
+//! `is_given(p)`: whether an instance of a node has an argument for a parameter. `is_called(Name)`: whether
+//! its system makes one of its calls.
 //!
-//! In the node, it is a call of a function with the role [`FnRole::IsGiven`]. No such call is left in an
+//! In the node, each is a call of a function with its own [`FnRole`]. No such call is left in an
 //! instance, and neither is the code that its value rules out.
 
 mod fold;
 
 use super::constants::constant_def;
 use super::instances::Instance;
+use super::unused_calls::for_each_made_call;
 use super::unused_procs::{for_each_body, remove_unused_procs};
 use crate::build;
 use crate::check::Checker;
@@ -33,9 +35,32 @@ impl BodyChecker<'_, '_> {
             return error(span);
         };
         let Some(position) = self.resolve_node_parameter(node, name) else { return error(span) };
+        self.ask_instance(span, node, FnRole::IsGiven(position))
+    }
 
+    /// Checks `is_called(Name)`.
+    pub(crate) fn call_is_called(&mut self, span: Span, args: &[ast::Arg]) -> Expr {
+        let Some(node) = self.node_with_arguments() else {
+            self.error(
+                codes::V0421,
+                span,
+                "only the body of a node at the top of a file can use `is_called`",
+            );
+            return error(span);
+        };
+        let calls = &self.checker.program.systems[node].members.calls;
+        let found = only_name(args).and_then(|name| calls.iter().position(|it| it.request.name == name.text));
+        let Some(position) = found else {
+            self.error(codes::V0421, span, "`is_called` takes the name of one call of the node");
+            return error(span);
+        };
+        self.ask_instance(span, node, FnRole::IsCalled(position as u32))
+    }
+
+    /// A call of a new function whose result each instance decides.
+    fn ask_instance(&mut self, span: Span, node: SystemId, role: FnRole) -> Expr {
         let function = self.checker.program.fns.push(FnDef {
-            role: FnRole::IsGiven(position),
+            role,
             system: Some(node),
             of_node: true,
             result: Ty::Bool,
@@ -83,12 +108,11 @@ fn only_name(args: &[ast::Arg]) -> Option<&ast::Name> {
 }
 
 impl Checker<'_> {
-    /// Whether the code of a node has `is_given`.
-    fn uses_is_given(&self, node: SystemId) -> bool {
-        self.program
-            .fns
-            .values()
-            .any(|def| def.system == Some(node) && matches!(def.role, FnRole::IsGiven(_)))
+    /// Whether the code of a node has `is_given` or `is_called`.
+    pub(super) fn uses_is_given(&self, node: SystemId) -> bool {
+        self.program.fns.values().any(|def| {
+            def.system == Some(node) && matches!(def.role, FnRole::IsGiven(_) | FnRole::IsCalled(_))
+        })
     }
 
     /// Decides `is_given` in an instance that has just been copied. `is_given` has the value for each
@@ -98,8 +122,14 @@ impl Checker<'_> {
             return;
         }
 
+        let members = &mut self.program.systems[instance.system].members;
+        let mut made: Vec<u32> = Vec::new();
+        for_each_made_call(members, |call| made.push(*call));
+        let own = (0_u32..).zip(&members.calls).filter(|(_, call)| call.kind == instance.kind);
+        let is_called: Vec<bool> = own.map(|(at, _)| made.contains(&at)).collect();
+
         let functions: Vec<_> = self.program.fns.iter().skip(first_fn).collect();
-        let mut fold = Fold::new(&functions, is_given);
+        let mut fold = Fold::new(&functions, is_given, &is_called);
         for def in self.program.fns.values_mut().skip(first_fn) {
             fold.visit_expr(&mut def.code.body);
         }

@@ -44,7 +44,7 @@ impl<'a> Checker<'a> {
 
     /// A span without trailing white space.
     pub(crate) fn trimmed(&self, span: Span) -> Span {
-let text = self.source_of(span);
+        let text = self.source_of(span);
         Span { end: span.start + text.trim_end().len() as u32, ..span }
     }
 

@@ -6,6 +6,7 @@ use crate::check::resolve::collect::{DeclaredNode, no_code};
 use crate::check::resolve::owner::Owner;
 use crate::check::resolve::suggest::did_you_mean;
 use crate::check::resolve::types::TypeScope;
+use crate::functions::expand_constant;
 use crate::hir::{
     Code, Event, Expr, ExprKind, FnDef, FnId, KindId, Span, Stmt, StmtKind, SystemId, Timer, Ty, TyParamId,
     Wait, WaitFor,
@@ -52,7 +53,7 @@ impl<'a> Checker<'a> {
             else {
                 continue;
             };
-            self.copy_node(&instance, Vec::new());
+            self.copy_node(&instance, &[]);
             self.declared.instances.push(instance);
         }
     }
@@ -67,20 +68,28 @@ impl<'a> Checker<'a> {
                 continue;
             };
             let params = self.program.systems[node].params.clone();
+            let is_given: Vec<bool> = given.iter().map(Option::is_some).collect();
             let mut arguments = Vec::new();
-            for (param, given) in params.into_iter().zip(given) {
-                let mut copier =
-                    Copier { instance: &instance, arguments: &arguments, fns: &FxHashMap::default() };
-                let code = given.or(param.default.map(|code| copier.copied(code))).unwrap_or_else(no_code);
+            for param in &params {
                 arguments.push(self.program.fns.push(FnDef {
                     system: Some(system),
                     of_node: true,
                     result: subst(&param.ty, &instance.type_args),
-                    code,
-                    ..super::constants::constant_def(param.name, param.span)
+                    ..super::constants::constant_def(param.name.clone(), param.span)
                 }));
             }
-            self.copy_node(&instance, arguments);
+
+            let first_fn = self.program.fns.len();
+            let fns = self.copy_node(&instance, &arguments);
+
+            // A default may be a literal, which is one of the functions that were just copied.
+            let mut copier = Copier { instance: &instance, arguments: &arguments, fns: &fns };
+            for ((param, given), id) in params.into_iter().zip(given).zip(&arguments) {
+                let def = &mut self.program.fns[*id];
+                def.code = given.or(param.default.map(|code| copier.copied(code))).unwrap_or_else(no_code);
+                expand_constant(def);
+            }
+            self.fold_given(&instance, &is_given, first_fn);
         }
     }
 
@@ -154,7 +163,8 @@ impl<'a> Checker<'a> {
     }
 
     /// Copies what the node has so far. `arguments` has a constant for each of its parameters, once there is code.
-    fn copy_node(&mut self, instance: &Instance<'a>, arguments: Vec<FnId>) {
+    /// Returns the copy of each of its functions.
+    fn copy_node(&mut self, instance: &Instance<'a>, arguments: &[FnId]) -> FxHashMap<FnId, FnId> {
         let has_code =
             self.declared.instances.iter().any(|it| (it.system, it.kind) == (instance.system, instance.kind));
         let own = self.program.fns.iter().filter(|(_, def)| has_code && def.system == Some(instance.node));
@@ -162,7 +172,7 @@ impl<'a> Checker<'a> {
             own.map(|(id, def)| (id, FnDef { system: Some(instance.system), ..def.clone() })).collect();
         let fns: FxHashMap<FnId, FnId> =
             own.into_iter().map(|(id, def)| (id, self.program.fns.push(def))).collect();
-        let mut copier = Copier { instance, arguments: &arguments, fns: &fns };
+        let mut copier = Copier { instance, arguments, fns: &fns };
         for def in
             self.program.fns.iter_mut().filter(|(id, _)| fns.values().any(|it| it == id)).map(|(_, def)| def)
         {
@@ -170,7 +180,7 @@ impl<'a> Checker<'a> {
             copier.visit_code(&mut def.code);
         }
         let mut node = self.program.systems[instance.node].members.clone();
-        let Some(mut kind) = node.kinds.values().next().cloned() else { return };
+        let Some(mut kind) = node.kinds.values().next().cloned() else { return fns };
         for field in kind.fields.values_mut() {
             copier.visit_ty(field.span, &mut field.ty);
             copier.visit_code(&mut field.init);
@@ -213,6 +223,7 @@ impl<'a> Checker<'a> {
         let own = &mut members.kinds[instance.kind];
         (own.fields, own.procs, own.handlers, own.timers) =
             (kind.fields, kind.procs, kind.handlers, kind.timers);
+        fns
     }
 }
 

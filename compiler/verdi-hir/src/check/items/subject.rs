@@ -320,7 +320,8 @@ impl<'a> Checker<'a> {
 pub(super) fn nameable_fns(program: &Program) -> impl Iterator<Item = (FnId, &FnDef)> {
     let declared = || program.fns.iter().filter(|(_, def)| !def.role.is_for_argument());
     let is_users = |def: &FnDef| !program.library_files.contains(&def.span.file);
-    let at_top = declared().map(|(_, def)| def).filter(|def| def.system.is_none() && def.transformer.is_none());
+    let at_top =
+        declared().map(|(_, def)| def).filter(|def| def.system.is_none() && def.transformer.is_none());
     let at_top: FxHashSet<&str> = at_top.filter(|def| is_users(def)).map(|def| def.name.as_str()).collect();
     declared().filter(move |(_, def)| !(def.of_node && at_top.contains(def.name.as_str())))
 }

@@ -41,7 +41,9 @@ impl<'a> Checker<'a> {
     pub(crate) fn of_program(program: Program) -> Checker<'static> {
         let mut checker = Checker::new(&[]);
         let mut module = ModuleScope::default();
-        for (id, ty) in program.types.iter().filter(|(id, _)| !program.stands_for_functions(&Ty::Data(*id, Vec::new()))) {
+        for (id, ty) in
+            program.types.iter().filter(|(id, _)| !program.stands_for_functions(&Ty::Data(*id, Vec::new())))
+        {
             let system = ty.system.map(Owner::System);
             let scope = system.map(|owner| checker.owners.entry(owner).or_default());
             let types = scope.map_or(&mut module.types, |scope| &mut scope.types);

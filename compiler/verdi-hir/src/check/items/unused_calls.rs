@@ -34,6 +34,7 @@ impl Checker<'_> {
         for kind in kinds {
             remove_unused_procs(&mut self.program.systems[system].members, kind);
         }
+        self.remove_unused_fields(system);
     }
 
     /// The instances in a system that lose the code which it does not need.
@@ -64,7 +65,7 @@ impl Checker<'_> {
 }
 
 /// Calls `f` with the position of the call in each wait for an answer.
-fn for_each_made_call(members: &mut Members, f: impl FnMut(&mut u32)) {
+pub(super) fn for_each_made_call(members: &mut Members, f: impl FnMut(&mut u32)) {
     let mut visitor = MadeCalls(f);
     for kind in members.kinds.values_mut() {
         for handler in &mut kind.handlers {

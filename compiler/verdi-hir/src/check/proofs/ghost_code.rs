@@ -95,10 +95,10 @@ impl<'a> BodyChecker<'_, 'a> {
 
     /// Reports if it is not.
     fn allows_ghost_code(&mut self, span: Span) -> bool {
-if self.is_in_literal() {
-self.error(codes::V0418, span, "code for a proof cannot stand in a function literal");
-return false;
-}
+        if self.is_in_literal() {
+            self.error(codes::V0418, span, "code for a proof cannot stand in a function literal");
+            return false;
+        }
         if self.ghost.claim_from.is_some() {
             self.error(codes::V0418, span, "what is to be proved cannot have `keeps` in it");
             return false;

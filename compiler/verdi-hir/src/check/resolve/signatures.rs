@@ -86,7 +86,9 @@ impl<'a> Checker<'a> {
             let scope = TypeScope { module: item.module, owner: item.owner, params: item.params.clone() };
             let ctors = match &item.decl.body {
                 TypeBody::Alias(_) => Vec::new(),
-                TypeBody::Record(fields) => vec![self.fielded(&scope, &item.decl.name, fields, Self::resolve_type)],
+                TypeBody::Record(fields) => {
+                    vec![self.fielded(&scope, &item.decl.name, fields, Self::resolve_type)]
+                }
                 TypeBody::Variants(variants) => self.variant_decls(&scope, variants),
             };
             self.program.types[item.id].ctors = ctors;
@@ -110,7 +112,13 @@ impl<'a> Checker<'a> {
         self.fielded(scope, &decl.name, &decl.fields, Self::resolve_type)
     }
 
-    fn fielded(&mut self, scope: &TypeScope, name: &ast::Name, fields: &[ast::FieldDecl], resolve: Resolve<'a>) -> Variant {
+    fn fielded(
+        &mut self,
+        scope: &TypeScope,
+        name: &ast::Name,
+        fields: &[ast::FieldDecl],
+        resolve: Resolve<'a>,
+    ) -> Variant {
         self.declare_labels(name.span, fields.iter().map(|field| &field.name));
         Variant {
             name: name.text.clone(),
@@ -120,7 +128,12 @@ impl<'a> Checker<'a> {
         }
     }
 
-    fn field_decls(&mut self, scope: &TypeScope, fields: &[ast::FieldDecl], resolve: Resolve<'a>) -> Vec<(SmolStr, Ty)> {
+    fn field_decls(
+        &mut self,
+        scope: &TypeScope,
+        fields: &[ast::FieldDecl],
+        resolve: Resolve<'a>,
+    ) -> Vec<(SmolStr, Ty)> {
         let mut known: IndexMap<SmolStr, Span> = IndexMap::new();
         let mut result = Vec::new();
         for field in fields {
@@ -173,8 +186,10 @@ impl<'a> Checker<'a> {
         for param in params {
             self.capital(&param.name, "parameter", false);
             let ty = match &param.ty {
-                Some(ty) if owner.system().is_some_and(|id| self.is_library_node(id)) => self.resolve_param_type(&scope, ty),
-Some(ty) => self.resolve_type(&scope, ty),
+                Some(ty) if owner.system().is_some_and(|id| self.is_library_node(id)) => {
+                    self.resolve_param_type(&scope, ty)
+                }
+                Some(ty) => self.resolve_type(&scope, ty),
                 // The parser has reported it.
                 None => Ty::Error,
             };

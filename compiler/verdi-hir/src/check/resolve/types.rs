@@ -44,7 +44,7 @@ impl Checker<'_> {
     pub(crate) fn resolve_type(&mut self, scope: &TypeScope, written: &ast::Type) -> Ty {
         match &written.kind {
             TypeKind::Error => Ty::Error,
-TypeKind::Function(..) => self.misplaced_function_type(written.span),
+            TypeKind::Function(..) => self.misplaced_function_type(written.span),
             TypeKind::Tuple(parts) => {
                 Ty::Tuple(parts.iter().map(|part| self.resolve_type(scope, part)).collect())
             }
@@ -268,12 +268,12 @@ impl Program {
                 self.show_list(parts, out);
                 out.push(')');
             }
-Ty::Fn(ty) => {
-out.push_str("fn(");
-self.show_list(&ty.params, out);
-out.push_str("): ");
-self.show_into(&ty.result, out);
-}
+            Ty::Fn(ty) => {
+                out.push_str("fn(");
+                self.show_list(&ty.params, out);
+                out.push_str("): ");
+                self.show_into(&ty.result, out);
+            }
             Ty::Data(id, args) => self.show_applied(&self.types[*id].name, args, out),
             Ty::Kind(system, kind) => out.push_str(&self.systems[*system].members.kinds[*kind].name),
             Ty::Wrapper(id, kind) => out.push_str(&self.transformers[*id].members.kinds[*kind].name),

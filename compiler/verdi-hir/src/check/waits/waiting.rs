@@ -197,7 +197,7 @@ impl BodyChecker<'_, '_> {
     }
 
     pub(crate) fn await_until(&mut self, span: Span, e: &ast::Expr) -> StmtKind {
-        let (test, ghost) = self.tracking_ghost(|b| b.scoped(|b| b.without_effects(|b| b.cond(e))));
+        let (test, ghost) = self.tracking_ghost(|b| b.until_condition(span, e));
         self.expect(&test, &Ty::Bool, format_args!("the condition of `await until`"));
         self.real_value(e.span, ghost, "the end of this wait");
         StmtKind::Expr(self.wait(span, "`await`", (WaitFor::Condition, None), vec![test], unit()))
@@ -440,7 +440,7 @@ impl BodyChecker<'_, '_> {
     ) -> Vec<Pattern> {
         let declared = &variant.fields;
         let ty_of = |ty: &Ty| if ty.is_function() { unit() } else { ty.clone() };
- let mut fields = Vec::from_iter(
+        let mut fields = Vec::from_iter(
             declared.iter().map(|(_, ty)| ty_of(ty)).chain([unit()]).map(|ty| build::wildcard(span, ty)),
         );
         let is_whole = rest

@@ -164,12 +164,15 @@ impl BodyChecker<'_, '_> {
         if self.node_with_arguments().is_some() {
             let offer = plain("is_given", OfferKind::Function, "(parameter): bool");
             offers.push(Offer { arguments: Some(vec!["parameter".into()]), ..offer });
+            let offer = plain("is_called", OfferKind::Function, "(call): bool");
+            offers.push(Offer { arguments: Some(vec!["call".into()]), ..offer });
         }
         for (offer, params, result) in found {
             let detail = self.signature_text(&params, result.as_ref());
             // A function that is passed gets no parentheses.
             if let Some(Ty::Fn(expected)) = hint {
-                let fits = params.len() == expected.params.len() && result.is_some_and(|result| self.fits(&result, Some(&expected.result)));
+                let fits = params.len() == expected.params.len()
+                    && result.is_some_and(|result| self.fits(&result, Some(&expected.result)));
                 offers.extend((offer.kind == OfferKind::Function).then_some(Offer { detail, fits, ..offer }));
                 continue;
             }

@@ -20,14 +20,15 @@ pub(super) struct Fold {
 }
 
 impl Fold {
-    /// `functions` are those of the instance, and `is_given` has the value for each parameter.
-    pub(super) fn new(functions: &[(FnId, &FnDef)], is_given: &[bool]) -> Self {
+    /// `functions` are those of the instance. The slices have the values for its parameters and its calls.
+    pub(super) fn new(functions: &[(FnId, &FnDef)], is_given: &[bool], is_called: &[bool]) -> Self {
         let mut fold = Self::default();
         loop {
             let known = fold.results.len();
             for (id, def) in functions.iter().filter(|(_, def)| def.code.params.is_empty()) {
                 let result = match def.role {
                     FnRole::IsGiven(position) => is_given.get(position as usize).copied(),
+                    FnRole::IsCalled(position) => is_called.get(position as usize).copied(),
                     _ => fold.constant(&def.code.body),
                 };
                 fold.results.extend(result.map(|result| (*id, result)));
