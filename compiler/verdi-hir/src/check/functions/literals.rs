@@ -179,7 +179,6 @@ impl BodyChecker<'_, '_> {
     fn declare_literal(&mut self, span: Span, name: Option<&ast::Name>) -> FnId {
         let owner = self.env.owner;
         if let Some(name) = name {
-            self.checker.capital(name, "function literal", true);
             // Some code is checked twice, such as that of a check with `for`.
             let first = *self.checker.functions.names.entry((owner, name.text.clone())).or_insert(name.span);
             let is_taken = first != name.span && self.checker.members(owner).is_some();
