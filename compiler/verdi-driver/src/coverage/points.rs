@@ -16,6 +16,7 @@ use verdi_hir::hir::{
     self, ClaimKind, Code, CtorRef, Event, Expr, FnRole, PatternKind, PropertyKind, Subject, SystemId,
     WaitFor,
 };
+use verdi_hir::known::services::DROPS_UNUSED_CALLS;
 use verdi_hir::visit::Visitor;
 use walk::{CodeRole, Walk};
 
@@ -89,7 +90,14 @@ impl Points {
         for def in program.fns.values().filter(|def| !matches!(def.role, FnRole::IsGiven(_))) {
             points.function(FunctionKind::Fn, def.name.to_string(), def.span, &def.code);
         }
-        for system in program.systems.values() {
+
+        // The instances of these nodes may lack some of their code, so only the instances count.
+        let tailoring = program
+            .fns
+            .values()
+            .filter(|def| matches!(def.role, FnRole::IsGiven(_)) || def.name == DROPS_UNUSED_CALLS);
+        let tailored: Vec<_> = tailoring.filter_map(|def| def.system).collect();
+        for (_, system) in program.systems.iter().filter(|(id, it)| !(it.is_node && tailored.contains(id))) {
             let members = system.written.as_ref().map_or(&system.members, |written| &written.members);
             for (id, kind) in &members.kinds {
                 points.kind(members, kind);

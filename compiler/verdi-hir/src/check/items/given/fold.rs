@@ -3,7 +3,8 @@
 use crate::build::{block, wildcard};
 use crate::check::diverges_stmt;
 use crate::hir::{
-    Condition, Expr, ExprKind, FnDef, FnId, FnRole, Kind, PatternKind, ProcId, Stmt, StmtKind, Wait, WaitFor,
+    Condition, Expr, ExprKind, FnDef, FnId, FnRole, Kind, PatternKind, ProcId, Stmt, StmtKind, Ty, Wait,
+    WaitFor,
 };
 use crate::visit::{TreeNode, VisitorMut, preorder};
 use crate::waits::waits;
@@ -80,7 +81,7 @@ impl Fold {
                 let branch = if self.outcome(test)? { Some(then) } else { otherwise.as_ref() };
                 let branch = branch.map_or_else(|| block(expr.span, Vec::new()), |it| Expr::clone(it));
                 if self.constant(test).is_some() {
-                    return Some(branch.kind);
+                    return Some(without_braces(branch.kind, &expr.ty));
                 }
 
                 // The condition may have effects, or a runtime error.
@@ -134,6 +135,14 @@ impl VisitorMut for Fold {
         {
             stmt.kind = StmtKind::Expr(round.clone());
         }
+    }
+}
+
+/// `e` for `{ e }`, if it has the type `ty`. Rust would warn about the braces in emitted code.
+fn without_braces(branch: ExprKind, ty: &Ty) -> ExprKind {
+    match branch {
+        ExprKind::Block(stmts, Some(result)) if stmts.is_empty() && result.ty == *ty => result.kind,
+        other => other,
     }
 }
 
