@@ -85,10 +85,17 @@ fn a_checkpoint_is_resumed_after_a_comment_but_not_after_an_edit() {
 }
 
 #[test]
-fn a_checkpoint_whose_digest_has_lines_of_the_library_is_resumed() {
-    let file = "compiler/verdic/tests/cli/moved_lines/database.saved";
-    let resumed = verdic(&["check", &format!("{DATABASE}.verdi"), "--resume", file]);
+fn a_checkpoint_whose_digest_has_lines_is_resumed() {
+    let resumed = verdic(&["check", &format!("{TWINS}.verdi"), "--resume", &format!("{TWINS}.saved")]);
     assert_eq!(resumed.code, 0, "{}", resumed.err);
+}
+
+/// In that release, a single statement needed no connection.
+#[test]
+fn a_checkpoint_of_an_earlier_database_is_refused() {
+    let file = "compiler/verdic/tests/cli/moved_lines/database.saved";
+    let refused = verdic(&["check", &format!("{DATABASE}.verdi"), "--resume", file]);
+    assert!(refused.code == 2 && refused.err.contains("`Db`"), "{}", refused.err);
 }
 
 #[test]
