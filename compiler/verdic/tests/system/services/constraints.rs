@@ -5,7 +5,7 @@
 
 use crate::servers::postgres::Postgres;
 use crate::services::programs::{Script, all_overlaps, overlaps, random_runs, run_script};
-use crate::services::replay::{assert_agrees, assert_rejects};
+use crate::services::replay::{assert_agrees, assert_rejects, find_difference};
 use crate::services::schedules::{Failure, Scheduler, Setup, assert_has_step};
 use crate::services::statement::Answer;
 use crate::services::statement::IfLocked::{NoWait, SkipLocked, Wait};
@@ -175,7 +175,7 @@ fn wrong_answers_waits_and_rows_are_rejected() {
 
     let mut no_wait = run;
     no_wait.steps[deletion].blocked.clear();
-    assert_rejects(setup, &no_wait);
+    assert_eq!(find_difference(setup, &[no_wait]).as_deref(), Some("it cannot reach the end"));
 }
 
 #[test]

@@ -124,13 +124,13 @@ fn compare_anomaly(scheduler: &mut Scheduler, isolation: Isolation, anomaly: &An
         .unwrap_or_else(|report| panic!("{name} under {isolation:?}:\n{report}"));
 }
 
-fn compare(isolation: Isolation) {
+fn compare(setup: Setup) {
     let mut server = Postgres::start();
-    let mut scheduler = Scheduler::new(&mut server, Setup::new(isolation, Plain));
+    let mut scheduler = Scheduler::new(&mut server, setup);
     let numbers = [transaction(&[Next, Rollback]), transaction(&[Next])];
-    assert_agrees(scheduler.setup(), &runs_of(&mut scheduler, &[&numbers[0], &numbers[1]]));
+    assert_agrees(setup, &runs_of(&mut scheduler, &[&numbers[0], &numbers[1]]));
     for anomaly in anomalies() {
-        compare_anomaly(&mut scheduler, isolation, &anomaly);
+        compare_anomaly(&mut scheduler, setup.isolation, &anomaly);
     }
     let transactions: [&[Statement]; _] = [
         &[Read(1), Write(2, 0)],
@@ -147,9 +147,9 @@ fn compare(isolation: Isolation) {
     compare_pairs(&mut scheduler, &transactions.map(transaction), &singles, [1, 2]);
 }
 
-fn compare_queries(isolation: Isolation) {
+fn compare_queries(setup: Setup) {
     let mut server = Postgres::start();
-    let mut scheduler = Scheduler::new(&mut server, Setup::new(isolation, Plain));
+    let mut scheduler = Scheduler::new(&mut server, setup);
     let transactions: [&[Statement]; _] = [
         &[SelectForUpdate(Even, 1, Wait), Update(2, 2)],
         &[SelectForUpdate(AnyEven, 1, SkipLocked)],
@@ -167,12 +167,12 @@ fn compare_queries(isolation: Isolation) {
     let holders = [transaction(&[Update(1, 1), Delete(2), Insert(2, 0)]), transaction(&[Update(1, 1)])];
     let mut runs = runs_of(&mut scheduler, &[&holders[0], &waiters[0]]);
     runs.extend(runs_of(&mut scheduler, &[&holders[1], &waiters[1], &vec![Remove(1)]]));
-    assert_agrees(scheduler.setup(), &runs);
+    assert_agrees(setup, &runs);
 }
 
-fn compare_advisory_locks(isolation: Isolation) {
+fn compare_advisory_locks(setup: Setup) {
     let mut server = Postgres::start();
-    let mut scheduler = Scheduler::new(&mut server, Setup::new(isolation, Plain));
+    let mut scheduler = Scheduler::new(&mut server, setup);
     let transactions: [&[Statement]; _] = [
         &[AdvisoryLock(1), Update(1, 2)],
         &[Write(1, 0), SessionLock(1)],
@@ -185,39 +185,50 @@ fn compare_advisory_locks(isolation: Isolation) {
 #[test]
 #[ignore = "needs postgresql"]
 fn read_committed_is_that_of_postgresql() {
-    compare(ReadCommitted);
+    compare(Setup::without_modes(ReadCommitted));
 }
 
 #[test]
 #[ignore = "needs postgresql"]
 fn repeatable_read_is_that_of_postgresql() {
-    compare(RepeatableRead);
+    compare(Setup::without_modes(RepeatableRead));
 }
 
 #[test]
 #[ignore = "needs postgresql"]
 fn serializable_is_that_of_postgresql() {
-    compare(Serializable);
+    compare(Setup::without_modes(Serializable));
 }
 
 #[test]
 #[ignore = "needs postgresql"]
 fn queries_find_and_lock_the_rows_that_postgresql_does() {
-    compare_queries(ReadCommitted);
+    compare_queries(Setup::without_modes(ReadCommitted));
 }
 
 #[test]
 #[ignore = "needs postgresql"]
 fn advisory_locks_are_those_of_postgresql() {
-    compare_advisory_locks(ReadCommitted);
+    compare_advisory_locks(Setup::without_modes(ReadCommitted));
 }
 
 #[test]
 #[ignore = "long: needs postgresql"]
 fn queries_and_advisory_locks_are_those_of_postgresql_with_snapshots() {
     for isolation in [RepeatableRead, Serializable] {
-        compare_queries(isolation);
-        compare_advisory_locks(isolation);
+        compare_queries(Setup::without_modes(isolation));
+        compare_advisory_locks(Setup::without_modes(isolation));
+    }
+}
+
+#[test]
+#[ignore = "long: needs postgresql"]
+fn all_calls_are_those_of_postgresql_in_an_instance_with_lock_modes() {
+    for isolation in [ReadCommitted, RepeatableRead, Serializable] {
+        let setup = Setup::new(isolation, Plain);
+        compare(setup);
+        compare_queries(setup);
+        compare_advisory_locks(setup);
     }
 }
 
@@ -267,11 +278,11 @@ const QUERIES: [Statement; 24] = [
 ];
 
 /// Compares random orders of two or three random sessions.
-fn compare_random(isolation: Isolation, count: usize, among: &[Statement], singles: &[Statement]) {
+fn compare_random(setup: Setup, count: usize, among: &[Statement], singles: &[Statement]) {
     let mut server = Postgres::start();
-    let mut scheduler = Scheduler::new(&mut server, Setup::new(isolation, Plain));
+    let mut scheduler = Scheduler::new(&mut server, setup);
     let runs = random_runs(&mut scheduler, count, among, singles);
-    assert_agrees(scheduler.setup(), &runs);
+    assert_agrees(setup, &runs);
 }
 
 #[test]
@@ -279,7 +290,7 @@ fn compare_random(isolation: Isolation, count: usize, among: &[Statement], singl
 fn random_sessions_run_as_on_postgresql() {
     let singles = [GetAll, Put(1, 0), Put(3, 0), PutIfAbsent(1, 0), Remove(1), CompareAndSet(1, 0, 0)];
     for isolation in [ReadCommitted, RepeatableRead, Serializable] {
-        compare_random(isolation, 3_000, &STATEMENTS, &singles);
+        compare_random(Setup::without_modes(isolation), 3_000, &STATEMENTS, &singles);
     }
 }
 
@@ -288,6 +299,6 @@ fn random_sessions_run_as_on_postgresql() {
 fn random_queries_run_as_on_postgresql() {
     let singles = [GetFirst(LargestEven, 1), Modify(1, 1), Modify(2, 2), Put(1, 0), Put(3, 0), Remove(1)];
     for isolation in [ReadCommitted, RepeatableRead, Serializable] {
-        compare_random(isolation, 1_500, &QUERIES, &singles);
+        compare_random(Setup::without_modes(isolation), 1_500, &QUERIES, &singles);
     }
 }

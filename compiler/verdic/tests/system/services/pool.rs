@@ -2,12 +2,11 @@
 
 use crate::servers::postgres::Postgres;
 use crate::services::programs::{Random, Script};
-use crate::services::replay::{assert_agrees, assert_rejects};
+use crate::services::replay::{assert_agrees, assert_rejects, find_difference};
 use crate::services::schedules::{Failure, Run, SESSIONS_MAX, Scheduler, Setup, assert_has_step};
 use crate::services::statement::Answer;
 use crate::services::statement::Isolation::{self, ReadCommitted, RepeatableRead, Serializable};
 use crate::services::statement::Statement::{self, *};
-use crate::services::table::Schema::Plain;
 
 /// Thread 0 loses its connection between two writes. Thread 1 begins as many transactions as the pool has
 /// connections, and must not get the one that thread 0 still uses.
@@ -54,11 +53,25 @@ const ABORTED_BUT_TAKEN: Script = &[
 const TAKEN_BY_A_SINGLE: Script =
     &[(0, Begin), (0, Write(1, 1)), (1, Put(1, 2)), (2, Begin), (0, Commit), (2, Commit)];
 
-/// Both threads have a connection, and wait forever for a second one.
-const EXHAUSTED: Script = &[(0, Begin), (0, Get(1)), (1, Begin), (0, Get(1)), (1, Get(1))];
+/// A thread in a transaction needs a second connection for a single statement. The second time, there is none.
+const EXHAUSTED: Script = &[(0, Begin), (0, Get(1)), (1, Begin), (0, Get(1))];
 
 fn pooled(isolation: Isolation, size: usize) -> Setup {
-    Setup { isolation, schema: Plain, pool: Some(size) }
+    Setup { pool: Some(size), ..Setup::without_modes(isolation) }
+}
+
+/// The model frees the connection of an aborted transaction at once, and a real pool only when its thread ends
+/// the transaction. So the model may also let a queued request go on earlier.
+fn allow_early_reuse(run: &mut Run) {
+    let mut is_aborted = [false; SESSIONS_MAX];
+    for step in &run.steps {
+        is_aborted[step.session] = match step.statement {
+            Commit | Rollback => false,
+            Disconnect => true,
+            _ => step.failure.is_some(),
+        };
+        run.raced |= step.queued > 0 && is_aborted.contains(&true);
+    }
 }
 
 /// A single statement, or a transaction that goes on after a failure.
@@ -97,7 +110,8 @@ fn threads_share_connections_as_in_a_real_pool() {
     for script in [LOST_BUT_TAKEN, ABORTED_BUT_TAKEN, TAKEN_BY_A_SINGLE] {
         let run = scheduler.run_steps(script);
         assert!(run.steps.iter().any(|step| step.statement == Begin && step.waits()), "{run}");
-        runs.push(run);
+        // At most one thread waits for a lock, and one for a connection.
+        runs.push(Run { raced: false, ..run });
     }
     assert_has_step(&runs, "a statement after an abort", |step| {
         step.failure == Some(Failure::AlreadyAborted)
@@ -105,8 +119,9 @@ fn threads_share_connections_as_in_a_real_pool() {
 
     let mut half = scheduler.run_steps(HALF_A_TRANSACTION);
     let exhausted = scheduler.run_steps(EXHAUSTED);
-    assert_eq!(exhausted.steps.last().expect("there are steps").blocked, [0, 1]);
+    assert_eq!(exhausted.steps.last().expect("there are steps").blocked, [0]);
     runs.extend([half.clone(), exhausted.clone()]);
+    runs.iter_mut().for_each(allow_early_reuse);
     assert_agrees(setup, &runs);
 
     // The write after the loss cannot succeed, and a larger pool does not run dry.
@@ -115,7 +130,8 @@ fn threads_share_connections_as_in_a_real_pool() {
     half.steps.truncate(write + 1);
     half.steps[write].answer = Answer::Done;
     assert_rejects(setup, &half);
-    assert_rejects(pooled(RepeatableRead, 3), &exhausted);
+    let difference = find_difference(pooled(RepeatableRead, 3), &[exhausted]);
+    assert!(difference.is_some_and(|text| text.contains("no_other_answer")));
 }
 
 #[test]
@@ -125,7 +141,8 @@ fn random_threads_run_as_with_a_real_pool() {
     for isolation in [ReadCommitted, RepeatableRead, Serializable] {
         for size in [1, 2] {
             let mut scheduler = Scheduler::new(&mut server, pooled(isolation, size));
-            let runs = random_threads(&mut scheduler, 50);
+            let mut runs = random_threads(&mut scheduler, 50);
+            runs.iter_mut().for_each(allow_early_reuse);
             assert_has_step(&runs, "a transaction that queues", |step| {
                 step.statement == Begin && step.waits()
             });

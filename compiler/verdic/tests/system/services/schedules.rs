@@ -18,11 +18,17 @@ pub(crate) struct Setup {
     pub(crate) schema: Schema,
     /// The size of the pool that the sessions share. Without a pool, each has its own connection.
     pub(crate) pool: Option<usize>,
+    /// Whether the model makes the calls that need lock modes. Without them, all its locks are exclusive.
+    pub(crate) has_modes: bool,
 }
 
 impl Setup {
     pub(crate) fn new(isolation: Isolation, schema: Schema) -> Self {
-        Self { isolation, schema, pool: None }
+        Self { isolation, schema, pool: None, has_modes: true }
+    }
+
+    pub(crate) fn without_modes(isolation: Isolation) -> Self {
+        Self { has_modes: false, ..Self::new(isolation, Schema::Plain) }
     }
 }
 
@@ -64,11 +70,13 @@ pub(crate) struct Step {
     pub(crate) failure: Option<Failure>,
     /// The sessions that wait for a lock or a connection after this step.
     pub(crate) blocked: Vec<usize>,
+    /// How many of `blocked` wait for a connection.
+    pub(crate) queued: usize,
 }
 
 impl Step {
     pub(crate) fn new(session: usize, statement: Statement, answer: Answer) -> Self {
-        Self { session, statement, answer, failure: None, blocked: Vec::new() }
+        Self { session, statement, answer, failure: None, blocked: Vec::new(), queued: 0 }
     }
 
     pub(crate) fn waits(&self) -> bool {
@@ -105,9 +113,9 @@ pub(crate) fn assert_has_step(runs: &[Run], what: &str, is_wanted: impl Fn(&Step
 
 impl fmt::Display for Run {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let steps = self.steps.iter().map(|Step { session, statement, answer, failure, blocked }| {
+        let steps = self.steps.iter().map(|Step { session, statement, answer, failure, blocked, queued }| {
             let conflicts = *failure == Some(Failure::Serialization);
-            format!("Step({session}, {statement:?}, {answer:?}, set{blocked:?}, {conflicts})")
+            format!("Step({session}, {statement:?}, {answer:?}, set{blocked:?}, {queued}, {conflicts})")
         });
         write!(f, "Run({}, {})", list(steps), self.raced)
     }
@@ -244,8 +252,11 @@ impl Scheduler {
             assert!(started.elapsed() < PATIENCE, "PostgreSQL neither answers nor waits: {}", self.run);
             std::thread::sleep(Duration::from_micros(50));
         }
-        self.run.steps[index].blocked =
-            self.pending.iter().map(|&step| self.run.steps[step].session).collect();
+
+        let blocked: Vec<_> = self.pending.iter().map(|&step| self.run.steps[step].session).collect();
+        let step = &mut self.run.steps[index];
+        step.queued = blocked.iter().filter(|&&waiter| self.sessions.place(waiter) == Place::Queued).count();
+        step.blocked = blocked;
         self.run.raced |= self.pending.len() > 1;
     }
 
