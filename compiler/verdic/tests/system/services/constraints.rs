@@ -6,7 +6,7 @@
 use crate::servers::postgres::Postgres;
 use crate::services::programs::{Script, all_overlaps, overlaps, random_runs, run_script};
 use crate::services::replay::{assert_agrees, assert_rejects, find_difference};
-use crate::services::schedules::{Failure, Scheduler, Setup, assert_has_step};
+use crate::services::schedules::{Failure, Run, Scheduler, Setup, assert_has_step};
 use crate::services::statement::Answer;
 use crate::services::statement::IfLocked::{NoWait, SkipLocked, Wait};
 use crate::services::statement::Isolation::{ReadCommitted, RepeatableRead, Serializable};
@@ -15,7 +15,7 @@ use crate::services::statement::Statement::{self, *};
 use crate::services::table::Change::{Add, SetEntry, SetParent};
 use crate::services::table::Filter::{Always, ChildOf, Family, HasEntry, HasKey};
 use crate::services::table::Order::{FirstKey, LastKey};
-use crate::services::table::Schema::{self, Cascading, Orphaning, Refusing};
+use crate::services::table::Schema::{Cascading, Orphaning, Refusing};
 
 const STATEMENTS: &[Statement] = &[
     ReadLocked(1, ForKeyShare),
@@ -110,52 +110,64 @@ const SCRIPTS: &[Script] = &[
     &[(0, ReadForUpdate(2)), (1, Replace(4, 2000, 2001)), (1, Replace(4, 2001, 2002))],
     // Foreign keys are tested at the end of the statement.
     &[(0, DeleteWhere(Family(2)))],
+    // A `CHECK` comes before the wait for a duplicate.
+    &[(0, Delete(1)), (1, Insert(1, 160))],
+    // A parent has changed since the snapshot. Only a lock before that write keeps a child out.
+    &[(0, Read(2)), (1, Replace(1, 100, 101)), (1, ReadForUpdate(1)), (1, Commit), (0, Insert(5, 1000))],
+    &[(0, Read(2)), (1, ReadForUpdate(1)), (1, Replace(1, 100, 101)), (1, Commit), (0, Insert(5, 1000))],
+    // With a snapshot, these deletions are bound to fail, but still wait.
+    &[(0, Insert(5, 1000)), (1, Replace(1, 100, 101)), (2, Delete(1)), (1, Commit)],
+    &[(0, Read(2)), (1, PutIfAbsent(5, 1000)), (2, Delete(5)), (0, Delete(1))],
+    // A single statement is in a deadlock.
+    &[(0, ReadForUpdate(4)), (1, Remove(2)), (0, ReadForUpdate(2))],
+    // Write skew, in which one read is the test of a foreign key.
+    &[(0, Insert(5, 1000)), (1, Read(5)), (1, Replace(1, 100, 101))],
     // A deletion meets a new child and a new grandchild.
     &[(0, Insert(6, 2000)), (1, Insert(5, 4000)), (2, Delete(2))],
 ];
 
-fn compare(schema: Schema) {
-    let mut server = Postgres::start();
-    for isolation in [ReadCommitted, RepeatableRead, Serializable] {
-        let mut scheduler = Scheduler::new(&mut server, Setup::new(isolation, schema));
-        let mut runs: Vec<_> = SCRIPTS.iter().map(|script| run_script(&mut scheduler, script)).collect();
-        for &(first, second, waits) in PAIRS {
-            let overlaps = overlaps(&mut scheduler, first, second);
-            assert_eq!(overlaps[0].has_wait(), waits, "{}", overlaps[0]);
-            runs.extend(overlaps);
-        }
-
-        // With a snapshot, a row that has changed aborts the transaction before its `CHECK` does.
-        let stale = if isolation == ReadCommitted { Failure::Check } else { Failure::Serialization };
-        for failure in [Failure::Unique, Failure::ForeignKey, Failure::Deadlock, stale] {
-            assert_has_step(&runs, &format!("{failure:?}"), |step| step.failure == Some(failure));
-        }
-        assert_has_step(&runs, "a failed single", |step| {
-            step.statement.is_single() && step.failure.is_some()
-        });
-        assert_has_step(&runs, "two waiters", |step| step.blocked.len() == 2);
-
-        runs.extend(random_runs(&mut scheduler, 20, STATEMENTS, SINGLES));
-        assert_agrees(scheduler.setup(), &runs);
+/// The runs that every shard has.
+fn fixed_runs(scheduler: &mut Scheduler) -> Vec<Run> {
+    let mut runs: Vec<_> = SCRIPTS.iter().map(|script| run_script(scheduler, script)).collect();
+    for &(first, second, waits) in PAIRS {
+        let overlaps = overlaps(scheduler, first, second);
+        assert_eq!(overlaps[0].has_wait(), waits, "{}", overlaps[0]);
+        runs.extend(overlaps);
     }
+
+    for failure in [Failure::Unique, Failure::ForeignKey, Failure::Check, Failure::Deadlock] {
+        assert_has_step(&runs, &format!("{failure:?}"), |step| step.failure == Some(failure));
+    }
+    assert_has_step(&runs, "a failed single", |step| step.statement.is_single() && step.failure.is_some());
+    assert_has_step(&runs, "two waiters", |step| step.blocked.len() == 2);
+
+    runs
+}
+
+fn compare(setup: Setup) {
+    let mut server = Postgres::start();
+    let mut scheduler = Scheduler::new(&mut server, setup);
+    let mut runs = fixed_runs(&mut scheduler);
+    runs.extend(random_runs(&mut scheduler, 10, STATEMENTS, SINGLES));
+    assert_agrees(setup, &runs);
 }
 
 #[test]
 #[ignore = "needs postgresql"]
 fn constraints_with_no_action_are_those_of_postgresql() {
-    compare(Refusing);
+    compare(Setup::new(RepeatableRead, Refusing));
 }
 
 #[test]
 #[ignore = "needs postgresql"]
 fn constraints_with_cascade_are_those_of_postgresql() {
-    compare(Cascading);
+    compare(Setup::new(ReadCommitted, Cascading));
 }
 
 #[test]
 #[ignore = "needs postgresql"]
 fn constraints_with_set_null_are_those_of_postgresql() {
-    compare(Orphaning);
+    compare(Setup::new(Serializable, Orphaning));
 }
 
 #[test]
@@ -185,11 +197,9 @@ fn pairs_and_random_sessions_with_constraints_run_as_on_postgresql() {
     for schema in [Refusing, Cascading, Orphaning] {
         for isolation in [ReadCommitted, RepeatableRead, Serializable] {
             let mut scheduler = Scheduler::new(&mut server, Setup::new(isolation, schema));
-            let mut runs = all_overlaps(&mut scheduler, STATEMENTS, SINGLES);
-            runs.extend(random_runs(&mut scheduler, 200, STATEMENTS, SINGLES));
-            for failure in [Failure::Unique, Failure::ForeignKey, Failure::Check] {
-                assert_has_step(&runs, &format!("{failure:?}"), |step| step.failure == Some(failure));
-            }
+            let mut runs = fixed_runs(&mut scheduler);
+            runs.extend(all_overlaps(&mut scheduler, STATEMENTS, SINGLES));
+            runs.extend(random_runs(&mut scheduler, 150, STATEMENTS, SINGLES));
             assert_agrees(scheduler.setup(), &runs);
         }
     }

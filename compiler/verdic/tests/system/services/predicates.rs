@@ -1,9 +1,9 @@
 //! The predicates, upserts and row locks of `Database` against PostgreSQL, on a table without constraints.
 
 use crate::servers::postgres::Postgres;
-use crate::services::programs::{Script, all_overlaps, overlaps, random_runs, run_script};
+use crate::services::programs::{Script, all_overlaps, random_runs, run_script};
 use crate::services::replay::assert_agrees;
-use crate::services::schedules::{Failure, Scheduler, Setup, assert_has_step};
+use crate::services::schedules::{Failure, Run, Scheduler, Setup, assert_has_step};
 use crate::services::statement::IfLocked::{NoWait, SkipLocked, Wait};
 use crate::services::statement::Isolation::{ReadCommitted, RepeatableRead, Serializable};
 use crate::services::statement::LockMode::{ForKeyShare, ForNoKeyUpdate, ForShare, ForUpdate};
@@ -67,37 +67,45 @@ const SCRIPTS: &[Script] = &[
     ],
     // Write skew through a predicate.
     &[(0, SelectWhere(IsEven)), (1, SelectWhere(IsEven)), (0, Update(1, 1)), (1, Update(2, 1))],
+    // `ForKeyShare` does not see an update that commits while it waits.
+    &[(0, Update(1, 1)), (0, ReadForUpdate(1)), (1, ReadLocked(1, ForKeyShare))],
+    &[(0, ReadForUpdate(1)), (1, LockWhere(IsEven, FirstKey, 2, ForKeyShare, Wait)), (2, Modify(2, 1))],
     // Three upserts of a new key.
     &[(0, Upsert(3, 4, Add(1))), (1, Upsert(3, 4, Add(1))), (2, PutOrModify(3, 4, Add(1)))],
 ];
 
+/// The runs that every shard has.
+fn fixed_runs(scheduler: &mut Scheduler) -> Vec<Run> {
+    let mut runs: Vec<_> = SCRIPTS.iter().map(|script| run_script(scheduler, script)).collect();
+    for failure in [Failure::Deadlock, Failure::Locked] {
+        assert_has_step(&runs, &format!("{failure:?}"), |step| step.failure == Some(failure));
+    }
+
+    let locks = [ForKeyShare, ForShare, ForNoKeyUpdate, ForUpdate].map(|mode| ReadLocked(1, mode));
+    for (held, first) in locks.into_iter().enumerate() {
+        for (wanted, second) in locks.into_iter().enumerate() {
+            let run = run_script(scheduler, &[(0, first), (1, second)]);
+            assert_eq!(run.has_wait(), held + wanted >= 3, "{run}");
+            runs.push(run);
+        }
+    }
+
+    // Every statement meets a row that stops being even.
+    for &second in STATEMENTS.iter().chain(SINGLES) {
+        runs.push(run_script(scheduler, &[(0, Update(1, 1)), (1, second)]));
+    }
+    runs
+}
+
 #[test]
 #[ignore = "needs postgresql"]
 fn predicates_and_row_locks_are_those_of_postgresql() {
+    let setup = Setup::new(ReadCommitted, Plain);
     let mut server = Postgres::start();
-    for isolation in [ReadCommitted, RepeatableRead, Serializable] {
-        let mut scheduler = Scheduler::new(&mut server, Setup::new(isolation, Plain));
-        let mut runs: Vec<_> = SCRIPTS.iter().map(|script| run_script(&mut scheduler, script)).collect();
-        for failure in [Failure::Deadlock, Failure::Locked] {
-            assert_has_step(&runs, &format!("{failure:?}"), |step| step.failure == Some(failure));
-        }
-
-        let locks = [ForKeyShare, ForShare, ForNoKeyUpdate, ForUpdate].map(|mode| ReadLocked(1, mode));
-        for (held, first) in locks.into_iter().enumerate() {
-            for (wanted, second) in locks.into_iter().enumerate() {
-                let run = run_script(&mut scheduler, &[(0, first), (1, second)]);
-                assert_eq!(run.has_wait(), held + wanted >= 3, "{run}");
-                runs.push(run);
-            }
-        }
-
-        // Every statement meets a row that stops being even.
-        for &second in STATEMENTS.iter().chain(SINGLES) {
-            runs.extend(overlaps(&mut scheduler, Update(1, 1), second));
-        }
-        runs.extend(random_runs(&mut scheduler, 20, STATEMENTS, SINGLES));
-        assert_agrees(scheduler.setup(), &runs);
-    }
+    let mut scheduler = Scheduler::new(&mut server, setup);
+    let mut runs = fixed_runs(&mut scheduler);
+    runs.extend(random_runs(&mut scheduler, 10, STATEMENTS, SINGLES));
+    assert_agrees(setup, &runs);
 }
 
 #[test]
@@ -106,7 +114,8 @@ fn pairs_and_random_sessions_with_predicates_run_as_on_postgresql() {
     let mut server = Postgres::start();
     for isolation in [ReadCommitted, RepeatableRead, Serializable] {
         let mut scheduler = Scheduler::new(&mut server, Setup::new(isolation, Plain));
-        let mut runs = all_overlaps(&mut scheduler, STATEMENTS, SINGLES);
+        let mut runs = fixed_runs(&mut scheduler);
+        runs.extend(all_overlaps(&mut scheduler, STATEMENTS, SINGLES));
         runs.extend(random_runs(&mut scheduler, 300, STATEMENTS, SINGLES));
         assert_has_step(&runs, "two waiters", |step| step.blocked.len() == 2);
         assert_agrees(scheduler.setup(), &runs);

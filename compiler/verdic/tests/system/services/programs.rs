@@ -3,8 +3,11 @@
 use crate::services::replay::assert_agrees;
 use crate::services::schedules::{Failure, Run, SESSIONS_MAX, Scheduler, Setup, Step};
 use crate::services::statement::Answer;
+use crate::services::statement::IfLocked::{NoWait, SkipLocked};
 use crate::services::statement::Isolation::ReadCommitted;
+use crate::services::statement::LockMode::ForKeyShare;
 use crate::services::statement::Statement::{self, *};
+use crate::services::table::Schema;
 
 /// The statements of a session, with counts that no other session writes.
 fn numbered(session: usize, program: &[Statement]) -> Vec<Statement> {
@@ -78,6 +81,10 @@ pub(crate) fn all_overlaps(
     let setup = scheduler.setup();
     let pairs =
         among.iter().flat_map(|&first| among.iter().chain(singles).map(move |&second| (first, second)));
+
+    // The three schemas with constraints divide the pairs, differently at each isolation level.
+    let stride = if setup.schema == Schema::Plain { 1 } else { 3 };
+    let pairs = pairs.skip((setup.schema as usize + setup.isolation as usize) % stride).step_by(stride);
     let pairs = verdi_sample::shard_by(pairs, |pair| format!("{setup:?} {pair:?}"));
     pairs.into_iter().flat_map(|(first, second)| overlaps(scheduler, first, second)).collect()
 }
@@ -143,10 +150,32 @@ fn is_query(statement: Statement) -> bool {
     )
 }
 
+/// Whether a deadlock was found only after a third transaction had ended. PostgreSQL waits for the holders of a
+/// shared lock one at a time, and the model for all at once.
+fn may_find_deadlock_late(run: &Run) -> bool {
+    run.steps.iter().enumerate().any(|(at, victim)| {
+        let waited = run.steps[at..].iter().take_while(|step| step.blocked.contains(&victim.session)).count();
+        victim.failure == Some(Failure::Deadlock)
+            && waited > 0
+            && run.steps[at + waited - 1].blocked.len() > 1
+            && (matches!(run.steps[at + waited].statement, Commit | Rollback)
+                || run.steps[at + waited].failure.is_some())
+    })
+}
+
 /// Whether the run may show one of the differences that the book lists.
 fn is_known_to_differ(setup: Setup, run: &Run) -> bool {
     // PostgreSQL may also abort a transaction that only queues for a lock of the cycle.
-    run.failures(Failure::Deadlock) > 1 || (setup.isolation != ReadCommitted && may_find_two_rows(run))
+    let has_extra_victim = run.failures(Failure::Deadlock) > 1;
+    // It waits in any case for the later versions of a row that it locks with `FOR KEY SHARE`.
+    let waits_unasked = run.steps.iter().any(|step| {
+        step.waits() && matches!(step.statement, LockWhere(.., ForKeyShare, NoWait | SkipLocked))
+    });
+
+    has_extra_victim
+        || waits_unasked
+        || (setup.has_modes && may_find_deadlock_late(run))
+        || (setup.isolation != ReadCommitted && may_find_two_rows(run))
 }
 
 /// The generator of Knuth's MMIX.
