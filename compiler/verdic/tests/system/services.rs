@@ -6,6 +6,7 @@ mod cache;
 mod compatibility;
 mod constraints;
 mod database;
+mod differences;
 mod pool;
 mod predicates;
 mod programs;

@@ -97,6 +97,7 @@ const PAIRS: &[(Statement, Statement, bool)] = &[
     (Insert(5, 1000), Upsert(1, 100, SetEntry(3)), true),
     (Insert(5, 1000), Delete(1), true),
     (Insert(5, 1000), Remove(1), true),
+    (Insert(6, 2000), RemoveWhere(Family(2)), true),
     (Delete(4), Delete(2), true),
     (Replace(1, 100, 130), Upsert(1, 100, Add(30)), true),
 ];

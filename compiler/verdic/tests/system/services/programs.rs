@@ -1,11 +1,8 @@
 //! Makes the programs of sessions, and runs them in pairs or at random.
 
+use crate::services::differences::is_known_to_differ;
 use crate::services::replay::assert_agrees;
-use crate::services::schedules::{Failure, Run, SESSIONS_MAX, Scheduler, Setup, Step};
-use crate::services::statement::Answer;
-use crate::services::statement::IfLocked::{NoWait, SkipLocked};
-use crate::services::statement::Isolation::ReadCommitted;
-use crate::services::statement::LockMode::ForKeyShare;
+use crate::services::schedules::{Run, SESSIONS_MAX, Scheduler, Setup};
 use crate::services::statement::Statement::{self, *};
 use crate::services::table::Schema;
 
@@ -118,64 +115,6 @@ pub(crate) fn compare_pairs(
     eprintln!("{isolation:?}: {} runs, {waits} with a wait, {races} with a race", runs.len());
     assert!(waits > 0 && races > 0);
     assert_agrees(scheduler.setup(), &runs);
-}
-
-/// Whether a session has inserted a key that another may have deleted, and then run a query. With a snapshot
-/// from before the deletion, PostgreSQL then finds two rows with that key, and the model only one.
-fn may_find_two_rows(run: &Run) -> bool {
-    run.steps.iter().enumerate().any(|(at, step)| {
-        let (Write(key, _) | Insert(key, _) | Upsert(key, ..)) = step.statement else { return false };
-        let deletes = |other: &Step| match (other.statement, &other.answer) {
-            (Delete(deleted) | Remove(deleted), _) => deleted == key,
-            (DeleteWhere(_) | RemoveWhere(_), Answer::Rows(deleted)) => deleted.0.contains_key(&key),
-            _ => false,
-        };
-        run.steps.iter().any(|other| other.session != step.session && deletes(other))
-            && run.steps[at..].iter().any(|later| later.session == step.session && is_query(later.statement))
-    })
-}
-
-fn is_query(statement: Statement) -> bool {
-    matches!(
-        statement,
-        Select(..)
-            | SelectForUpdate(..)
-            | Update(..)
-            | UpdateAll(..)
-            | Replace(..)
-            | SelectWhere(..)
-            | LockWhere(..)
-            | UpdateWhere(..)
-            | DeleteWhere(..)
-    )
-}
-
-/// Whether a deadlock was found only after a third transaction had ended. PostgreSQL waits for the holders of a
-/// shared lock one at a time, and the model for all at once.
-fn may_find_deadlock_late(run: &Run) -> bool {
-    run.steps.iter().enumerate().any(|(at, victim)| {
-        let waited = run.steps[at..].iter().take_while(|step| step.blocked.contains(&victim.session)).count();
-        victim.failure == Some(Failure::Deadlock)
-            && waited > 0
-            && run.steps[at + waited - 1].blocked.len() > 1
-            && (matches!(run.steps[at + waited].statement, Commit | Rollback)
-                || run.steps[at + waited].failure.is_some())
-    })
-}
-
-/// Whether the run may show one of the differences that the book lists.
-fn is_known_to_differ(setup: Setup, run: &Run) -> bool {
-    // PostgreSQL may also abort a transaction that only queues for a lock of the cycle.
-    let has_extra_victim = run.failures(Failure::Deadlock) > 1;
-    // It waits in any case for the later versions of a row that it locks with `FOR KEY SHARE`.
-    let waits_unasked = run.steps.iter().any(|step| {
-        step.waits() && matches!(step.statement, LockWhere(.., ForKeyShare, NoWait | SkipLocked))
-    });
-
-    has_extra_victim
-        || waits_unasked
-        || (setup.has_modes && may_find_deadlock_late(run))
-        || (setup.isolation != ReadCommitted && may_find_two_rows(run))
 }
 
 /// The generator of Knuth's MMIX.

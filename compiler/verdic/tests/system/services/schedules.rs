@@ -8,7 +8,7 @@ use crate::servers::postgres::{Connection, Postgres};
 use crate::services::list;
 use crate::services::sessions::{Place, Pool, Sessions};
 use crate::services::statement::{Answer, Isolation, Statement};
-use crate::services::table::Schema;
+use crate::services::table::{Schema, parent};
 
 pub(crate) const SESSIONS_MAX: usize = 3;
 
@@ -219,8 +219,15 @@ impl Scheduler {
     }
 
     fn take_run(&mut self) -> Run {
-        self.run.raced |=
-            self.run.has_wait() && self.run.steps.iter().any(|step| step.statement.locks_in_any_order());
+        // A deletion locks the children of its row in any order.
+        let statements = || self.run.steps.iter().map(|step| step.statement);
+        let initial = self.setup.schema.rows().iter().map(|row| parent(row.1)).filter(|&key| key != 0);
+        let parents: Vec<_> = initial.chain(statements().filter_map(Statement::parent)).collect();
+        let has_siblings = (0..parents.len()).any(|i| parents[..i].contains(&parents[i]));
+
+        let is_unordered =
+            statements().any(|it| it.locks_in_any_order() || (has_siblings && it.is_deletion()));
+        self.run.raced |= is_unordered && self.run.has_wait();
         std::mem::take(&mut self.run)
     }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use crate::services::list;
-use crate::services::table::{Change, Filter, Order, columns_sql, entry, insert_sql};
+use crate::services::table::{Change, Filter, Order, columns_sql, entry, insert_sql, parent};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Isolation {
@@ -156,6 +156,30 @@ impl Statement {
                 | RemoveWhere(..)
                 | PutOrModify(..)
         )
+    }
+
+    /// The parent that it may give to a row.
+    pub(crate) fn parent(self) -> Option<i64> {
+        let key = match self {
+            UpdateWhere(_, Change::SetParent(key))
+            | ModifyWhere(_, Change::SetParent(key))
+            | Upsert(.., Change::SetParent(key))
+            | PutOrModify(.., Change::SetParent(key)) => key,
+            Write(_, v)
+            | Put(_, v)
+            | Insert(_, v)
+            | PutIfAbsent(_, v)
+            | Upsert(_, v, _)
+            | PutOrModify(_, v, _)
+            | Replace(.., v)
+            | CompareAndSet(.., v) => parent(v),
+            _ => 0,
+        };
+        (key != 0).then_some(key)
+    }
+
+    pub(crate) fn is_deletion(self) -> bool {
+        matches!(self, Delete(_) | Remove(_) | DeleteWhere(_) | RemoveWhere(_))
     }
 
     /// Whether it may lock several rows, in an order that the server chooses.

@@ -42,13 +42,17 @@ impl Schema {
     }
 }
 
+pub(crate) fn parent(value: i64) -> i64 {
+    value / 1000
+}
+
 pub(crate) fn entry(value: i64) -> i64 {
     value / 100 % 10
 }
 
 /// The columns `p`, `u` and `n` of a row.
 pub(crate) fn columns_sql(value: i64) -> String {
-    format!("nullif({}, 0), nullif({}, 0), {}", value / 1000, entry(value), value % 100)
+    format!("nullif({}, 0), nullif({}, 0), {}", parent(value), entry(value), value % 100)
 }
 
 pub(crate) fn insert_sql(key: i64, value: i64) -> String {

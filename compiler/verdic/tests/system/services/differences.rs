@@ -1,0 +1,87 @@
+//! Recognizes runs that may show a difference which the book lists under "Where PostgreSQL differs".
+
+use crate::services::schedules::{Failure, Run, Setup, Step};
+use crate::services::statement::Answer;
+use crate::services::statement::IfLocked::{NoWait, SkipLocked};
+use crate::services::statement::Isolation::ReadCommitted;
+use crate::services::statement::LockMode::ForKeyShare;
+use crate::services::statement::Statement::{self, *};
+
+pub(crate) fn is_known_to_differ(setup: Setup, run: &Run) -> bool {
+    // PostgreSQL may also abort a transaction that only queues for a lock of the cycle.
+    let has_extra_victim = run.failures(Failure::Deadlock) > 1;
+    let by_modes = may_find_deadlock_late(run) || run.steps.iter().any(waits_unasked);
+    let by_snapshots =
+        may_find_two_rows(run) || may_wait_for_stale_row(run) || run.steps.iter().any(may_miss_parent);
+    has_extra_victim || (setup.has_modes && by_modes) || (setup.isolation != ReadCommitted && by_snapshots)
+}
+
+/// PostgreSQL waits in any case for the later versions of a row that it locks with `FOR KEY SHARE`.
+fn waits_unasked(step: &Step) -> bool {
+    step.waits() && matches!(step.statement, LockWhere(.., ForKeyShare, NoWait | SkipLocked))
+}
+
+/// The snapshot of a single statement lacks a parent that is committed while the statement waits.
+fn may_miss_parent(step: &Step) -> bool {
+    step.statement.is_single()
+        && step.statement.parent().is_some()
+        && step.waits()
+        && step.failure == Some(Failure::ForeignKey)
+}
+
+/// Whether one session shares a key, a second one commits, and a third one waits and fails. If its row has
+/// changed since its snapshot, the model aborts it without that wait.
+fn may_wait_for_stale_row(run: &Run) -> bool {
+    let shares_key = |it: Statement| {
+        it.parent().is_some() || matches!(it, ReadLocked(_, ForKeyShare) | LockWhere(.., ForKeyShare, _))
+    };
+    let mut steps = run.steps.iter();
+    steps.any(|step| shares_key(step.statement))
+        && steps.any(|step| step.statement == Commit || step.statement.is_single())
+        && steps.any(|step| {
+            step.waits() && matches!(step.failure, Some(Failure::Serialization | Failure::Deadlock))
+        })
+}
+
+/// Whether a session has inserted a key that another may have deleted, and then run a query. With a snapshot
+/// from before the deletion, PostgreSQL then finds two rows with that key, and the model only one.
+fn may_find_two_rows(run: &Run) -> bool {
+    run.steps.iter().enumerate().any(|(at, step)| {
+        let (Write(key, _) | Insert(key, _) | Upsert(key, ..)) = step.statement else { return false };
+        let deletes = |other: &Step| match (other.statement, &other.answer) {
+            (Delete(deleted) | Remove(deleted), _) => deleted == key,
+            (DeleteWhere(_) | RemoveWhere(_), Answer::Rows(deleted)) => deleted.0.contains_key(&key),
+            _ => false,
+        };
+        run.steps.iter().any(|other| other.session != step.session && deletes(other))
+            && run.steps[at..].iter().any(|later| later.session == step.session && is_query(later.statement))
+    })
+}
+
+fn is_query(statement: Statement) -> bool {
+    matches!(
+        statement,
+        Select(..)
+            | SelectForUpdate(..)
+            | Update(..)
+            | UpdateAll(..)
+            | Replace(..)
+            | SelectWhere(..)
+            | LockWhere(..)
+            | UpdateWhere(..)
+            | DeleteWhere(..)
+    )
+}
+
+/// Whether a deadlock was found only after a third transaction had ended. PostgreSQL waits for the holders of a
+/// shared lock one at a time, and the model for all at once.
+fn may_find_deadlock_late(run: &Run) -> bool {
+    run.steps.iter().enumerate().any(|(at, victim)| {
+        let waited = run.steps[at..].iter().take_while(|step| step.blocked.contains(&victim.session)).count();
+        victim.failure == Some(Failure::Deadlock)
+            && waited > 0
+            && run.steps[at + waited - 1].blocked.len() > 1
+            && (matches!(run.steps[at + waited].statement, Commit | Rollback)
+                || run.steps[at + waited].failure.is_some())
+    })
+}
