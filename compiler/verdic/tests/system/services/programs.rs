@@ -1,10 +1,10 @@
 //! Makes the programs of sessions, and runs them in pairs or at random.
 
+use crate::services::differences::is_known_to_differ;
 use crate::services::replay::assert_agrees;
-use crate::services::schedules::{Failure, Run, SESSIONS_MAX, Scheduler, Setup, Step};
-use crate::services::statement::Answer;
-use crate::services::statement::Isolation::ReadCommitted;
+use crate::services::schedules::{Run, SESSIONS_MAX, Scheduler, Setup};
 use crate::services::statement::Statement::{self, *};
+use crate::services::table::Schema;
 
 /// The statements of a session, with counts that no other session writes.
 fn numbered(session: usize, program: &[Statement]) -> Vec<Statement> {
@@ -78,6 +78,10 @@ pub(crate) fn all_overlaps(
     let setup = scheduler.setup();
     let pairs =
         among.iter().flat_map(|&first| among.iter().chain(singles).map(move |&second| (first, second)));
+
+    // The three schemas with constraints divide the pairs, differently at each isolation level.
+    let stride = if setup.schema == Schema::Plain { 1 } else { 3 };
+    let pairs = pairs.skip((setup.schema as usize + setup.isolation as usize) % stride).step_by(stride);
     let pairs = verdi_sample::shard_by(pairs, |pair| format!("{setup:?} {pair:?}"));
     pairs.into_iter().flat_map(|(first, second)| overlaps(scheduler, first, second)).collect()
 }
@@ -111,42 +115,6 @@ pub(crate) fn compare_pairs(
     eprintln!("{isolation:?}: {} runs, {waits} with a wait, {races} with a race", runs.len());
     assert!(waits > 0 && races > 0);
     assert_agrees(scheduler.setup(), &runs);
-}
-
-/// Whether a session has inserted a key that another may have deleted, and then run a query. With a snapshot
-/// from before the deletion, PostgreSQL then finds two rows with that key, and the model only one.
-fn may_find_two_rows(run: &Run) -> bool {
-    run.steps.iter().enumerate().any(|(at, step)| {
-        let (Write(key, _) | Insert(key, _) | Upsert(key, ..)) = step.statement else { return false };
-        let deletes = |other: &Step| match (other.statement, &other.answer) {
-            (Delete(deleted) | Remove(deleted), _) => deleted == key,
-            (DeleteWhere(_) | RemoveWhere(_), Answer::Rows(deleted)) => deleted.0.contains_key(&key),
-            _ => false,
-        };
-        run.steps.iter().any(|other| other.session != step.session && deletes(other))
-            && run.steps[at..].iter().any(|later| later.session == step.session && is_query(later.statement))
-    })
-}
-
-fn is_query(statement: Statement) -> bool {
-    matches!(
-        statement,
-        Select(..)
-            | SelectForUpdate(..)
-            | Update(..)
-            | UpdateAll(..)
-            | Replace(..)
-            | SelectWhere(..)
-            | LockWhere(..)
-            | UpdateWhere(..)
-            | DeleteWhere(..)
-    )
-}
-
-/// Whether the run may show one of the differences that the book lists.
-fn is_known_to_differ(setup: Setup, run: &Run) -> bool {
-    // PostgreSQL may also abort a transaction that only queues for a lock of the cycle.
-    run.failures(Failure::Deadlock) > 1 || (setup.isolation != ReadCommitted && may_find_two_rows(run))
 }
 
 /// The generator of Knuth's MMIX.
