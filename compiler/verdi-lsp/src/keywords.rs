@@ -183,6 +183,11 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
         "is_called(Name): bool",
         "In a node at the top of a file: whether the system makes this call of the instance.",
     ),
+    (
+        "is_concurrent",
+        "is_concurrent(Name): bool",
+        "In a node at the top of a file: whether one client may make this call in several threads or places.",
+    ),
     ("waiting", "waiting(node): int", "In a property: the number of handlers that wait at a node."),
     (
         "threads",

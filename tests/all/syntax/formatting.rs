@@ -30,7 +30,7 @@ fn programs_are_formatted() {
 #[test]
 fn the_contract_parses_and_formats_to_a_fixed_point() {
     let contract = programs("tests/suite/contract");
-    assert_eq!(contract.len(), 10);
+    assert_eq!(contract.len(), 13);
     for path in contract {
         let text = read(&path);
         let errors = verdi_syntax::parse(FileId(0), &text).diagnostics;

@@ -305,6 +305,11 @@ impl<'a> Evaluator<'a> {
             let values = self.arguments(&callee, args)?;
             return self.call(&callee, values);
         }
+        if let ("is_concurrent", [call], Some(node)) = (name, args, self.frame.node) {
+            return Ok(Value::Bool(
+                self.system.is_concurrent(node, self.system.program.text(call.value.span)),
+            ));
+        }
         if let ("is_given" | "is_called", [param], Some(node)) = (name, args, self.frame.node) {
             let given = &self.system.nodes[node].given;
             return Ok(Value::Bool(given.iter().any(|known| is_name(&param.value, known))));

@@ -2,8 +2,8 @@
 
 use smol_str::SmolStr;
 use verdi_syntax::ast::{
-    Arg, Expr, ExprKind, MonitorDecl, NetworkDecl, NetworkItem, NodeDecl, NodeHead, Param, RestrictDecl,
-    RuleDecl, SystemBody, SystemDecl, SystemItem,
+    Arg, Event, Expr, ExprKind, MonitorDecl, NetworkDecl, NetworkItem, NodeDecl, NodeHead, NodeItem, Param,
+    RestrictDecl, RuleDecl, SystemBody, SystemDecl, SystemItem,
 };
 
 use super::evaluator::{Access, Evaluator, Namespace};
@@ -112,6 +112,27 @@ impl<'a> System<'a> {
             self.nodes[node].given.extend(names.map(SmolStr::new));
         }
         Ok(())
+    }
+
+    /// Whether one client may make a call of an instance in several threads or places.
+    pub(super) fn is_concurrent(&self, node: usize, call: &str) -> bool {
+        self.layers[self.nodes[node].home].items.iter().any(|item| {
+            let SystemItem::Node(decl) = item else { return false };
+            let text = self.program.text(decl.span);
+            let places = text.matches(format!(".{call}").as_str()).count();
+
+            let mut starts = false;
+            let mut threads = 0_usize;
+            for member in &decl.items {
+                let NodeItem::Handler(handler) = member else { continue };
+                match handler.event {
+                    Event::Start { .. } | Event::Reboot { .. } => starts = true,
+                    Event::Timeout { .. } => threads += 1,
+                    _ => threads += 2,
+                }
+            }
+            places > 1 || (places == 1 && (threads + usize::from(starts) > 1 || text.contains("spawn ")))
+        })
     }
 
     fn of(program: &'a Program, layers: Vec<Layer<'a>>) -> Self {

@@ -45,6 +45,8 @@ pub enum FnRole {
     IsGiven(u32),
     /// `is_called(Name)` in such a node, with the position among its calls. No instance calls it.
     IsCalled(u32),
+    /// `is_concurrent(Name)` in such a node, with the position among its calls. No instance calls it.
+    IsConcurrent(u32),
     /// A function literal. Its first parameters are what it captures.
     Literal {
         /// Whether the source gives it a name.

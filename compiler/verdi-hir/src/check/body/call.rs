@@ -303,6 +303,7 @@ impl BodyChecker<'_, '_> {
                 return Some(self.construct(span, name.span, CtorRef::SubjectPacket, Some(args), None));
             }
             "is_called" => return Some(self.call_is_called(span, args)),
+            "is_concurrent" => return Some(self.call_is_concurrent(span, args)),
             "is_given" => return Some(self.call_is_given(span, args)),
             "packet" if at_network => {
                 return Some(self.construct(span, name.span, CtorRef::Packet, Some(args), None));

@@ -1,14 +1,14 @@
 //! `is_given(p)`: whether an instance of a node has an argument for a parameter. `is_called(Name)`: whether
-//! its system makes one of its calls.
+//! its system makes one of its calls. `is_concurrent(Name)`: whether one client may do so in several threads.
 //!
 //! In the node, each is a call of a function with its own [`FnRole`]. No such call is left in an
 //! instance, and neither is the code that its value rules out.
 
+mod callers;
 mod fold;
 
 use super::constants::constant_def;
 use super::instances::Instance;
-use super::unused_calls::for_each_made_call;
 use super::unused_procs::{for_each_body, remove_unused_procs};
 use crate::build;
 use crate::check::Checker;
@@ -40,21 +40,27 @@ impl BodyChecker<'_, '_> {
 
     /// Checks `is_called(Name)`.
     pub(crate) fn call_is_called(&mut self, span: Span, args: &[ast::Arg]) -> Expr {
+        self.ask_about_call(span, args, "is_called", FnRole::IsCalled)
+    }
+
+    /// Checks `is_concurrent(Name)`.
+    pub(crate) fn call_is_concurrent(&mut self, span: Span, args: &[ast::Arg]) -> Expr {
+        self.ask_about_call(span, args, "is_concurrent", FnRole::IsConcurrent)
+    }
+
+    fn ask_about_call(&mut self, span: Span, args: &[ast::Arg], word: &str, role: fn(u32) -> FnRole) -> Expr {
         let Some(node) = self.node_with_arguments() else {
-            self.error(
-                codes::V0421,
-                span,
-                "only the body of a node at the top of a file can use `is_called`",
-            );
+            let message = format!("only the body of a node at the top of a file can use `{word}`");
+            self.error(codes::V0421, span, message);
             return error(span);
         };
         let calls = &self.checker.program.systems[node].members.calls;
         let found = only_name(args).and_then(|name| calls.iter().position(|it| it.request.name == name.text));
         let Some(position) = found else {
-            self.error(codes::V0421, span, "`is_called` takes the name of one call of the node");
+            self.error(codes::V0421, span, format!("`{word}` takes the name of one call of the node"));
             return error(span);
         };
-        self.ask_instance(span, node, FnRole::IsCalled(position as u32))
+        self.ask_instance(span, node, role(position as u32))
     }
 
     /// A call of a new function whose result each instance decides.
@@ -108,10 +114,11 @@ fn only_name(args: &[ast::Arg]) -> Option<&ast::Name> {
 }
 
 impl Checker<'_> {
-    /// Whether the code of a node has `is_given` or `is_called`.
+    /// Whether the code of a node has `is_given`, `is_called` or `is_concurrent`.
     pub(super) fn uses_is_given(&self, node: SystemId) -> bool {
         self.program.fns.values().any(|def| {
-            def.system == Some(node) && matches!(def.role, FnRole::IsGiven(_) | FnRole::IsCalled(_))
+            def.system == Some(node)
+                && matches!(def.role, FnRole::IsGiven(_) | FnRole::IsCalled(_) | FnRole::IsConcurrent(_))
         })
     }
 
@@ -123,13 +130,10 @@ impl Checker<'_> {
         }
 
         let members = &mut self.program.systems[instance.system].members;
-        let mut made: Vec<u32> = Vec::new();
-        for_each_made_call(members, |call| made.push(*call));
-        let own = (0_u32..).zip(&members.calls).filter(|(_, call)| call.kind == instance.kind);
-        let is_called: Vec<bool> = own.map(|(at, _)| made.contains(&at)).collect();
+        let callers = callers::of_calls(members, instance.kind);
 
         let functions: Vec<_> = self.program.fns.iter().skip(first_fn).collect();
-        let mut fold = Fold::new(&functions, is_given, &is_called);
+        let mut fold = Fold::new(&functions, is_given, &callers);
         for def in self.program.fns.values_mut().skip(first_fn) {
             fold.visit_expr(&mut def.code.body);
         }

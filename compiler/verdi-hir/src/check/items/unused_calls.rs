@@ -65,7 +65,7 @@ impl Checker<'_> {
 }
 
 /// Calls `f` with the position of the call in each wait for an answer.
-pub(super) fn for_each_made_call(members: &mut Members, f: impl FnMut(&mut u32)) {
+fn for_each_made_call(members: &mut Members, f: impl FnMut(&mut u32)) {
     let mut visitor = MadeCalls(f);
     for kind in members.kinds.values_mut() {
         for handler in &mut kind.handlers {

@@ -164,8 +164,10 @@ impl BodyChecker<'_, '_> {
         if self.node_with_arguments().is_some() {
             let offer = plain("is_given", OfferKind::Function, "(parameter): bool");
             offers.push(Offer { arguments: Some(vec!["parameter".into()]), ..offer });
-            let offer = plain("is_called", OfferKind::Function, "(call): bool");
-            offers.push(Offer { arguments: Some(vec!["call".into()]), ..offer });
+            for word in ["is_called", "is_concurrent"] {
+                let offer = plain(word, OfferKind::Function, "(call): bool");
+                offers.push(Offer { arguments: Some(vec!["call".into()]), ..offer });
+            }
         }
         for (offer, params, result) in found {
             let detail = self.signature_text(&params, result.as_ref());

@@ -1,5 +1,6 @@
 //! Constant folding of `is_given`. What is left is the code that would be written without the dead branches.
 
+use super::callers::Callers;
 use crate::build::{block, wildcard};
 use crate::check::diverges_stmt;
 use crate::hir::{
@@ -22,14 +23,15 @@ pub(super) struct Fold {
 
 impl Fold {
     /// `functions` are those of the instance. The slices have the values for its parameters and its calls.
-    pub(super) fn new(functions: &[(FnId, &FnDef)], is_given: &[bool], is_called: &[bool]) -> Self {
+    pub(super) fn new(functions: &[(FnId, &FnDef)], is_given: &[bool], callers: &[Callers]) -> Self {
         let mut fold = Self::default();
         loop {
             let known = fold.results.len();
             for (id, def) in functions.iter().filter(|(_, def)| def.code.params.is_empty()) {
                 let result = match def.role {
                     FnRole::IsGiven(position) => is_given.get(position as usize).copied(),
-                    FnRole::IsCalled(position) => is_called.get(position as usize).copied(),
+                    FnRole::IsCalled(at) => callers.get(at as usize).map(|it| *it != Callers::Nobody),
+                    FnRole::IsConcurrent(at) => callers.get(at as usize).map(|it| *it == Callers::Several),
                     _ => fold.constant(&def.code.body),
                 };
                 fold.results.extend(result.map(|result| (*id, result)));
