@@ -433,7 +433,7 @@ pub(crate) fn check_irrefutable(checker: &mut Checker<'_>, pattern: &Pattern, wh
         );
         let written = checker.text_of(pattern.span);
         report = report.note(format!(
-            "say what happens otherwise: `let {written} = … else {{ … }}`, with `return`, `break` or `continue`"
+            "take the value apart with `let {written} = value else {{ … }}`, `if let` or `match`"
         ));
         checker.report(report);
     }
