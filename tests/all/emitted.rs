@@ -510,7 +510,7 @@ fn emitted_handlers_that_wait_or_read_clocks_do() {
 fn emitted_services_that_take_functions_do() {
     let mut batch = Batch::new();
     for name in ["comments", "tickets", "billing"] {
-        batch.add_file(&format!("tests/suite/contract/functions_{name}.verdi"), 50);
+        batch.add_file(&format!("tests/suite/contract/fourth_{name}.verdi"), 50);
     }
     batch.run();
 }

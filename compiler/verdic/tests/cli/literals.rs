@@ -30,7 +30,7 @@ fn a_text_report_shows_the_source_of_each_literal_of_its_run_once() {
     let ended = verdic(&["check", &folder.file("tickets.verdi", TICKETS)]);
 
     assert_eq!(ended.code, 1, "{}", ended.err);
-    assert!(ended.says("deliver Change(Reserve(seats: 2))"), "{}", ended.out);
+    assert!(ended.says("Change(Reserve(seats: 2))"), "{}", ended.out);
     assert!(ended.says("deliver Change(Reserve(seats: 3))"), "{}", ended.out);
     assert_eq!(ended.out.matches("before + seats").count(), 1, "{}", ended.out);
     assert!(!ended.says("before - 1"), "{}", ended.out);

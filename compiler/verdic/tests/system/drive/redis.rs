@@ -21,8 +21,8 @@ fn commands_scripts_and_transactions_are_calls() {
 #[ignore = "needs python, redis"]
 fn a_rule_matches_what_a_literal_has_captured() {
     let stage = with_redis();
-    stage.assert("VARIANT=script scripted.verdi --check hits", 0, &["agrees"]);
-    stage.assert("VARIANT=script scripted.verdi --check misses", 1, &["Hit(key: \"misses\")"]);
+    stage.assert("VARIANT=script scripted.verdi --check hits", 0, &["agrees 22 of 22"]);
+    stage.assert("VARIANT=script scripted.verdi --check misses", 1, &["Hit(\"misses\")"]);
 }
 
 #[test]
