@@ -73,8 +73,8 @@ fn is_query(statement: Statement) -> bool {
     )
 }
 
-/// Whether a deadlock was found only after a third transaction had ended. PostgreSQL waits for the holders of a
-/// shared lock one at a time, and the model for all at once.
+/// Whether a deadlock was found only after a third transaction had ended. PostgreSQL waits for the holders
+/// of a shared lock one at a time, and the model for all at once.
 fn may_find_deadlock_late(run: &Run) -> bool {
     run.steps.iter().enumerate().any(|(at, victim)| {
         let waited = run.steps[at..].iter().take_while(|step| step.blocked.contains(&victim.session)).count();

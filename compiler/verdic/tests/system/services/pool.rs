@@ -53,15 +53,15 @@ const ABORTED_BUT_TAKEN: Script = &[
 const TAKEN_BY_A_SINGLE: Script =
     &[(0, Begin), (0, Write(1, 1)), (1, Put(1, 2)), (2, Begin), (0, Commit), (2, Commit)];
 
-/// A thread in a transaction needs a second connection for a single statement. The second time, there is none.
+/// A thread in a transaction needs another connection for a single statement. In the end, there is none.
 const EXHAUSTED: Script = &[(0, Begin), (0, Get(1)), (1, Begin), (0, Get(1))];
 
 fn pooled(isolation: Isolation, size: usize) -> Setup {
     Setup { pool: Some(size), ..Setup::without_modes(isolation) }
 }
 
-/// The model frees the connection of an aborted transaction at once, and a real pool only when its thread ends
-/// the transaction. So the model may also let a queued request go on earlier.
+/// The model frees the connection of an aborted transaction at once, and a real pool only when its thread
+/// ends the transaction. So the model may also let a queued request go on earlier.
 fn allow_early_reuse(run: &mut Run) {
     let mut is_aborted = [false; SESSIONS_MAX];
     for step in &run.steps {

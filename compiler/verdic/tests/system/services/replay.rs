@@ -43,7 +43,7 @@ pub(crate) fn replay(setup: Setup, runs: &[Run], claims: &str) -> Result<String,
 
 /// Says how the model differs from the runs, if it does.
 pub(crate) fn find_difference(setup: Setup, runs: &[Run]) -> Option<String> {
-    // Drawing a counterexample to `unfinished`, which has the steps of all runs, takes longer than the search.
+    // Drawing a counterexample to `unfinished`, with the steps of all runs, takes longer than the search.
     match replay(setup, runs, "holds no_other_answer, no_garbage, at_end, past_end") {
         Ok(report) => {
             let is_reached = |premise: &str| !report.contains(&format!("`{premise}` is never true"));
