@@ -28,6 +28,7 @@ mod package;
 mod predecessor;
 mod procs;
 mod replicated_log;
+mod reserved;
 mod service;
 mod signature;
 mod simplify;
@@ -149,12 +150,6 @@ impl<'a> Emitter<'a> {
         machine: Option<ExternMachine>,
     ) -> Self {
         let system = &program.systems[applied.system];
-        let mut reserved = package::imported().chain(["fx"]).collect::<NameScope>();
-        let functions = program.fns.values().filter(|def| def.system.is_none_or(|of| of == applied.system));
-        let params = system.params.iter().map(|param| &param.name);
-        for name in functions.map(|def| &def.name).chain(params) {
-            reserved.unique(snake(name));
-        }
         let mut emitter = Self {
             program,
             applied,
@@ -165,7 +160,7 @@ impl<'a> Emitter<'a> {
             data: DataTypes::new(machine.as_ref()),
             functions: Functions::default(),
             procs: Procs::default(),
-            reserved,
+            reserved: reserved::names(program, applied.system, source.files),
             extern_kinds: None,
             machine,
             upgrade: None,

@@ -61,6 +61,19 @@ fn a_new_program_knows_how_the_earlier_ones_apply_inputs() {
     assert!(before.contains("add(sum, 2)") && before.contains("add(sum, 1)"), "{before}");
 }
 
+/// The services have the functions `holders` and `overlay`. Releases had only the second.
+#[test]
+fn a_new_function_of_the_library_renames_no_variable_of_a_machine() {
+    let folder = Folder::new();
+    let program = counter("step(sum, 1)", "")
+        + "use std.services.{Reply}\nfn step(holders: int, overlay: int): int { holders + overlay }\n";
+    let ended = emit(&folder, &program, "one", None);
+    assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
+
+    let functions = folder.read("one/src/functions.rs");
+    assert!(functions.contains("fn step(holders: i64, overlay_2: i64)"), "{functions}");
+}
+
 #[test]
 fn a_program_with_more_types_takes_over() {
     let folder = Folder::new();
