@@ -7,6 +7,7 @@ use crate::package::ALLOWED_IN_TYPES;
 use rustc_hash::FxHashMap;
 use std::cell::Cell;
 use std::fmt::Write;
+use verdi_core::CtorRole;
 use verdi_hir::hir::{CtorRef, Ty, TypeId, Variant};
 
 /// The data types that emitted code uses.
@@ -184,6 +185,9 @@ impl<'a> Emitter<'a> {
 
     /// Whether all fields are `Copy`, or of a type parameter: `derive` makes the type `Copy` only if its arguments are.
     fn has_copy_fields(&self, ctors: &[Variant]) -> bool {
+        if ctors.iter().any(|ctor| ctor.fields.iter().any(|(_, ty)| is_captured_message(ctor, ty))) {
+            return false;
+        }
         ctors.iter().flat_map(|ctor| &ctor.fields).all(|(_, ty)| {
             matches!(ty, Ty::Param(param) if !self.ty_args.contains_key(param)) || self.is_copy(ty)
         })
@@ -334,7 +338,7 @@ impl<'a> Emitter<'a> {
     /// The fields of a constructor. `ctor` is any constructor of the same type.
     fn fields(&mut self, text: &mut String, variant: &'a Variant, visibility: &str, ctor: CtorRef) {
         for ((label, ty), name) in variant.fields.iter().zip(names::labels(&variant.fields)) {
-            let boxed = is_boxed(ctor, ty);
+            let boxed = is_boxed(ctor, variant, ty);
             let ty = self.ty(ty);
             let ty = if boxed { format!("Box<{ty}>") } else { ty };
             let _ = writeln!(text, "{}{visibility}{name}: {ty},", renamed(label, bare(&name)));
@@ -342,9 +346,17 @@ impl<'a> Emitter<'a> {
     }
 }
 
-/// Whether a field is in a box. This is necessary if an input contains another input, or an output another output.
-pub(crate) fn is_boxed(ctor: CtorRef, ty: &Ty) -> bool {
+/// Whether a field is in a box. This is necessary if an input contains another input, an output another
+/// output, or the function in a request another message.
+pub(crate) fn is_boxed(ctor: CtorRef, variant: &Variant, ty: &Ty) -> bool {
     matches!((ctor, ty), (CtorRef::Input(_), Ty::Input) | (CtorRef::Output(_), Ty::Output))
+        || is_captured_message(variant, ty)
+}
+
+/// Whether a field is a capture of a function, with `Message` in its type.
+fn is_captured_message(variant: &Variant, ty: &Ty) -> bool {
+    matches!(variant.role, CtorRole::Function(_))
+        && (*ty == Ty::Message || ty.parts().any(|part| is_captured_message(variant, part)))
 }
 
 /// The attribute that serializes a field or variant under its name in the source.

@@ -69,7 +69,7 @@ impl<'a> Body<'_, 'a> {
                     fields.iter().zip(&variant.fields).zip(labels(&variant.fields))
                 {
                     let inner = self.pattern(field, inside(scrutinee));
-                    if is_boxed(*ctor, ty) {
+                    if is_boxed(*ctor, variant, ty) {
                         self.open_box(field);
                     }
                     if inner.text != "_" {

@@ -1,4 +1,4 @@
-//! How reports show function literals.
+//! How reports and emitted crates show function literals.
 
 use crate::{Folder, verdic};
 use serde_json::json;
@@ -56,4 +56,20 @@ fn a_saved_run_replays_after_a_literal_has_moved_and_changed() {
     let ended = verdic(&["check", &folder.file("tickets.verdi", edited), "--replay", &trace]);
     assert_eq!(ended.code, 1, "{}{}", ended.out, ended.err);
     assert!(ended.says("deliver Change(WebStartChange(seats: 3))"), "{}", ended.out);
+}
+
+/// The request is a message too, so its type would have no finite size otherwise.
+#[test]
+fn a_captured_message_is_emitted_in_a_box() {
+    let folder = Folder::new();
+    let program = TICKETS
+        .replace("node Db {", "message Ping\n node Db {")
+        .replace("on start {", "on start { let note = Ping")
+        .replace("before - 1", "if note == Ping { 0 } else { before }");
+    let file = folder.file("tickets.verdi", program);
+    let ended = verdic(&["emit", &file, "--out", &folder.path("out"), "--runtime", "compiler/verdi-runtime"]);
+    assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
+
+    let types = folder.read("out/src/types.rs");
+    assert!(types.contains("note: Box<Message>"), "{types}");
 }
