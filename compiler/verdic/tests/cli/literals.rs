@@ -73,3 +73,13 @@ fn a_captured_message_is_emitted_in_a_box() {
     let types = folder.read("out/src/types.rs");
     assert!(types.contains("note: Box<Message>"), "{types}");
 }
+
+#[test]
+fn each_property_that_matches_a_function_is_reported() {
+    let folder = Folder::new();
+    let claim = "exists p in packets: p.body is Change(Refund)";
+    let program = TICKETS.replace("Db.sold <= 4", &format!("{claim}\n invariant again: {claim}"));
+    let ended = verdic(&["check", &folder.file("tickets.verdi", program)]);
+
+    assert_eq!((ended.out + &ended.err).matches("error[V0340]").count(), 2);
+}

@@ -420,21 +420,18 @@ pub(crate) fn check_if_let(checker: &mut Checker<'_>, pattern: &Pattern, ty: &Ty
 
 /// Reports a pattern of a `let` or `for` that does not match every value.
 pub(crate) fn check_irrefutable(checker: &mut Checker<'_>, pattern: &Pattern, what: &str) {
-    let Some(pat) = strip(pattern) else { return };
-    if pattern.ty == Ty::Error {
-        return;
-    }
+    let Some(report) = refutation(checker, pattern, what) else { return };
+    let written = checker.text_of(pattern.span);
+    checker.report(report.note(format!(
+        "say what happens otherwise: `let {written} = … else {{ … }}`, with `return`, `break` or `continue`"
+    )));
+}
+
+/// The error for the pattern of `what`, if there is a value that it does not match.
+pub(crate) fn refutation(checker: &mut Checker<'_>, pattern: &Pattern, what: &str) -> Option<Diagnostic> {
+    let pat = strip(pattern).filter(|_| pattern.ty != Ty::Error)?;
     let missing = uncovered(checker, &pattern.ty, &[pat]);
-    if let Some(first) = missing.first() {
-        let mut report = Diagnostic::error(
-            codes::V0311,
-            pattern.span,
-            format!("the pattern of {what} must match every value, but `{}` is not matched", first.value),
-        );
-        let written = checker.text_of(pattern.span);
-        report = report.note(format!(
-            "say what happens otherwise: `let {written} = … else {{ … }}`, with `return`, `break` or `continue`"
-        ));
-        checker.report(report);
-    }
+    let value = &missing.first()?.value;
+    let message = format!("the pattern of {what} must match every value, but `{value}` is not matched");
+    Some(Diagnostic::error(codes::V0311, pattern.span, message))
 }

@@ -1,10 +1,10 @@
 //! The two uses of a function: as an argument, and in the call of a parameter.
 
-use crate::check::body::BodyChecker;
 use crate::check::body::args::{are, arguments};
 use crate::check::body::build::{error, make};
 use crate::check::body::infer::subst;
 use crate::check::body::summaries::FnCall;
+use crate::check::body::{BodyChecker, Context};
 use crate::check::resolve::signatures::param_tys;
 use crate::hir::{Expr, ExprKind, FnId, FnTy, Ty, TyParamId};
 use std::fmt;
@@ -156,7 +156,8 @@ impl BodyChecker<'_, '_> {
     /// Reports a pattern for the function in a request, which has no constructors yet.
     pub(crate) fn refuse_function_pattern(&mut self, span: Span) {
         // After an error, functions get no constructors for tests and `program` rules either.
-        if !self.checker.has_errors() {
+        let is_allowed = self.checker.foresight.is_late || self.env.context == Context::Const;
+        if !(is_allowed && self.checker.has_errors()) {
             let message = "a property can match a function only with `_`";
             let note = "the steps of tests and the rules of a `program` can match its constructor";
             self.report(Diagnostic::error(codes::V0340, span, message).note(note));

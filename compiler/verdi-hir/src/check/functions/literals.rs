@@ -4,7 +4,7 @@
 use crate::build::fresh;
 use crate::check::body::build::{error, make};
 use crate::check::body::summaries::{BodyId, Effects};
-use crate::check::body::usefulness::check_irrefutable;
+use crate::check::body::usefulness::refutation;
 use crate::check::body::{BodyChecker, Scope};
 use crate::check::items::constants::constant_def;
 use crate::check::resolve::owner::Owner;
@@ -232,7 +232,9 @@ impl BodyChecker<'_, '_> {
 
             let mut unpacking = Vec::new();
             for pattern in patterns {
-                check_irrefutable(self.checker, &pattern, "a parameter");
+                if let Some(report) = refutation(self.checker, &pattern, "a parameter") {
+                    self.report(report.note("give the parameter a name, and `match` on it in the body"));
+                }
                 if let PatternKind::Bind(param) = pattern.kind {
                     code.params.push(param);
                     continue;
