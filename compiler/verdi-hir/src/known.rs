@@ -73,6 +73,17 @@ pub mod services {
     /// The parameters of [`IS_AMONG`].
     pub const IS_AMONG_PARAMS: [&str; 2] = ["value", "changes"];
 
+    /// The database's proc that leaves a request in flight. Earlier releases have handled such requests, so
+    /// journals and event logs get past it.
+    pub const PUT_OFF: &str = "put_off";
+    /// The cache's proc that refuses a time to live. Earlier releases took any, so journals get past it.
+    pub const CHECK_TTL: &str = "check_ttl";
+
+    /// Whether a proc in a file is the `wanted` one of a service. Its name may have prefixes.
+    pub fn is_proc(file: &str, name: &str, wanted: &str) -> bool {
+        name.rsplit('.').next() == Some(wanted) && file.contains(FOLDER)
+    }
+
     /// The constructor of the handle of a database's transaction.
     pub const TRANSACTION: &str = "Transaction";
     /// The fields of [`TRANSACTION`].

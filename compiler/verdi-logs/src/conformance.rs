@@ -37,6 +37,7 @@ use verdi_driver::report::Exit;
 use verdi_driver::session::Session;
 use verdi_driver::trace::Ending;
 use verdi_hir::hir;
+use verdi_hir::known::services;
 use verdi_interp::Interp;
 use verdi_machine::{Machine, Meter};
 
@@ -170,7 +171,8 @@ pub fn check_logs(
         ..lowering
     };
     let prepared = prepare(session, check, &lowering)?;
-    let machine = Machine::without_keys(Interp::new(unbounded(prepared.lowered.program)));
+    let model = without_put_off(session, unbounded(prepared.lowered.program));
+    let machine = Machine::without_keys(Interp::new(model));
     let program = machine.program();
     let mut report = ConformanceReport {
         system: program.name.to_string(),
@@ -205,4 +207,14 @@ pub fn check_logs(
 fn unbounded(program: Program) -> Program {
     let bounds = Vec::new();
     Program { bounds, packets_max: None, depth_max: None, constraint: None, keeps_trace: false, ..program }
+}
+
+/// Empties [`services::PUT_OFF`]. A request that a node has put off is in no log.
+fn without_put_off(session: &Session, mut program: Program) -> Program {
+    for function in program.functions.values_mut().filter(|it| it.name.ends_with(services::PUT_OFF)) {
+        if services::is_proc(session.file_of(function.span), &function.name, services::PUT_OFF) {
+            function.body.stmts.clear();
+        }
+    }
+    program
 }

@@ -2,7 +2,6 @@
 
 use crate::data::Data;
 use crate::{Fault, FaultKind, List, Random};
-use std::any::Any;
 use std::cell::{Cell, RefCell};
 
 /// The choices of one event.
@@ -44,13 +43,17 @@ thread_local! {
 }
 
 /// Runs an event from a journal. An earlier release of a service may have had fewer choices, so a choice that
-/// the journal lacks takes the first element. A service puts a request off by choosing from no numbers. This
-/// event has happened already, so that choice gives 0.
+/// the journal lacks takes the first element.
 pub(crate) fn replaying<T>(event: impl FnOnce() -> T) -> T {
     IS_REPLAYED.set(true);
     let result = event();
     IS_REPLAYED.set(false);
     result
+}
+
+/// Whether the current event comes from a journal. A service cannot refuse it, since it has happened already.
+pub fn is_replayed() -> bool {
+    IS_REPLAYED.get()
 }
 
 impl Choices {
@@ -125,10 +128,7 @@ fn element<T: Data>(among: &List<T>, pick: impl FnOnce(&mut Choices) -> Option<u
 /// If there is none. The node then puts the event off.
 #[track_caller]
 pub fn choose<T: Data>(among: &List<T>) -> Result<T, Fault> {
-    let is_replayed = IS_REPLAYED.get();
-    let chosen = element(among, |choices| choices.next(among.iter().count() as u32, !is_replayed));
-    let zero: &dyn Any = &0_i64;
-    chosen.or_else(|fault| zero.downcast_ref::<T>().filter(|_| is_replayed).cloned().ok_or(fault))
+    element(among, |choices| choices.next(among.iter().count() as u32, !is_replayed()))
 }
 
 /// The value of a `state … in` until its node starts.
@@ -173,7 +173,8 @@ pub fn condition<T>(tested: Result<T, Fault>, unmet: T) -> T {
     })
 }
 
-/// Puts off the event in which a transformer hands over a request whose guard is false.
+/// Puts off the event in which a transformer hands over a request whose guard is false, or in which a
+/// `Database` has no connection for a request.
 ///
 /// An event that is replayed has happened already, and a start or reboot has to happen. The handler then goes
 /// on, and lets the request wait in its node. The journals and snapshots of earlier releases have such
@@ -216,9 +217,8 @@ mod tests {
         let twice = || [choose(&numbers), choose(&numbers)];
         assert_eq!(replaying(|| Choices::given(&[7]).during(twice)), [Ok(7), Ok(0)]);
 
-        assert_eq!(replaying(|| choose(&List::<i64>::new())), Ok(0));
-        assert!(replaying(|| choose(&List::<bool>::new())).is_err());
-        assert!(choose(&List::<i64>::new()).is_err());
+        assert!(replaying(|| choose(&List::<i64>::new())).is_err());
+        assert!(replaying(|| Choices::given(&[100]).during(|| choose(&numbers))).is_err());
     }
 
     #[test]

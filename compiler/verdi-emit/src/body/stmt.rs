@@ -1,12 +1,13 @@
 //! Statements.
 
-use super::Body;
 use super::ops::{Method, in_place};
 use super::pattern::ScrutineeKind;
 use super::rust_expr::{Ownership, Precedence};
 use super::uses::{ReadSet, VariableUses};
+use super::{Body, Site};
 use verdi_core::Op;
 use verdi_hir::hir::{Expr, ExprKind, Pattern, PatternKind, Place, PlaceRoot, Stmt, StmtKind, Ty};
+use verdi_hir::known::services;
 use verdi_hir::visit::{self, TreeNode};
 
 impl<'a> Body<'_, 'a> {
@@ -49,6 +50,12 @@ impl<'a> Body<'_, 'a> {
 
     fn stmt(&mut self, stmt: &'a Stmt) -> String {
         match &stmt.kind {
+            StmtKind::Let(_, value) | StmtKind::Expr(value)
+                if matches!(value.kind, ExprKind::Choose(_))
+                    && self.is_in_service_proc(services::PUT_OFF) =>
+            {
+                self.put_off_request()
+            }
             StmtKind::Let(pattern, value) => {
                 let initializer = self.initializer(value);
                 format!("let {}{initializer};\n", self.pattern(pattern, ScrutineeKind::Value).text)
@@ -61,7 +68,7 @@ impl<'a> Body<'_, 'a> {
                 Some(method) => self.update(place, method, args),
                 None => self.unsupported_stmt(stmt, "a change in place by this operation"),
             },
-            StmtKind::Expr(_) if stmt.is_not_enabled() => self.put_off_request(),
+            StmtKind::Expr(_) if stmt.is_not_enabled() => self.before_guard_wait(),
             StmtKind::Expr(e) => self.effect(e),
             StmtKind::Send(body, to) => self.effect_call("send", &[(body, "message"), (to, "node")]),
             StmtKind::Broadcast(body, to) => self.broadcast(body, to),
@@ -79,7 +86,9 @@ impl<'a> Body<'_, 'a> {
             }
             StmtKind::Assert(test, reason) => {
                 let test = self.owned(test).text();
-                let check = self.checked("check", &format!("{test}, {reason:?}"));
+                let is_waived = self.is_in_service_proc(services::CHECK_TTL);
+                let waiver = if is_waived { " || verdi_runtime::choices::is_replayed()" } else { "" };
+                let check = self.checked("check", &format!("{test}{waiver}, {reason:?}"));
                 format!("{};\n", check.text())
             }
             StmtKind::Return(Some(value)) => {
@@ -102,11 +111,24 @@ impl<'a> Body<'_, 'a> {
 
     /// What happens before a request waits in its node for its guard. On a network that reorders and loses
     /// packets, such a request is as good as in flight. But a transformer would take it for delivered.
-    fn put_off_request(&mut self) -> String {
+    fn before_guard_wait(&mut self) -> String {
         if self.emitter.system.transformed.is_none() {
             return String::new();
         }
+        self.put_off_request()
+    }
+
+    fn put_off_request(&mut self) -> String {
         format!("{};\n", self.checked("verdi_runtime::choices::put_off_request", "").text())
+    }
+
+    /// Whether this is the code of a proc of `std.services` with this name.
+    fn is_in_service_proc(&self, name: &str) -> bool {
+        let Site::Node(kind) = self.site else { return false };
+        let own = kind.procs.values().find(|proc| std::ptr::eq(&proc.code, self.code));
+        own.is_some_and(|proc| {
+            services::is_proc(self.emitter.source.files.name(proc.span.file), &proc.name, name)
+        })
     }
 
     /// Reports a statement that cannot be emitted.

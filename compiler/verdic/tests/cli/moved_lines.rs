@@ -5,6 +5,7 @@ use crate::{Folder, verdic};
 use std::fs;
 
 const TWINS: &str = "compiler/verdic/tests/cli/moved_lines/twins";
+const POOL: &str = "compiler/verdic/tests/cli/moved_lines/pool";
 const DATABASE: &str = "compiler/verdic/tests/system/services/saved";
 
 fn read(path: &str) -> String {
@@ -55,6 +56,29 @@ fn a_trace_that_names_lines_replays_after_they_have_moved() {
             assert!(out.contains(verdict), "{lines} lines: {out}");
         }
     }
+}
+
+#[test]
+fn a_trace_that_reuses_the_handle_of_an_aborted_transaction_replays() {
+    assert!(replay(&format!("{POOL}.verdi"), &format!("{POOL}.json")).contains("unwritten fails"));
+}
+
+/// The log is written by hand, and the fourth release accepts it.
+#[test]
+fn an_event_log_that_reuses_a_handle_and_exceeds_the_pool_is_accepted() {
+    let ended = verdic(&["trace", "check", &format!("{POOL}.verdi"), &format!("{POOL}.jsonl")]);
+    assert!(ended.out.contains("5 events"), "{}{}", ended.out, ended.err);
+}
+
+#[test]
+fn emitted_services_let_a_journal_pass_what_they_now_refuse() {
+    let folder = Folder::new();
+    let program = "tests/data/releases/corrected.verdi";
+    let emitted = verdic(&["emit", program, "--system", "Stored", "--out", &folder.path("crate")]);
+    assert_eq!(emitted.code, 0, "{}", emitted.err);
+
+    assert!(folder.read("crate/src/redis.rs").contains("is_replayed("));
+    assert!(folder.read("crate/src/db.rs").contains("put_off_request("));
 }
 
 #[test]

@@ -6,6 +6,7 @@
 //! reading whose steps have the effects that the trace records is taken.
 
 use super::file::{SavedStep, effects};
+use super::handles::Handles;
 use super::{begins_with, enabled_for};
 use crate::trace::values::{is_name, json_name};
 use crate::trace::{Layer, choice_args, choice_from, steps_json, trace_of};
@@ -28,7 +29,7 @@ pub(super) fn follow(machine: &Machine, start: Vec<Choice>, steps: &[SavedStep])
 
     let waits = machine.program().types.all_data().filter(|(_, data)| data.role == DataRole::Wait);
     let names = waits.flat_map(|(_, data)| &data.ctors).map(|ctor| json_name(ctor.stored_name())).collect();
-    let reader = Reader { machine, start, steps, names };
+    let reader = Reader { machine, start, steps, names, handles: Handles::of(steps) };
     let mut forks = Vec::new();
     let mut best = reader.read(&mut forks);
     if forks.is_empty() {
@@ -77,6 +78,7 @@ struct Reader<'a> {
     steps: &'a [SavedStep],
     /// The names of the program's places.
     names: BTreeSet<String>,
+    handles: Handles,
 }
 
 impl Reader<'_> {
@@ -100,7 +102,10 @@ impl Reader<'_> {
             let Some(before) = world else { break };
             let literal = choice_from(self.machine.program(), &step.rule, &step.args).ok();
             let enabled = enabled_for(self.machine, &before, literal.as_ref());
-            let candidates = self.candidates(step, &enabled, &renaming);
+            let mut candidates = self.candidates(step, &enabled, &renaming);
+            if candidates.is_empty() {
+                candidates = self.candidates_with_spares(step, &enabled, &renaming);
+            }
 
             let mut taken = 0;
             if candidates.len() > 1 {
@@ -149,6 +154,22 @@ impl Reader<'_> {
             Some((choice, extended))
         };
         choices.into_iter().filter_map(with_renaming).collect()
+    }
+
+    /// The candidates of a step whose transactions have other [`Handles`] today.
+    fn candidates_with_spares(
+        &self,
+        step: &SavedStep,
+        enabled: &[Choice],
+        renaming: &Renaming,
+    ) -> Vec<(Choice, Renaming)> {
+        let mut found = Vec::new();
+        for choice in enabled {
+            let renamed = self.handles.with_spares(step, choice_args(self.machine.program(), choice));
+            found.extend(self.candidates(&renamed, std::slice::from_ref(choice), renaming));
+        }
+        found.dedup();
+        found
     }
 
     /// A step with the places of an enabled choice, if they fit and the two differ in nothing else.
@@ -235,16 +256,21 @@ impl Place {
 
 /// The places of all tickets in the arguments of a step, in order.
 fn places(args: &mut [Json]) -> Vec<&mut Json> {
+    values_of(args, TICKET_PLACE)
+}
+
+/// What the arguments of a step have under the name of a field or constructor, in order.
+pub(super) fn values_of<'a>(args: &'a mut [Json], name: &str) -> Vec<&'a mut Json> {
     let mut found = Vec::new();
     for json in args {
         match json {
-            Json::Array(items) => found.extend(places(items)),
+            Json::Array(items) => found.extend(values_of(items, name)),
             Json::Object(fields) => {
                 for (label, value) in fields.iter_mut() {
-                    if is_name(label, TICKET_PLACE) {
+                    if is_name(label, name) {
                         found.push(value);
                     } else {
-                        found.extend(places(std::slice::from_mut(value)));
+                        found.extend(values_of(std::slice::from_mut(value), name));
                     }
                 }
             }
