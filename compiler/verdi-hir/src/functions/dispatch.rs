@@ -53,10 +53,10 @@ impl<'d> Dispatch<'d> {
         }
 
         let names = constructor_names(program, flow);
-        for (id, name) in &names {
+        for (id, _) in flow.closures.keys() {
             let def = &mut program.fns[*id];
             if matches!(def.role, FnRole::Literal { .. }) {
-                def.name = name.clone();
+                def.name = names[id].clone();
             }
         }
 
