@@ -186,7 +186,7 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     (
         "is_concurrent",
         "is_concurrent(Name): bool",
-        "In a node at the top of a file: whether one client may make this call in several threads or places.",
+        "In a node at the top of a file: whether one client may have several answers to this call at once.",
     ),
     ("waiting", "waiting(node): int", "In a property: the number of handlers that wait at a node."),
     (

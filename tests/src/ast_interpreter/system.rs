@@ -131,7 +131,9 @@ impl<'a> System<'a> {
                     _ => threads += 2,
                 }
             }
-            places > 1 || (places == 1 && (threads + usize::from(starts) > 1 || text.contains("spawn ")))
+            let has_threads = threads + usize::from(starts) > 1 || text.contains("spawn ");
+            let returns_answer = text.contains(format!(".{call} }}").as_str());
+            places > 1 || (places == 1 && (has_threads || returns_answer))
         })
     }
 
