@@ -88,16 +88,14 @@ impl Points {
         let library = session.files.ids().filter(|file| session.is_library(*file)).collect();
         let (program, mut points) = (&session.program, Self { library, ..Self::default() });
         for def in
-            program.fns.values().filter(|def| !matches!(def.role, FnRole::IsGiven(_) | FnRole::Dispatch))
+            program.fns.values().filter(|def| !def.role.asks_instance() && def.role != FnRole::Dispatch)
         {
             points.function(FunctionKind::Fn, def.name.to_string(), def.span, &def.code);
         }
 
         // The instances of these nodes may lack some of their code, so only the instances count.
-        let tailoring = program
-            .fns
-            .values()
-            .filter(|def| matches!(def.role, FnRole::IsGiven(_)) || def.name == DROPS_UNUSED_CALLS);
+        let tailoring =
+            program.fns.values().filter(|def| def.role.asks_instance() || def.name == DROPS_UNUSED_CALLS);
         let tailored: Vec<_> = tailoring.filter_map(|def| def.system).collect();
         for (_, system) in program.systems.iter().filter(|(id, it)| !(it.is_node && tailored.contains(id))) {
             let members = system.written.as_ref().map_or(&system.members, |written| &written.members);

@@ -59,6 +59,11 @@ pub enum FnRole {
 }
 
 impl FnRole {
+    /// Whether the function stands for a question that each instance of a node answers when it is made.
+    pub fn asks_instance(self) -> bool {
+        matches!(self, Self::IsGiven(_) | Self::IsCalled(_) | Self::IsConcurrent(_))
+    }
+
     /// Whether the function was added for a function argument, so that no name in the source refers to it.
     pub fn is_for_argument(self) -> bool {
         matches!(self, Self::Literal { .. } | Self::Specialized | Self::Dispatch)

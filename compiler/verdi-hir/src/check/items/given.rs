@@ -116,10 +116,7 @@ fn only_name(args: &[ast::Arg]) -> Option<&ast::Name> {
 impl Checker<'_> {
     /// Whether the code of a node has `is_given`, `is_called` or `is_concurrent`.
     pub(super) fn uses_is_given(&self, node: SystemId) -> bool {
-        self.program.fns.values().any(|def| {
-            def.system == Some(node)
-                && matches!(def.role, FnRole::IsGiven(_) | FnRole::IsCalled(_) | FnRole::IsConcurrent(_))
-        })
+        self.program.fns.values().any(|def| def.system == Some(node) && def.role.asks_instance())
     }
 
     /// Decides `is_given` in an instance that has just been copied. `is_given` has the value for each
