@@ -60,9 +60,13 @@ fn pooled(isolation: Isolation, size: usize) -> Setup {
     Setup { pool: Some(size), ..Setup::without_modes(isolation) }
 }
 
-/// The model frees the connection of an aborted transaction at once, and a real pool only when its thread
-/// ends the transaction. So the model may also let a queued request go on earlier.
+/// A real pool gets a connection back only when its thread ends the transaction. In the model, `disconnect` may
+/// give it back too, and so let a queued request go on earlier.
 fn allow_early_reuse(run: &mut Run) {
+    if run.steps.iter().all(|step| step.statement != Disconnect) {
+        return;
+    }
+
     let mut is_aborted = [false; SESSIONS_MAX];
     for step in &run.steps {
         is_aborted[step.session] = match step.statement {
