@@ -76,8 +76,9 @@ pub mod services {
     /// The database's proc that leaves a request in flight. Earlier releases have handled such requests, so
     /// journals and event logs get past it.
     pub const PUT_OFF: &str = "put_off";
-    /// The cache's proc that refuses a time to live. Earlier releases took any, so journals get past it.
-    pub const CHECK_TTL: &str = "check_ttl";
+    /// The procs of the cache and the database with an `assert` that earlier releases lacked. Journals get
+    /// past these.
+    pub const NEWER_ASSERTIONS: [&str; 2] = ["check_ttl", "require_known"];
 
     /// Whether a proc in a file is the `wanted` one of a service. Its name may have prefixes.
     pub fn is_proc(file: &str, name: &str, wanted: &str) -> bool {

@@ -82,7 +82,7 @@ fn durable_state_and_changed_services_of_releases_are_kept() {
 #[test]
 #[ignore = "long"]
 fn all_services_and_machines_of_releases_are_kept() {
-    let cases: [Case; 7] = [
+    let cases: [Case; 8] = [
         ("machine", 1..=LATEST),
         ("broker", 3..=LATEST),
         ("cache", 3..=LATEST),
@@ -90,6 +90,7 @@ fn all_services_and_machines_of_releases_are_kept() {
         ("object_store", 3..=LATEST),
         ("watched", 3..=LATEST),
         ("persistent_cache", 4..=LATEST),
+        ("corrected", 4..=4),
     ];
     open_stored_data(&shard_by(cases, |case| case.0));
 }

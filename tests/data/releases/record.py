@@ -23,6 +23,7 @@ FIRST_RELEASE = {
     "object_store": 3,
     "watched": 3,
     "persistent_cache": 4,
+    "corrected": 4,
 }
 
 # Pairs of a node and an input. A snapshot has the first number, and the log after it has the second.
