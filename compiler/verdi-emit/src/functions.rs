@@ -65,8 +65,8 @@ impl Emitter<'_> {
         }
     }
 
-    /// `::<T>` for the call of a literal or a specialized copy. These have all type parameters of their caller,
-    /// and Rust cannot infer those that their signatures lack.
+    /// `::<T>` for the call of a literal or a specialized copy. These have all type parameters of their
+    /// caller, and Rust cannot infer those that their signatures lack.
     pub(crate) fn explicit_type_args(&mut self, id: FnId, type_args: &[Ty]) -> String {
         if type_args.is_empty() || !self.program.fns[id].role.is_for_argument() {
             return String::new();

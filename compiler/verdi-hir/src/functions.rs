@@ -6,7 +6,7 @@
 //! 1. The argument of a library node becomes a `fn` of its instance: [`expand_constant`].
 //! 2. The arguments of calls and procs travel in packets and last across waits, so they become data:
 //!    [`defunctionalize()`] (Reynolds, 1972).
-//! 3. A `fn` is copied for each combination of closures that it gets: [`Specializer`]. Data would not do here:
+//! 3. A `fn` is copied for each combination of closures that it gets: [`Specializer`]. Data would not do:
 //!    with `total(…, fn(w) { total(…) })`, the function that applies the data would be recursive.
 //!
 //! Afterwards, only library nodes and the originals of the copies have function types. Nothing calls them.

@@ -8,8 +8,8 @@ use crate::visit::VisitorMut;
 use rustc_hash::FxHashMap;
 use smol_str::SmolStr;
 
-/// Rewrites the nodes of a system or transformer. Every function value in them is a closure afterwards, and is
-/// applied or passed to a `fn`. `sources` has the text of functions by their spans.
+/// Rewrites the nodes of a system or transformer. Every function value in them is a closure afterwards, and
+/// is applied or passed to a `fn`. `sources` has the text of functions by their spans.
 pub(crate) fn defunctionalize(
     program: &mut Program,
     home: Home,

@@ -3,8 +3,8 @@
 use crate::lexer::ends_operand;
 use crate::token::{Spanned, Tok};
 
-/// Decides for each `else` whether it belongs to an `if` or to a `let`. That of an `if` follows a `}`, and that of a
-/// `let` follows any other end of an operand.
+/// Decides for each `else` whether it belongs to an `if` or to a `let`. That of an `if` follows a `}`, and
+/// that of a `let` follows any other end of an operand.
 pub(crate) fn classify_else(tokens: &mut [Spanned]) {
     let mut follows_value = false;
     for (_, tok, _) in tokens {

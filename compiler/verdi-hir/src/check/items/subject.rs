@@ -315,8 +315,8 @@ impl<'a> Checker<'a> {
     }
 }
 
-/// The functions that checks of transformed systems and scripts can name. The function of a node does not hide
-/// one at the top of the user's file.
+/// The functions that checks of transformed systems and scripts can name. The function of a node does not
+/// hide one at the top of the user's file.
 pub(super) fn nameable_fns(program: &Program) -> impl Iterator<Item = (FnId, &FnDef)> {
     let declared = || program.fns.iter().filter(|(_, def)| !def.role.is_for_argument());
     let is_users = |def: &FnDef| !program.library_files.contains(&def.span.file);

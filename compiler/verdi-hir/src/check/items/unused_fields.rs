@@ -1,7 +1,7 @@
 //! Removes the internal fields that only the removed code of an instance used.
 //!
-//! Snapshots of the releases have their fields by position, so an instance must not gain a field for a feature
-//! that it does without. Only the last fields go, and so no other field gets a new id.
+//! Snapshots of the releases have their fields by position, so an instance must not gain a field for a
+//! feature that it does without. Only the last fields go, and so no other field gets a new id.
 
 use super::unused_procs::for_each_body;
 use crate::check::Checker;

@@ -60,8 +60,8 @@ fn pooled(isolation: Isolation, size: usize) -> Setup {
     Setup { pool: Some(size), ..Setup::without_modes(isolation) }
 }
 
-/// A real pool gets a connection back only when its thread ends the transaction. In the model, `disconnect` may
-/// give it back too, and so let a queued request go on earlier.
+/// A real pool gets a connection back only when its thread ends the transaction. In the model, `disconnect`
+/// may give it back too, and so let a queued request go on earlier.
 fn allow_early_reuse(run: &mut Run) {
     if run.steps.iter().all(|step| step.statement != Disconnect) {
         return;

@@ -195,6 +195,7 @@ impl Statement {
     pub(crate) fn sql(self) -> String {
         // A transaction that inserts a key which was deleted after its snapshot sees two rows. The model has the later.
         let oldest_first = "ORDER BY xmin::text::bigint";
+
         match self {
             Begin => "BEGIN".into(),
             Read(k) | Get(k) => format!("SELECT k, v FROM t WHERE k = {k} {oldest_first}"),
