@@ -61,7 +61,7 @@ fn pooled(isolation: Isolation, size: usize) -> Setup {
 }
 
 /// A real pool gets a connection back only when its thread ends the transaction. In the model, `disconnect`
-/// may give it back too, and so let a queued request go on earlier.
+/// gives it back too, so a queued request may go on earlier.
 fn allow_early_reuse(run: &mut Run) {
     if run.steps.iter().all(|step| step.statement != Disconnect) {
         return;
