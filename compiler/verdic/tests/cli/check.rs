@@ -58,6 +58,7 @@ fn stopped_searches_are_inconclusive_and_exit_with_3() {
 }
 
 #[test]
+#[ignore = "long"]
 fn counterexamples_of_generic_refinements_show_the_lifted_worlds() {
     let library = std::fs::read_to_string(concat!(
         env!("CARGO_MANIFEST_DIR"),

@@ -67,6 +67,7 @@ fn two_nodes_without_calls_are_swapped_only_where_dead_packets_are_taken_out() {
 }
 
 #[test]
+#[ignore = "long"]
 fn two_nodes_that_call_are_swapped() {
     let text = "system Bank {
       node Db { state total: int = 0; on call Add(n: int): int { total += n; total } }

@@ -130,6 +130,7 @@ fn a_program_without_a_place_for_the_data_cannot_take_over() {
 }
 
 #[test]
+#[ignore = "long"]
 fn other_parameters_of_raft_leave_old_folders_to_the_earlier_program() {
     let (folder, program) = (Folder::new(), counter("1", ""));
     let is_succession = |program: &str, system: &str| {

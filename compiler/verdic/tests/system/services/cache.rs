@@ -319,7 +319,8 @@ fn a_new_value_needs_a_positive_ttl_as_in_redis() {
                 let error = redis.try_ask(&command).expect_err("Redis refuses it");
                 assert!(error.contains(INVALID_TTL), "{error}");
                 let report = repeat(false, &steps).expect_err("the model refuses it");
-                assert!(report.contains(INVALID_TTL), "{report}");
+                let unwrapped = report.split_whitespace().collect::<Vec<_>>().join(" ");
+                assert!(unwrapped.contains(INVALID_TTL), "{report}");
             }
         }
     }
