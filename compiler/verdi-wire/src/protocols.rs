@@ -18,6 +18,14 @@ pub(crate) trait Codec {
     /// that no more will come.
     fn answer(&mut self, input: &mut BytesMut, has_ended: bool) -> Result<Option<Answer>, Breach>;
 
+    /// Passes on the part of an incomplete answer that has come so far.
+    fn stream(&mut self, _input: &mut BytesMut, _out: &mut Outgoing) {}
+
+    /// Whether the connection has switched to another protocol, whose bytes pass unread.
+    fn is_tunnel(&self) -> bool {
+        false
+    }
+
     /// Passes on what the server sends while it has no request.
     fn idle(&mut self, input: &mut BytesMut, out: &mut Outgoing) -> Result<(), Breach>;
 
@@ -52,14 +60,39 @@ pub(crate) struct Request {
     pub(crate) bytes: BytesMut,
     /// `None` for the housekeeping of drivers, which no rule sees.
     pub(crate) line: Option<String>,
-    /// The statement with which it begins a transaction.
-    pub(crate) begins: Option<String>,
-    /// Whether it ends a transaction.
-    pub(crate) ends: bool,
+    /// The headers of an HTTP request that patterns may match.
+    pub(crate) headers: Vec<(String, String)>,
+    pub(crate) boundaries: Boundaries,
+    /// Whether it only asks the server to close the connection.
+    pub(crate) is_farewell: bool,
     /// Whether it may read or change the database of its connection.
     pub(crate) uses_database: bool,
     /// Its answer, if the server is not to see it.
     pub(crate) answer: Option<Answer>,
+}
+
+/// What a request does to the transaction of its connection, if all its statements succeed.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(crate) struct Boundaries {
+    /// Whether the request ends a transaction.
+    pub(crate) ends: bool,
+    /// Whether its line consists of the statement that does so.
+    pub(crate) is_only_end: bool,
+    /// Whether that statement begins another transaction with the same modes.
+    pub(crate) chains: bool,
+    /// The `BEGIN` that the request leaves open.
+    pub(crate) begins: Option<String>,
+}
+
+/// What the server reports about the transaction in an answer.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Outcome {
+    /// Whether a `BEGIN` has run.
+    pub(crate) has_begun: bool,
+    /// Whether a statement has answered `COMMIT`, `ROLLBACK` or `PREPARE TRANSACTION`.
+    pub(crate) has_ended: bool,
+    /// Whether a transaction is open afterwards. The server does not say so in the middle of a pipeline.
+    pub(crate) is_open: Option<bool>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -68,6 +101,9 @@ pub(crate) struct Answer {
     pub(crate) line: String,
     /// The values of its result, row after row.
     pub(crate) cells: Vec<Cell>,
+    /// The headers of an HTTP response that patterns may match.
+    pub(crate) headers: Vec<(String, String)>,
+    pub(crate) outcome: Outcome,
     pub(crate) is_error: bool,
     /// Whether the connection ends with it.
     pub(crate) is_last: bool,
@@ -88,6 +124,8 @@ impl Answer {
 pub(crate) struct Session {
     pub(crate) user: Option<String>,
     pub(crate) database: Option<String>,
+    /// The settings that a client of PostgreSQL has logged in with, such as `options` and `search_path`.
+    pub(crate) options: Vec<(String, String)>,
     /// Whether the client is known to use `database`: PostgreSQL has admitted it there, or it has sent Redis a
     /// `SELECT` or a command that uses the database.
     pub(crate) has_logged_in: bool,

@@ -92,8 +92,8 @@ impl Network<'_, '_> {
     }
 
     pub(crate) fn given_up(&self) -> impl Iterator<Item = GivenUp> {
-        self.links.values().filter(|link| link.has_hung_up).filter_map(|link| {
-            let exchange = link.open.iter().find(|it| it.is_awaited())?;
+        self.links.values().filter_map(|link| {
+            let exchange = link.open.iter().find(|it| it.is_awaited()).filter(|_| link.has_given_up())?;
             let (asker, line) = (link.asker()?, without_columns(&exchange.line.as_ref()?.text, "…"));
             let (name, seconds) = (self.hub.rules.name(asker), exchange.since.elapsed().as_secs_f64());
             Some(GivenUp {

@@ -7,12 +7,13 @@ mod answers;
 mod frames;
 mod greeting;
 mod requests;
+mod transactions;
 mod values;
 
 pub(crate) use greeting::Login;
 
 use super::{Answer, Breach, Codec, Outgoing, Request, Session};
-use answers::{Answering, Awaited, Expected};
+use answers::{Answering, Awaited, Due, Expected};
 use bytes::BytesMut;
 use frames::Frame;
 use greeting::Greeting;
@@ -25,7 +26,7 @@ pub(crate) struct Postgres {
     greeting: Greeting,
     requests: Requests,
     /// What each request without an answer expects, the oldest first.
-    unanswered: VecDeque<VecDeque<Expected>>,
+    unanswered: VecDeque<Due>,
     answering: Answering,
     /// How many `ReadyForQuery` are due for statements of ours.
     own_syncs: usize,
@@ -65,27 +66,32 @@ impl Codec for Postgres {
         if !self.greeting.read_client(input, out)? {
             return Ok(None);
         }
-        let Some((request, expected)) = self.requests.next(input, out)? else { return Ok(None) };
-        self.unanswered.push_back(expected);
-        Ok(Some(Request { uses_database: true, ..request }))
+        let Some((request, due)) = self.requests.next(input, out)? else { return Ok(None) };
+        self.unanswered.push_back(due);
+        Ok(Some(Request { uses_database: !request.is_farewell, ..request }))
     }
 
     fn answer(&mut self, input: &mut BytesMut, _: bool) -> Result<Option<Answer>, Breach> {
-        let Some(expected) = self.unanswered.front_mut() else { return Ok(None) };
-        let answer = self.answering.read(input, expected)?;
+        let Some(due) = self.unanswered.front_mut() else { return Ok(None) };
+        let answer = self.answering.read(input, due)?;
         if let Some(answer) = &answer {
             self.unanswered.pop_front();
-            self.requests.note(answer);
+            self.requests.opening.note(answer, self.unanswered.is_empty());
         }
         Ok(answer)
     }
 
+    fn stream(&mut self, _: &mut BytesMut, out: &mut Outgoing) {
+        out.to_client.unsplit(self.answering.take_bytes());
+    }
+
     fn idle(&mut self, input: &mut BytesMut, out: &mut Outgoing) -> Result<(), Breach> {
         while let Some(frame) = Frame::take(input)? {
-            if self.own_syncs > 0 {
+            if self.own_syncs > 0 && !frame.is_asynchronous() {
                 self.own_syncs -= usize::from(frame.tag() == b'Z');
             } else {
                 self.greeting.read_server(&frame, out)?;
+                self.answering.read_unasked(&frame);
                 out.to_client.extend_from_slice(frame.bytes());
             }
         }
@@ -93,7 +99,7 @@ impl Codec for Postgres {
     }
 
     fn is_ready(&self) -> bool {
-        self.greeting.is_over() && self.own_syncs == 0
+        self.greeting.is_over() && self.own_syncs == 0 && self.answering.is_ready()
     }
 
     fn hang_up(&self) -> Result<(), Breach> {

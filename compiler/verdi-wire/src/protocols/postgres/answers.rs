@@ -1,6 +1,6 @@
 //! What the server sends for a request, as `SELECT 1 (balance = 10)` or `ERROR 40001 …`.
 
-use super::frames::Frame;
+use super::frames::{Fields, Frame};
 use super::requests::Statement;
 use super::values;
 use crate::protocols::{Answer, Breach};
@@ -8,11 +8,16 @@ use bytes::BytesMut;
 use fallible_iterator::FallibleIterator;
 use postgres_protocol::message::backend::Message;
 use std::collections::VecDeque;
-use std::io;
 use std::rc::Rc;
 
 /// The line of an answer that asks for the data of a `COPY`.
-pub(super) const COPY_IN: &str = "COPY";
+const COPY_IN: &str = "COPY";
+
+/// The command tags of statements that begin a transaction.
+const BEGIN_TAGS: [&str; 2] = ["BEGIN", "START TRANSACTION"];
+
+/// The command tags of statements that may end a transaction.
+const END_TAGS: [&str; 3] = ["COMMIT", "ROLLBACK", "PREPARE TRANSACTION"];
 
 /// The name and the type of each column.
 pub(super) type Columns = Vec<(String, u32)>;
@@ -36,6 +41,13 @@ pub(super) enum Awaited {
     Query(Rows),
     /// It stands for the message that has begun the `COPY`.
     EndOfCopy,
+}
+
+/// What the server owes for one request.
+pub(super) struct Due {
+    pub(super) messages: VecDeque<Expected>,
+    /// How many statements ask for a rollback. Any further `ROLLBACK` answers a commit that has failed.
+    pub(super) rollbacks: usize,
 }
 
 pub(super) struct Expected {
@@ -77,51 +89,93 @@ pub(super) struct Answering {
     rows: Vec<String>,
     /// After an error, the server ignores all messages up to the next `Sync`.
     is_skipping: bool,
-    /// Whether the current `COPY` is a simple query.
-    copies_in_query: bool,
+    /// Whether the server has ignored a part of this request for that reason.
+    has_skipped: bool,
+    /// The query or `Execute` whose `COPY` waits for data from the client.
+    copy: Option<Awaited>,
+    /// Whether the `COPY` of a query has failed between two requests, and its `ReadyForQuery` is still to come.
+    owes_ready: bool,
 }
 
 impl Answering {
-    pub(super) fn read(
-        &mut self,
-        input: &mut BytesMut,
-        expected: &mut VecDeque<Expected>,
-    ) -> Result<Option<Answer>, Breach> {
+    pub(super) fn read(&mut self, input: &mut BytesMut, due: &mut Due) -> Result<Option<Answer>, Breach> {
         loop {
-            while expected
-                .pop_front_if(|it| self.is_skipping && !matches!(it.awaited, Awaited::Sync))
-                .is_some()
-            {}
-            let Some(next) = expected.front_mut() else { return Ok(Some(self.finish())) };
-            if matches!(next.awaited, Awaited::EndOfCopy) && std::mem::take(&mut self.copies_in_query) {
-                next.awaited = Awaited::Query(Rows::default());
+            while due.messages.pop_front_if(|it| self.ignores(&it.awaited)).is_some() {
+                self.has_skipped |= self.is_skipping;
             }
+            let Some(next) = due.messages.front_mut() else { return Ok(Some(self.finish(due.rollbacks))) };
+            if let Some(copy) = self.copy.take_if(|_| matches!(next.awaited, Awaited::EndOfCopy)) {
+                next.awaited = copy;
+            }
+
             let Some(frame) = Frame::take(input)? else { return Ok(None) };
-            if next.is_for_client || frame.tag() == b'E' {
+            if next.is_for_client || frame.tag() == b'E' || frame.is_asynchronous() {
                 self.answer.bytes.extend_from_slice(frame.bytes());
-                self.show(&frame, &next.awaited)?;
+                self.show(&frame, &mut next.awaited).ok_or_else(|| frame.garbled())?;
             }
+
             let is_last = next.awaited.last_tags().contains(&frame.tag());
             match frame.tag() {
-                b'E' => self.is_skipping = next.awaited.last_tags() != b"Z",
+                b'E' => {
+                    self.is_skipping = next.awaited.last_tags() != b"Z";
+                    self.copy = None;
+                }
                 b'Z' => self.is_skipping = false,
-                b'G' => {
-                    self.copies_in_query = matches!(next.awaited, Awaited::Query(_));
+                b'G' | b'W' => {
+                    self.copy = due.messages.pop_front().map(|it| it.awaited);
                     self.tags = vec![COPY_IN.to_owned()];
-                    expected.clear();
                 }
                 _ => {}
             }
-            expected.pop_front_if(|_| is_last);
+            due.messages.pop_front_if(|_| is_last);
         }
     }
 
-    fn show(&mut self, frame: &Frame, awaited: &Awaited) -> Result<(), Breach> {
+    /// Whether the server drops a message without an answer.
+    fn ignores(&self, awaited: &Awaited) -> bool {
+        match awaited {
+            Awaited::Sync => self.copy.is_some(),
+            Awaited::EndOfCopy => self.copy.is_none(),
+            _ => self.is_skipping,
+        }
+    }
+
+    /// Follows a message that has come between requests: a `COPY` can fail before its data is complete.
+    pub(super) fn read_unasked(&mut self, frame: &Frame) {
+        if let Some(copy) = self.copy.take_if(|_| frame.tag() == b'E') {
+            self.owes_ready = matches!(copy, Awaited::Query(_));
+            self.is_skipping = !self.owes_ready;
+        } else if frame.tag() == b'Z' {
+            self.owes_ready = false;
+            self.is_skipping = false;
+        }
+    }
+
+    /// Whether the next message of the server belongs to the next request.
+    pub(super) fn is_ready(&self) -> bool {
+        !self.owes_ready
+    }
+
+    /// Takes the messages of the answer that have come so far.
+    pub(super) fn take_bytes(&mut self) -> BytesMut {
+        self.answer.bytes.split()
+    }
+
+    /// Adds a message to the answer. Returns `None` if the message is malformed.
+    fn show(&mut self, frame: &Frame, awaited: &mut Awaited) -> Option<()> {
+        let mut fields = frame.fields();
         match (frame.tag(), awaited) {
             (b'E', _) => {
-                self.tags = vec![error_line(frame)?];
+                self.tags = vec![error_line(frame).ok()?];
                 self.rows.clear();
                 self.answer.is_error = true;
+            }
+            (b'Z', _) => self.answer.outcome.is_open = Some(fields.byte()? != b'I'),
+            (b'C', _) => {
+                let tag = fields.text()?;
+                self.answer.outcome.has_begun |= BEGIN_TAGS.contains(&tag.as_str());
+                self.answer.outcome.has_ended |= END_TAGS.contains(&tag.as_str());
+                self.tags.push(tag.replace("INSERT 0 ", "INSERT "));
             }
             // The client has asked for only some rows.
             (b's', Awaited::Execute(rows)) => {
@@ -129,68 +183,69 @@ impl Answering {
                     Some(rows.verb.as_str()).filter(|verb| ["INSERT", "UPDATE", "DELETE"].contains(verb));
                 self.tags.push(format!("{} {}", verb.unwrap_or("SELECT"), self.rows.len()));
             }
-            (b't' | b'T' | b'D' | b'C', _) => {
-                self.show_result(frame.message()?, awaited).map_err(|_| frame.garbled())?
+            (b't', Awaited::Describe(statement)) => {
+                statement.types.replace(fields.list(Fields::long)?);
             }
-            _ => {}
-        }
-        Ok(())
-    }
-
-    fn show_result(&mut self, message: Message, awaited: &Awaited) -> io::Result<()> {
-        match (message, awaited) {
-            (Message::CommandComplete(body), _) => {
-                self.tags.push(body.tag()?.replace("INSERT 0 ", "INSERT "))
+            (b'T', Awaited::Describe(statement)) => {
+                statement.columns.replace(row_description(fields)?.0);
             }
-            (Message::ParameterDescription(body), Awaited::Describe(statement)) => {
-                statement.types.replace(body.parameters().collect()?);
-            }
-            (
-                Message::RowDescription(body),
-                Awaited::Describe(statement) | Awaited::Query(Rows { statement, .. }),
-            ) => {
-                statement
-                    .columns
-                    .replace(body.fields().map(|it| Ok((it.name().to_owned(), it.type_oid()))).collect()?);
+            // A query gets binary rows from a binary cursor.
+            (b'T', Awaited::Query(rows)) => {
+                let (columns, formats) = row_description(fields)?;
+                rows.statement.columns.replace(columns);
+                rows.formats = formats;
                 self.answer.cells.clear();
             }
-            (Message::DataRow(body), Awaited::Execute(rows) | Awaited::Query(rows)) => {
-                let columns = rows.statement.columns.borrow();
-                let mut shown = Vec::new();
-                for (at, range) in body.ranges().collect::<Vec<_>>()?.into_iter().enumerate() {
-                    let (name, ty) = columns.get(at).map_or(("?", 0), |(name, ty)| (name, *ty));
-                    let cell = values::cell(
-                        range.map(|range| &body.buffer()[range]),
-                        values::is_binary(&rows.formats, at),
-                        ty,
-                    );
-                    shown.push(format!("{name} = {}", values::literal(&cell)));
-                    self.answer.cells.push(cell);
-                }
-                self.rows.push(format!(" ({})", shown.join(", ")));
+            (b'D', Awaited::Execute(rows) | Awaited::Query(rows)) => {
+                self.show_row(fields.list(Fields::value)?, rows);
             }
             _ => {}
         }
-        Ok(())
+        Some(())
     }
 
-    fn finish(&mut self) -> Answer {
+    fn show_row(&mut self, row: Vec<Option<&[u8]>>, rows: &Rows) {
+        let columns = rows.statement.columns.borrow();
+        let mut shown = Vec::new();
+        for (at, bytes) in row.into_iter().enumerate() {
+            let (name, ty) = columns.get(at).map_or(("?", 0), |(name, ty)| (name, *ty));
+            let cell = values::cell(bytes, values::is_binary(&rows.formats, at), ty);
+            shown.push(format!("{name} = {}", values::literal(&cell)));
+            self.answer.cells.push(cell);
+        }
+        self.rows.push(format!(" ({})", shown.join(", ")));
+    }
+
+    fn finish(&mut self, rollbacks: usize) -> Answer {
         let mut tags = std::mem::take(&mut self.tags);
         // The line of the request has no `BEGIN` that stays open, either.
-        let last_boundary = tags
-            .iter()
-            .rposition(|tag| ["BEGIN", "START TRANSACTION", "COMMIT", "ROLLBACK"].contains(&tag.as_str()));
-        if let Some(at) = last_boundary.filter(|at| tags[*at].starts_with(['B', 'S'])) {
+        let end = tags.iter().rposition(|tag| END_TAGS.contains(&tag.as_str()));
+        let begin = tags.iter().rposition(|tag| BEGIN_TAGS.contains(&tag.as_str()));
+        if let Some(at) = begin.filter(|_| begin > end) {
             tags.remove(at);
         }
+
         let mut answer = std::mem::take(&mut self.answer);
+        answer.is_error |= tags.iter().filter(|tag| *tag == "ROLLBACK").count() > rollbacks;
         answer.line = tags.join("; ") + &std::mem::take(&mut self.rows).concat();
-        if answer.line.is_empty() && self.is_skipping {
+        if std::mem::take(&mut self.has_skipped) && answer.line.is_empty() {
             answer.line = "ERROR skipped after an earlier error".to_owned();
             answer.is_error = true;
         }
         answer
     }
+}
+
+/// The columns of a `RowDescription`, and their formats.
+fn row_description(mut fields: Fields<'_>) -> Option<(Columns, Vec<u16>)> {
+    let columns = fields.list(|fields| {
+        let name = fields.text()?;
+        let _table_and_position = (fields.long()?, fields.short()?);
+        let ty = fields.long()?;
+        let _size_and_modifier = (fields.short()?, fields.long()?);
+        Some(((name, ty), fields.short()?))
+    })?;
+    Some(columns.into_iter().unzip())
 }
 
 /// `ERROR`, the code and the message.

@@ -1,4 +1,4 @@
-//! Messages as tagged bytes, and the fields of those that a client sends. The library reads only those of servers.
+//! Messages as tagged bytes, and their fields. The library reads only those of servers, and only in UTF-8.
 
 use crate::protocols::Breach;
 use bytes::{Buf, BytesMut};
@@ -33,6 +33,11 @@ impl Frame {
 
     pub(super) fn tag(&self) -> u8 {
         self.0[0]
+    }
+
+    /// Whether it is a notification or a changed setting. These messages of a server belong to no request.
+    pub(super) fn is_asynchronous(&self) -> bool {
+        matches!(self.tag(), b'A' | b'S')
     }
 
     pub(super) fn bytes(&self) -> &[u8] {

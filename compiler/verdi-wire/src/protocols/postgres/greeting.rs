@@ -13,6 +13,9 @@ use std::io;
 /// What the first message of a client has in place of a version, if it asks for TLS or GSSAPI.
 const ENCRYPTION_REQUESTS: [u32; 2] = [80_877_103, 80_877_104];
 
+/// What the first message has in place of a version, if it cancels the statement of another connection.
+const CANCEL_REQUEST: u32 = 80_877_102;
+
 /// The lengths of a first message that the server accepts.
 const STARTUP_LENGTHS: std::ops::RangeInclusive<u32> = 8..=10_000;
 
@@ -21,6 +24,8 @@ pub(crate) struct Login {
     pub(crate) user: String,
     pub(crate) password: Option<String>,
     pub(crate) database: String,
+    /// Further settings, as in [`Session::options`].
+    pub(crate) options: Vec<(String, String)>,
 }
 
 #[derive(Default)]
@@ -48,8 +53,10 @@ impl Greeting {
             ("application_name", "verdic"),
             ("client_encoding", "UTF8"),
         ];
-        let refusal =
-            frontend::startup_message(parameters, &mut out.to_server).err().map(|error| error.to_string());
+        let options = login.options.iter().map(|(name, value)| (name.as_str(), value.as_str()));
+        let refusal = frontend::startup_message(options.chain(parameters), &mut out.to_server)
+            .err()
+            .map(|error| error.to_string());
         let session = Session { database: Some(login.database.clone()), refusal, ..Session::default() };
         Self { session, stage: Stage::Started, login: Some(login), scram: None }
     }
@@ -77,25 +84,36 @@ impl Greeting {
             if input.len() < length as usize {
                 return Ok(false);
             }
+
             let message = input.split_to(length as usize);
             let mut fields = Fields(&message[4..]);
-            if fields.long().is_some_and(|version| ENCRYPTION_REQUESTS.contains(&version)) {
+            let version = fields.long().unwrap_or_default();
+            if ENCRYPTION_REQUESTS.contains(&version) {
                 out.to_client.extend_from_slice(b"N");
                 self.stage = Stage::RefusedEncryption;
                 continue;
             }
-            while let Some((name, value)) = fields.text().zip(fields.text()) {
-                match name.as_str() {
-                    "user" => self.session.user = Some(value),
-                    "database" => self.session.database = Some(value),
-                    _ => {}
-                }
+
+            if version != CANCEL_REQUEST {
+                self.read_parameters(fields);
             }
-            self.session.database = self.session.database.take().or_else(|| self.session.user.clone());
             out.to_server.unsplit(message);
             self.stage = Stage::Started;
         }
         Ok(true)
+    }
+
+    fn read_parameters(&mut self, mut fields: Fields<'_>) {
+        while let Some((name, value)) = fields.text().zip(fields.text()) {
+            match name.as_str() {
+                "user" => self.session.user = Some(value),
+                "database" => self.session.database = Some(value).filter(|name| !name.is_empty()),
+                "application_name" | "client_encoding" | "replication" => {}
+                extension if extension.starts_with("_pq_.") => {}
+                _ => self.session.options.push((name, value)),
+            }
+        }
+        self.session.database = self.session.database.take().or_else(|| self.session.user.clone());
     }
 
     pub(super) fn read_server(&mut self, frame: &Frame, out: &mut Outgoing) -> Result<(), Breach> {

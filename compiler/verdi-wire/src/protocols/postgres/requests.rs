@@ -1,21 +1,27 @@
 //! What a client sends after its greeting, as requests of at most one statement.
 
-use super::answers::{Awaited, Columns, Expected, Rows};
+use super::answers::{Awaited, Columns, Due, Expected, Rows};
 use super::frames::{Fields, Frame};
+use super::transactions::{Opening, is_rollback, request_for};
 use super::{own_statement, values};
 use crate::lines::shape::verb;
 use crate::lines::sql::statements;
-use crate::protocols::{Answer, Breach, Outgoing, Request};
+use crate::protocols::{Breach, Outgoing, Request};
 use bytes::BytesMut;
 use postgres_protocol::message::frontend;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
+/// The most descriptions of statements that a connection remembers.
+const DESCRIBED_MAX: usize = 1000;
+
 /// A prepared statement. The server may tell its types and columns later.
 #[derive(Default)]
 pub(super) struct Statement {
     sql: String,
+    /// The types of parameters that the client has given.
+    declared: Vec<u32>,
     pub(super) types: RefCell<Vec<u32>>,
     pub(super) columns: RefCell<Columns>,
 }
@@ -36,24 +42,17 @@ struct Batch {
     lines: Option<Vec<String>>,
 }
 
-/// A transaction that has run nothing but `BEGIN` and `SET`.
-struct Opening {
-    sql: Vec<String>,
-    /// Whether a statement has been prepared in it. That takes the snapshot of the transaction, before its values
-    /// are known and it can be held. So the transaction begins again when the statement runs.
-    has_snapshot: bool,
-}
-
 #[derive(Default)]
 pub(super) struct Requests {
     statements: BTreeMap<String, Rc<Statement>>,
     portals: BTreeMap<String, Portal>,
     batch: Batch,
-    opening: Option<Opening>,
+    pub(super) opening: Opening,
     /// The text of the statement that the batch runs, as the client has written it.
     sql: String,
-    /// Whether the server waits for the data of a `COPY`.
-    is_copying: bool,
+    /// The statements that the server has described, by their text. A client that caches descriptions prepares
+    /// a statement again without asking for one.
+    described: BTreeMap<String, Rc<Statement>>,
 }
 
 impl Requests {
@@ -61,27 +60,35 @@ impl Requests {
         &mut self,
         input: &mut BytesMut,
         out: &mut Outgoing,
-    ) -> Result<Option<(Request, VecDeque<Expected>)>, Breach> {
+    ) -> Result<Option<(Request, Due)>, Breach> {
         while let Some(tag) = Frame::peek(input)? {
             if self.batch.lines.is_some() && !b"SHC".contains(&tag) {
                 frontend::flush(&mut self.batch.bytes);
                 return Ok(Some(self.finish()));
             }
+
             let Some(frame) = Frame::take(input)? else { break };
-            match tag {
-                b'p' => out.to_server.extend_from_slice(frame.bytes()),
-                // The server keeps the connection as long as the run needs it.
-                b'X' => {}
-                _ => {
-                    self.batch.bytes.extend_from_slice(frame.bytes());
-                    let awaited = self.read(tag, frame.fields()).ok_or_else(|| frame.garbled())?;
-                    self.batch.expected.extend(awaited.map(Expected::of_client));
-                }
+            if tag == b'p' {
+                out.to_server.extend_from_slice(frame.bytes());
+                continue;
             }
-            // Outside a transaction, it is the `Sync` that commits.
-            let is_flushed = tag == b'H' && input.first() != Some(&b'S');
-            if is_flushed || b"SQFcf".contains(&tag) {
-                return Ok(Some(self.finish()));
+            self.batch.bytes.extend_from_slice(frame.bytes());
+            let awaited = self.read(tag, frame.fields()).ok_or_else(|| frame.garbled())?;
+            self.batch.expected.extend(awaited.map(Expected::of_client));
+
+            // In the extended protocol, the server buffers the result of a `COPY`.
+            if tag == b'c' {
+                frontend::flush(&mut self.batch.bytes);
+            }
+            let is_complete = match tag {
+                // Outside a transaction, it is the `Sync` that commits.
+                b'H' => input.first() != Some(&b'S'),
+                b'd' => self.batch.expected.is_empty() && Frame::peek(input)? != Some(b'd'),
+                _ => b"SQFcfX".contains(&tag),
+            };
+            if is_complete {
+                let (request, due) = self.finish();
+                return Ok(Some((Request { is_farewell: tag == b'X', ..request }, due)));
             }
         }
         Ok(None)
@@ -96,9 +103,9 @@ impl Requests {
                 Awaited::Query(Rows::default())
             }
             b'P' => {
-                let (name, sql) = (fields.text()?, fields.text()?);
-                let types = RefCell::new(fields.list(Fields::long)?);
-                self.statements.insert(name, Rc::new(Statement { sql, types, ..Statement::default() }));
+                let name = fields.text()?;
+                let statement = self.prepare(fields.text()?, fields.list(Fields::long)?);
+                self.statements.insert(name, Rc::new(statement));
                 Awaited::Parse
             }
             b'B' => {
@@ -107,15 +114,14 @@ impl Requests {
                 self.portals.insert(name, portal);
                 Awaited::Bind
             }
-            b'D' | b'C' => {
-                let (is_statement, name) = (fields.byte()? == b'S', fields.text()?);
-                let statement = match (tag, is_statement) {
-                    (b'D', true) => self.statements.get(&name).cloned(),
-                    (b'D', false) => self.portals.get(&name).map(|portal| Rc::clone(&portal.rows.statement)),
-                    (_, true) => self.statements.remove(&name),
-                    (_, false) => self.portals.remove(&name).map(|portal| portal.rows.statement),
-                };
-                if tag == b'D' { Awaited::Describe(statement.unwrap_or_default()) } else { Awaited::Close }
+            b'D' => Awaited::Describe(self.describe(fields.byte()? == b'S', fields.text()?)),
+            b'C' => {
+                if fields.byte()? == b'S' {
+                    self.statements.remove(&fields.text()?);
+                } else {
+                    self.portals.remove(&fields.text()?);
+                }
+                Awaited::Close
             }
             b'E' => {
                 let portal = self.portals.entry(fields.text()?).or_default();
@@ -123,12 +129,35 @@ impl Requests {
                 self.sql.clone_from(&portal.rows.statement.sql);
                 Awaited::Execute(portal.rows.clone())
             }
-            b'c' | b'f' if std::mem::take(&mut self.is_copying) => Awaited::EndOfCopy,
-            b'S' if !self.is_copying => Awaited::Sync,
+            b'c' | b'f' => Awaited::EndOfCopy,
+            b'S' => Awaited::Sync,
             b'F' => Awaited::Query(Rows::default()),
-            b'S' | b'H' | b'd' | b'c' | b'f' => return Some(None),
+            b'H' | b'd' | b'X' => return Some(None),
             _ => return None,
         }))
+    }
+
+    /// A new statement, with what the server has said about an equal one.
+    fn prepare(&self, sql: String, declared: Vec<u32>) -> Statement {
+        let is_equal = |it: &&Rc<Statement>| it.declared == declared || *it.types.borrow() == declared;
+        let known = self.described.get(&sql).filter(is_equal);
+        let types = known.map_or_else(|| RefCell::new(declared.clone()), |it| it.types.clone());
+        let columns = known.map(|it| it.columns.clone()).unwrap_or_default();
+        Statement { sql, declared, types, columns }
+    }
+
+    /// The statement that a description will be about. SQL can create statements and portals too.
+    fn describe(&mut self, is_statement: bool, name: String) -> Rc<Statement> {
+        let statement = match is_statement {
+            true => Rc::clone(self.statements.entry(name).or_default()),
+            false => Rc::clone(&self.portals.entry(name).or_default().rows.statement),
+        };
+
+        if self.described.len() >= DESCRIBED_MAX {
+            self.described.clear();
+        }
+        self.described.insert(statement.sql.clone(), Rc::clone(&statement));
+        statement
     }
 
     fn bind(&self, mut fields: Fields<'_>) -> Option<Portal> {
@@ -145,76 +174,20 @@ impl Requests {
         Some(Portal { rows: Rows { statement, formats: fields.list(Fields::short)?, verb }, lines })
     }
 
-    fn finish(&mut self) -> (Request, VecDeque<Expected>) {
-        let mut batch = std::mem::take(&mut self.batch);
-        let lines = batch.lines.take().unwrap_or_default();
-        let mut request = transaction_request(&lines);
-        let is_setting = |line: &String| is_begin(line) || verb(line) == "SET";
-        if request.begins.is_some() {
-            self.opening = Some(Opening { sql: Vec::new(), has_snapshot: false });
+    fn finish(&mut self) -> (Request, Due) {
+        let batch = std::mem::take(&mut self.batch);
+        let lines = batch.lines.unwrap_or_default();
+        let mut request = request_for(&lines);
+
+        let mut messages = VecDeque::new();
+        for sql in self.opening.follow(&lines, &self.sql, &request.boundaries, &batch.expected) {
+            messages.extend(own_statement(&sql, &mut request.bytes));
         }
-        if let Some(mut opening) = self.opening.take() {
-            if lines.is_empty() {
-                let has =
-                    |is_meant: fn(&Awaited) -> bool| batch.expected.iter().any(|it| is_meant(&it.awaited));
-                opening.has_snapshot |= has(|it| matches!(it, Awaited::Parse));
-                // A portal would not survive the new beginning.
-                self.opening = Some(opening).filter(|_| !has(|it| matches!(it, Awaited::Bind)));
-            } else if lines.iter().all(is_setting) {
-                opening.sql.extend(if lines.len() == 1 { vec![self.sql.clone()] } else { lines });
-                self.opening = Some(opening);
-            } else if opening.has_snapshot {
-                let again = std::iter::once("ROLLBACK").chain(opening.sql.iter().map(String::as_str));
-                let own: Vec<Expected> =
-                    again.flat_map(|sql| own_statement(sql, &mut request.bytes)).collect();
-                batch.expected = own.into_iter().chain(batch.expected).collect();
-            }
-        }
+        messages.extend(batch.expected);
         request.bytes.unsplit(batch.bytes);
-        (request, batch.expected)
-    }
 
-    /// Learns from an answer.
-    pub(super) fn note(&mut self, answer: &Answer) {
-        self.is_copying = answer.line == super::answers::COPY_IN;
-        self.opening.take_if(|_| answer.is_error);
-    }
-}
-
-fn is_begin(line: &str) -> bool {
-    matches!(verb(line).as_str(), "BEGIN" | "START")
-}
-
-fn is_end(line: &str) -> bool {
-    let has = |wanted: &str| line.split(' ').skip(1).take(2).any(|word| word.eq_ignore_ascii_case(wanted));
-    match verb(line).as_str() {
-        "COMMIT" | "END" | "ROLLBACK" | "ABORT" => !has("TO") && !has("PREPARED"),
-        verb => verb == "PREPARE" && has("TRANSACTION"),
-    }
-}
-
-/// A request for some statements, without its bytes. A `BEGIN` that it leaves open is not part of its line.
-fn transaction_request(lines: &[String]) -> Request {
-    let last_boundary = lines.iter().rposition(|line| is_begin(line) || is_end(line));
-    let begin = last_boundary.filter(|at| is_begin(&lines[*at]));
-    let others: Vec<&str> = lines
-        .iter()
-        .enumerate()
-        .filter(|(at, _)| Some(*at) != begin)
-        .map(|(_, line)| line.as_str())
-        .collect();
-    let modes = |line: &String| {
-        line.split(' ')
-            .skip(1)
-            .filter(|word| !["TRANSACTION", "WORK"].contains(&&*word.to_uppercase()))
-            .map(|word| format!(" {word}"))
-            .collect::<String>()
-    };
-    Request {
-        line: Some(others.join("; ")).filter(|line| !line.is_empty()),
-        begins: begin.map(|at| format!("BEGIN{}", modes(&lines[at]))),
-        ends: last_boundary.is_some() && begin.is_none(),
-        ..Request::default()
+        let rollbacks = lines.iter().filter(|line| is_rollback(line)).count();
+        (request, Due { messages, rollbacks })
     }
 }
 
@@ -237,8 +210,10 @@ mod tests {
         }
         frontend::sync(&mut input);
         let requests = all(input);
-        let seen: Vec<_> =
-            requests.iter().map(|it| (it.begins.as_deref(), it.line.as_deref(), it.ends)).collect();
+        let seen: Vec<_> = requests
+            .iter()
+            .map(|it| (it.boundaries.begins.as_deref(), it.line.as_deref(), it.boundaries.ends))
+            .collect();
         let expected = [
             (Some("BEGIN READ ONLY"), None, false),
             (None, Some("SELECT 1"), false),
@@ -253,7 +228,7 @@ mod tests {
     fn a_whole_transaction_in_one_query_is_one_line() {
         let request = &all(super::super::query("BEGIN; UPDATE a SET b = 1; COMMIT;"))[0];
         assert_eq!(
-            (request.begins.as_deref(), request.line.as_deref()),
+            (request.boundaries.begins.as_deref(), request.line.as_deref()),
             (None, Some("BEGIN; UPDATE a SET b = 1; COMMIT"))
         );
     }

@@ -1,0 +1,39 @@
+//! The errors for a connection that cannot be followed.
+
+use super::Link;
+use crate::network::Hub;
+use crate::network::socket::MESSAGE_MAX;
+use crate::protocols::Breach;
+use anyhow::anyhow;
+use verdi_hir::hir::Protocol;
+
+impl Link {
+    /// Who has sent something: the client if `is_client`, or else the server.
+    fn sender(&self, is_client: bool, hub: &Hub<'_>) -> String {
+        let service = hub.rules.name(self.service);
+        match self.asker().filter(|_| is_client) {
+            Some(asker) => format!("`{}`, on a connection to `{service}`,", hub.rules.name(asker)),
+            None if is_client => format!("a rule for `{service}`"),
+            None => format!("`{service}`"),
+        }
+    }
+
+    pub(super) fn breach(&self, breach: &Breach, is_client: bool, hub: &Hub<'_>) -> anyhow::Error {
+        let sender = self.sender(is_client, hub);
+        let (name, without_tls) = match hub.rules.nodes[self.service].protocol() {
+            Protocol::Postgres => ("the protocol of PostgreSQL", "`sslmode=disable`"),
+            Protocol::Redis => ("the protocol of Redis", "`redis://`"),
+            Protocol::Http => ("HTTP/1.1", "`http://`"),
+        };
+        match breach {
+            Breach::Tls => anyhow!(
+                "{sender} demands TLS, which `drive` cannot look into; turn it off for the test, as with {without_tls}"
+            ),
+            Breach::Garbled(bytes) => anyhow!("{sender} has sent \"{bytes}\", which is not {name}"),
+        }
+    }
+
+    pub(super) fn too_long(&self, is_client: bool, hub: &Hub<'_>) -> anyhow::Error {
+        anyhow!("{} has sent a message of more than {} MiB", self.sender(is_client, hub), MESSAGE_MAX >> 20)
+    }
+}
