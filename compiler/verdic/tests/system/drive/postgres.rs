@@ -159,3 +159,15 @@ fn recorded_rules_can_be_pasted() {
     stage.folder.file("locks.verdi", model.replace(&rules, &drafts.join("\n")));
     stage.assert("locks.verdi --check turns", 0, &["agrees 36 of 36"]);
 }
+
+#[test]
+#[ignore = "needs python, postgresql"]
+fn transactions_and_types_are_as_the_server_reports_them() {
+    let stage = with_postgres();
+    for variant in
+        ["chain", "joined", "nested", "savepoint", "unbegun", "two-phase", "procedure", "described"]
+    {
+        stage.assert(&format!("VARIANT={variant} transactions.verdi"), 0, &["agrees"]);
+    }
+    stage.assert("VARIANT=swallowed transactions.verdi", 1, &["differs", "Db → Web: ROLLBACK"]);
+}
