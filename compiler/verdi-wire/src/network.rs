@@ -4,13 +4,18 @@
 //! nothing changes while a run looks at what has been seen.
 
 mod address;
+mod backup;
 mod control;
 mod databases;
 mod link;
+mod precautions;
 mod process;
+mod restore;
+mod search_path;
 mod servers;
 mod socket;
 mod start;
+mod writes;
 
 pub(crate) use link::{ExchangeId, LinkId};
 pub(crate) use servers::TICK;
@@ -29,7 +34,9 @@ use databases::Target;
 use link::{Link, Origin};
 use mio::net::TcpListener;
 use mio::{Events, Interest, Poll, Token};
+use precautions::Precaution;
 use process::{Orphanage, Process};
+use restore::{History, Saved};
 use socket::Socket;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::io::{self, ErrorKind};
@@ -98,6 +105,9 @@ pub(crate) struct Hub<'a> {
     is_recording: bool,
     /// The database that the driver resets and reads, for each server.
     databases: BTreeMap<NodeId, Target>,
+    /// The precautions that have been taken, each with its server and database.
+    precautions: BTreeSet<(NodeId, String, Precaution)>,
+    history: History,
     /// The servers whose database the current run has found, so that it has begun without their reset.
     late_resets: BTreeSet<NodeId>,
     /// Whether such a reset has come too late, or has closed a connection.
@@ -135,6 +145,9 @@ pub(crate) struct Network<'a, 'w> {
     accounts: BTreeMap<NodeId, Account>,
     /// The latest login of a process at each server, recorded until the server's database is known.
     logins: BTreeMap<NodeId, Session>,
+    /// The `options` of logins whose `search_path` has been compared with the driver's, by server.
+    compared_options: BTreeSet<(NodeId, Option<String>)>,
+    saved: Vec<Saved>,
     /// The servers for which a `state` rule was skipped, because their database was not known yet.
     unread: BTreeSet<NodeId>,
     scripts: redis::Scripts,
@@ -144,8 +157,8 @@ pub(crate) struct Network<'a, 'w> {
     starting: Vec<NodeId>,
     /// How often a process has been started.
     pub(crate) starts: u64,
-    /// It comes last, so that it is dropped after the processes.
-    _orphanage: Orphanage,
+    /// `None` once the network is closed.
+    orphanage: Option<Orphanage>,
 }
 
 impl Sighting {
@@ -231,6 +244,8 @@ impl<'a, 'w> Network<'a, 'w> {
             holds: vec![false; rules.nodes.len()],
             is_recording: options.record,
             databases: BTreeMap::new(),
+            precautions: BTreeSet::new(),
+            history: History::default(),
             late_resets: BTreeSet::new(),
             is_run_spoiled: false,
             sightings: Vec::new(),
@@ -255,19 +270,22 @@ impl<'a, 'w> Network<'a, 'w> {
             sessions: BTreeMap::new(),
             accounts: BTreeMap::new(),
             logins: BTreeMap::new(),
+            compared_options: BTreeSet::new(),
+            saved: Vec::new(),
             unread: BTreeSet::new(),
             scripts: redis::Scripts::default(),
             refusal: None,
             starting: Vec::new(),
             starts: 0,
-            _orphanage: Orphanage::open(),
+            orphanage: Some(Orphanage::open()),
         })
     }
 
     /// Moves bytes, and waits at most so long for the first. `waits_for` is for the line of progress.
     pub(crate) fn pump(&mut self, time: Duration, waits_for: impl FnOnce() -> String) -> Result<(), Halt> {
         self.move_bytes(time, waits_for)?;
-        self.serve_demands()
+        self.serve_demands()?;
+        self.compare_search_paths()
     }
 
     /// Like [`Self::pump`], but starts no deferred commands. A query waits with it, so that queries never nest.

@@ -7,6 +7,12 @@ use std::time::{Duration, Instant};
 use verdi_driver::Reporter;
 use verdi_machine::Exhausted;
 
+/// Shows the progress of a drive, and the warnings that cannot wait for its report.
+pub trait DriveReporter: Reporter {
+    /// Shows at once that data will not be restored, or has not been.
+    fn warn_of_data(&mut self, text: &str);
+}
+
 /// Why a run has not come to its end.
 #[derive(Debug)]
 pub(crate) enum Halt {
@@ -38,7 +44,7 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Looks after the clock and the user while others work or wait.
 pub(crate) struct Watch<'r> {
-    reporter: RefCell<&'r mut dyn Reporter>,
+    reporter: RefCell<&'r mut dyn DriveReporter>,
     interrupt: Arc<AtomicBool>,
     pub(crate) until: Cell<Option<Instant>>,
     /// What the command has done so far.
@@ -48,7 +54,7 @@ pub(crate) struct Watch<'r> {
 }
 
 impl<'r> Watch<'r> {
-    pub(crate) fn new(reporter: &'r mut dyn Reporter, time: Option<Duration>) -> Self {
+    pub(crate) fn new(reporter: &'r mut dyn DriveReporter, time: Option<Duration>) -> Self {
         Self {
             interrupt: reporter.interrupt(),
             reporter: RefCell::new(reporter),
@@ -78,6 +84,10 @@ impl<'r> Watch<'r> {
             }
         }
         Ok(())
+    }
+
+    pub(crate) fn warn(&self, text: &str) {
+        self.reporter.borrow_mut().warn_of_data(text);
     }
 
     pub(crate) fn advise(&self, text: &str) {

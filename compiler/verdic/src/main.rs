@@ -29,7 +29,7 @@ fn main() -> ExitCode {
     let args = Args::of_process();
     internal::install_panic_hook(env!("CARGO_PKG_VERSION"));
     verdi_driver::limits::own_process(|| mimalloc::collect(true));
-    if !matches!(args.command, Command::Worker(_)) {
+    if !matches!(args.command, Command::Worker(_) | Command::Drive(_)) {
         reporter::catch_interrupts();
     }
     let exit = internal::on_large_stack(|| run_command(&args)).unwrap_or(Exit::Internal);

@@ -23,10 +23,25 @@ pub(crate) fn catch_interrupts() {
         .and_then(|_| flag::register(SIGINT, Arc::clone(&INTERRUPTED)));
 }
 
-/// Makes a request to terminate act like the first Ctrl-C, for a command that has processes to end.
+/// Makes every Ctrl-C, request to terminate and hangup only stop the work, for a command that must clean up.
 pub(crate) fn catch_termination() {
-    // Without the handler, the command ends at once, and its processes notice that.
-    let _ = flag::register(SIGTERM, Arc::clone(&INTERRUPTED));
+    // Without the handlers, the command ends at once, and its processes notice that.
+    for signal in [SIGINT, SIGTERM] {
+        let _ = flag::register(signal, Arc::clone(&INTERRUPTED));
+    }
+    #[cfg(unix)]
+    if !ignores_hangups() {
+        let _ = flag::register(signal_hook::consts::SIGHUP, Arc::clone(&INTERRUPTED));
+    }
+}
+
+/// Whether the command runs under `nohup`. Only Linux tells: SIGHUP is the lowest bit of a mask.
+#[cfg(unix)]
+fn ignores_hangups() -> bool {
+    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+    let mask =
+        status.lines().find_map(|line| u64::from_str_radix(line.strip_prefix("SigIgn:")?.trim(), 16).ok());
+    mask.is_some_and(|mask| mask & 1 == 1)
 }
 
 /// Whether the first Ctrl-C came.
@@ -69,6 +84,13 @@ impl<'a> ConsoleReporter<'a> {
     fn show(&mut self, lines: &[String]) {
         let cleared = vec!["\r\x1b[2K"; std::mem::replace(&mut self.lines, lines.len())].join("\x1b[A");
         self.console.err(&(cleared + &lines.join("\n")));
+    }
+}
+
+impl verdi_wire::DriveReporter for ConsoleReporter<'_> {
+    fn warn_of_data(&mut self, text: &str) {
+        self.clear_line();
+        self.console.err(&format!("warning: {text}\n"));
     }
 }
 

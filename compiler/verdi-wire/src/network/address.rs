@@ -1,6 +1,7 @@
 //! Where a real server is, and how the driver logs in there.
 
 use crate::lines::fill::{with_encoded_variables, with_variables};
+use crate::protocols::Session;
 use anyhow::{Context, bail, ensure};
 use percent_encoding::percent_decode_str;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, ToSocketAddrs};
@@ -21,6 +22,8 @@ pub(super) struct Account {
     pub(super) user: Option<String>,
     pub(super) password: Option<String>,
     pub(super) database: Option<String>,
+    /// The `options` of a login at PostgreSQL, such as `-csearch_path=test`.
+    pub(super) options: Option<String>,
 }
 
 impl Address {
@@ -89,6 +92,24 @@ fn expanded(written: &str) -> anyhow::Result<String> {
     Ok(login + &rest)
 }
 
+/// The `options` among the parameters of a URL or a login. Some clients give the `search_path` separately.
+fn options(parameter: impl Fn(&str) -> Option<String>) -> Option<String> {
+    let path = parameter("search_path").or_else(|| parameter("currentSchema"));
+    let path = path.map(|path| format!("-csearch_path={}", path.replace('\\', "\\\\").replace(' ', "\\ ")));
+    let all: Vec<String> = parameter("options").into_iter().chain(path).collect();
+    Some(all.join(" ")).filter(|all| !all.is_empty())
+}
+
+/// The value of `options=…` or `options='… …'` among the settings of libpq.
+fn options_setting(text: &str) -> Option<String> {
+    let (_, rest) = text.split_once(" options=")?;
+    let value = match rest.strip_prefix('\'') {
+        Some(quoted) => quoted.split('\'').next(),
+        None => rest.split([' ', '\'', '"']).next(),
+    };
+    value.filter(|value| value.contains('=')).map(str::to_owned)
+}
+
 impl Account {
     fn in_url(url: &Url) -> Self {
         let decoded = |text: &str| {
@@ -102,6 +123,19 @@ impl Account {
             database: parameter("dbname")
                 .or_else(|| decoded(url.path().trim_matches('/')))
                 .or_else(|| parameter("db")),
+            options: options(parameter),
+        }
+    }
+
+    /// What the connection of a process shows.
+    pub(super) fn of_session(session: &Session) -> Self {
+        let parameter =
+            |name: &str| session.options.iter().find(|(key, _)| key == name).map(|(_, value)| value.clone());
+        Self {
+            user: session.user.clone(),
+            password: None,
+            database: session.database.clone(),
+            options: options(parameter),
         }
     }
 
@@ -115,16 +149,24 @@ impl Account {
         };
         match urls.into_iter().find(|url| url.port() == Some(port)) {
             Some(url) => Self::in_url(&url),
-            None if setting("port") == Some(port.to_string()) => {
-                Self { user: setting("user"), password: setting("password"), database: setting("dbname") }
-            }
+            None if setting("port") == Some(port.to_string()) => Self {
+                user: setting("user"),
+                password: setting("password"),
+                database: setting("dbname"),
+                options: options_setting(text),
+            },
             None => Self::default(),
         }
     }
 
     /// What the variables of libpq say.
     pub(super) fn in_variables(value: impl Fn(&str) -> Option<String>) -> Self {
-        Self { user: value("PGUSER"), password: value("PGPASSWORD"), database: value("PGDATABASE") }
+        Self {
+            user: value("PGUSER"),
+            password: value("PGPASSWORD"),
+            database: value("PGDATABASE"),
+            options: value("PGOPTIONS"),
+        }
     }
 
     /// Takes what it lacks from another.
@@ -133,6 +175,7 @@ impl Account {
             user: self.user.or(other.user),
             password: self.password.or(other.password),
             database: self.database.or(other.database),
+            options: self.options.or(other.options),
         }
     }
 }
@@ -159,8 +202,12 @@ mod tests {
 
     #[test]
     fn an_account_is_read_where_the_program_gets_it() {
-        let expected =
-            Account { user: Some("a".into()), password: Some("p@".into()), database: Some("d".into()) };
+        let expected = Account {
+            user: Some("a".into()),
+            password: Some("p@".into()),
+            database: Some("d".into()),
+            options: None,
+        };
         for text in [
             "run --cache redis://x:y@127.0.0.1:8/0 --db='postgresql+asyncpg://a:p%40@127.0.0.1:7/d'",
             "jdbc:postgresql://127.0.0.1:7/d?user=a&password=p%40",

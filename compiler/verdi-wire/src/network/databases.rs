@@ -8,9 +8,10 @@
 
 use super::address::Account;
 use super::link::Link;
+use super::precautions::{Precaution, precautions};
 use super::servers::Query;
 use super::{Hub, LinkId, Network};
-use crate::protocols::{Session, redis};
+use crate::protocols::redis;
 use crate::rules::NodeId;
 use crate::watch::Halt;
 use anyhow::{anyhow, ensure};
@@ -34,17 +35,42 @@ pub(super) struct Pending {
     visited: BTreeSet<String>,
 }
 
+/// What the driver must do in a database before a request may go there.
+pub(super) enum Demand {
+    Precaution(Precaution),
+    /// Choose it, and run the deferred commands. The process has logged in with these `options`.
+    Settle {
+        options: Option<String>,
+    },
+}
+
 impl Hub<'_> {
     /// The database that the driver must prepare before the next request of a link may go to its server.
-    pub(super) fn demand(&self, link: &Link) -> Option<String> {
-        let Target::Pending(pending) = self.databases.get(&link.service)? else { return None };
+    pub(super) fn demand(&self, link: &Link) -> Option<(String, Demand)> {
+        let login = link.login()?;
         let exchange = link.waiting()?;
+        let database = exchange.database.clone()?;
+
+        let line = exchange.line.as_ref().map_or("", |line| line.text.as_str());
+        for precaution in precautions(self.rules.nodes[link.service].protocol(), line) {
+            if !self.precautions.contains(&(link.service, database.clone(), precaution.clone())) {
+                return Some((database, Demand::Precaution(precaution)));
+            }
+        }
+
+        let Target::Pending(pending) = self.databases.get(&link.service)? else { return None };
         let settles = exchange.rule.is_some() || exchange.database == pending.default;
-        exchange.database.clone().filter(|_| settles && link.login().is_some())
+        settles.then(|| (database, Demand::Settle { options: Account::of_session(login).options }))
     }
 
     /// Records that the next request of a link goes to its server.
     pub(super) fn record_visit(&mut self, link: &Link) {
+        if let Some(exchange) = link.waiting().filter(|_| link.login().is_some())
+            && let Some(line) = &exchange.line
+        {
+            self.note_request(link.service, &line.text, link.asker().filter(|_| exchange.rule.is_none()));
+        }
+
         if let (Some(pending), Some(exchange), Some(_)) =
             (self.pending(link.service), link.waiting(), link.login())
         {
@@ -111,17 +137,8 @@ impl Hub<'_> {
 impl Network<'_, '_> {
     /// Decides how to log in at a server, before its first reset. Logs in at once if the database is known.
     pub(super) fn choose_database(&mut self, server: NodeId) -> Result<(), Halt> {
-        let is_redis = self.hub.rules.nodes[server].protocol() == Protocol::Redis;
-        let written = self.written_account(server);
-        let given = if is_redis { Account::default() } else { self.account_in_env_rules() };
-        let defaults = if is_redis {
-            Account { database: Some(redis::DEFAULT_DATABASE.to_owned()), ..Account::default() }
-        } else {
-            Account::in_variables(|name| std::env::var(name).ok())
-        };
-
-        let named = written.database.clone().or_else(|| given.database.clone());
-        let account = written.or(self.connected_account(server)).or(given).or(defaults);
+        let named = self.written_account(server).or(self.account_in_env_rules(server)).database;
+        let account = self.likely_account(server);
         let likely = account.database.clone().or_else(|| account.user.clone());
         self.accounts.insert(server, account);
 
@@ -137,8 +154,20 @@ impl Network<'_, '_> {
         Ok(())
     }
 
+    /// How to log in at a server, from all that is known now.
+    pub(super) fn likely_account(&self, server: NodeId) -> Account {
+        let defaults = if self.hub.rules.nodes[server].protocol() == Protocol::Redis {
+            Account { database: Some(redis::DEFAULT_DATABASE.to_owned()), ..Account::default() }
+        } else {
+            // Not every client reads `PGOPTIONS`, so the shell's would be a guess.
+            Account { options: None, ..Account::in_variables(|name| std::env::var(name).ok()) }
+        };
+        let known = self.written_account(server).or(self.connected_account(server));
+        known.or(self.account_in_env_rules(server)).or(defaults)
+    }
+
     /// The login in the server's address, or else in the addresses that `runs` and `env` give to processes.
-    fn written_account(&self, server: NodeId) -> Account {
+    pub(super) fn written_account(&self, server: NodeId) -> Account {
         let mut account = self.servers[&server].account.clone();
         for port in self.ports.iter().filter(|port| port.service == server) {
             let launch = self.launch(port.asker);
@@ -150,7 +179,11 @@ impl Network<'_, '_> {
     }
 
     /// The variables of libpq that `env` rules set.
-    fn account_in_env_rules(&self) -> Account {
+    fn account_in_env_rules(&self, server: NodeId) -> Account {
+        if self.hub.rules.nodes[server].protocol() != Protocol::Postgres {
+            return Account::default();
+        }
+
         let variables: Vec<_> =
             self.hub.rules.processes().flat_map(|node| self.launch(node).environment).collect();
         Account::in_variables(|name| {
@@ -165,11 +198,7 @@ impl Network<'_, '_> {
         logins
             .chain(sessions)
             .filter(|session| session.refusal.is_none())
-            .map(|Session { user, database, .. }| Account {
-                user: user.clone(),
-                password: None,
-                database: database.clone(),
-            })
+            .map(Account::of_session)
             .fold(Account::default(), Account::or)
     }
 
@@ -190,12 +219,18 @@ impl Network<'_, '_> {
         }
     }
 
-    /// Runs the deferred commands in each database for which a request is held, and lets the requests go on.
+    /// Prepares each database for which a request is held, and lets the requests go on.
     pub(super) fn serve_demands(&mut self) -> Result<(), Halt> {
-        while let Some((server, database)) =
+        while let Some((server, (database, demand))) =
             self.links.values().find_map(|link| Some((link.service, self.hub.demand(link)?)))
         {
-            self.settle(server, database)?;
+            match demand {
+                Demand::Precaution(precaution) => self.take_precaution(server, &database, precaution),
+                Demand::Settle { options } => {
+                    self.adopt_options(server, &database, options);
+                    self.settle(server, database)?;
+                }
+            }
 
             let links: Vec<LinkId> = self.links.keys().copied().collect();
             for link in links {
@@ -203,6 +238,16 @@ impl Network<'_, '_> {
             }
         }
         Ok(())
+    }
+
+    /// Gives rules the `options` of a process, unless they have some.
+    fn adopt_options(&mut self, server: NodeId, database: &str, options: Option<String>) {
+        if let Some(account) = self.accounts.get_mut(&server).filter(|account| account.options.is_none()) {
+            account.options = options;
+            if let Some(link) = self.sessions.remove(&(server, database.to_owned())) {
+                self.links.remove(&link);
+            }
+        }
     }
 
     /// Runs the deferred commands in a database, and makes it that of its server for the rest of the drive.
@@ -216,6 +261,13 @@ impl Network<'_, '_> {
         for command in commands.iter().filter(|_| !is_too_late) {
             self.query(server, &database, command)?;
         }
+        if let Some(at) = self.saved_at(server, &database).filter(|_| !commands.is_empty())
+            && let Some(backup) = &mut self.saved[at].backup
+        {
+            // What the reset has changed is no write of the run.
+            let _ = backup.begin_run();
+        }
+
         self.hub.databases.insert(server, Target::Known(database.clone()));
         self.hub.late_resets.insert(server);
         if is_too_late {
@@ -230,9 +282,9 @@ impl Network<'_, '_> {
         Ok(())
     }
 
-    /// Says which rules were left out for lack of a database.
+    /// Says which rules were left out for lack of a database, and which tables have changed without a rule.
     pub(crate) fn warnings(&self) -> Vec<String> {
-        let mut warnings = Vec::new();
+        let mut warnings = self.hub.history.warnings.clone();
         for (server, target) in &self.hub.databases {
             let name = self.hub.rules.name(*server);
             let advice = format!("name the database in the address of `{name}`");

@@ -2,6 +2,7 @@
 
 use super::address::Account;
 use super::link::{Link, Origin};
+use super::precautions::precautions;
 use super::{LinkId, Network};
 use crate::lines::fill::Filled;
 use crate::lines::shape::without_columns;
@@ -19,6 +20,11 @@ pub(crate) const TICK: Duration = Duration::from_millis(20);
 
 /// How long a run waits for an answer that the model neither expects nor can ask about.
 const GRACE: Duration = Duration::from_millis(100);
+
+/// The `options` of a process must not keep rules from writing, or hide the default schemas from them.
+const LIFT_RESTRICTIONS: &str = r#"SET statement_timeout = 0; SET lock_timeout = 0;
+    SET default_transaction_read_only = off;
+    SELECT set_config('search_path', concat_ws(',', nullif(current_setting('search_path'), ''), '"$user",public'), false)"#;
 
 /// A request that waits for a lock.
 pub(crate) struct Blocked {
@@ -38,7 +44,7 @@ pub(super) struct Query {
 }
 
 impl Query {
-    fn sql(sql: &str) -> Self {
+    pub(super) fn sql(sql: &str) -> Self {
         Self { bytes: postgres::query(sql), shown: sql.to_owned() }
     }
 
@@ -72,6 +78,7 @@ impl Network<'_, '_> {
             return self.request(node, text, &shown).map(drop);
         }
 
+        self.hub.note_request(node, &shown, None);
         self.run_or_defer(node, Query { bytes: self.encode(node, text), shown })
     }
 
@@ -107,12 +114,16 @@ impl Network<'_, '_> {
         answer
     }
 
+    /// Runs the request of a rule, once the data that it may change is backed up.
     pub(super) fn query(&mut self, server: NodeId, database: &str, query: &Query) -> Result<Answer, Halt> {
         let link = self.session(server, database)?;
+        for precaution in precautions(self.hub.rules.nodes[server].protocol(), &query.shown) {
+            self.take_precaution(server, database, precaution);
+        }
         self.query_on(link, query)
     }
 
-    fn query_on(&mut self, link: LinkId, query: &Query) -> Result<Answer, Halt> {
+    pub(super) fn query_on(&mut self, link: LinkId, query: &Query) -> Result<Answer, Halt> {
         self.ask(link, query.bytes.clone(), None)?;
         self.await_answer(link, &query.shown)
     }
@@ -121,7 +132,9 @@ impl Network<'_, '_> {
     fn inspect(&mut self, server: NodeId, query: &Query) -> Result<Answer, Halt> {
         let database = self.hub.database(server).or_else(|| self.logins.get(&server)?.database.clone());
         // Before the first login, no process can have a lock or wait for one.
-        database.map_or_else(|| Ok(Answer::default()), |database| self.query(server, &database, query))
+        let Some(database) = database else { return Ok(Answer::default()) };
+        let link = self.session(server, &database)?;
+        self.query_on(link, query)
     }
 
     fn sql(&mut self, server: NodeId, sql: &str) -> Result<Vec<String>, Halt> {
@@ -162,6 +175,24 @@ impl Network<'_, '_> {
             return Ok(*link);
         }
 
+        let options = self.accounts[&server].options.clone();
+        let is_borrowed = options.is_some()
+            && self.servers[&server].account.options.is_none()
+            && self.hub.rules.nodes[server].protocol() == Protocol::Postgres;
+        let link = self.log_in(server, database, options)?;
+        if is_borrowed {
+            self.query_on(link, &Query::sql(LIFT_RESTRICTIONS))?;
+        }
+        self.sessions.insert(key, link);
+        Ok(link)
+    }
+
+    pub(super) fn log_in(
+        &mut self,
+        server: NodeId,
+        database: &str,
+        options: Option<String>,
+    ) -> Result<LinkId, Halt> {
         let Account { user, password, .. } = self.accounts[&server].clone();
         let mut out = Outgoing::default();
         let mut greetings = Vec::new();
@@ -176,15 +207,18 @@ impl Network<'_, '_> {
             let user = user.or_else(|| self.logins.get(&server)?.user.clone()).ok_or_else(|| {
                 anyhow!("`drive` does not know which user to log in as at `{name}`; {LOGIN}")
             })?;
+            let options = Vec::from_iter(options.map(|options| ("options".to_owned(), options)));
             greetings.push(Query::sql("SELECT 1"));
-            Box::new(Postgres::logging_in(Login { user, password, database: database.to_owned() }, &mut out))
+            Box::new(Postgres::logging_in(
+                Login { user, password, database: database.to_owned(), options },
+                &mut out,
+            ))
         };
 
         let link = self.add_link(Origin::Driver, server, None, codec, out)?;
         for greeting in &greetings {
             self.query_on(link, greeting)?;
         }
-        self.sessions.insert(key, link);
         Ok(link)
     }
 

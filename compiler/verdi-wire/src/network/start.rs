@@ -142,6 +142,7 @@ impl Network<'_, '_> {
         self.hub.forget_deferred();
         for node in rules.processes() {
             let is_stale = self.has_ended(node)
+                || self.hub.history.needs_restarts
                 || restart.stale.contains(&node)
                 || restart.self_starting.contains(&node);
             if self.processes.contains_key(&node)
@@ -153,18 +154,26 @@ impl Network<'_, '_> {
         self.close_links(|link| link.asker().is_some() && !link.has_client())?;
         self.links.values_mut().for_each(|link| link.is_kept = false);
 
-        let is_first = self.starts == 0;
-        let absent = rules
-            .processes()
-            .filter(|node| !self.processes.contains_key(node) && !restart.self_starting.contains(node));
-        for node in absent.collect::<Vec<_>>() {
-            self.start(node, false)?;
-            // Their migrations could race.
-            if is_first {
-                self.await_start(node)?;
-            }
-        }
         rules.processes().try_for_each(|node| self.await_start(node))?;
+        self.end_run();
+        if self.hub.history.runs == 0 {
+            self.back_up_named();
+        } else {
+            self.rewind()?;
+        }
+
+        // Processes start one by one, because their migrations could race.
+        let absent: Vec<NodeId> = rules
+            .processes()
+            .filter(|node| !self.processes.contains_key(node) && !restart.self_starting.contains(node))
+            .collect();
+        for node in &absent {
+            self.start(*node, false)?;
+            self.await_start(*node)?;
+        }
+        if !absent.is_empty() {
+            self.mark_start()?;
+        }
 
         for (id, node) in rules.nodes.iter().enumerate().filter(|(id, _)| !restart.self_starting.contains(id))
         {
@@ -176,6 +185,7 @@ impl Network<'_, '_> {
             }
         }
         self.hub.passed.clear();
+        self.begin_run();
         Ok(())
     }
 

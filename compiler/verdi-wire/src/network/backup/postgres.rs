@@ -1,0 +1,213 @@
+//! The backup of a database of PostgreSQL.
+//!
+//! Data is written back in one transaction, so a failure changes nothing. New objects of the schema are
+//! dropped, but only if all old ones are intact: otherwise a new table may be an old one with another name.
+
+mod catalog;
+mod client;
+mod snapshot;
+
+pub(super) use client::ServerError;
+
+use super::{Backup, Source};
+use crate::network::writes::{Changes, names};
+use anyhow::Result;
+use catalog::{Catalog, Schema, Stamps, stamps};
+use client::Client;
+use snapshot::{Removal, Snapshot};
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
+
+/// Finding the changed tables reads all rows. With more bytes than this, only the first runs are watched.
+const WATCHED_SIZE_MAX: usize = 1 << 20;
+const WATCHED_RUNS_MIN: u64 = 20;
+
+/// A statement for each prepared transaction, which ends it.
+const ROLLBACKS: &str =
+    "SELECT format('ROLLBACK PREPARED %L', gid) FROM pg_prepared_xacts WHERE database = current_database()";
+
+/// For times at which no lock can belong to a process that waits for the proxy.
+const WAIT_FOR_LOCKS: &str = "lock_timeout = '5s'";
+
+pub(super) struct PostgresBackup {
+    connection: Connection,
+    catalog: Catalog,
+    original: Snapshot,
+    start: Snapshot,
+    /// The result of [`ROLLBACKS`] before the drive. Those transactions stay.
+    prepared: Vec<String>,
+    /// The stamps at the beginning of the current run, if that is watched.
+    before_run: Option<Stamps>,
+    runs: u64,
+    changed: BTreeSet<String>,
+}
+
+struct Connection {
+    source: Source,
+    client: Option<Client>,
+}
+
+impl Connection {
+    /// Does some work, after a new login if an error or a `reset` has ended the last connection.
+    fn with<T>(&mut self, work: impl FnOnce(&mut Client) -> Result<T>) -> Result<T> {
+        let alive = self.client.take().and_then(|mut client| client.run("").is_ok().then_some(client));
+        let mut client = alive.map_or_else(|| Client::connect(&self.source), Ok)?;
+        let result = work(&mut client)?;
+        self.client = Some(client);
+        Ok(result)
+    }
+}
+
+impl PostgresBackup {
+    /// Leaves no connection open, because a process may drop and create its database while it starts.
+    pub(super) fn take(source: Source) -> Result<Self> {
+        let mut client = Client::connect(&source)?;
+        client.run(&format!("SET {WAIT_FOR_LOCKS}"))?;
+        let original = Snapshot::read(&mut client)?;
+        Ok(Self {
+            connection: Connection { source, client: None },
+            catalog: Catalog::default(),
+            start: original.clone(),
+            prepared: client.column(ROLLBACKS)?,
+            before_run: Some(original.stamps.clone()),
+            original,
+            runs: 0,
+            changed: BTreeSet::new(),
+        })
+    }
+
+    fn roll_back_prepared(&mut self) -> Result<()> {
+        self.connection.with(|client| {
+            let rollbacks = client.column(ROLLBACKS)?;
+            rollbacks.iter().filter(|it| !self.prepared.contains(it)).try_for_each(|it| client.run(it))
+        })
+    }
+
+    fn read_stamps(&mut self) -> Result<Stamps> {
+        self.connection.with(|client| {
+            self.catalog.refresh(client)?;
+            stamps(client, &self.catalog.relations)
+        })
+    }
+
+    fn read_schema(&mut self) -> Result<Schema> {
+        self.connection.with(|client| {
+            client.run(&format!("BEGIN; SET LOCAL {WAIT_FOR_LOCKS}"))?;
+            let schema = Schema::read(client)?;
+            client.run("COMMIT").map(|()| schema)
+        })
+    }
+
+    /// Names the objects that differ from the original.
+    fn differences(&mut self) -> Result<Option<String>> {
+        const SHOWN_MAX: usize = 5;
+        let present = self.read_schema()?;
+        let lost = self.original.schema.without(&present);
+        let verb = if lost.is_empty() { "created" } else { "altered or dropped" };
+        let objects = if lost.is_empty() { present.without(&self.original.schema) } else { lost };
+
+        let shown: Vec<&str> = objects.iter().take(SHOWN_MAX).map(|it| it.name.as_str()).collect();
+        let more = if objects.len() > SHOWN_MAX { ", …" } else { "" };
+        Ok((!shown.is_empty()).then(|| format!("the drive has {verb} {}{more}", shown.join(", "))))
+    }
+}
+
+impl Backup for PostgresBackup {
+    fn mark_start(&mut self) -> Result<()> {
+        self.start = self.connection.with(Snapshot::read)?;
+        Ok(())
+    }
+
+    fn rewind(&mut self) -> Result<bool> {
+        self.roll_back_prepared()?;
+        self.connection.with(|client| {
+            self.catalog.refresh(client)?;
+            if self.catalog.stamp != self.start.schema_stamp {
+                let present = Schema::read(client)?;
+                if !present.is_part_of(&self.start.schema) || !self.start.schema.is_part_of(&present) {
+                    return Ok(false);
+                }
+            }
+            client.run("BEGIN; SET LOCAL synchronous_commit = off")?;
+            self.start.write(client, &mut self.catalog, Removal::Delete).map(|()| true)
+        })
+    }
+
+    fn restore(&mut self, _: bool) -> Result<Option<String>> {
+        self.roll_back_prepared()?;
+        let present = self.read_schema()?;
+
+        // A migration that cannot be undone keeps its rows too, such as the record that it has run.
+        let is_migrated = !self.original.schema.is_part_of(&present)
+            && !self.original.schema.is_part_of(&self.start.schema);
+        let snapshot = if is_migrated { &mut self.start } else { &mut self.original };
+        let is_intact = snapshot.schema.is_part_of(&present);
+
+        let mut attempt = |drops_newer: bool, removal: Removal| {
+            self.connection.with(|client| {
+                client.run(&format!("BEGIN; SET LOCAL {WAIT_FOR_LOCKS}"))?;
+                if drops_newer {
+                    snapshot.drop_newer(client, &present)?;
+                }
+                let mut catalog = Catalog::read(client)?;
+                snapshot.write(client, &mut catalog, removal)
+            })
+        };
+        // Each fallback needs fewer rights and locks.
+        attempt(is_intact, Removal::Truncate)
+            .or_else(|_| attempt(is_intact, Removal::Delete))
+            .or_else(|_| attempt(false, Removal::Delete))?;
+
+        let rest = if is_migrated {
+            "the data is as it was after the processes had started"
+        } else {
+            "the tables that have kept their columns have their rows back"
+        };
+        Ok(self.differences()?.map(|differences| format!("{differences}; {rest}")))
+    }
+
+    fn script(&self) -> (Vec<u8>, &'static str) {
+        (self.original.script(), "psql")
+    }
+
+    fn end_backends(&mut self, backends: &[i32]) -> Result<()> {
+        let sql = format!(
+            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+             WHERE pid = ANY (ARRAY{backends:?}::int[]) AND datname = current_database()"
+        );
+        let deadline = Instant::now() + self.connection.source.answer_time();
+        self.connection.with(|client| {
+            while !client.column(&sql)?.is_empty() && Instant::now() < deadline {
+                std::thread::sleep(Duration::from_millis(2));
+            }
+            Ok(())
+        })
+    }
+
+    fn has_object(&self, name: &str) -> bool {
+        self.original.schema.0.iter().any(|object| names(&object.name).iter().skip(1).any(|it| it == name))
+    }
+
+    fn begin_run(&mut self) -> Result<()> {
+        self.before_run = None;
+        self.runs += 1;
+        if self.start.size <= WATCHED_SIZE_MAX || self.runs <= WATCHED_RUNS_MIN {
+            self.before_run = Some(self.read_stamps()?);
+        }
+        Ok(())
+    }
+
+    fn end_run(&mut self) -> Result<()> {
+        let Some(before) = self.before_run.take() else { return Ok(()) };
+        for (name, stamp) in self.read_stamps()? {
+            if before.get(&name).is_some_and(|old| *old != stamp) {
+                self.changed.insert(name);
+            }
+        }
+        Ok(())
+    }
+
+    fn changes(&mut self) -> Result<Changes> {
+        self.connection.with(|client| catalog::changes(client, &self.changed))
+    }
+}

@@ -1,0 +1,171 @@
+//! A blocking connection for simple queries and `COPY`.
+
+use crate::network::backup::{Source, check_size};
+use crate::protocols::postgres::{Login, Postgres, query};
+use crate::protocols::{Codec, Outgoing};
+use anyhow::{Context, Result, anyhow, bail};
+use bytes::BytesMut;
+use fallible_iterator::FallibleIterator;
+use postgres_protocol::message::backend::{DataRowBody, ErrorResponseBody, Message};
+use postgres_protocol::message::frontend;
+use std::fmt;
+use std::io::{ErrorKind, Read, Write};
+use std::net::TcpStream;
+
+/// With these settings, values survive as text, and rows come completely and in their order.
+const SETTINGS: &str = "SET extra_float_digits = 3; SET DateStyle = ISO; SET IntervalStyle = postgres;
+    SET xmloption = content; SET array_nulls = on; SET standard_conforming_strings = on;
+    SET row_security = off; SET synchronize_seqscans = off; SET client_min_messages = error; SET jit = off;
+    SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0; SET lock_timeout = '100ms';
+    SET default_transaction_read_only = off; SET default_transaction_isolation = 'repeatable read'";
+
+const CHUNK_SIZE: usize = 1 << 14;
+
+#[derive(Debug, Default)]
+pub(in crate::network::backup) struct ServerError {
+    code: String,
+    message: String,
+}
+
+impl ServerError {
+    fn read(body: &ErrorResponseBody) -> Result<Self> {
+        let mut error = Self::default();
+        let mut fields = body.fields();
+        while let Some(field) = fields.next()? {
+            let text = String::from_utf8_lossy(field.value_bytes()).into_owned();
+            match field.type_() {
+                b'C' => error.code = text,
+                b'M' => error.message = text,
+                _ => {}
+            }
+        }
+        Ok(error)
+    }
+
+    /// Whether it is a lock timeout, a serialization failure or a deadlock.
+    pub(in crate::network::backup) fn is_conflict(&self) -> bool {
+        ["55P03", "40001", "40P01"].contains(&self.code.as_str())
+    }
+}
+
+impl fmt::Display for ServerError {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(&self.message)
+    }
+}
+
+impl std::error::Error for ServerError {}
+
+#[derive(Default)]
+struct Output {
+    rows: Vec<Vec<String>>,
+    copied: Vec<u8>,
+}
+
+/// After an error, a client must be dropped. That rolls its transaction back.
+pub(super) struct Client {
+    stream: TcpStream,
+    input: BytesMut,
+}
+
+impl Client {
+    pub(super) fn connect(source: &Source) -> Result<Self> {
+        let login = Login {
+            user: source.account.user.clone().context("its user is unknown")?,
+            password: source.account.password.clone(),
+            database: source.database.clone(),
+            options: Vec::new(),
+        };
+        let mut client = Self { stream: source.connect()?, input: BytesMut::new() };
+        let mut out = Outgoing::default();
+        let mut codec = Postgres::logging_in(login, &mut out);
+        while !codec.is_ready() {
+            if let Some(refusal) = codec.session().and_then(|session| session.refusal.as_ref()) {
+                bail!("{refusal}");
+            }
+            client.stream.write_all(&out.to_server.split())?;
+            client.receive()?;
+            codec
+                .idle(&mut client.input, &mut out)
+                .map_err(|_| anyhow!("the server does not speak the protocol of PostgreSQL"))?;
+        }
+
+        client.stream.set_read_timeout(Some(source.answer_time()))?;
+        client.run(SETTINGS)?;
+        // Triggers, rules and foreign keys stay quiet.
+        client.run("SET session_replication_role = replica").context("its user is no superuser")?;
+        Ok(client)
+    }
+
+    pub(super) fn run(&mut self, sql: &str) -> Result<()> {
+        self.copy_in(sql, &[])
+    }
+
+    /// The rows of all statements. `NULL` is the empty text.
+    pub(super) fn rows<const N: usize>(&mut self, sql: &str) -> Result<Vec<[String; N]>> {
+        let rows = self.exchange(sql, &[])?.rows.into_iter();
+        rows.map(|row| <[String; N]>::try_from(row).map_err(|_| anyhow!("a row has other columns"))).collect()
+    }
+
+    pub(super) fn column(&mut self, sql: &str) -> Result<Vec<String>> {
+        Ok(self.rows::<1>(sql)?.into_iter().flatten().collect())
+    }
+
+    pub(super) fn copy_out(&mut self, sql: &str) -> Result<Vec<u8>> {
+        Ok(self.exchange(sql, &[])?.copied)
+    }
+
+    pub(super) fn copy_in(&mut self, sql: &str, data: &[u8]) -> Result<()> {
+        self.exchange(sql, data).map(drop)
+    }
+
+    fn exchange(&mut self, sql: &str, data: &[u8]) -> Result<Output> {
+        self.stream.write_all(&query(sql))?;
+        let mut output = Output::default();
+        let mut size = 0;
+        loop {
+            match Message::parse(&mut self.input)? {
+                None => self.receive()?,
+                Some(Message::ReadyForQuery(_)) => return Ok(output),
+                Some(Message::ErrorResponse(body)) => return Err(ServerError::read(&body)?.into()),
+                Some(Message::DataRow(body)) => {
+                    size += body.buffer().len();
+                    output.rows.push(cells(&body)?);
+                }
+                Some(Message::CopyData(body)) => output.copied.extend_from_slice(body.data()),
+                Some(Message::CopyInResponse(_)) => self.send_data(data)?,
+                Some(_) => {}
+            }
+            check_size(size + output.copied.len())?;
+        }
+    }
+
+    fn send_data(&mut self, data: &[u8]) -> Result<()> {
+        let mut bytes = BytesMut::new();
+        for chunk in data.chunks(CHUNK_SIZE) {
+            frontend::CopyData::new(chunk)?.write(&mut bytes);
+        }
+        frontend::copy_done(&mut bytes);
+        Ok(self.stream.write_all(&bytes)?)
+    }
+
+    fn receive(&mut self) -> Result<()> {
+        let mut buffer = [0; CHUNK_SIZE];
+        match self.stream.read(&mut buffer) {
+            Ok(0) => bail!("the connection has ended"),
+            Ok(length) => self.input.extend_from_slice(&buffer[..length]),
+            Err(error) if error.kind() == ErrorKind::Interrupted => {}
+            Err(error) => return Err(error).context("the server does not answer"),
+        }
+        Ok(())
+    }
+}
+
+fn cells(row: &DataRowBody) -> Result<Vec<String>> {
+    let mut cells = Vec::new();
+    let mut ranges = row.ranges();
+    while let Some(range) = ranges.next()? {
+        cells.push(String::from_utf8_lossy(&row.buffer()[range.unwrap_or_default()]).into_owned());
+    }
+    Ok(cells)
+}

@@ -1,0 +1,224 @@
+//! The data of a database at one time: how it is read, and how it is written back.
+
+use super::catalog::{Catalog, Relation, Schema, Stamps, stamps, truncated_with};
+use super::client::Client;
+use crate::network::backup::{SIZE_MAX, check_size};
+use anyhow::{Context, Result, ensure};
+use rustc_hash::FxHashMap;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+/// In a table of so many bytes, only the rows that differ are replaced. A smaller one keeps its order.
+/// A larger one might be too large to read together with the positions of its rows.
+const PATCHED_SIZES: std::ops::Range<usize> = (1 << 16)..SIZE_MAX / 4;
+
+/// How the present rows of a table are removed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Removal {
+    /// The rows come back in their order, but the table must have no readers.
+    Truncate,
+    Delete,
+}
+
+enum Data {
+    /// The text of `COPY`.
+    Rows {
+        columns: String,
+        text: Vec<u8>,
+    },
+    Script(String),
+}
+
+#[derive(Clone)]
+pub(super) struct Snapshot {
+    pub(super) schema: Schema,
+    pub(super) schema_stamp: Vec<String>,
+    /// The stamps from the last time at which the database had this data.
+    pub(super) stamps: Stamps,
+    pub(super) size: usize,
+    data: Rc<BTreeMap<String, Data>>,
+    /// That of the server, so that no text is converted.
+    encoding: String,
+}
+
+impl Snapshot {
+    pub(super) fn read(client: &mut Client) -> Result<Self> {
+        client.run("BEGIN")?;
+        let catalog = Catalog::read(client)?;
+        let encoding = client.column("SHOW server_encoding")?.concat();
+
+        let mut data = BTreeMap::new();
+        let mut size = 0;
+        for Relation { name, columns, is_writable, script_query, .. } in &catalog.relations {
+            ensure!(*is_writable, "its user may not rewrite `{name}`");
+            if let Some(query) = script_query {
+                let script = client.column(query)?.concat();
+                size += script.len();
+                data.insert(name.clone(), Data::Script(script));
+            } else {
+                let text = client.copy_out(&format!("COPY {name} TO STDOUT (ENCODING '{encoding}')"))?;
+                size += text.len();
+                data.insert(name.clone(), Data::Rows { columns: columns.clone(), text });
+            }
+            check_size(size)?;
+        }
+
+        let stamps = stamps(client, &catalog.relations)?;
+        let schema = Schema::read(client)?;
+        client.run("COMMIT")?;
+        Ok(Self { schema, schema_stamp: catalog.stamp, stamps, size, data: Rc::new(data), encoding })
+    }
+
+    /// Drops the objects that are newer than the snapshot. Fails if an older one goes with them.
+    pub(super) fn drop_newer(&self, client: &mut Client, present: &Schema) -> Result<()> {
+        let newer = present.without(&self.schema);
+        if !newer.is_empty() {
+            client.run(&newer.iter().map(|it| it.removal.as_str()).collect::<Vec<_>>().join(";"))?;
+            ensure!(self.schema.is_part_of(&Schema::read(client)?), "old objects depend on new ones");
+        }
+        Ok(())
+    }
+
+    /// Writes back the relations that have changed and still have their columns, and commits.
+    pub(super) fn write(
+        &mut self,
+        client: &mut Client,
+        catalog: &mut Catalog,
+        removal: Removal,
+    ) -> Result<()> {
+        let mut relations: Vec<&Relation> = catalog.relations.iter().filter(|it| self.fits(it)).collect();
+        let present = stamps(client, relations.iter().copied())?;
+        let has_changed =
+            |relation: &Relation| present.get(&relation.name) != self.stamps.get(&relation.name);
+
+        let mut truncated = BTreeMap::new();
+        if removal == Removal::Truncate {
+            let tables = relations.iter().filter(|it| it.script_query.is_none() && has_changed(it));
+            truncated = truncated_with(client, &tables.map(|it| it.name.as_str()).collect::<Vec<_>>())?;
+        }
+        relations.retain(|it| has_changed(it) || truncated.contains_key(&it.name));
+
+        client.run(&relations.iter().map(|it| it.suspend.as_str()).collect::<String>())?;
+        truncate(client, &truncated, &relations)?;
+        for Relation { name, .. } in relations.iter().copied() {
+            match &self.data[name] {
+                Data::Script(script) => client.run(script)?,
+                Data::Rows { columns, text } if removal == Removal::Truncate => {
+                    client.copy_in(&self.copy_statement(name, columns), text)?;
+                }
+                Data::Rows { columns, text } => self.replace_rows(client, name, columns, text)?,
+            }
+        }
+        client.run(&relations.iter().map(|it| it.resume.as_str()).collect::<String>())?;
+
+        // A materialized view that has been emptied or filled has another query for its stamp.
+        let names: Vec<String> = relations.iter().map(|it| it.name.clone()).collect();
+        catalog.refresh(client)?;
+        let written = stamps(client, catalog.relations.iter().filter(|it| names.contains(&it.name)))?;
+        client.run("COMMIT")?;
+        self.stamps.extend(written);
+        Ok(())
+    }
+
+    fn fits(&self, relation: &Relation) -> bool {
+        match self.data.get(&relation.name) {
+            Some(Data::Rows { columns, .. }) => {
+                let has_column = |column: &str| relation.columns.split(", ").any(|it| it == column);
+                relation.script_query.is_none()
+                    && columns.len() == relation.columns.len()
+                    && columns.split(", ").all(has_column)
+            }
+            Some(Data::Script(_)) => relation.script_query.is_some(),
+            None => false,
+        }
+    }
+
+    fn replace_rows(&self, client: &mut Client, table: &str, columns: &str, text: &[u8]) -> Result<()> {
+        let copy = self.copy_statement(table, columns);
+        if !PATCHED_SIZES.contains(&text.len()) || columns.is_empty() {
+            return client.copy_in(&format!("DELETE FROM ONLY {table}; {copy}"), text);
+        }
+
+        let encoding = &self.encoding;
+        let read =
+            format!("COPY (SELECT ctid, {columns} FROM ONLY {table}) TO STDOUT (ENCODING '{encoding}')");
+        let (surplus, missing) = difference(text, &client.copy_out(&read)?)?;
+        let delete = format!("DELETE FROM ONLY {table} WHERE ctid = ANY ('{{{}}}')", surplus.join(","));
+        client.copy_in(&format!("{delete}; {copy}"), &missing)
+    }
+
+    fn copy_statement(&self, table: &str, columns: &str) -> String {
+        let list = if columns.is_empty() { String::new() } else { format!(" ({columns})") };
+        format!("COPY {table}{list} FROM STDIN (ENCODING '{}')", self.encoding)
+    }
+
+    /// The data as input for `psql`.
+    pub(super) fn script(&self) -> Vec<u8> {
+        let mut script =
+            b"\\set ON_ERROR_STOP on\nBEGIN;\nSET session_replication_role = replica;\n".to_vec();
+        let mut rest = String::new();
+        for (name, data) in self.data.iter() {
+            match data {
+                Data::Rows { columns, text } => {
+                    let head = format!("DELETE FROM ONLY {name};\n{};\n", self.copy_statement(name, columns));
+                    script.extend_from_slice(head.as_bytes());
+                    script.extend_from_slice(text);
+                    script.extend_from_slice(b"\\.\n");
+                }
+                Data::Script(statements) => rest.extend([statements.as_str(), "\n"]),
+            }
+        }
+        script.extend_from_slice(format!("{rest}COMMIT;\n").as_bytes());
+        script
+    }
+}
+
+/// Empties the result of [`truncated_with`], if all its rows are among those that will be `written`.
+fn truncate(client: &mut Client, tables: &BTreeMap<String, bool>, written: &[&Relation]) -> Result<()> {
+    let mut targets = Vec::new();
+    for (name, is_partitioned) in tables {
+        ensure!(*is_partitioned || written.iter().any(|it| it.name == *name), "`{name}` has no backup");
+        targets.push(if *is_partitioned { name.clone() } else { format!("ONLY {name}") });
+    }
+    if targets.is_empty() { Ok(()) } else { client.run(&format!("TRUNCATE {}", targets.join(", "))) }
+}
+
+/// The quoted positions of the rows to delete, and the rows to add. `present` rows begin with a position.
+fn difference(saved: &[u8], present: &[u8]) -> Result<(Vec<String>, Vec<u8>)> {
+    let mut wanted: FxHashMap<&[u8], usize> = FxHashMap::default();
+    for row in rows(saved) {
+        *wanted.entry(row).or_default() += 1;
+    }
+    let mut take = |row: &[u8]| match wanted.get_mut(row) {
+        Some(count) if *count > 0 => {
+            *count -= 1;
+            true
+        }
+        _ => false,
+    };
+
+    let mut surplus = Vec::new();
+    for row in rows(present) {
+        let tab = row.iter().position(|byte| *byte == b'\t').context("a row has no position")?;
+        if !take(&row[tab + 1..]) {
+            surplus.push(format!("\"{}\"", String::from_utf8_lossy(&row[..tab])));
+        }
+    }
+    Ok((surplus, rows(saved).filter(|row| take(row)).flatten().copied().collect()))
+}
+
+fn rows(text: &[u8]) -> impl Iterator<Item = &[u8]> {
+    text.split_inclusive(|byte| *byte == b'\n')
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn equal_rows_are_counted() {
+        let (surplus, missing) = difference(b"a\na\nb\n", b"(0,1)\ta\n(0,2)\tb\n(0,3)\tb\n").unwrap();
+        assert_eq!(surplus, ["\"(0,3)\""]);
+        assert_eq!(missing, b"a\n");
+    }
+}

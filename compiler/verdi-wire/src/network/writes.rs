@@ -1,0 +1,157 @@
+//! Finds the writes that no statement shows: those of functions, triggers and cascades.
+//!
+//! The server says which tables have changed. The words of statements only say which changes need no warning.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+/// What the runs have changed in one database.
+#[derive(Default)]
+pub(super) struct Changes {
+    /// Each changed table, with the names through which a statement can write to it.
+    pub(super) tables: BTreeMap<String, Vec<String>>,
+    /// The name and the body of each function that may write.
+    pub(super) functions: Vec<[String; 2]>,
+}
+
+/// What the SQL statements of all runs have named.
+#[derive(Default)]
+pub(super) struct Statements {
+    /// The tables that they write to. An unmapped statement among them has a warning of its own.
+    targets: BTreeSet<String>,
+    mapped_calls: BTreeSet<String>,
+    unmapped_calls: BTreeSet<String>,
+}
+
+impl Statements {
+    pub(super) fn add(&mut self, sql: &str, is_mapped: bool) {
+        let targets = targets(sql);
+        let known = if is_mapped { &mut self.mapped_calls } else { &mut self.unmapped_calls };
+        known.extend(calls(sql).filter(|name| !targets.contains(name)));
+        self.targets.extend(targets);
+    }
+
+    pub(super) fn warnings(&self, changes: &Changes) -> Vec<String> {
+        let mut warnings = Vec::new();
+        let mut explained = changes.tables_among(&self.targets);
+        for function in &self.unmapped_calls {
+            let written = changes.tables_among(&targets(&changes.code_of(function)));
+            if !written.is_empty() {
+                let list = written.join(", ");
+                warnings.push(format!("no rule maps a call of {function}(), which writes to {list}"));
+            }
+            explained.extend(written);
+        }
+
+        for function in &self.mapped_calls {
+            let code = changes.code_of(function);
+            // A statement that the function puts together may write to any table.
+            if names(&code).iter().any(|word| word == "execute") {
+                return warnings;
+            }
+            explained.extend(changes.tables_among(&targets(&code)));
+        }
+
+        let tables = changes.tables.keys().map(String::as_str);
+        let others: Vec<&str> = tables.filter(|table| !explained.contains(table)).collect();
+        if !others.is_empty() {
+            warnings.push(format!(
+                "a trigger, a cascade or another write that no rule maps has changed {}",
+                others.join(", ")
+            ));
+        }
+        warnings
+    }
+}
+
+impl Changes {
+    fn tables_among(&self, targets: &BTreeSet<String>) -> Vec<&str> {
+        let is_target = |alias: &String| names(alias).first().is_some_and(|name| targets.contains(name));
+        let tables = self.tables.iter().filter(|(_, aliases)| aliases.iter().any(is_target));
+        tables.map(|(table, _)| table.as_str()).collect()
+    }
+
+    /// The bodies of a function and of all that it calls.
+    fn code_of(&self, function: &str) -> String {
+        let mut code = String::new();
+        let mut seen = BTreeSet::from([function.to_owned()]);
+        let mut pending = vec![function.to_owned()];
+        while let Some(next) = pending.pop() {
+            for [_, body] in self.functions.iter().filter(|[name, _]| name.to_lowercase() == next) {
+                code.extend([body.as_str(), ";"]);
+                pending.extend(calls(body).filter(|name| seen.insert(name.clone())));
+            }
+        }
+        code
+    }
+}
+
+fn is_in_name(sign: char) -> bool {
+    sign.is_alphanumeric() || matches!(sign, '_' | '.' | '"')
+}
+
+/// The words of a text, with their schemas and quotes. Strings count too, since they may be code.
+pub(super) fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|sign| !is_in_name(sign)).filter(|word| !word.is_empty())
+}
+
+/// The words of a text in lower case, without schemas and quotes.
+pub(super) fn names(text: &str) -> Vec<String> {
+    words(text).map(bare).collect()
+}
+
+fn bare(word: &str) -> String {
+    word.rsplit('.').next().unwrap_or(word).trim_matches('"').to_lowercase()
+}
+
+/// The names that stand before a parenthesis.
+fn calls(sql: &str) -> impl Iterator<Item = String> {
+    sql.rsplit('(')
+        .skip(1)
+        .filter_map(|before| before.trim_end().rsplit(|sign| !is_in_name(sign)).next())
+        .map(bare)
+}
+
+/// The names that stand where statements have the tables that they write to.
+fn targets(sql: &str) -> BTreeSet<String> {
+    let mut found = BTreeSet::new();
+    for statement in sql.split(';') {
+        let mut names = names(statement);
+        names.retain(|name| !["only", "table", "from"].contains(&name.as_str()));
+        for (at, name) in names.iter().enumerate() {
+            match name.as_str() {
+                "into" | "update" | "delete" | "copy" => found.extend(names.get(at + 1).cloned()),
+                "truncate" => found.extend(names[at + 1..].iter().cloned()),
+                _ => {}
+            }
+        }
+    }
+    found
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn warnings(sql: &str, is_mapped: bool) -> String {
+        let functions = [["outer", "SELECT s.add (1)"], ["add", "INSERT INTO s.\"Items\" SELECT outer()"]];
+        let changes = Changes {
+            tables: BTreeMap::from([("s.part".to_owned(), vec!["part".to_owned(), "Items".to_owned()])]),
+            functions: functions.map(|function| function.map(str::to_owned)).to_vec(),
+        };
+        let mut statements = Statements::default();
+        statements.add(sql, is_mapped);
+        statements.warnings(&changes).concat()
+    }
+
+    #[test]
+    fn a_mapped_write_explains_a_change_and_a_mapped_read_does_not() {
+        for sql in ["SELECT outer()", "DELETE FROM ONLY part", "TRUNCATE a, Items"] {
+            assert_eq!(warnings(sql, true), "", "{sql}");
+        }
+        assert!(warnings("SELECT count(*) FROM part FOR UPDATE", true).ends_with("has changed s.part"));
+        assert_eq!(
+            warnings("SELECT outer()", false),
+            "no rule maps a call of outer(), which writes to s.part"
+        );
+    }
+}
