@@ -24,6 +24,7 @@ fn redis(stage: &Stage, database: u8, command: &str) -> String {
 }
 
 /// The databases `app`, `dev` and `test` each have the item 7. The process uses `test`, and the shell names `dev`.
+/// The user cannot restore data, so each change stays visible.
 fn with_postgres() -> Stage {
     let mut stage = Stage::new().with_postgres(None);
     let port = stage.postgres_port();
@@ -33,6 +34,7 @@ fn with_postgres() -> Stage {
     stage.set("PGUSER", "app");
     stage.set("PGDATABASE", "dev");
 
+    stage.administer("REVOKE SET ON PARAMETER session_replication_role FROM app");
     stage.create_database("dev");
     stage.create_database("test");
     for database in ["app", "dev", "test"] {
@@ -41,7 +43,7 @@ fn with_postgres() -> Stage {
     stage
 }
 
-/// The databases 0, 3 and 5 each have the item 7. The process uses 3.
+/// The databases 0, 3 and 5 each have the item 7. The process uses 3. The user cannot restore data.
 fn with_redis() -> Stage {
     let mut stage = Stage::new();
     let port = stage.start_redis("");
@@ -49,6 +51,7 @@ fn with_redis() -> Stage {
     stage.set("REDIS", format!("127.0.0.1:{port}"));
     stage.set("USES", "3");
 
+    redis(&stage, 0, "ACL SETUSER default -restore");
     for database in [0, 3, 5] {
         redis(&stage, database, "RPUSH items 7");
     }

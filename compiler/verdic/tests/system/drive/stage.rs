@@ -8,7 +8,7 @@ use std::process::{Child, Command, Stdio};
 
 use rustix::process::Signal;
 
-use crate::servers::postgres::Postgres;
+use crate::servers::postgres::{Postgres, tool_path};
 use crate::servers::{PATIENCE, Server, free_port, installed};
 use crate::{Ended, Folder};
 
@@ -73,6 +73,27 @@ impl Stage {
     pub(super) fn create_database(&mut self, name: &str) {
         let postgres = self.postgres.as_mut().expect("it was added");
         postgres.connect().query(&format!("CREATE DATABASE {name} OWNER app"));
+    }
+
+    /// Runs SQL as the superuser, in the database `postgres`.
+    pub(super) fn administer(&mut self, sql: &str) {
+        self.postgres.as_mut().expect("it was added").connect().query(sql);
+    }
+
+    /// Runs a tool such as `psql` as the user `app`, and returns what it prints.
+    pub(super) fn postgres_tool(&self, tool: &str, database: &str, arguments: &[&str]) -> String {
+        let url = format!("postgres://app@127.0.0.1:{}/{database}", self.postgres_port());
+        let output = self.program(tool_path(tool)).args(arguments).args(["-d", &url]).output();
+        let ended = Ended::from(output.expect("it is installed"));
+        assert_eq!(ended.code, 0, "{}", ended.err);
+        ended.out
+    }
+
+    /// What `pg_dump` prints for a database, without its random key.
+    pub(super) fn dump_postgres(&self, database: &str) -> String {
+        let dump = self.postgres_tool("pg_dump", database, &[]);
+        let is_key = |line: &str| line.starts_with("\\restrict") || line.starts_with("\\unrestrict");
+        dump.split_inclusive('\n').filter(|line| !is_key(line)).collect()
     }
 
     /// Adds Redis. `$REDIS` is its port.

@@ -3,7 +3,7 @@
 use std::io::{BufRead, BufReader, Read, Write};
 use std::os::unix::net::UnixStream;
 use std::os::unix::process::CommandExt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use rustix::process::{Signal, geteuid};
@@ -18,6 +18,14 @@ const PROTOCOL_VERSION: u32 = 3 << 16;
 /// The rows of a result, or the SQLSTATE of an error.
 pub(crate) type Rows = Result<Vec<Vec<i64>>, String>;
 
+/// A program that comes with the server.
+pub(crate) fn tool_path(name: &str) -> PathBuf {
+    // Debian keeps the programs of the server off the path.
+    let versions = std::fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
+    let initdb = installed("initdb", versions.map(|version| version.path().join("bin")));
+    initdb.canonicalize().expect("it was found").with_file_name(name)
+}
+
 pub(crate) struct Postgres {
     server: Server,
     folder: tempfile::TempDir,
@@ -31,22 +39,20 @@ impl Postgres {
     }
 
     /// Starts a server that also listens on loopback. There it admits only `app`, who owns the database of
-    /// that name and is no superuser.
+    /// that name and is no superuser, but has the right that `drive` needs to restore data.
     pub(crate) fn on_loopback(password: Option<&str>) -> Self {
         let mut postgres = Self::launch(Some(if password.is_some() { "scram-sha-256" } else { "trust" }));
         let password = password.map_or_else(|| "NULL".to_owned(), |password| format!("'{password}'"));
         let mut connection = postgres.connect();
         connection.query(&format!("CREATE ROLE app LOGIN PASSWORD {password}"));
         connection.query("CREATE DATABASE app OWNER app");
+        connection.query("GRANT SET ON PARAMETER session_replication_role TO app");
         postgres
     }
 
     /// `login` is the method by which `app` logs in on loopback, if it may.
     fn launch(login: Option<&str>) -> Self {
-        // Debian keeps the programs of the server off the path.
-        let versions = std::fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
-        let initdb = installed("initdb", versions.map(|version| version.path().join("bin")));
-        let initdb = initdb.canonicalize().expect("it was found");
+        let initdb = tool_path("initdb");
         let folder = tempfile::tempdir().expect("there is room for a folder");
         let command = |program: &Path| {
             let mut command = Command::new(program);
@@ -75,6 +81,7 @@ impl Postgres {
         postgres.args([
             "--password_encryption=scram-sha-256",
             "--fsync=off",
+            "--max_prepared_transactions=4",
             "--autovacuum=off",
             "--deadlock_timeout=1ms",
         ]);

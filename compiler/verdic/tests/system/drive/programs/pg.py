@@ -48,10 +48,10 @@ def cells(row: bytes) -> list[str]:
 class Connection:
     """It goes to `DB`, as the user `app`. Each method returns the rows that have come, or raises an error."""
 
-    def __init__(self, database: str = "app") -> None:
+    def __init__(self, database: str = "app", options: str = "") -> None:
         self.socket = connect(os.environ["DB"])
         self.stream = self.socket.makefile("rb")
-        login = b"".join(map(text, ["user", "app", "database", database, ""]))
+        login = b"".join(map(text, ["user", "app", "database", database, "options", options, ""]))
         self.socket.sendall(message(b"", struct.pack("!i", 3 << 16) + login))
         if self.read()[1].startswith(struct.pack("!i", 10)):
             self.prove_password(os.environ["PASSWORD"])

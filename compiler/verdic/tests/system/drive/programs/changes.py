@@ -1,0 +1,41 @@
+"""Changes data as the variables say: `AT_START`, `ONCE` at the first request, and `IN_RUN` at each."""
+
+import os
+import sys
+import threading
+
+import pg
+import resp
+from web import VARIANT, Message, serve
+
+IS_REDIS = sys.argv[2] == "redis"
+
+
+def run(requests: str) -> None:
+    """Sends requests, which ` | ` separates, on a new connection."""
+    if not requests:
+        return
+    if IS_REDIS:
+        redis = resp.Connection()
+        for command in requests.split(" | "):
+            redis.call(*command.split())
+    else:
+        database = pg.Connection(os.environ.get("USES", "app"), os.environ.get("OPTIONS", ""))
+        for sql in requests.split(" | "):
+            database.query(sql)
+
+
+def add(_: Message) -> tuple[int, str]:
+    run(os.environ.pop("ONCE", ""))
+    run(os.environ.get("IN_RUN", ""))
+    if VARIANT == "silent":
+        open("changed", "w").close()
+        threading.Event().wait()
+    if VARIANT == "dies":
+        os._exit(1)
+    run("INCR counter" if IS_REDIS else "UPDATE counter SET n = n + 1 RETURNING n")
+    return 200, ""
+
+
+run(os.environ.get("AT_START", ""))
+serve({"/add": add})

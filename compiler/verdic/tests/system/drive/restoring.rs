@@ -1,0 +1,214 @@
+//! Data is as before after a drive, and at the beginning of each run without a `reset`.
+
+use std::process::Child;
+use std::time::{Duration, Instant};
+
+use rustix::process::{Pid, Signal, kill_process};
+
+use super::stage::{Stage, assert_ends};
+use crate::Ended;
+use crate::servers::PATIENCE;
+
+const POSTGRES: &str = "changes.verdi --program postgres";
+const REDIS: &str = "changes.verdi --program redis";
+
+/// Lists the keys of all databases, with their values and expiries.
+const DUMP_REDIS: &str = "local all = {}
+    for db = 0, 15 do
+      redis.call('SELECT', db)
+      for _, key in ipairs(redis.call('KEYS', '*')) do
+        local hash = redis.sha1hex(key .. redis.call('DUMP', key))
+        table.insert(all, db .. ' ' .. hash .. ' ' .. redis.call('PEXPIRETIME', key))
+      end
+    end
+    table.sort(all)
+    return all";
+
+fn with_postgres() -> Stage {
+    let stage = Stage::new().with_postgres(None);
+    sql(&stage, "CREATE TABLE counter AS SELECT 7 n");
+    stage
+}
+
+fn sql(stage: &Stage, sql: &str) -> String {
+    stage.postgres_tool("psql", "app", &["-XAtc", sql]).trim().to_owned()
+}
+
+fn redis(stage: &Stage, command: &[&str]) -> String {
+    let code = "import resp, sys; print(resp.Connection().call(*sys.argv[1:]))";
+    let output = stage.program("python3").args(["-S", "-c", code]).args(command).output();
+    let ended = Ended::from(output.expect("it is installed"));
+    assert_eq!(ended.code, 0, "{}", ended.err);
+    ended.out
+}
+
+fn start(stage: &Stage, line: &str, variables: &[(&str, &str)]) -> Child {
+    let mut drive = stage.drive(line);
+    drive.env("TMPDIR", stage.folder.0.path()).envs(variables.iter().copied());
+    drive.spawn().expect("the binary was built for this test")
+}
+
+/// The drive must agree, without a warning about data.
+#[track_caller]
+fn assert_agrees(stage: &Stage, line: &str, variables: &[(&str, &str)]) -> Ended {
+    let ended = assert_ends(start(stage, line, variables), 0, &["✓ agrees"]);
+    assert!(!ended.err.contains("warning"), "{}", ended.err);
+    ended
+}
+
+fn add_reset(stage: &Stage, reset: &str) {
+    let rules = format!("reset = \"{reset}\"\n    call Add =");
+    stage.folder.file("changes.verdi", stage.folder.read("changes.verdi").replace("call Add =", &rules));
+}
+
+/// Sends signals to a drive once its process has changed data.
+fn stop(stage: &Stage, line: &str, signals: &[Signal]) {
+    let child = stage.start(&format!("VARIANT=silent {line}"));
+    let began = Instant::now();
+    while std::fs::remove_file(stage.folder.path("changed")).is_err() {
+        assert!(began.elapsed() < PATIENCE, "the process has changed nothing");
+        std::thread::sleep(Duration::from_millis(10));
+    }
+    for signal in signals {
+        kill_process(Pid::from_child(&child), *signal).expect("nobody has waited for it");
+        std::thread::sleep(Duration::from_millis(2));
+    }
+    assert_ends(child, 3, &["was interrupted"]);
+}
+
+#[test]
+#[ignore = "needs python, postgresql"]
+fn the_dump_of_postgres_is_unchanged_however_a_drive_ends() {
+    let mut stage = with_postgres();
+    sql(&stage, &stage.folder.read("changes.sql"));
+    stage.set("IN_RUN", "SELECT change_all()");
+    let before = stage.dump_postgres("app");
+
+    assert_agrees(&stage, POSTGRES, &[]);
+    assert_eq!(stage.dump_postgres("app"), before);
+
+    let prepared = "SELECT change_all() | BEGIN | DELETE FROM pets | PREPARE TRANSACTION 'left'";
+    assert_ends(start(&stage, POSTGRES, &[("VARIANT", "dies"), ("IN_RUN", prepared)]), 2, &["has ended"]);
+    assert_ends(start(&stage, POSTGRES, &[("IN_RUN", "UPDATE counter SET n = 0")]), 1, &["differs"]);
+    stage.assert(&format!("{POSTGRES} --record"), 0, &["change_all"]);
+    stop(&stage, POSTGRES, &[Signal::INT, Signal::INT, Signal::HUP]);
+    assert_eq!(stage.dump_postgres("app"), before);
+}
+
+#[test]
+#[ignore = "needs python, redis"]
+fn the_dump_of_redis_is_unchanged_however_a_drive_ends() {
+    let mut stage = Stage::new();
+    let port = stage.start_redis("");
+    stage.set("REDIS", format!("127.0.0.1:{port}"));
+    stage.set("IN_RUN", "PERSIST lease | SET new 1 | SELECT 3 | FLUSHDB");
+    let fill = r"for db = 0, 5 do
+          redis.call('SELECT', db)
+          redis.call('SET', 'counter', 7)
+          redis.call('SET', 'lease', 1, 'EX', 100000)
+          redis.call('RPUSH', '\255\0\r\n', '\254')
+        end";
+    redis(&stage, &["EVAL", fill, "0"]);
+    let dump = || redis(&stage, &["EVAL", DUMP_REDIS, "0"]);
+    let before = dump();
+
+    assert_agrees(&stage, REDIS, &[]);
+    assert_ends(start(&stage, REDIS, &[("IN_RUN", "MOVE counter 9")]), 1, &["differs"]);
+    stop(&stage, REDIS, &[Signal::TERM]);
+    assert_eq!(dump(), before);
+
+    add_reset(&stage, "FLUSHALL");
+    add_reset(&stage, "SET counter 7");
+    assert_agrees(&stage, REDIS, &[]);
+    assert_eq!(dump(), before);
+
+    redis(&stage, &["ACL", "SETUSER", "default", "-restore"]);
+    stage.assert(REDIS, 0, &["warning: `drive` cannot restore the database `0` of `Store`: NOPERM"]);
+}
+
+#[test]
+#[ignore = "needs python, postgresql"]
+fn what_a_process_sets_up_is_there_in_each_run_and_gone_afterwards() {
+    let stage = with_postgres();
+    sql(&stage, "DELETE FROM counter");
+    let before = stage.dump_postgres("app");
+
+    let fixture = "INSERT INTO counter VALUES (7)";
+    let migration = format!(
+        "CREATE SCHEMA jobs; CREATE TYPE jobs.mood AS ENUM ('a'); CREATE TABLE moods (id serial PRIMARY KEY);
+         ALTER TABLE counter ADD mood jobs.mood, ADD other int REFERENCES moods; CREATE INDEX ON counter (n);
+         {fixture}"
+    );
+    for variable in [("AT_START", migration.as_str()), ("ONCE", migration.as_str()), ("ONCE", fixture)] {
+        assert_agrees(&stage, POSTGRES, &[variable]);
+        assert_eq!(stage.dump_postgres("app"), before, "{variable:?}");
+    }
+}
+
+#[test]
+#[ignore = "needs python, postgresql"]
+fn what_cannot_be_restored_has_a_warning() {
+    let mut stage = with_postgres();
+    sql(&stage, "CREATE TABLE old AS SELECT 42 n");
+
+    let warnings = ["is about to alter or drop `old`", "has altered or dropped table public.old"];
+    assert_ends(start(&stage, POSTGRES, &[("AT_START", "ALTER TABLE old RENAME TO new")]), 0, &warnings);
+    assert_eq!(sql(&stage, "SELECT * FROM counter, new"), "7|42");
+    sql(&stage, "CREATE TABLE old (n int)");
+    stage.postgres_tool("psql", "app", &["-Xf", "verdic-backup-1"]);
+    assert_eq!(sql(&stage, "TABLE old"), "42");
+
+    stage.administer("REVOKE SET ON PARAMETER session_replication_role FROM app");
+    add_reset(&stage, "UPDATE counter SET n = 7");
+    let ended = stage.assert(&format!("{POSTGRES} --json --no-progress"), 0, &[]);
+    assert!(ended.err.starts_with("warning: `drive` cannot restore the database `app`"), "{}", ended.err);
+}
+
+#[test]
+#[ignore = "needs python, postgresql"]
+fn a_reset_has_the_search_path_of_the_login() {
+    let mut stage = with_postgres();
+    sql(&stage, "CREATE SCHEMA test; CREATE TABLE test.counter AS SELECT 0 n; UPDATE counter SET n = 1");
+    stage.set("OPTIONS", "-csearch_path=test");
+    add_reset(&stage, "UPDATE counter SET n = 7");
+    let before = stage.dump_postgres("app");
+
+    let port = stage.postgres_port().to_string();
+    let url = format!("postgres://app@127.0.0.1:{port}/app?options=-csearch_path%3Dtest");
+    assert_agrees(&stage, POSTGRES, &[("PG", url.as_str())]);
+    assert_agrees(&stage, POSTGRES, &[("PG", port.as_str())]);
+    stage.assert(POSTGRES, 2, &["leads to `test.counter`, but the rules of `Store` use `public.counter`"]);
+    stage.assert(&format!("USES=postgres {POSTGRES}"), 2, &["uses the database `postgres`"]);
+
+    stage.copy("programs");
+    add_reset(&stage, "UPDATE test.counter SET n = 7");
+    assert_agrees(&stage, POSTGRES, &[]);
+    assert_eq!(stage.dump_postgres("app"), before);
+}
+
+#[test]
+#[ignore = "needs python, postgresql"]
+fn changed_tables_show_the_writes_of_functions_and_triggers() {
+    let stage = with_postgres();
+    let ended = assert_agrees(&stage, POSTGRES, &[("IN_RUN", "SELECT now()")]);
+    assert!(!ended.out.contains("warning"), "{}", ended.out);
+
+    sql(&stage, &stage.folder.read("changes.sql"));
+    sql(&stage, "CREATE FUNCTION leave() RETURNS void LANGUAGE sql AS 'DELETE FROM owners WHERE id = 3'");
+    let warnings = [
+        "no rule maps a call of leave(), which writes to public.owners",
+        "that no rule maps has changed public.audit, public.other_pets",
+    ];
+    assert_ends(start(&stage, POSTGRES, &[("IN_RUN", "SELECT leave()")]), 0, &warnings);
+}
+
+#[test]
+#[ignore = "needs python, redis"]
+fn fresh_processes_start_one_by_one() {
+    let stage = Stage::new().with_redis();
+    let model = stage.folder.read("changes.verdi").replace("node Web {", "node Web[2] {");
+    let alone = "mkdir starting && sleep 0.2 && rmdir starting && python3";
+    stage.folder.file("changes.verdi", model.replace("python3", alone));
+
+    stage.assert(REDIS, 1, &["differs", "and again in fresh processes"]);
+}
