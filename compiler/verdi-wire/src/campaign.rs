@@ -1,15 +1,20 @@
 //! The runs of one check: towards a violation, or through every transition, and again after a difference.
 
-use crate::chooser::{Chooser, Course, Goal, violates};
-use crate::model::{EdgeId, Graph, ROOT};
+mod confirm;
+mod late;
+
+use crate::chooser::{Chooser, Course, Coverage, Goal};
+use crate::model::{EdgeId, Graph, ROOT, Reading};
 use crate::network::{Network, Seen};
 use crate::options::DriveOptions;
 use crate::rules::{NodeId, Rules};
 use crate::run::{Run, Scene};
 use crate::tally::Tally;
+use crate::uncompared::Uncompared;
 use crate::watch::{Halt, Sides, Watch};
+use late::LATE_TIME;
 use std::collections::BTreeSet;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use verdi_core::PropertyId;
 use verdi_driver::numbers::{amount, grouped};
 use verdi_machine::Exhausted;
@@ -31,20 +36,23 @@ pub(crate) struct Record {
     pub(crate) end: Result<Vec<String>, Halt>,
     /// What its processes have printed, if it has halted and that may tell why.
     pub(crate) outputs: Vec<String>,
+    readings: Vec<Reading>,
+    /// What the `state` rules have read right after a violation, if they have run there.
+    pub(crate) facts_at_violation: Option<Vec<String>>,
+    /// Whether `paths` may lack the way that the program has really gone.
+    pub(crate) is_pairing_cut: bool,
 }
 
 /// What the runs have shown.
 pub(crate) enum Finding {
-    /// Every transition was forced, or cannot be.
-    Agrees,
-    /// The property fails in the first path of the record.
-    Confirmed(Record),
-    /// No violation can be forced.
-    Unconfirmed,
+    /// No run has differed, and nothing is left to try.
+    Exhausted,
+    /// The model violates the property in this run. The program has shown that unless there are doubts.
+    Violated(Record, BTreeSet<Uncompared>),
     /// This run has halted.
     Halted(Record),
-    /// This run has differed, but not again in fresh processes.
-    Unrepeatable(Record),
+    /// This run has differed, but not again in fresh processes. These may have failed with an error.
+    Unrepeatable(Record, Option<anyhow::Error>),
 }
 
 pub(crate) struct Campaign<'a, 'w> {
@@ -59,6 +67,8 @@ pub(crate) struct Campaign<'a, 'w> {
     stale: Vec<NodeId>,
     /// The transitions of the last run that has come to its end.
     previous: Vec<EdgeId>,
+    /// The property at whose violation runs also read the state, because later steps overwrite it.
+    reads_at: Option<PropertyId>,
 }
 
 impl Record {
@@ -96,24 +106,40 @@ impl<'a, 'w> Campaign<'a, 'w> {
             watch,
             stale: Vec::new(),
             previous: Vec::new(),
+            reads_at: None,
         }
     }
 
-    /// The transitions after the start, and how many of them have been forced.
-    pub(crate) fn coverage(&self) -> (u64, u64) {
-        let counted = || (0..self.graph.edges.len()).filter(|id| self.graph.is_counted(*id));
-        (counted().count() as u64, counted().filter(|id| self.chooser.covered.contains(id)).count() as u64)
+    pub(crate) fn coverage(&self) -> Coverage {
+        self.chooser.coverage(&self.graph)
+    }
+
+    /// All that the runs so far have not compared.
+    pub(crate) fn uncompared(&self) -> BTreeSet<Uncompared> {
+        self.graph
+            .uncompared
+            .union(&self.tally.uncompared)
+            .cloned()
+            .chain(self.tally.skipped_fields())
+            .collect()
     }
 
     /// Forces every transition, and then goes on at random if there is a time to fill.
     pub(crate) fn cover(&mut self) -> Result<Finding, Halt> {
-        let (all, _) = self.coverage();
+        let all = self.coverage().all;
+        let mut last: Option<Record> = None;
         loop {
             let way = self.chooser.way(&mut self.graph, ROOT, &Goal::Cover)?.unwrap_or_default();
             let is_covered = way.is_empty();
-            if is_covered && self.options.time.is_none() {
-                return Ok(Finding::Agrees);
+            // Random runs see a late request too, if they go on for long enough.
+            let has_time = self.watch.until.get().is_some_and(|until| until > Instant::now() + LATE_TIME);
+            if is_covered && self.tally.random_runs == 0 && !has_time {
+                let Some(mut record) = last else { return Ok(Finding::Exhausted) };
+                self.watch.until.set(None);
+                self.watch_after(&mut record);
+                return if record.end.is_ok() { Ok(Finding::Exhausted) } else { self.after_halt(record) };
             }
+
             let forced = (self.chooser.covered.len() as u64).saturating_sub(1).min(all);
             self.watch.status.replace(format!(
                 "{}, {} of {}",
@@ -126,29 +152,11 @@ impl<'a, 'w> Campaign<'a, 'w> {
                 Ok(_) if is_covered => self.tally.random_runs += 1,
                 Ok(_) if way.iter().all(|id| self.chooser.covered.contains(id)) => {}
                 Ok(_) => self.chooser.fail(&way, record.planned.starts_with(&way)),
-                Err(Halt::Stopped(Exhausted::Time)) if is_covered => return Ok(Finding::Agrees),
+                Err(Halt::Stopped(Exhausted::Time)) if is_covered => return Ok(Finding::Exhausted),
                 Err(_) => return self.after_halt(record),
             }
+            last = Some(record);
         }
-    }
-
-    /// Forces a shortest run on which a property fails.
-    pub(crate) fn confirm(&mut self, property: PropertyId) -> Result<Finding, Halt> {
-        while let Some(way) = self.chooser.way(&mut self.graph, ROOT, &Goal::Violate(property))? {
-            let record = self.run(Goal::Violate(property), false);
-            if record.end.is_err() {
-                return self.after_halt(record);
-            }
-            let violation = |path: &Vec<EdgeId>| {
-                path.iter().copied().find(|id| violates(&self.graph.edges[*id], property))
-            };
-            if record.paths.iter().all(|path| violation(path).is_some()) {
-                return Ok(Finding::Confirmed(record));
-            }
-            // The wire does not show whether it has happened, or the run has gone elsewhere.
-            self.chooser.fail(&way, record.planned.starts_with(&way));
-        }
-        Ok(Finding::Unconfirmed)
     }
 
     /// One run. It is `fresh` if it must not have any process of an earlier one.
@@ -186,7 +194,9 @@ impl<'a, 'w> Campaign<'a, 'w> {
         };
         let mut covered = self.chooser.covered.clone();
         let mut run = Run::new(&mut self.graph, &mut self.network, &mut self.tally, self.rules, self.options);
+
         let mut fault = None;
+        let mut facts_at_violation: Option<Vec<String>> = None;
         let mut course = Course::new(goal);
         let mut end = run.begin(stale).and_then(|()| {
             while let Some(id) = self.chooser.next(run.graph, run.state(), &mut course)? {
@@ -197,9 +207,16 @@ impl<'a, 'w> Campaign<'a, 'w> {
                 }
                 let result = run.force(id)?;
                 self.chooser.learn(run.graph, &mut course, id, result);
+                if let Some(property) = self.reads_at
+                    && facts_at_violation.is_none()
+                    && run.paths().all(|path| run.graph.violation(path, property).is_some())
+                {
+                    facts_at_violation = Some(run.compare_state()?);
+                }
             }
             run.end()
         });
+
         let paths = run
             .paths()
             .enumerate()
@@ -209,7 +226,17 @@ impl<'a, 'w> Campaign<'a, 'w> {
         // Only a run whose end was compared counts, and only what nothing later in it has refuted.
         covered.extend(if end.is_ok() { run.explaining() } else { BTreeSet::new() });
         self.chooser.covered = covered;
-        let Run { story, planned, .. } = run;
+        let Run { story, planned, readings, is_pairing_cut, .. } = run;
+
+        if is_pairing_cut {
+            self.tally.uncompared.insert(Uncompared::Pairings);
+            // A pairing that was not tried might explain the difference.
+            end = end.map_err(|halt| match halt {
+                Halt::Differs(sides) => Halt::Undecided(sides),
+                other => other,
+            });
+        }
+
         let mut outputs = Vec::new();
         if matches!(end, Err(Halt::Differs(_) | Halt::Undecided(_))) {
             end = self.network.idle(DYING_TIME).and(end);
@@ -224,7 +251,7 @@ impl<'a, 'w> Campaign<'a, 'w> {
             }
         }
         self.tally.runs += u64::from(!matches!(end, Err(Halt::Stopped(_))));
-        Record { story, planned, paths, end, outputs }
+        Record { story, planned, paths, end, outputs, readings, facts_at_violation, is_pairing_cut }
     }
 
     /// Looks for a shorter run with the difference of a record, and repeats that in fresh processes.
@@ -247,10 +274,29 @@ impl<'a, 'w> Campaign<'a, 'w> {
         paths.push(record.planned.clone());
         // What has come too late for one run shows in the next.
         paths.extend(Some(previous).filter(|previous| !previous.is_empty()));
-        let mut repeats = paths.into_iter().map(|path| self.run(Goal::Repeat(path), true));
-        let found = repeats.find(|again| again.differs() || matches!(again.end, Err(Halt::Stopped(_))));
+        paths.dedup();
+
+        let finding = self.repeat(record, paths);
         (self.tally.runs, self.chooser.covered) = counts;
-        Ok(found.map_or(Finding::Unrepeatable(record), Finding::Halted))
+        Ok(finding)
+    }
+
+    /// Forces each path in fresh processes, until one differs as the record has.
+    fn repeat(&mut self, mut record: Record, paths: Vec<Vec<EdgeId>>) -> Finding {
+        let mut failure = None;
+        for path in paths {
+            let mut again = self.run(Goal::Repeat(path), true);
+            self.watch_after(&mut again);
+            match again.end {
+                Err(Halt::Differs(_) | Halt::Stopped(_)) => return Finding::Halted(again),
+                Err(Halt::Failed(error)) => {
+                    failure = Some(error);
+                    record.outputs = again.outputs;
+                }
+                Ok(_) | Err(Halt::Undecided(_)) => {}
+            }
+        }
+        Finding::Unrepeatable(record, failure)
     }
 
     /// Shorter runs that may have the difference of a record: those to transitions like its last.

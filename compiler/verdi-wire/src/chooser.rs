@@ -30,10 +30,22 @@ pub(crate) struct Chooser {
     pub(crate) covered: BTreeSet<EdgeId>,
     /// The transitions that are no longer tried.
     pub(crate) barred: BTreeSet<EdgeId>,
+    /// The barred transitions whose obstacle is certain.
+    impossible: BTreeSet<EdgeId>,
     pub(crate) obstacles: BTreeSet<Obstacle>,
     misses: BTreeMap<EdgeId, u32>,
     failures: BTreeMap<EdgeId, u32>,
     random: u64,
+}
+
+/// What has become of the transitions after the start.
+pub(crate) struct Coverage {
+    pub(crate) all: u64,
+    pub(crate) forced: u64,
+    pub(crate) impossible: u64,
+    /// The transitions that may be possible, but are no longer tried.
+    pub(crate) given_up: u64,
+    pub(crate) obstacles: BTreeSet<Obstacle>,
 }
 
 /// How far a run has come towards its goal.
@@ -53,7 +65,7 @@ impl Course {
     }
 }
 
-pub(crate) fn violates(edge: &Edge, property: PropertyId) -> bool {
+fn violates(edge: &Edge, property: PropertyId) -> bool {
     edge.violated.iter().any(|(violated, _)| *violated == property)
 }
 
@@ -62,11 +74,30 @@ impl Chooser {
         Self {
             covered: BTreeSet::new(),
             barred: BTreeSet::new(),
+            impossible: BTreeSet::new(),
             obstacles: BTreeSet::new(),
             misses: BTreeMap::new(),
             failures: BTreeMap::new(),
             random: seed,
         }
+    }
+
+    pub(crate) fn coverage(&self, graph: &Graph<'_, '_>) -> Coverage {
+        let possible = graph.reachable(&self.impossible);
+        let open = graph.reachable(&self.barred);
+        let mut coverage =
+            Coverage { all: 0, forced: 0, impossible: 0, given_up: 0, obstacles: self.obstacles.clone() };
+        for id in (0..graph.edges.len()).filter(|id| graph.is_counted(*id)) {
+            coverage.all += 1;
+            if self.covered.contains(&id) {
+                coverage.forced += 1;
+            } else if !possible.contains(&id) {
+                coverage.impossible += 1;
+            } else if !open.contains(&id) {
+                coverage.given_up += 1;
+            }
+        }
+        coverage
     }
 
     /// A shortest way from a state to a goal that names transitions.
@@ -169,12 +200,15 @@ impl Chooser {
         let count = self.failures.entry(last).or_default();
         *count += if is_followed { FAILURES_MAX.div_ceil(MISSES_MAX) } else { 1 };
         if *count >= FAILURES_MAX {
-            self.bar(last, Obstacle::NotChosen);
+            self.bar(last, if is_followed { Obstacle::NotChosen } else { Obstacle::Missed });
         }
     }
 
     fn bar(&mut self, id: EdgeId, obstacle: Obstacle) {
         self.barred.insert(id);
+        if obstacle.is_certain() {
+            self.impossible.insert(id);
+        }
         self.obstacles.insert(obstacle);
     }
 }

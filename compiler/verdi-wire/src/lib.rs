@@ -10,7 +10,8 @@
 //! | `protocols` | PostgreSQL, Redis and HTTP as lines, without I/O |
 //! | `rules` | the mapping, for the nodes of one check |
 //! | `network` | all I/O: connections, processes and servers |
-//! | `model` | the transitions that can be forced |
+//! | `model` | the transitions that can be forced, and what a violation depends on |
+//! | `uncompared` | what no run has compared |
 //! | `run` | forces transitions and compares; verdicts rest on it |
 //! | `chooser`, `campaign` | which transitions and runs are tried |
 //! | `subject`, `drive`, `record`, `report` | the command and its results |
@@ -30,6 +31,7 @@ mod run;
 mod subject;
 mod tally;
 mod term;
+mod uncompared;
 mod watch;
 
 pub use drive::drive;

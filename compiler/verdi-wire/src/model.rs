@@ -7,11 +7,16 @@
 //!
 //! Nothing here does I/O. States are expanded when they are first asked for.
 
+mod doubts;
+mod omissions;
 mod steps;
+mod witness;
 
+pub(crate) use doubts::Reading;
 pub(crate) use steps::{Action, Call, Effect, Reply};
 
 use crate::rules::{NodeId, Rules};
+use crate::uncompared::Uncompared;
 use crate::watch::{Halt, Watch};
 use anyhow::anyhow;
 use rustc_hash::FxHashMap;
@@ -84,7 +89,7 @@ pub(crate) struct Graph<'a, 'w> {
     translator: Translator<'a>,
     watch: &'a Watch<'w>,
     /// The properties whose violations are of interest.
-    watched: Vec<PropertyId>,
+    pub(crate) watched: Vec<PropertyId>,
     states: Vec<State>,
     ids: FxHashMap<Key, StateId>,
     pub(crate) edges: Vec<Edge>,
@@ -92,8 +97,8 @@ pub(crate) struct Graph<'a, 'w> {
     pub(crate) unforced: BTreeSet<String>,
     /// What the model does, and no rule can show.
     pub(crate) unmapped: BTreeSet<String>,
-    /// Whether some input has no handler in some state. It is not sent there.
-    pub(crate) ignores_inputs: bool,
+    /// What the transitions so far leave out, whichever of them are forced.
+    pub(crate) uncompared: BTreeSet<Uncompared>,
 }
 
 impl<'a, 'w> Graph<'a, 'w> {
@@ -115,7 +120,7 @@ impl<'a, 'w> Graph<'a, 'w> {
             edges: Vec::new(),
             unforced: BTreeSet::new(),
             unmapped: BTreeSet::new(),
-            ignores_inputs: false,
+            uncompared: BTreeSet::new(),
         }
     }
 
@@ -221,6 +226,27 @@ impl<'a, 'w> Graph<'a, 'w> {
         Ok(None)
     }
 
+    /// Where a property first fails on a path: the position of the transition, and the choices of it so far.
+    pub(crate) fn violation(&self, path: &[EdgeId], property: PropertyId) -> Option<(usize, usize)> {
+        path.iter().enumerate().find_map(|(at, id)| {
+            Some((at, self.edges[*id].violated.iter().find(|(it, _)| *it == property)?.1))
+        })
+    }
+
+    /// The transitions so far that a run can reach without one that is barred.
+    pub(crate) fn reachable(&self, barred: &BTreeSet<EdgeId>) -> BTreeSet<EdgeId> {
+        let mut found = BTreeSet::new();
+        let mut stack = vec![ROOT];
+        while let Some(state) = stack.pop() {
+            for id in self.states[state].edges.clone().unwrap_or_default() {
+                if !barred.contains(&id) && found.insert(id) {
+                    stack.extend(self.edges[id].target);
+                }
+            }
+        }
+        found
+    }
+
     /// Whether the check explores the successors of a world.
     fn goes_on(&self, place: &Place) -> bool {
         self.machine.depth_max().is_none_or(|most| place.depth < most)
@@ -229,6 +255,7 @@ impl<'a, 'w> Graph<'a, 'w> {
 
     fn begin(&mut self) -> Result<(), Halt> {
         let (ran, world) = self.machine.initial_step();
+        self.uncompared.extend(self.translator.unmatched_effects(&ran));
         let trail = Trail { effects: self.translator.effects(&ran)?, ..Trail::default() };
         let place = world.ok().map(|world| Place { world, early: Vec::new(), depth: 0 });
         self.settle(&Action::Start, place, trail)
@@ -249,22 +276,32 @@ impl<'a, 'w> Graph<'a, 'w> {
                     let (after, trail) = self.follow(place, step, Trail::default())?;
                     self.settle(&action, after, trail)?;
                 }
-                Ok(None) => self.ignores_inputs = true,
+                Ok(None) => self.uncompared.extend(self.translator.ignored_input(&step)),
                 Err(reason) => _ = self.unforced.insert(reason),
             }
         }
-        let refused =
-            if self.translator.guarded.is_empty() { Vec::new() } else { self.machine.refused(&place.world) };
-        let packets: BTreeSet<&Value> = refused.iter().flat_map(|choice| choice.packets(program)).collect();
-        for packet in packets.into_iter().filter(|packet| !place.early.contains(packet)) {
-            if let Some(call) = self.translator.guarded_call(packet) {
+
+        for (packet, call) in self.refused_calls(place) {
+            if self.translator.is_lock(&call) {
                 let mut after = place.clone();
-                after.early.push(packet.clone());
+                after.early.push(packet);
                 after.early.sort();
                 self.settle(&Action::Probe(call), Some(after), Trail::default())?;
+            } else {
+                self.uncompared.insert(self.translator.guard_of(&call));
             }
         }
         Ok(())
+    }
+
+    /// The requests for real nodes that the driver holds while their guards are false, with their packets.
+    fn refused_calls(&self, place: &Place) -> Vec<(Value, Call)> {
+        let refused = self.machine.refused(&place.world);
+        let packets: BTreeSet<&Value> =
+            refused.iter().flat_map(|choice| choice.packets(self.machine.program())).collect();
+        let held = packets.into_iter().filter(|packet| !place.early.contains(packet));
+        let calls = held.filter_map(|packet| Some((packet.clone(), self.translator.request(packet)?)));
+        calls.filter(|(_, call)| !self.translator.rules.nodes[call.service].is_played()).collect()
     }
 
     fn is_too_full(&self, place: &Place, choice: &Choice) -> bool {
@@ -274,11 +311,14 @@ impl<'a, 'w> Graph<'a, 'w> {
 
     /// The place and the trail after a step.
     fn follow(
-        &self,
+        &mut self,
         place: &Place,
         step: Step<World>,
         mut trail: Trail,
     ) -> Result<(Option<Place>, Trail), Halt> {
+        self.uncompared.extend(self.translator.unread_fields(&place.world, &step));
+        self.uncompared.extend(self.translator.unmatched_effects(&step.ran));
+
         let program = self.machine.program();
         let waiting =
             place.early.iter().filter(|packet| !step.choice.packets(program).any(|drawn| drawn == *packet));
@@ -348,13 +388,8 @@ impl<'a, 'w> Graph<'a, 'w> {
     /// The steps that happen by themselves, and whether the check keeps the model from taking one.
     fn eager_steps(&mut self, place: &Place) -> (Vec<Step<World>>, bool) {
         let program = self.machine.program();
-        let eager = |choice: &Choice| {
-            let is_forced = program.start == Some(choice.rule)
-                || choice.packets(program).any(|packet| place.early.contains(packet));
-            let step = (is_forced || choice.ticket(program).is_some())
-                .then(|| self.machine.step(&place.world, choice))?;
-            (is_forced && !step.ran.is_empty() || self.translator.is_unstoppable(&step)).then_some(step)
-        };
+        let eager =
+            |choice: &Choice| self.translator.eager_step(self.machine, &place.world, &place.early, choice);
         let choices = self.machine.choices(&place.world);
         let steps: Vec<Step<World>> = choices.enabled.iter().filter_map(eager).collect();
         let is_cut = steps.iter().any(|step| {
@@ -378,21 +413,24 @@ impl<'a, 'w> Graph<'a, 'w> {
         let program = self.machine.program();
         let has_started = program.start.is_none() || !trail.choices.is_empty();
         for &property in self.watched.iter().filter(|_| has_started || place.is_none()) {
-            let fails = match (program.properties[property].kind, place.map(|place| &place.world)) {
-                (PropertyKind::Invariant, Some(world)) => self.machine.holds(property, world) == Ok(false),
-                (PropertyKind::SettledInvariant, Some(world)) => {
-                    self.machine.holds(property, world) == Ok(false)
-                        && self.machine.is_settled(world) == Some(true)
-                }
-                (PropertyKind::NoDeadlock, Some(world)) => {
-                    self.machine.is_dead(world, &self.machine.choices(world))
-                }
-                (PropertyKind::NoFault, None) => true,
-                _ => false,
-            };
-            if fails && trail.violated.iter().all(|(known, _)| *known != property) {
+            if fails(self.machine, property, place.map(|place| &place.world))
+                && trail.violated.iter().all(|(known, _)| *known != property)
+            {
                 trail.violated.push((property, trail.choices.len()));
             }
         }
+    }
+}
+
+/// Whether a property fails in a world. Without a world, the last step has faulted.
+fn fails(machine: &Machine, property: PropertyId, world: Option<&World>) -> bool {
+    match (machine.program().properties[property].kind, world) {
+        (PropertyKind::Invariant, Some(world)) => machine.holds(property, world) == Ok(false),
+        (PropertyKind::SettledInvariant, Some(world)) => {
+            machine.holds(property, world) == Ok(false) && machine.is_settled(world) == Some(true)
+        }
+        (PropertyKind::NoDeadlock, Some(world)) => machine.is_dead(world, &machine.choices(world)),
+        (PropertyKind::NoFault, None) => true,
+        _ => false,
     }
 }

@@ -2,8 +2,10 @@
 
 use crate::options::Timeouts;
 use crate::run::Scene;
+use crate::uncompared::Uncompared;
 use crate::watch::Sides;
 use serde_json::{Value as Json, json};
+use std::collections::BTreeSet;
 use verdi_diagnostics::render::{Paint, Style, clip, width, wrap};
 use verdi_driver::numbers::amount;
 use verdi_driver::options::flag_value;
@@ -25,6 +27,7 @@ pub struct Driven {
     /// How timeouts were forced, if any was.
     pub(crate) timeouts: Option<Timeouts>,
     pub(crate) unchecked: Vec<String>,
+    pub(crate) uncompared: BTreeSet<Uncompared>,
     pub(crate) warnings: Vec<String>,
 }
 
@@ -40,6 +43,8 @@ pub(crate) struct Counts {
     /// `None` unless all of the model was needed.
     pub(crate) transitions: Option<u64>,
     pub(crate) forced: u64,
+    pub(crate) impossible: u64,
+    pub(crate) given_up: u64,
     pub(crate) steps: u64,
     pub(crate) lock_waits: u64,
     pub(crate) starts: u64,
@@ -76,6 +81,7 @@ impl Driven {
             };
             lines.extend(evidence.outputs.iter().map(|line| format!("  {}", output(line))));
         }
+
         let faint = |text: &str| {
             wrap(&shown_line(text, style), style.width.saturating_sub(2))
                 .into_iter()
@@ -91,6 +97,14 @@ impl Driven {
                 &if more == 0 { listed } else { format!("{listed}, and {more} more") },
                 style,
             ));
+        }
+        // The other verdicts name all that matters to them.
+        if report.rows.iter().any(|row| row.verdict == Verdict::Agrees) {
+            let unnamed = self.uncompared.iter().filter(|it| !it.qualifies_agreement());
+            let texts: Vec<String> = unnamed.map(Uncompared::to_string).collect();
+            if !texts.is_empty() {
+                lines.extend(labelled("not compared:", Paint::Faint, &texts.join("; "), style));
+            }
         }
         self.warnings
             .iter()
@@ -111,17 +125,20 @@ impl Driven {
 
     /// Adds what is peculiar to a drive to the entries that [`verdi_driver::render::report_json`] has made of its rows.
     pub fn extend_json<'j>(&self, entries: impl Iterator<Item = &'j mut Json>) {
-        let Counts { transitions, forced, steps, lock_waits, starts } = self.counts;
+        let Counts { transitions, forced, impossible, given_up, steps, lock_waits, starts } = self.counts;
         for ((row, evidence), entry) in self.report.rows.iter().zip(&self.evidence).zip(entries) {
             entry["verdict"] = verdict_name(row).into();
             entry["program"] = self.program.clone().into();
             entry["transitions"] = transitions.into();
             entry["forced"] = forced.into();
+            entry["impossible"] = impossible.into();
+            entry["given_up"] = given_up.into();
             entry["steps"] = steps.into();
             entry["lock_waits"] = lock_waits.into();
             entry["starts"] = starts.into();
             entry["timeouts"] = self.timeouts.map(|how| flag_value(&how)).into();
             entry["unchecked"] = self.unchecked.clone().into();
+            entry["uncompared"] = Json::Array(self.uncompared.iter().map(uncompared_json).collect());
             entry["notes"] = self.warnings.clone().into();
             if !evidence.story.is_empty() {
                 entry["wire"] = evidence.json(row);
@@ -150,6 +167,11 @@ impl Evidence {
             "output": self.outputs,
         })
     }
+}
+
+fn uncompared_json(item: &Uncompared) -> Json {
+    let name = item.member().map(ToString::to_string);
+    json!({ "kind": item.kind(), "name": name, "text": item.to_string(), "advice": item.advice() })
 }
 
 /// A text beside its label, or below it in a narrow terminal.

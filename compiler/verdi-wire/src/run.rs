@@ -6,20 +6,19 @@ mod act;
 mod belief;
 mod observe;
 mod sides;
+mod state;
 
 pub(crate) use act::Obstacle;
 
-use crate::model::{Action, EdgeId, Effect, Graph, StateId};
+use crate::model::{Action, EdgeId, Effect, Graph, Reading, StateId};
 use crate::network::{ExchangeId, Network, Restart, Seen};
 use crate::options::DriveOptions;
 use crate::rules::{NodeId, Rules};
 use crate::tally::Tally;
-use crate::term::{Cell, Term, is_optional_string};
-use crate::watch::{Halt, Sides};
+use crate::watch::Halt;
 use belief::{Belief, Explanation};
 use std::collections::BTreeSet;
 use std::time::Duration;
-use verdi_core::show;
 
 /// How long a process is watched for what the model does not have, the first time that it reacts in some way.
 const DWELL: Duration = Duration::from_millis(100);
@@ -47,6 +46,9 @@ pub(crate) struct Run<'r, 'a, 'w> {
     pub(crate) story: Vec<Scene>,
     /// The transitions that were asked for and forced, and the one that is being forced.
     pub(crate) planned: Vec<EdgeId>,
+    pub(crate) readings: Vec<Reading>,
+    /// Whether the beliefs may lack the right one, because not all pairings were tried.
+    pub(crate) is_pairing_cut: bool,
     /// The answers that a process must not get until it has shown that its time is over.
     withheld: Vec<ExchangeId>,
     /// The requests that have waited for a lock.
@@ -70,6 +72,8 @@ impl<'r, 'a, 'w> Run<'r, 'a, 'w> {
             beliefs: vec![Belief::at_root()],
             story: Vec::new(),
             planned: Vec::new(),
+            readings: Vec::new(),
+            is_pairing_cut: false,
             withheld: Vec::new(),
             blocked: Vec::new(),
         }
@@ -220,54 +224,9 @@ impl<'r, 'a, 'w> Run<'r, 'a, 'w> {
 
     /// Compares the `state` rules, and returns what they have read. Nothing more may come meanwhile.
     pub(crate) fn end(&mut self) -> Result<Vec<String>, Halt> {
-        let mut facts = Vec::new();
-        // The real side has gone on, where the model has not.
-        if self.graph.is_horizon(self.state()) {
-            return Ok(facts);
-        }
-        for (id, node) in self.rules.nodes.iter().enumerate() {
-            // A process that is down or in the middle of something cannot be asked.
-            if !node.is_process() || self.network.is_running(id) && !self.busy().contains(&id) {
-                for (name, query) in &node.mapped.states {
-                    if let Some(answer) = self.network.read(id, &self.rules.scope(id).fill(query))? {
-                        facts.push(self.compare_field(id, name, &answer.cells)?);
-                    }
-                }
-            }
-        }
+        let facts = self.compare_state()?;
         self.linger(Duration::ZERO, None)?;
         Ok(facts)
-    }
-
-    /// Keeps the beliefs in which a field has the value that its query has read.
-    fn compare_field(&mut self, node: NodeId, name: &str, cells: &[Cell]) -> Result<String, Halt> {
-        let program = self.graph.machine.program();
-        let Some((field, info)) =
-            program.kind_of(node as u32).fields.iter().find(|(_, field)| field.name == name)
-        else {
-            unreachable!("the checker has found the field")
-        };
-        let value = |belief: &Belief| match self.graph.world(belief.state) {
-            Some(world) => world.node(node as u32).field(field),
-            None => unreachable!("the nodes have started"),
-        };
-        let shown = |belief: &Belief| show(program, info.ty, value(belief));
-        // A query may also write the value as the language does, unless that could be the text of a string.
-        let is_literal = !is_optional_string(program, info.ty);
-        let is_real = |belief: &Belief| {
-            Term::of(program, info.ty, value(belief)).is_result(cells)
-                || is_literal && cells == [Some(shown(belief))]
-        };
-        let place = format!("{}.{name}", self.rules.name(node));
-        if !self.beliefs.iter().any(is_real) {
-            let (model, program) = (
-                format!("{place} is {}", shown(&self.beliefs[0])),
-                format!("its query reads {}", cells_text(cells)),
-            );
-            return Err(Halt::Differs(Sides { model, program, passed: Vec::new() }));
-        }
-        self.beliefs.retain(is_real);
-        Ok(format!("{place} is really {}", shown(&self.beliefs[0])))
     }
 
     /// The processes that are in the middle of something.
@@ -277,9 +236,4 @@ impl<'r, 'a, 'w> Run<'r, 'a, 'w> {
             .filter(|node| self.beliefs.iter().any(|belief| self.graph.threads(belief.state, *node) > 0))
             .collect()
     }
-}
-
-fn cells_text(cells: &[Cell]) -> String {
-    let texts: Vec<&str> = cells.iter().map(|cell| cell.as_deref().unwrap_or("NULL")).collect();
-    if texts.is_empty() { "nothing".to_owned() } else { texts.join(", ") }
 }

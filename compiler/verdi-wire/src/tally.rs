@@ -5,6 +5,7 @@ use crate::lines::shape::{is_write, shape, summary, without_columns};
 use crate::network::{Passed, Sighting};
 use crate::protocols::Answer;
 use crate::rules::{NodeId, Rules, first_reading};
+use crate::uncompared::{Member, Skip, Uncompared, Unread};
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_diagnostics::Files;
 
@@ -20,6 +21,10 @@ pub(crate) struct Tally {
     pub(crate) steps: u64,
     pub(crate) lock_waits: u64,
     pub(crate) has_timed_out: bool,
+    /// What runs have left out, except for `state` rules.
+    pub(crate) uncompared: BTreeSet<Uncompared>,
+    /// What has become of each `state` rule: why it was skipped, or `None` where it has run.
+    readings: BTreeMap<Member, BTreeSet<Option<Skip>>>,
     /// The ways in which processes have reacted, and were watched for more.
     pub(crate) reactions: BTreeSet<String>,
     /// The summaries of what no rule has matched.
@@ -51,6 +56,23 @@ impl Tally {
         if status == Answer::CLOSED || status >= "400" || !rules.nodes[response.from].outputs.is_empty() {
             self.add_unchecked(format!("the response {status}"));
         }
+    }
+
+    pub(crate) fn note_reading(&mut self, field: Member, skip: Option<Skip>) {
+        self.readings.entry(field).or_default().insert(skip);
+    }
+
+    /// The fields whose `state` rules were skipped.
+    pub(crate) fn skipped_fields(&self) -> Vec<Uncompared> {
+        let mut found = Vec::new();
+        for (field, outcomes) in &self.readings {
+            for &skip in outcomes.iter().flatten() {
+                let unread =
+                    if outcomes.contains(&None) { Unread::Sometimes(skip) } else { Unread::Never(skip) };
+                found.push(Uncompared::Field(field.clone(), unread));
+            }
+        }
+        found
     }
 
     fn add_unchecked(&mut self, summary: String) {

@@ -6,7 +6,7 @@ use anyhow::bail;
 use smol_str::SmolStr;
 use verdi_core::{CtorRole, Program, TimerRole, Value};
 use verdi_hir::hir::{Hole, Piece, Protocol};
-use verdi_machine::{self as machine, Event, NodeEvent, PacketMove, Step, World};
+use verdi_machine::{self as machine, Choice, Event, Machine, NodeEvent, PacketMove, Step, World};
 
 /// A request in the model.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -94,9 +94,15 @@ pub(crate) enum Effect {
 }
 
 /// A packet.
-enum Message {
+pub(super) enum Message {
     Request(Call),
     Answer(Reply),
+}
+
+impl Reply {
+    pub(super) fn answers(&self, call: &Call) -> bool {
+        (call.asker, call.service, call.ticket.as_ref()) == (self.asker, self.service, Some(&self.ticket))
+    }
 }
 
 impl Action {
@@ -238,7 +244,7 @@ pub(super) struct Translator<'a> {
 
 impl Translator<'_> {
     /// `None` for a declared message.
-    fn message(&self, source: u32, destination: u32, body: &Value) -> Option<Message> {
+    pub(super) fn message(&self, source: u32, destination: u32, body: &Value) -> Option<Message> {
         let calls = self.program.calls.as_ref().filter(|calls| body.tag() >= calls.first)?;
         let (source, destination, ticket) =
             (source as usize, destination as usize, calls.ticket(body).cloned());
@@ -257,17 +263,33 @@ impl Translator<'_> {
         self.message(fields[0].as_node(), fields[1].as_node(), &fields[2])
     }
 
-    /// The request in a packet, if a server has to keep it waiting while its guard is false.
-    pub(super) fn guarded_call(&self, packet: &Value) -> Option<Call> {
-        let Message::Request(call) = self.packet(packet)? else { return None };
-        self.guarded
-            .iter()
-            .any(|(node, name)| *node == call.service && name == call.request.name())
-            .then_some(call)
+    /// The request in a packet, if it has one.
+    pub(super) fn request(&self, packet: &Value) -> Option<Call> {
+        if let Message::Request(call) = self.packet(packet)? { Some(call) } else { None }
+    }
+
+    /// Whether a server has to keep a request waiting while its guard is false.
+    pub(super) fn is_lock(&self, call: &Call) -> bool {
+        self.guarded.iter().any(|(node, name)| *node == call.service && name == call.request.name())
+    }
+
+    /// The step of a choice, if it happens by itself. `early` has the requests that wait in their servers.
+    pub(super) fn eager_step(
+        &self,
+        machine: &Machine,
+        world: &World,
+        early: &[Value],
+        choice: &Choice,
+    ) -> Option<Step<World>> {
+        let is_forced = self.program.start == Some(choice.rule)
+            || choice.packets(self.program).any(|packet| early.contains(packet));
+        let step =
+            (is_forced || choice.ticket(self.program).is_some()).then(|| machine.step(world, choice))?;
+        (is_forced && !step.ran.is_empty() || self.is_unstoppable(&step)).then_some(step)
     }
 
     /// Whether a step is a `resume` or the end of a `sleep` in a real node.
-    pub(super) fn is_unstoppable(&self, step: &Step<World>) -> bool {
+    fn is_unstoppable(&self, step: &Step<World>) -> bool {
         step.ran.first().is_some_and(|ran| match ran.event {
             Event::Timeout(timer) => {
                 let timer = &self.program.timers[timer as usize];

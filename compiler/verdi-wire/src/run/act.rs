@@ -20,14 +20,22 @@ pub(crate) enum Obstacle {
     SharedConnection,
     /// It is one of several outcomes, and the real side has always taken another.
     NotChosen,
+    /// The runs towards it have kept going elsewhere.
+    Missed,
 }
 
 impl Obstacle {
+    /// Whether the transition is impossible. Otherwise it was only given up.
+    pub(crate) fn is_certain(self) -> bool {
+        matches!(self, Self::Order | Self::SharedConnection)
+    }
+
     pub(crate) fn reason(self) -> &'static str {
         match self {
             Self::Order => "one connection keeps the order of its requests",
             Self::SharedConnection => "a timeout would also end another request on its connection",
             Self::NotChosen => "the model allows several outcomes, and the real side took others",
+            Self::Missed => "repeated runs went elsewhere on the way",
         }
     }
 }

@@ -8,7 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::{PropertyId, Value};
 
 /// The most ways in which the requests of one step are paired with the calls of a transition.
-const PAIRINGS_MAX: usize = 24;
+/// Six equal requests have so many.
+const PAIRINGS_MAX: usize = 720;
 
 #[derive(Clone, Debug)]
 pub(super) struct Belief {
@@ -60,6 +61,8 @@ pub(super) struct Explanation {
     pub(super) extra: Vec<usize>,
     /// Those of the responses that the model says nothing about.
     pub(super) unchecked: Vec<usize>,
+    /// Whether other pairings for its transition were left out.
+    pub(super) is_cut: bool,
 }
 
 impl Belief {
@@ -131,8 +134,14 @@ impl Belief {
             all = all
                 .into_iter()
                 .flat_map(|so_far| so_far.with(position, effect, rules, network))
-                .take(PAIRINGS_MAX)
+                .take(PAIRINGS_MAX + 1)
                 .collect();
+            if all.len() > PAIRINGS_MAX {
+                all.truncate(PAIRINGS_MAX);
+                for kept in &mut all {
+                    kept.is_cut = true;
+                }
+            }
         }
         all.into_iter().map(|explanation| explanation.judged(&edge.effects, rules, network)).collect()
     }
@@ -150,6 +159,7 @@ impl Belief {
             missing: Vec::new(),
             extra: Vec::new(),
             unchecked: Vec::new(),
+            is_cut: false,
         }
     }
 
@@ -210,7 +220,8 @@ impl Belief {
                     return false;
                 };
                 let fits = if mapped.source.answers.is_empty() {
-                    !is_error
+                    // The model may expect a commit to fail.
+                    !is_error || line.text == "ROLLBACK" && reply.value == Term::Bool(false)
                 } else {
                     mapped.answer_fits(&scope, &reply.value, line, &mut generated)
                 };

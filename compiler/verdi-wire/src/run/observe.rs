@@ -29,6 +29,7 @@ impl Run<'_, '_, '_> {
             let seen = self.network.hub.seen;
             let mut all: Vec<Explanation> =
                 candidates.iter().flat_map(|(belief, id)| self.explain(*belief, *id)).collect();
+            self.is_pairing_cut |= all.iter().any(|it| it.is_cut);
             all.sort_by_key(|it| (!it.extra.is_empty(), it.missing.len() + it.extra.len()));
             if !all[0].extra.is_empty() {
                 return Err(Halt::Differs(self.sides(&all[0], Vec::new())));

@@ -18,7 +18,6 @@ fn what_passed_unchecked_and_doubtful_rules_are_named() {
             "has matched requests of several shapes: `POST /charges` and `POST /charges/again`",
         ],
     );
-    stage.assert("checkout.verdi --check idle", 0, &["warning: the check claims that `once` is violated"]);
     let plain = stage.assert("checkout.verdi --check orders", 0, &[]);
     assert!(!plain.out.contains("warning") && !plain.out.contains("unchecked"), "{}", plain.out);
 }

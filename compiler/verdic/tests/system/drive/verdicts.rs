@@ -134,3 +134,10 @@ fn silence_is_undecided() {
         &["? undecided in run 1", "the model: Worker[0] calls Mail.Send(1)", "the program: nothing in 0.3s"],
     );
 }
+
+#[test]
+#[ignore = "needs python"]
+fn a_claim_that_the_model_refutes_fails() {
+    let claim = "the check claims that `once` is violated, but its model does not violate it";
+    Stage::new().assert("checkout.verdi --check idle", 1, &["✓ agrees", claim]);
+}

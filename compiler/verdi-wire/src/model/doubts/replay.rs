@@ -1,0 +1,309 @@
+//! Replays a run of the model with one mutation, and finds whether the rules would have noticed it.
+
+use super::Reading;
+use super::mutator::{Mutation, Mutator, Target, Write};
+use crate::model::{Call, EdgeId, Effect, Graph, Place, Reply, fails};
+use crate::rules::NodeId;
+use crate::term::Term;
+use std::cell::Cell;
+use std::sync::Arc;
+use verdi_core::{FaultKind, FieldId, PropertyId, TyId, Value};
+use verdi_hir::hir::LineRule;
+use verdi_machine::{Choice, Fault, Machine, Model, NodeEvent, NodeState, World};
+
+/// A step that was replayed.
+pub(super) struct Replayed {
+    pub(super) after: Result<World, Fault>,
+    pub(super) writes: Vec<Write>,
+    pub(super) effects: Vec<Effect>,
+}
+
+/// What has come of a mutation.
+#[derive(Default)]
+pub(super) struct Trial {
+    /// The first step at which the real run contradicts it.
+    pub(super) refuted_at: Option<usize>,
+    /// Whether nothing refutes it, and the property holds throughout.
+    pub(super) avoids_violation: bool,
+    pub(super) influences: Vec<Influence>,
+}
+
+/// A write to a field that a mutation changes.
+pub(super) struct Influence {
+    pub(super) step: usize,
+    pub(super) position: usize,
+    /// Whether the write does not happen at all.
+    pub(super) is_skipped: bool,
+    /// Whether the step is the first whose traffic changes.
+    pub(super) is_shown: bool,
+}
+
+/// An effect as far as the rules compare it: its sender, its receiver, and its pattern with the values.
+type Appearance = (NodeId, Option<usize>, Option<String>);
+
+pub(super) struct Replay<'g, 'a, 'w> {
+    graph: &'g Graph<'a, 'w>,
+    mutator: Arc<Mutator>,
+    pub(super) machine: Machine,
+    property: PropertyId,
+    /// The choices of the steps after step 0, which makes the initial world.
+    choices: Vec<&'g Choice>,
+    /// The run without a mutation.
+    pub(super) steps: Vec<Replayed>,
+    /// The last step that the program has taken. It takes no transition with a runtime error.
+    pub(super) last_forced: usize,
+    /// Each reading, with the step before it.
+    readings: Vec<(usize, Reading)>,
+    /// Where the program has come to rest, if it has.
+    pub(super) rest: Option<&'g Place>,
+}
+
+impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
+    pub(super) fn new(
+        graph: &'g Graph<'a, 'w>,
+        property: PropertyId,
+        path: &[EdgeId],
+        readings: &[Reading],
+    ) -> Self {
+        let steps_of = |transitions: usize| -> usize {
+            let edges = path.iter().take(transitions).map(|id| &graph.edges[*id]);
+            edges.filter(|edge| edge.target.is_some()).map(|edge| edge.choices.len()).sum()
+        };
+        let end = path.last().and_then(|id| graph.edges[*id].target).filter(|end| !graph.is_horizon(*end));
+        let mutator = Arc::new(Mutator::new(graph.machine.program()));
+        let mut replay = Self {
+            graph,
+            machine: Machine::new(Arc::clone(&mutator)),
+            mutator,
+            property,
+            choices: path.iter().flat_map(|id| &graph.edges[*id].choices).collect(),
+            steps: Vec::new(),
+            last_forced: steps_of(path.len()),
+            readings: readings.iter().map(|it| (steps_of(it.transitions), *it)).collect(),
+            rest: end.and_then(|end| graph.states[end].place.as_ref()),
+        };
+
+        for at in 0..=replay.choices.len() {
+            let step = replay.step(at, replay.world_before(at), None);
+            replay.steps.push(step);
+        }
+        replay
+    }
+
+    pub(super) fn world_after(&self, step: usize) -> Option<&World> {
+        self.steps.get(step)?.after.as_ref().ok()
+    }
+
+    fn world_before(&self, step: usize) -> Option<&World> {
+        self.world_after(step.checked_sub(1)?)
+    }
+
+    /// Replays the run with a mutation in the step `first`. Once that is refuted, the replay only goes on up
+    /// to the step `followed_to`, to find its influences.
+    pub(super) fn trial(&self, first: usize, mutation: Mutation, followed_to: usize) -> Trial {
+        let mut trial = Trial::default();
+        let mut mutation = Some(mutation);
+        let mut worlds: Vec<World> = Vec::new();
+        for at in first..self.steps.len() {
+            let step = self.step(at, worlds.last().or(self.world_before(first)), mutation.take());
+            let is_open = trial.refuted_at.is_none() && at <= self.last_forced;
+            let world = match step.after {
+                Ok(world) => world,
+                Err(fault) => {
+                    // A guard refuses a request that the real node has taken, or the model rejects the value.
+                    if is_open && fault.kind == FaultKind::NothingToChoose {
+                        trial.refuted_at = Some(at);
+                    }
+                    return trial;
+                }
+            };
+
+            let is_shown = is_open && !self.looks_alike(at, &step.effects);
+            trial.influences.extend(self.influences(at, &step.writes, is_shown));
+            if is_shown || is_open && !self.reads_alike(at, &world) {
+                trial.refuted_at = Some(at);
+            }
+            if trial.refuted_at.is_some() && at >= followed_to {
+                return trial;
+            }
+            worlds.push(world);
+        }
+
+        if worlds.last().is_some_and(|world| self.ends_a_wait(world)) {
+            trial.refuted_at = Some(self.last_forced);
+        }
+        let unstarted = if first == 0 { self.machine.program().uncounted_steps() } else { 0 };
+        trial.avoids_violation = trial.refuted_at.is_none()
+            && !worlds.iter().skip(unstarted).rev().any(|it| fails(&self.machine, self.property, Some(it)));
+        trial
+    }
+
+    /// Whether a node takes or answers a call in a step.
+    pub(super) fn serves_call(&self, step: usize, node: NodeId) -> bool {
+        let program = self.machine.program();
+        let mut packets = step.checked_sub(1).into_iter().flat_map(|at| self.choices[at].packets(program));
+        packets.any(|it| self.graph.translator.request(it).is_some_and(|call| call.service == node))
+            || self.steps[step]
+                .effects
+                .iter()
+                .any(|it| matches!(it, Effect::Answer(reply) if reply.service == node))
+    }
+
+    /// The first step after `sent` that takes a message out of the network.
+    pub(super) fn arrival(&self, sent: usize, write: &Write) -> Option<usize> {
+        let Target::Message { to } = write.target else { return None };
+        let program = self.machine.program();
+        let packet = program.new_packet(write.node, to, write.value.clone());
+        (sent + 1..self.steps.len()).find(|at| self.choices[at - 1].packets(program).any(|it| *it == packet))
+    }
+
+    fn step(&self, at: usize, before: Option<&World>, mutation: Option<Mutation>) -> Replayed {
+        let ((ran, mut after), log) = self.mutator.logging(mutation, || match before {
+            Some(world) => self.take(self.choices[at - 1], world),
+            None => self.machine.initial_step(),
+        });
+
+        // A node without `on start` has not met its mutation.
+        if let Some(Mutation::Initial { node, field, value }) = log.pending {
+            after = after.map(|world| self.with_field(&world, node, field, &value));
+        }
+        Replayed {
+            after,
+            writes: log.writes,
+            effects: self.graph.translator.effects(&ran).unwrap_or_default(),
+        }
+    }
+
+    /// Takes the counterpart of a step in a world that a mutation may have changed.
+    fn take(&self, choice: &Choice, world: &World) -> (Vec<NodeEvent>, Result<World, Fault>) {
+        let program = self.machine.program();
+        let mut firing = Choice { rule: choice.rule, args: choice.drawn(program).to_vec() };
+        for (binder, drawn) in program.network.rules[choice.rule].binders.iter().zip(&mut firing.args) {
+            if binder.ty == program.special.packet && world.copies(drawn) == 0 {
+                *drawn = self.counterpart(drawn, world);
+            }
+        }
+
+        let count = Cell::new(0_usize);
+        let pick = |ty: TyId, among: &[Value]| -> Option<Value> {
+            let original = choice.chosen(program).nth(count.replace(count.get() + 1));
+            let kept = original.map(|(_, value)| value).filter(|value| among.contains(value));
+            kept.or(among.first().filter(|_| !program.is_ticket(ty))).cloned()
+        };
+        let step = self.machine.step_picking(world, &firing, &pick);
+
+        // A thread that does not resume shows only in the traffic that is then missing.
+        let is_refused = step.after.as_ref().is_err_and(|fault| fault.kind == FaultKind::NothingToChoose);
+        if is_refused && choice.ticket(program).is_some() {
+            return (Vec::new(), Ok(world.clone()));
+        }
+        (step.ran, step.after)
+    }
+
+    /// The packet in flight that differs from this one only in the values that it carries.
+    fn counterpart(&self, packet: &Value, world: &World) -> Value {
+        let calls = self.machine.program().calls.as_ref();
+        let identity = |packet: &Value| {
+            let parts = packet.fields();
+            let ticket = calls.and_then(|calls| calls.ticket(&parts[2])).cloned();
+            (parts[0].as_node(), parts[1].as_node(), parts[2].tag(), ticket)
+        };
+        let packets = world.packets();
+        packets.iter().find(|it| identity(it) == identity(packet)).unwrap_or(packet).clone()
+    }
+
+    fn with_field(&self, world: &World, node: u32, field: FieldId, value: &Value) -> World {
+        let state = world.node(node);
+        let ids = self.machine.program().kind_of(node).fields.keys();
+        let fields = ids.map(|id| if id == field { value } else { state.field(id) }).cloned().collect();
+        let mut parts = world.parts();
+        parts.nodes[node as usize] = Arc::new(NodeState::new(fields, state.armed().to_vec()));
+        self.machine.assemble(parts)
+    }
+
+    fn influences(&self, step: usize, mutated: &[Write], is_shown: bool) -> Vec<Influence> {
+        let writes = &self.steps[step].writes;
+        let mut found = Vec::new();
+        for (position, write) in writes.iter().enumerate().filter(|(_, write)| write.old.is_some()) {
+            let earlier = writes[..position].iter().filter(|it| it.has_same_target(write)).count();
+            let other = mutated.iter().filter(|it| it.has_same_target(write)).nth(earlier);
+            if other.is_none_or(|other| other.value != write.value && other.addition() != write.addition()) {
+                found.push(Influence { step, position, is_skipped: other.is_none(), is_shown });
+            }
+        }
+        found
+    }
+
+    /// Whether the `state` rules that have run after a step would have read the same in another world.
+    fn reads_alike(&self, step: usize, world: &World) -> bool {
+        self.readings.iter().filter(|(at, _)| *at == step).all(|(_, it)| {
+            let value = world.node(it.node as u32).field(it.field);
+            self.world_after(step).is_some_and(|real| real.node(it.node as u32).field(it.field) == value)
+        })
+    }
+
+    /// Whether a request or thread would go on in a world, although the real one has waited to the end.
+    fn ends_a_wait(&self, world: &World) -> bool {
+        let Some(rest) = self.rest else { return false };
+        let choices = self.machine.choices(world).enabled;
+        choices
+            .iter()
+            .any(|it| self.graph.translator.eager_step(&self.machine, world, &rest.early, it).is_some())
+    }
+
+    /// Whether the rules take some effects for those of a step.
+    fn looks_alike(&self, step: usize, effects: &[Effect]) -> bool {
+        let appearances = |effects: &[Effect]| {
+            let mut all: Vec<Appearance> =
+                effects.iter().filter_map(|it| self.appearance(step, it)).collect();
+            all.sort();
+            all
+        };
+        let real = self.steps[step].effects.as_slice();
+        effects == real || appearances(effects) == appearances(real)
+    }
+
+    fn appearance(&self, step: usize, effect: &Effect) -> Option<Appearance> {
+        let rules = self.graph.translator.rules;
+        let line = |node: NodeId, among: &[LineRule], value: &Term| -> Option<String> {
+            let (rule, scope) = rules.first_for(node, among, value)?;
+            Some(scope.fill(&among[rule].line).plain())
+        };
+        match effect {
+            Effect::Request(Call { asker, service, request, .. }) => {
+                Some((*asker, Some(*service), line(*service, &rules.nodes[*service].mapped.calls, request)))
+            }
+            Effect::Answer(reply) => Some((reply.service, Some(reply.asker), self.answer_line(step, reply))),
+            Effect::Output { node, caller, output } => {
+                let text = line(*node, &rules.nodes[*node].mapped.outputs, output);
+                Some((*node, caller.map(|caller| caller as usize), text))
+            }
+            Effect::TakeRequest { .. } | Effect::TakeAnswer { .. } | Effect::Release { .. } => None,
+        }
+    }
+
+    /// The pattern of an answer with its values. `None` if its rule would not match it.
+    fn answer_line(&self, step: usize, reply: &Reply) -> Option<String> {
+        let mut earlier = self.steps[..=step].iter().rev().flat_map(|it| &it.effects);
+        let request = earlier.find_map(|effect| match effect {
+            Effect::Request(call) if reply.answers(call) => Some(&call.request),
+            _ => None,
+        })?;
+        let rules = self.graph.translator.rules;
+        let service = &rules.nodes[reply.service];
+        let (rule, scope) = rules.first_for(reply.service, &service.mapped.calls, request)?;
+
+        // A rule without answers still refuses errors, which is how a transaction reports its failure.
+        let is_failure = reply.value == Term::Bool(false) || reply.value.name() == "Aborted";
+        let is_mutated = !self.steps[step].effects.contains(&Effect::Answer(reply.clone()));
+        if is_failure
+            && is_mutated
+            && service.mapped.calls[rule].answers.is_empty()
+            && !request.transactions().is_empty()
+        {
+            return None;
+        }
+        let (scope, pattern) = service.calls[rule].response(&scope, &reply.value)?;
+        Some(scope.fill(pattern).plain())
+    }
+}

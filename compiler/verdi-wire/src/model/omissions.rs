@@ -1,0 +1,102 @@
+//! What a step of the model does that the rules leave out.
+
+use super::steps::{Call, Message, Translator};
+use crate::rules::NodeId;
+use crate::term::Term;
+use crate::uncompared::{Member, Uncompared, Unread};
+use verdi_core::{Durability, FieldId, FieldRole};
+use verdi_hir::hir::{LineRule, PatternKind};
+use verdi_machine::{Effect, Event, NodeEvent, Step, World};
+
+impl Translator<'_> {
+    /// The name of a field, unless only the model has it.
+    pub(super) fn real_field(&self, node: NodeId, field: FieldId) -> Option<Member> {
+        let info = &self.program.kind_of(node as u32).fields[field];
+        let is_declared = info.role == FieldRole::Plain && info.durability != Durability::Ghost;
+        (is_declared && !self.rules.nodes[node].is_played())
+            .then(|| Member::new(self.program, node, &info.name))
+    }
+
+    pub(super) fn has_state_rule(&self, node: NodeId, field: FieldId) -> bool {
+        let own = &self.program.kind_of(node as u32).fields[field].name;
+        self.rules.nodes[node].mapped.states.iter().any(|(name, _)| name == own)
+    }
+
+    pub(super) fn guard_of(&self, call: &Call) -> Uncompared {
+        Uncompared::Guard(Member::new(self.program, call.service, call.request.name()))
+    }
+
+    /// The input of a step in which a real node ignores it.
+    pub(super) fn ignored_input(&self, step: &Step<World>) -> Option<Uncompared> {
+        let ran = step.ran.first().filter(|ran| !self.rules.nodes[ran.node as usize].is_played())?;
+        let Event::Input { body, .. } = &ran.event else { return None };
+        let input = Term::of(self.program, self.program.special.input, body);
+        Some(Uncompared::IgnoredInput(Member::new(self.program, ran.node as usize, input.name())))
+    }
+
+    /// The fields that a step changes in a real node, and that no rule reads.
+    pub(super) fn unread_fields(&self, before: &World, step: &Step<World>) -> Vec<Uncompared> {
+        let Ok(after) = &step.after else { return Vec::new() };
+        let mut found = Vec::new();
+        for node in step.ran.iter().map(|ran| ran.node) {
+            for field in self.program.kind_of(node).fields.keys() {
+                if before.node(node).field(field) != after.node(node).field(field)
+                    && !self.has_state_rule(node as usize, field)
+                    && let Some(member) = self.real_field(node as usize, field)
+                {
+                    found.push(Uncompared::Field(member, Unread::NoRule));
+                }
+            }
+        }
+        found
+    }
+
+    /// What real nodes send in some events without a pattern for its value.
+    pub(super) fn unmatched_effects(&self, ran: &[NodeEvent]) -> Vec<Uncompared> {
+        let mut found = Vec::new();
+        for event in ran.iter().filter(|it| !self.rules.nodes[it.node as usize].is_played()) {
+            found.extend(event.effects.iter().filter_map(|effect| self.unmatched(event.node, effect)));
+        }
+        found
+    }
+
+    fn unmatched(&self, node: u32, effect: &Effect) -> Option<Uncompared> {
+        let id = node as usize;
+        let mapped = &self.rules.nodes[id].mapped;
+        match effect {
+            Effect::Output { body, .. } => {
+                let output = Term::of(self.program, self.program.special.output, body);
+                self.skips_values(id, &mapped.outputs, &output)
+                    .then(|| Uncompared::Output(Member::new(self.program, id, output.name())))
+            }
+            Effect::Send { to, body } => match self.message(node, *to, body)? {
+                Message::Request(Call { service, request, .. }) => self
+                    .skips_values(service, &self.rules.nodes[service].mapped.calls, &request)
+                    .then(|| Uncompared::Argument(Member::new(self.program, service, request.name()))),
+                Message::Answer(reply) => {
+                    let mut rules = mapped.calls.iter().filter(|rule| rule.name == reply.call);
+                    let takes_any = rules.any(|rule| {
+                        rule.answers.iter().all(|(it, _)| matches!(it.kind, PatternKind::Wildcard))
+                    });
+                    (takes_any && is_data(&reply.value))
+                        .then(|| Uncompared::Answer(Member::new(self.program, id, &reply.call)))
+                }
+            },
+            Effect::StartTimer(_) | Effect::StopTimer(_) | Effect::Release { .. } => None,
+        }
+    }
+
+    /// Whether a call or an output has no rule, or a field for which its rule takes anything.
+    fn skips_values(&self, node: NodeId, rules: &[LineRule], value: &Term) -> bool {
+        let Some((rule, _)) = self.rules.first_for(node, rules, value) else { return true };
+        value.fields().iter().enumerate().any(|(at, field)| {
+            is_data(field)
+                && rules[rule].fields.get(at).is_none_or(|it| matches!(it.kind, PatternKind::Wildcard))
+        })
+    }
+}
+
+/// Whether a line could show a value. A handle of a transaction is compared by its connection instead.
+fn is_data(value: &Term) -> bool {
+    *value != Term::unit() && value.transactions() != [value]
+}

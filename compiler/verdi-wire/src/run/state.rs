@@ -1,0 +1,81 @@
+//! Compares the fields of the model with what their `state` rules read.
+
+use super::Run;
+use super::belief::Belief;
+use crate::model::Reading;
+use crate::rules::NodeId;
+use crate::term::{Cell, Term, is_optional_string};
+use crate::uncompared::{Member, Skip, Uncompared};
+use crate::watch::{Halt, Sides};
+use verdi_core::show;
+
+impl Run<'_, '_, '_> {
+    /// Runs the `state` rules that can run now, and returns what they have read.
+    pub(crate) fn compare_state(&mut self) -> Result<Vec<String>, Halt> {
+        if self.graph.is_horizon(self.state()) {
+            self.tally.uncompared.insert(Uncompared::Horizon);
+        }
+
+        let rules = self.rules;
+        let mut facts = Vec::new();
+        for (id, node) in rules.nodes.iter().enumerate() {
+            for (name, query) in &node.mapped.states {
+                let mut skip = self.reason_to_skip(id);
+                if skip.is_none() {
+                    match self.network.read(id, &rules.scope(id).fill(query))? {
+                        Some(answer) => facts.push(self.compare_field(id, name, &answer.cells)?),
+                        None => skip = Some(Skip::UnknownDatabase),
+                    }
+                }
+                self.tally.note_reading(Member::new(self.graph.machine.program(), id, name), skip);
+            }
+        }
+        Ok(facts)
+    }
+
+    fn reason_to_skip(&self, node: NodeId) -> Option<Skip> {
+        if self.graph.is_horizon(self.state()) {
+            return Some(Skip::Horizon);
+        }
+        let is_down = self.rules.nodes[node].is_process() && !self.network.is_running(node);
+        (is_down || self.busy().contains(&node)).then_some(Skip::Busy)
+    }
+
+    /// Keeps the beliefs in which a field has the value that its query has read.
+    fn compare_field(&mut self, node: NodeId, name: &str, cells: &[Cell]) -> Result<String, Halt> {
+        let program = self.graph.machine.program();
+        let Some((field, info)) =
+            program.kind_of(node as u32).fields.iter().find(|(_, field)| field.name == name)
+        else {
+            unreachable!("the checker has found the field")
+        };
+        let value = |belief: &Belief| match self.graph.world(belief.state) {
+            Some(world) => world.node(node as u32).field(field),
+            None => unreachable!("the nodes have started"),
+        };
+        let shown = |belief: &Belief| show(program, info.ty, value(belief));
+        // A query may also write the value as the language does, unless that could be the text of a string.
+        let is_literal = !is_optional_string(program, info.ty);
+        let is_real = |belief: &Belief| {
+            Term::of(program, info.ty, value(belief)).is_result(cells)
+                || is_literal && cells == [Some(shown(belief))]
+        };
+
+        let place = format!("{}.{name}", self.rules.name(node));
+        if !self.beliefs.iter().any(is_real) {
+            let (model, program) = (
+                format!("{place} is {}", shown(&self.beliefs[0])),
+                format!("its query reads {}", cells_text(cells)),
+            );
+            return Err(Halt::Differs(Sides { model, program, passed: Vec::new() }));
+        }
+        self.beliefs.retain(is_real);
+        self.readings.push(Reading { transitions: self.planned.len(), node, field });
+        Ok(format!("{place} is really {}", shown(&self.beliefs[0])))
+    }
+}
+
+fn cells_text(cells: &[Cell]) -> String {
+    let texts: Vec<&str> = cells.iter().map(|cell| cell.as_deref().unwrap_or("NULL")).collect();
+    if texts.is_empty() { "nothing".to_owned() } else { texts.join(", ") }
+}
