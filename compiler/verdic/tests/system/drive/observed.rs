@@ -200,6 +200,13 @@ fn a_process_that_dies_in_a_repetition_is_reported() {
     Model { paths: "ask,ask", ..ASKING }.stage().assert("VARIANT=starts_once a.verdi", 3, &parts);
 }
 
+#[test]
+#[ignore = "needs python"]
+fn a_difference_is_repeated_in_processes_that_cannot_start_at_once() {
+    let model = Model { paths: "ask,ask", peer_role: OVERSOLD.peer_role, ..ASKING };
+    model.stage().assert("VARIANT=migrates a.verdi", 1, &["✗ differs"]);
+}
+
 /// A busy machine can delay the request until nobody watches for it.
 #[test]
 #[ignore = "long: needs python"]

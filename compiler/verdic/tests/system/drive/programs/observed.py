@@ -3,6 +3,7 @@
 import os
 import sys
 import threading
+import time
 
 from web import VARIANT, Message, post, receive, send, serve
 
@@ -42,6 +43,10 @@ def store(value: int) -> tuple[int, str]:
 
 if VARIANT == "starts_once":
     os.mkdir("started")
+if VARIANT == "migrates":
+    os.mkdir("migrating")
+    time.sleep(0.2)
+    os.rmdir("migrating")
 
 serve(
     {
