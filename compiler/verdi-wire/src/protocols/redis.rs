@@ -1,15 +1,25 @@
 //! RESP2 and RESP3. A script is shown by its text, however it was sent, and `MULTI` to `EXEC` is one line.
+//!
+//! The line of a command is needed before the server has answered the commands ahead of it. So the codec
+//! assumes that `SELECT` and `MULTI` succeed, and corrects itself by what the server has confirmed.
 
-use super::{Answer, Breach, Codec, Outgoing, Request, Session, hex, text_of};
+mod commands;
+mod connection;
+mod replies;
+mod scripts;
+
+pub(crate) use commands::command;
+pub(crate) use scripts::Scripts;
+
+use super::{Answer, Breach, Codec, Outgoing, Request, Session, text_of};
 use crate::lines::as_value;
-use crate::term::Cell;
 use bytes::BytesMut;
-use redis_protocol::resp2::types::OwnedFrame as Resp2;
-use redis_protocol::resp3::types::OwnedFrame as Resp3;
-use redis_protocol::{resp2, resp3};
-use sha1::{Digest, Sha1};
+use commands::{Command, CommandReader};
+use connection::{Connection, Effect};
+use replies::{Reply, ReplyReader};
+use scripts::Need;
 use std::cell::RefCell;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::rc::Rc;
 
 /// Commands that drivers send for themselves. Some have passwords.
@@ -50,139 +60,339 @@ const SERVER_COMMANDS: &[&str] = &[
 /// The database of a connection that has not sent `SELECT`.
 pub(crate) const DEFAULT_DATABASE: &str = "0";
 
-/// How lists nest at most. The library reads them recursively.
-const DEPTH_MAX: usize = 64;
-
-/// The scripts that any connection has sent, by their hashes.
-pub(crate) type Scripts = Rc<RefCell<BTreeMap<String, String>>>;
+const NO_SCRIPT: &str = "-NOSCRIPT No matching script. Please use EVAL.\r\n";
 
 #[derive(Debug, Default)]
 pub(crate) struct Redis {
-    scripts: Scripts,
+    commands: CommandReader,
+    replies: ReplyReader,
+    /// All connections to a server share them.
+    scripts: Rc<RefCell<Scripts>>,
+    /// Whether the driver is the client, so that no rule sees the commands.
+    is_driver: bool,
     session: Session,
-    /// The commands since `MULTI`.
-    queued: Option<Vec<String>>,
-    /// The database of the last `SELECT` among the queued commands.
-    queued_database: Option<String>,
-    /// Whether the connection has ever subscribed, so that the server may send messages that nobody has asked for.
-    has_subscribed: bool,
-    /// For each request without an answer, whether it has one besides such messages.
-    unanswered: VecDeque<bool>,
-    /// Messages of the server that have come before an answer.
+    /// The database that the next command will use.
+    database: String,
+    /// The transaction that the next command will join.
+    transaction: Option<Transaction>,
+    /// Whether the server will read no further command.
+    is_finished: bool,
+    /// An `EVALSHA` that waits until the server has said whether it has the script.
+    parked: Option<Command>,
+    confirmed: Connection,
+    unanswered: VecDeque<Unanswered>,
+    /// Pushes that have come before the answer to the oldest request.
     pushed: BytesMut,
 }
 
-/// A message of either version.
-enum Reply {
-    Value(Cell),
-    Error(String),
-    List(Vec<Reply>),
+#[derive(Debug, Default)]
+struct Transaction {
+    /// The commands from `MULTI` on.
+    lines: Vec<String>,
+    /// The database of its last `SELECT`.
+    database: Option<String>,
+}
+
+#[derive(Debug, Default)]
+struct Unanswered {
+    effect: Effect,
+    expected: Expected,
+    /// Whether a rule may hold the request.
+    has_line: bool,
+}
+
+#[derive(Debug, Default, PartialEq, Eq)]
+enum Expected {
+    #[default]
+    Reply,
+    /// Redis skips an empty command.
+    Nothing,
+    /// The reply to a `SCRIPT EXISTS` that was sent in place of an `EVALSHA` with this hash.
+    Probe(String),
+    /// The reply to the client's `SCRIPT EXISTS` with these hashes.
+    Existence(Vec<String>),
 }
 
 impl Redis {
-    pub(crate) fn new(scripts: Scripts) -> Self {
+    /// The codec for a connection of a process.
+    pub(crate) fn new(scripts: Rc<RefCell<Scripts>>) -> Self {
         Self {
             scripts,
             session: Session { database: Some(DEFAULT_DATABASE.to_owned()), ..Session::default() },
+            database: DEFAULT_DATABASE.to_owned(),
             ..Self::default()
         }
     }
 
-    fn command(&mut self, mut words: Vec<String>, bytes: BytesMut) -> Request {
-        let mut request = Request { bytes, ..Request::default() };
+    /// The codec for a connection of the driver.
+    pub(crate) fn for_driver(scripts: Rc<RefCell<Scripts>>) -> Self {
+        Self { is_driver: true, ..Self::new(scripts) }
+    }
+
+    /// Makes a request that no rule sees.
+    fn unseen_request(&mut self, bytes: BytesMut, expected: Expected) -> Request {
+        self.unanswered.push_back(Unanswered { expected, ..Unanswered::default() });
+        Request { bytes, ..Request::default() }
+    }
+
+    /// Makes the request for a command that has at least one word.
+    fn command_request(&mut self, mut words: Vec<String>, mut bytes: BytesMut) -> Request {
         words[0].make_ascii_uppercase();
-        let known = match (words[0].as_str(), &words[1..]) {
-            ("EVAL" | "EVAL_RO", [script, ..]) => Some(script),
-            ("SCRIPT", [load, script]) if load.eq_ignore_ascii_case("LOAD") => Some(script),
-            _ => None,
-        };
-        self.scripts.borrow_mut().extend(known.map(|script| (hex(&Sha1::digest(script)), script.clone())));
-        if let ("EVALSHA" | "EVALSHA_RO", Some(hash)) = (words[0].as_str(), words.get(1)) {
-            match self.scripts.borrow().get(&hash.to_lowercase()) {
-                Some(script) => (words[0], words[1]) = (words[0].replace("SHA", ""), script.clone()),
-                // The server may know the script from an earlier time. This makes the client send its text.
-                None if self.queued.is_none() => {
-                    let bytes = "-NOSCRIPT No matching script. Please use EVAL.\r\n".into();
-                    return Request { answer: Some(Answer { bytes, ..Answer::default() }), ..request };
-                }
-                None => {}
+        self.scripts.borrow_mut().observe(&words[0], &words[1..]);
+        let line = self.show(&words);
+
+        let need = self.script_need(&words, &line);
+        if need != Need::Nothing {
+            let hash = words[1].clone();
+            // Behind a request that is held, a parked command would hide the rest of its pipeline.
+            if need == Need::Presence && !self.unanswered.iter().any(|it| it.has_line) {
+                self.parked = Some(Command { bytes, words: Some(words) });
             }
+            return self.unseen_request(command(&["SCRIPT", "EXISTS", hash.as_str()]), Expected::Probe(hash));
         }
-        if let ("SCRIPT", [exists, hashes @ ..]) = (words[0].as_str(), &words[1..])
-            && exists.eq_ignore_ascii_case("EXISTS")
-            && self.queued.is_none()
-            && !hashes.iter().all(|hash| self.scripts.borrow().contains_key(&hash.to_lowercase()))
+
+        // Only a reply shows that a command has run. So the codec drops unwanted replies, not the server.
+        let name = words[0].as_str();
+        let effect = Effect::of(name, &words[1..]);
+        if matches!(effect, Effect::Replies(_)) && self.transaction.is_none() {
+            bytes = command(&["CLIENT", "REPLY", "ON"]);
+        }
+
+        let line = self.assume(&effect, line).filter(|_| !HOUSEKEEPING.contains(&name));
+        let uses_database = line.is_some() && !SERVER_COMMANDS.contains(&name);
+        if uses_database {
+            self.session.database = Some(self.database.clone());
+            self.session.has_logged_in = true;
+        }
+
+        let expected = self.expected_for(&words);
+        self.unanswered.push_back(Unanswered { effect, expected, has_line: line.is_some() });
+        Request { bytes, line, uses_database, ..Request::default() }
+    }
+
+    /// The line of a command. An unknown script is shown as its hash.
+    fn show(&self, words: &[String]) -> String {
+        let scripts = self.scripts.borrow();
+        let mut shown: Vec<String> = words.iter().map(|word| as_value(word)).collect();
+        if let [name, script, ..] = words
+            && name.starts_with("EVAL")
         {
-            let bytes = format!("*{}\r\n{}", hashes.len(), ":0\r\n".repeat(hashes.len())).as_str().into();
-            return Request { answer: Some(Answer { bytes, ..Answer::default() }), ..request };
+            let text = scripts.text(script).filter(|_| name.starts_with("EVALSHA"));
+            if text.is_some() || self.transaction.is_none() {
+                shown[0] = name.replace("SHA", "");
+            }
+            shown[1] = as_value(&without_layout(text.unwrap_or(script)));
         }
-        self.unanswered.push_back(!is_subscription(&words[0]));
-        if words[0].starts_with("EVAL") && words.len() > 1 {
-            words[1] = words[1].split_whitespace().collect::<Vec<_>>().join(" ");
-        }
-        let line = words.iter().map(|word| as_value(word)).collect::<Vec<_>>().join(" ");
-        match (words[0].as_str(), &mut self.queued) {
-            ("MULTI", _) => {
-                self.queued = Some(vec![line]);
-                self.queued_database = None;
-            }
-            ("DISCARD", _) => self.queued = None,
-            ("EXEC", Some(_)) => {
-                self.session.database = self.queued_database.take().or(self.session.database.take());
-                request.line = self.queued.take().map(|queued| format!("{}; {line}", queued.join("; ")))
-            }
-            ("SELECT", Some(queued)) => {
-                queued.push(line);
-                self.queued_database = words.get(1).cloned();
-            }
-            (_, Some(queued)) => queued.push(line),
-            ("SELECT", None) => {
-                self.session.database = words.get(1).cloned();
-                self.session.has_logged_in = true;
-            }
-            (name, None) => {
-                self.has_subscribed |= is_subscription(name);
-                request.line = Some(line).filter(|_| !HOUSEKEEPING.contains(&name));
-            }
-        }
-
-        request.uses_database = request.line.is_some() && !SERVER_COMMANDS.contains(&words[0].as_str());
-        self.session.has_logged_in |= request.uses_database;
-        request
-    }
-}
-
-impl Codec for Redis {
-    fn request(&mut self, input: &mut BytesMut, _: &mut Outgoing) -> Result<Option<Request>, Breach> {
-        let Some((words, length)) = words(input)? else { return Ok(None) };
-        Ok(Some(self.command(words, input.split_to(length))))
+        shown.join(" ")
     }
 
-    fn answer(&mut self, input: &mut BytesMut, _: bool) -> Result<Option<Answer>, Breach> {
-        if self.unanswered.pop_front_if(|has_answer| !*has_answer).is_some() {
-            return Ok(Some(Answer::default()));
+    /// Whether the next command comes from a process, and the server will run it at once.
+    fn can_ask_for_script(&self) -> bool {
+        !self.is_driver && self.transaction.is_none()
+    }
+
+    /// What has yet to be learned before rules can see a command.
+    fn script_need(&self, words: &[String], line: &str) -> Need {
+        let [name, hash, _, ..] = words else { return Need::Nothing };
+        let scripts = self.scripts.borrow();
+        let is_by_hash = matches!(name.as_str(), "EVALSHA" | "EVALSHA_RO");
+        if !is_by_hash || !self.can_ask_for_script() || scripts.text(hash).is_some() {
+            return Need::Nothing;
         }
-        while let Some((reply, length)) = decode(input)? {
-            let is_push = input[0] == b'>' || self.has_subscribed && reply.is_message();
-            self.pushed.unsplit(input.split_to(length));
-            if !is_push {
-                self.unanswered.pop_front();
-                let is_error = matches!(reply, Reply::Error(_));
-                return Ok(Some(Answer {
-                    bytes: self.pushed.split(),
-                    line: reply.show(),
-                    cells: reply.cells(),
-                    is_error,
-                    is_last: false,
-                }));
+
+        match scripts.need(line.to_owned()) {
+            Need::Presence if scripts.is_loaded(hash) => Need::Nothing,
+            need => need,
+        }
+    }
+
+    fn expected_for(&self, words: &[String]) -> Expected {
+        match words {
+            [name, verb, hashes @ ..]
+                if name == "SCRIPT" && verb.eq_ignore_ascii_case("EXISTS") && self.can_ask_for_script() =>
+            {
+                Expected::Existence(hashes.to_vec())
+            }
+            _ => Expected::Reply,
+        }
+    }
+
+    /// Assumes that the server will accept a command. Returns the line of what it will then run, if anything.
+    fn assume(&mut self, effect: &Effect, line: String) -> Option<String> {
+        match (effect, self.transaction.take()) {
+            (Effect::Quit, _) => self.is_finished = true,
+            (Effect::Discard, _) => {}
+            (Effect::Reset, _) => {
+                self.database = DEFAULT_DATABASE.to_owned();
+                return Some(line);
+            }
+            (Effect::Exec, Some(transaction)) => {
+                if let Some(database) = transaction.database {
+                    self.database = database;
+                }
+                return Some(format!("{}; {line}", transaction.lines.join("; ")));
+            }
+            (_, Some(mut transaction)) => {
+                if let Effect::Select(database) = effect {
+                    transaction.database = Some(database.clone());
+                }
+                transaction.lines.push(line);
+                self.transaction = Some(transaction);
+            }
+            (Effect::Multi, None) => {
+                self.transaction = Some(Transaction { lines: vec![line], database: None })
+            }
+            (Effect::Select(database), None) => {
+                self.database.clone_from(database);
+                self.session.database = Some(database.clone());
+            }
+            (_, None) => return Some(line),
+        }
+        None
+    }
+
+    /// Replaces assumptions by what the server has confirmed, once no request is left that changes it.
+    fn correct_assumptions(&mut self) {
+        if self.unanswered.iter().any(|it| it.effect != Effect::None) {
+            return;
+        }
+
+        if !self.confirmed.is_in_transaction() {
+            self.transaction = None;
+        }
+        if self.database != self.confirmed.database() {
+            self.database = self.confirmed.database().to_owned();
+            self.session.database = Some(self.database.clone());
+        }
+        self.session.has_logged_in |= self.confirmed.selected.is_some();
+    }
+
+    /// Reads up to the reply to the oldest request. The reply is empty if there is none, or only pushes.
+    fn read_reply(&mut self, input: &mut BytesMut) -> Result<Option<Reply>, Breach> {
+        let Some(oldest) = self.unanswered.front_mut() else { return Ok(None) };
+        if oldest.expected == Expected::Nothing || self.confirmed.ignores(&oldest.effect) {
+            return Ok(Some(Reply::default()));
+        }
+
+        while let Some(reply) = self.replies.next(input)? {
+            if !self.confirmed.is_push(&reply, &oldest.effect) {
+                return Ok(Some(reply));
+            }
+
+            self.pushed.unsplit(reply.bytes);
+            let changed = self.confirmed.confirm(&reply.values);
+            if let Effect::Subscription { family, count } = &mut oldest.effect
+                && changed == Some(*family)
+            {
+                match *count {
+                    0 if self.confirmed.is_subscribed(*family) => {}
+                    0 | 1 => return Ok(Some(Reply::default())),
+                    _ => *count -= 1,
+                }
             }
         }
         Ok(None)
     }
 
+    /// The answer to an `EVALSHA` that does not go to the server, given the reply to its probe.
+    fn refuse_script(&self, hash: &str, reply: &Reply) -> BytesMut {
+        // The server would have given these errors for any command.
+        if ["NOAUTH", "LOADING", "BUSY"].iter().any(|code| reply.line.starts_with(&format!("ERROR {code}"))) {
+            return reply.bytes.clone();
+        }
+
+        if reply.line != "[0]" {
+            self.scripts.borrow_mut().deny(hash);
+        }
+        NO_SCRIPT.into()
+    }
+
+    /// Learns from a reply to the client's `SCRIPT EXISTS`, and hides the scripts whose texts are needed.
+    fn filter_scripts(&self, hashes: &[String], reply: &Reply) -> BytesMut {
+        let mut scripts = self.scripts.borrow_mut();
+        let mut text = format!("*{}\r\n", hashes.len());
+        for (hash, value) in hashes.iter().zip(&reply.values) {
+            let exists = matches!(value.as_deref(), Some(b"1"));
+            if exists {
+                scripts.mark_loaded(hash);
+            }
+            let is_denied = exists && scripts.wants_texts() && scripts.deny(hash);
+            text.push_str(if exists && !is_denied { ":1\r\n" } else { ":0\r\n" });
+        }
+        text.as_str().into()
+    }
+}
+
+impl Codec for Redis {
+    fn request(&mut self, input: &mut BytesMut, _: &mut Outgoing) -> Result<Option<Request>, Breach> {
+        if self.is_finished {
+            input.clear();
+        }
+        let next = match self.parked {
+            Some(_) if !self.unanswered.is_empty() => None,
+            Some(_) => self.parked.take(),
+            None => self.commands.next(input)?,
+        };
+
+        Ok(next.map(|Command { bytes, words }| match words {
+            Some(words) if words.is_empty() => self.unseen_request(bytes, Expected::Nothing),
+            Some(words) => self.command_request(words, bytes),
+            None => {
+                self.is_finished = true;
+                self.unseen_request(bytes, Expected::Reply)
+            }
+        }))
+    }
+
+    fn answer(&mut self, input: &mut BytesMut, has_ended: bool) -> Result<Option<Answer>, Breach> {
+        let Some(mut reply) = self.read_reply(input)? else {
+            if !has_ended {
+                return Ok(None);
+            }
+            self.replies = ReplyReader::default();
+            self.pushed.unsplit(input.split());
+            return Ok(Some(Answer { bytes: self.pushed.split(), ..Answer::closed() }));
+        };
+        let Unanswered { effect, expected, .. } = self.unanswered.pop_front().unwrap_or_default();
+        let mut bytes = self.pushed.split();
+
+        match expected {
+            Expected::Probe(hash) => {
+                // The probe of a parked command is the last request.
+                let parked = self.parked.take_if(|_| self.unanswered.is_empty());
+                if parked.is_some() && reply.line == "[1]" {
+                    self.scripts.borrow_mut().mark_loaded(&hash);
+                    self.parked = parked;
+                    return Ok(Some(Answer { bytes, ..Answer::default() }));
+                }
+                reply.bytes = self.refuse_script(&hash, &reply);
+            }
+            Expected::Existence(hashes) if !reply.is_error() => {
+                reply.bytes = self.filter_scripts(&hashes, &reply)
+            }
+            Expected::Existence(_) | Expected::Reply | Expected::Nothing => {}
+        }
+
+        let has_effect = effect != Effect::None;
+        if self.confirmed.complete(effect, &reply) {
+            bytes.unsplit(reply.bytes.split());
+        }
+        if has_effect {
+            self.correct_assumptions();
+        }
+
+        let cells = reply.values.iter().map(|value| value.as_deref().map(text_of)).collect();
+        Ok(Some(Answer { bytes, cells, is_error: reply.is_error(), line: reply.line, ..Answer::default() }))
+    }
+
+    fn stream(&mut self, out: &mut Outgoing) {
+        out.to_client.unsplit(self.pushed.split());
+    }
+
     fn idle(&mut self, input: &mut BytesMut, out: &mut Outgoing) -> Result<(), Breach> {
-        while let Some((_, length)) = decode(input)? {
-            out.to_client.unsplit(input.split_to(length));
+        while let Some(push) = self.replies.next(input)? {
+            self.confirmed.confirm(&push.values);
+            out.to_client.unsplit(push.bytes);
         }
         Ok(())
     }
@@ -192,210 +402,86 @@ impl Codec for Redis {
     }
 }
 
-fn is_subscription(command: &str) -> bool {
-    command.to_uppercase().ends_with("SUBSCRIBE")
-}
-
-/// Whether the message at the start has lists within lists beyond [`DEPTH_MAX`], as far as it has come.
-fn is_too_deep(mut input: &[u8]) -> bool {
-    let mut open: Vec<usize> = Vec::new();
-    while let Some(end) = input.iter().position(|byte| *byte == b'\n').filter(|_| open.len() <= DEPTH_MAX) {
-        let count =
-            str::from_utf8(&input[1.min(end)..end]).ok().and_then(|text| text.trim().parse::<usize>().ok());
-        let (kind, rest) = (input[0], &input[end + 1..]);
-        input = match count.filter(|_| b"$!=".contains(&kind)) {
-            Some(length) => rest.get(length.saturating_add(2)..).unwrap_or_default(),
-            None => rest,
-        };
-        open.last_mut().into_iter().for_each(|left| *left -= 1);
-        match (kind, count) {
-            (b'*' | b'~' | b'>', Some(count @ 1..)) => open.push(count),
-            (b'%', Some(count @ 1..)) => open.push(count.saturating_mul(2)),
-            // Attributes come before the value that they belong to.
-            (b'|', Some(count)) => open.push(count.saturating_mul(2).saturating_add(1)),
-            _ => {
-                while open.pop_if(|left| *left == 0).is_some() {}
-                if open.is_empty() {
-                    break;
-                }
-            }
-        }
-    }
-    open.len() > DEPTH_MAX
-}
-
-/// The words of the command at the start, of which there is at least one, and its length.
-fn words(input: &[u8]) -> Result<Option<(Vec<String>, usize)>, Breach> {
-    // Health checks send this one without an array around it.
-    const INLINE_PING: &[u8] = b"PING\r\n";
-    if input.starts_with(INLINE_PING) {
-        return Ok(Some((vec!["PING".to_owned()], INLINE_PING.len())));
-    }
-    if INLINE_PING.starts_with(input) {
-        return Ok(None);
-    }
-    let first_element = input.split(|byte| *byte == b'\n').nth(1).and_then(|line| line.first());
-    if input[0] != b'*' || first_element.is_some_and(|kind| *kind != b'$') {
-        return Err(Breach::at(input));
-    }
-    let Some((reply, length)) = decode(input)? else { return Ok(None) };
-    let words: Option<Vec<String>> = reply.cells().into_iter().collect();
-    words
-        .filter(|words| !words.is_empty())
-        .map(|words| Some((words, length)))
-        .ok_or_else(|| Breach::at(input))
-}
-
-fn decode(input: &[u8]) -> Result<Option<(Reply, usize)>, Breach> {
-    if input.is_empty() {
-        return Ok(None);
-    }
-    if is_too_deep(input) {
-        return Err(Breach::at(input));
-    }
-    // Neither version contains the other: they differ in how they write `nil`.
-    match resp2::decode::decode(input) {
-        Ok(found) => Ok(found.map(|(frame, length)| (Reply::from(frame), length))),
-        Err(_) => match resp3::decode::complete::decode(input) {
-            Ok(found) => Ok(found.map(|(frame, length)| (Reply::from(frame), length))),
-            Err(_) => Err(Breach::at(input)),
-        },
-    }
-}
-
-/// The bytes of a command.
-pub(crate) fn command(words: &[String]) -> BytesMut {
-    let arguments: String = words.iter().map(|word| format!("${}\r\n{word}\r\n", word.len())).collect();
-    format!("*{}\r\n{arguments}", words.len()).as_str().into()
-}
-
-impl Reply {
-    /// Whether it is what a server of RESP2 sends to a subscriber.
-    fn is_message(&self) -> bool {
-        let Self::List(items) = self else { return false };
-        let is_kind =
-            |kind: &str| ["message", "pmessage", "smessage"].contains(&kind) || is_subscription(kind);
-        matches!(&items[..], [Self::Value(Some(kind)), _, _, ..] if is_kind(kind))
-    }
-
-    fn show(&self) -> String {
-        match self {
-            Self::Value(cell) => cell.as_deref().map_or_else(|| "nil".to_owned(), as_value),
-            Self::Error(text) => format!("ERROR {text}"),
-            Self::List(items) => format!("[{}]", items.iter().map(Self::show).collect::<Vec<_>>().join(", ")),
-        }
-    }
-
-    fn cells(self) -> Vec<Cell> {
-        match self {
-            Self::Value(cell) => vec![cell],
-            Self::Error(_) => vec![None],
-            Self::List(items) => items.into_iter().flat_map(Self::cells).collect(),
-        }
-    }
-
-    fn list<T: Into<Self>>(items: impl IntoIterator<Item = T>) -> Self {
-        Self::List(items.into_iter().map(Into::into).collect())
-    }
-}
-
-impl From<Resp2> for Reply {
-    fn from(frame: Resp2) -> Self {
-        match frame {
-            Resp2::SimpleString(bytes) | Resp2::BulkString(bytes) => Self::Value(Some(text_of(&bytes))),
-            Resp2::Integer(number) => Self::Value(Some(number.to_string())),
-            Resp2::Null => Self::Value(None),
-            Resp2::Error(text) => Self::Error(text),
-            Resp2::Array(items) => Self::list(items),
-        }
-    }
-}
-
-impl From<Resp3> for Reply {
-    /// As RESP2 has it, so that one rule serves both.
-    fn from(frame: Resp3) -> Self {
-        match frame {
-            Resp3::BlobString { data, .. }
-            | Resp3::SimpleString { data, .. }
-            | Resp3::BigNumber { data, .. }
-            | Resp3::VerbatimString { data, .. }
-            | Resp3::ChunkedString(data) => Self::Value(Some(text_of(&data))),
-            Resp3::Number { data, .. } => Self::Value(Some(data.to_string())),
-            Resp3::Double { data, .. } => Self::Value(Some(data.to_string())),
-            Resp3::Boolean { data, .. } => Self::Value(Some(u8::from(data).to_string())),
-            Resp3::Null | Resp3::Hello { .. } => Self::Value(None),
-            Resp3::BlobError { data, .. } => Self::Error(text_of(&data)),
-            Resp3::SimpleError { data, .. } => Self::Error(data),
-            Resp3::Array { data, .. } | Resp3::Push { data, .. } => Self::list(data),
-            Resp3::Set { data, .. } => Self::list(data),
-            // The library collects the entries from the last to the first.
-            Resp3::Map { data, .. } => {
-                Self::list(data.into_iter().rev().flat_map(|(key, value)| [key, value]))
-            }
-        }
-    }
+/// A script without indentation and empty lines. The line breaks stay, because they end comments.
+fn without_layout(script: &str) -> String {
+    let lines = script.lines().map(|line| line.split_whitespace().collect::<Vec<_>>().join(" "));
+    lines.filter(|line| !line.is_empty()).collect::<Vec<_>>().join("\n")
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn send(codec: &mut Redis, words: &[&str]) -> Request {
-        let words: Vec<String> = words.iter().map(|word| (*word).to_owned()).collect();
-        codec.request(&mut command(&words), &mut Outgoing::default()).unwrap().unwrap()
+    fn send(codec: &mut Redis, inline: &str) -> Option<String> {
+        let mut input = BytesMut::from(format!("{inline}\r\n").as_str());
+        codec.request(&mut input, &mut Outgoing::default()).unwrap().unwrap().line
+    }
+
+    /// Returns the line of the answer. In `replies`, a space stands for the end of a line.
+    fn exchange(codec: &mut Redis, inline: &str, replies: &str) -> String {
+        send(codec, inline);
+        let mut input = BytesMut::from(replies.replace(' ', "\r\n").as_str());
+        let answer = codec.answer(&mut input, false).unwrap().unwrap();
+        assert!(input.is_empty());
+        answer.line
+    }
+
+    fn login(codec: &Redis) -> Option<&str> {
+        codec.session.database.as_deref().filter(|_| codec.session.has_logged_in)
     }
 
     #[test]
-    fn a_script_is_shown_by_its_text() {
-        let mut codec = Redis::default();
-        let by_hash = ["evalsha", "e0e1f9fabfc9d4800c877a703b823ac0578ff8db", "0"];
-        assert!(send(&mut codec, &by_hash).answer.unwrap().bytes.starts_with(b"-NOSCRIPT"));
-        assert_eq!(send(&mut codec, &["script", "load", "return 1"]).line, None);
-        assert_eq!(send(&mut codec, &by_hash).line.unwrap(), "EVAL 'return 1' 0");
+    fn a_script_is_shown_by_its_text_once_that_is_known() {
+        let codec = &mut Redis::default();
+        let by_hash = "evalsha e0e1f9fabfc9d4800c877a703b823ac0578ff8db 0";
+        assert_eq!(send(codec, by_hash).unwrap(), by_hash.replace("evalsha", "EVAL"));
+        assert_eq!(send(codec, "script load 'return 1'"), None);
+        assert_eq!(send(codec, by_hash).unwrap(), "EVAL 'return 1' 0");
     }
 
     #[test]
     fn a_transaction_is_one_line_and_a_password_is_none() {
-        let mut codec = Redis::default();
-        for words in [&["AUTH", "secret"][..], &["MULTI"], &["INCR", "a"], &["SET", "b", "x y"]] {
-            assert_eq!(send(&mut codec, words).line, None);
+        let codec = &mut Redis::default();
+        for inline in ["AUTH secret", "MULTI", "INCR a", "MULTI", "SET b 'x y'"] {
+            assert_eq!(send(codec, inline), None);
         }
-        assert_eq!(send(&mut codec, &["EXEC"]).line.unwrap(), "MULTI; INCR a; SET b 'x y'; EXEC");
+        assert_eq!(send(codec, "EXEC").unwrap(), "MULTI; INCR a; MULTI; SET b 'x y'; EXEC");
     }
 
     #[test]
-    fn commands_are_seen_after_a_subscription() {
-        let mut codec = Redis::default();
-        send(&mut codec, &["SUBSCRIBE", "news"]);
-        assert_eq!(send(&mut codec, &["INCR", "a"]).line.unwrap(), "INCR a");
-        let mut input = "*3\r\n+subscribe\r\n+news\r\n:1\r\n:7\r\n".into();
-        assert_eq!(codec.answer(&mut input, false).unwrap().unwrap().line, "");
-        assert_eq!(codec.answer(&mut input, false).unwrap().unwrap().line, "7");
+    fn a_refused_multi_queues_nothing() {
+        let codec = &mut Redis::default();
+        exchange(codec, "MULTI", "-NOPERM ");
+        assert_eq!(send(codec, "INCR a").unwrap(), "INCR a");
     }
 
     #[test]
-    fn a_script_exists_only_once_its_text_is_known() {
-        let answer = send(&mut Redis::default(), &["SCRIPT", "EXISTS", "ab"]).answer.unwrap();
-        assert_eq!(answer.bytes, "*1\r\n:0\r\n");
+    fn data_that_looks_like_a_message_is_an_answer() {
+        let codec = &mut Redis::default();
+        exchange(codec, "SUBSCRIBE a b", "*3 +subscribe +a :1 *3 +subscribe +b :2 ");
+        assert_eq!(exchange(codec, "PING x", "*3 +message +a +1 *2 +pong +x "), "[pong, x]");
+        exchange(codec, "UNSUBSCRIBE", "*3 +unsubscribe +a :1 *3 +unsubscribe +b :0 ");
+        assert_eq!(exchange(codec, "LRANGE k 0 2", "*3 +message +a +1 "), "[message, a, 1]");
     }
 
     #[test]
-    fn lists_within_too_many_lists_are_refused() {
-        let nested = |depth: usize| {
-            decode(format!("{}:1\r\n", "*2\r\n$2\r\n*\n\r\n".repeat(depth)).as_bytes()).is_ok()
-        };
-        assert!(nested(DEPTH_MAX) && !nested(100_000));
-    }
+    fn the_database_is_the_one_that_the_server_has_selected() {
+        let codec = &mut Redis::new(Rc::default());
+        exchange(codec, "SELECT 99", "-ERR ");
+        assert_eq!(login(codec), None);
+        exchange(codec, "SELECT 1", "+OK ");
 
-    #[test]
-    fn both_versions_give_the_same_line() {
-        for text in
-            ["*4\r\n$1\r\na\r\n$-1\r\n+b\r\n:2\r\n", ">1\r\n+news\r\n%2\r\n$1\r\na\r\n_\r\n+b\r\n:2\r\n"]
-        {
-            let read = |text: &str| Redis::default().answer(&mut text.into(), false).unwrap();
-            assert!((0..text.len()).all(|end| read(&text[..end]).is_none()));
-            let answer = read(text).unwrap();
-            assert_eq!((answer.line.as_str(), &answer.bytes[..]), ("[a, nil, b, 2]", text.as_bytes()));
+        for (result, database) in [("*-1 ", "1"), ("*1 -ERR ", "1"), ("*1 +OK ", "2")] {
+            exchange(codec, "MULTI", "+OK ");
+            exchange(codec, "SELECT 2", "+QUEUED ");
+            exchange(codec, "EXEC", result);
+            assert_eq!(login(codec), Some(database));
         }
+
+        // A pool resets its connections, which is no use of database 0.
+        exchange(codec, "RESET", "+RESET ");
+        assert_eq!(login(codec), Some("2"));
+        send(codec, "GET k");
+        assert_eq!(login(codec), Some("0"));
     }
 }

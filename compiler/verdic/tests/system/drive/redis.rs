@@ -1,6 +1,7 @@
 //! Programs that use Redis.
 
 use super::stage::Stage;
+use super::transparency::assert_transparent;
 
 fn with_redis() -> Stage {
     Stage::new().with_redis()
@@ -81,4 +82,38 @@ fn a_password_is_used_and_never_shown() {
         stage.assert("limiter.verdi --check killed --record", 0, &["INCR hits"]),
     ];
     assert!(all.iter().all(|ended| !ended.out.contains("sesame") && !ended.err.contains("sesame")));
+}
+
+#[test]
+#[ignore = "needs python, redis"]
+fn a_client_sees_no_difference() {
+    let mut stage = Stage::new();
+    let port = stage.start_redis("");
+    assert_transparent(&stage, "talk_redis.py", "redis", port, "... held ...");
+}
+
+#[test]
+#[ignore = "needs python, redis"]
+fn a_push_does_not_overtake_a_held_answer() {
+    with_redis().assert("cached.verdi --check tracking", 0, &["agrees"]);
+}
+
+#[test]
+#[ignore = "needs python, redis"]
+fn a_script_is_reported_missing_only_if_a_rule_needs_its_text() {
+    let stage = with_redis();
+
+    // The first drive leaves the script on the server, where the others find it.
+    for line in [
+        "VARIANT=reloads cached.verdi --program arguments",
+        "cached.verdi --program arguments",
+        "cached.verdi --program hash",
+    ] {
+        let ended = stage.assert(line, 0, &["agrees"]);
+        assert!(!ended.out.contains("NOSCRIPT") && !ended.err.contains("NOSCRIPT"));
+    }
+
+    stage.assert("VARIANT=reloads cached.verdi --program text", 0, &["agrees", "has then sent the text"]);
+    stage.assert("VARIANT=checks cached.verdi --program text", 0, &["agrees", "has then sent the text"]);
+    stage.assert("cached.verdi --program text", 1, &["lacks the script", "has not sent the text"]);
 }
