@@ -344,15 +344,8 @@ impl Codec for Redis {
         }))
     }
 
-    fn answer(&mut self, input: &mut BytesMut, has_ended: bool) -> Result<Option<Answer>, Breach> {
-        let Some(mut reply) = self.read_reply(input)? else {
-            if !has_ended {
-                return Ok(None);
-            }
-            self.replies = ReplyReader::default();
-            self.pushed.unsplit(input.split());
-            return Ok(Some(Answer { bytes: self.pushed.split(), ..Answer::closed() }));
-        };
+    fn answer(&mut self, input: &mut BytesMut, _: bool) -> Result<Option<Answer>, Breach> {
+        let Some(mut reply) = self.read_reply(input)? else { return Ok(None) };
         let Unanswered { effect, expected, .. } = self.unanswered.pop_front().unwrap_or_default();
         let mut bytes = self.pushed.split();
 
@@ -385,7 +378,7 @@ impl Codec for Redis {
         Ok(Some(Answer { bytes, cells, is_error: reply.is_error(), line: reply.line, ..Answer::default() }))
     }
 
-    fn stream(&mut self, out: &mut Outgoing) {
+    fn stream(&mut self, _: &mut BytesMut, out: &mut Outgoing) {
         out.to_client.unsplit(self.pushed.split());
     }
 

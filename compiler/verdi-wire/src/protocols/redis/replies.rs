@@ -62,6 +62,11 @@ struct Aggregate {
 impl ReplyReader {
     /// Takes the reply at the start of the input, if it is complete.
     pub(super) fn next(&mut self, input: &mut BytesMut) -> Result<Option<Reply>, Breach> {
+        // When the server ends, the link takes away the bytes of an incomplete reply.
+        if input.is_empty() {
+            return Ok(None);
+        }
+
         while !self.is_complete {
             let rest = &input[self.end..];
             let Some((content, length)) = self.token(rest)? else { return Ok(None) };

@@ -3,7 +3,7 @@
 //! Redis cannot be asked for the text. If a rule may depend on a text that no client has sent yet, the
 //! client is told that the server lacks the script, which makes it send the text. The report says so.
 
-use crate::lines::{Line, Pattern};
+use crate::lines::{Dialect, Line, Pattern};
 use crate::protocols::hex;
 use sha1::{Digest, Sha1};
 use std::collections::{BTreeMap, BTreeSet};
@@ -51,8 +51,9 @@ pub(super) enum Need {
 
 impl Scripts {
     pub(crate) fn new<'p>(calls: impl Iterator<Item = &'p [Piece]>, is_recording: bool) -> Self {
-        let patterns =
-            calls.filter_map(|call| Interest::of(call).map(|it| (Pattern::new(call), it))).collect();
+        let patterns = calls
+            .filter_map(|call| Interest::of(call).map(|it| (Pattern::new(call, Dialect::Plain), it)))
+            .collect();
         Self { patterns, is_recording, ..Self::default() }
     }
 

@@ -62,7 +62,8 @@ def in_both_versions(conversation: Callable[[Redis, Redis], None]) -> Callable[[
 
 @in_both_versions
 def types(redis: Redis, _: Redis) -> None:
-    redis.pipeline("SET k '\xff\r\n\0'", "MGET k held", "DUMP k", "LPOP k", "NONSENSE", "HELLO 4", "COMMAND")
+    redis.pipeline("SET k '\xff\r\n\0'", "MGET k held", "DUMP k", "LPOP k", "NONSENSE", "HELLO 4")
+    redis.pipeline("COMMAND INFO get set")
     for value in (
         "{double=0.1}, {double=1/0}, true, false, {err='NO way'}, {ok='fine'}",
         "{big_number='123456789012345678901234567890'}, {verbatim_string={format='txt', string='a'}}",
