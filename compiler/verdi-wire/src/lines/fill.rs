@@ -12,7 +12,7 @@ use std::collections::VecDeque;
 use verdi_hir::hir::{Hole, Piece};
 
 /// Stands for a value. Unicode gives this code no character.
-const MARK: char = '\u{ffff}';
+pub(super) const MARK: char = '\u{ffff}';
 
 /// What is escaped in a value of a path or form.
 const IN_VALUES: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
@@ -35,6 +35,8 @@ pub(crate) struct Message {
     pub(crate) head: String,
     pub(crate) headers: Vec<(String, String)>,
     pub(crate) body: String,
+    /// The type of the body, unless the headers name one.
+    pub(crate) content_type: &'static str,
 }
 
 impl Values {
@@ -66,6 +68,27 @@ impl Values {
                 string[1..string.len() - 1].to_owned()
             }
         })
+    }
+
+    /// Returns an HTTP body and its content type. The text of the rule decides how values are written, together
+    /// with the type that it has `declared`, in lower case. The values themselves never do.
+    fn put_body(&mut self, part: &str, declared: Option<&str>) -> (String, &'static str) {
+        const JSON: &str = "application/json";
+        if is_json(part) || declared.is_some_and(|kind| kind.contains("json")) {
+            return (self.put_json(part), JSON);
+        }
+        let has_field = part.split_once('=').is_some_and(|(name, _)| !name.contains([' ', '<']));
+        if declared.map_or(has_field, |kind| kind.contains("urlencoded")) {
+            return (self.put_encoded(part), "application/x-www-form-urlencoded");
+        }
+
+        let body = self.put(part, |value, _| match value.present() {
+            _ if part.starts_with('<') => escape_markup(&value.text()),
+            Some(Term::List(_) | Term::Set(_) | Term::Map(_)) => json(value).to_string(),
+            _ => value.text(),
+        });
+        let is_valid_json = serde_json::from_str::<Json>(&body).is_ok();
+        (body, if is_valid_json { JSON } else { "text/plain; charset=utf-8" })
     }
 
     fn put_lua(&mut self, script: &str) -> String {
@@ -195,7 +218,11 @@ impl Filled {
         let mut words = self.text.splitn(head_words + 1, ' ');
         let head = values.put_encoded(&words.by_ref().take(head_words).collect::<Vec<_>>().join(" "));
         let (body, headers) = split_headers(words.next().unwrap_or_default().trim());
-        let body = if is_json(body) { values.put_json(body) } else { values.put_encoded(body) };
+
+        let declared = headers.iter().find(|(name, _)| name.eq_ignore_ascii_case("content-type"));
+        let declared = declared.map(|(_, kind)| kind.to_lowercase());
+        let (body, content_type) = values.put_body(body, declared.as_deref());
+
         let header = |(name, value): (&str, &str)| {
             (
                 name.to_owned(),
@@ -205,6 +232,7 @@ impl Filled {
         Message {
             head: utf8_percent_encode(&head, IN_TARGETS).to_string(),
             body,
+            content_type,
             headers: headers.into_iter().map(header).collect(),
         }
     }
@@ -212,6 +240,12 @@ impl Filled {
 
 pub(crate) fn is_json(body: &str) -> bool {
     body.starts_with(['{', '[', '"'])
+}
+
+/// A text for XML or HTML.
+fn escape_markup(text: &str) -> String {
+    let entities = [('&', "&amp;"), ('<', "&lt;"), ('>', "&gt;"), ('"', "&quot;"), ('\'', "&#39;")];
+    entities.into_iter().fold(text.to_owned(), |text, (sign, entity)| text.replace(sign, entity))
 }
 
 fn json(value: &Term) -> Json {
@@ -226,7 +260,7 @@ fn json(value: &Term) -> Json {
 }
 
 /// The quote that is open at the end of a text. Backslashes escape, except in single quotes.
-fn open_quote(text: &str, quotes: &[char]) -> Option<char> {
+pub(super) fn open_quote(text: &str, quotes: &[char]) -> Option<char> {
     let mut open = None;
     let mut signs = text.chars();
     while let Some(sign) = signs.next() {
@@ -341,6 +375,17 @@ mod tests {
         assert_eq!(Filled::new(&template, |_| values.next().unwrap()).sql(), "SELECT /*  */ 'b'");
         let script = &filled("EVAL \"return %, '%'\" 0").arguments()[1];
         assert!(script.starts_with("return '\\097\\039") && script.matches('\'').count() == 4, "{script}");
+    }
+
+    #[test]
+    fn a_body_of_text_gets_a_value_as_it_is() {
+        let text = filled("200 %").message(1);
+        assert_eq!((text.body.as_str(), text.content_type), (AWKWARD, "text/plain; charset=utf-8"));
+        assert_eq!(filled("200 a=% Content-Type: text/plain;").message(1).body, format!("a={AWKWARD}"));
+        assert!(filled("200 <a b='%'/>").message(1).body.starts_with("<a b='a&#39; &quot;b"));
+
+        let declared = filled("200 % content-type: application/json;").message(1);
+        assert_eq!(serde_json::from_str::<String>(&declared.body).unwrap(), AWKWARD);
     }
 
     #[test]
