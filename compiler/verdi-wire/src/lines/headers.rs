@@ -1,0 +1,225 @@
+//! Matches the headers of an HTTP message that its line leaves out.
+//!
+//! A pattern sees only the headers that it names, as `name: value;` at its end. So `200 {n}` matches whatever
+//! headers a server adds, and `200 ... 7 ...` finds no 7 in a date.
+
+use super::fill::{MARK, open_quote};
+use super::pattern::{Captures, Found, Pattern};
+use super::words::Line;
+use verdi_hir::hir::{Hole, Piece};
+
+/// In a line, a body that cannot be decompressed. In a pattern, any compressed body.
+pub(crate) const COMPRESSED: &str = "(compressed)";
+
+/// The headers that belong to a line.
+#[derive(Debug, Default)]
+pub(super) struct Headers {
+    /// Each name in lower case, with `name: value;`.
+    fields: Vec<(String, Line)>,
+    /// The line without its `location`, if it shows that header.
+    start: Option<Box<Line>>,
+}
+
+/// The pattern of a rule or of an answer.
+#[derive(Debug)]
+pub(crate) struct RulePattern {
+    whole: Pattern,
+    /// The second way to read the pattern, if it names headers.
+    parts: Option<Parts>,
+}
+
+#[derive(Debug)]
+struct Parts {
+    /// What stands before the headers.
+    start: Pattern,
+    /// Each name in lower case, with the pattern for `name: value;`.
+    fields: Vec<(String, Pattern)>,
+}
+
+impl Line {
+    /// The names of the headers are in lower case.
+    pub(crate) fn with_headers(mut self, headers: Vec<(String, String)>) -> Self {
+        for (name, value) in headers {
+            let field = format!("{name}: {value};");
+            if let Some(start) = self.text.strip_suffix(field.as_str()).filter(|_| name == "location") {
+                self.headers.start = Some(Box::new(Self::new(start.to_owned())));
+            }
+            self.headers.fields.push((name, Self::new(field)));
+        }
+        self
+    }
+
+    /// What a report adds to the text: the headers that one of the patterns names, each after a space.
+    pub(crate) fn headers_named_by(&self, patterns: &[&RulePattern]) -> String {
+        let mut text = String::new();
+        for (name, field) in &self.headers.fields {
+            if patterns.iter().any(|pattern| pattern.names(name)) && !self.text.ends_with(field.text.as_str())
+            {
+                text.extend([" ", field.text.as_str()]);
+            }
+        }
+        text
+    }
+}
+
+impl RulePattern {
+    pub(crate) fn new(template: &[Piece]) -> Self {
+        Self { whole: Pattern::new(template), parts: Parts::new(template) }
+    }
+
+    fn names(&self, header: &str) -> bool {
+        self.parts.iter().flat_map(|parts| &parts.fields).any(|(name, _)| name == header)
+    }
+
+    /// Whether the line has this form, whatever its values are.
+    pub(crate) fn reads(&self, line: &Line) -> bool {
+        self.captures(line, &|_, _| true).is_some()
+    }
+
+    /// The first way to match the line and its headers in which each hole `accepts` its value.
+    pub(crate) fn captures<'p, 'l>(
+        &'p self,
+        line: &'l Line,
+        accepts: &dyn Fn(&Hole, Found<'_>) -> bool,
+    ) -> Option<Captures<'p, 'l>> {
+        self.whole.captures(line, accepts).or_else(|| self.parts.as_ref()?.captures(line, accepts))
+    }
+
+    /// Like [`Pattern::excerpt`], with the headers that the pattern names.
+    pub(crate) fn excerpt(&self, line: &Line) -> Option<String> {
+        self.whole.excerpt(line).or_else(|| {
+            let parts = self.parts.as_ref().filter(|_| self.reads(line))?;
+            let start = parts.start.excerpt(line).unwrap_or_else(|| line.text.clone());
+            Some(format!("{start}{}", line.headers_named_by(&[self])))
+        })
+    }
+}
+
+impl Parts {
+    fn new(template: &[Piece]) -> Option<Self> {
+        let mut text = String::new();
+        let mut holes = Vec::new();
+        for piece in template {
+            match piece {
+                Piece::Text(words) => text.extend(words.chars().filter(|sign| *sign != MARK)),
+                Piece::Hole(hole) => {
+                    text.push(MARK);
+                    holes.push(hole.clone());
+                }
+            }
+        }
+
+        let mut fields = Vec::new();
+        if text.contains(COMPRESSED) {
+            text = text.replace(COMPRESSED, "...");
+            fields.push(("content-encoding".to_owned(), compile("...", &mut holes)));
+        } else {
+            while let Some((at, name)) = last_header(&text) {
+                fields.push((name, compile(&text[at..], &mut holes)));
+                text.truncate(at);
+            }
+        }
+        (!fields.is_empty()).then(|| Self { start: compile(&text, &mut holes), fields })
+    }
+
+    fn captures<'p, 'l>(
+        &'p self,
+        line: &'l Line,
+        accepts: &dyn Fn(&Hole, Found<'_>) -> bool,
+    ) -> Option<Captures<'p, 'l>> {
+        let mut captures = Vec::new();
+        for (name, pattern) in &self.fields {
+            let mut named = line.headers.fields.iter().filter(|(known, _)| known == name);
+            captures.extend(named.find_map(|(_, field)| pattern.captures(field, accepts))?);
+        }
+
+        let mut starts = line.headers.start.as_deref().into_iter().chain([line]);
+        captures.extend(starts.find_map(|start| self.start.captures(start, accepts))?);
+        Some(captures)
+    }
+}
+
+/// The offset and the name of the header with which a pattern ends, apart from a `...`.
+fn last_header(text: &str) -> Option<(usize, String)> {
+    let text = text.trim_end().trim_end_matches("...").trim_end().strip_suffix(';')?;
+    text.rmatch_indices(':').find_map(|(colon, _)| {
+        let before =
+            text[..colon].trim_end_matches(|c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_');
+        let name = &text[before.len()..colon];
+        let is_word = before.ends_with([' ', ';']) || before.ends_with("...");
+        // Values have colons too, as in `location: http://a` and `10:30`.
+        let is_in_value = before.trim_end().ends_with(':')
+            || !name.starts_with(char::is_alphabetic)
+            || open_quote(before, &['"']).is_some();
+        (is_word && !is_in_value).then(|| (before.len(), name.to_lowercase()))
+    })
+}
+
+/// The pattern for the end of a text. Its marks take the last of the holes.
+fn compile(text: &str, holes: &mut Vec<Hole>) -> Pattern {
+    let mut own = holes.split_off(holes.len() - text.matches(MARK).count()).into_iter();
+    let mut pieces = Vec::new();
+    for words in text.split(MARK) {
+        pieces.push(Piece::Text(words.to_owned()));
+        pieces.extend(own.next().map(Piece::Hole));
+    }
+    Pattern::new(&pieces)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// `%` is a hole.
+    fn pattern(text: &str) -> RulePattern {
+        let pieces =
+            text.split('%').flat_map(|text| [Piece::Hole(Hole::Index), Piece::Text(text.to_owned())]);
+        RulePattern::new(&pieces.skip(1).collect::<Vec<_>>())
+    }
+
+    fn response(text: &str) -> Line {
+        let headers = [
+            ("etag", "\"3\""),
+            ("age", "5"),
+            ("location", "http://a/b"),
+            ("set-cookie", "a=1; Path=/"),
+            ("set-cookie", "b=2; Path=/"),
+            ("content-encoding", "gzip"),
+        ];
+        let headers = headers.map(|(name, value)| (name.to_owned(), value.to_owned()));
+        Line::new(text.to_owned()).with_headers(headers.to_vec())
+    }
+
+    #[test]
+    fn a_pattern_sees_only_the_headers_that_it_names() {
+        for (text, line, expected) in [
+            ("200 %", "200 7", true),
+            ("200 ... 7", "200 7", true),
+            ("200 ... 5 ...", "200 7", false),
+            ("200 ... age: % ...", "200 7", false),
+            ("200 ... etag: %; ...", "200 7", true),
+            ("200 % Age: 5; ... ETag:3;", "200 7", true),
+            ("200 % etag: 3; age: 6;", "200 7", false),
+            ("200 etag: 3;", "200 7", false),
+            ("200 ... expires: ...;", "200 7", false),
+            ("200 { n: % } etag: %;", "200 {\"n\": 7}", true),
+            ("200 set-cookie: b=%; ...", "200", true),
+            ("201 location: http://a/%;", "201", true),
+            ("302", "302 location: http://a/b;", false),
+            ("302 location: http://a/b;", "302 location: http://a/b;", true),
+            ("302 location: http://a/b;", "302 moved location: http://a/b;", false),
+            ("302 age: 5; location: http://a/b;", "302 location: http://a/b;", true),
+            ("200 color: red;", "200 color: red;", true),
+            ("200 (compressed)", "200 7", true),
+        ] {
+            assert_eq!(pattern(text).reads(&response(line)), expected, "{text} on {line}");
+        }
+        assert!(!pattern("200 (compressed)").reads(&Line::new("200 7".to_owned())));
+    }
+
+    #[test]
+    fn an_excerpt_has_only_the_named_headers() {
+        assert_eq!(pattern("200 % etag: %;").excerpt(&response("200 7")).unwrap(), "200 7 etag: \"3\";");
+        assert_eq!(pattern("200 ...").excerpt(&response("200 7")).unwrap(), "200 7");
+    }
+}
