@@ -1,236 +1,191 @@
-//! HTTP/1.1. A request is shown as its method, target, body and headers, and a response as its status and body.
+//! HTTP/1.0 and HTTP/1.1, as RFC 9112 describes them.
+//!
+//! The codec adds one message of its own: rules need the body of a request before the server may see that
+//! request, so the codec says `100 Continue` in the server's place.
 
-use super::{Answer, Breach, Codec, Outgoing, Request, text_of};
-use crate::lines::as_value;
-use crate::lines::fill::{Message, is_json};
+mod body;
+mod content;
+mod head;
+mod show;
+mod write;
+
+pub(crate) use write::{request, response};
+
+use super::{Answer, Breach, Codec, Outgoing, Request};
+use body::Body;
 use bytes::BytesMut;
-use httparse::Status;
-use percent_encoding::percent_decode_str;
+use head::{RequestHead, ResponseHead, allows_body};
 use std::collections::VecDeque;
+use std::mem::take;
 
-const HEADERS_MAX: usize = 200;
-
-/// Headers that say nothing about what a request does, or that are secret. Lines leave them out.
-fn is_hidden(name: &str) -> bool {
-    const NAMES: [&str; 8] =
-        ["host", "connection", "keep-alive", "expect", "transfer-encoding", "te", "cookie", "authorization"];
-    NAMES.contains(&name)
-        || ["accept", "content-", "sec-fetch-", "proxy-"].iter().any(|start| name.starts_with(start))
-        || ["user-agent", "telemetry", "api-key", "apikey", "auth-token", "access-token", "secret"]
-            .iter()
-            .any(|end| name.ends_with(end))
-}
+const CONTINUE: &str = "HTTP/1.1 100 Continue\r\n\r\n";
 
 #[derive(Debug, Default)]
 pub(crate) struct Http {
-    /// For each request without an answer, whether its method is `HEAD`.
-    heads: VecDeque<bool>,
-    /// Whether the client has been told to send the body of the next request.
+    /// The request whose body is arriving.
+    request: Option<(RequestHead, Body)>,
+    /// How many bytes of the client's input have been read. They stay there until the request is complete.
+    request_length: usize,
+    /// Whether the client has been told to send the body of `request`.
+    has_continued: bool,
+    /// The requests without a response, the oldest first.
+    pending: VecDeque<Pending>,
+    /// The response whose body is arriving.
+    response: Option<(ResponseHead, Body)>,
+    /// How many bytes of the server's input have been read, including interim responses.
+    response_length: usize,
+    /// Whether the connection has switched to another protocol.
+    is_tunnel: bool,
+}
+
+/// What a request means for its response.
+#[derive(Clone, Copy, Debug, Default)]
+struct Pending {
+    is_head: bool,
+    is_last: bool,
+    is_upgrade: bool,
+    /// Whether the client has got the codec's `100 Continue`, so that the server's would be a second one.
     has_continued: bool,
 }
 
-/// Headers, with their names in lower case.
-struct Headers(Vec<(String, String)>);
-
-/// A complete body, and the length of its message.
-struct Body {
-    content: Vec<u8>,
-    end: usize,
-}
-
-impl Headers {
-    fn of(parsed: &[httparse::Header<'_>]) -> Self {
-        Self(parsed.iter().map(|header| (header.name.to_lowercase(), text_of(header.value))).collect())
-    }
-
-    fn get(&self, name: &str) -> Option<&str> {
-        self.0.iter().find(|(known, _)| known == name).map(|(_, value)| value.trim())
-    }
-
-    fn has(&self, name: &str, part: &str) -> bool {
-        self.get(name).is_some_and(|value| value.to_lowercase().contains(part))
-    }
-
-    /// Whether they say where the body ends.
-    fn delimit_body(&self) -> bool {
-        self.has("transfer-encoding", "chunked") || self.get("content-length").is_some()
-    }
-
-    fn body(&self, message: &[u8], start: usize) -> Result<Option<Body>, Breach> {
-        if self.has("transfer-encoding", "chunked") {
-            return chunks(message, start);
+impl Http {
+    fn read_request_head(&mut self, input: &[u8]) -> Result<(), Breach> {
+        let Some((head, length)) = RequestHead::parse(input)? else { return Ok(()) };
+        if head.method == "CONNECT" {
+            return Err(Breach::Tls);
         }
-        let length: u32 =
-            self.get("content-length").unwrap_or("0").parse().map_err(|_| Breach::at(message))?;
-        let end = start + length as usize;
-        Ok(message.get(start..end).map(|content| Body { content: content.to_vec(), end }))
+
+        let body = Body::delimited_by(&head.headers)?.unwrap_or_default();
+        self.request = Some((head, body));
+        self.request_length = length;
+        Ok(())
     }
 
-    /// A body in one line. The fields of a form are decoded and sorted.
-    fn show(&self, body: &[u8]) -> String {
-        if self.get("content-encoding").is_some_and(|encoding| encoding != "identity") {
-            return "(compressed)".to_owned();
-        }
-        let text = text_of(body);
-        if !self.has("content-type", "urlencoded") || is_json(&text) {
-            return text.lines().map(str::trim).collect::<Vec<_>>().join(" ");
-        }
-        let mut fields = form(&text);
-        fields.sort();
-        fields.join("&")
-    }
-}
+    fn take_request(&mut self, input: &mut BytesMut) -> Option<Request> {
+        let (head, body) = self.request.take_if(|(_, body)| body.is_complete())?;
+        self.pending.push_back(Pending {
+            is_head: head.method == "HEAD",
+            is_last: head.is_last(),
+            is_upgrade: head.headers.get("upgrade").is_some(),
+            has_continued: take(&mut self.has_continued),
+        });
 
-fn chunks(message: &[u8], mut at: usize) -> Result<Option<Body>, Breach> {
-    let mut parts = Vec::new();
-    loop {
-        let Some(rest) = message.get(at..) else { return Ok(None) };
-        let Status::Complete((start, size)) =
-            httparse::parse_chunk_size(rest).map_err(|_| Breach::at(rest))?
-        else {
-            return Ok(None);
+        let line = show::request(&head, show::body(&head.headers, body.content));
+        Some(Request {
+            bytes: input.split_to(take(&mut self.request_length)),
+            line: Some(line),
+            // The pattern `(compressed)` asks for this header.
+            headers: head.headers.0.into_iter().filter(|(name, _)| name == "content-encoding").collect(),
+            ..Request::default()
+        })
+    }
+
+    /// Reads interim responses, and the head of the final one.
+    fn read_response_head(&mut self, input: &mut BytesMut) -> Result<(), Breach> {
+        let pending = self.pending.front().copied().unwrap_or_default();
+        while self.response.is_none() {
+            let Some((head, length)) = ResponseHead::parse(&input[self.response_length..])? else { break };
+            if head.status == 100 && pending.has_continued {
+                let rest = input.split_off(self.response_length);
+                input.extend_from_slice(&rest[length..]);
+                continue;
+            }
+            // A tunnel would hide all further requests from the rules.
+            if head.status == 101 && head.headers.lists("upgrade", "h2c") {
+                return Err(Breach::at(b"upgrade: h2c"));
+            }
+
+            self.response_length += length;
+            if !head.is_interim() {
+                let body = if allows_body(head.status) && !pending.is_head {
+                    Body::delimited_by(&head.headers)?.unwrap_or_else(Body::until_close)
+                } else {
+                    Body::default()
+                };
+                self.response = Some((head, body));
+            }
+        }
+        Ok(())
+    }
+
+    /// Takes a response to which nothing more will be added.
+    fn take_answer(&mut self, input: &mut BytesMut) -> Answer {
+        let pending = self.pending.pop_front().unwrap_or_default();
+        let length = take(&mut self.response_length);
+        let whole =
+            self.response.take().filter(|(_, body)| body.is_complete() || body.ends_with_connection());
+        let Some((head, body)) = whole else {
+            return Answer { bytes: input.split(), ..Answer::closed() };
         };
-        let size = u32::try_from(size).map_err(|_| Breach::at(rest))? as usize;
-        if size == 0 {
-            let trailers =
-                httparse::parse_headers(&rest[start..], &mut [httparse::EMPTY_HEADER; HEADERS_MAX]).map(
-                    |parsed| if let Status::Complete((length, _)) = parsed { Some(length) } else { None },
-                );
-            let length = trailers.map_err(|_| Breach::at(rest))?;
-            return Ok(length.map(|length| Body { content: parts.concat(), end: at + start + length }));
+
+        self.is_tunnel = head.status == 101;
+        let is_last =
+            body.ends_with_connection() || head.headers.end_connection(head.is_http_1_0 || pending.is_last);
+        let text = show::body(&head.headers, body.content);
+        let line = show::response(&head, text.clone());
+        let mut headers = head.headers.0;
+        headers.extend(body.trailers.0);
+
+        Answer {
+            bytes: input.split_to(length),
+            line,
+            headers,
+            cells: vec![Some(text)],
+            is_error: head.status >= 400,
+            is_last: is_last && !self.is_tunnel,
+            ..Answer::default()
         }
-        parts.extend(rest.get(start..start + size));
-        at += start + size + "\r\n".len();
     }
-}
-
-fn form(text: &str) -> Vec<String> {
-    let field = |text: &str| match url::form_urlencoded::parse(text.as_bytes()).next() {
-        Some((name, value)) if text.contains('=') => format!("{name}={}", as_value(&value)),
-        _ => text.to_owned(),
-    };
-    text.split('&').map(field).collect()
-}
-
-fn target(text: &str) -> String {
-    let (path, query) = text.split_once('?').map_or((text, None), |(path, query)| (path, Some(query)));
-    let segment = |text: &str| {
-        if text.contains('%') {
-            as_value(&percent_decode_str(text).decode_utf8_lossy())
-        } else {
-            text.to_owned()
-        }
-    };
-    let path = path.split('/').map(segment).collect::<Vec<_>>().join("/");
-    query.map_or_else(|| path.clone(), |query| format!("{path}?{}", form(query).join("&")))
-}
-
-fn line(parts: impl IntoIterator<Item = String>) -> String {
-    parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" ")
 }
 
 impl Codec for Http {
     fn request(&mut self, input: &mut BytesMut, out: &mut Outgoing) -> Result<Option<Request>, Breach> {
-        let mut room = [httparse::EMPTY_HEADER; HEADERS_MAX];
-        let mut parsed = httparse::Request::new(&mut room);
-        let Status::Complete(start) = parsed.parse(input).map_err(|_| Breach::at(input))? else {
+        if self.is_tunnel {
+            out.to_server.unsplit(input.split());
             return Ok(None);
-        };
-        let method = parsed.method.unwrap_or_default().to_owned();
-        if method == "CONNECT" {
-            return Err(Breach::Tls);
         }
-        let headers = Headers::of(parsed.headers);
-        let Some(body) = headers.body(input, start)? else {
-            if headers.has("expect", "100-continue") && !std::mem::replace(&mut self.has_continued, true) {
-                out.to_client.extend_from_slice(b"HTTP/1.1 100 Continue\r\n\r\n");
-            }
+        // Only the response tells which protocol comes next.
+        if self.pending.back().is_some_and(|pending| pending.is_upgrade) {
             return Ok(None);
-        };
-        self.has_continued = false;
-        self.heads.push_back(method == "HEAD");
-        let mut shown: Vec<_> = headers.0.iter().filter(|(name, _)| !is_hidden(name)).collect();
-        shown.sort();
-        let head = [method, target(parsed.path.unwrap_or_default()), headers.show(&body.content)];
-        let line =
-            line(head.into_iter().chain(shown.iter().map(|(name, value)| format!("{name}: {value};"))));
-        Ok(Some(Request { bytes: input.split_to(body.end), line: Some(line), ..Request::default() }))
+        }
+
+        if self.request.is_none() {
+            self.read_request_head(input)?;
+        }
+        let Some((head, body)) = &mut self.request else { return Ok(None) };
+        self.request_length += body.read(&input[self.request_length..])?;
+
+        if !body.is_complete() && head.expects_continue() && !self.has_continued {
+            // As an exchange of its own, it stays behind the responses to earlier requests.
+            self.has_continued = true;
+            let answer = Answer { bytes: CONTINUE.into(), ..Answer::default() };
+            return Ok(Some(Request { answer: Some(answer), ..Request::default() }));
+        }
+        Ok(self.take_request(input))
     }
 
     fn answer(&mut self, input: &mut BytesMut, has_ended: bool) -> Result<Option<Answer>, Breach> {
-        loop {
-            let mut room = [httparse::EMPTY_HEADER; HEADERS_MAX];
-            let mut parsed = httparse::Response::new(&mut room);
-            let Status::Complete(start) = parsed.parse(input).map_err(|_| Breach::at(input))? else {
-                return Ok(None);
-            };
-            let status = parsed.code.unwrap_or_default();
-            let headers = Headers::of(parsed.headers);
-            let is_old = parsed.version == Some(0);
-            if status == 100 || (102..200).contains(&status) {
-                drop(input.split_to(start));
-                continue;
-            }
-            let has_body = self.heads.front() != Some(&true) && !matches!(status, 101 | 204 | 304);
-            let body = match (has_body, headers.delimit_body()) {
-                (false, _) => Some(Body { content: Vec::new(), end: start }),
-                (true, true) => headers.body(input, start)?,
-                (true, false) => {
-                    has_ended.then(|| Body { content: input[start..].to_vec(), end: input.len() })
-                }
-            };
-            let Some(body) = body else { return Ok(None) };
-            self.heads.pop_front();
-            let text = headers.show(&body.content);
-            let location =
-                headers.get("location").filter(|_| status / 100 == 3).map(|to| format!("location: {to};"));
-            return Ok(Some(Answer {
-                bytes: input.split_to(body.end),
-                line: line([status.to_string(), text.clone()].into_iter().chain(location)),
-                cells: vec![Some(text)],
-                is_error: status >= 400,
-                is_last: is_old || headers.has("connection", "close") || has_body && !headers.delimit_body(),
-            }));
+        self.read_response_head(input)?;
+        let mut is_over = has_ended;
+        if let Some((_, body)) = &mut self.response {
+            self.response_length += body.read(&input[self.response_length..])?;
+            is_over |= body.is_complete();
         }
+        Ok(is_over.then(|| self.take_answer(input)))
     }
 
-    fn idle(&mut self, _: &mut BytesMut, _: &mut Outgoing) -> Result<(), Breach> {
+    fn stream(&mut self, input: &mut BytesMut, out: &mut Outgoing) {
+        out.to_client.unsplit(input.split_to(take(&mut self.response_length)));
+    }
+
+    fn idle(&mut self, input: &mut BytesMut, out: &mut Outgoing) -> Result<(), Breach> {
+        out.to_client.unsplit(input.split());
         Ok(())
     }
-}
 
-/// The bytes of a request to a host.
-pub(crate) fn request(message: &Message, host: &str) -> BytesMut {
-    encode(&format!("{} HTTP/1.1", message.head), message, &[("host", host), ("connection", "close")])
-}
-
-/// The bytes of a response.
-pub(crate) fn response(message: &Message) -> BytesMut {
-    encode(&format!("HTTP/1.1 {} Played", message.head), message, &[])
-}
-
-/// `defaults` are headers that the message can replace.
-fn encode(first_line: &str, message: &Message, defaults: &[(&str, &str)]) -> BytesMut {
-    let Message { headers, body, .. } = message;
-    let kind = match body {
-        _ if is_json(body)
-            || body.parse::<f64>().is_ok()
-            || ["true", "false", "null"].contains(&body.as_str()) =>
-        {
-            "application/json"
-        }
-        _ if body.contains('=') => "application/x-www-form-urlencoded",
-        _ => "text/plain; charset=utf-8",
-    };
-    let length = body.len().to_string();
-    let about_body = [("content-length", length.as_str())]
-        .into_iter()
-        .chain((!body.is_empty()).then_some(("content-type", kind)));
-    let is_given = |name: &str| headers.iter().any(|(given, _)| given.eq_ignore_ascii_case(name));
-    let added = defaults.iter().copied().chain(about_body).filter(|(name, _)| !is_given(name));
-    let all = added.chain(headers.iter().map(|(name, value)| (name.as_str(), value.as_str())));
-    let lines: String = all.map(|(name, value)| format!("{name}: {value}\r\n")).collect();
-    format!("{first_line}\r\n{lines}\r\n{body}").as_str().into()
+    fn is_tunnel(&self) -> bool {
+        self.is_tunnel
+    }
 }
 
 #[cfg(test)]
@@ -256,5 +211,47 @@ mod tests {
         assert!(Http::default().answer(&mut input, false).unwrap().is_none());
         let answer = Http::default().answer(&mut input, true).unwrap().unwrap();
         assert_eq!((answer.line.as_str(), answer.is_last), ("302 see there location: /home;", true));
+    }
+
+    const CHUNKED: &str = "HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n\
+                           2;a=b\r\nab\r\n1\r\nc\r\n0\r\nX-Sum: 3\r\n\r\n";
+
+    #[test]
+    fn a_response_that_is_streamed_byte_by_byte_stays_whole() {
+        let mut codec = Http::default();
+        let mut input = BytesMut::new();
+        let mut out = Outgoing::default();
+        let answer = CHUNKED.bytes().find_map(|byte| {
+            codec.stream(&mut input, &mut out);
+            input.extend_from_slice(&[byte]);
+            codec.answer(&mut input, false).unwrap()
+        });
+
+        let answer = answer.unwrap();
+        assert_eq!(answer.line, "200 abc");
+        assert_eq!(answer.headers[1], ("x-sum".to_owned(), "3".to_owned()));
+        assert_eq!(answer.bytes, "X-Sum: 3\r\n\r\n");
+        out.to_client.unsplit(answer.bytes);
+        assert_eq!(out.to_client, CHUNKED);
+    }
+
+    #[test]
+    fn a_truncated_response_keeps_its_bytes_and_counts_as_closed() {
+        for end in 0..CHUNKED.len() {
+            let answer = Http::default().answer(&mut CHUNKED[..end].into(), true).unwrap().unwrap();
+            assert_eq!(answer.line, Answer::CLOSED);
+            assert_eq!(answer.bytes, &CHUNKED[..end]);
+        }
+    }
+
+    #[test]
+    fn a_response_that_cannot_be_followed_is_refused() {
+        for text in [
+            "HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\nab",
+            "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nabc",
+            "HTTP/1.1 101 Switching Protocols\r\nUpgrade: h2c\r\n\r\n",
+        ] {
+            assert!(Http::default().answer(&mut text.into(), false).is_err(), "{text}");
+        }
     }
 }

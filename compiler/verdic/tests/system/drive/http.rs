@@ -1,6 +1,7 @@
 //! Each role that a node can have in HTTP: a process, a real server, or a node that the model plays.
 
 use super::stage::Stage;
+use super::transparency::assert_transparent;
 
 #[test]
 #[ignore = "needs python"]
@@ -77,4 +78,28 @@ fn workers_start_by_themselves_and_sleep() {
         &["calls Mail.Send(2)", "POST /send 1 (the rule"],
     );
     stage.assert("VARIANT=quits workers.verdi --check sleeping", 1, &["calls Mail.Send(2)", "has ended"]);
+}
+
+#[test]
+#[ignore = "needs python"]
+fn a_client_of_http_sees_no_difference() {
+    let mut stage = Stage::new();
+    let mut peer = stage.program("python3");
+    let port = stage.serve(peer.args(["-S", "http_peer.py"]));
+    assert_transparent(&stage, "talk_http.py", "http", port, "... held ...");
+}
+
+/// The program also requires that the played node closes a connection when it is asked to.
+#[test]
+#[ignore = "needs python"]
+fn values_travel_in_compressed_bodies_headers_and_played_text() {
+    Stage::new().assert("http_peer.verdi --check right", 0, &["agrees 6 of 6"]);
+}
+
+#[test]
+#[ignore = "needs python"]
+fn a_report_shows_only_the_response_headers_that_rules_name() {
+    let stage = Stage::new();
+    let ended = stage.assert("http_peer.verdi --check wrong", 1, &["Store → Shop: 200 7 etag: \"3\";"]);
+    assert!(!ended.out.contains("cookie") && !ended.out.contains("content-"), "{}", ended.out);
 }
