@@ -1,7 +1,7 @@
 //! The mapping of a `program`, for the nodes of one check: which line is which call, and what to send.
 
 use crate::lines::fill::Filled;
-use crate::lines::{Found, Line, Pattern};
+use crate::lines::{Dialect, Found, Line, Pattern};
 use crate::term::Term;
 use smol_str::SmolStr;
 use std::collections::BTreeMap;
@@ -54,9 +54,10 @@ pub(crate) struct Scope<'r> {
 
 impl Rules {
     pub(crate) fn new(mapping: &Mapping, program: &Program, parameters: Vec<Term>) -> Self {
-        let compiled = |rules: &[LineRule]| rules.iter().map(Rule::new).collect();
         let node = |info: &verdi_core::NodeInfo| {
             let mapped = mapping.kinds[info.kind.as_u32() as usize].clone();
+            let protocol = mapped.role.protocol();
+            let compiled = |rules: &[LineRule]| rules.iter().map(|rule| Rule::new(rule, protocol)).collect();
             Node {
                 name: info.name.clone(),
                 index: info.index,
@@ -150,9 +151,14 @@ pub(crate) fn first_reading(rules: &[Rule], line: &Line) -> Option<usize> {
 }
 
 impl Rule {
-    fn new(source: &LineRule) -> Self {
-        let answers = source.answers.iter().map(|(_, line)| Pattern::new(line)).collect();
-        Self { line: Pattern::new(&source.line), answers, source: source.clone() }
+    fn new(source: &LineRule, protocol: Protocol) -> Self {
+        let (of_requests, of_answers) = match protocol {
+            Protocol::Postgres => (Dialect::Sql, Dialect::Rows),
+            Protocol::Redis => (Dialect::Plain, Dialect::Reply),
+            Protocol::Http => (Dialect::Plain, Dialect::Plain),
+        };
+        let answers = source.answers.iter().map(|(_, line)| Pattern::new(line, of_answers)).collect();
+        Self { line: Pattern::new(&source.line, of_requests), answers, source: source.clone() }
     }
 
     /// Whether a line has the values of a scope of this rule.

@@ -125,22 +125,17 @@ impl Term {
         match term {
             Self::Bool(true) => is_among(&["true", "t", "1"]),
             Self::Bool(false) => is_among(&["false", "f", "0"]),
+            // PostgreSQL writes a million as `1e+06` if its type is `real`.
+            Self::Int(number) if text.contains("e+") => {
+                text.parse::<f64>().is_ok_and(|float| float.to_string() == number.to_string())
+            }
             Self::Int(number) => {
                 let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
                 whole.parse() == Ok(*number) && fraction.chars().all(|digit| digit == '0')
             }
             Self::Str(own) | Self::Word(own) => own == text,
             Self::List(items) | Self::Set(items) => {
-                let inside = text.strip_prefix(['[', '{']).and_then(|rest| rest.strip_suffix([']', '}']));
-                inside.is_some_and(|inside| {
-                    let parts = inside.split(',').map(str::trim).filter(|part| !part.is_empty());
-                    let cells: Vec<Cell> = parts
-                        .map(|part| {
-                            (!part.eq_ignore_ascii_case("null")).then(|| part.trim_matches('"').to_owned())
-                        })
-                        .collect();
-                    cells.len() == items.len() && term.has_rows(&cells)
-                })
+                elements(text).is_some_and(|cells| cells.len() == items.len() && term.has_rows(&cells))
             }
             Self::Data(data) if data.fields.is_empty() => {
                 data.name.eq_ignore_ascii_case(&text.replace(['_', '-'], ""))
@@ -162,7 +157,8 @@ impl Term {
         matches!(cells, [Some(text)] if is_meant(text)) || self.has_rows(cells)
     }
 
-    fn has_rows(&self, cells: &[Cell]) -> bool {
+    /// Like [`Self::is_result`], but the text of a cell is never the absence of a value.
+    pub(crate) fn has_rows(&self, cells: &[Cell]) -> bool {
         let mut rows: Vec<Vec<&Self>> = match self.present() {
             None => Vec::new(),
             Some(Self::List(items) | Self::Set(items)) => items.iter().map(Self::columns).collect(),
@@ -192,6 +188,35 @@ impl Term {
             _ => vec![self],
         }
     }
+}
+
+/// The elements of an array of JSON or of PostgreSQL.
+fn elements(text: &str) -> Option<Vec<Cell>> {
+    let inside = text.strip_prefix(['[', '{'])?.strip_suffix([']', '}'])?;
+    let (open, close) = if text.starts_with('[') { ('[', ']') } else { ('{', '}') };
+
+    let mut depth = 0;
+    let mut is_quoted = false;
+    let mut is_escaped = false;
+    let parts = inside.split(|sign: char| {
+        match sign {
+            _ if is_escaped => is_escaped = false,
+            '"' => is_quoted = !is_quoted,
+            _ if is_quoted => is_escaped = sign == '\\',
+            _ => depth += i32::from(sign == open) - i32::from(sign == close),
+        }
+        sign == ',' && depth == 0 && !is_quoted
+    });
+
+    let cell = |part: &str| match part.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')) {
+        // PostgreSQL does not escape control characters, as JSON does.
+        Some(content) => Some(
+            serde_json::from_str::<String>(part)
+                .unwrap_or_else(|_| content.replace("\\\"", "\"").replace("\\\\", "\\")),
+        ),
+        None => (!part.eq_ignore_ascii_case("null")).then(|| part.to_owned()),
+    };
+    Some(parts.map(str::trim).filter(|part| !part.is_empty()).map(cell).collect())
 }
 
 impl Display for Term {
@@ -234,6 +259,15 @@ mod tests {
 
     fn cells(texts: &[&str]) -> Vec<Cell> {
         texts.iter().map(|text| Some((*text).to_owned()).filter(|text| text != "-")).collect()
+    }
+
+    #[test]
+    fn an_array_can_have_quoted_and_nested_elements() {
+        let row = Term::List(vec![Term::Str("a,\"}".into()), variant("None", vec![])]);
+        assert!(!row.is_spelled(r#"{"a,\"}","NULL"}"#));
+        let rows = Term::List(vec![row, Term::List(vec![Term::Int(1_000_000)])]);
+        assert!(rows.is_spelled(r#"{{"a,\"}",NULL},{1e+06}}"#));
+        assert!(rows.is_spelled(r#"[["a,\"}", null], [1000000]]"#));
     }
 
     #[test]

@@ -1,9 +1,11 @@
 //! Patterns of lines: words, `...` for any words, and holes for one value each.
 //!
-//! Spaces and quotes do not matter, nor does case outside quotes and values. A value is a string in quotes, or letters without a
-//! space between them. Next to `...` it must be a whole one, so that `{n} ...` does not find 10 in `10:30`.
+//! Spaces and quotes do not matter, nor does case outside quotes and values. Quotes only tell the text
+//! `'NULL'` from `NULL`. A value is a string in quotes, or letters without a space or an operator of SQL
+//! between them. Next to `...` it must be a whole one, so that `{n} ...` does not find 10 in `10:30`.
 
-use super::words::{Line, is_gap, is_word_sign, letters};
+use super::lua;
+use super::words::{Joint, Line, is_gap, is_word_sign, letters};
 use rustc_hash::FxHashSet;
 use std::ops::Range;
 use verdi_hir::hir::{Hole, Piece};
@@ -22,6 +24,30 @@ const OPENERS: [char; 9] = [',', ';', '&', '?', '(', '[', '{', '=', ':'];
 #[derive(Debug)]
 pub(crate) struct Pattern {
     items: Vec<Item>,
+    dialect: Dialect,
+}
+
+/// The kind of lines that a pattern is for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Dialect {
+    Sql,
+    /// The answers of PostgreSQL.
+    Rows,
+    /// The answers of Redis.
+    Reply,
+    /// HTTP, and the commands of Redis.
+    Plain,
+}
+
+impl Dialect {
+    /// The word for no value, if lines always have quotes around a text that is spelled like it.
+    fn null_word(self) -> Option<&'static str> {
+        match self {
+            Self::Sql | Self::Rows => Some("null"),
+            Self::Reply => Some("nil"),
+            Self::Plain => None,
+        }
+    }
 }
 
 /// Where the reading of a pattern is.
@@ -37,6 +63,27 @@ struct Item {
     kind: ItemKind,
     /// Whether a word of the line has to begin here. `None` where the pattern does not tell.
     begins_word: Option<bool>,
+    /// The word for no value that begins here.
+    null: Option<NullWord>,
+}
+
+/// `NULL` or `nil` in a pattern.
+#[derive(Clone, Copy, Debug)]
+struct NullWord {
+    length: usize,
+    is_quoted: bool,
+}
+
+impl NullWord {
+    /// Whether the line has a text at a letter where the pattern has no value, or the reverse.
+    fn conflicts(self, line: &Line, at: usize) -> bool {
+        let end = at + self.length;
+        if !self.is_quoted {
+            return line.strings_at(at).any(|it| it.letters.end == end);
+        }
+        line.letters.get(end).is_none_or(|next| next.is_apart || CLOSERS.contains(&next.sign))
+            && !line.strings.iter().any(|it| it.letters.contains(&at))
+    }
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -68,8 +115,8 @@ impl<'l> Found<'l> {
 pub(crate) type Captures<'p, 'l> = Vec<(&'p Hole, &'l str)>;
 
 impl Pattern {
-    pub(crate) fn new(template: &[Piece]) -> Self {
-        let mut pattern = Self { items: Vec::new() };
+    pub(crate) fn new(template: &[Piece], dialect: Dialect) -> Self {
+        let mut pattern = Self { items: Vec::new(), dialect };
         let reading = &mut Reading { is_apart: true, quote: None };
         for piece in template {
             match piece {
@@ -84,11 +131,42 @@ impl Pattern {
                 }
             }
         }
+
+        // Any line can contain JSON.
+        pattern.mark_nulls("null", false);
+        if let Some(word) = dialect.null_word() {
+            pattern.mark_nulls(word, false);
+            pattern.mark_nulls(word, true);
+        }
         pattern
     }
 
+    /// Marks where the pattern has a word for no value: alone in quotes, or outside quotes.
+    fn mark_nulls(&mut self, word: &str, is_quoted: bool) {
+        let spells = |item: &Item, wanted: char| match item.kind {
+            ItemKind::Letter(sign) => !is_quoted && sign.eq_ignore_ascii_case(&wanted),
+            ItemKind::Exact(sign) => is_quoted && sign.eq_ignore_ascii_case(&wanted),
+            ItemKind::Any | ItemKind::Hole(_) => false,
+        };
+        let is_exact = |item: &Item| matches!(item.kind, ItemKind::Exact(_));
+        for end in word.len()..=self.items.len() {
+            let start = end - word.len();
+            let is_word = self.items[start].begins_word == Some(true)
+                && self.items[start..end].iter().zip(word.chars()).all(|(item, sign)| spells(item, sign));
+            let has_more_text =
+                self.items[..start].last().is_some_and(is_exact) || self.items.get(end).is_some_and(is_exact);
+            if is_word && !(is_quoted && has_more_text) {
+                self.items[start].null = Some(NullWord { length: word.len(), is_quoted });
+            }
+        }
+    }
+
     fn push_wildcard(&mut self, kind: ItemKind, reading: &mut Reading) {
-        self.items.push(Item { kind, begins_word: std::mem::take(&mut reading.is_apart).then_some(true) });
+        self.items.push(Item {
+            kind,
+            begins_word: std::mem::take(&mut reading.is_apart).then_some(true),
+            null: None,
+        });
     }
 
     fn push_words(&mut self, words: &str, reading: &mut Reading) {
@@ -103,7 +181,7 @@ impl Pattern {
             } else {
                 ItemKind::Letter(letter.sign)
             };
-            self.items.push(Item { kind, begins_word: is_known.then_some(letter.begins_word) });
+            self.items.push(Item { kind, begins_word: is_known.then_some(letter.begins_word), null: None });
         }
         reading.pass(&words[end..]);
         reading.is_apart = words.chars().next_back().map_or(reading.is_apart, is_gap);
@@ -125,11 +203,15 @@ impl Pattern {
 
     /// A line that has this form. If it is long, `…` replaces the long parts that `...` skips.
     pub(crate) fn excerpt(&self, line: &Line) -> Option<String> {
+        let skipped = self.search(line, &|_, _| true)?.skipped;
         let mut text = line.text.clone();
-        // They are in order from the last to the first.
-        for letters in
-            self.search(line, &|_, _| true)?.skipped.into_iter().filter(|it| it.len() > SKIPPED_MAX)
-        {
+        // Reports shorten a script themselves, and need all of it to find its comments.
+        if !lua::scripts(&text).is_empty() {
+            return Some(text);
+        }
+
+        // The parts are in order from the last to the first.
+        for letters in skipped.into_iter().filter(|it| it.len() > SKIPPED_MAX) {
             let start = line.letters[letters.start].at;
             // What is skipped at the end does not keep a reader from seeing the rest.
             if line.text.len() > SHORT_LINE_MAX && letters.end < line.letters.len() {
@@ -147,6 +229,7 @@ impl Pattern {
         let mut search = Search {
             items: &self.items,
             line,
+            joints: if self.dialect == Dialect::Sql { line.joints() } else { &[] },
             accepts,
             captures: Vec::new(),
             skipped: Vec::new(),
@@ -169,6 +252,8 @@ impl Reading {
 struct Search<'p, 'l, 'a> {
     items: &'p [Item],
     line: &'l Line,
+    /// Empty unless the line is SQL.
+    joints: &'l [Option<Joint>],
     accepts: &'a dyn Fn(&Hole, Found<'_>) -> bool,
     captures: Captures<'p, 'l>,
     /// The letters of each `...`, once the line has matched.
@@ -182,9 +267,11 @@ struct Search<'p, 'l, 'a> {
 impl<'p, 'l> Search<'p, 'l, '_> {
     /// Whether the items from `item` on match the letters from `at` on.
     fn matches(&mut self, mut item: usize, mut at: usize) -> bool {
-        while let Some(Item { kind, begins_word }) = self.items.get(item) {
+        while let Some(Item { kind, begins_word, null }) = self.items.get(item) {
             let letter = self.line.letters.get(at);
-            if begins_word.is_some_and(|wanted| wanted != letter.is_none_or(|letter| letter.begins_word)) {
+            if begins_word.is_some_and(|wanted| wanted != letter.is_none_or(|letter| letter.begins_word))
+                && !self.ignores_spacing(item, at)
+            {
                 return false;
             }
             match kind {
@@ -195,10 +282,26 @@ impl<'p, 'l> Search<'p, 'l, '_> {
                 ItemKind::Exact(sign) if letter.is_some_and(|it| it.sign == *sign) => {}
                 ItemKind::Letter(_) | ItemKind::Exact(_) => return false,
             }
+            if null.is_some_and(|null| null.conflicts(self.line, at)) {
+                return false;
+            }
             item += 1;
             at += 1;
         }
         at == self.line.letters.len()
+    }
+
+    fn joint(&self, at: usize) -> Option<Joint> {
+        self.joints.get(at).copied().flatten()
+    }
+
+    /// Whether an item can begin at a letter with or without a space before it.
+    fn ignores_spacing(&self, item: usize, at: usize) -> bool {
+        self.joint(at).is_some_and(|joint| match joint {
+            Joint::Operator => true,
+            // No wildcard takes the sign away from a number.
+            Joint::Sign => self.items[..item].last().is_some_and(|it| it.kind == ItemKind::Letter('-')),
+        })
     }
 
     fn skips(&mut self, item: usize, at: usize) -> bool {
@@ -224,24 +327,28 @@ impl<'p, 'l> Search<'p, 'l, '_> {
 
     /// The values that a hole can take at a letter, each with the letter after it.
     fn values(&self, item: usize, at: usize) -> Vec<(usize, Found<'l>)> {
-        let Line { letters, strings, .. } = self.line;
-        let here = strings[strings.partition_point(|it| it.letters.start < at)..].iter();
-        let mut values: Vec<(usize, Found<'l>)> = here
-            .take_while(|it| it.letters.start == at)
-            .map(|it| (it.letters.end, Found::Quoted(&it.content)))
-            .collect();
+        let line = self.line;
+        let letters = &line.letters;
+        let mut values: Vec<(usize, Found<'l>)> =
+            line.strings_at(at).map(|it| (it.letters.end, Found::Quoted(&it.content))).collect();
         let strings_here = values.len();
+
+        let is_at_operator = |at: usize| self.joint(at) == Some(Joint::Operator);
         let is_any = |item: Option<usize>| {
             item.and_then(|item| self.items.get(item)).is_some_and(|it| it.kind == ItemKind::Any)
         };
         let must_close = is_any(Some(item + 1));
-        let is_inside =
-            letters.get(at).is_none_or(|letter| !letter.is_apart && !OPENERS.contains(&letters[at - 1].sign));
+        let is_inside = letters.get(at).is_none_or(|letter| {
+            !letter.is_apart && !is_at_operator(at) && !OPENERS.contains(&letters[at - 1].sign)
+        });
         if must_close && !values.is_empty() || is_any(item.checked_sub(1)) && is_inside {
             return values;
         }
+
         for end in at + 1..=letters.len().min(at + VALUE_MAX) {
-            let next = letters.get(end).filter(|next| !next.is_apart);
+            // `n {change}` finds -1 in `n -1`.
+            let is_sign = end == at + 1 && matches!(letters[at].sign, '+' | '-');
+            let next = letters.get(end).filter(|next| !next.is_apart && (is_sign || !is_at_operator(end)));
             let is_string = values[..strings_here].iter().any(|(known, _)| *known == end);
             if !is_string && (!must_close || next.is_none_or(|next| CLOSERS.contains(&next.sign))) {
                 values.push((end, Found::Bare(self.line.slice(at..end))));
@@ -261,15 +368,79 @@ mod tests {
     use proptest::prelude::*;
     use proptest::test_runner::RngSeed;
 
-    /// `%` is a hole.
     fn pattern(text: &str) -> Pattern {
+        pattern_in(Dialect::Plain, text)
+    }
+
+    /// `%` is a hole.
+    fn pattern_in(dialect: Dialect, text: &str) -> Pattern {
         let pieces =
             text.split('%').flat_map(|text| [Piece::Hole(Hole::Index), Piece::Text(text.to_owned())]);
-        Pattern::new(&pieces.skip(1).collect::<Vec<_>>())
+        Pattern::new(&pieces.skip(1).collect::<Vec<_>>(), dialect)
     }
 
     fn has(text: &str, line: &str, value: &str) -> bool {
         pattern(text).captures(&Line::new(line.to_owned()), &|_, found| found.text() == value).is_some()
+    }
+
+    fn sql_has(text: &str, sql: &str, value: &str) -> bool {
+        let line = Line::new(crate::lines::sql::statements(sql, &[]).concat());
+        pattern_in(Dialect::Sql, text).captures(&line, &|_, found| found.text() == value).is_some()
+    }
+
+    /// A text with and without a space at each `~`.
+    fn spacings(text: &str) -> Vec<String> {
+        let Some((first, rest)) = text.split_once('~') else { return vec![text.to_owned()] };
+        spacings(rest).iter().flat_map(|rest| [format!("{first}{rest}"), format!("{first} {rest}")]).collect()
+    }
+
+    #[test]
+    fn the_spacing_of_sql_does_not_matter() {
+        for (text, sql, value, expected) in [
+            ("n~=~n~-~1", "n~=~n~-~1", "", true),
+            ("n~-~%", "n~-~1", "1", true),
+            ("n~-~%", "n~- -~1", "-1", true),
+            ("n~=~-~1", "n~=~-~1", "", true),
+            ("n~=~%", "n~=~-~1", "-1", true),
+            ("SELECT %", "SELECT~-~1", "-1", true),
+            ("... %", "a~>=~1", "1", true),
+            ("% ...", "1~||~y", "1", true),
+            ("a~->>~%", "a~->>~'k'", "k", true),
+            ("... 1", "n~=~-~1", "", false),
+            ("... %", "n~=~-~1", "1", false),
+            ("n = %", "n~=~n~-~1", "n-1", false),
+            ("a = 'x - y'", "a~=~'x-y'", "", false),
+            ("a = % ...", "a~=~'2000-01-02'", "2000", false),
+            ("a = 2000-01-%", "a~=~'2000-01-02'", "02", true),
+            ("a = ARRAY%", "a~=~ARRAY[1,-2]", "[1,-2]", true),
+            ("LISTEN user:%", "LISTEN~\"user:0b-7e\"", "0b-7e", true),
+        ] {
+            for text in spacings(text) {
+                for sql in spacings(sql) {
+                    assert_eq!(sql_has(&text, &sql, value), expected, "{text} on {sql}");
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn quoted_text_is_a_value() {
+        for (dialect, text, line, expected) in [
+            (Dialect::Reply, "nil", "'nil'", false),
+            (Dialect::Reply, "'nil'", "nil", false),
+            (Dialect::Reply, "[nil, 'nil', 'a:nil']", "[nil, 'nil', a:nil]", true),
+            (Dialect::Rows, "(a = NULL)", "(a = 'null')", false),
+            (Dialect::Rows, "... b: null ...", r#"(a = '{"b": null}')"#, true),
+            (Dialect::Sql, "a = 'NULL'", "a = NULL", false),
+            (Dialect::Plain, "200 {a: null}", r#"200 {"a": "null"}"#, false),
+            (Dialect::Plain, "SET k nil", "SET k 'nil'", true),
+        ] {
+            assert_eq!(
+                pattern_in(dialect, text).reads(&Line::new(line.to_owned())),
+                expected,
+                "{text} on {line}"
+            );
+        }
     }
 
     #[test]

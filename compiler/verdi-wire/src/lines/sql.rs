@@ -1,90 +1,22 @@
-//! The tokens of SQL, and statements as rules see them.
+//! Statements of SQL as rules see them.
+
+mod lexer;
+mod outline;
 
 use super::quoted;
-
-/// A token of PostgreSQL's dialect.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Token {
-    Space,
-    Comment(String),
-    /// A keyword, a name or a number.
-    Word(String),
-    /// A name in double quotes.
-    Name(String),
-    /// A string, without its escapes.
-    Text(String),
-    /// A string in dollar quotes.
-    Body(String),
-    /// `$1`.
-    Parameter(usize),
-    /// `::`.
-    Cast,
-    Sign(char),
-}
+pub(crate) use lexer::{Token, tokens};
+pub(super) use lexer::{is_negative, located};
+pub(super) use outline::Outline;
 
 fn is_name_sign(sign: char) -> bool {
-    sign.is_alphanumeric() || sign == '_'
+    sign.is_alphanumeric() || matches!(sign, '_' | '$')
 }
 
-/// The tokens of any text. What is not closed ends with the text.
-pub(crate) fn tokens(mut rest: &str) -> Vec<Token> {
-    let mut tokens = Vec::new();
-    while let Some(first) = rest.chars().next() {
-        let until = |is_part: fn(char) -> bool| rest.find(|c| !is_part(c)).unwrap_or(rest.len());
-        let past = |end: &str| rest[2..].find(end).map_or(rest.len(), |at| 2 + at + end.len());
-        let (token, length) = match first {
-            _ if first.is_whitespace() => (Token::Space, until(char::is_whitespace)),
-            _ if rest.starts_with("--") => (Token::Comment(rest[..past("\n")].to_owned()), past("\n")),
-            _ if rest.starts_with("/*") => (Token::Comment(rest[..past("*/")].to_owned()), past("*/")),
-            _ if rest.starts_with("::") => (Token::Cast, 2),
-            'E' | 'e' if rest[1..].starts_with('\'') => string(rest, 1, Token::Text),
-            '\'' => string(rest, 0, Token::Text),
-            '"' => string(rest, 0, Token::Name),
-            '$' => dollar(rest),
-            _ if is_name_sign(first) => {
-                (Token::Word(rest[..until(is_name_sign)].to_owned()), until(is_name_sign))
-            }
-            _ => (Token::Sign(first), first.len_utf8()),
-        };
-        tokens.push(token);
-        rest = &rest[length..];
-    }
-    tokens
-}
-
-/// Reads what is quoted from `open` on. After a prefix, backslashes escape.
-fn string(text: &str, open: usize, token: fn(String) -> Token) -> (Token, usize) {
-    let quote = char::from(text.as_bytes()[open]);
-    let mut content = String::new();
-    let mut signs = text.char_indices().skip(open + 1).peekable();
-    while let Some((at, sign)) = signs.next() {
-        match sign {
-            '\\' if open > 0 => content.extend(signs.next().map(|(_, escaped)| match escaped {
-                'n' => '\n',
-                't' => '\t',
-                'r' => '\r',
-                other => other,
-            })),
-            _ if sign == quote && signs.next_if(|(_, next)| *next == quote).is_none() => {
-                return (token(content), at + 1);
-            }
-            _ => content.push(sign),
-        }
-    }
-    (token(content), text.len())
-}
-
-fn dollar(text: &str) -> (Token, usize) {
-    let end = text[1..].find(|c| !is_name_sign(c)).map_or(text.len(), |at| at + 1);
-    if let Ok(number) = text[1..end].parse() {
-        return (Token::Parameter(number), end);
-    }
-    if !text[end..].starts_with('$') {
-        return (Token::Sign('$'), 1);
-    }
-    let (tag, rest) = text.split_at(end + 1);
-    let body = rest.split(tag).next().unwrap_or(rest);
-    (Token::Body(body.to_owned()), text.len().min(2 * tag.len() + body.len()))
+/// A name, in quotes only if it would otherwise not be read as one.
+fn shown_name(name: &str) -> String {
+    let is_plain =
+        name.starts_with(|c: char| c.is_alphabetic() || c == '_') && name.chars().all(is_name_sign);
+    if is_plain { name.to_owned() } else { format!("\"{}\"", name.replace('"', "\"\"")) }
 }
 
 /// The text of a token, and whether a space stands before it.
@@ -94,7 +26,7 @@ struct Shown {
     is_spaced: bool,
 }
 
-/// The statements of a query with their parameters filled in, without quotes around names, table prefixes or
+/// The statements of a query with their parameters filled in, without needless quotes, table prefixes or
 /// casts, and with the values of an `INSERT` beside their columns.
 pub(crate) fn statements(sql: &str, parameters: &[String]) -> Vec<String> {
     let tokens = tokens(sql);
@@ -105,27 +37,33 @@ pub(crate) fn statements(sql: &str, parameters: &[String]) -> Vec<String> {
         .collect()
 }
 
-fn shown(mut rest: &[Token], parameters: &[String]) -> Vec<Shown> {
+fn shown(statement: &[Token], parameters: &[String]) -> Vec<Shown> {
+    let (follows_blank, tokens): (Vec<bool>, Vec<Token>) = statement
+        .iter()
+        .enumerate()
+        .filter(|(_, token)| !token.is_blank())
+        .map(|(at, token)| (statement[..at].last().is_some_and(Token::is_blank), token.clone()))
+        .unzip();
+
     let mut words = Vec::new();
     let mut is_spaced = false;
+    let mut rest = tokens.as_slice();
     while let [first, after @ ..] = rest {
+        let at = tokens.len() - rest.len();
+        is_spaced |= follows_blank[at] && !is_negative(&tokens, at);
         rest = after;
         let text = match (first, after) {
-            (Token::Space | Token::Comment(_), _) => {
-                is_spaced = true;
-                continue;
-            }
+            (Token::Space | Token::Comment(_), _) => continue,
             (Token::Cast, _) => {
                 rest = after_type(after);
                 continue;
             }
-            (Token::Word(name) | Token::Name(name), [Token::Sign('.'), after @ ..])
-                if !name.starts_with(|c: char| c.is_ascii_digit()) =>
-            {
+            (Token::Word(_) | Token::Name(_), [Token::Sign('.'), after @ ..]) => {
                 rest = after;
                 continue;
             }
-            (Token::Word(text) | Token::Name(text), _) => text.clone(),
+            (Token::Word(text), _) => text.clone(),
+            (Token::Name(name), _) => shown_name(name),
             (Token::Text(text) | Token::Body(text), _) => quoted(text),
             (Token::Parameter(number), _) => number
                 .checked_sub(1)
@@ -134,30 +72,26 @@ fn shown(mut rest: &[Token], parameters: &[String]) -> Vec<Shown> {
                 .unwrap_or_else(|| format!("${number}")),
             (Token::Sign(sign), _) => sign.to_string(),
         };
-        // Quotes may have been all that kept two names apart.
-        let follows_name = words.last().is_some_and(|last: &Shown| last.text.ends_with(is_name_sign));
-        is_spaced |= follows_name && text.starts_with(is_name_sign);
+        is_spaced |= words.last().is_some_and(|last: &Shown| would_merge(&last.text, &text));
         words.push(Shown { text, is_spaced: std::mem::take(&mut is_spaced) });
     }
     words
 }
 
+/// Whether two tokens need a space between them. `FROM"a"` loses its quotes, and `n-$1` can become a comment.
+fn would_merge(left: &str, right: &str) -> bool {
+    left.ends_with(is_name_sign) && right.starts_with(|c: char| is_name_sign(c) || matches!(c, '\'' | '"'))
+        || left == "-" && right.starts_with('-')
+}
+
 /// What follows the type of a cast, such as `numeric(10, 2)[]` or `timestamp with time zone`.
 fn after_type(tokens: &[Token]) -> &[Token] {
-    const FURTHER_WORDS: [&str; 6] = ["varying", "precision", "with", "without", "time", "zone"];
-    let mut rest = match tokens {
-        [Token::Space, _, rest @ ..] | [_, rest @ ..] => rest,
-        [] => tokens,
-    };
+    let mut rest = tokens.get(1..).unwrap_or_default();
     loop {
         rest = match rest {
             [Token::Sign('.'), _, rest @ ..] | [Token::Sign('['), Token::Sign(']'), rest @ ..] => rest,
             [Token::Sign('('), ..] => rest.splitn(2, |it| *it == Token::Sign(')')).nth(1).unwrap_or_default(),
-            [Token::Space, Token::Word(word), rest @ ..]
-                if FURTHER_WORDS.iter().any(|it| it.eq_ignore_ascii_case(word)) =>
-            {
-                rest
-            }
+            [word, rest @ ..] if word.is_among("varying precision with without time zone") => rest,
             _ => return rest,
         };
     }
@@ -214,6 +148,13 @@ mod tests {
 
     fn line(sql: &str) -> String {
         statements(sql, &["'$2'".to_owned(), "10".to_owned()]).join("; ")
+    }
+
+    #[test]
+    fn a_line_has_the_tokens_of_its_statement() {
+        assert_eq!(statements("SELECT n-$1, - 2", &["-1".to_owned()]), ["SELECT n- -1, -2"]);
+        assert_eq!(line("LISTEN\"a:b\" /* /* ; */ ' */"), "LISTEN \"a:b\"");
+        assert_eq!(line("SELECT t . a$1, $2 :: numeric (3) [ ]"), "SELECT a$1, 10");
     }
 
     #[test]

@@ -1,5 +1,7 @@
 //! A line as patterns see it: its letters without spaces and quotes, and where its words and strings begin.
 
+use super::sql::{Token, is_negative, located};
+use std::cell::OnceCell;
 use std::ops::Range;
 
 /// Patterns see only so many bytes of a line.
@@ -12,6 +14,17 @@ pub(crate) struct Line {
     pub(super) letters: Vec<Letter>,
     /// In the order of their first letters. One string may contain others: JSON in SQL does.
     pub(super) strings: Vec<Quoted>,
+    /// The joint before each letter, once the line has been read as SQL.
+    joints: OnceCell<Vec<Option<Joint>>>,
+}
+
+/// A place in SQL where a space changes nothing, although it would split a word of another protocol.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Joint {
+    /// Before or after an operator.
+    Operator,
+    /// Between a number and its minus sign.
+    Sign,
 }
 
 /// A character that is neither a space nor a quote.
@@ -37,7 +50,7 @@ pub(super) struct Quoted {
 impl Line {
     pub(crate) fn new(mut text: String) -> Self {
         text.truncate(text.floor_char_boundary(LINE_MAX));
-        let mut line = Self { letters: letters(&text), strings: Vec::new(), text };
+        let mut line = Self { letters: letters(&text), strings: Vec::new(), joints: OnceCell::new(), text };
         let mut found = Vec::new();
         for (range, content) in strings(&line.text, &['\'', '"']) {
             let inside =
@@ -56,6 +69,33 @@ impl Line {
         };
         line.strings = found.into_iter().map(quoted).collect();
         line
+    }
+
+    /// The joint before each letter of a line of SQL.
+    pub(super) fn joints(&self) -> &[Option<Joint>] {
+        self.joints.get_or_init(|| {
+            let (offsets, tokens): (Vec<usize>, Vec<Token>) =
+                located(&self.text).into_iter().filter(|(_, token)| !token.is_blank()).unzip();
+            let mut joints = vec![None; self.letters.len() + 1];
+            for (at, pair) in (1_usize..).zip(tokens.windows(2)) {
+                let letter = self.letters.partition_point(|letter| letter.at < offsets[at]);
+                if is_negative(&tokens, at) {
+                    joints[letter] = Some(Joint::Sign);
+                } else if is_negative(&tokens, at + 1) && !pair[0].is_operator() {
+                    // A value such as `[1,-2]` goes on.
+                    joints[letter] = matches!(pair[0], Token::Word(_)).then_some(Joint::Operator);
+                } else if pair[0].is_operator() != pair[1].is_operator() || pair[1] == Token::Sign('-') {
+                    joints[letter] = Some(Joint::Operator);
+                }
+            }
+            joints
+        })
+    }
+
+    /// The strings that begin at a letter.
+    pub(super) fn strings_at(&self, at: usize) -> impl Iterator<Item = &Quoted> {
+        let later = &self.strings[self.strings.partition_point(|it| it.letters.start < at)..];
+        later.iter().take_while(move |it| it.letters.start == at)
     }
 
     /// The text of some letters, of which there is at least one.
@@ -95,7 +135,7 @@ pub(super) fn letters(text: &str) -> Vec<Letter> {
 
 /// The outermost strings with their quotes, and their values. SQL doubles a single quote, and JSON escapes a
 /// double one. An apostrophe within a word opens nothing.
-fn strings(text: &str, quotes: &[char]) -> Vec<(Range<usize>, String)> {
+pub(super) fn strings(text: &str, quotes: &[char]) -> Vec<(Range<usize>, String)> {
     let mut found = Vec::new();
     let mut quotes = quotes.to_vec();
     let mut from = 0;

@@ -1,26 +1,67 @@
 //! Values in binary form, as the text that the server would have sent instead.
 
+mod containers;
+mod times;
+
 use super::frames::Fields;
 use crate::lines::quoted;
 use crate::protocols::{hex, text_of};
 use crate::term::Cell;
-use fallible_iterator::FallibleIterator;
 use postgres_protocol::types;
+use std::fmt::{Display, LowerExp};
 
 // The numbers of types, from `pg_type`.
 const UNKNOWN: u32 = 0;
 const BOOL: u32 = 16;
 const BYTEA: u32 = 17;
+const NAME: u32 = 19;
 const INT8: u32 = 20;
 const INT2: u32 = 21;
 const INT4: u32 = 23;
+const TEXT: u32 = 25;
+const OID: u32 = 26;
+const TID: u32 = 27;
+const XID: u32 = 28;
+const CID: u32 = 29;
+const POINT: u32 = 600;
+const CIDR: u32 = 650;
 const FLOAT4: u32 = 700;
 const FLOAT8: u32 = 701;
+const MACADDR8: u32 = 774;
+const MACADDR: u32 = 829;
+const INET: u32 = 869;
+const BPCHAR: u32 = 1042;
+const VARCHAR: u32 = 1043;
+const DATE: u32 = 1082;
+const TIME: u32 = 1083;
+const TIMESTAMP: u32 = 1114;
+const TIMESTAMPTZ: u32 = 1184;
+const INTERVAL: u32 = 1186;
+const TIMETZ: u32 = 1266;
+const BIT: u32 = 1560;
+const VARBIT: u32 = 1562;
 const NUMERIC: u32 = 1700;
+const RECORD: u32 = 2249;
 const UUID: u32 = 2950;
+const PG_LSN: u32 = 3220;
 const JSONB: u32 = 3802;
-/// `bool[]`, `int2[]`, `int4[]`, `text[]`, `varchar[]`, `int8[]` and `uuid[]`.
-const ARRAYS: [u32; 7] = [1000, 1005, 1007, 1009, 1015, 1016, 2951];
+const JSONPATH: u32 = 4072;
+const XID8: u32 = 5069;
+/// Types from this number on are defined by a database, such as enums and domains.
+const FIRST_CUSTOM: u32 = 10_000;
+
+/// Each type of range, its type of multirange, and the type of its bounds.
+const RANGES: [(u32, u32, u32); 6] = [
+    (3904, 4451, INT4),
+    (3906, 4532, NUMERIC),
+    (3908, 4533, TIMESTAMP),
+    (3910, 4534, TIMESTAMPTZ),
+    (3912, 4535, DATE),
+    (3926, 4536, INT8),
+];
+
+/// Values in more containers are not decoded. Each container can double the length of the text.
+const DEPTH_MAX: usize = 8;
 
 /// Whether the value at a position is binary. One format stands for all.
 pub(super) fn is_binary(formats: &[u16], at: usize) -> bool {
@@ -29,11 +70,7 @@ pub(super) fn is_binary(formats: &[u16], at: usize) -> bool {
 
 pub(super) fn cell(bytes: Option<&[u8]>, is_binary: bool, ty: u32) -> Cell {
     let bytes = bytes?;
-    Some(if is_binary {
-        binary(bytes, ty).unwrap_or_else(|| format!("\\x{}", hex(bytes)))
-    } else {
-        text_of(bytes)
-    })
+    Some(if is_binary { shown(bytes, ty, 0) } else { text_of(bytes) })
 }
 
 /// A value as it stands in a line.
@@ -45,45 +82,130 @@ pub(super) fn literal(cell: &Cell) -> String {
     }
 }
 
-fn binary(bytes: &[u8], ty: u32) -> Option<String> {
-    let text = |bytes| {
-        str::from_utf8(bytes)
-            .ok()
-            .filter(|text| !text.contains(|c: char| c.is_control() && !c.is_whitespace()))
-    };
-    Some(match (ty, bytes.len()) {
-        (BOOL, _) => if types::bool_from_sql(bytes).ok()? { "t" } else { "f" }.to_owned(),
-        (UNKNOWN, _) if text(bytes).is_some() => text(bytes)?.to_owned(),
-        (INT2, _) | (UNKNOWN, 2) => types::int2_from_sql(bytes).ok()?.to_string(),
-        (INT4, _) | (UNKNOWN, 4) => types::int4_from_sql(bytes).ok()?.to_string(),
-        (INT8, _) | (UNKNOWN, 8) => types::int8_from_sql(bytes).ok()?.to_string(),
-        (FLOAT4, _) => types::float4_from_sql(bytes).ok()?.to_string(),
-        (FLOAT8, _) => types::float8_from_sql(bytes).ok()?.to_string(),
-        (NUMERIC, _) => numeric(Fields(bytes))?,
-        (UUID, 16) => [0..4, 4..6, 6..8, 8..10, 10..16].map(|part| hex(&bytes[part])).join("-"),
-        (JSONB, 1..) => text(&bytes[1..])?.to_owned(),
-        (BYTEA, _) => return None,
-        _ if ARRAYS.contains(&ty) => {
-            let array =
-                types::array_from_sql(bytes).ok().filter(|array| !ARRAYS.contains(&array.element_type()))?;
-            let element =
-                |bytes| Ok(cell(bytes, true, array.element_type()).unwrap_or_else(|| "NULL".to_owned()));
-            format!("{{{}}}", array.values().map(element).collect::<Vec<_>>().ok()?.join(","))
+/// A binary value inside `depth` containers. What cannot be decoded is shown like a `bytea`.
+fn shown(bytes: &[u8], ty: u32, depth: usize) -> String {
+    binary(bytes, ty, depth).unwrap_or_else(|| format!("\\x{}", hex(bytes)))
+}
+
+fn binary(bytes: &[u8], ty: u32, depth: usize) -> Option<String> {
+    if ty == BYTEA || depth > DEPTH_MAX {
+        return None;
+    }
+    if let Some(&(range, _, bound)) =
+        RANGES.iter().find(|(range, multirange, _)| ty == *range || ty == *multirange)
+    {
+        let decode = if ty == range { containers::range } else { containers::multirange };
+        return decode(bytes, bound, depth);
+    }
+
+    let mut fields = Fields(bytes);
+    Some(match ty {
+        BOOL => if types::bool_from_sql(bytes).ok()? { "t" } else { "f" }.to_owned(),
+        TEXT | VARCHAR | BPCHAR | NAME => text_of(bytes),
+        INT2 => types::int2_from_sql(bytes).ok()?.to_string(),
+        INT4 => types::int4_from_sql(bytes).ok()?.to_string(),
+        INT8 => types::int8_from_sql(bytes).ok()?.to_string(),
+        OID | XID | CID => types::oid_from_sql(bytes).ok()?.to_string(),
+        XID8 => types::int8_from_sql(bytes).ok()?.cast_unsigned().to_string(),
+        TID => format!("({},{})", fields.long()?, fields.short()?),
+        PG_LSN => format!("{:X}/{:X}", fields.long()?, fields.long()?),
+        FLOAT4 => float(types::float4_from_sql(bytes).ok()?, f32::DIGITS),
+        FLOAT8 => float(types::float8_from_sql(bytes).ok()?, f64::DIGITS),
+        NUMERIC => numeric(fields)?,
+        POINT => {
+            let point = types::point_from_sql(bytes).ok()?;
+            format!("({},{})", float(point.x(), f64::DIGITS), float(point.y(), f64::DIGITS))
         }
-        _ => text(bytes)?.to_owned(),
+        DATE => times::date(types::date_from_sql(bytes).ok()?)?,
+        TIME => times::time(types::time_from_sql(bytes).ok()?),
+        TIMETZ => times::time_with_zone(bytes)?,
+        TIMESTAMP => times::timestamp(types::timestamp_from_sql(bytes).ok()?, "")?,
+        TIMESTAMPTZ => times::timestamp(types::timestamp_from_sql(bytes).ok()?, "+00")?,
+        INTERVAL => times::interval(bytes)?,
+        UUID if bytes.len() == 16 => {
+            [0..4, 4..6, 6..8, 8..10, 10..16].map(|part| hex(&bytes[part])).join("-")
+        }
+        JSONB | JSONPATH => text_of(bytes.strip_prefix(b"\x01")?),
+        INET | CIDR => address(bytes, ty)?,
+        MACADDR | MACADDR8 => bytes.chunks(1).map(hex).collect::<Vec<_>>().join(":"),
+        BIT | VARBIT => {
+            let bits = types::varbit_from_sql(bytes).ok()?;
+            let digits: String = bits.bytes().iter().map(|byte| format!("{byte:08b}")).collect();
+            digits.get(..bits.len())?.to_owned()
+        }
+        RECORD => containers::record(bytes, depth)?,
+        UNKNOWN | FIRST_CUSTOM.. => inferred(bytes, depth)?,
+        _ if containers::is_array(bytes) => containers::array(bytes, depth)?,
+        _ => printable(bytes)?,
     })
+}
+
+/// A value whose type only the database knows, by its layout. An enum is sent as its label, and a domain like
+/// its base type.
+fn inferred(bytes: &[u8], depth: usize) -> Option<String> {
+    if let Some(text) = printable(bytes) {
+        return Some(text);
+    }
+    if containers::is_array(bytes)
+        && let Some(array) = containers::array(bytes, depth)
+    {
+        return Some(array);
+    }
+
+    let candidates: &[u32] = match (bytes, bytes.len()) {
+        ([0 | 1], _) => &[BOOL],
+        (_, 2) => &[INT2],
+        (_, 4) => &[INT4],
+        ([1, rest @ ..], _) if printable(rest).is_some() => &[JSONB],
+        (_, 8) => &[INT8],
+        _ => &[RECORD, NUMERIC, UUID],
+    };
+    candidates
+        .iter()
+        .find_map(|ty| binary(bytes, *ty, depth))
+        .or_else(|| containers::range(bytes, UNKNOWN, depth))
+}
+
+fn printable(bytes: &[u8]) -> Option<String> {
+    let text = str::from_utf8(bytes).ok()?;
+    (!text.contains(|c: char| c.is_control() && !c.is_whitespace())).then(|| text.to_owned())
+}
+
+fn address(bytes: &[u8], ty: u32) -> Option<String> {
+    let inet = types::inet_from_sql(bytes).ok()?;
+    let bits = if inet.addr().is_ipv4() { 32 } else { 128 };
+    let is_host = ty == INET && inet.netmask() == bits;
+    Some(if is_host { inet.addr().to_string() } else { format!("{}/{}", inet.addr(), inet.netmask()) })
+}
+
+/// The server writes an exponent for a number below 0.0001, or with more than `digits` whole digits.
+fn float(number: impl Display + LowerExp, digits: u32) -> String {
+    if let Some((mantissa, exponent)) = format!("{number:e}").split_once('e')
+        && let Ok(exponent) = exponent.parse::<i64>()
+        && !(-4..i64::from(digits)).contains(&exponent)
+    {
+        return format!("{mantissa}e{exponent:+03}");
+    }
+    number.to_string().replace("inf", "Infinity")
 }
 
 /// Its digits are in base 10,000, and `weight` is the exponent of the first.
 fn numeric(mut fields: Fields<'_>) -> Option<String> {
-    let (count, weight) = (fields.short()?, i32::from(fields.short()?.cast_signed()));
-    let sign = match fields.short()? {
-        0 => "",
-        0x4000 => "-",
-        _ => return None,
-    };
+    let count = fields.short()?;
+    let weight = i32::from(fields.short()?.cast_signed());
+    let sign = fields.short()?;
     let scale = usize::from(fields.short()?);
     let digits: Vec<u16> = (0..count).map(|_| fields.short()).collect::<Option<_>>()?;
+    let sign = match sign {
+        _ if !fields.0.is_empty() => return None,
+        0 => "",
+        0x4000 => "-",
+        0xc000 => return Some("NaN".to_owned()),
+        0xd000 => return Some("Infinity".to_owned()),
+        0xf000 => return Some("-Infinity".to_owned()),
+        _ => return None,
+    };
+
     let group = |exponent: i32| {
         let digit = usize::try_from(weight - exponent).ok().and_then(|at| digits.get(at));
         format!("{:04}", digit.unwrap_or(&0))
@@ -99,13 +221,21 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_malformed_value_is_shown_in_hexadecimal() {
+        let huge_array = [1, 0, INT4, 0x7fff_ffff, 1].map(u32::to_be_bytes).concat();
+        for ty in [DATE, TIMESTAMP, NUMERIC, UUID, INET, VARBIT, RECORD, FIRST_CUSTOM] {
+            assert_eq!(shown(&huge_array, ty, 0), format!("\\x{}", hex(&huge_array)), "{ty}");
+        }
+    }
+
+    #[test]
     fn numbers_read_as_in_text() {
         let numeric = |shorts: &[u16]| {
-            binary(&shorts.iter().flat_map(|it| it.to_be_bytes()).collect::<Vec<_>>(), NUMERIC).unwrap()
+            binary(&shorts.iter().flat_map(|it| it.to_be_bytes()).collect::<Vec<_>>(), NUMERIC, 0).unwrap()
         };
         assert_eq!(numeric(&[3, 1, 0x4000, 2, 1, 2345, 6700]), "-12345.67");
         assert_eq!(numeric(&[1, 0xffff, 0, 3, 50]), "0.005");
         assert_eq!(numeric(&[0, 0, 0, 0]), "0");
-        assert_eq!(binary(&(-10_i32).to_be_bytes(), INT4).unwrap(), "-10");
+        assert_eq!(binary(&(-10_i32).to_be_bytes(), INT4, 0).unwrap(), "-10");
     }
 }
