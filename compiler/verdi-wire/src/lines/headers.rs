@@ -4,8 +4,8 @@
 //! headers a server adds, and `200 ... 7 ...` finds no 7 in a date.
 
 use super::fill::{MARK, open_quote};
-use super::pattern::{Captures, Found, Pattern};
-use super::words::Line;
+use super::pattern::Captures;
+use super::{Dialect, Found, Line, Pattern};
 use verdi_hir::hir::{Hole, Piece};
 
 /// In a line, a body that cannot be decompressed. In a pattern, any compressed body.
@@ -63,8 +63,8 @@ impl Line {
 }
 
 impl RulePattern {
-    pub(crate) fn new(template: &[Piece]) -> Self {
-        Self { whole: Pattern::new(template), parts: Parts::new(template) }
+    pub(crate) fn new(template: &[Piece], dialect: Dialect) -> Self {
+        Self { whole: Pattern::new(template, dialect), parts: Parts::new(template) }
     }
 
     fn names(&self, header: &str) -> bool {
@@ -73,7 +73,8 @@ impl RulePattern {
 
     /// Whether the line has this form, whatever its values are.
     pub(crate) fn reads(&self, line: &Line) -> bool {
-        self.captures(line, &|_, _| true).is_some()
+        self.whole.reads(line)
+            || self.parts.as_ref().is_some_and(|parts| parts.captures(line, &|_, _| true).is_some())
     }
 
     /// The first way to match the line and its headers in which each hole `accepts` its value.
@@ -163,7 +164,7 @@ fn compile(text: &str, holes: &mut Vec<Hole>) -> Pattern {
         pieces.push(Piece::Text(words.to_owned()));
         pieces.extend(own.next().map(Piece::Hole));
     }
-    Pattern::new(&pieces)
+    Pattern::new(&pieces, Dialect::Plain)
 }
 
 #[cfg(test)]
@@ -174,7 +175,7 @@ mod tests {
     fn pattern(text: &str) -> RulePattern {
         let pieces =
             text.split('%').flat_map(|text| [Piece::Hole(Hole::Index), Piece::Text(text.to_owned())]);
-        RulePattern::new(&pieces.skip(1).collect::<Vec<_>>())
+        RulePattern::new(&pieces.skip(1).collect::<Vec<_>>(), Dialect::Plain)
     }
 
     fn response(text: &str) -> Line {

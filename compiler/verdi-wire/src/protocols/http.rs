@@ -108,15 +108,11 @@ impl Http {
         Ok(())
     }
 
-    /// Takes a response to which nothing more will be added.
-    fn take_answer(&mut self, input: &mut BytesMut) -> Answer {
+    fn take_answer(&mut self, input: &mut BytesMut, has_ended: bool) -> Option<Answer> {
+        let (head, body) = self
+            .response
+            .take_if(|(_, body)| body.is_complete() || has_ended && body.ends_with_connection())?;
         let pending = self.pending.pop_front().unwrap_or_default();
-        let length = take(&mut self.response_length);
-        let whole =
-            self.response.take().filter(|(_, body)| body.is_complete() || body.ends_with_connection());
-        let Some((head, body)) = whole else {
-            return Answer { bytes: input.split(), ..Answer::closed() };
-        };
 
         self.is_tunnel = head.status == 101;
         let is_last =
@@ -126,15 +122,15 @@ impl Http {
         let mut headers = head.headers.0;
         headers.extend(body.trailers.0);
 
-        Answer {
-            bytes: input.split_to(length),
+        Some(Answer {
+            bytes: input.split_to(take(&mut self.response_length)),
             line,
             headers,
             cells: vec![Some(text)],
             is_error: head.status >= 400,
             is_last: is_last && !self.is_tunnel,
             ..Answer::default()
-        }
+        })
     }
 }
 
@@ -166,12 +162,10 @@ impl Codec for Http {
 
     fn answer(&mut self, input: &mut BytesMut, has_ended: bool) -> Result<Option<Answer>, Breach> {
         self.read_response_head(input)?;
-        let mut is_over = has_ended;
         if let Some((_, body)) = &mut self.response {
             self.response_length += body.read(&input[self.response_length..])?;
-            is_over |= body.is_complete();
         }
-        Ok(is_over.then(|| self.take_answer(input)))
+        Ok(self.take_answer(input, has_ended))
     }
 
     fn stream(&mut self, input: &mut BytesMut, out: &mut Outgoing) {
@@ -236,11 +230,9 @@ mod tests {
     }
 
     #[test]
-    fn a_truncated_response_keeps_its_bytes_and_counts_as_closed() {
+    fn a_truncated_response_is_no_answer() {
         for end in 0..CHUNKED.len() {
-            let answer = Http::default().answer(&mut CHUNKED[..end].into(), true).unwrap().unwrap();
-            assert_eq!(answer.line, Answer::CLOSED);
-            assert_eq!(answer.bytes, &CHUNKED[..end]);
+            assert!(Http::default().answer(&mut BytesMut::from(&CHUNKED[..end]), true).unwrap().is_none());
         }
     }
 

@@ -115,6 +115,10 @@ def respond(connection: socket.socket, stream: BufferedReader, head: bytes) -> b
             response = b"0\r\n\r\n"
         case b"seen":
             event_seen.release()
+        case b"unannounced":
+            # The FIN goes out with the response, however slow the machine is.
+            connection.sendall(response, getattr(socket, "MSG_MORE", 0))
+            return False
         case b"reset":
             connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
         case b"upgrade":
