@@ -36,4 +36,4 @@ pub use drive::drive;
 pub use options::{DriveOptions, Timeouts};
 pub use record::record;
 pub use report::Driven;
-pub use subject::{Subject, subjects};
+pub use subject::{Subject, load, subjects};

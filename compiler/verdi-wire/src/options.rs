@@ -16,7 +16,9 @@ pub struct DriveOptions {
     /// Bound a rule, as in `drop=1` or `input=2/node`
     #[arg(long = "bound", value_name = "RULE=N[/node]")]
     pub bounds: Vec<BoundFlag>,
-    /// Forward all requests at once, and print them as draft rules
+    /// Print the program's requests as draft rules; needs no check
+    ///
+    /// The nodes of the model may still be empty. With `--time`, you can also send requests yourself.
     #[arg(long)]
     pub record: bool,
     /// Run for this many seconds; any time left goes to random runs
@@ -36,7 +38,7 @@ pub struct DriveOptions {
     /// Start new processes for each run
     #[arg(long)]
     pub restart: bool,
-    /// Allow a server outside loopback, whose data will be deleted
+    /// Allow a server outside loopback, whose data will be overwritten
     #[arg(long = "allow-server", value_name = "HOST:PORT")]
     pub allowed_servers: Vec<String>,
 }

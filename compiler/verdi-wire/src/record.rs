@@ -1,27 +1,38 @@
 //! `--record`: sends each input, holds nothing, and writes what passes as draft rules.
 
 mod drafts;
+mod names;
+mod scripts;
+mod section;
+mod template;
+mod text;
+mod tokens;
 
 use crate::chooser::{Chooser, Course, Goal};
 use crate::drive::failure;
 use crate::lines::fill::Filled;
-use crate::model::{Action, Edge, EdgeId, Effect, Graph, ROOT};
+use crate::model::{Action, Call, Edge, EdgeId, Effect, Graph, ROOT};
 use crate::network::{Network, Restart, Seen, TICK};
 use crate::options::DriveOptions;
 use crate::rules::{NodeId, Rules};
 use crate::subject::Subject;
 use crate::term::Term;
 use crate::watch::{Halt, Watch};
-use drafts::Section;
+use section::Section;
+use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 use verdi_driver::{Error, Reporter};
+use verdi_hir::hir::LineRule;
 
 /// Each request is sent so often, since the second often takes another branch.
 const ROUNDS: usize = 2;
 
 /// A process has done its work when nothing has passed for so long.
 const QUIET_TIME: Duration = Duration::from_millis(300);
+
+/// The most transitions that are searched for an input. The model may have no bounds yet.
+const TRANSITIONS_MAX: usize = 20_000;
 
 struct Recording<'a, 'w> {
     graph: Graph<'a, 'w>,
@@ -57,7 +68,7 @@ pub fn record(
             for warning in recording.network.warnings() {
                 watch.advise(&warning);
             }
-            Ok(drafts::text(&recording.sections, rules))
+            Ok(text::render(&recording.sections, rules))
         }
     }
 }
@@ -65,29 +76,21 @@ pub fn record(
 impl Recording<'_, '_> {
     fn make(&mut self) -> Result<(), Halt> {
         let rules = self.rules;
-        let self_starting = self.graph.self_starting()?;
+        let self_starting = self.self_starting()?;
         self.network.reset(&Restart { stale: Vec::new(), self_starting: self_starting.clone() })?;
         self_starting.iter().try_for_each(|node| self.network.start(*node, true))?;
         let expected =
             self_starting.first().map_or(Ok(Vec::new()), |node| self.calls_after(*node, Vec::new()))?;
-        self.sections.push(Section::new("without a request".to_owned(), expected));
+        self.sections.push(Section::new("without a request".to_owned(), String::new(), expected));
         self.await_quiet(!self_starting.is_empty())?;
+
         for node in rules.processes().filter(|node| rules.first_of_kind(*node) == *node) {
             let mapped = &rules.nodes[node].mapped;
             if let Some(start) = &mapped.start {
                 self.send(node, &rules.scope(node).fill(start), Some(Vec::new()))?;
             }
             for rule in &mapped.inputs {
-                let scope = |edge: &Edge| match &edge.action {
-                    Action::Input { node: at, input, .. } if *at == node => rules.bind(node, rule, input),
-                    _ => None,
-                };
-                let path = self.graph.path(ROOT, |_, edge| scope(edge).is_some(), &BTreeSet::new())?;
-                if let Some(scope) =
-                    path.iter().flatten().next_back().and_then(|id| scope(&self.graph.edges[*id]))
-                {
-                    self.send(node, &scope.fill(&rule.line), path)?;
-                }
+                self.send_input(node, rule)?;
             }
             for (_, request) in &mapped.timeouts {
                 self.send(node, &rules.scope(node).fill(request), None)?;
@@ -96,10 +99,44 @@ impl Recording<'_, '_> {
         self.options.time.map_or(Ok(()), |time| self.listen(time))
     }
 
+    /// The processes that act as soon as they run. If the model has no calls yet, all workers count.
+    fn self_starting(&mut self) -> Result<Vec<NodeId>, Halt> {
+        if self.graph.machine.program().calls.is_some() {
+            return self.graph.self_starting();
+        }
+        Ok(self.rules.processes().filter(|node| !self.rules.nodes[*node].listens()).collect())
+    }
+
+    /// Records an input with the first values that the model handles, or else with 1 for each variable.
+    fn send_input(&mut self, node: NodeId, rule: &LineRule) -> Result<(), Halt> {
+        let rules = self.rules;
+        let scope = |edge: &Edge| match &edge.action {
+            Action::Input { node: at, input, .. } if *at == node => rules.bind(node, rule, input),
+            _ => None,
+        };
+        let searched = Cell::new(0);
+        let is_last = |_: EdgeId, edge: &Edge| {
+            searched.set(searched.get() + 1);
+            searched.get() > TRANSITIONS_MAX || scope(edge).is_some()
+        };
+        let path = self.graph.path(ROOT, is_last, &BTreeSet::new())?;
+
+        let found = path.iter().flatten().next_back().and_then(|id| scope(&self.graph.edges[*id]));
+        if let Some(scope) = found {
+            return self.send(node, &scope.fill(&rule.line), path);
+        }
+        let sample = Filled::new(&rule.line, |hole| rules.scope(node).value(hole).unwrap_or(Term::Int(1)));
+        self.send(node, &sample, None)
+    }
+
     /// Records what follows a request. `path` leads to it in the model.
     fn send(&mut self, node: NodeId, request: &Filled, path: Option<Vec<EdgeId>>) -> Result<(), Halt> {
         let expected = path.map_or(Ok(Vec::new()), |path| self.calls_after(node, path))?;
-        self.sections.push(Section::new(format!("after {}", request.message(2).head), expected));
+        self.sections.push(Section::new(
+            format!("after {}", request.message(2).head),
+            request.plain(),
+            expected,
+        ));
         for _ in 0..ROUNDS {
             self.sections.last_mut().into_iter().for_each(Section::begin_round);
             self.network.stimulate(node, request, None)?;
@@ -119,7 +156,7 @@ impl Recording<'_, '_> {
             "recording your own requests for {seconds}s, or until Ctrl-C: {}",
             places.join(", ")
         ));
-        self.sections.push(Section::new("later".to_owned(), Vec::new()));
+        self.sections.push(Section::new("later".to_owned(), String::new(), Vec::new()));
         let began = Instant::now();
         while began.elapsed() < time {
             self.take()?;
@@ -128,7 +165,7 @@ impl Recording<'_, '_> {
     }
 
     /// The calls of a node, and of other kinds, from the end of a path until all has ended that has begun.
-    fn calls_after(&mut self, node: NodeId, path: Vec<EdgeId>) -> Result<Vec<(NodeId, Term)>, Halt> {
+    fn calls_after(&mut self, node: NodeId, path: Vec<EdgeId>) -> Result<Vec<Call>, Halt> {
         let mut skipped = path.len().saturating_sub(1);
         let (mut chooser, mut course) = (Chooser::new(0), Course::new(Goal::Repeat(path)));
         let mut calls = Vec::new();
@@ -142,7 +179,7 @@ impl Recording<'_, '_> {
                     && (call.asker == node
                         || self.rules.first_of_kind(call.asker) != self.rules.first_of_kind(node))
                 {
-                    calls.push((self.rules.first_of_kind(call.service), call.request.clone()));
+                    calls.push(call.clone());
                 }
             }
             skipped = skipped.saturating_sub(1);
@@ -171,9 +208,15 @@ impl Recording<'_, '_> {
         let (hub, Some(section)) = (&mut self.network.hub, self.sections.last_mut()) else {
             return Ok(false);
         };
+
+        // A response may repeat an id, so it comes after the exchange that has generated the id.
+        let mut is_new = false;
+        for passed in hub.passed.drain(..) {
+            is_new |= section.add_exchange(self.rules, &passed);
+        }
         for response in hub.sightings.extract_if(.., |it| matches!(it.what, Seen::Response { .. })) {
             section.add_response(self.rules, &response);
         }
-        Ok(hub.passed.drain(..).filter(|passed| section.add_exchange(self.rules, passed)).count() > 0)
+        Ok(is_new)
     }
 }

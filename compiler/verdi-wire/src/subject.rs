@@ -10,8 +10,9 @@ use smol_str::SmolStr;
 use std::path::{Path, PathBuf};
 use verdi_core::PropertyId;
 use verdi_diagnostics::{Diagnostic, codes};
+use verdi_driver::fs::FileSystem;
 use verdi_driver::prepare::{lowering_options, prepare};
-use verdi_driver::session::select_checks;
+use verdi_driver::session::{Overrides, Purpose, select_checks};
 use verdi_driver::{Error, Session};
 use verdi_hir::hir::{Check, Hole, Mapping, Piece, Program, Protocol, Role, Ty};
 use verdi_hir::known::services::{TRANSACTION, TRANSACTION_FIELDS};
@@ -31,6 +32,36 @@ pub(crate) struct Instance {
     pub(crate) machine: Machine,
     pub(crate) rules: Rules,
     guarded: Vec<(NodeId, SmolStr)>,
+}
+
+/// Loads the files of a drive. For a recording, a program without a check gets an implicit one.
+///
+/// # Errors
+/// There is no program to record, or its system needs arguments that only a check can give.
+pub fn load(fs: &dyn FileSystem, paths: &[PathBuf], options: &DriveOptions) -> anyhow::Result<Session> {
+    let session = Session::load(fs, paths);
+    if !options.record || options.check.is_some() || session.has_errors() {
+        return Ok(session);
+    }
+
+    let mappings = select_programs(&session.program.mappings, options.program.as_deref())?;
+    let checked: Vec<_> = session.checks().filter_map(|it| session.program.system_of(&it.subject)).collect();
+    if mappings.iter().any(|mapping| checked.contains(&mapping.system)) {
+        return Ok(session);
+    }
+
+    let system = &session.program.systems[mappings[0].system];
+    let name = &system.name;
+    if let Some(parameter) = system.params.iter().find(|parameter| parameter.default.is_none()) {
+        bail!(
+            "`--record` needs a value for the parameter `{}` of `{name}`; give it a default, or add \
+             `check \"record\" {name}(…) {{ under async }}`",
+            parameter.name
+        );
+    }
+    let overrides =
+        Overrides { system: Some(name.to_string()), purpose: Purpose::RandomRun, ..Overrides::default() };
+    Ok(Session::load_for(fs, paths, &overrides))
 }
 
 /// The checks that the options select, each with its program.

@@ -1,211 +1,158 @@
-//! What has passed, as rules to copy.
+//! Turns what has passed into draft rules.
 
-use crate::lines::shape::{shape, verb, without_columns};
-use crate::network::{Passed, Sighting};
-use crate::rules::{NodeId, Rules, first_reading};
-use crate::term::Term;
+use super::names::{Confidence, Context, Name, Names, Word};
+use super::scripts::Scripts;
+use super::section::{Entry, Kind, Section};
+use super::template::{Sample, Template};
+use crate::lines::shape::{verb, without_columns};
+use crate::rules::{NodeId, Rules};
+use std::collections::{BTreeMap, BTreeSet};
+use verdi_hir::hir::Protocol;
 
-/// The most answers of one draft, and the most characters of a line.
+/// The most answers that a draft spells out.
 const ANSWERS_MAX: usize = 3;
-const LINE_MAX: usize = 1000;
 
-/// What follows one request of the driver, however often that is sent. Nodes are the first of their kinds.
-pub(super) struct Section {
-    /// `after POST /pay`.
-    title: String,
-    /// The calls of the model on a run without faults, each with its service.
-    expected: Vec<(NodeId, Term)>,
-    drafts: Vec<Draft>,
-    /// Where the next request is looked for. `None` if the order does not matter.
-    next: Option<usize>,
-    /// The responses, with their processes and the rules that match them already.
-    responses: Vec<(NodeId, String, Option<usize>)>,
+/// A rule for the lines at one place of a section.
+pub(super) struct Draft<'s> {
+    /// The position of its section.
+    pub(super) section: usize,
+    pub(super) kind: &'s Kind,
+    pub(super) senders: BTreeSet<NodeId>,
+    pub(super) line: Template,
+    pub(super) answers: Vec<Template>,
+    /// Whether an earlier draft has the same pattern. Only the first rule would match, so it has all answers.
+    pub(super) is_repeated: bool,
 }
 
-/// A request, at one place of its section.
-struct Draft {
-    service: NodeId,
-    shape: String,
-    line: String,
-    answers: Vec<String>,
-    /// The rule that matches it already.
-    rule: Option<usize>,
+/// An entry whose generated values have names.
+struct NamedEntry<'s> {
+    entry: &'s Entry,
+    line: Sample<'s>,
+    answer: Option<Sample<'s>>,
 }
 
-impl Section {
-    /// A section that lists each shape of request once.
-    pub(super) fn new(title: String, expected: Vec<(NodeId, Term)>) -> Self {
-        Self { title, expected, drafts: Vec::new(), next: None, responses: Vec::new() }
+impl Draft<'_> {
+    /// The node among whose rules it belongs.
+    pub(super) fn node(&self) -> NodeId {
+        self.kind.service.unwrap_or(self.kind.sender)
     }
 
-    /// From now on, requests are listed in their order. They are matched with those of earlier rounds.
-    pub(super) fn begin_round(&mut self) {
-        self.next = Some(0);
+    /// The names in its patterns.
+    pub(super) fn names(&self) -> BTreeSet<&str> {
+        self.answers.iter().chain([&self.line]).flat_map(Template::names).collect()
     }
 
-    /// Returns whether the request has a new shape.
-    pub(super) fn add_exchange(&mut self, rules: &Rules, passed: &Passed) -> bool {
-        let service = rules.first_of_kind(passed.service);
-        let shape = shape(rules.nodes[service].protocol(), &passed.line.text);
-        let line = general(&without_columns(&passed.line.text, "..."));
-        let is_like =
-            |draft: &Draft| (draft.service, &draft.shape, draft.rule) == (service, &shape, passed.rule);
-        let is_new = !self.drafts.iter().any(is_like);
-        let from = self.next.unwrap_or(0);
-        let at = self.drafts[from..].iter().position(is_like).map(|at| from + at).unwrap_or_else(|| {
-            let at = self.next.unwrap_or(self.drafts.len());
-            self.drafts.insert(
-                at,
-                Draft { service, shape, line: line.clone(), answers: Vec::new(), rule: passed.rule },
-            );
-            at
-        });
-        self.next = self.next.map(|_| at + 1);
-        let draft = &mut self.drafts[at];
-        draft.line = merged(&draft.line, &line);
-        let answer = general(&passed.answer);
-        let head = |line: &str| line.split(" (").next().map(str::to_owned);
-        match draft.answers.iter().position(|known| head(known) == head(&answer)) {
-            Some(known) => draft.answers[known] = merged(&draft.answers[known], &answer),
-            None if draft.answers.len() < ANSWERS_MAX => draft.answers.push(answer),
-            None => {}
-        }
-        is_new
-    }
-
-    pub(super) fn add_response(&mut self, rules: &Rules, response: &Sighting) {
-        let line = general(&response.line.text);
-        match self
-            .responses
-            .iter_mut()
-            .find(|(node, known, _)| *node == response.from && verb(known) == verb(&line))
-        {
-            Some((_, known, _)) => *known = merged(known, &line),
-            None => self.responses.push((
-                response.from,
-                line,
-                first_reading(&rules.nodes[response.from].outputs, &response.line),
-            )),
+    /// The draft with `...` for all names that are not kept.
+    pub(super) fn keeping(&self, is_kept: impl Fn(&Name) -> bool + Copy) -> Self {
+        Self {
+            senders: self.senders.clone(),
+            line: self.line.keeping(is_kept),
+            answers: self.answers.iter().map(|answer| answer.keeping(is_kept)).collect(),
+            ..*self
         }
     }
+}
 
-    /// Its lines for a node. If the model has as many calls as there are drafts, they get these names, in order.
-    fn lines(&self, id: NodeId, rules: &Rules) -> Vec<String> {
-        let node = &rules.nodes[id];
-        let calls: Vec<&Term> =
-            self.expected.iter().filter(|(own, _)| *own == id).map(|(_, call)| call).collect();
-        let drafts: Vec<&Draft> = self.drafts.iter().filter(|draft| draft.service == id).collect();
-        let listed: Vec<String> = calls.iter().map(ToString::to_string).collect();
-        let mut lines =
-            Vec::from_iter((!calls.is_empty()).then(|| format!("// The model calls: {}", listed.join(", "))));
-        for (at, draft) in drafts.iter().enumerate() {
-            let answers: Vec<String> =
-                draft.answers.iter().map(|answer| format!("_ = {}", literal(answer))).collect();
-            let sides = format!("{} {{ {} }}", literal(&draft.line), answers.join(", "));
-            lines.push(match draft.rule {
-                Some(rule) => format!("// {} matches {sides}", node.calls[rule].source.name),
-                None if calls.len() == drafts.len() => format!("call {} = {sides}", calls[at].name()),
-                None => format!("call _ = {sides}"),
-            });
+/// The drafts of all sections, in order.
+pub(super) fn drafts<'s>(sections: &'s [Section], rules: &Rules) -> Vec<Draft<'s>> {
+    let named = name_entries(sections);
+
+    let mut drafts: Vec<Draft<'s>> = Vec::new();
+    let mut answers: BTreeMap<usize, Vec<&Sample<'s>>> = BTreeMap::new();
+    let mut firsts: BTreeMap<(NodeId, String), usize> = BTreeMap::new();
+    for (section, entries) in named.iter().enumerate() {
+        for place in &sections[section].places {
+            let own: Vec<&NamedEntry<'s>> = entries.iter().filter(|it| it.entry.place == *place).collect();
+            let draft = Draft {
+                section,
+                kind: &place.kind,
+                senders: own.iter().map(|it| it.entry.sender).collect(),
+                line: Template::of(&Vec::from_iter(own.iter().map(|it| &it.line))),
+                answers: Vec::new(),
+                is_repeated: false,
+            };
+
+            let form = draft.line.keeping(|_| false).literal();
+            let first = *firsts.entry((draft.node(), form)).or_insert(drafts.len());
+            let is_repeated = first < drafts.len();
+            answers.entry(first).or_default().extend(own.into_iter().filter_map(|it| it.answer.as_ref()));
+            drafts.push(Draft { is_repeated, ..draft });
         }
-        for (_, line, rule) in self.responses.iter().filter(|(from, ..)| *from == id) {
-            lines.push(match rule {
-                Some(at) => format!("// {} matches {}", node.outputs[*at].source.name, literal(line)),
-                None => format!("output _ = {}", literal(line)),
-            });
+    }
+    for (at, samples) in answers {
+        drafts[at].answers = answer_templates(rules.nodes[drafts[at].node()].protocol(), &samples);
+    }
+
+    let uses: Vec<&str> =
+        drafts.iter().filter(|draft| !draft.is_repeated).flat_map(|draft| draft.names()).collect();
+    let is_kept =
+        |name: &Name| !name.needs_reuse || uses.iter().filter(|used| **used == name.text).count() > 1;
+    drafts.iter().map(|draft| draft.keeping(is_kept)).collect()
+}
+
+/// The entries of each section.
+fn name_entries(sections: &[Section]) -> Vec<Vec<NamedEntry<'_>>> {
+    let scripts = Scripts::of(sections.iter().flat_map(|it| &it.entries).map(|entry| entry.line.as_str()));
+    let mut names = Names::default();
+    let mut all = Vec::new();
+    for section in sections {
+        let mut named = Vec::new();
+        for entry in &section.entries {
+            let mut read = |text: &str, is_answer: bool| {
+                let place = format!("{} {is_answer} {}", entry.place.occurrence, entry.place.kind.shape);
+                let context =
+                    Context { place: &place, request: &entry.line, is_answer, stimulus: &section.stimulus };
+                names.read(&scripts.shorten(text), context)
+            };
+            let line = Sample { line: &entry.line, words: read(&without_columns(&entry.line, "..."), false) };
+            let answer = entry
+                .answer
+                .as_deref()
+                .map(|line| Sample { line, words: read(&without_message(line), true) });
+            named.push(NamedEntry { entry, line, answer });
         }
-        lines
+        all.push(named);
+    }
+    all
+}
+
+/// An answer with `...` for what follows the code of an error.
+fn without_message(answer: &str) -> String {
+    match answer.strip_prefix("ERROR ").and_then(|rest| rest.split_once(' ')) {
+        Some((code, _)) => format!("ERROR {code} ..."),
+        None => answer.to_owned(),
     }
 }
 
-/// The drafts of all sections, node by node.
-pub(super) fn text(sections: &[Section], rules: &Rules) -> String {
-    let mut out =
-        "// Copy the lines that the model has into the `program`. Write its names and values for `_`.\n"
-            .to_owned();
-    for id in rules.ids().filter(|id| rules.first_of_kind(*id) == *id) {
-        let kind = rules.name(id).split('[').next().unwrap_or_default();
-        for section in sections {
-            let lines = section.lines(id, rules);
-            if !lines.is_empty() {
-                out += &format!("\n// node {kind}, {}\n{}\n", section.title, lines.join("\n"));
-            }
-        }
-        let is_used = sections.iter().flat_map(|section| &section.drafts).any(|draft| draft.service == id);
-        if !is_used && !rules.nodes[id].is_process() {
-            out += &format!(
-                "\n// Nothing has gone to {kind}. Does a process get `{{{kind}}}` as its address?\n"
-            );
+/// A pattern for each outcome among some answers.
+fn answer_templates(protocol: Protocol, samples: &[&Sample<'_>]) -> Vec<Template> {
+    let mut groups: Vec<(String, Vec<&Sample<'_>>)> = Vec::new();
+    for &sample in samples {
+        let outcome = outcome(protocol, sample);
+        match groups.iter_mut().find(|(known, _)| *known == outcome) {
+            Some((_, group)) => group.push(sample),
+            None => groups.push((outcome, vec![sample])),
         }
     }
-    out
+
+    let mut templates: Vec<Template> =
+        groups.iter().take(ANSWERS_MAX).map(|(_, group)| Template::of(group)).collect();
+    // The first pattern that matches counts, and a name alone would also match `nil`.
+    templates.sort_by_key(|template| template.keeping(|_| false) == Template::any());
+    templates.extend((groups.len() > ANSWERS_MAX).then(Template::any));
+    templates
 }
 
-/// A line with `...` for what a program generates, such as keys and times, and for the end of a long one.
-fn general(line: &str) -> String {
-    const GENERATED_MIN: usize = 10;
-    let is_part = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | ':' | '.' | '+');
-    let word = |piece: &str| {
-        let word = piece.trim_end_matches(|c| !is_part(c));
-        let is_generated =
-            word.len() >= GENERATED_MIN && word.bytes().filter(u8::is_ascii_digit).count() >= 4;
-        if is_generated { format!("...{}", &piece[word.len()..]) } else { piece.to_owned() }
-    };
-    let line: String = line.split_inclusive(|c| !is_part(c)).map(word).collect();
-    let cut = line[..line.floor_char_boundary(LINE_MAX)].rfind(' ').filter(|_| line.len() > LINE_MAX);
-    tidied(&cut.map_or_else(|| line.clone(), |cut| format!("{} ...", &line[..cut])))
-}
-
-/// A pattern that matches the lines of two.
-fn merged(one: &str, other: &str) -> String {
-    const SEPARATORS: [char; 6] = [' ', '=', ',', ';', ')', '}'];
-    let (own, theirs): (Vec<&str>, Vec<&str>) =
-        (one.split_inclusive(SEPARATORS).collect(), other.split_inclusive(SEPARATORS).collect());
-    let pairs = || own.iter().zip(&theirs);
-    let end = |piece: &str| piece[piece.trim_end_matches(SEPARATORS).len()..].to_owned();
-    let pattern: String = if own.len() == theirs.len() && pairs().all(|(own, theirs)| end(own) == end(theirs))
-    {
-        pairs()
-            .map(|(own, theirs)| if own == theirs { (*own).to_owned() } else { format!("...{}", end(own)) })
-            .collect()
-    } else {
-        pairs().take_while(|(own, theirs)| own == theirs).map(|(own, _)| *own).chain(["..."]).collect()
-    };
-    tidied(&pattern)
-}
-
-fn tidied(pattern: &str) -> String {
-    let mut pattern = pattern.to_owned();
-    while pattern.contains("... ...") {
-        pattern = pattern.replace("... ...", "...");
-    }
-    pattern
-}
-
-/// A text as a string of the language. A name in braces would be a hole.
-fn literal(text: &str) -> String {
-    let mut parts = text.split('{');
-    let first = parts.next().unwrap_or_default().to_owned();
-    let is_hole = |rest: &str| {
-        rest.split_once('}').is_some_and(|(inside, _)| {
-            !inside.is_empty() && inside.chars().all(|c| c.is_alphanumeric() || c == '_')
-        })
-    };
-    let text = parts.fold(first, |text, rest| text + if is_hole(rest) { "{ " } else { "{" } + rest);
-    format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\"").replace(char::is_control, " "))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_the_values_that_vary_are_left_open() {
-        assert_eq!(
-            merged("WHERE name='a' AND (n = 1)", "WHERE name='b' AND (n = 2)"),
-            "WHERE name=... AND (n = ...)"
-        );
-        assert_eq!(merged("IN (1) x", "IN (1, 2) x"), "IN ...");
-        assert_eq!(general("key: 0b7e5f1a-93c2; at 12"), "key: ...; at 12");
+/// What two answers share if they differ only in their values.
+fn outcome(protocol: Protocol, answer: &Sample<'_>) -> String {
+    let is_fixed = |word: &&Word| !matches!(word.name, Some((_, Confidence::Certain)));
+    let fixed: String = answer.words.iter().filter(is_fixed).map(|word| word.text.as_str()).collect();
+    match protocol {
+        Protocol::Http => verb(answer.line),
+        Protocol::Postgres => fixed.split(" (").next().unwrap_or_default().to_owned(),
+        Protocol::Redis if answer.words.len() > 1 && !fixed.starts_with("ERROR") => {
+            format!("{} words", answer.words.len())
+        }
+        Protocol::Redis => fixed,
     }
 }

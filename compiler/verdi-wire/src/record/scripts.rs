@@ -1,0 +1,118 @@
+//! Shortens long lines. A script loses its middle, but keeps its keys and what distinguishes it from others.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+/// The most bytes that a line keeps after the keys of its last script.
+const LINE_MAX: usize = 1000;
+
+/// A script of at most so many bytes stays whole.
+const SCRIPT_MAX: usize = 120;
+
+/// The number of words that a longer script keeps at its start, and where it differs from another.
+const HEAD_WORDS: usize = 8;
+const DIFFERENCE_WORDS: usize = 3;
+
+/// The Lua scripts of a recording.
+pub(super) struct Scripts<'l>(BTreeSet<&'l str>);
+
+impl<'l> Scripts<'l> {
+    pub(super) fn of(lines: impl Iterator<Item = &'l str>) -> Self {
+        Self(lines.flat_map(|line| script_ranges(line).into_iter().map(move |range| &line[range])).collect())
+    }
+
+    /// A line with `...` in place of what is too long to read.
+    pub(super) fn shorten(&self, line: &str) -> String {
+        let mut short = String::new();
+        let mut end = 0;
+        for range in script_ranges(line) {
+            short += &line[end..range.start];
+            end = range.end;
+            short += &self.abbreviate(&line[range]);
+        }
+
+        let rest = &line[end..];
+        let keys_end = if end == 0 { 0 } else { keys_length(rest) };
+        if rest.len() <= keys_end + LINE_MAX {
+            return short + rest;
+        }
+        let kept = &rest[..rest.floor_char_boundary(keys_end + LINE_MAX)];
+        format!("{short}{} ...", &kept[..kept.rfind([' ', ',']).unwrap_or(0)])
+    }
+
+    fn abbreviate(&self, script: &str) -> String {
+        if script.len() <= SCRIPT_MAX {
+            return script.to_owned();
+        }
+
+        let words: Vec<&str> = script.split(' ').collect();
+        let mut kept: BTreeSet<usize> = (0..HEAD_WORDS).collect();
+        for other in self.0.iter().filter(|other| **other != script) {
+            let common = script.split(' ').zip(other.split(' ')).take_while(|(own, its)| own == its).count();
+            if common >= HEAD_WORDS {
+                let start = common - 1;
+                let is_unique = |end: &usize| !other.contains(&words[start..*end].join(" "));
+                let end = (start + DIFFERENCE_WORDS..words.len()).find(is_unique);
+                kept.extend(start..end.unwrap_or(words.len()));
+            }
+        }
+
+        let mut shown: Vec<&str> = words
+            .iter()
+            .enumerate()
+            .map(|(at, word)| if kept.contains(&at) { *word } else { "..." })
+            .collect();
+        shown.dedup_by(|next, last| *next == "..." && *last == "...");
+        shown.join(" ")
+    }
+}
+
+/// Where the scripts of a line are, without their quotes. A transaction can have several.
+pub(super) fn script_ranges(line: &str) -> Vec<Range<usize>> {
+    let mut ranges = Vec::new();
+    let mut from = 0;
+    while let Some(open) = line[from..].find('\'').map(|at| from + at) {
+        from = open + argument_length(&line[open..]);
+        let is_script = ["EVAL ", "EVAL_RO "].iter().any(|command| line[..open].ends_with(command));
+        if is_script && let Some(close) = line[open + 1..from].rfind('\'') {
+            ranges.push(open + 1..open + 1 + close);
+        }
+    }
+    ranges
+}
+
+/// The length of the first argument of a text: up to the first space outside quotes.
+fn argument_length(text: &str) -> usize {
+    let mut is_quoted = false;
+    let end = text.bytes().position(|byte| {
+        is_quoted ^= byte == b'\'';
+        byte == b' ' && !is_quoted
+    });
+    end.unwrap_or(text.len())
+}
+
+/// The length of `' 2 key key` at the start of what follows a script.
+fn keys_length(text: &str) -> usize {
+    let Some(mut rest) = text.strip_prefix("' ") else { return 0 };
+    let count: u16 = rest[..argument_length(rest)].parse().unwrap_or(0);
+    for _ in 0..=count {
+        rest = rest[argument_length(rest)..].trim_start();
+    }
+    text.len() - rest.len()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_script_keeps_all_its_keys() {
+        let keys = "'a key' ".repeat(300);
+        let line =
+            format!("EVAL '{}end' 301 {keys}last {}", "f(''x'') ".repeat(500), "argument ".repeat(500));
+        let short = Scripts::of([line.as_str()].into_iter()).shorten(&line);
+
+        assert!(short.starts_with(&format!("EVAL '{}...' 301 {keys}last ", "f(''x'') ".repeat(HEAD_WORDS))));
+        assert!(short.ends_with("argument ..."));
+    }
+}
