@@ -104,7 +104,10 @@ fn name_entries(sections: &[Section]) -> Vec<Vec<NamedEntry<'_>>> {
                     Context { place: &place, request: &entry.line, is_answer, stimulus: &section.stimulus };
                 names.read(&scripts.shorten(text), context)
             };
-            let line = Sample { line: &entry.line, words: read(&without_columns(&entry.line, "..."), false) };
+
+            let is_query = verb(&entry.line) == "SELECT";
+            let request = if is_query { without_columns(&entry.line, "...") } else { entry.line.clone() };
+            let line = Sample { line: &entry.line, words: read(&request, false) };
             let answer = entry
                 .answer
                 .as_deref()

@@ -1,7 +1,7 @@
 //! Shortens long lines. A script loses its middle, but keeps its keys and what distinguishes it from others.
 
+use crate::lines::{lua, quoted};
 use std::collections::BTreeSet;
-use std::ops::Range;
 
 /// The most bytes that a line keeps after the keys of its last script.
 const LINE_MAX: usize = 1000;
@@ -13,22 +13,22 @@ const SCRIPT_MAX: usize = 120;
 const HEAD_WORDS: usize = 8;
 const DIFFERENCE_WORDS: usize = 3;
 
-/// The Lua scripts of a recording.
-pub(super) struct Scripts<'l>(BTreeSet<&'l str>);
+/// The Lua scripts of a recording, each on one line.
+pub(super) struct Scripts(BTreeSet<String>);
 
-impl<'l> Scripts<'l> {
-    pub(super) fn of(lines: impl Iterator<Item = &'l str>) -> Self {
-        Self(lines.flat_map(|line| script_ranges(line).into_iter().map(move |range| &line[range])).collect())
+impl Scripts {
+    pub(super) fn of<'l>(lines: impl Iterator<Item = &'l str>) -> Self {
+        Self(lines.flat_map(lua::scripts).map(|(_, script)| single_spaced(&script)).collect())
     }
 
     /// A line with `...` in place of what is too long to read.
     pub(super) fn shorten(&self, line: &str) -> String {
         let mut short = String::new();
         let mut end = 0;
-        for range in script_ranges(line) {
+        for (range, script) in lua::scripts(line) {
             short += &line[end..range.start];
             end = range.end;
-            short += &self.abbreviate(&line[range]);
+            short += &quoted(&self.abbreviate(&single_spaced(&script)));
         }
 
         let rest = &line[end..];
@@ -47,7 +47,7 @@ impl<'l> Scripts<'l> {
 
         let words: Vec<&str> = script.split(' ').collect();
         let mut kept: BTreeSet<usize> = (0..HEAD_WORDS).collect();
-        for other in self.0.iter().filter(|other| **other != script) {
+        for other in self.0.iter().filter(|other| other.as_str() != script) {
             let common = script.split(' ').zip(other.split(' ')).take_while(|(own, its)| own == its).count();
             if common >= HEAD_WORDS {
                 let start = common - 1;
@@ -67,18 +67,8 @@ impl<'l> Scripts<'l> {
     }
 }
 
-/// Where the scripts of a line are, without their quotes. A transaction can have several.
-pub(super) fn script_ranges(line: &str) -> Vec<Range<usize>> {
-    let mut ranges = Vec::new();
-    let mut from = 0;
-    while let Some(open) = line[from..].find('\'').map(|at| from + at) {
-        from = open + argument_length(&line[open..]);
-        let is_script = ["EVAL ", "EVAL_RO "].iter().any(|command| line[..open].ends_with(command));
-        if is_script && let Some(close) = line[open + 1..from].rfind('\'') {
-            ranges.push(open + 1..open + 1 + close);
-        }
-    }
-    ranges
+fn single_spaced(script: &str) -> String {
+    script.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 /// The length of the first argument of a text: up to the first space outside quotes.
@@ -91,9 +81,9 @@ fn argument_length(text: &str) -> usize {
     end.unwrap_or(text.len())
 }
 
-/// The length of `' 2 key key` at the start of what follows a script.
+/// The length of ` 2 key key` at the start of what follows a script.
 fn keys_length(text: &str) -> usize {
-    let Some(mut rest) = text.strip_prefix("' ") else { return 0 };
+    let mut rest = text.trim_start();
     let count: u16 = rest[..argument_length(rest)].parse().unwrap_or(0);
     for _ in 0..=count {
         rest = rest[argument_length(rest)..].trim_start();

@@ -1,7 +1,7 @@
 //! Collects what passes, and pairs the requests of one round with those of the rounds before.
 
-use super::scripts::script_ranges;
 use super::tokens::{Class, tokens};
+use crate::lines::lua;
 use crate::lines::shape::{shape, verb};
 use crate::model::Call;
 use crate::network::{Passed, Sighting};
@@ -110,7 +110,7 @@ impl Section {
 
 /// A command of Redis up to its script or its first key, without the ids in that key.
 fn command_shape(line: &str) -> String {
-    let scripts: Vec<&str> = script_ranges(line).into_iter().map(|range| &line[range]).collect();
+    let scripts: Vec<String> = lua::scripts(line).into_iter().map(|(_, script)| script).collect();
     if !scripts.is_empty() {
         return scripts.join("\n");
     }

@@ -2,7 +2,7 @@
 
 use super::names::{Confidence, Name, Word};
 use super::tokens::Class;
-use crate::lines::{Line, Pattern};
+use crate::lines::{Dialect, Line, Pattern};
 use verdi_hir::hir::{Hole, Piece};
 
 /// A recorded line, and the words of its short form.
@@ -99,7 +99,8 @@ impl Template {
         }
         pieces.push(Piece::Text(plain));
 
-        let pattern = Pattern::new(&pieces);
+        // The other dialects only accept more spellings.
+        let pattern = Pattern::new(&pieces, Dialect::Plain);
         lines.iter().all(|line| pattern.reads(line))
     }
 
