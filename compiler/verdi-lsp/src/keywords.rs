@@ -408,7 +408,11 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     ),
     ("runs", "node Kind runs \"command {port}\" { … }", "Starts a process for each node of the kind."),
     ("env", "env NAME = \"…{Db}…\"", "Sets a variable in the environment of the process."),
-    ("reset", "reset = \"command\"", "Restores the first state of a server or process before each run."),
+    (
+        "reset",
+        "reset = \"command\"",
+        "Prepares a server or process for each run. Without it, PostgreSQL and Redis get their data back.",
+    ),
 ];
 
 /// How a keyword is written, and what that means.

@@ -99,7 +99,7 @@ impl Template {
         }
         pieces.push(Piece::Text(plain));
 
-        // The other dialects only accept more spellings.
+        // Dialects differ in spacing and quotes, which a draft copies from its lines.
         let pattern = Pattern::new(&pieces, Dialect::Plain);
         lines.iter().all(|line| pattern.reads(line))
     }

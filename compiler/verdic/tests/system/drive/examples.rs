@@ -54,8 +54,8 @@ fn the_chapter_leads_from_the_recipe_to_the_test_of_its_fix() {
     assert_eq!(crate::verdic(&["new", &model, "--template", "database"]).code, 0);
     let model = stage.folder.read("chapter.verdi");
     let mut shown = texts(CHAPTER, "text,driven").into_iter();
-    let mut drive = |program: &str, option: &str, code: i32| {
-        stage.folder.file("wallet.verdi", format!("{model}\n{program}"));
+    let mut drive = |text: &str, option: &str, code: i32| {
+        stage.folder.file("wallet.verdi", text);
         let mut command = stage.program(env!("CARGO_BIN_EXE_verdic"));
         command.args(["drive", "wallet.verdi", option, "--patience", &PATIENCE.as_secs().to_string()]);
         let ended = Ended::from(command.output().unwrap());
@@ -64,10 +64,12 @@ fn the_chapter_leads_from_the_recipe_to_the_test_of_its_fix() {
     };
 
     let program = &texts(CHAPTER, "text,program")[0];
-    drive(program, "--record", 0);
+    let outline = &texts(CHAPTER, "verdi")[0];
+    drive(&format!("{outline}\n{program}"), "--record", 0);
+
     let rules =
         texts(CHAPTER, "text,printed").into_iter().find(|block| block.contains("call Begin")).unwrap();
-    let program = program.replace("    reset", &format!("{rules}    reset"));
+    let program = format!("{model}\n{}", program.replace("{}", &format!("{{\n{rules}}}")));
     drive(&program, "--check=insert_first: false", 1);
     drive(&program, "--check=insert_first: true", 1);
     drive(&program.replace("{port}", "{port} --fix true"), "--check=insert_first: true", 0);
