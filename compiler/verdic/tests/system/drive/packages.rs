@@ -7,8 +7,9 @@ use std::path::PathBuf;
 use super::stage::Stage;
 use crate::servers::installed;
 
-const NPM_INSTALL: &str = "npm install --prefix . --silent --no-audit --no-fund --ignore-scripts";
-const PIP_INSTALL: &str = "python3 -m venv venv && venv/bin/pip install --quiet --disable-pip-version-check";
+pub(super) const NPM_INSTALL: &str = "npm install --prefix . --silent --no-audit --no-fund --ignore-scripts";
+pub(super) const PIP_INSTALL: &str =
+    "python3 -m venv venv && venv/bin/pip install --quiet --disable-pip-version-check";
 
 const RATE_LIMIT_REDIS: &str = "rate-limit-redis@4.2.0 express@4 express-rate-limit@7 ioredis@5";
 
@@ -24,7 +25,7 @@ fn with_node() -> Stage {
 }
 
 #[track_caller]
-fn shell(stage: &Stage, command: &str) {
+pub(super) fn shell(stage: &Stage, command: &str) {
     let output = stage.program("sh").args(["-c", command]).output().expect("there is a shell");
     assert!(output.status.success(), "{command}: {}", String::from_utf8_lossy(&output.stderr));
 }
