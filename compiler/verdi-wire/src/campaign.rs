@@ -168,7 +168,7 @@ impl<'a, 'w> Campaign<'a, 'w> {
             if matches!(record.end, Ok(_) | Err(Halt::Stopped(_))) {
                 return record;
             }
-            if !is_spoiled {
+            if !is_spoiled && !self.network.fall_back_to_restarts() {
                 if let Some(error) = self.network.hub.missed_reset() {
                     record.end = Err(Halt::Failed(match record.end {
                         Err(Halt::Failed(cause)) => cause.context(error),
@@ -178,7 +178,7 @@ impl<'a, 'w> Campaign<'a, 'w> {
                 return record;
             }
 
-            // The run has found the database of a server, which happens once for each. The next run begins with its reset.
+            // The run has begun with the wrong data, which happens at most once for each server and cause.
             self.tally.reactions = reactions;
         }
     }

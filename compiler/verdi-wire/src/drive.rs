@@ -8,7 +8,7 @@ use crate::network::Network;
 use crate::options::DriveOptions;
 use crate::report::{Counts, Driven, Evidence, story_lines};
 use crate::subject::Subject;
-use crate::watch::{Halt, Watch};
+use crate::watch::{DriveReporter, Halt, Watch};
 use anyhow::anyhow;
 use judge::Judge;
 use std::time::Instant;
@@ -41,7 +41,7 @@ impl Reporter for Quiet<'_> {
 pub fn drive(
     subject: Subject<'_>,
     options: &DriveOptions,
-    reporter: &mut dyn Reporter,
+    reporter: &mut dyn DriveReporter,
 ) -> Result<Driven, Error> {
     let began = Instant::now();
     let instance = subject.instance(options)?;
@@ -63,6 +63,7 @@ pub fn drive(
         Err(Halt::Failed(error)) => return Err(error.into()),
         Err(Halt::Differs(_) | Halt::Undecided(_)) => unreachable!("a run keeps these in its record"),
     }
+    judge.campaign.network.close();
     let Judge { campaign, rows, .. } = judge;
 
     let coverage = campaign.coverage();

@@ -39,3 +39,4 @@ pub use options::{DriveOptions, Timeouts};
 pub use record::record;
 pub use report::Driven;
 pub use subject::{Subject, load, subjects};
+pub use watch::DriveReporter;

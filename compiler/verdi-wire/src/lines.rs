@@ -3,6 +3,7 @@
 //! Nothing here does I/O.
 
 pub(crate) mod fill;
+pub(crate) mod headers;
 pub(crate) mod lua;
 mod pattern;
 pub(crate) mod shape;

@@ -3,6 +3,7 @@
 //! It knows the rules, but nothing of the model. One thread does all the work, and only within [`Network::pump`], so
 //! nothing changes while a run looks at what has been seen.
 
+mod activity;
 mod address;
 mod backup;
 mod control;
@@ -38,6 +39,7 @@ use precautions::Precaution;
 use process::{Orphanage, Process};
 use restore::{History, Saved};
 use socket::Socket;
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::io::{self, ErrorKind};
 use std::net::{Ipv4Addr, SocketAddr};
@@ -125,6 +127,8 @@ struct Port {
     address: SocketAddr,
     asker: NodeId,
     service: NodeId,
+    /// Whether the process has ever connected to it.
+    is_used: bool,
 }
 
 pub(crate) struct Network<'a, 'w> {
@@ -150,7 +154,8 @@ pub(crate) struct Network<'a, 'w> {
     saved: Vec<Saved>,
     /// The servers for which a `state` rule was skipped, because their database was not known yet.
     unread: BTreeSet<NodeId>,
-    scripts: redis::Scripts,
+    /// The scripts of each server of Redis.
+    scripts: BTreeMap<NodeId, Rc<RefCell<redis::Scripts>>>,
     /// What a server last said when it refused a process.
     refusal: Option<String>,
     /// The processes that run, and have not answered HTTP yet.
@@ -178,10 +183,11 @@ impl Sighting {
 
     pub(crate) fn describe(&self, rules: &Rules) -> String {
         let from = rules.name(self.from);
+        let headers = rules.nodes[self.from].named_headers(&self.line);
         match (self.to, &self.what) {
-            (Some(to), _) => travelling(rules, self.from, to, &self.line),
+            (Some(to), _) => format!("{}{headers}", travelling(rules, self.from, to, &self.line)),
             (None, Seen::End) => format!("{from} has ended"),
-            (None, _) => format!("{from} responds {}", self.line.text),
+            (None, _) => format!("{from} responds {}{headers}", self.line.text),
         }
     }
 }
@@ -190,6 +196,17 @@ impl Passed {
     pub(crate) fn describe(&self, rules: &Rules) -> String {
         travelling(rules, self.asker, self.service, &self.line)
     }
+}
+
+/// An empty record of scripts for each server of Redis.
+fn scripts(rules: &Rules, is_recording: bool) -> BTreeMap<NodeId, Rc<RefCell<redis::Scripts>>> {
+    let servers = rules.nodes.iter().enumerate().filter(|(_, node)| node.protocol() == Protocol::Redis);
+    servers
+        .map(|(server, node)| {
+            let calls = node.calls.iter().map(|call| call.source.line.as_slice());
+            (server, Rc::new(RefCell::new(redis::Scripts::new(calls, is_recording))))
+        })
+        .collect()
 }
 
 /// A line on its way from one node to another.
@@ -273,7 +290,7 @@ impl<'a, 'w> Network<'a, 'w> {
             compared_options: BTreeSet::new(),
             saved: Vec::new(),
             unread: BTreeSet::new(),
-            scripts: redis::Scripts::default(),
+            scripts: scripts(rules, options.record),
             refusal: None,
             starting: Vec::new(),
             starts: 0,
@@ -353,6 +370,8 @@ impl<'a, 'w> Network<'a, 'w> {
                 }
                 Err(error) => return Err(error).context("cannot accept a connection"),
             };
+            self.ports[port].is_used = true;
+
             // A process that was killed may have left connections in the queue.
             if self.processes.contains_key(&asker) {
                 let client = Socket::new(stream, self.hub.poll.registry(), Token(self.next_link))
@@ -366,7 +385,7 @@ impl<'a, 'w> Network<'a, 'w> {
     fn codec(&self, service: NodeId) -> Box<dyn Codec> {
         match self.hub.rules.nodes[service].protocol() {
             Protocol::Postgres => Box::<postgres::Postgres>::default(),
-            Protocol::Redis => Box::new(redis::Redis::new(Rc::clone(&self.scripts))),
+            Protocol::Redis => Box::new(redis::Redis::new(Rc::clone(&self.scripts[&service]))),
             Protocol::Http => Box::<http::Http>::default(),
         }
     }
@@ -410,6 +429,8 @@ impl<'a, 'w> Network<'a, 'w> {
             self.links.remove(&id);
             self.hub.sightings.retain(|it| !is_own_poll(it));
         }
+
+        Link::free_servers(&mut self.links);
         Ok(())
     }
 
@@ -436,7 +457,7 @@ fn ports(hub: &Hub<'_>) -> io::Result<Vec<Port>> {
     {
         let mut listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0).into())?;
         hub.poll.registry().register(&mut listener, Token(ports.len()), Interest::READABLE)?;
-        ports.push(Port { address: listener.local_addr()?, listener, asker, service });
+        ports.push(Port { address: listener.local_addr()?, listener, asker, service, is_used: false });
     }
     Ok(ports)
 }

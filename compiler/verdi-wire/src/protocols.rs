@@ -1,6 +1,6 @@
 //! Cuts the bytes of a connection into requests and answers, and shows each as a line.
 //!
-//! A codec does no I/O, and knows nothing of rules. Bytes are passed on as they came.
+//! A codec does no I/O, and bytes are passed on as they came. Only `redis::Scripts` knows about rules.
 
 pub(crate) mod http;
 pub(crate) mod postgres;

@@ -17,12 +17,12 @@ use crate::options::DriveOptions;
 use crate::rules::{NodeId, Rules};
 use crate::subject::Subject;
 use crate::term::Term;
-use crate::watch::{Halt, Watch};
+use crate::watch::{DriveReporter, Halt, Watch};
 use section::Section;
 use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
-use verdi_driver::{Error, Reporter};
+use verdi_driver::Error;
 use verdi_hir::hir::LineRule;
 
 /// Each request is sent so often, since the second often takes another branch.
@@ -50,7 +50,7 @@ struct Recording<'a, 'w> {
 pub fn record(
     subject: Subject<'_>,
     options: &DriveOptions,
-    reporter: &mut dyn Reporter,
+    reporter: &mut dyn DriveReporter,
 ) -> Result<String, Error> {
     let instance = subject.instance(options)?;
     let (watch, rules) = (Watch::new(reporter, None), &instance.rules);

@@ -75,6 +75,9 @@ impl Driven {
                     .passed
                     .iter()
                     .for_each(|line| lines.extend(labelled("unmapped:   ", Paint::Faint, line, style)));
+                for cause in &sides.causes {
+                    lines.extend(labelled("likely cause:", Paint::Doubt, cause, style));
+                }
             }
             let output = |line: &String| {
                 style.paint(Paint::Faint, &clip(line, style.width.saturating_sub(2), style.ascii))
@@ -163,7 +166,7 @@ impl Evidence {
             "verdict": verdict_name(row),
             "reason": row.reason,
             "steps": self.story.iter().map(scene).collect::<Vec<_>>(),
-            "difference": self.sides.as_ref().map(|it| json!({ "model": it.model, "program": it.program, "unmapped": it.passed })),
+            "difference": self.sides.as_ref().map(|it| json!({ "model": it.model, "program": it.program, "unmapped": it.passed, "causes": it.causes })),
             "output": self.outputs,
         })
     }

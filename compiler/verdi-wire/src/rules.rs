@@ -1,7 +1,8 @@
 //! The mapping of a `program`, for the nodes of one check: which line is which call, and what to send.
 
 use crate::lines::fill::Filled;
-use crate::lines::{Dialect, Found, Line, Pattern};
+use crate::lines::headers::RulePattern;
+use crate::lines::{Dialect, Found, Line};
 use crate::term::Term;
 use smol_str::SmolStr;
 use std::collections::BTreeMap;
@@ -35,8 +36,8 @@ pub(crate) struct Node {
 /// A rule with its patterns compiled.
 pub(crate) struct Rule {
     pub(crate) source: LineRule,
-    line: Pattern,
-    answers: Vec<Pattern>,
+    line: RulePattern,
+    answers: Vec<RulePattern>,
 }
 
 /// The names that programs have generated, by the name of their variable and the value of the model.
@@ -139,6 +140,13 @@ impl Node {
         self.mapped.polls.iter().any(|(_, polled)| polled == call)
     }
 
+    /// The headers of a response of this node that its rules name, each after a space.
+    pub(crate) fn named_headers(&self, response: &Line) -> String {
+        let answers = self.calls.iter().flat_map(|rule| &rule.answers);
+        let patterns: Vec<_> = answers.chain(self.outputs.iter().map(|rule| &rule.line)).collect();
+        response.headers_named_by(&patterns)
+    }
+
     /// The command that fires a timer.
     pub(crate) fn command_of(&self, timer: &str) -> Option<&[Piece]> {
         self.mapped.timeouts.iter().find(|(name, _)| name == timer).map(|(_, command)| &command[..])
@@ -157,8 +165,8 @@ impl Rule {
             Protocol::Redis => (Dialect::Plain, Dialect::Reply),
             Protocol::Http => (Dialect::Plain, Dialect::Plain),
         };
-        let answers = source.answers.iter().map(|(_, line)| Pattern::new(line, of_answers)).collect();
-        Self { line: Pattern::new(&source.line, of_requests), answers, source: source.clone() }
+        let answers = source.answers.iter().map(|(_, line)| RulePattern::new(line, of_answers)).collect();
+        Self { line: RulePattern::new(&source.line, of_requests), answers, source: source.clone() }
     }
 
     /// Whether a line has the values of a scope of this rule.
@@ -260,10 +268,12 @@ impl Scope<'_> {
         }
     }
 
-    fn fits(&self, pattern: &Pattern, line: &Line, generated: &mut Generated) -> bool {
+    fn fits(&self, pattern: &RulePattern, line: &Line, generated: &mut Generated) -> bool {
         let accepts = |hole: &Hole, found: Found<'_>| match (self.value(hole), found) {
             _ if matches!(hole, Hole::Generated(..)) => true,
             (Some(value), Found::Quoted(text)) => value.is_quoted_as(text),
+            // `Database` answers with the rows of a statement, of which a server may tell only the number.
+            (Some(Term::Map(rows)), Found::Bare(text)) if text == rows.len().to_string() => true,
             (Some(value), Found::Bare(text)) => value.is_spelled(text),
             (None, _) => false,
         };

@@ -6,6 +6,7 @@ mod act;
 mod belief;
 mod observe;
 mod sides;
+mod silence;
 mod state;
 
 pub(crate) use act::Obstacle;

@@ -26,12 +26,14 @@ pub(crate) enum Halt {
 }
 
 /// What the model and the program do at the same point.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Sides {
     pub(crate) model: String,
     pub(crate) program: String,
     /// The last requests that no rule has matched.
     pub(crate) passed: Vec<String>,
+    /// If a process is silent: the likely causes.
+    pub(crate) causes: Vec<String>,
 }
 
 impl From<anyhow::Error> for Halt {

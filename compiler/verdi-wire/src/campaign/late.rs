@@ -46,7 +46,7 @@ impl Campaign<'_, '_> {
                 return Err(Halt::Differs(Sides {
                     model: "nothing more".to_owned(),
                     program,
-                    passed: Vec::new(),
+                    ..Sides::default()
                 }));
             }
         }

@@ -107,13 +107,14 @@ impl Values {
         let written = |token: Token| match token {
             Token::Space => " ".to_owned(),
             Token::Comment(comment) => self.put(&comment, |_, _| String::new()),
-            Token::Word(word) => word,
+            Token::Sign(sign) => sign.to_string(),
             Token::Name(name) => escape_identifier(&self.put_text(&name)),
             Token::Text(text) => escape_literal(&self.put_text(&text)),
             Token::Body(code) => escape_literal(&self.put_sql(&code)),
             Token::Parameter(number) => format!("${number}"),
             Token::Cast => "::".to_owned(),
-            Token::Sign(sign) => self.put(&sign.to_string(), |value, _| match value.present() {
+            // A mark is a letter in SQL, like every character outside ASCII.
+            Token::Word(word) => self.put(&word, |value, _| match value.present() {
                 None => "NULL".to_owned(),
                 Some(Term::Int(number)) if *number < 0 => format!("({number})"),
                 Some(plain @ (Term::Int(_) | Term::Bool(_))) => plain.text(),

@@ -5,7 +5,7 @@ use super::words::strings;
 use std::ops::Range;
 
 /// The scripts of a line: the place of each, with its quotes, and its text.
-pub(super) fn scripts(line: &str) -> Vec<(Range<usize>, String)> {
+pub(crate) fn scripts(line: &str) -> Vec<(Range<usize>, String)> {
     let is_script = |before: &str| {
         let rest = before.strip_suffix("EVAL ").or_else(|| before.strip_suffix("EVAL_RO "));
         rest.is_some_and(|rest| rest.is_empty() || rest.ends_with("; "))

@@ -1,5 +1,6 @@
 //! A line as patterns see it: its letters without spaces and quotes, and where its words and strings begin.
 
+use super::headers::Headers;
 use super::sql::{Token, is_negative, located};
 use std::cell::OnceCell;
 use std::ops::Range;
@@ -14,6 +15,7 @@ pub(crate) struct Line {
     pub(super) letters: Vec<Letter>,
     /// In the order of their first letters. One string may contain others: JSON in SQL does.
     pub(super) strings: Vec<Quoted>,
+    pub(super) headers: Headers,
     /// The joint before each letter, once the line has been read as SQL.
     joints: OnceCell<Vec<Option<Joint>>>,
 }
@@ -50,7 +52,13 @@ pub(super) struct Quoted {
 impl Line {
     pub(crate) fn new(mut text: String) -> Self {
         text.truncate(text.floor_char_boundary(LINE_MAX));
-        let mut line = Self { letters: letters(&text), strings: Vec::new(), joints: OnceCell::new(), text };
+        let mut line = Self {
+            letters: letters(&text),
+            strings: Vec::new(),
+            headers: Headers::default(),
+            joints: OnceCell::new(),
+            text,
+        };
         let mut found = Vec::new();
         for (range, content) in strings(&line.text, &['\'', '"']) {
             let inside =

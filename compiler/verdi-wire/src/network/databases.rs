@@ -285,6 +285,10 @@ impl Network<'_, '_> {
     /// Says which rules were left out for lack of a database, and which tables have changed without a rule.
     pub(crate) fn warnings(&self) -> Vec<String> {
         let mut warnings = self.hub.history.warnings.clone();
+        for (server, scripts) in &self.scripts {
+            warnings.extend(scripts.borrow().warning(self.hub.rules.name(*server)));
+        }
+
         for (server, target) in &self.hub.databases {
             let name = self.hub.rules.name(*server);
             let advice = format!("name the database in the address of `{name}`");

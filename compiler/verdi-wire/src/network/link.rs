@@ -5,6 +5,7 @@
 
 mod errors;
 mod intake;
+mod lingering;
 mod relay;
 mod transaction;
 
@@ -15,6 +16,7 @@ use crate::protocols::{Answer, Codec, Outgoing, Request, Session};
 use crate::rules::NodeId;
 use crate::term::Term;
 use bytes::BytesMut;
+use lingering::Lingering;
 use mio::Token;
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -57,6 +59,7 @@ pub(super) struct Link {
     /// `None` if the driver is the client, or the client has gone.
     client: Option<Socket>,
     server: Option<Socket>,
+    lingering: Option<Lingering>,
     codec: Box<dyn Codec>,
     out: Outgoing,
     /// The exchanges that are not over, the oldest first.
@@ -124,6 +127,7 @@ impl Link {
             service,
             client,
             server: None,
+            lingering: None,
             codec,
             out,
             open: VecDeque::new(),
@@ -223,6 +227,7 @@ impl Link {
     /// The process that has the first request is gone. Nothing will answer it.
     pub(super) fn lose_server(&mut self) {
         self.server = None;
+        self.lingering = None;
         if let Some(first) =
             self.open.front_mut().filter(|first| first.is_mapped && matches!(first.stage, Stage::Sent(_)))
         {

@@ -12,6 +12,7 @@ use crate::rules::NodeId;
 use crate::watch::Halt;
 use anyhow::anyhow;
 use bytes::BytesMut;
+use std::rc::Rc;
 use std::time::{Duration, Instant};
 use verdi_hir::hir::Protocol;
 
@@ -201,7 +202,7 @@ impl Network<'_, '_> {
                 greetings.push(Query::redis("AUTH", user.into_iter().chain([password])));
             }
             greetings.push(Query::redis("SELECT", [database.to_owned()]));
-            self.codec(server)
+            Box::new(redis::Redis::for_driver(Rc::clone(&self.scripts[&server])))
         } else {
             let name = self.hub.rules.name(server);
             let user = user.or_else(|| self.logins.get(&server)?.user.clone()).ok_or_else(|| {

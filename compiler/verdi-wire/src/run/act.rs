@@ -195,7 +195,7 @@ impl Run<'_, '_, '_> {
         };
         let Some(write) = self.network.hub.passed.iter().find(is_mapped_write) else { return Ok(()) };
         let program = format!("{} (while it starts)", write.describe(self.rules));
-        Err(Halt::Differs(Sides { model: "nothing more".to_owned(), program, passed: Vec::new() }))
+        Err(Halt::Differs(Sides { model: "nothing more".to_owned(), program, ..Sides::default() }))
     }
 
     /// Sends the request of an input or a timer to a process, or runs its command on a server.

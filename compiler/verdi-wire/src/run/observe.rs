@@ -54,7 +54,9 @@ impl Run<'_, '_, '_> {
             if self.network.hub.seen != seen {
                 pause = Duration::ZERO;
             } else if began.elapsed() > self.patience(&all[0]) {
-                return Err(Halt::Undecided(self.sides(&all[0], vec![self.silence(&all[0])])));
+                let causes = self.likely_causes(&all[0]);
+                let sides = self.sides(&all[0], vec![self.silence(&all[0])]);
+                return Err(Halt::Undecided(Sides { causes, ..sides }));
             }
         }
     }
@@ -102,7 +104,7 @@ impl Run<'_, '_, '_> {
                     self.rules.name(given_up.asker),
                     self.rules.name(given_up.service)
                 );
-                return Err(Halt::Undecided(Sides { model, program, passed: Vec::new() }));
+                return Err(Halt::Undecided(Sides { model, program, ..Sides::default() }));
             }
         }
         Ok(())
@@ -174,7 +176,8 @@ impl Run<'_, '_, '_> {
                 Some(node) if began.elapsed() > self.options.patience => {
                     let model = format!("a handler of {} has ended", self.rules.name(node));
                     let program = format!("no response in {}s", self.options.patience.as_secs_f64());
-                    return Err(Halt::Undecided(Sides { model, ..self.sides(&rest, vec![program]) }));
+                    let causes = self.causes_at(node, None);
+                    return Err(Halt::Undecided(Sides { model, causes, ..self.sides(&rest, vec![program]) }));
                 }
                 _ => self.take_sightings(&rest),
             }

@@ -8,6 +8,7 @@ use crate::term::{Cell, Term, is_optional_string};
 use crate::uncompared::{Member, Skip, Uncompared};
 use crate::watch::{Halt, Sides};
 use verdi_core::show;
+use verdi_hir::hir::Protocol;
 
 impl Run<'_, '_, '_> {
     /// Runs the `state` rules that can run now, and returns what they have read.
@@ -56,8 +57,11 @@ impl Run<'_, '_, '_> {
         let shown = |belief: &Belief| show(program, info.ty, value(belief));
         // A query may also write the value as the language does, unless that could be the text of a string.
         let is_literal = !is_optional_string(program, info.ty);
+        // PostgreSQL and Redis have their own `NULL`, so the text `null` is a string there.
+        let may_be_json = is_literal || self.rules.nodes[node].protocol() == Protocol::Http;
+        let is_result = if may_be_json { Term::is_result } else { Term::has_rows };
         let is_real = |belief: &Belief| {
-            Term::of(program, info.ty, value(belief)).is_result(cells)
+            is_result(&Term::of(program, info.ty, value(belief)), cells)
                 || is_literal && cells == [Some(shown(belief))]
         };
 
@@ -67,7 +71,7 @@ impl Run<'_, '_, '_> {
                 format!("{place} is {}", shown(&self.beliefs[0])),
                 format!("its query reads {}", cells_text(cells)),
             );
-            return Err(Halt::Differs(Sides { model, program, passed: Vec::new() }));
+            return Err(Halt::Differs(Sides { model, program, ..Sides::default() }));
         }
         self.beliefs.retain(is_real);
         self.readings.push(Reading { transitions: self.planned.len(), node, field });

@@ -11,7 +11,7 @@ use verdi_driver::Session;
 use verdi_driver::fs::Disk;
 use verdi_driver::render::{json_text, junit, report_json};
 use verdi_driver::report::{CheckReport, Exit, Report, Row};
-use verdi_wire::{DriveOptions, Driven, drive, record, subjects};
+use verdi_wire::{DriveOptions, Driven, drive, load, record, subjects};
 
 #[derive(Debug, clap::Args)]
 #[command(after_long_help = EXIT_CODES)]
@@ -69,7 +69,7 @@ fn drive_all(args: &DriveArgs, console: &Console) -> anyhow::Result<Exit> {
         None,
         console,
     )?;
-    let session = Arc::new(Session::load(&Disk, &args.files));
+    let session = Arc::new(load(&Disk, &args.files, &args.options)?);
     if session.has_errors() {
         if !reports.json {
             console.diagnostics(&session.files, &session.diagnostics);

@@ -4,16 +4,24 @@
 //! program does differently, such as a mistake. `packages/` has servers around other people's packages, for
 //! the long and soak tests.
 
+mod apps;
 mod databases;
 mod examples;
 mod failures;
 mod http;
 #[cfg(target_os = "linux")]
 mod leftovers;
+mod lines;
+mod maps;
+mod observed;
 mod packages;
 mod postgres;
+mod recording;
 mod redis;
 mod reports;
+mod restoring;
+mod silence;
 mod stage;
 mod subtle;
+mod transparency;
 mod verdicts;

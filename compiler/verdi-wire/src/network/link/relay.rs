@@ -13,7 +13,8 @@ use verdi_hir::hir::{Piece, Protocol};
 impl Link {
     /// Answers the first exchange in place of a service that the model plays.
     pub(in crate::network) fn play(&mut self, response: &Filled) -> String {
-        let answer = self.codec.answer(&mut http::response(&response.message(1)), true);
+        let request = self.open.front().map(|first| &first.request.bytes[..]).unwrap_or_default();
+        let answer = self.codec.answer(&mut http::response(&response.message(1), request), true);
         let answer = answer.ok().flatten().unwrap_or_else(Answer::closed);
         let line = answer.line.clone();
         if let Some(first) = self.open.front_mut() {
@@ -47,9 +48,10 @@ impl Link {
             self.server = Some(server);
         }
 
+        let lingering_end = self.lingering_end();
         let is_ready = self.codec.is_ready() || end.is_some();
         let Some(first) = self.open.front() else {
-            self.end = self.end.or(end);
+            self.end = self.end.or(end).or(lingering_end);
             return Ok(false);
         };
         match &first.stage {
@@ -132,8 +134,7 @@ impl Link {
 
     fn receive(&mut self, answer: Answer, hub: &mut Hub<'_>) {
         if hub.rules.nodes[self.service].protocol() == Protocol::Http && !self.codec.is_tunnel() {
-            self.out.to_server.clear();
-            self.server.take().into_iter().for_each(Socket::reset);
+            self.leave_server(&answer);
         }
 
         let to = self.asker();

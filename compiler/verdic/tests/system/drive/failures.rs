@@ -39,7 +39,6 @@ fn rubbish_and_tls_are_named_in_each_protocol() {
     for (variant, program, expected) in [
         ("rubbish", "http", "hello there\\r\\n\\r\\n\", which is not HTTP/1.1"),
         ("rubbish", "postgres", "which is not the protocol of PostgreSQL"),
-        ("rubbish", "redis", "which is not the protocol of Redis"),
         ("handshake", "http", "turn it off for the test, as with `http://`"),
         ("handshake", "postgres", "as with `sslmode=disable`"),
         ("ssl_request", "postgres", "demands TLS"),

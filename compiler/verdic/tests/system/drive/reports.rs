@@ -37,7 +37,7 @@ fn a_recording_drafts_the_rules_that_are_missing() {
     stage.assert(
         "checkout.verdi --check mended --record",
         0,
-        &["// Charge matches \"POST /charges amount=700 key: ...;\"", "// Paid matches \"200\""],
+        &["// Charge matches \"POST /charges amount=700 key: {#key};\"", "// Paid matches \"200\""],
     );
 }
 
