@@ -137,9 +137,11 @@ impl Backup for PostgresBackup {
         self.roll_back_prepared()?;
         let present = self.read_schema()?;
 
-        // A migration that cannot be undone keeps its rows too, such as the record that it has run.
+        // A migration that cannot be undone keeps its rows too, such as the record that it has run. A start
+        // that empties tables is no migration, and the old rows matter more.
         let is_migrated = !self.original.schema.is_part_of(&present)
-            && !self.original.schema.is_part_of(&self.start.schema);
+            && !self.original.schema.is_part_of(&self.start.schema)
+            && !self.original.has_table_emptied_in(&self.start);
         let snapshot = if is_migrated { &mut self.start } else { &mut self.original };
         let is_intact = snapshot.schema.is_part_of(&present);
 

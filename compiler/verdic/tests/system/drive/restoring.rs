@@ -158,6 +158,10 @@ fn what_cannot_be_restored_has_a_warning() {
     stage.postgres_tool("psql", "app", &["-Xf", "verdic-backup-1"]);
     assert_eq!(sql(&stage, "TABLE old"), "42");
 
+    let recreation = [("AT_START", "DROP TABLE old; CREATE TABLE old (n int DEFAULT 1)")];
+    assert_ends(start(&stage, POSTGRES, &recreation), 0, &["have their rows back"]);
+    assert_eq!(sql(&stage, "TABLE old"), "42");
+
     stage.administer("REVOKE SET ON PARAMETER session_replication_role FROM app");
     add_reset(&stage, "UPDATE counter SET n = 7");
     let ended = stage.assert(&format!("{POSTGRES} --json --no-progress"), 0, &[]);

@@ -69,6 +69,16 @@ impl Snapshot {
         Ok(Self { schema, schema_stamp: catalog.stamp, stamps, size, data: Rc::new(data), encoding })
     }
 
+    /// Whether a table has rows here, and none in a later snapshot.
+    pub(super) fn has_table_emptied_in(&self, later: &Self) -> bool {
+        self.data.iter().any(|(name, data)| match (data, later.data.get(name)) {
+            (Data::Rows { text: old, .. }, Some(Data::Rows { text: new, .. })) => {
+                !old.is_empty() && new.is_empty()
+            }
+            _ => false,
+        })
+    }
+
     /// Drops the objects that are newer than the snapshot. Fails if an older one goes with them.
     pub(super) fn drop_newer(&self, client: &mut Client, present: &Schema) -> Result<()> {
         let newer = present.without(&self.schema);
