@@ -70,8 +70,8 @@ impl Values {
         })
     }
 
-    /// Returns an HTTP body and its content type. The text of the rule decides how values are written, together
-    /// with the type that it has `declared`, in lower case. The values themselves never do.
+    /// Returns an HTTP body and its content type. The text of the rule decides how values are written,
+    /// together with the type that it has `declared`, in lower case. The values themselves never do.
     fn put_body(&mut self, part: &str, declared: Option<&str>) -> (String, &'static str) {
         const JSON: &str = "application/json";
         if is_json(part) || declared.is_some_and(|kind| kind.contains("json")) {
