@@ -82,9 +82,9 @@ def statements(_: Message) -> tuple[int, str]:
 
 def get(_: Message) -> tuple[int, str]:
     redis = resp.Connection()
-    redis.call("GET", "k")
     if VARIANT == "script":
         redis.call("EVAL", SCRIPT, "1", "hits")
+    redis.call("GET", "k")
     return 200, ""
 
 
