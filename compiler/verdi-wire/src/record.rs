@@ -31,6 +31,9 @@ const ROUNDS: usize = 2;
 /// A process has done its work when nothing has passed for so long.
 const QUIET_TIME: Duration = Duration::from_millis(300);
 
+/// The quiet time if there is a worker. No response shows when a worker is done.
+const WORKER_QUIET_TIME: Duration = Duration::from_millis(1500);
+
 /// The most transitions that are searched for an input. The model may have no bounds yet.
 const TRANSITIONS_MAX: usize = 20_000;
 
@@ -82,7 +85,7 @@ impl Recording<'_, '_> {
         let expected =
             self_starting.first().map_or(Ok(Vec::new()), |node| self.calls_after(*node, Vec::new()))?;
         self.sections.push(Section::new("without a request".to_owned(), String::new(), expected));
-        self.await_quiet(!self_starting.is_empty())?;
+        self.await_quiet(&self_starting)?;
 
         for node in rules.processes().filter(|node| rules.first_of_kind(*node) == *node) {
             let mapped = &rules.nodes[node].mapped;
@@ -140,7 +143,7 @@ impl Recording<'_, '_> {
         for _ in 0..ROUNDS {
             self.sections.last_mut().into_iter().for_each(Section::begin_round);
             self.network.stimulate(node, request, None)?;
-            self.await_quiet(false)?;
+            self.await_quiet(&[])?;
         }
         Ok(())
     }
@@ -188,18 +191,28 @@ impl Recording<'_, '_> {
         Ok(calls)
     }
 
-    /// Waits until the processes have responded, and nothing new passes. If they `must_act`, something has to pass first.
-    fn await_quiet(&mut self, mut must_act: bool) -> Result<(), Halt> {
+    /// Waits until the processes have responded, all `starting` ones have acted, and nothing new passes.
+    fn await_quiet(&mut self, starting: &[NodeId]) -> Result<(), Halt> {
+        let has_worker = self.rules.processes().any(|node| !self.rules.nodes[node].listens());
+        let quiet_time = if has_worker { WORKER_QUIET_TIME } else { QUIET_TIME };
+
         let began = Instant::now();
         let mut last = began;
-        while began.elapsed() < self.options.patience && (must_act || last.elapsed() < QUIET_TIME) {
+        while began.elapsed() < self.options.patience && last.elapsed() < quiet_time {
             let is_new = self.take()?;
-            must_act &= !is_new;
-            if is_new || self.rules.processes().any(|node| self.network.owes_response(node)) {
+            let is_starting = starting.iter().any(|node| !self.has_acted(*node));
+            if is_new || is_starting || self.rules.processes().any(|node| self.network.owes_response(node)) {
                 last = Instant::now();
             }
         }
         Ok(())
+    }
+
+    /// Whether a process has sent a request, which may still wait for its answer, or has ended.
+    fn has_acted(&self, node: NodeId) -> bool {
+        self.sections.iter().flat_map(|section| &section.entries).any(|entry| entry.sender == node)
+            || self.network.connections_of(node).iter().any(|connection| connection.pending.is_some())
+            || self.network.has_ended(node)
     }
 
     /// Adds what passes in a moment. Returns whether a request had a new shape: a process that polls is never silent.

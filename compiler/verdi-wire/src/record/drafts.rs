@@ -85,8 +85,12 @@ pub(super) fn drafts<'s>(sections: &'s [Section], rules: &Rules) -> Vec<Draft<'s
 
     let uses: Vec<&str> =
         drafts.iter().filter(|draft| !draft.is_repeated).flat_map(|draft| draft.names()).collect();
-    let is_kept =
-        |name: &Name| !name.needs_reuse || uses.iter().filter(|used| **used == name.text).count() > 1;
+    let requests = drafts.iter().filter(|draft| draft.kind.service.is_some());
+    let sent: Vec<&str> = requests.flat_map(|draft| draft.line.names()).collect();
+    let is_kept = |name: &Name| {
+        let is_shared = uses.iter().filter(|used| **used == name.text).count() > 1;
+        !name.needs_reuse || is_shared && sent.contains(&name.text.as_str())
+    };
     drafts.iter().map(|draft| draft.keeping(is_kept)).collect()
 }
 

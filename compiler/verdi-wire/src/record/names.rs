@@ -18,7 +18,7 @@ pub(super) struct Word {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Name {
     pub(super) text: String,
-    /// Whether it names a time or a counter, which is an id only if another line repeats it.
+    /// Whether it names a time or a counter, which is an id only if a request shares it with another draft.
     pub(super) needs_reuse: bool,
 }
 
@@ -94,11 +94,12 @@ impl Names {
 
                 let is_echo = |sent: &Token<'_>| sent.text == token.text && sent.label() == token.label();
                 let is_new = is_id(&label) && !tokens(context.request).iter().any(is_echo);
-                let stem = match verb(context.request).as_str() {
-                    _ if label == "nextval" => "id".to_owned(),
-                    "INSERT" if is_new && label == "id" => id_of_table(context.request)?,
-                    "INSERT" if is_new => label,
-                    "POST" | "WITH" if is_new && !is_known => label,
+                let inserts = context.request.to_uppercase().contains("INSERT INTO ");
+                let stem = match label.as_str() {
+                    "nextval" => "id".to_owned(),
+                    _ if !is_new => return None,
+                    "id" if inserts => id_of_table(context.request)?,
+                    _ if inserts || !is_known && verb(context.request) == "POST" => label,
                     _ => return None,
                 };
                 Some((stem, false))
@@ -133,12 +134,16 @@ impl Names {
             }
             None => None,
         };
-        if let Some((name, _)) = known.iter().rfind(|(_, stem)| Some(stem) == owner.as_ref()) {
+        let is_owner =
+            |stem: &str| owner.as_ref().is_some_and(|it| it.replace('_', "") == stem.replace('_', ""));
+        if let Some((name, _)) = known.iter().rfind(|(_, stem)| is_owner(stem)) {
             return Some((name.clone(), Confidence::Certain));
         }
 
         match label.as_deref() {
             Some("id") if owner.is_none() => Some((latest, Confidence::Likely)),
+            // Fixtures and new sequences both begin at 1.
+            Some(label) if label.ends_with("_id") && token.text != "1" => Some((latest, Confidence::Likely)),
             Some(label) => is_id(label).then_some((latest, Confidence::Possible)),
             None if token.is_in_key() => Some((latest, Confidence::Likely)),
             // A status, a number of rows, or the length of a list.

@@ -102,7 +102,9 @@ impl Section {
         let place = Place { kind, occurrence: if self.round_start.is_some() { earlier } else { 0 } };
         if !self.places.contains(&place) {
             let previous = round.last().and_then(|last| self.places.iter().position(|it| *it == last.place));
-            self.places.insert(previous.map_or(0, |at| at + 1), place.clone());
+            let is_ordered = self.round_start.is_some() && answer.is_some();
+            let at = if is_ordered { previous.map_or(0, |at| at + 1) } else { self.places.len() };
+            self.places.insert(at, place.clone());
         }
         self.entries.push(Entry { place, sender, line: line.to_owned(), answer });
     }

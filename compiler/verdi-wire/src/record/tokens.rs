@@ -3,6 +3,9 @@
 /// A longer word is data that nobody wants to read in a rule.
 const WORD_MAX: usize = 400;
 
+/// What precedes a word that changes with each process, and that no model has.
+const BEFORE_VOLATILE: [&str; 3] = ["SAVEPOINT ", " pid ", "127.0.0.1:"];
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Class {
     /// A space or a punctuation mark.
@@ -84,7 +87,7 @@ fn first_token(before: &str, text: &str) -> (usize, Class) {
     match text.chars().next() {
         Some(sign) if sign.is_control() && !sign.is_whitespace() => (sign.len_utf8(), Class::Skipped),
         Some(sign) if word.is_empty() => (sign.len_utf8(), Class::Mark),
-        _ if before.ends_with("SAVEPOINT ") => (word.len(), Class::Skipped),
+        _ if BEFORE_VOLATILE.iter().any(|it| before.ends_with(*it)) => (word.len(), Class::Skipped),
         _ => (word.len(), classify(word)),
     }
 }

@@ -93,20 +93,27 @@ fn drafts_name_generated_values_and_agree_when_pasted() {
 
 #[test]
 #[ignore = "needs python"]
-fn an_empty_worker_is_recorded_from_its_start() {
+fn empty_workers_are_recorded_even_if_one_starts_late() {
     let stage = Stage::new();
     let model = r#"
 system Jobs {
-  node Worker {}
+  node Worker[2] {}
   node Mail {}
 }
 
 program "worker" for Jobs {
-  node Worker runs "python3 -S worker.py {Mail}" {}
+  node Worker runs "python3 -S worker.py {Mail} {index}" {}
   node Mail is http {}
 }
 "#;
-    stage.folder.file("worker.py", "import sys, web\nweb.post(sys.argv[1], '/send')\n");
+    stage.folder.file(
+        "worker.py",
+        "import sys, time, web\ntime.sleep(2 * int(sys.argv[2]))\nweb.post(sys.argv[1], '/send')\n",
+    );
     stage.folder.file("worker.verdi", model);
-    stage.assert("worker.verdi --record", 0, &["call _ = \"POST /send\" { _ = \"200 {}\" } // from Worker"]);
+    stage.assert(
+        "worker.verdi --record",
+        0,
+        &["call _ = \"POST /send\" { _ = \"200 {}\" } // from Worker[0], Worker[1]"],
+    );
 }
