@@ -22,26 +22,15 @@ fn with_apps() -> Stage {
 
 #[track_caller]
 fn run_sql(stage: &Stage, sql: &str) {
-    shell(stage, &format!("psql --no-psqlrc $PG --command \"{sql}\""));
-}
-
-/// The rows and sequences of PostgreSQL, in an order that does not depend on where they are stored.
-#[track_caller]
-fn dump(stage: &Stage) -> Vec<String> {
-    shell(stage, "pg_dump --data-only --inserts --file dump.sql $PG");
-    let dump = stage.folder.read("dump.sql");
-    let data = dump.lines().filter(|line| line.starts_with("INSERT") || line.contains("setval"));
-    let mut lines: Vec<String> = data.map(str::to_owned).collect();
-    lines.sort();
-    lines
+    stage.postgres_tool("psql", "app", &["--no-psqlrc", "--command", sql]);
 }
 
 /// Like [`Stage::assert`]. The data of PostgreSQL must also end as it began.
 #[track_caller]
 fn assert_restores(stage: &Stage, line: &str, code: i32, parts: &[&str]) {
-    let before = dump(stage);
+    let before = stage.dump_postgres("app");
     stage.assert(line, code, parts);
-    assert_eq!(dump(stage), before);
+    assert_eq!(stage.dump_postgres("app"), before);
 }
 
 #[track_caller]
