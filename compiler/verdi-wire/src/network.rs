@@ -23,7 +23,7 @@ pub(crate) use servers::TICK;
 pub(crate) use start::Restart;
 
 use crate::lines::Line;
-use crate::lines::shape::without_columns;
+use crate::lines::shape::abbreviated;
 use crate::options::DriveOptions;
 use crate::protocols::{Answer, Codec, Outgoing, Session, http, postgres, redis};
 use crate::rules::{NodeId, Rules};
@@ -211,7 +211,7 @@ fn scripts(rules: &Rules, is_recording: bool) -> BTreeMap<NodeId, Rc<RefCell<red
 
 /// A line on its way from one node to another.
 fn travelling(rules: &Rules, from: NodeId, to: NodeId, line: &Line) -> String {
-    format!("{} → {}: {}", rules.name(from), rules.name(to), without_columns(&line.text, "…"))
+    format!("{} → {}: {}", rules.name(from), rules.name(to), abbreviated(&line.text, "…"))
 }
 
 impl Hub<'_> {

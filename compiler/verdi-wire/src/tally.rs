@@ -1,7 +1,7 @@
 //! What all runs have counted, and what a reader should know about the mapping.
 
 use crate::lines::Line;
-use crate::lines::shape::{is_write, shape, summary, without_columns};
+use crate::lines::shape::{abbreviated, is_write, shape, summary};
 use crate::network::{Passed, Sighting};
 use crate::protocols::Answer;
 use crate::rules::{NodeId, Rules, first_reading};
@@ -102,7 +102,7 @@ impl Tally {
             let rule = &rules.nodes[*node].calls[*rule].source;
             let line = files.position(rule.span.file, rule.span.start).0;
             let shapes: Vec<String> =
-                shapes.iter().map(|shape| format!("`{}`", without_columns(shape, "…"))).collect();
+                shapes.iter().map(|shape| format!("`{}`", abbreviated(shape, "…"))).collect();
             warnings.push(format!(
                 "the rule for {} in line {line} has matched requests of several shapes: {}",
                 rule.name,

@@ -5,7 +5,7 @@ use super::sql::Outline;
 use verdi_hir::hir::Protocol;
 
 /// The commands of Redis that change nothing.
-const REDIS_READS: [&str; 32] = [
+const REDIS_READS: &[&str] = &[
     "GET",
     "MGET",
     "EXISTS",
@@ -38,6 +38,17 @@ const REDIS_READS: [&str; 32] = [
     "ZCOUNT",
     "XRANGE",
     "XLEN",
+    "DUMP",
+    "ECHO",
+    "MONITOR",
+    "RESET",
+    "SUBSCRIBE",
+    "PSUBSCRIBE",
+    "SSUBSCRIBE",
+    "UNSUBSCRIBE",
+    "PUNSUBSCRIBE",
+    "SUNSUBSCRIBE",
+    "EVAL_RO",
 ];
 
 /// The first word of a line, in capitals.
@@ -85,7 +96,7 @@ pub(crate) fn is_write(protocol: Protocol, line: &str) -> bool {
 }
 
 /// A line with `dots` in place of a long list of columns, or of most of a long script.
-pub(crate) fn without_columns(line: &str, dots: &str) -> String {
+pub(crate) fn abbreviated(line: &str, dots: &str) -> String {
     const COLUMNS_MAX: usize = 30;
     const SCRIPT_MAX: usize = 40;
     let from = line

@@ -3,7 +3,7 @@
 use super::link::{Exchange, Link, Origin, Written};
 use super::{ExchangeId, LinkId, Network, Seen, travelling};
 use crate::lines::fill::Filled;
-use crate::lines::shape::without_columns;
+use crate::lines::shape::abbreviated;
 use crate::protocols::{Outgoing, http};
 use crate::rules::NodeId;
 use crate::term::Term;
@@ -94,7 +94,7 @@ impl Network<'_, '_> {
     pub(crate) fn given_up(&self) -> impl Iterator<Item = GivenUp> {
         self.links.values().filter_map(|link| {
             let exchange = link.open.iter().find(|it| it.is_awaited()).filter(|_| link.has_given_up())?;
-            let (asker, line) = (link.asker()?, without_columns(&exchange.line.as_ref()?.text, "…"));
+            let (asker, line) = (link.asker()?, abbreviated(&exchange.line.as_ref()?.text, "…"));
             let (name, seconds) = (self.hub.rules.name(asker), exchange.since.elapsed().as_secs_f64());
             Some(GivenUp {
                 asker,

@@ -5,7 +5,7 @@ use super::link::{Link, Origin};
 use super::precautions::precautions;
 use super::{LinkId, Network};
 use crate::lines::fill::Filled;
-use crate::lines::shape::without_columns;
+use crate::lines::shape::abbreviated;
 use crate::protocols::postgres::{self, Login, Postgres};
 use crate::protocols::{Answer, Codec, Outgoing, http, redis};
 use crate::rules::NodeId;
@@ -295,7 +295,7 @@ impl Network<'_, '_> {
                 let line = sent
                     .line
                     .as_ref()
-                    .map_or_else(|| "statement".to_owned(), |line| without_columns(&line.text, "…"));
+                    .map_or_else(|| "statement".to_owned(), |line| abbreviated(&line.text, "…"));
                 let text = format!(
                     "{} waits for a lock in {}{line}",
                     rules.name(asker),

@@ -4,7 +4,7 @@ use super::names::{Confidence, Context, Name, Names, Word};
 use super::scripts::Scripts;
 use super::section::{Entry, Kind, Section};
 use super::template::{Sample, Template};
-use crate::lines::shape::{verb, without_columns};
+use crate::lines::shape::{abbreviated, verb};
 use crate::rules::{NodeId, Rules};
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_hir::hir::Protocol;
@@ -110,7 +110,7 @@ fn name_entries(sections: &[Section]) -> Vec<Vec<NamedEntry<'_>>> {
             };
 
             let is_query = verb(&entry.line) == "SELECT";
-            let request = if is_query { without_columns(&entry.line, "...") } else { entry.line.clone() };
+            let request = if is_query { abbreviated(&entry.line, "...") } else { entry.line.clone() };
             let line = Sample { line: &entry.line, words: read(&request, false) };
             let answer = entry
                 .answer

@@ -2,7 +2,7 @@
 
 use super::Run;
 use super::belief::Explanation;
-use crate::lines::shape::without_columns;
+use crate::lines::shape::abbreviated;
 use crate::model::{Call, Effect};
 use crate::rules::NodeId;
 use verdi_diagnostics::render::clip;
@@ -130,7 +130,7 @@ impl Run<'_, '_, '_> {
         }
 
         let (lacking, passed) = misses.into_iter().min_by_key(|(words, _)| words.len())?;
-        let request = clip(&without_columns(&passed.line.text, "…"), QUOTE_MAX, false);
+        let request = clip(&abbreviated(&passed.line.text, "…"), QUOTE_MAX, false);
         let difference = match lacking.first() {
             Some(word) => format!("it lacks `{word}`"),
             None => "a pattern must match the whole line".to_owned(),

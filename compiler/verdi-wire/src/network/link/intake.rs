@@ -89,7 +89,7 @@ impl Link {
             self.push(Request { answer, ..Request::default() }, line, rule, None, hub);
         }
 
-        if rule.is_some() {
+        if rule.is_some() && request.uses_database {
             hub.compare_databases(self.service, self.database())?;
         }
         self.push(request, line, rule, None, hub);

@@ -28,8 +28,11 @@ impl Link {
         let is_sent = self.sent().is_some();
         let mut answer = None;
         let mut end = is_sent.then_some(End::Fin);
+        // No event announces the rest of a stream whose reading has stopped at the limit.
+        let mut has_unread = false;
         if let Some(mut server) = self.server.take() {
             server.read();
+            has_unread = server.input.len() > MESSAGE_MAX;
             let read = match is_sent {
                 true => self.read_answer(&mut server).map(|found| answer = found),
                 false => self.read_unasked(&mut server),
@@ -64,7 +67,7 @@ impl Link {
                 self.receive(answer.unwrap_or_else(Answer::closed), hub)
             }
             Stage::Answered(_) if !first.holds_answer => self.finish(hub),
-            _ => return Ok(false),
+            _ => return Ok(has_unread),
         }
         Ok(true)
     }
