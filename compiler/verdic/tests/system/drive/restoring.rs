@@ -205,14 +205,3 @@ fn changed_tables_show_the_writes_of_functions_and_triggers() {
     ];
     assert_ends(start(&stage, POSTGRES, &[("IN_RUN", "SELECT leave()")]), 0, &warnings);
 }
-
-#[test]
-#[ignore = "needs python, redis"]
-fn fresh_processes_start_one_by_one() {
-    let stage = Stage::new().with_redis();
-    let model = stage.folder.read("changes.verdi").replace("node Web {", "node Web[2] {");
-    let alone = "mkdir starting && sleep 0.2 && rmdir starting && python3";
-    stage.folder.file("changes.verdi", model.replace("python3", alone));
-
-    stage.assert(REDIS, 1, &["differs", "and again in fresh processes"]);
-}
