@@ -1,4 +1,6 @@
 //! Replays a run of the model with one mutation, and finds whether the rules would have noticed it.
+//!
+//! A ticket contains the variables of its wait, so a mutation also changes the names of packets and threads.
 
 use super::Reading;
 use super::mutator::{Mutation, Mutator, Target, Write};
@@ -7,7 +9,7 @@ use crate::rules::NodeId;
 use crate::term::Term;
 use std::cell::Cell;
 use std::sync::Arc;
-use verdi_core::{FaultKind, FieldId, PropertyId, TyId, Value};
+use verdi_core::{FaultKind, FieldId, FieldRole, PropertyId, TyId, Value};
 use verdi_hir::hir::LineRule;
 use verdi_machine::{Choice, Fault, Machine, Model, NodeEvent, NodeState, World};
 
@@ -159,7 +161,7 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
 
     fn step(&self, at: usize, before: Option<&World>, mutation: Option<Mutation>) -> Replayed {
         let ((ran, mut after), log) = self.mutator.logging(mutation, || match before {
-            Some(world) => self.take(self.choices[at - 1], world),
+            Some(world) => self.take(self.choices[at - 1], self.world_before(at).unwrap_or(world), world),
             None => self.machine.initial_step(),
         });
 
@@ -174,21 +176,28 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
         }
     }
 
-    /// Takes the counterpart of a step in a world that a mutation may have changed.
-    fn take(&self, choice: &Choice, world: &World) -> (Vec<NodeEvent>, Result<World, Fault>) {
+    /// Takes the counterpart of a step from `real` in a world that a mutation may have changed.
+    fn take(&self, choice: &Choice, real: &World, world: &World) -> (Vec<NodeEvent>, Result<World, Fault>) {
         let program = self.machine.program();
         let mut firing = Choice { rule: choice.rule, args: choice.drawn(program).to_vec() };
         for (binder, drawn) in program.network.rules[choice.rule].binders.iter().zip(&mut firing.args) {
-            if binder.ty == program.special.packet && world.copies(drawn) == 0 {
-                *drawn = self.counterpart(drawn, world);
+            if binder.ty == program.special.packet {
+                *drawn = counterpart(drawn, real, world);
             }
         }
 
         let count = Cell::new(0_usize);
         let pick = |ty: TyId, among: &[Value]| -> Option<Value> {
             let original = choice.chosen(program).nth(count.replace(count.get() + 1));
-            let kept = original.map(|(_, value)| value).filter(|value| among.contains(value));
-            kept.or(among.first().filter(|_| !program.is_ticket(ty))).cloned()
+            match original {
+                Some((_, value)) if among.contains(value) => Some(value.clone()),
+                Some((own, ticket)) if own == ty && program.is_ticket(ty) => {
+                    let place = |ticket: &Value| ticket.fields().get(1).map(Value::tag);
+                    let alike = among.iter().filter(|it| place(it) == place(ticket));
+                    alike.min_by_key(|it| self.has_wait(real, it)).cloned()
+                }
+                _ => among.first().cloned(),
+            }
         };
         let step = self.machine.step_picking(world, &firing, &pick);
 
@@ -200,16 +209,13 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
         (step.ran, step.after)
     }
 
-    /// The packet in flight that differs from this one only in the values that it carries.
-    fn counterpart(&self, packet: &Value, world: &World) -> Value {
-        let calls = self.machine.program().calls.as_ref();
-        let identity = |packet: &Value| {
-            let parts = packet.fields();
-            let ticket = calls.and_then(|calls| calls.ticket(&parts[2])).cloned();
-            (parts[0].as_node(), parts[1].as_node(), parts[2].tag(), ticket)
-        };
-        let packets = world.packets();
-        packets.iter().find(|it| identity(it) == identity(packet)).unwrap_or(packet).clone()
+    fn has_wait(&self, world: &World, ticket: &Value) -> bool {
+        (0..world.node_count()).any(|node| {
+            let mut fields = self.machine.program().kind_of(node).fields.iter();
+            let waits = fields.find(|(_, field)| field.role == FieldRole::Waits);
+            waits
+                .is_some_and(|(id, _)| world.node(node).field(id).as_map().iter().any(|(it, _)| it == ticket))
+        })
     }
 
     fn with_field(&self, world: &World, node: u32, field: FieldId, value: &Value) -> World {
@@ -245,10 +251,9 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
     /// Whether a request or thread would go on in a world, although the real one has waited to the end.
     fn ends_a_wait(&self, world: &World) -> bool {
         let Some(rest) = self.rest else { return false };
+        let early: Vec<Value> = rest.early.iter().map(|it| counterpart(it, &rest.world, world)).collect();
         let choices = self.machine.choices(world).enabled;
-        choices
-            .iter()
-            .any(|it| self.graph.translator.eager_step(&self.machine, world, &rest.early, it).is_some())
+        choices.iter().any(|it| self.graph.translator.eager_step(&self.machine, world, &early, it).is_some())
     }
 
     /// Whether the rules take some effects for those of a step.
@@ -284,9 +289,15 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
 
     /// The pattern of an answer with its values. `None` if its rule would not match it.
     fn answer_line(&self, step: usize, reply: &Reply) -> Option<String> {
+        let alike = self.steps[step].effects.iter().filter_map(|effect| match effect {
+            Effect::Answer(it) if it.asker == reply.asker && it.call == reply.call => Some(it),
+            _ => None,
+        });
+        let real = alike.min_by_key(|it| it.ticket != reply.ticket)?;
+
         let mut earlier = self.steps[..=step].iter().rev().flat_map(|it| &it.effects);
         let request = earlier.find_map(|effect| match effect {
-            Effect::Request(call) if reply.answers(call) => Some(&call.request),
+            Effect::Request(call) if real.answers(call) => Some(&call.request),
             _ => None,
         })?;
         let rules = self.graph.translator.rules;
@@ -295,7 +306,7 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
 
         // A rule without answers still refuses errors, which is how a transaction reports its failure.
         let is_failure = reply.value == Term::Bool(false) || reply.value.name() == "Aborted";
-        let is_mutated = !self.steps[step].effects.contains(&Effect::Answer(reply.clone()));
+        let is_mutated = reply.value != real.value;
         if is_failure
             && is_mutated
             && service.mapped.calls[rule].answers.is_empty()
@@ -306,4 +317,22 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
         let (scope, pattern) = service.calls[rule].response(&scope, &reply.value)?;
         Some(scope.fill(pattern).plain())
     }
+}
+
+/// The packet of a mutated world that stands for a packet of the real one.
+fn counterpart(packet: &Value, real: &World, mutated: &World) -> Value {
+    let route = |packet: &Value| {
+        let parts = packet.fields();
+        (parts[0].as_node(), parts[1].as_node(), parts[2].tag())
+    };
+    let surplus = |own: &World, other: &World| -> Vec<Value> {
+        let packets = own.packets();
+        packets
+            .iter()
+            .filter(|it| route(it) == route(packet) && own.copies(it) > other.copies(it))
+            .cloned()
+            .collect()
+    };
+    let position = surplus(real, mutated).iter().position(|it| it == packet);
+    position.and_then(|at| surplus(mutated, real).get(at).cloned()).unwrap_or_else(|| packet.clone())
 }
