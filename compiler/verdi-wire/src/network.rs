@@ -38,6 +38,7 @@ use mio::{Events, Interest, Poll, Token};
 use precautions::Precaution;
 use process::{Orphanage, Process};
 use restore::{History, Saved};
+use search_path::{SearchPath, Settings};
 use socket::Socket;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -110,6 +111,7 @@ pub(crate) struct Hub<'a> {
     /// The precautions that have been taken, each with its server and database.
     precautions: BTreeSet<(NodeId, String, Precaution)>,
     history: History,
+    search_paths: BTreeMap<LinkId, SearchPath>,
     /// The servers whose database the current run has found, so that it has begun without their reset.
     late_resets: BTreeSet<NodeId>,
     /// Whether such a reset has come too late, or has closed a connection.
@@ -149,8 +151,8 @@ pub(crate) struct Network<'a, 'w> {
     accounts: BTreeMap<NodeId, Account>,
     /// The latest login of a process at each server, recorded until the server's database is known.
     logins: BTreeMap<NodeId, Session>,
-    /// The `options` of logins whose `search_path` has been compared with the driver's, by server.
-    compared_options: BTreeSet<(NodeId, Option<String>)>,
+    /// The settings of processes that have been compared with the driver's, by server.
+    compared_settings: BTreeSet<(NodeId, Settings)>,
     saved: Vec<Saved>,
     /// The servers for which a `state` rule was skipped, because their database was not known yet.
     unread: BTreeSet<NodeId>,
@@ -263,6 +265,7 @@ impl<'a, 'w> Network<'a, 'w> {
             databases: BTreeMap::new(),
             precautions: BTreeSet::new(),
             history: History::default(),
+            search_paths: BTreeMap::new(),
             late_resets: BTreeSet::new(),
             is_run_spoiled: false,
             sightings: Vec::new(),
@@ -287,7 +290,7 @@ impl<'a, 'w> Network<'a, 'w> {
             sessions: BTreeMap::new(),
             accounts: BTreeMap::new(),
             logins: BTreeMap::new(),
-            compared_options: BTreeSet::new(),
+            compared_settings: BTreeSet::new(),
             saved: Vec::new(),
             unread: BTreeSet::new(),
             scripts: scripts(rules, options.record),

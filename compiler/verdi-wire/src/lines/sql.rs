@@ -6,7 +6,7 @@ mod outline;
 use super::quoted;
 pub(crate) use lexer::{Token, tokens};
 pub(super) use lexer::{is_negative, located};
-pub(super) use outline::Outline;
+pub(crate) use outline::Outline;
 
 fn is_name_sign(sign: char) -> bool {
     sign.is_alphanumeric() || matches!(sign, '_' | '$')

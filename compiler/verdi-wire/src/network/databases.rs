@@ -69,6 +69,9 @@ impl Hub<'_> {
             && let Some(line) = &exchange.line
         {
             self.note_request(link.service, &line.text, link.asker().filter(|_| exchange.rule.is_none()));
+            if self.rules.nodes[link.service].protocol() == Protocol::Postgres {
+                self.search_paths.entry(exchange.id.link).or_default().follow(&line.text);
+            }
         }
 
         if let (Some(pending), Some(exchange), Some(_)) =

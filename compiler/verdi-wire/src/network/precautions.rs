@@ -4,17 +4,24 @@ use super::Network;
 use super::backup::{Source, redis_databases};
 use super::restore::Saved;
 use super::writes::names;
+use crate::lines::sql::{Token, statements, tokens};
 use crate::rules::NodeId;
 use verdi_hir::hir::Protocol;
 
 /// The commands of Redis that reach beyond the database of their connection.
 const CROSSING_COMMANDS: [&str; 4] = ["flushall", "move", "select", "swapdb"];
 
+/// The words with which `ALTER` does more than add an object that can be dropped again.
+const LASTING_ACTIONS: &str =
+    "alter attach detach disable drop enable inherit owner primary rename validate value";
+
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Precaution {
     BackUp,
     /// Back up every database of the server.
     BackUpAll,
+    /// Warn if that covers keys which the program may never touch.
+    WarnOfOtherKeys,
     /// Warn if an object of this name is older than the drive, because the request alters or drops it.
     WarnOfObject(String),
     /// Warn that the request drops this database.
@@ -24,10 +31,12 @@ pub(super) enum Precaution {
 /// The precautions for a request, in order.
 pub(super) fn precautions(protocol: Protocol, line: &str) -> Vec<Precaution> {
     let mut needed = vec![Precaution::BackUp];
-    if protocol == Protocol::Redis {
-        needed.extend(crosses_databases(line).then_some(Precaution::BackUpAll));
-    } else {
-        needed.extend(line.split(';').flat_map(schema_warnings));
+    if protocol != Protocol::Redis {
+        needed.extend(schema_warnings(line));
+    } else if commands(line).any(is_unseen_script) {
+        needed.extend([Precaution::WarnOfOtherKeys, Precaution::BackUpAll]);
+    } else if crosses_databases(line) {
+        needed.push(Precaution::BackUpAll);
     }
     needed
 }
@@ -36,30 +45,71 @@ fn verb(statement: &str) -> String {
     statement.split_whitespace().next().unwrap_or_default().to_lowercase()
 }
 
+fn commands(line: &str) -> impl Iterator<Item = &str> {
+    line.splitn(if verb(line) == "multi;" { usize::MAX } else { 1 }, ';')
+}
+
+/// Whether a command runs code that only the server knows.
+fn is_unseen_script(command: &str) -> bool {
+    let is_hash = |word: &str| word.len() == 40 && word.bytes().all(|byte| byte.is_ascii_hexdigit());
+    match verb(command).as_str() {
+        "eval" => command.split_whitespace().nth(1).is_some_and(is_hash),
+        name => ["evalsha", "fcall"].contains(&name),
+    }
+}
+
 fn crosses_databases(line: &str) -> bool {
-    let is_crossing_call =
-        |pair: &[String]| pair[0].ends_with("call") && CROSSING_COMMANDS.contains(&pair[1].as_str());
-    let parts = if verb(line) == "multi;" { usize::MAX } else { 1 };
-    line.splitn(parts, ';').any(|command| match verb(command).as_str() {
-        "eval" => names(line).windows(2).any(is_crossing_call),
+    commands(line).any(|command| match verb(command).as_str() {
+        "eval" => script_crosses_databases(&line.to_lowercase()),
         "copy" => names(command).iter().any(|word| word == "db"),
         name => CROSSING_COMMANDS.contains(&name),
     })
 }
 
-fn schema_warnings(statement: &str) -> Vec<Precaution> {
-    if !["drop", "alter"].contains(&verb(statement).as_str()) {
-        return Vec::new();
-    }
+/// A script has the name of a command in a string, or gets it as an argument.
+fn script_crosses_databases(line: &str) -> bool {
+    let arguments = line.rsplit('\'').next().unwrap_or_default().split([' ', ';']);
+    let words: Vec<&str> = line.split(['\'', '"', '\\']).chain(arguments).collect();
+    CROSSING_COMMANDS.iter().any(|name| words.contains(name))
+        || words.contains(&"copy") && words.contains(&"db")
+}
 
-    let names = names(statement);
-    let mut words: Vec<&str> = names.iter().map(String::as_str).collect();
-    words.retain(|word| !["if", "exists", "only", "materialized", "concurrently"].contains(word));
-    let is_lasting = |word: &&str| ["drop", "alter", "rename", "value"].contains(word);
+fn schema_warnings(line: &str) -> Vec<Precaution> {
+    let mut warnings = Vec::new();
+    for statement in statements(line, &[]) {
+        if verb(&statement) != "do" {
+            warnings.extend(statement_warnings(&keywords(&statement)));
+            continue;
+        }
+
+        // In a block, a statement may follow any word, or stand in a string.
+        for token in tokens(&statement) {
+            let Token::Text(code) = token else { continue };
+            for words in code.split(';').map(keywords) {
+                warnings.extend((0..words.len()).flat_map(|at| statement_warnings(&words[at..])));
+            }
+        }
+    }
+    warnings
+}
+
+/// The words of a statement, without the optional ones that precede the name of its object.
+fn keywords(statement: &str) -> Vec<String> {
+    let mut words = names(statement);
+    words.retain(|word| !["if", "exists", "only", "materialized", "concurrently"].contains(&word.as_str()));
+    words
+}
+
+fn statement_warnings(words: &[String]) -> Vec<Precaution> {
+    let words: Vec<&str> = words.iter().map(String::as_str).collect();
+    let is_lasting = |word: &&str| LASTING_ACTIONS.split(' ').any(|action| action == *word);
     let objects: &[&str] = match words.as_slice() {
         ["drop", "database", name, ..] => return vec![Precaution::WarnOfDatabase((*name).to_owned())],
-        ["drop", "table" | "schema", objects @ ..] => objects,
-        ["drop", _, name, ..] => std::slice::from_ref(name),
+        ["drop", "table" | "schema" | "view" | "index" | "sequence" | "type", objects @ ..] => objects,
+        ["drop" | "refresh", _, name, ..]
+        | ["create", "or", "replace", _, name, ..]
+        | ["alter", _, _, "attach", "partition", name, ..]
+        | ["alter", _, name, "set", ..] => std::slice::from_ref(name),
         ["alter", _, name, actions @ ..] if actions.iter().any(is_lasting) => std::slice::from_ref(name),
         _ => &[],
     };
@@ -100,7 +150,7 @@ impl Network<'_, '_> {
             Precaution::BackUp => self.back_up(server, database),
             Precaution::BackUpAll => match redis_databases(&self.source(server, database)) {
                 Ok(all) => {
-                    for other in all {
+                    for (other, _) in all {
                         self.take_precaution(server, &other, Precaution::BackUp);
                     }
                 }
@@ -108,11 +158,19 @@ impl Network<'_, '_> {
                     self.watch.warn(&format!("`drive` cannot restore the databases of `{name}`: {error:#}"));
                 }
             },
+            Precaution::WarnOfOtherKeys => {
+                let all = redis_databases(&self.source(server, database)).unwrap_or_default();
+                if all.iter().any(|(other, has_keys)| *has_keys && self.saved_at(server, other).is_none()) {
+                    self.watch.warn(&format!(
+                        "`drive` cannot read a script, so it will restore all databases of `{name}`; that undoes what other clients write there meanwhile"
+                    ));
+                }
+            }
             Precaution::WarnOfObject(object) => {
                 let backup = self.saved_at(server, database).and_then(|at| self.saved[at].backup.as_ref());
                 if backup.is_some_and(|backup| backup.has_object(&object)) {
                     self.watch.warn(&format!(
-                        "a statement is about to alter or drop `{object}` in the database `{database}` of `{name}`; `drive` can restore rows, but not definitions"
+                        "a statement is about to alter or drop `{object}` in the database `{database}` of `{name}`; `drive` can restore the rows of tables, but not definitions or views"
                     ));
                 }
             }
@@ -158,6 +216,29 @@ impl Network<'_, '_> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_script_may_hide_its_commands() {
+        let hash = format!("EVAL {} 0", "a".repeat(40));
+        for line in [hash.as_str(), "MULTI; FCALL f 0; EXEC", "EVAL 'r(ARGV[1], 3)' 0 SELECT"] {
+            assert!(precautions(Protocol::Redis, line).contains(&Precaution::BackUpAll), "{line}");
+        }
+    }
+
+    #[test]
+    fn lasting_changes_have_a_warning() {
+        for line in [
+            "/* reset */ DROP TABLE old",
+            "DO $$ BEGIN\nDROP TABLE old; END $$",
+            "CREATE OR REPLACE VIEW old AS SELECT 1",
+            "REFRESH MATERIALIZED VIEW old",
+            "ALTER TABLE old ADD PRIMARY KEY (n)",
+            "ALTER TABLE parts ATTACH PARTITION old DEFAULT",
+        ] {
+            assert!(schema_warnings(line).contains(&Precaution::WarnOfObject("old".to_owned())), "{line}");
+        }
+        assert!(schema_warnings("SELECT 'a; DROP TABLE old'; ALTER TABLE old ADD m int").is_empty());
+    }
 
     #[test]
     fn only_commands_cross_databases() {

@@ -5,6 +5,7 @@ use super::link::Link;
 use super::writes::Statements;
 use super::{Hub, Network, TICK};
 use crate::lines::shape::{is_write, summary};
+use crate::lines::sql::Outline;
 use crate::rules::NodeId;
 use crate::watch::Halt;
 use std::collections::BTreeMap;
@@ -31,14 +32,28 @@ pub(super) struct History {
     pub(super) runs: u64,
     is_in_run: bool,
     statements: Statements,
-    /// The kinds of unmapped writes of each process, each with its run if there is only one.
-    unmapped_writes: BTreeMap<(NodeId, String), Option<u64>>,
+    /// The kinds of unmapped requests with which each process may have written since its start. A kind has
+    /// its first request while it has come in only one run.
+    unmapped: BTreeMap<(NodeId, String), Option<Unmapped>>,
     /// Whether data was restored under a running process before the current run.
     has_rewound: bool,
     /// Whether each run gets new processes, because they may remember data that is gone.
     pub(super) needs_restarts: bool,
     /// The warnings about writes, once the network is closed.
     pub(super) warnings: Vec<String>,
+}
+
+struct Unmapped {
+    run: u64,
+    protocol: Protocol,
+    line: String,
+}
+
+impl History {
+    /// A new process does again what its predecessor has done only once.
+    pub(super) fn forget_process(&mut self, node: NodeId) {
+        self.unmapped.retain(|(process, _), _| *process != node);
+    }
 }
 
 impl Hub<'_> {
@@ -53,14 +68,17 @@ impl Hub<'_> {
         if node.protocol() == Protocol::Postgres {
             history.statements.add(line, unmapped_from.is_none());
         }
-        if let Some(process) = unmapped_from
-            && node.mapped.resets.is_empty()
-            && is_write(node.protocol(), line)
-        {
-            let run = history.runs;
-            let kind = (process, summary(node.protocol(), line));
-            history.unmapped_writes.entry(kind).or_insert(Some(run)).take_if(|first| *first != run);
-        }
+
+        let Some(process) = unmapped_from.filter(|_| node.mapped.resets.is_empty()) else { return };
+        let protocol = node.protocol();
+        let kind = match protocol {
+            Protocol::Postgres => Outline::new(line).shape(),
+            _ if is_write(protocol, line) => summary(protocol, line),
+            _ => return,
+        };
+        let run = history.runs;
+        let request = || Some(Unmapped { run, protocol, line: line.to_owned() });
+        history.unmapped.entry((process, kind)).or_insert_with(request).take_if(|first| first.run != run);
     }
 }
 
@@ -149,17 +167,23 @@ impl Network<'_, '_> {
     /// fixture at its first request, all later runs get new processes. Returns whether to repeat the run.
     pub(crate) fn fall_back_to_restarts(&mut self) -> bool {
         let history = &mut self.hub.history;
-        let current = history.runs;
-        let once = history.unmapped_writes.iter().find(|(_, run)| run.is_some_and(|run| run < current));
-        let Some(((process, write), _)) = once else { return false };
         if !history.has_rewound || history.needs_restarts {
             return false;
         }
 
+        let backups = self.saved.iter_mut().filter_map(|saved| saved.backup.as_mut());
+        let changes: Vec<_> = backups.filter_map(|backup| backup.changes().ok()).collect();
+        let once = history.unmapped.iter().find_map(|((process, _), first)| {
+            let Unmapped { run, protocol, line } = first.as_ref()?;
+            let has_written = is_write(*protocol, line) || changes.iter().any(|it| it.may_come_from(line));
+            (*run < history.runs && has_written).then(|| (*process, summary(*protocol, line)))
+        });
+        let Some((process, write)) = once else { return false };
+
         history.needs_restarts = true;
         history.warnings.push(format!(
             "a run failed after `drive` had undone `{write}`, which {} had sent in only one run; that run was repeated, and from then on each run had fresh processes",
-            self.hub.rules.name(*process)
+            self.hub.rules.name(process)
         ));
         true
     }

@@ -5,45 +5,124 @@ use super::address::Account;
 use super::link::Link;
 use super::servers::Query;
 use super::writes::words;
+use crate::lines::sql::{Token, tokens};
 use crate::rules::NodeId;
 use crate::watch::Halt;
 use anyhow::anyhow;
 
-impl Network<'_, '_> {
-    /// Checks the logins that have sent a mapped request, and have other `options` than the driver.
-    pub(super) fn compare_search_paths(&mut self) -> Result<(), Halt> {
-        let logins: Vec<_> = self.links.values().filter_map(|link| self.other_options(link)).collect();
-        for (server, options) in logins {
-            if let Some(database) = self.hub.database(server)
-                && self.compared_options.insert((server, options.clone()))
+/// What decides the `search_path` of a connection.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Settings {
+    options: Option<String>,
+    path: Option<String>,
+}
+
+/// What a connection has set since its login.
+#[derive(Default)]
+pub(super) struct SearchPath {
+    current: Option<String>,
+    /// The value once the transaction has ended.
+    session: Option<String>,
+}
+
+impl SearchPath {
+    pub(super) fn follow(&mut self, line: &str) {
+        let mut tokens = tokens(line);
+        tokens.retain(|token| !token.is_blank());
+        for statement in tokens.split(|token| *token == Token::Sign(';')) {
+            let [verb, rest @ ..] = statement else { continue };
+            if verb.is_among("COMMIT END ROLLBACK ABORT") && !rest.iter().any(|it| it.is_among("TO")) {
+                self.current.clone_from(&self.session);
+            } else if let Some((path, is_local)) = assignment(verb, rest) {
+                if !is_local {
+                    self.session.clone_from(&path);
+                }
+                self.current = path;
+            }
+        }
+    }
+}
+
+/// The path that a statement sets, which is `None` for the default, and whether it ends with the transaction.
+fn assignment(verb: &Token, rest: &[Token]) -> Option<(Option<String>, bool)> {
+    let first = rest.first()?;
+    if verb.is_among("RESET DISCARD") {
+        return first.is_among("ALL search_path").then_some((None, false));
+    }
+    if !verb.is_among("SET") {
+        return rest.windows(7).rev().find_map(|call| match call {
+            [function, _, Token::Text(name), _, Token::Text(path), _, is_local]
+                if function.is_among("set_config") && name == "search_path" =>
             {
-                self.compare_search_path(server, &database, options)?;
+                Some((Some(path.clone()), is_local.is_among("TRUE")))
+            }
+            _ => None,
+        });
+    }
+
+    let values = match &rest[usize::from(first.is_among("LOCAL SESSION"))..] {
+        [name, _, values @ ..] if name.is_among("search_path") => values,
+        [name, values @ ..] if name.is_among("SCHEMA") => values,
+        _ => return None,
+    };
+    let schemas = values.iter().filter_map(|value| match value {
+        // A line does not show whether a plain name had quotes.
+        Token::Word(name) => Some(format!("\"{name}\",{name}")),
+        Token::Name(name) | Token::Text(name) => Some(format!("\"{}\"", name.replace('"', "\"\""))),
+        _ => None,
+    });
+    let is_default = values.first()?.is_among("DEFAULT");
+    Some(((!is_default).then(|| schemas.collect::<Vec<_>>().join(",")), first.is_among("LOCAL")))
+}
+
+impl Network<'_, '_> {
+    /// Checks the connections that have sent a mapped request, and have other settings than the driver.
+    pub(super) fn compare_search_paths(&mut self) -> Result<(), Halt> {
+        self.hub.search_paths.retain(|link, _| self.links.contains_key(link));
+        let others: Vec<_> = self.links.values().filter_map(|link| self.other_settings(link)).collect();
+        for (server, settings) in others {
+            if let Some(database) = self.hub.database(server)
+                && self.compared_settings.insert((server, settings.clone()))
+            {
+                self.compare_search_path(server, &database, settings)?;
             }
         }
         Ok(())
     }
 
-    fn other_options(&self, link: &Link) -> Option<(NodeId, Option<String>)> {
-        let login = link.login().filter(|_| link.open.iter().any(|it| it.rule.is_some()))?;
-        let options = Account::of_session(login).options;
-        (options != self.accounts.get(&link.service)?.options).then_some((link.service, options))
+    fn other_settings(&self, link: &Link) -> Option<(NodeId, Settings)> {
+        let next = link.open.front().filter(|it| it.rule.is_some())?;
+        let options = Account::of_session(link.login()?).options;
+        let path = self.hub.search_paths.get(&next.id.link).and_then(|it| it.current.clone());
+        let is_other = options != self.accounts.get(&link.service)?.options || path.is_some();
+        is_other.then_some((link.service, Settings { options, path }))
     }
 
     fn compare_search_path(
         &mut self,
         server: NodeId,
         database: &str,
-        options: Option<String>,
+        settings: Settings,
     ) -> Result<(), Halt> {
+        let names = self.unqualified_names(server);
+        // Rules that set the path themselves mean the tables that they get.
+        if names.is_empty() || names.iter().any(|name| name == "\"search_path\"") {
+            return Ok(());
+        }
+
         let query = Query::sql(&format!(
             "SELECT (pg_identify_object('pg_class'::regclass, to_regclass(quote_ident(name)), 0)).identity
              FROM unnest('{{{}}}'::text[]) name",
-            self.unqualified_names(server).join(",")
+            names.join(",")
         ));
         let session = self.session(server, database)?;
         let own = self.query_on(session, &query)?.cells;
 
-        let link = self.log_in(server, database, options)?;
+        let link = self.log_in(server, database, settings.options)?;
+        if let Some(path) = settings.path {
+            let sql = format!("SELECT set_config('search_path', '{}', false)", path.replace('\'', "''"));
+            self.query_on(link, &Query::sql(&sql))?;
+        }
         let used = self.query_on(link, &query)?.cells;
         self.links.remove(&link);
 
@@ -71,5 +150,25 @@ impl Network<'_, '_> {
             }
         }
         names
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_path_follows_the_statements() {
+        let mut path = SearchPath::default();
+        for (line, expected) in [
+            ("SET SESSION search_path TO \"$user\", 'a'", Some("\"$user\",\"a\"")),
+            ("SELECT set_config('search_path', 'b', false)", Some("b")),
+            ("SET LOCAL SCHEMA 'c'; ROLLBACK TO s", Some("\"c\"")),
+            ("COMMIT; SET timezone = 'UTC'", Some("b")),
+            ("DISCARD ALL", None),
+        ] {
+            path.follow(line);
+            assert_eq!(path.current.as_deref(), expected, "{line}");
+        }
     }
 }

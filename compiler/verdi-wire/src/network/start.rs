@@ -72,6 +72,7 @@ impl Network<'_, '_> {
         let process = Process::start(&launch.command, &self.folder, &launch.environment);
         self.processes.insert(node, process.with_context(|| format!("cannot start `{name}`"))?);
         self.starts += 1;
+        self.hub.history.forget_process(node);
         let listens = self.hub.rules.nodes[node].listens();
         self.hub.holds[node] = acts_at_once || !listens;
         self.starting.extend(listens.then_some(node));

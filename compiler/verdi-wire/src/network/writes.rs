@@ -64,6 +64,12 @@ impl Statements {
 }
 
 impl Changes {
+    /// Whether a statement, or a function that it calls, writes to a changed table.
+    pub(super) fn may_come_from(&self, sql: &str) -> bool {
+        let writes = |code: &str| !self.tables_among(&targets(code)).is_empty();
+        writes(sql) || calls(sql).any(|function| writes(&self.code_of(&function)))
+    }
+
     fn tables_among(&self, targets: &BTreeSet<String>) -> Vec<&str> {
         let is_target = |alias: &String| names(alias).first().is_some_and(|name| targets.contains(name));
         let tables = self.tables.iter().filter(|(_, aliases)| aliases.iter().any(is_target));

@@ -1,6 +1,6 @@
 //! The backup of a database of PostgreSQL.
 //!
-//! Data is written back in one transaction, so a failure changes nothing. New objects of the schema are
+//! Data is written back in one transaction, unless an altered table refuses its rows. New objects are
 //! dropped, but only if all old ones are intact: otherwise a new table may be an old one with another name.
 
 mod catalog;
@@ -55,6 +55,23 @@ impl Connection {
         let result = work(&mut client)?;
         self.client = Some(client);
         Ok(result)
+    }
+
+    /// Gives each relation its own transaction, so that one which refuses its rows costs the others nothing.
+    /// Returns the refusals, in words.
+    fn write_separately(&mut self, snapshot: &mut Snapshot) -> Result<Option<String>> {
+        let Catalog { stamp, relations } = self.with(Catalog::read)?;
+        let mut refusals = Vec::new();
+        for relation in relations {
+            let name = relation.name.clone();
+            let mut catalog = Catalog { stamp: stamp.clone(), relations: vec![relation] };
+            let written = self.with(|client| {
+                client.run(&format!("BEGIN; SET LOCAL {WAIT_FOR_LOCKS}"))?;
+                snapshot.write(client, &mut catalog, Removal::Delete)
+            });
+            refusals.extend(written.err().map(|error| format!("{name} refuses its old rows ({error:#})")));
+        }
+        Ok((!refusals.is_empty()).then(|| refusals.join(", ")))
     }
 }
 
@@ -156,9 +173,16 @@ impl Backup for PostgresBackup {
             })
         };
         // Each fallback needs fewer rights and locks.
-        attempt(is_intact, Removal::Truncate)
+        let written = attempt(is_intact, Removal::Truncate)
             .or_else(|_| attempt(is_intact, Removal::Delete))
-            .or_else(|_| attempt(false, Removal::Delete))?;
+            .or_else(|_| attempt(false, Removal::Delete));
+        if written.is_err() && !is_intact {
+            if let Some(refusals) = self.connection.write_separately(snapshot)? {
+                return Ok(Some(refusals));
+            }
+        } else {
+            written?;
+        }
 
         let rest = if is_migrated {
             "the data is as it was after the processes had started"

@@ -99,11 +99,14 @@ impl Entry {
     }
 }
 
-/// The numbers of all databases of a server.
-pub(in crate::network) fn databases(source: &Source) -> Result<Vec<String>> {
+/// The numbers of all databases of a server, each with whether it may have keys.
+pub(in crate::network) fn databases(source: &Source) -> Result<Vec<(String, bool)>> {
     let mut client = Client::connect(source)?;
-    let numbers = (0..u16::MAX).map(|number| number.to_string());
-    Ok(numbers.take_while(|number| client.call(&[b"SELECT", number.as_bytes()]).is_ok()).collect())
+    let describe = |number: String| {
+        client.call(&[b"SELECT", number.as_bytes()]).ok()?;
+        Some((number, !client.call(&[b"RANDOMKEY"]).is_ok_and(|keys| keys.is_empty())))
+    };
+    Ok((0..u16::MAX).map(|number| number.to_string()).map_while(describe).collect())
 }
 
 struct Client(BufReader<TcpStream>);

@@ -114,6 +114,9 @@ fn the_dump_of_redis_is_unchanged_however_a_drive_ends() {
 
     assert_agrees(&stage, REDIS, &[]);
     assert_ends(start(&stage, REDIS, &[("IN_RUN", "MOVE counter 9")]), 1, &["differs"]);
+    let hash = redis(&stage, &["SCRIPT", "LOAD", "redis.call('SELECT', 4) redis.call('DEL', 'lease')"]);
+    let script = format!("EVALSHA {} 0", hash.trim_matches(|sign: char| !sign.is_ascii_hexdigit()));
+    assert_ends(start(&stage, REDIS, &[("IN_RUN", script.as_str())]), 0, &["will restore all databases"]);
     stop(&stage, REDIS, &[Signal::TERM]);
     assert_eq!(dump(), before);
 
@@ -131,6 +134,7 @@ fn the_dump_of_redis_is_unchanged_however_a_drive_ends() {
 fn what_a_process_sets_up_is_there_in_each_run_and_gone_afterwards() {
     let stage = with_postgres();
     sql(&stage, "DELETE FROM counter");
+    sql(&stage, "CREATE FUNCTION seed() RETURNS void LANGUAGE sql AS 'INSERT INTO counter VALUES (7)'");
     let before = stage.dump_postgres("app");
 
     let fixture = "INSERT INTO counter VALUES (7)";
@@ -139,7 +143,12 @@ fn what_a_process_sets_up_is_there_in_each_run_and_gone_afterwards() {
          ALTER TABLE counter ADD mood jobs.mood, ADD other int REFERENCES moods; CREATE INDEX ON counter (n);
          {fixture}"
     );
-    for variable in [("AT_START", migration.as_str()), ("ONCE", migration.as_str()), ("ONCE", fixture)] {
+    for variable in [
+        ("AT_START", migration.as_str()),
+        ("ONCE", migration.as_str()),
+        ("ONCE", fixture),
+        ("ONCE", "SELECT seed()"),
+    ] {
         assert_agrees(&stage, POSTGRES, &[variable]);
         assert_eq!(stage.dump_postgres("app"), before, "{variable:?}");
     }
@@ -158,9 +167,14 @@ fn what_cannot_be_restored_has_a_warning() {
     stage.postgres_tool("psql", "app", &["-Xf", "verdic-backup-1"]);
     assert_eq!(sql(&stage, "TABLE old"), "42");
 
-    let recreation = [("AT_START", "DROP TABLE old; CREATE TABLE old (n int DEFAULT 1)")];
+    let recreation =
+        [("AT_START", "DROP TABLE old; CREATE TABLE old (n int DEFAULT 1); INSERT INTO old VALUES (1)")];
     assert_ends(start(&stage, POSTGRES, &recreation), 0, &["have their rows back"]);
     assert_eq!(sql(&stage, "TABLE old"), "42");
+
+    let other_type = [("AT_START", "DROP TABLE old; CREATE TABLE old (n date)")];
+    assert_ends(start(&stage, POSTGRES, &other_type), 0, &["public.old refuses its old rows"]);
+    assert_eq!(sql(&stage, "TABLE counter"), "7");
 
     stage.administer("REVOKE SET ON PARAMETER session_replication_role FROM app");
     add_reset(&stage, "UPDATE counter SET n = 7");
@@ -182,6 +196,9 @@ fn a_reset_has_the_search_path_of_the_login() {
     assert_agrees(&stage, POSTGRES, &[("PG", url.as_str())]);
     assert_agrees(&stage, POSTGRES, &[("PG", port.as_str())]);
     stage.assert(POSTGRES, 2, &["leads to `test.counter`, but the rules of `Store` use `public.counter`"]);
+    let later = [("OPTIONS", ""), ("AT_LOGIN", "SET search_path TO test")];
+    assert_ends(start(&stage, POSTGRES, &later), 2, &["leads to `test.counter`"]);
+    assert_agrees(&stage, POSTGRES, &[later[0], later[1], ("PG", url.as_str())]);
     stage.assert(&format!("USES=postgres {POSTGRES}"), 2, &["uses the database `postgres`"]);
 
     stage.copy("programs");

@@ -12,6 +12,9 @@ use std::rc::Rc;
 /// A larger one might be too large to read together with the positions of its rows.
 const PATCHED_SIZES: std::ops::Range<usize> = (1 << 16)..SIZE_MAX / 4;
 
+const TABLE_IDS: &str = "SELECT (pg_identify_object(tableoid, oid, 0)).identity, oid
+    FROM pg_class WHERE oid >= 16384 AND relkind = 'r' AND relpersistence <> 't'";
+
 /// How the present rows of a table are removed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Removal {
@@ -37,6 +40,8 @@ pub(super) struct Snapshot {
     pub(super) stamps: Stamps,
     pub(super) size: usize,
     data: Rc<BTreeMap<String, Data>>,
+    /// A table that is dropped and created again gets another id.
+    ids: BTreeMap<String, String>,
     /// That of the server, so that no text is converted.
     encoding: String,
 }
@@ -65,15 +70,16 @@ impl Snapshot {
 
         let stamps = stamps(client, &catalog.relations)?;
         let schema = Schema::read(client)?;
+        let ids = client.rows::<2>(TABLE_IDS)?.into_iter().map(|[name, id]| (name, id)).collect();
         client.run("COMMIT")?;
-        Ok(Self { schema, schema_stamp: catalog.stamp, stamps, size, data: Rc::new(data), encoding })
+        Ok(Self { schema, schema_stamp: catalog.stamp, stamps, size, data: Rc::new(data), ids, encoding })
     }
 
-    /// Whether a table has rows here, and none in a later snapshot.
+    /// Whether a table has rows here, and is empty or created anew in a later snapshot.
     pub(super) fn has_table_emptied_in(&self, later: &Self) -> bool {
         self.data.iter().any(|(name, data)| match (data, later.data.get(name)) {
             (Data::Rows { text: old, .. }, Some(Data::Rows { text: new, .. })) => {
-                !old.is_empty() && new.is_empty()
+                !old.is_empty() && (new.is_empty() || self.ids.get(name) != later.ids.get(name))
             }
             _ => false,
         })

@@ -21,6 +21,8 @@ def run(requests: str) -> None:
             redis.call(*command.split())
     else:
         database = pg.Connection(os.environ.get("USES", "app"), os.environ.get("OPTIONS", ""))
+        if "AT_LOGIN" in os.environ:
+            database.query(os.environ["AT_LOGIN"])
         for sql in requests.split(" | "):
             database.query(sql)
 
