@@ -6,8 +6,10 @@
 //! and the history.
 //!
 //! Only some values are tried, one at a time. So a field that the property itself reads is also a doubt if no
-//! mutation of its last value is noticed.
+//! mutation of its last value is noticed, and `dependence` doubts the unknown values that may matter.
 
+mod decisions;
+mod dependence;
 mod mutator;
 mod replay;
 mod variants;
@@ -18,6 +20,7 @@ use crate::rules::{NodeId, Rules};
 use crate::term::Term;
 use crate::uncompared::{Member, Uncompared, Unread};
 use crate::watch::Halt;
+use dependence::Dependence;
 use mutator::{Mutation, Target, Write};
 use replay::{Influence, Replay, Trial};
 use std::collections::BTreeSet;
@@ -71,10 +74,18 @@ impl Graph<'_, '_> {
             let is_read = readings.iter().any(|it| it.node == node as usize && it.field == field);
             suspects.extend(last.filter(|site| !(site.is_noticed() || site.trials.is_empty() && is_read)));
         }
-        suspects.retain(|site| {
-            !site.is_shown_by_its_step(&sites) && !site.is_bookkeeping(&sites, &replay, self.translator.rules)
-        });
+
+        let is_derived = |site: &Site| {
+            site.is_shown_by_its_step(&sites) || site.is_bookkeeping(&sites, &replay, self.translator.rules)
+        };
+        suspects.retain(|site| !is_derived(site));
         let mut doubts: BTreeSet<Uncompared> = suspects.iter().map(|site| site.name.clone()).collect();
+        if doubts.is_empty() {
+            let (derived, others): (Vec<&Site>, Vec<&Site>) = sites.iter().partition(|site| is_derived(site));
+            let dependence =
+                Dependence { graph: self, replay: &replay, violation, explanation, derived, others };
+            doubts = dependence.doubts()?;
+        }
 
         // These properties fail only where nothing can go on, which a request that is held does not show.
         let kind = self.machine.program().properties[property].kind;
@@ -168,7 +179,8 @@ impl Graph<'_, '_> {
             };
             let arrival = replay.arrival(site.step, write).filter(|_| site.is_answer());
             let mutations = site.mutations(values).into_iter();
-            site.trials = mutations.map(|it| replay.trial(site.step, it, arrival.unwrap_or(0))).collect();
+            site.trials =
+                mutations.map(|it| replay.trial(site.step, Some(it), arrival.unwrap_or(0))).collect();
         }
         Ok(())
     }

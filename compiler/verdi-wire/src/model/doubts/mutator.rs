@@ -1,6 +1,8 @@
 //! An engine that logs what handlers store and send, and can replace one of these values.
 
+use super::decisions::Decisions;
 use std::cell::RefCell;
+use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use verdi_core::{Context, FieldId, FuncId, Program, TyId, Value};
 use verdi_interp::Interp;
@@ -25,6 +27,7 @@ pub(super) enum Target {
     Output,
 }
 
+#[derive(Clone)]
 pub(super) enum Mutation {
     /// Replaces the write at a position of its step. Without a value, the write is left out.
     Write { position: usize, value: Option<Value> },
@@ -37,17 +40,31 @@ pub(super) struct Log {
     pub(super) writes: Vec<Write>,
     /// It is taken when it is applied.
     pub(super) pending: Option<Mutation>,
+    /// The node of the last handler.
+    pub(super) node: Option<u32>,
+}
+
+/// What is recorded and changed in all steps of a replay.
+#[derive(Default)]
+pub(super) struct Probe {
+    /// The nodes whose handlers report to `decisions`.
+    pub(super) traced: BTreeSet<u32>,
+    pub(super) decisions: Decisions,
+    /// The fields whose writes are left out.
+    pub(super) frozen: Vec<(u32, Target)>,
 }
 
 pub(super) struct Mutator {
-    interp: Interp,
+    pub(super) interp: Interp,
     log: Mutex<Log>,
+    probe: Mutex<Probe>,
 }
 
 /// The environment of one handler.
 struct MutatingEnv<'e> {
     inner: &'e mut dyn Env,
     log: &'e mut Log,
+    frozen: &'e [(u32, Target)],
     read: RefCell<Vec<FieldId>>,
 }
 
@@ -72,14 +89,25 @@ impl Write {
 
 impl Mutator {
     pub(super) fn new(program: &Program) -> Self {
-        Self { interp: Interp::new(program.clone()), log: Mutex::default() }
+        Self { interp: Interp::new(program.clone()), log: Mutex::default(), probe: Mutex::default() }
     }
 
     /// Runs some handlers with a mutation, and returns their log.
     pub(super) fn logging<T>(&self, mutation: Option<Mutation>, run: impl FnOnce() -> T) -> (T, Log) {
-        *self.log() = Log { writes: Vec::new(), pending: mutation };
+        *self.log() = Log { pending: mutation, ..Log::default() };
         let result = run();
         (result, std::mem::take(&mut *self.log()))
+    }
+
+    /// Runs some steps with a probe, and returns what it has recorded.
+    pub(super) fn probing<T>(&self, probe: Probe, run: impl FnOnce() -> T) -> (T, Decisions) {
+        *self.probe() = probe;
+        let result = run();
+        (result, std::mem::take(&mut *self.probe()).decisions)
+    }
+
+    fn probe(&self) -> MutexGuard<'_, Probe> {
+        self.probe.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn log(&self) -> MutexGuard<'_, Log> {
@@ -100,12 +128,21 @@ impl Engine for Mutator {
         // A handler fires no events, so no other call needs the log meanwhile.
         let mut log = self.log();
         let own = env.self_node();
+        log.node = Some(own);
         let initial = log.pending.take_if(|it| matches!(it, Mutation::Initial { node, .. } if *node == own));
         if let Some(Mutation::Initial { field, value, .. }) = initial {
             env.store_field(field, value);
         }
-        let mut mutating = MutatingEnv { inner: env, log: &mut log, read: RefCell::default() };
-        self.interp.call(func, args, &mut mutating)
+
+        let mut probe = self.probe();
+        let Probe { traced, decisions, frozen } = &mut *probe;
+        let mut mutating =
+            MutatingEnv { inner: env, log: &mut log, frozen: frozen.as_slice(), read: RefCell::default() };
+        if traced.contains(&own) {
+            decisions.record(&self.interp, func, args, &mut mutating)
+        } else {
+            self.interp.call(func, args, &mut mutating)
+        }
     }
 
     fn another(&self, program: &Arc<Program>) -> Arc<dyn Engine> {
@@ -129,6 +166,7 @@ impl MutatingEnv<'_> {
             .take_if(|it| matches!(it, Mutation::Write { position, .. } if *position == own))
         {
             Some(Mutation::Write { value, .. }) => value,
+            _ if self.frozen.contains(&(node, target)) => None,
             _ => Some(value),
         }
     }

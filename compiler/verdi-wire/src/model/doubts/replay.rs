@@ -1,11 +1,14 @@
 //! Replays a run of the model with one mutation, and finds whether the rules would have noticed it.
 
 use super::Reading;
-use super::mutator::{Mutation, Mutator, Target, Write};
+use super::decisions::Decisions;
+use super::mutator::{Mutation, Mutator, Probe, Target, Write};
 use crate::model::{Call, EdgeId, Effect, Graph, Place, Reply, fails};
 use crate::rules::NodeId;
 use crate::term::Term;
 use std::cell::Cell;
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use verdi_core::{FaultKind, FieldId, PropertyId, TyId, Value};
 use verdi_hir::hir::LineRule;
@@ -14,6 +17,8 @@ use verdi_machine::{Choice, Fault, Machine, Model, NodeEvent, NodeState, World};
 /// A step that was replayed.
 pub(super) struct Replayed {
     pub(super) after: Result<World, Fault>,
+    /// The node of its last handler.
+    pub(super) node: Option<u32>,
     pub(super) writes: Vec<Write>,
     pub(super) effects: Vec<Effect>,
 }
@@ -25,6 +30,8 @@ pub(super) struct Trial {
     pub(super) refuted_at: Option<usize>,
     /// Whether nothing refutes it, and the property holds throughout.
     pub(super) avoids_violation: bool,
+    /// The mutation, if the program may have taken all its steps with it.
+    pub(super) unnoticed: Option<Mutation>,
     pub(super) influences: Vec<Influence>,
 }
 
@@ -43,9 +50,9 @@ type Appearance = (NodeId, Option<usize>, Option<String>);
 
 pub(super) struct Replay<'g, 'a, 'w> {
     graph: &'g Graph<'a, 'w>,
-    mutator: Arc<Mutator>,
+    pub(super) mutator: Arc<Mutator>,
     pub(super) machine: Machine,
-    property: PropertyId,
+    pub(super) property: PropertyId,
     /// The choices of the steps after step 0, which makes the initial world.
     choices: Vec<&'g Choice>,
     /// The run without a mutation.
@@ -100,12 +107,12 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
 
     /// Replays the run with a mutation in the step `first`. Once that is refuted, the replay only goes on up
     /// to the step `followed_to`, to find its influences.
-    pub(super) fn trial(&self, first: usize, mutation: Mutation, followed_to: usize) -> Trial {
+    pub(super) fn trial(&self, first: usize, mutation: Option<Mutation>, followed_to: usize) -> Trial {
         let mut trial = Trial::default();
-        let mut mutation = Some(mutation);
+        let mut pending = mutation.clone();
         let mut worlds: Vec<World> = Vec::new();
         for at in first..self.steps.len() {
-            let step = self.step(at, worlds.last().or(self.world_before(first)), mutation.take());
+            let step = self.step(at, worlds.last().or(self.world_before(first)), pending.take());
             let is_open = trial.refuted_at.is_none() && at <= self.last_forced;
             let world = match step.after {
                 Ok(world) => world,
@@ -114,6 +121,8 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
                     if is_open && fault.kind == FaultKind::NothingToChoose {
                         trial.refuted_at = Some(at);
                     }
+                    trial.unnoticed =
+                        mutation.filter(|_| trial.refuted_at.is_none() && at > self.last_forced);
                     return trial;
                 }
             };
@@ -135,7 +144,37 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
         let unstarted = if first == 0 { self.machine.program().uncounted_steps() } else { 0 };
         trial.avoids_violation = trial.refuted_at.is_none()
             && !worlds.iter().skip(unstarted).rev().any(|it| fails(&self.machine, self.property, Some(it)));
+        trial.unnoticed = mutation.filter(|_| trial.refuted_at.is_none());
         trial
+    }
+
+    /// The decisions of some nodes in the steps up to a violation, and then those of a part of the property.
+    /// `None` if the property holds there after a mutation in the first of these steps.
+    pub(super) fn decisions(
+        &self,
+        steps: RangeInclusive<usize>,
+        mut mutation: Option<Mutation>,
+        nodes: &BTreeSet<u32>,
+        part: Option<usize>,
+    ) -> Option<Decisions> {
+        let probe = Probe { traced: nodes.clone(), ..Probe::default() };
+        let (world, mut decisions) = self.mutator.probing(probe, || -> Option<World> {
+            let mut world = self.world_before(*steps.start()).cloned();
+            for at in steps {
+                world = Some(self.step(at, world.as_ref(), mutation.take()).after.ok()?);
+            }
+            world
+        });
+
+        if let (Some(world), Some(part)) = (&world, part) {
+            let func = self.machine.program().properties[self.property].parts[part].func;
+            let interp = &self.mutator.interp;
+            let result = self.machine.with_env(world, |env| decisions.record(interp, func, &[], env));
+            if result == Ok(Some(Value::Bool(true))) {
+                return None;
+            }
+        }
+        fails(&self.machine, self.property, world.as_ref()).then_some(decisions)
     }
 
     /// Whether a node takes or answers a call in a step.
@@ -159,7 +198,7 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
 
     fn step(&self, at: usize, before: Option<&World>, mutation: Option<Mutation>) -> Replayed {
         let ((ran, mut after), log) = self.mutator.logging(mutation, || match before {
-            Some(world) => self.take(self.choices[at - 1], world),
+            Some(world) => self.take(at, world),
             None => self.machine.initial_step(),
         });
 
@@ -169,26 +208,31 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
         }
         Replayed {
             after,
+            node: log.node,
             writes: log.writes,
             effects: self.graph.translator.effects(&ran).unwrap_or_default(),
         }
     }
 
     /// Takes the counterpart of a step in a world that a mutation may have changed.
-    fn take(&self, choice: &Choice, world: &World) -> (Vec<NodeEvent>, Result<World, Fault>) {
+    fn take(&self, at: usize, world: &World) -> (Vec<NodeEvent>, Result<World, Fault>) {
         let program = self.machine.program();
+        let choice = self.choices[at - 1];
         let mut firing = Choice { rule: choice.rule, args: choice.drawn(program).to_vec() };
         for (binder, drawn) in program.network.rules[choice.rule].binders.iter().zip(&mut firing.args) {
             if binder.ty == program.special.packet && world.copies(drawn) == 0 {
-                *drawn = self.counterpart(drawn, world);
+                *drawn = self.counterpart(at, drawn, world);
             }
         }
 
         let count = Cell::new(0_usize);
         let pick = |ty: TyId, among: &[Value]| -> Option<Value> {
             let original = choice.chosen(program).nth(count.replace(count.get() + 1));
-            let kept = original.map(|(_, value)| value).filter(|value| among.contains(value));
-            kept.or(among.first().filter(|_| !program.is_ticket(ty))).cloned()
+            let original = original.map(|(_, value)| value);
+            let similar = among.iter().find(|it| {
+                !program.is_ticket(ty) || original.is_some_and(|own| place_of(own) == place_of(it))
+            });
+            original.filter(|value| among.contains(value)).or(similar).cloned()
         };
         let step = self.machine.step_picking(world, &firing, &pick);
 
@@ -201,15 +245,24 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
     }
 
     /// The packet in flight that differs from this one only in the values that it carries.
-    fn counterpart(&self, packet: &Value, world: &World) -> Value {
+    fn counterpart(&self, step: usize, packet: &Value, world: &World) -> Value {
         let calls = self.machine.program().calls.as_ref();
         let identity = |packet: &Value| {
             let parts = packet.fields();
-            let ticket = calls.and_then(|calls| calls.ticket(&parts[2])).cloned();
+            let ticket = calls.and_then(|calls| calls.ticket(&parts[2])).map(place_of);
             (parts[0].as_node(), parts[1].as_node(), parts[2].tag(), ticket)
         };
         let packets = world.packets();
-        packets.iter().find(|it| identity(it) == identity(packet)).unwrap_or(packet).clone()
+        let similar = packets.iter().filter(|it| identity(it) == identity(packet));
+
+        // A packet that the original run also has belongs to another thread.
+        let is_new = |it: &Value| self.world_before(step).is_none_or(|real| real.copies(it) == 0);
+        let ticket = |it: &Value| calls.and_then(|calls| calls.ticket(&it.fields()[2])).cloned();
+        similar
+            .filter(|it| is_new(it))
+            .min_by_key(|it| ticket(it) != ticket(packet))
+            .unwrap_or(packet)
+            .clone()
     }
 
     fn with_field(&self, world: &World, node: u32, field: FieldId, value: &Value) -> World {
@@ -284,9 +337,16 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
 
     /// The pattern of an answer with its values. `None` if its rule would not match it.
     fn answer_line(&self, step: usize, reply: &Reply) -> Option<String> {
+        // A mutation may have changed the ticket.
+        let originals = self.steps[step].effects.iter().filter_map(|effect| match effect {
+            Effect::Answer(it) if it.asker == reply.asker && it.call == reply.call => Some(it),
+            _ => None,
+        });
+        let original = originals.min_by_key(|it| it.ticket != reply.ticket)?;
+
         let mut earlier = self.steps[..=step].iter().rev().flat_map(|it| &it.effects);
         let request = earlier.find_map(|effect| match effect {
-            Effect::Request(call) if reply.answers(call) => Some(&call.request),
+            Effect::Request(call) if original.answers(call) => Some(&call.request),
             _ => None,
         })?;
         let rules = self.graph.translator.rules;
@@ -295,7 +355,7 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
 
         // A rule without answers still refuses errors, which is how a transaction reports its failure.
         let is_failure = reply.value == Term::Bool(false) || reply.value.name() == "Aborted";
-        let is_mutated = !self.steps[step].effects.contains(&Effect::Answer(reply.clone()));
+        let is_mutated = reply.value != original.value;
         if is_failure
             && is_mutated
             && service.mapped.calls[rule].answers.is_empty()
@@ -306,4 +366,9 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
         let (scope, pattern) = service.calls[rule].response(&scope, &reply.value)?;
         Some(scope.fill(pattern).plain())
     }
+}
+
+/// Where the thread of a ticket waits. The ticket also has its variables, which a mutation may change.
+fn place_of(ticket: &Value) -> Option<u32> {
+    ticket.fields().get(1).map(Value::tag)
 }

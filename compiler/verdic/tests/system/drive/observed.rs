@@ -136,6 +136,69 @@ fn memory_arguments_and_outputs_that_nothing_shows_confirm_nothing() {
 
 #[test]
 #[ignore = "needs python"]
+fn an_answer_is_followed_across_a_wait() {
+    let model = Model {
+        peer: "on call Ask {}; on call Take: int { 0 }",
+        app: "output Done; state left: int = 1
+              on start { let n = await Peer.Take; await Peer.Ask; left := n; output Done }",
+        property: "invariant safe: App.left > 0",
+        paths: "take,ask",
+        app_rules: r#"start = "POST /go"; output Done = "200""#,
+        peer_rules: r#"reset = "POST /refill"; call Ask = "POST /ask"; call Take = "POST /take""#,
+        ..OVERSOLD
+    };
+    model.assert_needs("the answer of `Peer.Take`", r#" { n = "200 {n}" }"#);
+}
+
+#[test]
+#[ignore = "needs python"]
+fn a_rare_answer_could_avoid_the_violation() {
+    let model = Model {
+        app: "state good: bool = true; on start { good := await Peer.Take == 4242 }",
+        property: "invariant safe: App.good",
+        paths: "take",
+        ..OVERSOLD
+    };
+    model.assert_needs("the answer of `Peer.Take`", r#" { n = "200 {n}" }"#);
+
+    let app = "on start { let left = await Peer.Take; assert left > 50000 }";
+    Model { app, property: "", claims: "", ..model }.assert(3, &["no_fault:", "the answer of `Peer.Take`"]);
+}
+
+#[test]
+#[ignore = "needs python"]
+fn several_unread_values_could_avoid_the_violation_together() {
+    for (rest, property) in [("bad := a < 0 || b < 0; 0", "!Peer.bad"), ("a - b", "Peer.a >= 0")] {
+        let model = Model {
+            peer: &format!(
+                "state a: int = 0; state b: int = 0; ghost state bad: bool = false
+                 on call Take: int {{ a -= 1; b -= 1; {rest} }}"
+            ),
+            app: "on start { await Peer.Take }",
+            property: &format!("invariant safe: {property}"),
+            paths: "take",
+            peer_rules: &format!(r#"{} {{ n = "200 {{n}}" }}"#, OVERSOLD.peer_rules),
+            ..OVERSOLD
+        };
+        model.assert(3, &["no rule reads `Peer.a`"]);
+    }
+}
+
+#[test]
+#[ignore = "needs python"]
+fn an_answer_can_show_a_comparison_without_its_operands() {
+    let model = Model {
+        peer: "state stock: int = 1; on call Take: bool { stock -= 1; stock > 0 }",
+        app: "on start { await Peer.Take }",
+        property: "invariant safe: Peer.stock > 0",
+        paths: "take",
+        ..OVERSOLD
+    };
+    model.assert_needs("no rule reads `Peer.stock`", r#" { false = "200 0", true = "200 1" }"#);
+}
+
+#[test]
+#[ignore = "needs python"]
 fn another_run_shows_what_the_shortest_does_not() {
     let overwritten = Model {
         peer: "state stock: int = 1; on call Take { stock -= 1 }; on call Refill { stock := 1 }",
