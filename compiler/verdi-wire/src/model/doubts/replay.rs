@@ -3,11 +3,14 @@
 //! A ticket contains the variables of its wait, so a mutation also changes the names of packets and threads.
 
 use super::Reading;
-use super::mutator::{Mutation, Mutator, Target, Write};
+use super::decisions::Decisions;
+use super::mutator::{Mutation, Mutator, Probe, Target, Write};
 use crate::model::{Call, EdgeId, Effect, Graph, Place, Reply, fails};
 use crate::rules::NodeId;
 use crate::term::Term;
 use std::cell::Cell;
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use verdi_core::{FaultKind, FieldId, FieldRole, PropertyId, TyId, Value};
 use verdi_hir::hir::LineRule;
@@ -16,6 +19,8 @@ use verdi_machine::{Choice, Fault, Machine, Model, NodeEvent, NodeState, World};
 /// A step that was replayed.
 pub(super) struct Replayed {
     pub(super) after: Result<World, Fault>,
+    /// The node of its last handler.
+    pub(super) node: Option<u32>,
     pub(super) writes: Vec<Write>,
     pub(super) effects: Vec<Effect>,
 }
@@ -27,6 +32,8 @@ pub(super) struct Trial {
     pub(super) refuted_at: Option<usize>,
     /// Whether nothing refutes it, and the property holds throughout.
     pub(super) avoids_violation: bool,
+    /// The mutation, if the program may have taken all its steps with it.
+    pub(super) unnoticed: Option<Mutation>,
     pub(super) influences: Vec<Influence>,
 }
 
@@ -45,9 +52,9 @@ type Appearance = (NodeId, Option<usize>, Option<String>);
 
 pub(super) struct Replay<'g, 'a, 'w> {
     graph: &'g Graph<'a, 'w>,
-    mutator: Arc<Mutator>,
+    pub(super) mutator: Arc<Mutator>,
     pub(super) machine: Machine,
-    property: PropertyId,
+    pub(super) property: PropertyId,
     /// The choices of the steps after step 0, which makes the initial world.
     choices: Vec<&'g Choice>,
     /// The run without a mutation.
@@ -102,12 +109,12 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
 
     /// Replays the run with a mutation in the step `first`. Once that is refuted, the replay only goes on up
     /// to the step `followed_to`, to find its influences.
-    pub(super) fn trial(&self, first: usize, mutation: Mutation, followed_to: usize) -> Trial {
+    pub(super) fn trial(&self, first: usize, mutation: Option<Mutation>, followed_to: usize) -> Trial {
         let mut trial = Trial::default();
-        let mut mutation = Some(mutation);
+        let mut pending = mutation.clone();
         let mut worlds: Vec<World> = Vec::new();
         for at in first..self.steps.len() {
-            let step = self.step(at, worlds.last().or(self.world_before(first)), mutation.take());
+            let step = self.step(at, worlds.last().or(self.world_before(first)), pending.take());
             let is_open = trial.refuted_at.is_none() && at <= self.last_forced;
             let world = match step.after {
                 Ok(world) => world,
@@ -116,6 +123,8 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
                     if is_open && fault.kind == FaultKind::NothingToChoose {
                         trial.refuted_at = Some(at);
                     }
+                    trial.unnoticed =
+                        mutation.filter(|_| trial.refuted_at.is_none() && at > self.last_forced);
                     return trial;
                 }
             };
@@ -137,7 +146,37 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
         let unstarted = if first == 0 { self.machine.program().uncounted_steps() } else { 0 };
         trial.avoids_violation = trial.refuted_at.is_none()
             && !worlds.iter().skip(unstarted).rev().any(|it| fails(&self.machine, self.property, Some(it)));
+        trial.unnoticed = mutation.filter(|_| trial.refuted_at.is_none());
         trial
+    }
+
+    /// The decisions of some nodes in the steps up to a violation, and then those of a part of the property.
+    /// `None` if the property holds there after a mutation in the first of these steps.
+    pub(super) fn decisions(
+        &self,
+        steps: RangeInclusive<usize>,
+        mut mutation: Option<Mutation>,
+        nodes: &BTreeSet<u32>,
+        part: Option<usize>,
+    ) -> Option<Decisions> {
+        let probe = Probe { traced: nodes.clone(), ..Probe::default() };
+        let (world, mut decisions) = self.mutator.probing(probe, || -> Option<World> {
+            let mut world = self.world_before(*steps.start()).cloned();
+            for at in steps {
+                world = Some(self.step(at, world.as_ref(), mutation.take()).after.ok()?);
+            }
+            world
+        });
+
+        if let (Some(world), Some(part)) = (&world, part) {
+            let func = self.machine.program().properties[self.property].parts[part].func;
+            let interp = &self.mutator.interp;
+            let result = self.machine.with_env(world, |env| decisions.record(interp, func, &[], env));
+            if result == Ok(Some(Value::Bool(true))) {
+                return None;
+            }
+        }
+        fails(&self.machine, self.property, world.as_ref()).then_some(decisions)
     }
 
     /// Whether a node takes or answers a call in a step.
@@ -171,6 +210,7 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
         }
         Replayed {
             after,
+            node: log.node,
             writes: log.writes,
             effects: self.graph.translator.effects(&ran).unwrap_or_default(),
         }
