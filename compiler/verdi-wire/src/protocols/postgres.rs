@@ -4,6 +4,7 @@
 //! message of the client expects certain messages of the server; an answer is complete when all have come.
 
 mod answers;
+mod domains;
 mod frames;
 mod greeting;
 mod requests;

@@ -1,5 +1,6 @@
 //! What the server sends for a request, as `SELECT 1 (balance = 10)` or `ERROR 40001 …`.
 
+use super::domains::Domains;
 use super::frames::{Fields, Frame};
 use super::requests::Statement;
 use super::values;
@@ -37,6 +38,8 @@ pub(super) enum Awaited {
     Close,
     Describe(Rc<Statement>),
     Execute(Rows),
+    /// The `Execute` with which the driver asks for the domains.
+    Domains(Rc<Domains>),
     Sync,
     Query(Rows),
     /// It stands for the message that has begun the `COPY`.
@@ -53,7 +56,7 @@ pub(super) struct Due {
 pub(super) struct Expected {
     pub(super) awaited: Awaited,
     /// Whether the client has sent the message, and so gets its answer.
-    is_for_client: bool,
+    pub(super) is_for_client: bool,
 }
 
 impl Expected {
@@ -74,7 +77,7 @@ impl Awaited {
             Self::Bind => b"2",
             Self::Close => b"3",
             Self::Describe(_) => b"Tn",
-            Self::Execute(_) | Self::EndOfCopy => b"CIs",
+            Self::Execute(_) | Self::Domains(_) | Self::EndOfCopy => b"CIs",
             Self::Sync | Self::Query(_) => b"Z",
         }
     }
@@ -112,6 +115,8 @@ impl Answering {
             if next.is_for_client || frame.tag() == b'E' || frame.is_asynchronous() {
                 self.answer.bytes.extend_from_slice(frame.bytes());
                 self.show(&frame, &mut next.awaited).ok_or_else(|| frame.garbled())?;
+            } else if let Awaited::Domains(domains) = &next.awaited {
+                domains.read(&frame);
             }
 
             let is_last = next.awaited.last_tags().contains(&frame.tag());
@@ -209,7 +214,7 @@ impl Answering {
         let mut shown = Vec::new();
         for (at, bytes) in row.into_iter().enumerate() {
             let (name, ty) = columns.get(at).map_or(("?", 0), |(name, ty)| (name, *ty));
-            let cell = values::cell(bytes, values::is_binary(&rows.formats, at), ty);
+            let cell = values::cell(bytes, values::is_binary(&rows.formats, at), ty, &rows.statement.domains);
             shown.push(format!("{name} = {}", values::literal(&cell)));
             self.answer.cells.push(cell);
         }

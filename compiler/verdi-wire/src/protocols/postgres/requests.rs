@@ -1,6 +1,7 @@
 //! What a client sends after its greeting, as requests of at most one statement.
 
 use super::answers::{Awaited, Columns, Due, Expected, Rows};
+use super::domains::{self, Domains};
 use super::frames::{Fields, Frame};
 use super::transactions::{Opening, is_rollback, request_for};
 use super::{own_statement, values};
@@ -24,6 +25,7 @@ pub(super) struct Statement {
     declared: Vec<u32>,
     pub(super) types: RefCell<Vec<u32>>,
     pub(super) columns: RefCell<Columns>,
+    pub(super) domains: Rc<Domains>,
 }
 
 #[derive(Default)]
@@ -47,6 +49,7 @@ pub(super) struct Requests {
     statements: BTreeMap<String, Rc<Statement>>,
     portals: BTreeMap<String, Portal>,
     batch: Batch,
+    domains: Rc<Domains>,
     pub(super) opening: Opening,
     /// The text of the statement that the batch runs, as the client has written it.
     sql: String,
@@ -72,8 +75,11 @@ impl Requests {
                 out.to_server.extend_from_slice(frame.bytes());
                 continue;
             }
-            self.batch.bytes.extend_from_slice(frame.bytes());
             let awaited = self.read(tag, frame.fields()).ok_or_else(|| frame.garbled())?;
+            if let Some(Awaited::Describe(statement)) = &awaited {
+                self.ask_for_domains(statement);
+            }
+            self.batch.bytes.extend_from_slice(frame.bytes());
             self.batch.expected.extend(awaited.map(Expected::of_client));
 
             // In the extended protocol, the server buffers the result of a `COPY`.
@@ -137,13 +143,31 @@ impl Requests {
         }))
     }
 
+    /// Asks for the domains before the client first learns the types of parameters. The query follows a `Parse`
+    /// that has taken a snapshot, so it does not affect the transaction.
+    fn ask_for_domains(&mut self, statement: &Statement) {
+        let follows_parse = self.batch.expected.back().is_some_and(|it| matches!(it.awaited, Awaited::Parse));
+        if self.domains.is_complete() || !follows_parse || !statement.sql.contains("$1") {
+            return;
+        }
+
+        // A `CALL` may be unable to commit after another statement.
+        let verb = verb(&statements(&statement.sql, &[]).concat());
+        if ["SELECT", "INSERT", "UPDATE", "DELETE", "MERGE", "WITH"].contains(&verb.as_str()) {
+            let mut messages = own_statement(domains::QUERY, &mut self.batch.bytes);
+            let [.., execute, _close] = &mut messages;
+            execute.awaited = Awaited::Domains(Rc::clone(&self.domains));
+            self.batch.expected.extend(messages);
+        }
+    }
+
     /// A new statement, with what the server has said about an equal one.
     fn prepare(&self, sql: String, declared: Vec<u32>) -> Statement {
         let is_equal = |it: &&Rc<Statement>| it.declared == declared || *it.types.borrow() == declared;
         let known = self.described.get(&sql).filter(is_equal);
         let types = known.map_or_else(|| RefCell::new(declared.clone()), |it| it.types.clone());
         let columns = known.map(|it| it.columns.clone()).unwrap_or_default();
-        Statement { sql, declared, types, columns }
+        Statement { sql, declared, types, columns, domains: Rc::clone(&self.domains) }
     }
 
     /// The statement that a description will be about. SQL can create statements and portals too.
@@ -165,7 +189,7 @@ impl Requests {
         let formats = fields.list(Fields::short)?;
         let shown = |(at, bytes): (usize, Option<&[u8]>)| {
             let ty = statement.types.borrow().get(at).copied().unwrap_or_default();
-            values::literal(&values::cell(bytes, values::is_binary(&formats, at), ty))
+            values::literal(&values::cell(bytes, values::is_binary(&formats, at), ty, &self.domains))
         };
         let parameters: Vec<String> =
             fields.list(Fields::value)?.into_iter().enumerate().map(shown).collect();

@@ -71,7 +71,9 @@ impl Opening {
             *self = Self::restarted_by("ROLLBACK");
         }
 
-        let has = |is_meant: fn(&Awaited) -> bool| messages.iter().any(|it| is_meant(&it.awaited));
+        let has = |is_meant: fn(&Awaited) -> bool| {
+            messages.iter().any(|it| it.is_for_client && is_meant(&it.awaited))
+        };
         let is_setting = |line: &String| is_begin(line) || verb(line) == "SET";
         let only_sets = !lines.is_empty() && lines.iter().all(is_setting);
         // Neither a portal nor the work of a function call would survive the new beginning.

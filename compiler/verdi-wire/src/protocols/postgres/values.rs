@@ -3,6 +3,7 @@
 mod containers;
 mod times;
 
+use super::domains::Domains;
 use super::frames::Fields;
 use crate::lines::quoted;
 use crate::protocols::{hex, text_of};
@@ -63,14 +64,27 @@ const RANGES: [(u32, u32, u32); 6] = [
 /// Values in more containers are not decoded. Each container can double the length of the text.
 const DEPTH_MAX: usize = 8;
 
+#[derive(Clone, Copy)]
+struct Context<'d> {
+    domains: &'d Domains,
+    /// The number of containers around a value.
+    depth: usize,
+}
+
+impl Context<'_> {
+    fn inside(self) -> Self {
+        Self { depth: self.depth + 1, ..self }
+    }
+}
+
 /// Whether the value at a position is binary. One format stands for all.
 pub(super) fn is_binary(formats: &[u16], at: usize) -> bool {
     formats.get(if formats.len() == 1 { 0 } else { at }) == Some(&1)
 }
 
-pub(super) fn cell(bytes: Option<&[u8]>, is_binary: bool, ty: u32) -> Cell {
+pub(super) fn cell(bytes: Option<&[u8]>, is_binary: bool, ty: u32, domains: &Domains) -> Cell {
     let bytes = bytes?;
-    Some(if is_binary { shown(bytes, ty, 0) } else { text_of(bytes) })
+    Some(if is_binary { shown(bytes, ty, Context { domains, depth: 0 }) } else { text_of(bytes) })
 }
 
 /// A value as it stands in a line.
@@ -82,20 +96,21 @@ pub(super) fn literal(cell: &Cell) -> String {
     }
 }
 
-/// A binary value inside `depth` containers. What cannot be decoded is shown like a `bytea`.
-fn shown(bytes: &[u8], ty: u32, depth: usize) -> String {
-    binary(bytes, ty, depth).unwrap_or_else(|| format!("\\x{}", hex(bytes)))
+/// A binary value as text. What cannot be decoded is shown like a `bytea`.
+fn shown(bytes: &[u8], ty: u32, context: Context<'_>) -> String {
+    binary(bytes, ty, context).unwrap_or_else(|| format!("\\x{}", hex(bytes)))
 }
 
-fn binary(bytes: &[u8], ty: u32, depth: usize) -> Option<String> {
-    if ty == BYTEA || depth > DEPTH_MAX {
+fn binary(bytes: &[u8], ty: u32, context: Context<'_>) -> Option<String> {
+    let ty = context.domains.base(ty);
+    if ty == BYTEA || context.depth > DEPTH_MAX {
         return None;
     }
     if let Some(&(range, _, bound)) =
         RANGES.iter().find(|(range, multirange, _)| ty == *range || ty == *multirange)
     {
         let decode = if ty == range { containers::range } else { containers::multirange };
-        return decode(bytes, bound, depth);
+        return decode(bytes, bound, context);
     }
 
     let mut fields = Fields(bytes);
@@ -133,27 +148,28 @@ fn binary(bytes: &[u8], ty: u32, depth: usize) -> Option<String> {
             let digits: String = bits.bytes().iter().map(|byte| format!("{byte:08b}")).collect();
             digits.get(..bits.len())?.to_owned()
         }
-        RECORD => containers::record(bytes, depth)?,
-        UNKNOWN | FIRST_CUSTOM.. => inferred(bytes, depth)?,
-        _ if containers::is_array(bytes) => containers::array(bytes, depth)?,
+        RECORD => containers::record(bytes, context)?,
+        UNKNOWN | FIRST_CUSTOM.. => inferred(bytes, ty, context)?,
+        _ if containers::is_array(bytes) => containers::array(bytes, context)?,
         _ => printable(bytes)?,
     })
 }
 
-/// A value whose type only the database knows, by its layout. An enum is sent as its label, and a domain like
-/// its base type.
-fn inferred(bytes: &[u8], depth: usize) -> Option<String> {
+/// A value whose type only the database knows, by its layout. An enum is sent as its label.
+fn inferred(bytes: &[u8], ty: u32, context: Context<'_>) -> Option<String> {
     if let Some(text) = printable(bytes) {
         return Some(text);
     }
     if containers::is_array(bytes)
-        && let Some(array) = containers::array(bytes, depth)
+        && let Some(array) = containers::array(bytes, context)
     {
         return Some(array);
     }
 
     let candidates: &[u32] = match (bytes, bytes.len()) {
         ([0 | 1], _) => &[BOOL],
+        // It could be an integer, a float, a date or a time.
+        (_, 4 | 8) if ty != UNKNOWN => return None,
         (_, 2) => &[INT2],
         (_, 4) => &[INT4],
         ([1, rest @ ..], _) if printable(rest).is_some() => &[JSONB],
@@ -162,8 +178,8 @@ fn inferred(bytes: &[u8], depth: usize) -> Option<String> {
     };
     candidates
         .iter()
-        .find_map(|ty| binary(bytes, *ty, depth))
-        .or_else(|| containers::range(bytes, UNKNOWN, depth))
+        .find_map(|ty| binary(bytes, *ty, context))
+        .or_else(|| containers::range(bytes, ty, context))
 }
 
 fn printable(bytes: &[u8]) -> Option<String> {
@@ -220,22 +236,31 @@ fn numeric(mut fields: Fields<'_>) -> Option<String> {
 mod tests {
     use super::*;
 
+    fn decoded(bytes: &[u8], ty: u32) -> String {
+        cell(Some(bytes), true, ty, &Domains::default()).unwrap()
+    }
+
+    #[test]
+    fn a_value_of_an_unknown_domain_is_not_taken_for_an_integer() {
+        assert_eq!(decoded(&[0, 0, 0, 1], FIRST_CUSTOM), "\\x00000001");
+    }
+
     #[test]
     fn a_malformed_value_is_shown_in_hexadecimal() {
         let huge_array = [1, 0, INT4, 0x7fff_ffff, 1].map(u32::to_be_bytes).concat();
         for ty in [DATE, TIMESTAMP, NUMERIC, UUID, INET, VARBIT, RECORD, FIRST_CUSTOM] {
-            assert_eq!(shown(&huge_array, ty, 0), format!("\\x{}", hex(&huge_array)), "{ty}");
+            assert_eq!(decoded(&huge_array, ty), format!("\\x{}", hex(&huge_array)), "{ty}");
         }
     }
 
     #[test]
     fn numbers_read_as_in_text() {
         let numeric = |shorts: &[u16]| {
-            binary(&shorts.iter().flat_map(|it| it.to_be_bytes()).collect::<Vec<_>>(), NUMERIC, 0).unwrap()
+            decoded(&shorts.iter().flat_map(|it| it.to_be_bytes()).collect::<Vec<_>>(), NUMERIC)
         };
         assert_eq!(numeric(&[3, 1, 0x4000, 2, 1, 2345, 6700]), "-12345.67");
         assert_eq!(numeric(&[1, 0xffff, 0, 3, 50]), "0.005");
         assert_eq!(numeric(&[0, 0, 0, 0]), "0");
-        assert_eq!(binary(&(-10_i32).to_be_bytes(), INT4, 0).unwrap(), "-10");
+        assert_eq!(decoded(&(-10_i32).to_be_bytes(), INT4), "-10");
     }
 }

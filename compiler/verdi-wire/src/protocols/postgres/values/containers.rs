@@ -1,7 +1,7 @@
-//! Arrays, records and ranges. `depth` is the number of containers around a value.
+//! Arrays, records and ranges.
 
 use super::super::frames::Fields;
-use super::shown;
+use super::{Context, shown};
 use fallible_iterator::FallibleIterator;
 use postgres_protocol::types::{self, ArrayDimension, Range, RangeBound};
 
@@ -13,13 +13,13 @@ pub(super) fn is_array(bytes: &[u8]) -> bool {
     matches!(bytes, [0, 0, 0, 0..=DIMENSIONS_MAX, 0, 0, 0, 0 | 1, _, _, _, _, ..])
 }
 
-pub(super) fn array(bytes: &[u8], depth: usize) -> Option<String> {
+pub(super) fn array(bytes: &[u8], context: Context<'_>) -> Option<String> {
     let array = types::array_from_sql(bytes).ok()?;
     let dimensions: Vec<ArrayDimension> = array.dimensions().collect().ok()?;
     let mut values = array.values();
     let mut items = Vec::new();
     while let Some(value) = values.next().ok()? {
-        items.push(match value.map(|bytes| shown(bytes, array.element_type(), depth + 1)) {
+        items.push(match value.map(|bytes| shown(bytes, array.element_type(), context.inside())) {
             None => "NULL".to_owned(),
             Some(text) if text.eq_ignore_ascii_case("NULL") => format!("\"{text}\""),
             Some(text) => element(text, "{}", "\\\""),
@@ -43,19 +43,19 @@ pub(super) fn array(bytes: &[u8], depth: usize) -> Option<String> {
     Some(format!("{}={}", dimensions.iter().map(bounds).collect::<String>(), items.concat()))
 }
 
-pub(super) fn record(bytes: &[u8], depth: usize) -> Option<String> {
+pub(super) fn record(bytes: &[u8], context: Context<'_>) -> Option<String> {
     let mut fields = Fields(bytes);
     let mut items = Vec::new();
     for _ in 0..fields.long()? {
         let ty = fields.long()?;
-        let item = fields.value()?.map(|bytes| element(shown(bytes, ty, depth + 1), "()", "\"\""));
+        let item = fields.value()?.map(|bytes| element(shown(bytes, ty, context.inside()), "()", "\"\""));
         items.push(item.unwrap_or_default());
     }
     fields.0.is_empty().then(|| format!("({})", items.join(",")))
 }
 
 /// `ty` is the type of the bounds.
-pub(super) fn range(bytes: &[u8], ty: u32, depth: usize) -> Option<String> {
+pub(super) fn range(bytes: &[u8], ty: u32, context: Context<'_>) -> Option<String> {
     let Range::Nonempty(lower, upper) = types::range_from_sql(bytes).ok()? else {
         return Some("empty".to_owned());
     };
@@ -63,7 +63,7 @@ pub(super) fn range(bytes: &[u8], ty: u32, depth: usize) -> Option<String> {
     let close = if matches!(upper, RangeBound::Inclusive(_)) { ']' } else { ')' };
     let text = |bound: RangeBound<Option<&[u8]>>| match bound {
         RangeBound::Inclusive(Some(bytes)) | RangeBound::Exclusive(Some(bytes)) => {
-            element(shown(bytes, ty, depth + 1), "()[]", "\"\"")
+            element(shown(bytes, ty, context.inside()), "()[]", "\"\"")
         }
         _ => String::new(),
     };
@@ -71,11 +71,11 @@ pub(super) fn range(bytes: &[u8], ty: u32, depth: usize) -> Option<String> {
 }
 
 /// `ty` is the type of the bounds.
-pub(super) fn multirange(bytes: &[u8], ty: u32, depth: usize) -> Option<String> {
+pub(super) fn multirange(bytes: &[u8], ty: u32, context: Context<'_>) -> Option<String> {
     let mut fields = Fields(bytes);
     let mut ranges = Vec::new();
     for _ in 0..fields.long()? {
-        ranges.push(range(fields.value()??, ty, depth)?);
+        ranges.push(range(fields.value()??, ty, context)?);
     }
     Some(format!("{{{}}}", ranges.join(",")))
 }

@@ -10,10 +10,9 @@ from web import VARIANT, Message, serve
 
 TYPES = """
 CREATE TYPE mood AS ENUM ('sad', 'so so');
-CREATE DOMAIN amount AS int;
 CREATE DOMAIN price AS numeric;
 CREATE DOMAIN day AS date;
-CREATE TYPE entry AS (m mood, n amount, p price);
+CREATE TYPE entry AS (m mood, n int, p price);
 CREATE TYPE letters AS RANGE (subtype = text);
 SET TimeZone = UTC
 """
@@ -47,7 +46,7 @@ ARRAY[ROW(NULL::int, ''::text, ROW('a"\'::text, ARRAY[1, 2]))]
 'so so'::mood
 '{sad,so so}'::mood[]
 '2000-01-03'::day
-'{0,-7}'::amount[]
+'{0.5,-7}'::price[]
 '(sad,3,1.50)'::entry
 '[a,b)'::letters
 """.strip().splitlines()
@@ -73,7 +72,7 @@ def formats(_: Message) -> tuple[int, str]:
 def statements(_: Message) -> tuple[int, str]:
     with psycopg.connect(os.environ["DB"]) as db:
         db.execute("SELECT %b AS day", [datetime.date(2000, 1, 2)])
-        db.execute("SELECT n-1, n-%s FROM abs(3) AS n", [-2])
+        db.execute("SELECT n-1, n-%s FROM abs(1+2) AS n", [-2])
         for n in range(13):
             db.execute(f"SAVEPOINT s_x{n}")
         db.execute("SELECT pg_advisory_xact_lock(1)")

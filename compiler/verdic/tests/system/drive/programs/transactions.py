@@ -19,7 +19,8 @@ SCRIPTS = {
 }
 
 db = Connection()
-db.query("CREATE TEMP TABLE t (n float8)")
+db.query("CREATE DOMAIN pg_temp.size AS float8; CREATE DOMAIN pg_temp.width AS pg_temp.size")
+db.query("CREATE TEMP TABLE t (n pg_temp.width)")
 db.query("CREATE PROCEDURE pg_temp.p() LANGUAGE plpgsql AS 'BEGIN COMMIT; END'")
 
 
