@@ -345,10 +345,14 @@ impl<'p, 'l> Search<'p, 'l, '_> {
             return values;
         }
 
+        // A generated value can be an expression, such as `1700000000+60`.
+        let is_generated = matches!(self.items[item].kind, ItemKind::Hole(Hole::Generated(..)));
         for end in at + 1..=letters.len().min(at + VALUE_MAX) {
             // `n {change}` finds -1 in `n -1`.
             let is_sign = end == at + 1 && matches!(letters[at].sign, '+' | '-');
-            let next = letters.get(end).filter(|next| !next.is_apart && (is_sign || !is_at_operator(end)));
+            let next = letters
+                .get(end)
+                .filter(|next| !next.is_apart && (is_sign || is_generated || !is_at_operator(end)));
             let is_string = values[..strings_here].iter().any(|(known, _)| *known == end);
             if !is_string && (!must_close || next.is_none_or(|next| CLOSERS.contains(&next.sign))) {
                 values.push((end, Found::Bare(self.line.slice(at..end))));
