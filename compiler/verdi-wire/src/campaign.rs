@@ -175,6 +175,9 @@ impl<'a, 'w> Campaign<'a, 'w> {
                         _ => error,
                     }));
                 }
+                if matches!(record.end, Err(Halt::Differs(_))) {
+                    self.network.hub.note_difference();
+                }
                 return record;
             }
 

@@ -15,6 +15,7 @@ mod restore;
 mod search_path;
 mod servers;
 mod socket;
+mod spares;
 mod start;
 mod writes;
 
@@ -31,11 +32,12 @@ use crate::term::Term;
 use crate::watch::{Halt, Watch};
 use address::{Account, Address};
 use anyhow::{Context, anyhow, ensure};
+use backup::Monitor;
 use databases::Target;
 use link::{Link, Origin};
 use mio::net::TcpListener;
 use mio::{Events, Interest, Poll, Token};
-use precautions::Precaution;
+use precautions::{CallWarnings, Precaution};
 use process::{Orphanage, Process};
 use restore::{History, Saved};
 use search_path::{SearchPath, Settings};
@@ -110,6 +112,11 @@ pub(crate) struct Hub<'a> {
     databases: BTreeMap<NodeId, Target>,
     /// The precautions that have been taken, each with its server and database.
     precautions: BTreeSet<(NodeId, String, Precaution)>,
+    call_warnings: BTreeMap<(NodeId, String), CallWarnings>,
+    /// The latest binary value in a mapped line of the current run that could not be decoded.
+    undecoded: Option<String>,
+    /// Such a value from a run that differed from the model.
+    suspect_value: Option<String>,
     history: History,
     search_paths: BTreeMap<LinkId, SearchPath>,
     /// The servers whose database the current run has found, so that it has begun without their reset.
@@ -154,6 +161,8 @@ pub(crate) struct Network<'a, 'w> {
     /// The settings of processes that have been compared with the driver's, by server.
     compared_settings: BTreeSet<(NodeId, Settings)>,
     saved: Vec<Saved>,
+    /// One for each server and database whose scripts have not left it so far.
+    monitors: Vec<(NodeId, String, Monitor)>,
     /// The servers for which a `state` rule was skipped, because their database was not known yet.
     unread: BTreeSet<NodeId>,
     /// The scripts of each server of Redis.
@@ -264,6 +273,9 @@ impl<'a, 'w> Network<'a, 'w> {
             is_recording: options.record,
             databases: BTreeMap::new(),
             precautions: BTreeSet::new(),
+            call_warnings: BTreeMap::new(),
+            undecoded: None,
+            suspect_value: None,
             history: History::default(),
             search_paths: BTreeMap::new(),
             late_resets: BTreeSet::new(),
@@ -292,6 +304,7 @@ impl<'a, 'w> Network<'a, 'w> {
             logins: BTreeMap::new(),
             compared_settings: BTreeSet::new(),
             saved: Vec::new(),
+            monitors: Vec::new(),
             unread: BTreeSet::new(),
             scripts: scripts(rules, options.record),
             refusal: None,

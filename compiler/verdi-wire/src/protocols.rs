@@ -62,6 +62,8 @@ pub(crate) struct Request {
     pub(crate) line: Option<String>,
     /// The headers of an HTTP request that patterns may match.
     pub(crate) headers: Vec<(String, String)>,
+    /// The start of a binary value in its line that could not be decoded.
+    pub(crate) undecoded: Option<String>,
     pub(crate) boundaries: Boundaries,
     /// Whether it only asks the server to close the connection.
     pub(crate) is_farewell: bool,
@@ -103,6 +105,8 @@ pub(crate) struct Answer {
     pub(crate) cells: Vec<Cell>,
     /// The headers of an HTTP response that patterns may match.
     pub(crate) headers: Vec<(String, String)>,
+    /// The start of a binary value in its line that could not be decoded.
+    pub(crate) undecoded: Option<String>,
     pub(crate) outcome: Outcome,
     pub(crate) is_error: bool,
     /// Whether the connection ends with it.

@@ -304,8 +304,11 @@ impl<'p, 'l> Search<'p, 'l, '_> {
         })
     }
 
+    /// Matches `...`, which never skips the sign of a number without its digits.
     fn skips(&mut self, item: usize, at: usize) -> bool {
-        let found = (at..self.hopeless_from[item]).find(|end| self.matches(item + 1, *end));
+        let found = (at..self.hopeless_from[item]).find(|end| {
+            (*end == at || self.joint(*end) != Some(Joint::Sign)) && self.matches(item + 1, *end)
+        });
         self.hopeless_from[item] = self.hopeless_from[item].min(at);
         self.skipped.extend(found.map(|end| at..end));
         found.is_some()
@@ -412,6 +415,10 @@ mod tests {
             ("a~->>~%", "a~->>~'k'", "k", true),
             ("... 1", "n~=~-~1", "", false),
             ("... %", "n~=~-~1", "1", false),
+            ("... %", "n~-1", "1", false),
+            ("... %", "n~-1", "-1", true),
+            ("... %", "n~- 1", "1", true),
+            ("n = % ...", "n~=~1~+~n", "1", true),
             ("n = %", "n~=~n~-~1", "n-1", false),
             ("a = 'x - y'", "a~=~'x-y'", "", false),
             ("a = % ...", "a~=~'2000-01-02'", "2000", false),
@@ -425,6 +432,12 @@ mod tests {
                 }
             }
         }
+    }
+
+    #[test]
+    fn a_negated_parameter_keeps_its_sign() {
+        let line = Line::new("n = - 1".to_owned());
+        assert!(!pattern_in(Dialect::Sql, "... 1").reads(&line));
     }
 
     #[test]

@@ -25,7 +25,7 @@ pub(crate) struct Line {
 pub(super) enum Joint {
     /// Before or after an operator.
     Operator,
-    /// Between a number and its minus sign.
+    /// Between a number and its minus sign, or any minus that touches it.
     Sign,
 }
 
@@ -87,7 +87,8 @@ impl Line {
             let mut joints = vec![None; self.letters.len() + 1];
             for (at, pair) in (1_usize..).zip(tokens.windows(2)) {
                 let letter = self.letters.partition_point(|letter| letter.at < offsets[at]);
-                if is_negative(&tokens, at) {
+                let touches_minus = pair[1].is_number() && self.text[..offsets[at]].ends_with('-');
+                if touches_minus || is_negative(&tokens, at) {
                     joints[letter] = Some(Joint::Sign);
                 } else if is_negative(&tokens, at + 1) && !pair[0].is_operator() {
                     // A value such as `[1,-2]` goes on.

@@ -6,10 +6,10 @@
 mod postgres;
 mod redis;
 
-pub(super) use redis::databases as redis_databases;
+pub(super) use redis::{Monitor, databases as redis_databases};
 
 use super::address::Account;
-use super::writes::Changes;
+use super::writes::{Changes, Functions};
 use anyhow::{Result, ensure};
 use std::net::{SocketAddr, TcpStream};
 use std::time::Duration;
@@ -44,6 +44,11 @@ pub(super) trait Backup {
     /// Whether the original has a table, a schema or another object of this name.
     fn has_object(&self, _name: &str) -> bool {
         false
+    }
+
+    /// The stored functions of the original.
+    fn functions(&self) -> Option<&Functions> {
+        None
     }
 
     /// Begins to watch which tables change.

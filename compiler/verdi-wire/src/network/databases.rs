@@ -8,7 +8,7 @@
 
 use super::address::Account;
 use super::link::Link;
-use super::precautions::{Precaution, precautions};
+use super::precautions::Precaution;
 use super::servers::Query;
 use super::{Hub, LinkId, Network};
 use crate::protocols::redis;
@@ -52,10 +52,8 @@ impl Hub<'_> {
         let database = exchange.database.clone()?;
 
         let line = exchange.line.as_ref().map_or("", |line| line.text.as_str());
-        for precaution in precautions(self.rules.nodes[link.service].protocol(), line) {
-            if !self.precautions.contains(&(link.service, database.clone(), precaution.clone())) {
-                return Some((database, Demand::Precaution(precaution)));
-            }
+        if let Some(precaution) = self.next_precaution(link.service, &database, line) {
+            return Some((database, Demand::Precaution(precaution)));
         }
 
         let Target::Pending(pending) = self.databases.get(&link.service)? else { return None };
@@ -79,6 +77,11 @@ impl Hub<'_> {
         {
             pending.visited.extend(exchange.database.clone());
         }
+    }
+
+    /// Notes that the current run differs from the model.
+    pub(crate) fn note_difference(&mut self) {
+        self.suspect_value = self.undecoded.take().or(self.suspect_value.take());
     }
 
     /// The error for a run that has failed after it used a database without its reset. The failure may be no fault of the program.
@@ -288,6 +291,9 @@ impl Network<'_, '_> {
     /// Says which rules were left out for lack of a database, and which tables have changed without a rule.
     pub(crate) fn warnings(&self) -> Vec<String> {
         let mut warnings = self.hub.history.warnings.clone();
+        warnings.extend(self.hub.suspect_value.iter().map(|value| {
+            format!("the binary value `{value}` was not decoded, which may explain the difference; cast it to `text` or to its base type in the statement")
+        }));
         for (server, scripts) in &self.scripts {
             warnings.extend(scripts.borrow().warning(self.hub.rules.name(*server)));
         }

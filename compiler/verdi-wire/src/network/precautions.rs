@@ -1,11 +1,12 @@
 //! What has to happen before a request may reach a database: a backup, or else a warning.
 
-use super::Network;
-use super::backup::{Source, redis_databases};
+use super::backup::{Backup, Source, redis_databases};
 use super::restore::Saved;
-use super::writes::names;
+use super::writes::{Functions, calls, names};
+use super::{Hub, Network};
 use crate::lines::sql::{Token, statements, tokens};
 use crate::rules::NodeId;
+use std::collections::{BTreeMap, BTreeSet};
 use verdi_hir::hir::Protocol;
 
 /// The commands of Redis that reach beyond the database of their connection.
@@ -20,23 +21,37 @@ pub(super) enum Precaution {
     BackUp,
     /// Back up every database of the server.
     BackUpAll,
-    /// Warn if that covers keys which the program may never touch.
-    WarnOfOtherKeys,
+    /// Copy every database of the server, in case a script leaves its own.
+    WatchScripts,
     /// Warn if an object of this name is older than the drive, because the request alters or drops it.
     WarnOfObject(String),
     /// Warn that the request drops this database.
     WarnOfDatabase(String),
 }
 
-/// The precautions for a request, in order.
-pub(super) fn precautions(protocol: Protocol, line: &str) -> Vec<Precaution> {
+/// The precautions for a call of each stored function that alters or drops something.
+pub(super) type CallWarnings = BTreeMap<String, BTreeSet<Precaution>>;
+
+impl Hub<'_> {
+    /// The first precaution for a request that has not been taken.
+    pub(super) fn next_precaution(&self, server: NodeId, database: &str, line: &str) -> Option<Precaution> {
+        let mut needed = precautions(self.rules.nodes[server].protocol(), line);
+        if let Some(warnings) = self.call_warnings.get(&(server, database.to_owned())) {
+            needed.extend(calls(line).filter_map(|name| warnings.get(&name)).flatten().cloned());
+        }
+        needed.into_iter().find(|it| !self.precautions.contains(&(server, database.to_owned(), it.clone())))
+    }
+}
+
+/// The precautions that the text of a request calls for, in order.
+fn precautions(protocol: Protocol, line: &str) -> Vec<Precaution> {
     let mut needed = vec![Precaution::BackUp];
     if protocol != Protocol::Redis {
         needed.extend(schema_warnings(line));
-    } else if commands(line).any(is_unseen_script) {
-        needed.extend([Precaution::WarnOfOtherKeys, Precaution::BackUpAll]);
     } else if crosses_databases(line) {
         needed.push(Precaution::BackUpAll);
+    } else if commands(line).any(|command| ["eval", "evalsha", "fcall"].contains(&verb(command).as_str())) {
+        needed.push(Precaution::WatchScripts);
     }
     needed
 }
@@ -49,48 +64,47 @@ fn commands(line: &str) -> impl Iterator<Item = &str> {
     line.splitn(if verb(line) == "multi;" { usize::MAX } else { 1 }, ';')
 }
 
-/// Whether a command runs code that only the server knows.
-fn is_unseen_script(command: &str) -> bool {
-    let is_hash = |word: &str| word.len() == 40 && word.bytes().all(|byte| byte.is_ascii_hexdigit());
-    match verb(command).as_str() {
-        "eval" => command.split_whitespace().nth(1).is_some_and(is_hash),
-        name => ["evalsha", "fcall"].contains(&name),
-    }
-}
-
-fn crosses_databases(line: &str) -> bool {
+pub(super) fn crosses_databases(line: &str) -> bool {
     commands(line).any(|command| match verb(command).as_str() {
-        "eval" => script_crosses_databases(&line.to_lowercase()),
         "copy" => names(command).iter().any(|word| word == "db"),
         name => CROSSING_COMMANDS.contains(&name),
     })
 }
 
-/// A script has the name of a command in a string, or gets it as an argument.
-fn script_crosses_databases(line: &str) -> bool {
-    let arguments = line.rsplit('\'').next().unwrap_or_default().split([' ', ';']);
-    let words: Vec<&str> = line.split(['\'', '"', '\\']).chain(arguments).collect();
-    CROSSING_COMMANDS.iter().any(|name| words.contains(name))
-        || words.contains(&"copy") && words.contains(&"db")
-}
-
 fn schema_warnings(line: &str) -> Vec<Precaution> {
     let mut warnings = Vec::new();
     for statement in statements(line, &[]) {
-        if verb(&statement) != "do" {
-            warnings.extend(statement_warnings(&keywords(&statement)));
-            continue;
-        }
+        let words = keywords(&statement);
+        let words: Vec<&str> = words.iter().map(String::as_str).collect();
+        warnings.extend(statement_warnings(&words));
 
-        // In a block, a statement may follow any word, or stand in a string.
-        for token in tokens(&statement) {
-            let Token::Text(code) = token else { continue };
-            for words in code.split(';').map(keywords) {
-                warnings.extend((0..words.len()).flat_map(|at| statement_warnings(&words[at..])));
+        // The backup does not know a new function, so its calls will have no warning.
+        if let ["do", ..]
+        | ["create", "function" | "procedure", ..]
+        | ["create", "or", "replace", "function" | "procedure", ..] = words.as_slice()
+        {
+            for token in tokens(&statement) {
+                let Token::Text(code) = token else { continue };
+                warnings.extend(code_warnings(&code));
             }
         }
     }
     warnings
+}
+
+/// In a block or a function, a statement may follow any word, or stand in a string.
+fn code_warnings(code: &str) -> BTreeSet<Precaution> {
+    let mut warnings = BTreeSet::new();
+    for words in code.split(';').map(keywords) {
+        let words: Vec<&str> = words.iter().map(String::as_str).collect();
+        warnings.extend((0..words.len()).flat_map(|at| statement_warnings(&words[at..])));
+    }
+    warnings
+}
+
+fn call_warnings(functions: &Functions) -> CallWarnings {
+    let all = functions.names().map(|name| (name.clone(), code_warnings(&functions.code_of(name))));
+    all.filter(|(_, warnings)| !warnings.is_empty()).collect()
 }
 
 /// The words of a statement, without the optional ones that precede the name of its object.
@@ -100,10 +114,9 @@ fn keywords(statement: &str) -> Vec<String> {
     words
 }
 
-fn statement_warnings(words: &[String]) -> Vec<Precaution> {
-    let words: Vec<&str> = words.iter().map(String::as_str).collect();
+fn statement_warnings(words: &[&str]) -> Vec<Precaution> {
     let is_lasting = |word: &&str| LASTING_ACTIONS.split(' ').any(|action| action == *word);
-    let objects: &[&str] = match words.as_slice() {
+    let objects: &[&str] = match words {
         ["drop", "database", name, ..] => return vec![Precaution::WarnOfDatabase((*name).to_owned())],
         ["drop", "table" | "schema" | "view" | "index" | "sequence" | "type", objects @ ..] => objects,
         ["drop" | "refresh", _, name, ..]
@@ -133,6 +146,7 @@ impl Network<'_, '_> {
                     database: database.clone(),
                     backup: Some(backup),
                     rewinds: false,
+                    is_spare: false,
                 });
                 self.take_precaution(server, &database, Precaution::BackUp);
             }
@@ -147,7 +161,13 @@ impl Network<'_, '_> {
 
         let name = self.hub.rules.name(server);
         match precaution {
-            Precaution::BackUp => self.back_up(server, database),
+            Precaution::BackUp => {
+                self.back_up(server, database);
+                if let Some(functions) = self.backup_of(server, database).and_then(Backup::functions) {
+                    let warnings = call_warnings(functions);
+                    self.hub.call_warnings.insert((server, database.to_owned()), warnings);
+                }
+            }
             Precaution::BackUpAll => match redis_databases(&self.source(server, database)) {
                 Ok(all) => {
                     for (other, _) in all {
@@ -158,17 +178,9 @@ impl Network<'_, '_> {
                     self.watch.warn(&format!("`drive` cannot restore the databases of `{name}`: {error:#}"));
                 }
             },
-            Precaution::WarnOfOtherKeys => {
-                let all = redis_databases(&self.source(server, database)).unwrap_or_default();
-                if all.iter().any(|(other, has_keys)| *has_keys && self.saved_at(server, other).is_none()) {
-                    self.watch.warn(&format!(
-                        "`drive` cannot read a script, so it will restore all databases of `{name}`; that undoes what other clients write there meanwhile"
-                    ));
-                }
-            }
+            Precaution::WatchScripts => self.watch_scripts(server, database),
             Precaution::WarnOfObject(object) => {
-                let backup = self.saved_at(server, database).and_then(|at| self.saved[at].backup.as_ref());
-                if backup.is_some_and(|backup| backup.has_object(&object)) {
+                if self.backup_of(server, database).is_some_and(|backup| backup.has_object(&object)) {
                     self.watch.warn(&format!(
                         "a statement is about to alter or drop `{object}` in the database `{database}` of `{name}`; `drive` can restore the rows of tables, but not definitions or views"
                     ));
@@ -185,6 +197,7 @@ impl Network<'_, '_> {
         let rewinds = rules.nodes[server].mapped.resets.is_empty();
         if let Some(at) = self.saved_at(server, database) {
             self.saved[at].rewinds |= rewinds;
+            self.saved[at].is_spare = false;
             return;
         }
 
@@ -196,7 +209,13 @@ impl Network<'_, '_> {
                 "`drive` cannot restore the database `{database}` of `{name}`: {error:#}; changes will stay{runs}"
             ));
         }
-        self.saved.push(Saved { server, database: database.to_owned(), backup: backup.ok(), rewinds });
+        self.saved.push(Saved {
+            server,
+            database: database.to_owned(),
+            backup: backup.ok(),
+            rewinds,
+            is_spare: false,
+        });
     }
 
     /// The position of a database among those that are saved. Nodes at one address share their databases.
@@ -205,7 +224,11 @@ impl Network<'_, '_> {
         self.saved.iter().position(|it| addresses[it.server] == addresses[server] && it.database == database)
     }
 
-    fn source(&self, server: NodeId, database: &str) -> Source {
+    fn backup_of(&self, server: NodeId, database: &str) -> Option<&dyn Backup> {
+        self.saved[self.saved_at(server, database)?].backup.as_deref()
+    }
+
+    pub(super) fn source(&self, server: NodeId, database: &str) -> Source {
         let mut account = self.accounts.get(&server).cloned().unwrap_or_else(|| self.likely_account(server));
         account.user = account.user.or_else(|| self.logins.get(&server)?.user.clone());
         let socket = self.servers[&server].socket;
@@ -219,9 +242,8 @@ mod tests {
 
     #[test]
     fn a_script_may_hide_its_commands() {
-        let hash = format!("EVAL {} 0", "a".repeat(40));
-        for line in [hash.as_str(), "MULTI; FCALL f 0; EXEC", "EVAL 'r(ARGV[1], 3)' 0 SELECT"] {
-            assert!(precautions(Protocol::Redis, line).contains(&Precaution::BackUpAll), "{line}");
+        for line in ["MULTI; FCALL f 0; EXEC", "EVAL 'return 1' 0"] {
+            assert!(precautions(Protocol::Redis, line).contains(&Precaution::WatchScripts), "{line}");
         }
     }
 
@@ -231,6 +253,7 @@ mod tests {
             "/* reset */ DROP TABLE old",
             "DO $$ BEGIN\nDROP TABLE old; END $$",
             "CREATE OR REPLACE VIEW old AS SELECT 1",
+            "CREATE PROCEDURE p() LANGUAGE sql AS 'DROP TABLE old'",
             "REFRESH MATERIALIZED VIEW old",
             "ALTER TABLE old ADD PRIMARY KEY (n)",
             "ALTER TABLE parts ATTACH PARTITION old DEFAULT",
@@ -242,7 +265,7 @@ mod tests {
 
     #[test]
     fn only_commands_cross_databases() {
-        for line in ["flushall", "MULTI; SELECT 1; EXEC", "COPY a b DB 1", "EVAL 'redis.call(\"MOVE\")' 0"] {
+        for line in ["flushall", "MULTI; SELECT 1; EXEC", "COPY a b DB 1"] {
             assert!(crosses_databases(line), "{line}");
         }
         for line in ["SET a 'b; select 1'", "COPY a b", "EVAL 'return select(1, 2)' 0"] {

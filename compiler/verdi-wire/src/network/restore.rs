@@ -23,6 +23,8 @@ pub(super) struct Saved {
     pub(super) backup: Option<Box<dyn Backup>>,
     /// Whether it is restored before each run.
     pub(super) rewinds: bool,
+    /// Whether it was only copied in case a script reaches it. It is not restored then.
+    pub(super) is_spare: bool,
 }
 
 /// What the runs have done to data.
@@ -94,6 +96,8 @@ impl Network<'_, '_> {
     }
 
     pub(super) fn end_run(&mut self) {
+        self.hub.undecoded = None;
+        self.follow_scripts();
         if std::mem::take(&mut self.hub.history.is_in_run) {
             for backup in self.saved.iter_mut().filter_map(|saved| saved.backup.as_mut()) {
                 let _ = backup.end_run();
@@ -122,8 +126,9 @@ impl Network<'_, '_> {
 
     /// Makes what processes have written while they started part of the state in which runs begin.
     pub(super) fn mark_start(&mut self) -> Result<(), Halt> {
+        self.follow_scripts();
         if self.hub.history.runs == 0 {
-            let with_reset = self.saved.iter_mut().filter(|saved| !saved.rewinds);
+            let with_reset = self.saved.iter_mut().filter(|saved| !saved.rewinds && !saved.is_spare);
             for backup in with_reset.filter_map(|saved| saved.backup.as_mut()) {
                 // With a `reset`, the start is only the fallback after a migration.
                 let _ = backup.mark_start();
@@ -192,6 +197,8 @@ impl Network<'_, '_> {
     pub(crate) fn close(&mut self) {
         self.end_writers();
         self.end_run();
+        self.monitors.clear();
+        self.saved.retain(|saved| !saved.is_spare);
 
         for Saved { server, database, backup, .. } in std::mem::take(&mut self.saved) {
             let Some(mut backup) = backup else { continue };

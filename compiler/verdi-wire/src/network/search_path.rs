@@ -21,18 +21,46 @@ pub(super) struct Settings {
 #[derive(Default)]
 pub(super) struct SearchPath {
     current: Option<String>,
-    /// The value once the transaction has ended.
+    /// The value after a commit.
+    session: Option<String>,
+    /// The value after a rollback, if the commits that were sent succeed.
+    committed: Option<String>,
+    /// The value after a rollback, if they fail.
+    confirmed: Option<String>,
+    savepoints: Vec<Savepoint>,
+}
+
+struct Savepoint {
+    name: Token,
+    current: Option<String>,
     session: Option<String>,
 }
 
 impl SearchPath {
+    /// Follows a request that goes to the server.
     pub(super) fn follow(&mut self, line: &str) {
         let mut tokens = tokens(line);
         tokens.retain(|token| !token.is_blank());
         for statement in tokens.split(|token| *token == Token::Sign(';')) {
             let [verb, rest @ ..] = statement else { continue };
-            if verb.is_among("COMMIT END ROLLBACK ABORT") && !rest.iter().any(|it| it.is_among("TO")) {
-                self.current.clone_from(&self.session);
+            let name = rest.last().unwrap_or(verb);
+            if verb.is_among("COMMIT END") {
+                self.end_with(self.session.clone());
+            } else if verb.is_among("SAVEPOINT") {
+                self.savepoints.push(Savepoint {
+                    name: name.clone(),
+                    current: self.current.clone(),
+                    session: self.session.clone(),
+                });
+            } else if verb.is_among("RELEASE") {
+                self.savepoints.truncate(self.savepoint(name).unwrap_or(usize::MAX));
+            } else if verb.is_among("ROLLBACK") && rest.iter().any(|it| it.is_among("TO")) {
+                let Some(at) = self.savepoint(name) else { continue };
+                self.current.clone_from(&self.savepoints[at].current);
+                self.session.clone_from(&self.savepoints[at].session);
+                self.savepoints.truncate(at + 1);
+            } else if verb.is_among("ROLLBACK ABORT") {
+                self.end_with(self.committed.clone());
             } else if let Some((path, is_local)) = assignment(verb, rest) {
                 if !is_local {
                     self.session.clone_from(&path);
@@ -40,6 +68,32 @@ impl SearchPath {
                 self.current = path;
             }
         }
+    }
+
+    /// Follows the answer to a request. `is_over` says that no transaction is open afterwards.
+    pub(super) fn confirm(&mut self, is_error: bool, is_over: bool) {
+        if is_error {
+            self.committed.clone_from(&self.confirmed);
+        }
+        if is_over {
+            self.end_with(if is_error { self.committed.clone() } else { self.session.clone() });
+        }
+        self.confirmed.clone_from(&self.committed);
+    }
+
+    fn savepoint(&self, name: &Token) -> Option<usize> {
+        let is_meant = |it: &Savepoint| match name {
+            Token::Word(word) => it.name.is_among(word),
+            quoted => it.name == *quoted,
+        };
+        self.savepoints.iter().rposition(is_meant)
+    }
+
+    fn end_with(&mut self, path: Option<String>) {
+        self.current.clone_from(&path);
+        self.session.clone_from(&path);
+        self.committed = path;
+        self.savepoints.clear();
     }
 }
 
@@ -158,6 +212,16 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_failed_commit_undoes_the_path() {
+        let mut path = SearchPath::default();
+        path.follow("SET search_path = 'a'");
+        path.confirm(false, true);
+        path.follow("SET search_path = 'b'; COMMIT");
+        path.confirm(true, true);
+        assert_eq!(path.current.as_deref(), Some("\"a\""));
+    }
+
+    #[test]
     fn the_path_follows_the_statements() {
         let mut path = SearchPath::default();
         for (line, expected) in [
@@ -165,6 +229,8 @@ mod tests {
             ("SELECT set_config('search_path', 'b', false)", Some("b")),
             ("SET LOCAL SCHEMA 'c'; ROLLBACK TO s", Some("\"c\"")),
             ("COMMIT; SET timezone = 'UTC'", Some("b")),
+            ("SET search_path = d; ROLLBACK", Some("b")),
+            ("SAVEPOINT s; SET search_path = d; SAVEPOINT s; RELEASE s; ROLLBACK TO S", Some("b")),
             ("DISCARD ALL", None),
         ] {
             path.follow(line);

@@ -2,7 +2,6 @@
 
 use super::address::Account;
 use super::link::{Link, Origin};
-use super::precautions::precautions;
 use super::{LinkId, Network};
 use crate::lines::fill::Filled;
 use crate::lines::shape::abbreviated;
@@ -118,7 +117,7 @@ impl Network<'_, '_> {
     /// Runs the request of a rule, once the data that it may change is backed up.
     pub(super) fn query(&mut self, server: NodeId, database: &str, query: &Query) -> Result<Answer, Halt> {
         let link = self.session(server, database)?;
-        for precaution in precautions(self.hub.rules.nodes[server].protocol(), &query.shown) {
+        while let Some(precaution) = self.hub.next_precaution(server, database, &query.shown) {
             self.take_precaution(server, database, precaution);
         }
         self.query_on(link, query)

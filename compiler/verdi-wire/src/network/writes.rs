@@ -9,9 +9,12 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) struct Changes {
     /// Each changed table, with the names through which a statement can write to it.
     pub(super) tables: BTreeMap<String, Vec<String>>,
-    /// The name and the body of each function that may write.
-    pub(super) functions: Vec<[String; 2]>,
+    pub(super) functions: Functions,
 }
+
+/// The bodies of the functions that may write, by their names in lower case.
+#[derive(Default)]
+pub(super) struct Functions(BTreeMap<String, String>);
 
 /// What the SQL statements of all runs have named.
 #[derive(Default)]
@@ -34,7 +37,7 @@ impl Statements {
         let mut warnings = Vec::new();
         let mut explained = changes.tables_among(&self.targets);
         for function in &self.unmapped_calls {
-            let written = changes.tables_among(&targets(&changes.code_of(function)));
+            let written = changes.tables_among(&targets(&changes.functions.code_of(function)));
             if !written.is_empty() {
                 let list = written.join(", ");
                 warnings.push(format!("no rule maps a call of {function}(), which writes to {list}"));
@@ -43,7 +46,7 @@ impl Statements {
         }
 
         for function in &self.mapped_calls {
-            let code = changes.code_of(function);
+            let code = changes.functions.code_of(function);
             // A statement that the function puts together may write to any table.
             if names(&code).iter().any(|word| word == "execute") {
                 return warnings;
@@ -67,7 +70,7 @@ impl Changes {
     /// Whether a statement, or a function that it calls, writes to a changed table.
     pub(super) fn may_come_from(&self, sql: &str) -> bool {
         let writes = |code: &str| !self.tables_among(&targets(code)).is_empty();
-        writes(sql) || calls(sql).any(|function| writes(&self.code_of(&function)))
+        writes(sql) || calls(sql).any(|function| writes(&self.functions.code_of(&function)))
     }
 
     fn tables_among(&self, targets: &BTreeSet<String>) -> Vec<&str> {
@@ -75,15 +78,29 @@ impl Changes {
         let tables = self.tables.iter().filter(|(_, aliases)| aliases.iter().any(is_target));
         tables.map(|(table, _)| table.as_str()).collect()
     }
+}
+
+impl Functions {
+    pub(super) fn new(names_and_bodies: Vec<[String; 2]>) -> Self {
+        let mut functions = Self::default();
+        for [name, body] in names_and_bodies {
+            functions.0.entry(name.to_lowercase()).or_default().extend([body.as_str(), ";"]);
+        }
+        functions
+    }
+
+    pub(super) fn names(&self) -> impl Iterator<Item = &String> {
+        self.0.keys()
+    }
 
     /// The bodies of a function and of all that it calls.
-    fn code_of(&self, function: &str) -> String {
+    pub(super) fn code_of(&self, function: &str) -> String {
         let mut code = String::new();
         let mut seen = BTreeSet::from([function.to_owned()]);
         let mut pending = vec![function.to_owned()];
         while let Some(next) = pending.pop() {
-            for [_, body] in self.functions.iter().filter(|[name, _]| name.to_lowercase() == next) {
-                code.extend([body.as_str(), ";"]);
+            if let Some(body) = self.0.get(&next) {
+                code.push_str(body);
                 pending.extend(calls(body).filter(|name| seen.insert(name.clone())));
             }
         }
@@ -110,7 +127,7 @@ fn bare(word: &str) -> String {
 }
 
 /// The names that stand before a parenthesis.
-fn calls(sql: &str) -> impl Iterator<Item = String> {
+pub(super) fn calls(sql: &str) -> impl Iterator<Item = String> {
     sql.rsplit('(')
         .skip(1)
         .filter_map(|before| before.trim_end().rsplit(|sign| !is_in_name(sign)).next())
@@ -142,7 +159,7 @@ mod tests {
         let functions = [["outer", "SELECT s.add (1)"], ["add", "INSERT INTO s.\"Items\" SELECT outer()"]];
         let changes = Changes {
             tables: BTreeMap::from([("s.part".to_owned(), vec!["part".to_owned(), "Items".to_owned()])]),
-            functions: functions.map(|function| function.map(str::to_owned)).to_vec(),
+            functions: Functions::new(functions.map(|function| function.map(str::to_owned)).to_vec()),
         };
         let mut statements = Statements::default();
         statements.add(sql, is_mapped);

@@ -58,8 +58,14 @@ fn own_statement(sql: &str, bytes: &mut BytesMut) -> [Expected; 5] {
         && frontend::execute(NAME, 0, bytes).is_ok()
         && frontend::close(b'P', NAME, bytes).is_ok();
     assert!(is_written, "a statement that was read from a message fits into one");
-    [Awaited::Close, Awaited::Parse, Awaited::Bind, Awaited::Execute(Default::default()), Awaited::Close]
-        .map(Expected::own)
+    [
+        Awaited::Close,
+        Awaited::Parse(Default::default()),
+        Awaited::Bind,
+        Awaited::Execute(Default::default()),
+        Awaited::Close,
+    ]
+    .map(Expected::own)
 }
 
 impl Codec for Postgres {

@@ -10,7 +10,7 @@ mod snapshot;
 pub(super) use client::ServerError;
 
 use super::{Backup, Source};
-use crate::network::writes::{Changes, names};
+use crate::network::writes::{Changes, Functions, names};
 use anyhow::Result;
 use catalog::{Catalog, Schema, Stamps, stamps};
 use client::Client;
@@ -34,6 +34,7 @@ pub(super) struct PostgresBackup {
     catalog: Catalog,
     original: Snapshot,
     start: Snapshot,
+    functions: Functions,
     /// The result of [`ROLLBACKS`] before the drive. Those transactions stay.
     prepared: Vec<String>,
     /// The stamps at the beginning of the current run, if that is watched.
@@ -85,6 +86,7 @@ impl PostgresBackup {
             connection: Connection { source, client: None },
             catalog: Catalog::default(),
             start: original.clone(),
+            functions: catalog::functions(&mut client)?,
             prepared: client.column(ROLLBACKS)?,
             before_run: Some(original.stamps.clone()),
             original,
@@ -212,6 +214,10 @@ impl Backup for PostgresBackup {
 
     fn has_object(&self, name: &str) -> bool {
         self.original.schema.0.iter().any(|object| names(&object.name).iter().skip(1).any(|it| it == name))
+    }
+
+    fn functions(&self) -> Option<&Functions> {
+        Some(&self.functions)
     }
 
     fn begin_run(&mut self) -> Result<()> {

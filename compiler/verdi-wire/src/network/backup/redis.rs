@@ -109,6 +109,31 @@ pub(in crate::network) fn databases(source: &Source) -> Result<Vec<(String, bool
     Ok((0..u16::MAX).map(|number| number.to_string()).map_while(describe).collect())
 }
 
+/// A connection on which the server reports every command that it runs.
+pub(in crate::network) struct Monitor(Client);
+
+impl Monitor {
+    pub(in crate::network) fn start(source: &Source) -> Result<Self> {
+        let mut client = Client::connect(source)?;
+        client.call(&[b"MONITOR"])?;
+        Ok(Self(client))
+    }
+
+    /// Whether a script has run a certain kind of command since the last call.
+    pub(in crate::network) fn has_script_run(&mut self, is_meant: fn(&str) -> bool) -> Result<bool> {
+        let mut is_found = false;
+        let mut report = self.0.call(&[b"PING"])?.concat();
+        while report != b"PONG" {
+            // A report reads `1700000000.5 [3 lua] "select" "3"`.
+            is_found |= String::from_utf8_lossy(&report)
+                .split_once("] ")
+                .is_some_and(|(origin, words)| origin.ends_with(" lua") && is_meant(&words.replace('"', "")));
+            report = self.0.reply()??.concat();
+        }
+        Ok(is_found)
+    }
+}
+
 struct Client(BufReader<TcpStream>);
 
 impl Client {

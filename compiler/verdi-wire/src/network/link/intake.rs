@@ -112,6 +112,7 @@ impl Link {
                 hub.rules.nodes[asker].polls_with(&hub.rules.nodes[self.service].calls[rule].source.name);
             is_mapped = !hub.is_recording && (is_poll || hub.holds[asker] || written.is_some());
             if is_mapped {
+                hub.undecoded = request.undecoded.clone().or(hub.undecoded.take());
                 let what =
                     Seen::Request { exchange: id, rule, is_poll, is_old: false, written: written.cloned() };
                 hub.see(Sighting { from: asker, to: Some(self.service), line: Rc::clone(line), what });

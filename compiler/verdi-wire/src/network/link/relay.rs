@@ -150,6 +150,7 @@ impl Link {
             Origin::Node(_) | Origin::Driver => None,
         };
         if let Some(what) = what {
+            hub.undecoded = answer.undecoded.clone().or(hub.undecoded.take());
             let line = Line::new(answer.line.clone()).with_headers(answer.headers.clone());
             hub.see(Sighting { from: self.service, to, line: Rc::new(line), what });
         }
@@ -173,6 +174,11 @@ impl Link {
         self.reported.confirm(first.request.boundaries, rule.is_some() && !hub.is_recording, answer.outcome);
         if self.open.is_empty() {
             self.predicted.clone_from(&self.reported);
+        }
+        if let Some(path) = hub.search_paths.get_mut(&self.id) {
+            // The implicit transaction of a pipeline lasts until its `Sync` or its first error.
+            let is_over = !self.reported.is_open() && (answer.is_error || answer.outcome.is_open.is_some());
+            path.confirm(answer.is_error, is_over);
         }
 
         match (self.origin, line) {

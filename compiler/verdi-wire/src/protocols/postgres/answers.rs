@@ -8,6 +8,7 @@ use crate::protocols::{Answer, Breach};
 use bytes::BytesMut;
 use fallible_iterator::FallibleIterator;
 use postgres_protocol::message::backend::Message;
+use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
@@ -33,7 +34,7 @@ pub(super) struct Rows {
 
 /// A message that the server answers.
 pub(super) enum Awaited {
-    Parse,
+    Parse(Rc<Statement>),
     Bind,
     Close,
     Describe(Rc<Statement>),
@@ -73,7 +74,7 @@ impl Awaited {
     /// The tags of the messages that can be the last of its answer.
     fn last_tags(&self) -> &'static [u8] {
         match self {
-            Self::Parse => b"1",
+            Self::Parse(_) => b"1",
             Self::Bind => b"2",
             Self::Close => b"3",
             Self::Describe(_) => b"Tn",
@@ -90,6 +91,7 @@ pub(super) struct Answering {
     /// `SELECT 1`, for each statement.
     tags: Vec<String>,
     rows: Vec<String>,
+    undecoded: RefCell<Option<String>>,
     /// After an error, the server ignores all messages up to the next `Sync`.
     is_skipping: bool,
     /// Whether the server has ignored a part of this request for that reason.
@@ -103,7 +105,10 @@ pub(super) struct Answering {
 impl Answering {
     pub(super) fn read(&mut self, input: &mut BytesMut, due: &mut Due) -> Result<Option<Answer>, Breach> {
         loop {
-            while due.messages.pop_front_if(|it| self.ignores(&it.awaited)).is_some() {
+            while let Some(ignored) = due.messages.pop_front_if(|it| self.ignores(&it.awaited)) {
+                if let Awaited::Parse(statement) = ignored.awaited {
+                    statement.is_refused.set(true);
+                }
                 self.has_skipped |= self.is_skipping;
             }
             let Some(next) = due.messages.front_mut() else { return Ok(Some(self.finish(due.rollbacks))) };
@@ -214,7 +219,8 @@ impl Answering {
         let mut shown = Vec::new();
         for (at, bytes) in row.into_iter().enumerate() {
             let (name, ty) = columns.get(at).map_or(("?", 0), |(name, ty)| (name, *ty));
-            let cell = values::cell(bytes, values::is_binary(&rows.formats, at), ty, &rows.statement.domains);
+            let is_binary = values::is_binary(&rows.formats, at);
+            let cell = values::cell(bytes, is_binary, ty, &rows.statement.domains, &self.undecoded);
             shown.push(format!("{name} = {}", values::literal(&cell)));
             self.answer.cells.push(cell);
         }
@@ -231,6 +237,7 @@ impl Answering {
         }
 
         let mut answer = std::mem::take(&mut self.answer);
+        answer.undecoded = self.undecoded.take();
         answer.is_error |= tags.iter().filter(|tag| *tag == "ROLLBACK").count() > rollbacks;
         answer.line = tags.join("; ") + &std::mem::take(&mut self.rows).concat();
         if std::mem::take(&mut self.has_skipped) && answer.line.is_empty() {

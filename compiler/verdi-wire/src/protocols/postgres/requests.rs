@@ -10,7 +10,7 @@ use crate::lines::sql::statements;
 use crate::protocols::{Breach, Outgoing, Request};
 use bytes::BytesMut;
 use postgres_protocol::message::frontend;
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
@@ -26,6 +26,8 @@ pub(super) struct Statement {
     pub(super) types: RefCell<Vec<u32>>,
     pub(super) columns: RefCell<Columns>,
     pub(super) domains: Rc<Domains>,
+    /// Whether its `Parse` has failed, or was skipped after an error.
+    pub(super) is_refused: Cell<bool>,
 }
 
 #[derive(Default)]
@@ -33,6 +35,7 @@ struct Portal {
     rows: Rows,
     /// Empty once it has run: a further `Execute` only fetches more rows.
     lines: Vec<String>,
+    undecoded: Option<String>,
 }
 
 /// The messages of the next request, so far.
@@ -42,11 +45,14 @@ struct Batch {
     expected: VecDeque<Expected>,
     /// The statements that it runs, once it has an `Execute` or a query.
     lines: Option<Vec<String>>,
+    undecoded: Option<String>,
 }
 
 #[derive(Default)]
 pub(super) struct Requests {
     statements: BTreeMap<String, Rc<Statement>>,
+    /// What each name stood for before its latest `Parse`, which the server may refuse.
+    replaced: BTreeMap<String, Rc<Statement>>,
     portals: BTreeMap<String, Portal>,
     batch: Batch,
     domains: Rc<Domains>,
@@ -110,9 +116,12 @@ impl Requests {
             }
             b'P' => {
                 let name = fields.text()?;
-                let statement = self.prepare(fields.text()?, fields.list(Fields::long)?);
-                self.statements.insert(name, Rc::new(statement));
-                Awaited::Parse
+                let statement = Rc::new(self.prepare(fields.text()?, fields.list(Fields::long)?));
+                if let Some(old) = self.statement(&name).filter(|_| !name.is_empty()) {
+                    self.replaced.insert(name.clone(), old);
+                }
+                self.statements.insert(name, Rc::clone(&statement));
+                Awaited::Parse(statement)
             }
             b'B' => {
                 let name = fields.text()?;
@@ -123,7 +132,9 @@ impl Requests {
             b'D' => Awaited::Describe(self.describe(fields.byte()? == b'S', fields.text()?)),
             b'C' => {
                 if fields.byte()? == b'S' {
-                    self.statements.remove(&fields.text()?);
+                    let name = fields.text()?;
+                    self.statements.remove(&name);
+                    self.replaced.remove(&name);
                 } else {
                     self.portals.remove(&fields.text()?);
                 }
@@ -132,6 +143,7 @@ impl Requests {
             b'E' => {
                 let portal = self.portals.entry(fields.text()?).or_default();
                 self.batch.lines = Some(std::mem::take(&mut portal.lines));
+                self.batch.undecoded = portal.undecoded.take();
                 self.sql.clone_from(&portal.rows.statement.sql);
                 Awaited::Execute(portal.rows.clone())
             }
@@ -146,7 +158,8 @@ impl Requests {
     /// Asks for the domains before the client first learns the types of parameters. The query follows a `Parse`
     /// that has taken a snapshot, so it does not affect the transaction.
     fn ask_for_domains(&mut self, statement: &Statement) {
-        let follows_parse = self.batch.expected.back().is_some_and(|it| matches!(it.awaited, Awaited::Parse));
+        let follows_parse =
+            self.batch.expected.back().is_some_and(|it| matches!(it.awaited, Awaited::Parse(_)));
         if self.domains.is_complete() || !follows_parse || !statement.sql.contains("$1") {
             return;
         }
@@ -161,19 +174,34 @@ impl Requests {
         }
     }
 
+    /// The statement that the server knows by a name.
+    fn statement(&self, name: &str) -> Option<Rc<Statement>> {
+        let latest = self.statements.get(name)?;
+        Some(Rc::clone(self.replaced.get(name).filter(|_| latest.is_refused.get()).unwrap_or(latest)))
+    }
+
     /// A new statement, with what the server has said about an equal one.
     fn prepare(&self, sql: String, declared: Vec<u32>) -> Statement {
         let is_equal = |it: &&Rc<Statement>| it.declared == declared || *it.types.borrow() == declared;
         let known = self.described.get(&sql).filter(is_equal);
         let types = known.map_or_else(|| RefCell::new(declared.clone()), |it| it.types.clone());
         let columns = known.map(|it| it.columns.clone()).unwrap_or_default();
-        Statement { sql, declared, types, columns, domains: Rc::clone(&self.domains) }
+        Statement {
+            sql,
+            declared,
+            types,
+            columns,
+            domains: Rc::clone(&self.domains),
+            is_refused: Cell::new(false),
+        }
     }
 
     /// The statement that a description will be about. SQL can create statements and portals too.
     fn describe(&mut self, is_statement: bool, name: String) -> Rc<Statement> {
         let statement = match is_statement {
-            true => Rc::clone(self.statements.entry(name).or_default()),
+            true => {
+                self.statement(&name).unwrap_or_else(|| Rc::clone(self.statements.entry(name).or_default()))
+            }
             false => Rc::clone(&self.portals.entry(name).or_default().rows.statement),
         };
 
@@ -185,23 +213,31 @@ impl Requests {
     }
 
     fn bind(&self, mut fields: Fields<'_>) -> Option<Portal> {
-        let statement = self.statements.get(&fields.text()?).cloned().unwrap_or_default();
+        let statement = self.statement(&fields.text()?).unwrap_or_default();
         let formats = fields.list(Fields::short)?;
+        let undecoded = RefCell::default();
         let shown = |(at, bytes): (usize, Option<&[u8]>)| {
             let ty = statement.types.borrow().get(at).copied().unwrap_or_default();
-            values::literal(&values::cell(bytes, values::is_binary(&formats, at), ty, &self.domains))
+            values::literal(&values::cell(
+                bytes,
+                values::is_binary(&formats, at),
+                ty,
+                &self.domains,
+                &undecoded,
+            ))
         };
         let parameters: Vec<String> =
             fields.list(Fields::value)?.into_iter().enumerate().map(shown).collect();
         let lines = statements(&statement.sql, &parameters);
         let verb = lines.first().map(|line| verb(line)).unwrap_or_default();
-        Some(Portal { rows: Rows { statement, formats: fields.list(Fields::short)?, verb }, lines })
+        let rows = Rows { statement, formats: fields.list(Fields::short)?, verb };
+        Some(Portal { rows, lines, undecoded: undecoded.take() })
     }
 
     fn finish(&mut self) -> (Request, Due) {
         let batch = std::mem::take(&mut self.batch);
         let lines = batch.lines.unwrap_or_default();
-        let mut request = request_for(&lines);
+        let mut request = Request { undecoded: batch.undecoded, ..request_for(&lines) };
 
         let mut messages = VecDeque::new();
         for sql in self.opening.follow(&lines, &self.sql, &request.boundaries, &batch.expected) {
@@ -217,6 +253,7 @@ impl Requests {
 
 #[cfg(test)]
 mod tests {
+    use super::super::answers::Answering;
     use super::*;
 
     fn all(mut input: BytesMut) -> Vec<Request> {
@@ -246,6 +283,23 @@ mod tests {
         ];
         assert_eq!(seen, expected);
         assert!(requests[..3].iter().all(|request| request.bytes.ends_with(b"H\0\0\0\x04")));
+    }
+
+    #[test]
+    fn a_refused_parse_leaves_the_statement_of_its_name() {
+        let accepted: &[u8] = b"1\0\0\0\x04Z\0\0\0\x05I";
+        let refused: &[u8] = b"E\0\0\0\x0cC42P05\0\0Z\0\0\0\x05I";
+        let mut requests = Requests::default();
+        for (sql, answer, expected) in
+            [("a", accepted, "a"), ("b", refused, "a"), ("c", refused, "a"), ("d", accepted, "d")]
+        {
+            let mut input = BytesMut::new();
+            frontend::parse("s", sql, [], &mut input).unwrap();
+            frontend::sync(&mut input);
+            let (_, mut due) = requests.next(&mut input, &mut Outgoing::default()).unwrap().unwrap();
+            Answering::default().read(&mut BytesMut::from(answer), &mut due).unwrap().unwrap();
+            assert_eq!(requests.statement("s").unwrap().sql, expected);
+        }
     }
 
     #[test]

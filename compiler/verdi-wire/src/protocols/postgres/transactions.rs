@@ -82,7 +82,7 @@ impl Opening {
         let mut before = Vec::new();
         match self {
             Self::Empty { has_snapshot, .. } if only_prepares => {
-                *has_snapshot |= has(|it| matches!(it, Awaited::Parse));
+                *has_snapshot |= has(|it| matches!(it, Awaited::Parse(_)));
             }
             Self::Idle if only_prepares => {}
             Self::Empty { restart, .. } if only_sets && lines.len() == 1 => restart.push(sql.to_owned()),

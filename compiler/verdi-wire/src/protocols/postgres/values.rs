@@ -9,6 +9,7 @@ use crate::lines::quoted;
 use crate::protocols::{hex, text_of};
 use crate::term::Cell;
 use postgres_protocol::types;
+use std::cell::RefCell;
 use std::fmt::{Display, LowerExp};
 
 // The numbers of types, from `pg_type`.
@@ -64,9 +65,13 @@ const RANGES: [(u32, u32, u32); 6] = [
 /// Values in more containers are not decoded. Each container can double the length of the text.
 const DEPTH_MAX: usize = 8;
 
+/// The most bytes that a warning shows of a value.
+const SHOWN_MAX: usize = 16;
+
 #[derive(Clone, Copy)]
 struct Context<'d> {
     domains: &'d Domains,
+    undecoded: &'d RefCell<Option<String>>,
     /// The number of containers around a value.
     depth: usize,
 }
@@ -82,9 +87,16 @@ pub(super) fn is_binary(formats: &[u16], at: usize) -> bool {
     formats.get(if formats.len() == 1 { 0 } else { at }) == Some(&1)
 }
 
-pub(super) fn cell(bytes: Option<&[u8]>, is_binary: bool, ty: u32, domains: &Domains) -> Cell {
+/// Sets `undecoded` to the start of a binary value, or of a part of it, that cannot be decoded.
+pub(super) fn cell(
+    bytes: Option<&[u8]>,
+    is_binary: bool,
+    ty: u32,
+    domains: &Domains,
+    undecoded: &RefCell<Option<String>>,
+) -> Cell {
     let bytes = bytes?;
-    Some(if is_binary { shown(bytes, ty, Context { domains, depth: 0 }) } else { text_of(bytes) })
+    Some(if is_binary { shown(bytes, ty, Context { domains, undecoded, depth: 0 }) } else { text_of(bytes) })
 }
 
 /// A value as it stands in a line.
@@ -98,7 +110,12 @@ pub(super) fn literal(cell: &Cell) -> String {
 
 /// A binary value as text. What cannot be decoded is shown like a `bytea`.
 fn shown(bytes: &[u8], ty: u32, context: Context<'_>) -> String {
-    binary(bytes, ty, context).unwrap_or_else(|| format!("\\x{}", hex(bytes)))
+    binary(bytes, ty, context).unwrap_or_else(|| {
+        if context.domains.base(ty) != BYTEA {
+            context.undecoded.replace(Some(format!("\\x{}", hex(&bytes[..bytes.len().min(SHOWN_MAX)]))));
+        }
+        format!("\\x{}", hex(bytes))
+    })
 }
 
 fn binary(bytes: &[u8], ty: u32, context: Context<'_>) -> Option<String> {
@@ -237,7 +254,7 @@ mod tests {
     use super::*;
 
     fn decoded(bytes: &[u8], ty: u32) -> String {
-        cell(Some(bytes), true, ty, &Domains::default()).unwrap()
+        cell(Some(bytes), true, ty, &Domains::default(), &RefCell::default()).unwrap()
     }
 
     #[test]

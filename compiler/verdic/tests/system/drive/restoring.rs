@@ -97,6 +97,20 @@ fn the_dump_of_postgres_is_unchanged_however_a_drive_ends() {
 
 #[test]
 #[ignore = "needs python, redis"]
+fn a_script_that_stays_in_its_database_leaves_the_others_alone() {
+    let mut stage = Stage::new();
+    let port = stage.start_redis("");
+    stage.set("REDIS", format!("127.0.0.1:{port}"));
+    redis(&stage, &["SET", "counter", "7"]);
+
+    let port = port.to_string();
+    assert_agrees(&stage, REDIS, &[("IN_RUN", "EVAL return 0"), ("OTHER_CLIENT", port.as_str())]);
+    let other = redis(&stage, &["EVAL", "redis.call('SELECT', 3) return redis.call('GET', 'other')", "0"]);
+    assert_eq!(other.trim(), "['1']");
+}
+
+#[test]
+#[ignore = "needs python, redis"]
 fn the_dump_of_redis_is_unchanged_however_a_drive_ends() {
     let mut stage = Stage::new();
     let port = stage.start_redis("");
@@ -116,6 +130,9 @@ fn the_dump_of_redis_is_unchanged_however_a_drive_ends() {
     assert_ends(start(&stage, REDIS, &[("IN_RUN", "MOVE counter 9")]), 1, &["differs"]);
     let hash = redis(&stage, &["SCRIPT", "LOAD", "redis.call('SELECT', 4) redis.call('DEL', 'lease')"]);
     let script = format!("EVALSHA {} 0", hash.trim_matches(|sign: char| !sign.is_ascii_hexdigit()));
+    assert_agrees(&stage, REDIS, &[("IN_RUN", script.as_str())]);
+    assert_agrees(&stage, REDIS, &[("IN_RUN", "EVAL redis.call('SEL'..'ECT',9);redis.call('INCR','n') 0")]);
+    redis(&stage, &["ACL", "SETUSER", "default", "-monitor"]);
     assert_ends(start(&stage, REDIS, &[("IN_RUN", script.as_str())]), 0, &["will restore all databases"]);
     stop(&stage, REDIS, &[Signal::TERM]);
     assert_eq!(dump(), before);
@@ -175,6 +192,10 @@ fn what_cannot_be_restored_has_a_warning() {
     let other_type = [("AT_START", "DROP TABLE old; CREATE TABLE old (n date)")];
     assert_ends(start(&stage, POSTGRES, &other_type), 0, &["public.old refuses its old rows"]);
     assert_eq!(sql(&stage, "TABLE counter"), "7");
+
+    sql(&stage, "CREATE FUNCTION wipe() RETURNS void LANGUAGE sql AS 'DROP TABLE old'");
+    sql(&stage, "CREATE PROCEDURE tidy() LANGUAGE sql AS 'SELECT wipe()'");
+    assert_ends(start(&stage, POSTGRES, &[("AT_START", "CALL tidy()")]), 0, &warnings);
 
     stage.administer("REVOKE SET ON PARAMETER session_replication_role FROM app");
     add_reset(&stage, "UPDATE counter SET n = 7");

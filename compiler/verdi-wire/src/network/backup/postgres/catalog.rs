@@ -1,7 +1,7 @@
 //! What a database consists of, and cheap ways to see that it has changed.
 
 use super::client::Client;
-use crate::network::writes::Changes;
+use crate::network::writes::{Changes, Functions};
 use anyhow::Result;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,9 +22,9 @@ const ALIASES: &str = "
     SELECT (pg_identify_object(pg_class.tableoid, relation, 0)).identity, relname
     FROM aliases JOIN pg_class ON oid = alias";
 
-/// The functions and procedures that may write, with their bodies.
+/// The functions and procedures that may write, with their bodies. A body must not read as a `CREATE`.
 const FUNCTIONS: &str = "
-    SELECT proname, CASE prosrc WHEN '' THEN pg_get_functiondef(oid) ELSE prosrc END
+    SELECT proname, CASE prosrc WHEN '' THEN ltrim(pg_get_functiondef(oid), 'CREATE') ELSE prosrc END
     FROM pg_proc WHERE oid >= 16384 AND provolatile = 'v' AND prokind IN ('f', 'p')";
 
 /// For each relation, a text that changes with its data. A table's has the transactions that wrote its rows.
@@ -120,9 +120,13 @@ impl Schema {
     }
 }
 
+pub(super) fn functions(client: &mut Client) -> Result<Functions> {
+    client.rows::<2>(FUNCTIONS).map(Functions::new)
+}
+
 /// Describes the tables among some relations that have changed.
 pub(super) fn changes(client: &mut Client, changed: &BTreeSet<String>) -> Result<Changes> {
-    let mut changes = Changes { tables: BTreeMap::new(), functions: client.rows::<2>(FUNCTIONS)? };
+    let mut changes = Changes { tables: BTreeMap::new(), functions: functions(client)? };
     for [table, alias] in client.rows::<2>(ALIASES)? {
         if changed.contains(&table) {
             changes.tables.entry(table).or_default().push(alias);

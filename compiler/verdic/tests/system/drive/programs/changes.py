@@ -6,7 +6,7 @@ import threading
 
 import pg
 import resp
-from web import VARIANT, Message, serve
+from web import VARIANT, Message, connect, serve
 
 IS_REDIS = sys.argv[2] == "redis"
 
@@ -30,6 +30,10 @@ def run(requests: str) -> None:
 def add(_: Message) -> tuple[int, str]:
     run(os.environ.pop("ONCE", ""))
     run(os.environ.get("IN_RUN", ""))
+    if port := os.environ.get("OTHER_CLIENT"):
+        with connect(f"127.0.0.1:{port}") as direct:
+            direct.sendall(b"SELECT 3\r\nSET other 1\r\nQUIT\r\n")
+            direct.makefile().read()
     if VARIANT == "silent":
         open("changed", "w").close()
         threading.Event().wait()

@@ -63,7 +63,7 @@ def formats(_: Message) -> tuple[int, str]:
     """Reads each value in binary, beside the server's text for it."""
     with psycopg.connect(os.environ["DB"]) as db:
         db.execute(TYPES)
-        for value in VALUES:
+        for value in ["1::money"] if VARIANT == "money" else VALUES:
             db.execute(f"SELECT v, concat(v) AS text FROM (SELECT {value} AS v) AS one", binary=True)
         db.rollback()
     return 200, ""
