@@ -8,6 +8,7 @@
 //! Only some values are tried, one at a time. So a field that the property itself reads is also a doubt if no
 //! mutation of its last value is noticed, and `dependence` doubts the unknown values that may matter.
 
+mod ambiguity;
 mod decisions;
 mod dependence;
 mod mutator;
@@ -82,8 +83,15 @@ impl Graph<'_, '_> {
         let mut doubts: BTreeSet<Uncompared> = suspects.iter().map(|site| site.name.clone()).collect();
         if doubts.is_empty() {
             let (derived, others): (Vec<&Site>, Vec<&Site>) = sites.iter().partition(|site| is_derived(site));
-            let dependence =
-                Dependence { graph: self, replay: &replay, violation, explanation, derived, others };
+            let dependence = Dependence {
+                graph: self,
+                replay: &replay,
+                violation,
+                explanation,
+                sites: &sites,
+                derived,
+                others,
+            };
             doubts = dependence.doubts()?;
         }
 
@@ -179,8 +187,7 @@ impl Graph<'_, '_> {
             };
             let arrival = replay.arrival(site.step, write).filter(|_| site.is_answer());
             let mutations = site.mutations(values).into_iter();
-            site.trials =
-                mutations.map(|it| replay.trial(site.step, Some(it), arrival.unwrap_or(0))).collect();
+            site.trials = mutations.map(|it| replay.trial(site.step, it, arrival.unwrap_or(0))).collect();
         }
         Ok(())
     }

@@ -2,15 +2,16 @@
 //!
 //! If a mutation goes unnoticed, its value is unknown. The code that decides the violation must then take the
 //! same branches and compare the same operands with it. Otherwise, another value might avoid the violation.
+//! A value is also unknown if only an ambiguous observation contradicts its mutation.
 
 use super::Site;
 use super::decisions::{Comparison, Decisions};
 use super::mutator::{Mutation, Probe, Target};
-use super::replay::Replay;
+use super::replay::{Replay, Trial};
 use crate::model::Graph;
-use crate::uncompared::{Uncompared, Unread};
+use crate::uncompared::Uncompared;
 use crate::watch::Halt;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::PropertyKind;
 use verdi_machine::{Explanation, Source};
 
@@ -20,6 +21,7 @@ pub(super) struct Dependence<'d, 'g, 'a, 'w> {
     /// The step of the violation.
     pub(super) violation: usize,
     pub(super) explanation: Option<Explanation>,
+    pub(super) sites: &'d [Site],
     /// The sites that need no rule, because they follow from the traffic of their node.
     pub(super) derived: Vec<&'d Site>,
     pub(super) others: Vec<&'d Site>,
@@ -33,24 +35,34 @@ impl Dependence<'_, '_, '_, '_> {
             self.replay.decisions(first..=self.violation, mutation, &nodes, part)
         };
 
-        let mut doubts = self.offsetting_fields();
+        let mut doubts: BTreeSet<Uncompared> = BTreeSet::new();
+        let mut ambiguous_steps: BTreeMap<u32, Option<usize>> = BTreeMap::new();
         for site in &self.others {
             self.graph.watch.tick(|| "finding what the violation depends on".to_owned())?;
-            let unnoticed: Vec<&Mutation> =
-                site.trials.iter().filter_map(|it| it.unnoticed.as_ref()).collect();
-            if unnoticed.is_empty() || doubts.contains(&site.name) {
+            let holder = site.write.holder();
+            let find = || self.graph.first_ambiguous_step(holder, self.replay, self.sites, self.violation);
+            let ambiguous_from = if self.is_unread_input(site, &nodes) {
+                *ambiguous_steps.entry(holder).or_insert_with(find)
+            } else {
+                None
+            };
+
+            let is_ambiguous = |step: usize| ambiguous_from.is_some_and(|first| step >= first);
+            let mut possible: Vec<&Trial> = site.trials.iter().collect();
+            possible.retain(|it| it.is_unnoticed || site.indirect_refutation(it).is_some_and(is_ambiguous));
+            if possible.is_empty() || doubts.contains(&site.name) {
                 continue;
             }
 
             let original = decisions(site.step, None);
-            let is_harmless = |mutation: &Mutation| {
-                let mutated = decisions(site.step, Some(mutation.clone()));
+            let is_harmless = |trial: &Trial| {
+                let mutated = decisions(site.step, Some(trial.mutation.clone()));
                 let (Some(old), Some(new)) = (&original, &mutated) else { return false };
                 let mut pairs = old.comparisons.iter().zip(&new.comparisons);
                 old.branches == new.branches
-                    && pairs.all(|(one, other)| one == other || self.shows_result(site, mutation, other))
+                    && pairs.all(|(one, other)| one == other || self.shows_result(site, trial, other))
             };
-            if self.is_monitored(site) || !unnoticed.into_iter().all(is_harmless) {
+            if self.is_monitored(site) || !possible.into_iter().all(is_harmless) {
                 doubts.insert(site.name.clone());
             }
         }
@@ -72,6 +84,7 @@ impl Dependence<'_, '_, '_, '_> {
         let mut nodes = BTreeSet::from_iter(step.filter(|it| it.after.is_err()).and_then(|it| it.node));
         for source in self.sources() {
             if let Source::Field(node, _, field) = source
+                && !self.replay.has_read(node, Target::Field(field), self.violation)
                 && (translator.real_field(node as usize, field).is_none()
                     || self.is_derived(node, Target::Field(field)))
             {
@@ -96,31 +109,23 @@ impl Dependence<'_, '_, '_, '_> {
     }
 
     /// Whether the rules would notice the opposite result of a comparison, as with the answer `stock > 0`.
-    fn shows_result(&self, site: &Site, mutation: &Mutation, comparison: &Comparison) -> bool {
+    fn shows_result(&self, site: &Site, trial: &Trial, comparison: &Comparison) -> bool {
         let probe = Probe {
             traced: self.graph.translator.rules.ids().map(|id| id as u32).collect(),
             decisions: Decisions { negated: Some(comparison.clone()), ..Decisions::default() },
-            ..Probe::default()
         };
-        let run = || self.replay.trial(site.step, Some(mutation.clone()), 0);
-        self.replay.mutator.probing(probe, run).0.refuted_at.is_some()
+        let run = || self.replay.trial(site.step, trial.mutation.clone(), 0);
+        trial.is_unnoticed && self.replay.mutator.probing(probe, run).0.refuted_at.is_some()
     }
 
-    /// The unread fields whose changes cancel out in the traffic, such as two balances in their total.
-    fn offsetting_fields(&self) -> BTreeSet<Uncompared> {
-        let mut unread = self.others.clone();
-        unread.retain(|it| {
-            matches!(it.name, Uncompared::Field(_, Unread::NoRule))
-                && !self.is_derived(it.write.node, it.write.target)
+    /// Whether the property or a deciding node uses the value directly, and no `state` rule has read it.
+    fn is_unread_input(&self, site: &Site, deciding: &BTreeSet<u32>) -> bool {
+        let write = &site.write;
+        let is_in_property = self.sources().into_iter().any(|source| match source {
+            Source::Field(node, _, field) => node == write.node && write.target == Target::Field(field),
+            _ => false,
         });
-        let frozen: Vec<(u32, Target)> = unread.iter().map(|it| (it.write.node, it.write.target)).collect();
-
-        unread.retain(|it| it.position.is_some());
-        let steps: BTreeSet<usize> = unread.iter().map(|it| it.step).collect();
-        let step = steps.into_iter().rfind(|step| {
-            let probe = Probe { frozen: frozen.clone(), ..Probe::default() };
-            self.replay.mutator.probing(probe, || self.replay.trial(*step, None, 0)).0.avoids_violation
-        });
-        unread.iter().filter(|it| Some(it.step) == step).map(|it| it.name.clone()).collect()
+        (is_in_property || deciding.contains(&write.holder()))
+            && !self.replay.has_read(write.node, write.target, self.violation)
     }
 }

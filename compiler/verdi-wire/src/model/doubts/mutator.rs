@@ -50,8 +50,6 @@ pub(super) struct Probe {
     /// The nodes whose handlers report to `decisions`.
     pub(super) traced: BTreeSet<u32>,
     pub(super) decisions: Decisions,
-    /// The fields whose writes are left out.
-    pub(super) frozen: Vec<(u32, Target)>,
 }
 
 pub(super) struct Mutator {
@@ -64,13 +62,21 @@ pub(super) struct Mutator {
 struct MutatingEnv<'e> {
     inner: &'e mut dyn Env,
     log: &'e mut Log,
-    frozen: &'e [(u32, Target)],
     read: RefCell<Vec<FieldId>>,
 }
 
 impl Write {
     pub(super) fn has_same_target(&self, other: &Self) -> bool {
         self.node == other.node && self.target == other.target
+    }
+
+    /// The node that stores or receives the value.
+    pub(super) fn holder(&self) -> u32 {
+        if let Target::Message { to } = self.target { to } else { self.node }
+    }
+
+    pub(super) fn changes_field(&self) -> bool {
+        self.old.as_ref().is_some_and(|old| *old != self.value)
     }
 
     /// What it adds to a collection, or else its whole value.
@@ -135,9 +141,8 @@ impl Engine for Mutator {
         }
 
         let mut probe = self.probe();
-        let Probe { traced, decisions, frozen } = &mut *probe;
-        let mut mutating =
-            MutatingEnv { inner: env, log: &mut log, frozen: frozen.as_slice(), read: RefCell::default() };
+        let Probe { traced, decisions } = &mut *probe;
+        let mut mutating = MutatingEnv { inner: env, log: &mut log, read: RefCell::default() };
         if traced.contains(&own) {
             decisions.record(&self.interp, func, args, &mut mutating)
         } else {
@@ -166,7 +171,6 @@ impl MutatingEnv<'_> {
             .take_if(|it| matches!(it, Mutation::Write { position, .. } if *position == own))
         {
             Some(Mutation::Write { value, .. }) => value,
-            _ if self.frozen.contains(&(node, target)) => None,
             _ => Some(value),
         }
     }

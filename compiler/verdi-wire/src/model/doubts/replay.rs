@@ -26,14 +26,14 @@ pub(super) struct Replayed {
 }
 
 /// What has come of a mutation.
-#[derive(Default)]
 pub(super) struct Trial {
+    pub(super) mutation: Mutation,
     /// The first step at which the real run contradicts it.
     pub(super) refuted_at: Option<usize>,
     /// Whether nothing refutes it, and the property holds throughout.
     pub(super) avoids_violation: bool,
-    /// The mutation, if the program may have taken all its steps with it.
-    pub(super) unnoticed: Option<Mutation>,
+    /// Whether the program may have taken all its steps with it.
+    pub(super) is_unnoticed: bool,
     pub(super) influences: Vec<Influence>,
 }
 
@@ -109,9 +109,15 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
 
     /// Replays the run with a mutation in the step `first`. Once that is refuted, the replay only goes on up
     /// to the step `followed_to`, to find its influences.
-    pub(super) fn trial(&self, first: usize, mutation: Option<Mutation>, followed_to: usize) -> Trial {
-        let mut trial = Trial::default();
-        let mut pending = mutation.clone();
+    pub(super) fn trial(&self, first: usize, mutation: Mutation, followed_to: usize) -> Trial {
+        let mut pending = Some(mutation.clone());
+        let mut trial = Trial {
+            mutation,
+            refuted_at: None,
+            avoids_violation: false,
+            is_unnoticed: false,
+            influences: Vec::new(),
+        };
         let mut worlds: Vec<World> = Vec::new();
         for at in first..self.steps.len() {
             let step = self.step(at, worlds.last().or(self.world_before(first)), pending.take());
@@ -123,8 +129,7 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
                     if is_open && fault.kind == FaultKind::NothingToChoose {
                         trial.refuted_at = Some(at);
                     }
-                    trial.unnoticed =
-                        mutation.filter(|_| trial.refuted_at.is_none() && at > self.last_forced);
+                    trial.is_unnoticed = trial.refuted_at.is_none() && at > self.last_forced;
                     return trial;
                 }
             };
@@ -146,7 +151,7 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
         let unstarted = if first == 0 { self.machine.program().uncounted_steps() } else { 0 };
         trial.avoids_violation = trial.refuted_at.is_none()
             && !worlds.iter().skip(unstarted).rev().any(|it| fails(&self.machine, self.property, Some(it)));
-        trial.unnoticed = mutation.filter(|_| trial.refuted_at.is_none());
+        trial.is_unnoticed = trial.refuted_at.is_none();
         trial
     }
 
@@ -177,6 +182,17 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
             }
         }
         fails(&self.machine, self.property, world.as_ref()).then_some(decisions)
+    }
+
+    /// Whether a `state` rule has read the value that a field has after a step.
+    pub(super) fn has_read(&self, node: u32, target: Target, step: usize) -> bool {
+        self.readings.iter().any(|(at, reading)| {
+            let mut between = self.steps[..=*at].iter().skip(step + 1).flat_map(|it| &it.writes);
+            *at >= step.min(self.last_forced)
+                && reading.node == node as usize
+                && target == Target::Field(reading.field)
+                && !between.any(|it| it.node == node && it.target == target && it.changes_field())
+        })
     }
 
     /// Whether a node takes or answers a call in a step.

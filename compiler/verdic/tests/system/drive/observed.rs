@@ -186,6 +186,52 @@ fn several_unread_values_could_avoid_the_violation_together() {
 
 #[test]
 #[ignore = "needs python"]
+fn a_total_shows_none_of_its_parts() {
+    for (peer, part) in [
+        ("state a: int = -1; state b: int = 1; on call Take: int { a + b }", "Peer.a"),
+        ("state a: List<int> = [-1, 1]; on call Take: int { a[0] + a[1] }", "Peer.a[0]"),
+    ] {
+        let model = Model {
+            peer,
+            app: "state done: bool = false; on start { await Peer.Take; done := true }",
+            property: &format!("invariant safe: App.done ==> {part} >= 0"),
+            paths: "take",
+            peer_rules: &format!(r#"{} {{ n = "200 {{n}}" }}"#, OVERSOLD.peer_rules),
+            ..OVERSOLD
+        };
+        model.assert(3, &["no rule reads `Peer.a`"]);
+    }
+}
+
+#[test]
+#[ignore = "needs python"]
+fn a_later_write_could_make_up_for_a_wrong_value() {
+    let model = Model {
+        peer: "state stock: int = 1; on call Take { stock -= 2 }; on call Refill { stock += 2 }",
+        app: "on start { await Peer.Take; await Peer.Refill }",
+        paths: "take,refill",
+        peer_rules: r#"call Take = "POST /take"; call Refill = "POST /refill"; state stock = "GET /ask""#,
+        ..OVERSOLD
+    };
+    model.assert(1, &["✗ differs", "Peer.stock is -1"]);
+}
+
+#[test]
+#[ignore = "needs python"]
+fn a_played_answer_shows_no_argument() {
+    let model = Model {
+        peer: "state total: int = 0; on call Ask(n: int): int { total += n; total }",
+        app: "on start { await Peer.Ask(7) }",
+        property: "invariant safe: Peer.total < 5",
+        claims: "violates safe",
+        peer_rules: r#"call Ask = "POST /ask" { total = "200 {total}" }"#,
+        ..ASKING
+    };
+    model.assert(3, &["no pattern compares an argument of `Peer.Ask`"]);
+}
+
+#[test]
+#[ignore = "needs python"]
 fn an_answer_can_show_a_comparison_without_its_operands() {
     let model = Model {
         peer: "state stock: int = 1; on call Take: bool { stock -= 1; stock > 0 }",
