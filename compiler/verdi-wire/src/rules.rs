@@ -228,7 +228,8 @@ impl Scope<'_> {
         patterns.iter().zip(values).all(|(pattern, value)| self.bind(pattern, value))
     }
 
-    fn bind(&mut self, pattern: &hir::Pattern, value: &Term) -> bool {
+    /// Whether a pattern matches a value. Its variables are added to the scope.
+    pub(crate) fn bind(&mut self, pattern: &hir::Pattern, value: &Term) -> bool {
         match (&pattern.kind, value) {
             (PatternKind::Wildcard, _) => true,
             (PatternKind::Bind(local), _) => {

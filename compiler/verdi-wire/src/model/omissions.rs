@@ -5,7 +5,7 @@ use crate::rules::NodeId;
 use crate::term::Term;
 use crate::uncompared::{Member, Uncompared, Unread};
 use verdi_core::{Durability, FieldId, FieldRole};
-use verdi_hir::hir::{LineRule, PatternKind};
+use verdi_hir::hir::{Hole, LineRule, LocalId, Pattern, PatternKind, Piece};
 use verdi_machine::{Effect, Event, NodeEvent, Step, World};
 
 impl Translator<'_> {
@@ -75,10 +75,8 @@ impl Translator<'_> {
                     .then(|| Uncompared::Argument(Member::new(self.program, service, request.name()))),
                 Message::Answer(reply) => {
                     let mut rules = mapped.calls.iter().filter(|rule| rule.name == reply.call);
-                    let takes_any = rules.any(|rule| {
-                        rule.answers.iter().all(|(it, _)| matches!(it.kind, PatternKind::Wildcard))
-                    });
-                    (takes_any && is_data(&reply.value))
+                    rules
+                        .any(|rule| self.skips_answer(id, rule, &reply.value))
                         .then(|| Uncompared::Answer(Member::new(self.program, id, &reply.call)))
                 }
             },
@@ -89,11 +87,47 @@ impl Translator<'_> {
     /// Whether a call or an output has no rule, or a field for which its rule takes anything.
     fn skips_values(&self, node: NodeId, rules: &[LineRule], value: &Term) -> bool {
         let Some((rule, _)) = self.rules.first_for(node, rules, value) else { return true };
-        value.fields().iter().enumerate().any(|(at, field)| {
-            is_data(field)
-                && rules[rule].fields.get(at).is_none_or(|it| matches!(it.kind, PatternKind::Wildcard))
-        })
+        let LineRule { fields, line, answers, .. } = &rules[rule];
+        let pieces: Vec<Piece> = line.iter().chain(answers.iter().flat_map(|it| &it.1)).cloned().collect();
+        omits_any(fields, &pieces, value.fields())
     }
+
+    /// Whether the line that a rule expects for an answer could also stand for another answer.
+    fn skips_answer(&self, node: NodeId, rule: &LineRule, value: &Term) -> bool {
+        let answers = &rule.answers;
+        let Some((pattern, line)) = answers.iter().find(|it| self.rules.scope(node).bind(&it.0, value))
+        else {
+            return answers.is_empty() && is_data(value);
+        };
+
+        let is_repeated = answers.iter().filter(|it| it.1 == *line).count() > 1;
+        let has_both_flags = matches!(value, Term::Bool(_)) && answers.len() > 1;
+        is_repeated || !has_both_flags && omits(pattern, line, value)
+    }
+}
+
+/// Whether a pattern accepts anything for a part of a value, and its line does not contain that part.
+fn omits(pattern: &Pattern, line: &[Piece], value: &Term) -> bool {
+    let is_named = |local: LocalId| {
+        line.iter()
+            .any(|it| matches!(it, Piece::Hole(Hole::Variable(id) | Hole::Generated(id, _)) if *id == local))
+    };
+    match &pattern.kind {
+        PatternKind::Wildcard => is_data(value),
+        PatternKind::Bind(local) => is_data(value) && !is_named(*local),
+        PatternKind::Ctor(_, parts) | PatternKind::Tuple(parts) => omits_any(parts, line, value.fields()),
+        PatternKind::List(front, rest) => {
+            rest.is_some_and(|local| !local.is_some_and(is_named))
+                || matches!(value, Term::List(items) if omits_any(front, line, items))
+        }
+        PatternKind::Or(_) => true,
+        PatternKind::Int(_) | PatternKind::Bool(_) | PatternKind::Str(_) | PatternKind::Error => false,
+    }
+}
+
+fn omits_any(patterns: &[Pattern], line: &[Piece], values: &[Term]) -> bool {
+    patterns.iter().zip(values).any(|(pattern, value)| omits(pattern, line, value))
+        || values.iter().skip(patterns.len()).any(is_data)
 }
 
 /// Whether a line could show a value. A handle of a transaction is compared by its connection instead.

@@ -289,6 +289,19 @@ fn an_untested_guard_and_a_skipped_state_rule_are_named() {
 
 #[test]
 #[ignore = "needs python"]
+fn a_value_that_no_line_contains_is_named() {
+    let model = Model {
+        peer: "on call Ask(n: int): Option<int> { Some(n) }",
+        app: "on start { await Peer.Ask(7) }",
+        peer_role: OVERSOLD.peer_role,
+        peer_rules: r#"call Ask(n) = "POST /ask" { Some(_) = "200 ...", None = "404" }"#,
+        ..ASKING
+    };
+    model.assert(0, &["✓ agrees", "an argument of `Peer.Ask`", "the answer of `Peer.Ask`"]);
+}
+
+#[test]
+#[ignore = "needs python"]
 fn a_difference_names_an_earlier_violation() {
     let model = Model {
         peer: "state asked: int = 0; on call Ask { asked += 1 }",
