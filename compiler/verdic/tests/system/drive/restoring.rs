@@ -84,7 +84,9 @@ fn the_dump_of_postgres_is_unchanged_however_a_drive_ends() {
     stage.set("IN_RUN", "SELECT change_all()");
     let before = stage.dump_postgres("app");
 
-    assert_agrees(&stage, POSTGRES, &[]);
+    // The function refreshes a materialized view, whose old rows might have been stale.
+    let ended = stage.assert(POSTGRES, 0, &["✓ agrees", "about to alter or drop `counted`"]);
+    assert_eq!(ended.err.matches("warning").count(), 1, "{}", ended.err);
     assert_eq!(stage.dump_postgres("app"), before);
 
     let prepared = "SELECT change_all() | BEGIN | DELETE FROM pets | PREPARE TRANSACTION 'left'";
