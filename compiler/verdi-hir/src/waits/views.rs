@@ -39,14 +39,16 @@ impl Rewriter<'_> {
     }
 
     fn described(&self, kind: KindId, root: usize, site: usize) -> WaitPlace {
-        let (Root { sites, origin, spawned }, Site { wait, ctor, saved, rests, .. }) =
+        let (Root { sites, origin, spawned }, Site { wait, ctor, saved, ghosts, rests, .. }) =
             (&self.roots[root], &self.sites[site]);
         let fields = Vec::from_iter(saved.iter().filter(|it| self.is_in_place(it)));
+        let positions = ghosts.move_back(Vec::from_iter(0..self.system.places[*ctor as usize].fields.len()));
         let variables = fields.iter().enumerate().filter(|it| it.1.name != REPLY);
-        let mut variables = Vec::from_iter(variables.map(|(field, it)| Kept {
+        let mut variables = Vec::from_iter(variables.map(|(at, it)| Kept {
             name: it.name.clone(),
             ty: it.ty.clone(),
-            field,
+            field: positions[at],
+            is_ghost: ghosts.0.contains(&at),
         }));
         let mut levels = Vec::from_iter(rests.iter().rev().map(|rest| WaitLevel {
             span: self.kind.procs[rest.proc].span,
@@ -54,7 +56,12 @@ impl Rewriter<'_> {
             variables: saved[..rest.saved].iter().filter(|it| it.name != REPLY).count(),
         }));
         let server = |call: u32| Ty::Kind(self.system.id, self.system.calls[call as usize].kind);
-        let added = |name: &str, ty: Ty, at: usize| Kept { name: name.into(), ty, field: fields.len() + at };
+        let added = |name: &str, ty: Ty, at: usize| Kept {
+            name: name.into(),
+            ty,
+            field: positions[fields.len() + at],
+            is_ghost: false,
+        };
         match wait.until {
             WaitFor::Answer(call) => variables.push(added("#asked", server(call), 0)),
             WaitFor::Answers(call, _) => {
@@ -79,8 +86,8 @@ impl Rewriter<'_> {
             until: wait.until,
             levels,
             variables,
-            answers: matches!(wait.until, WaitFor::Answers(..)).then_some(fields.len() + 1),
-            reply: fields.iter().position(|it| it.name == REPLY),
+            answers: matches!(wait.until, WaitFor::Answers(..)).then(|| positions[fields.len() + 1]),
+            reply: fields.iter().position(|it| it.name == REPLY).map(|at| positions[at]),
             root,
             origin: *origin,
         }
