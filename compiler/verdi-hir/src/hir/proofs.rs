@@ -22,6 +22,16 @@ pub struct Proof {
     pub uses: BTreeMap<Span, Vec<SmolStr>>,
     /// What is added to the handlers and procs.
     pub annotations: Annotations,
+    /// Whether it only guides a search for invariants. Its claims and assertions are then assumed, so what
+    /// follows from them is a proposal.
+    pub is_sketch: bool,
+}
+
+impl NetVar {
+    /// Its name in the source, if it is [ghost state](Proof::state).
+    pub fn ghost_name(&self) -> Option<&str> {
+        self.name.strip_prefix("ghost ")
+    }
 }
 
 /// An invariant or a lemma.

@@ -146,7 +146,7 @@ impl<'p> Translator<'p> {
             self.notify_monitors();
             steps.extend(self.steps_so_far("after time passes"));
         }
-        steps
+        if self.is_sketch() { self.sketched(steps, before) } else { steps }
     }
 
     /// Leaves the cases in which a formula is false to another run. The path is true, unless this case is impossible.
