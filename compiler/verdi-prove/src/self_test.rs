@@ -162,10 +162,10 @@ impl Claimed<'_> {
 }
 
 /// An invariant that is false, or that faults.
-type Violated = (PropertyId, Option<Fault>);
+pub(crate) type Violated = (PropertyId, Option<Fault>);
 
 /// The steps of a random run, and the invariant that ends it. `listed` counts the choices that were enabled.
-fn run(
+pub(crate) fn run(
     machine: &Machine,
     random: &mut u64,
     listed: &mut usize,
@@ -205,7 +205,7 @@ fn choose<'c>(enabled: &'c [Choice], weights: &[usize], random: &mut u64) -> Opt
     choices.get(next(random, choices.len()))
 }
 
-fn violated(machine: &Machine, world: &World) -> Option<Violated> {
+pub(crate) fn violated(machine: &Machine, world: &World) -> Option<Violated> {
     let properties = machine.program().properties.iter();
     let mut invariants = properties.filter(|(_, property)| property.kind == PropertyKind::Invariant);
     invariants.find_map(|(id, _)| match machine.holds(id, world) {

@@ -70,11 +70,7 @@ pub(super) fn find_violations(
     let violated = violations.iter().map(|it| SmolStr::from(it.row.property.as_str())).collect();
     report.faults |= !faults.is_empty();
     if let Some(first) = violations.into_iter().chain(faults).next() {
-        report.counterexample = Some(first);
-        let note = "A proof lets messages arrive in any order that the network allows: it does not assume `ordered`.";
-        if !target.check.ordered.is_empty() && report.notes.iter().all(|known| known != note) {
-            report.notes.push(note.to_owned());
-        }
+        report.add_violation(first, target.check);
     }
     violated
 }
@@ -166,15 +162,21 @@ pub(super) fn test_proofs(
         Tested::Stopped => None,
     };
     report.withdraw_proofs();
-    let Some(Refutation { check, machine, property, choices, fault }) = refutation else { return };
-    let run = Run { choices, fault: fault.map(|fault| (fault, FaultSite::Property(property))) };
-    let trace = Some(trace_for(&machine, &session.files, property, &run, Layer::default()));
-    let row = Row { trace, ..Row::new(&machine.program().properties[property], Verdict::Violated, false) };
-    for ProofRow { verdict, .. } in report.properties.iter_mut().filter(|it| row.property == *it.name) {
+    let Some(run) = refutation.map(|it| counterexample_of(session, it)) else { return };
+    for ProofRow { verdict, .. } in report.properties.iter_mut().filter(|it| run.row.property == *it.name) {
         *verdict = ProofVerdict::Violated;
     }
     report.is_refuted = true;
-    report.counterexample = Some(counterexample(session, &check, row));
+    report.counterexample = Some(run);
+}
+
+/// A random run, as reports show it.
+pub(super) fn counterexample_of(session: &Session, refutation: Refutation) -> Box<Counterexample> {
+    let Refutation { check, machine, property, choices, fault } = refutation;
+    let run = Run { choices, fault: fault.map(|fault| (fault, FaultSite::Property(property))) };
+    let trace = Some(trace_for(&machine, &session.files, property, &run, Layer::default()));
+    let row = Row { trace, ..Row::new(&machine.program().properties[property], Verdict::Violated, false) };
+    counterexample(session, &check, row)
 }
 
 #[cfg(test)]

@@ -1,0 +1,103 @@
+//! Invariants that rely on something that a check assumes and a proof ignores.
+
+use super::instances::counterexample_of;
+use super::subject::Target;
+use super::{Counterexample, ProofReport, ProofRow, ProofVerdict, Prover};
+use smol_str::SmolStr;
+use std::collections::BTreeSet;
+use verdi_hir::hir::PropertyKind;
+use verdi_prove::{Claimed, Ignored, find_unprovable};
+
+/// The random runs for each assumption before a proof is tried.
+const RUNS_BEFORE: usize = 8;
+/// The random runs for each assumption if no proof was found.
+const RUNS_AFTER: usize = 64;
+
+/// Why an invariant has no proof, although it may hold in its check.
+#[derive(Clone, Debug)]
+pub struct Unprovable {
+    /// The assumption of the check that the run does not meet.
+    pub ignored: Ignored,
+    /// A run that violates the invariant, and that a proof would have to cover.
+    pub run: Box<Counterexample>,
+}
+
+/// Before a proof: the rows of the `wanted` invariants for which none need be tried. An `inductive` invariant
+/// is always tried, for the step that breaks its induction.
+pub(super) fn rule_out(
+    prover: Prover<'_, '_>,
+    target: &Target<'_>,
+    wanted: &dyn Fn(&str) -> bool,
+    report: &mut ProofReport,
+) -> Vec<ProofRow> {
+    let properties = prover.session.program.systems[target.system].members.properties.iter();
+    let inductive =
+        properties.filter(|it| matches!(it.kind, PropertyKind::Invariant { inductive: true, .. }));
+    let inductive = BTreeSet::from_iter(inductive.map(|it| it.name.as_str()));
+    search(prover, target, &|name| wanted(name) && !inductive.contains(name), RUNS_BEFORE, report)
+}
+
+/// After a proof: looks longer for the reason why invariants are still open.
+pub(super) fn explain_open(prover: Prover<'_, '_>, target: &Target<'_>, report: &mut ProofReport) {
+    let open: BTreeSet<SmolStr> = report.unexplained().map(|row| row.name.clone()).collect();
+    for found in search(prover, target, &|name| open.contains(name), RUNS_AFTER, report) {
+        if !found.is_open()
+            && let Some(row) = report.properties.iter_mut().find(|row| row.name == found.name)
+        {
+            *row = found;
+        }
+    }
+}
+
+/// A row for each of the `wanted` invariants that a run violates. Adds the runs to the report.
+fn search(
+    prover: Prover<'_, '_>,
+    target: &Target<'_>,
+    wanted: &dyn Fn(&str) -> bool,
+    runs: usize,
+    report: &mut ProofReport,
+) -> Vec<ProofRow> {
+    let Prover { session, options, watch, .. } = prover;
+    let names = session.program.systems[target.system].members.safety_properties().map(|it| it.0.as_str());
+    let invariants = Vec::from_iter(names.filter(|name| wanted(name)));
+    if invariants.is_empty() || options.skips_search || options.claim.is_some() || report.shows_bug() {
+        return Vec::new();
+    }
+
+    let check = target.check_within(&report.limits);
+    let claimed = Claimed {
+        program: &session.program,
+        check: &check,
+        network: target.network,
+        arguments: &target.arguments,
+        time: target.timing.time,
+        invariants: &invariants,
+        limits: &report.limits,
+    };
+    let task = format!("searching random runs of {} for a violation", report.system);
+    // TEMP
+    let temp: Option<usize> = std::env::var("VERDI_RUNS").ok().and_then(|it| it.parse().ok());
+    let began = std::time::Instant::now(); // TEMP
+    let found = watch.during(task, || find_unprovable(claimed, temp.unwrap_or(runs), &|| watch.poll()));
+    // TEMP
+    if temp.is_some() {
+        let all = Vec::from_iter(found.iter().map(|it| (it.0, it.1.choices.len())));
+        eprintln!("runs {:?} of {}: {all:?}", began.elapsed(), invariants.len());
+    }
+
+    let mut rows = Vec::new();
+    for (ignored, refutation) in found {
+        let run = counterexample_of(session, refutation);
+        let name = SmolStr::from(run.row.property.as_str());
+        // As in the search of a small instance, a violation beyond the bounds is a violation.
+        let verdict = if ignored == Ignored::Bounds {
+            report.add_violation(run, target.check);
+            ProofVerdict::Violated
+        } else {
+            report.unprovable.push(Unprovable { ignored, run });
+            ProofVerdict::Inconclusive(None)
+        };
+        rows.push(ProofRow { name, verdict });
+    }
+    rows
+}
