@@ -212,6 +212,28 @@ impl Total {
         lemmas
     }
 
+    /// If it is the size of a stored set of ints: that the set fits between two of its elements.
+    ///
+    /// A finite set that is not empty has a least and a greatest element. It is a subset of the
+    /// `greatest - least + 1` ints from the one to the other, and a proper subset if it lacks one of them.
+    pub(crate) fn pigeonhole(&self) -> Option<Term> {
+        let weight = self.weight.node();
+        let is_size = weight.head == Head::If
+            && weight.args[1..] == [Term::ONE, Term::ZERO]
+            && matches!(weight.args[0].node().head, Head::Apply(_));
+        if !is_size || !matches!(self.variables[..], [only] if only.sort() == Sort::Int) {
+            return None;
+        }
+
+        let [least, greatest, gap] = [Sort::Int; 3].map(Term::variable);
+        let has = |int: Term| weight.args[0].replace(&[(self.variables[0], int)]);
+        let is_gap = least.at_most(gap) & gap.at_most(greatest) & !has(gap);
+        let fits = self.value.at_most(greatest - least + Term::ONE)
+            & forall(&[gap], is_gap.implies(self.value.at_most(greatest - least)));
+        let has_ends = exists(&[least, greatest], has(least) & has(greatest) & fits);
+        Some(Term::ZERO.less_than(self.value).implies(has_ends))
+    }
+
     /// What is known of it and another one: the larger set has an element that the other lacks, and two majorities have one in common.
     pub(crate) fn lemmas_with(&self, other: &Self) -> Vec<Term> {
         if !self.variables.iter().map(|it| it.sort()).eq(other.variables.iter().map(|it| it.sort())) {
