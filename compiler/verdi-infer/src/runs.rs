@@ -152,7 +152,11 @@ impl<'i> Runs<'i> {
         let states = (0..)
             .zip(&world.states)
             .map(|(at, state)| outline(&[Value::Node(at)]).rotate_left(1) ^ outline(state));
-        let packets = world.packets.chunk_by(Value::eq).map(|copies| outline(&copies[..1]));
+        let packets = world.packets.chunk_by(Value::eq).map(|copies| {
+            // Otherwise each further thread would be unusual, and the runs would only pile up threads.
+            let anonymous = self.shapes.without_thread_number(&copies[0]);
+            outline(std::slice::from_ref(&anonymous))
+        });
         let mut parts = Vec::from_iter(states.chain(packets).chain([outline(&world.vars)]));
         parts.sort_unstable();
         let known = self.seen.len();

@@ -127,6 +127,17 @@ impl Shapes {
         seen
     }
 
+    /// A [seen packet](Self::seen_packets) without the field that tells equal threads apart.
+    pub(crate) fn without_thread_number(&self, packet: &Value) -> Value {
+        match packet.fields() {
+            [source, destination, body] if body.tag() as usize >= self.messages.len() => {
+                let body = Value::data(body.tag(), body.fields()[1..].to_vec());
+                Value::tuple(vec![source.clone(), destination.clone(), body])
+            }
+            _ => packet.clone(),
+        }
+    }
+
     /// A world as clauses see it.
     pub(crate) fn seen_world(&self, mut world: World) -> World {
         world.packets = self.seen_packets(&world, &world.packets, |_, _| true);
