@@ -7,7 +7,7 @@ use smol_str::SmolStr;
 use std::collections::BTreeSet;
 use std::hash::{BuildHasher, Hash, Hasher};
 use std::rc::Rc;
-use verdi_core::{DataStyle, Fairness, PropertyKind, TyId, Value};
+use verdi_core::{DataStyle, Fairness, Program, PropertyKind, TimerRole, TyId, Value};
 use verdi_logic::solver::work::Work;
 use verdi_logic::time_to_ints;
 use verdi_machine::{Choice, Fired, Machine, Model};
@@ -46,6 +46,16 @@ fn is_large(world: &verdi_machine::World) -> bool {
     world.packets().hash(&mut bytes);
     (0..world.node_count()).for_each(|at| world.node(at).hash(&mut bytes));
     bytes.0 > BYTES_MAX
+}
+
+/// Whether a step is a fault of the network, or a timeout of `within`, which loses an answer as a drop does.
+/// With clocks, a run cannot do without such timeouts.
+fn is_fault(program: &Program, choice: &Choice) -> bool {
+    let rule = &program.network.rules[choice.rule];
+    let gives_up = rule.binders.iter().zip(&choice.args).any(|(binder, value)| {
+        binder.ty == program.special.timer && program.timers[value.tag() as usize].role == TimerRole::Within
+    });
+    rule.fairness == Fairness::None || gives_up && program.clocks.is_none()
 }
 
 /// A system with fixed arguments.
@@ -108,8 +118,7 @@ impl<'i> Runs<'i> {
         let Some((mut world, mut is_faultless)) = self.starts[at].get(start).cloned() else { return };
         self.add(instance, &world, is_faultless);
         let (seed, allows_faults, machine) = (self.next(1 << 30), self.next(3) > 0, &instance.machine);
-        let is_fault =
-            |choice: &Choice| machine.program().network.rules[choice.rule].fairness == Fairness::None;
+        let is_fault = |choice: &Choice| is_fault(machine.program(), choice);
         for _ in 0..STEPS {
             let mut choices = machine.choices(&world).enabled;
             work.add(WORK_OF_STEP + WORK_OF_CHOICE * choices.len() as u64);

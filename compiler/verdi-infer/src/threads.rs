@@ -3,7 +3,7 @@
 //! A request is a packet like any other. A thread is made to look like one, too, and so is each request and each answer of a thread,
 //! together with its variables. So clauses can say of them what they say of messages.
 
-use crate::shape::{Constructor, Shapes};
+use crate::shape::{Constructor, Form, Shapes};
 use crate::term::{Binder, Clause, Term};
 use crate::world::World;
 use smol_str::SmolStr;
@@ -76,6 +76,23 @@ pub(crate) fn single_threads(shapes: &Shapes, system: &System) -> impl Iterator<
         let literals = same_node.into_iter().chain([(same_thread, false)]).collect();
         Some(Clause { binders: vec![Binder::Packet(Rc::clone(message), [None; 2]); 2], literals })
     })
+}
+
+/// The tests that tell apart the answers of a binder, such as a grant and a refusal. With messages, these would
+/// have different constructors.
+pub(crate) fn outcomes(message: &Rc<Constructor>, binder: usize) -> Vec<Rc<Term>> {
+    let Some(thread) = message.thread.as_ref().filter(|it| it.stage == Stage::Answered) else {
+        return Vec::new();
+    };
+    let at = 1 + thread.variables.len();
+    let value = Rc::new(Term::Part(Rc::new(Term::Body(binder)), Rc::clone(message), at));
+    match message.fields.get(at).map(|it| &it.1.form) {
+        Some(Form::Bool) => vec![value],
+        Some(Form::Data(all)) if all.len() > 1 => {
+            all.iter().map(|it| Rc::new(Term::Is(Rc::clone(&value), Rc::clone(it)))).collect()
+        }
+        _ => Vec::new(),
+    }
 }
 
 /// An invariant that mentions the threads at each place, if a system has any. The compiler adds functions and types for these. So the

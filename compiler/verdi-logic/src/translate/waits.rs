@@ -223,7 +223,7 @@ impl Facts<'_> {
     fn has_asked_server(&self, thread: &Thread, place: &WaitPlace) -> Option<Term> {
         let (WaitFor::Answer(call), at) = (place.until, thread.at(place)?) else { return None };
         let server = self.translator.problem.system.members.calls[call as usize].kind;
-        Some(at.when.implies(is_of(at.fields.last()?, server)))
+        Some(at.when.implies(is_of(&at.fields[place.variables.last()?.field], server)))
     }
 
     /// Whom a thread has asked, and how many answers it needs.
@@ -321,8 +321,10 @@ impl Facts<'_> {
     /// That a token is at the one node that its thread has asked, if that still waits.
     fn is_for_asked(&self, token: &Token, call: u32) -> Term {
         let places = self.places.0.iter().filter(|it| it.until == WaitFor::Answer(call));
-        let is_asked = |at: Case| at.when.implies(at.fields[at.fields.len() - 1].equals(&token.server));
-        all(places.filter_map(|place| self.asker_at(token, place)).map(is_asked))
+        all(places.filter_map(|place| {
+            let at = self.asker_at(token, place)?;
+            Some(at.when.implies(at.fields[place.variables.last()?.field].equals(&token.server)))
+        }))
     }
 
     /// When the thread that has asked for a token waits at a place, and what it keeps there.
