@@ -40,7 +40,7 @@ fn is_quorum(typed: &Typed) -> bool {
 }
 
 /// `factor * term + constant`.
-fn scaled(factor: i64, term: &Rc<Term>, constant: i64) -> Rc<Term> {
+pub(crate) fn scaled(factor: i64, term: &Rc<Term>, constant: i64) -> Rc<Term> {
     Rc::new(Term::Sum(vec![(factor, Rc::clone(term))], constant))
 }
 

@@ -1,7 +1,7 @@
 //! Clauses as Verdi.
 
 use crate::shape::Constructor;
-use crate::term::{Binder, Clause, Literal, Term, Total};
+use crate::term::{Answer, Binder, Clause, Literal, Term, Total};
 use crate::threads::{OfThread, Stage};
 use std::rc::Rc;
 use verdi_core::{HIDDEN, Micros, Value};
@@ -99,6 +99,7 @@ struct Writer<'p> {
 }
 
 /// The texts for the parts of a binder.
+#[derive(Clone)]
 struct Bound {
     key: String,
     /// Of a thread: its request, or the value of its answer.
@@ -136,6 +137,9 @@ impl<'p> Writer<'p> {
     }
 
     fn require(&mut self, (atom, truth): &Literal) {
+        if let (Term::All(literals), true) = (&**atom, *truth) {
+            return literals.iter().for_each(|it| self.require(it));
+        }
         let text = self.literal(atom, *truth);
         self.level().conditions.push(Condition::Text(text));
     }
@@ -385,6 +389,34 @@ impl<'p> Writer<'p> {
         }
     }
 
+    /// That a thread has an answer, in parentheses.
+    fn has_answer(&mut self, Answer { thread, node, filter, .. }: &Answer) -> String {
+        let thread = self.binders[*thread].clone();
+        let peer = self.name("sr");
+        let value = self.name("vw");
+        let level = Level {
+            binders: vec![format!("({peer}, {value}) in {}.answers()", thread.key)],
+            conditions: vec![Condition::Text(format!("{peer} == {}", self.binders[*node].key))],
+        };
+
+        self.binders.push(Bound { entry: value, ..thread });
+        let text = self.conjunction(level, filter.as_slice());
+        self.binders.pop();
+        text
+    }
+
+    /// That some values of the binders of a level satisfy its conditions and some literals, in parentheses.
+    fn conjunction(&mut self, level: Level, literals: &[Literal]) -> String {
+        self.levels.push(level);
+        literals.iter().for_each(|it| self.require(it));
+        let level = self.levels.pop().unwrap_or_default();
+        if level.binders.is_empty() {
+            format!("({})", level.conditions())
+        } else {
+            format!("(exists {}: {})", level.binders.join(", "), level.conditions())
+        }
+    }
+
     /// A term that is only compared, so that the kind of a node need not be known.
     fn compared(&mut self, term: &Term) -> String {
         if let Term::End(binder, end, _) = term {
@@ -404,6 +436,11 @@ impl<'p> Writer<'p> {
                 let (binders, filter, _) = self.clauses(total);
                 format!("{not}(exists {binders}: {filter})")
             }
+            Term::HasAnswer(answer) => format!("{not}{}", self.has_answer(answer)),
+            Term::All(literals) => match literals.as_slice() {
+                [(only, own)] if !only.is_partial() => self.literal(only, *own == truth),
+                _ => format!("{not}{}", self.conjunction(Level::default(), literals)),
+            },
             Term::AtMost(a, b) if matches!(**a, Term::Constant(_) | Term::Duration(_)) => {
                 format!("{} {} {}", self.term(b), if truth { ">=" } else { "<" }, self.term(a))
             }
