@@ -4,7 +4,7 @@
 //! direction of it becomes an atom, because it may hold only under a condition, or only one way if packets get lost.
 
 use crate::atoms::Atoms;
-use crate::shape::Form;
+use crate::shape::{Constructor, Form};
 use crate::term::{Binder, Binding, Literal, Term, Total};
 use crate::threads::Stage;
 use crate::vocabulary::{Context, Typed, Vocabulary};
@@ -33,8 +33,10 @@ pub(crate) fn add_laws(
     vocabulary: &Vocabulary<'_>,
     worlds: &[(World, bool)],
 ) {
-    let (mut quantities, conditions) = (quantities(context, vocabulary), tests(&context.terms));
+    let (mut quantities, conditions) = (quantities(context, vocabulary, worlds), tests(&context.terms));
     quantities.truncate(QUANTITIES_MAX);
+    // Later quantities are expressed by earlier ones: a semaphore by the threads that hold its permits.
+    quantities.sort_by_key(|it| !is_of_place(it));
     let conditions: Vec<Literal> = conditions
         .into_iter()
         .flat_map(|it| [(Rc::clone(&it), true), (it, false)])
@@ -118,7 +120,25 @@ fn numbers(terms: &[Typed]) -> Vec<Rc<Term>> {
     terms.iter().filter(is_plain).filter_map(number).collect()
 }
 
-fn quantities(context: &Context, vocabulary: &Vocabulary<'_>) -> Vec<Rc<Term>> {
+/// The positions of the flags in which the threads at a place differ. A flag may say whether its thread holds
+/// a lock or a permit.
+fn varying_flags(message: &Constructor, worlds: &[(World, bool)]) -> Vec<usize> {
+    let varies = |field: &usize| {
+        let bodies = worlds.iter().flat_map(|it| &it.0.packets).map(|it| &it.fields()[2]);
+        let mut flags = bodies.filter(|it| it.tag() == message.tag).map(|it| &it.fields()[*field]);
+        flags.next().is_some_and(|first| flags.any(|it| it != first))
+    };
+    let is_flag = |at: &usize| message.thread.is_some() && matches!(message.fields[*at].1.form, Form::Bool);
+    (0..message.fields.len()).filter(is_flag).filter(varies).collect()
+}
+
+/// Whether a quantity is a total over the threads at one place.
+fn is_of_place(quantity: &Term) -> bool {
+    let Term::Total(Total { binder: Binder::Packet(message, _), .. }) = quantity else { return false };
+    message.thread.as_ref().is_some_and(|it| it.place.is_some() && it.stage == Stage::Waiting)
+}
+
+fn quantities(context: &Context, vocabulary: &Vocabulary<'_>, worlds: &[(World, bool)]) -> Vec<Rc<Term>> {
     let (at, node) =
         (context.binders.len(), context.terms.iter().find(|it| matches!(*it.term, Term::Key(0))));
     let total = |binder: &Binder, filter: Option<Rc<Term>>, weight: Option<Rc<Term>>| {
@@ -153,6 +173,14 @@ fn quantities(context: &Context, vocabulary: &Vocabulary<'_>) -> Vec<Rc<Term>> {
         for weight in [None].into_iter().chain(weights) {
             let binder = Binder::Packet(Rc::clone(message), [None; 2]);
             all.extend(filters.iter().map(|it| total(&binder, it.clone(), weight.clone())));
+        }
+        for field in varying_flags(message, worlds) {
+            let binder = Binder::Packet(Rc::clone(message), [None; 2]);
+            let flag = Rc::new(Term::Part(Rc::new(Term::Body(at)), Rc::clone(message), field));
+            for filter in &filters {
+                let both = filter.iter().chain([&flag]).map(|it| (Rc::clone(it), true)).collect();
+                all.push(total(&binder, Some(Rc::new(Term::All(both))), None));
+            }
         }
     }
     // What the terms of another node, or of the whole world, say of this node.
