@@ -117,12 +117,16 @@ impl<'p> Finite<'p> {
         this
     }
 
-    /// Assumes what a proof assumes of who sends which messages to whom, and of waits.
+    /// Assumes what a proof assumes of who sends which messages to whom, of waits, and of nodes from a library.
     fn exclude_unused_routes(&mut self) {
-        let of = |world: &World| {
-            [self.translator.routes(world), self.translator.facts_of_waits(world).concat().concat()].concat()
-        };
-        let (routes, after) = (of(&self.before), Vec::from_iter(self.steps.iter().map(|it| of(&it.after))));
+        let worlds = Vec::from_iter([&self.before].into_iter().chain(self.steps.iter().map(|it| &it.after)));
+        let mut after = Vec::new();
+        for (world, of_nodes) in worlds.iter().zip(self.translator.node_invariants(&worlds)) {
+            let routes = self.translator.routes(world);
+            after.push([routes, self.translator.facts_of_waits(world).concat().concat(), of_nodes].concat());
+        }
+        let routes = after.remove(0);
+
         let mut unused = vec![true; routes.len()];
         let of_unused = |routes: &[Term], unused: &[bool]| {
             all(routes.iter().zip(unused).filter(|it| *it.1).map(|it| *it.0))

@@ -177,7 +177,8 @@ pub(crate) fn prove_with(
     proof.map_err(|what| Refusal { span: place.get(), what: what.to_owned() })
 }
 
-/// The invariant about the routes of packets and about waits, in each world that steps begin with and then after each step.
+/// The invariant about the routes of packets, about waits and about nodes from a library, in each world that
+/// steps begin with and then after each step.
 pub(crate) fn routes_of(translator: &Translator<'_>, worlds: &[World], steps: &[Step]) -> Vec<Term> {
     let (before, worlds) =
         (worlds.len(), Vec::from_iter(worlds.iter().chain(steps.iter().map(|step| &step.after))));
@@ -204,7 +205,13 @@ pub(crate) fn routes_of(translator: &Translator<'_>, worlds: &[World], steps: &[
         };
         known = (0..groups.len()).map(of_group).fold(known.clone(), together);
     }
-    together(inductive(&|at| translator.routes(worlds[at]), &known, work), known)
+    let routes = inductive(&|at| translator.routes(worlds[at]), &known, work);
+
+    let claims = translator.node_invariants(&worlds);
+    let nothing = vec![Term::TRUE; worlds.len()];
+    let of_nodes =
+        work.afresh().with_at_most(WORK_OF_WAITS, |work| inductive(&|at| claims[at].clone(), &nothing, work));
+    together(together(routes, known), of_nodes)
 }
 
 struct Induction<'i> {

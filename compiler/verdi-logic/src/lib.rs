@@ -20,6 +20,7 @@ mod by_hand;
 pub mod finite;
 mod induction;
 mod logic;
+mod node_invariants;
 pub mod scope;
 pub mod solver;
 mod time;

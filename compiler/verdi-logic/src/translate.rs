@@ -17,6 +17,7 @@ mod pattern;
 mod statement;
 mod step;
 mod subject;
+mod thread_views;
 mod types;
 mod waiting_loops;
 mod waits;
@@ -217,7 +218,8 @@ impl<'p> Translator<'p> {
         'p: 'w,
     {
         let (params, counts, has_nodes) = (self.params.clone(), self.counts.clone(), self.has_nodes.clone());
-        Translator { params, counts, has_nodes, ..Translator::blank(Problem { work, ..self.problem }) }
+        let blank = Translator::blank(Problem { work, ..self.problem });
+        Translator { params, counts, has_nodes, unit_us: self.unit_us, ..blank }
     }
 
     /// With some requirements besides those of the system.

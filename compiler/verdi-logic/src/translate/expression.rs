@@ -311,6 +311,9 @@ impl<'p> Translator<'p> {
         match &source.kind {
             ExprKind::Block(statements, Some(last)) if statements.is_empty() => self.elements(last, counted),
             ExprKind::Packets | ExprKind::DistinctPackets if !counted => self.seen_packets(),
+            ExprKind::Call(id, _, args) if self.is_thread_view(*id) => {
+                self.elements_of_view(*id, args, counted)
+            }
             _ => Self::parts(&self.expr(source), &source.ty),
         }
     }
