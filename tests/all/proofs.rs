@@ -7,6 +7,7 @@ mod deep;
 mod faults;
 mod linearizable;
 mod protocols;
+mod services;
 mod solvers;
 mod soundness;
 mod sources;
