@@ -219,9 +219,15 @@ impl Total {
         }
         let difference = self.plus(1, other, -1);
         let overlap = self.everything().map(|everything| self.plus(1, other, 1).plus(1, &everything, -1));
-        let larger = [difference.negated(), difference].map(|it| it.has_positive_weight(0));
+        let differences = [difference.negated(), difference];
+        let larger = differences.each_ref().map(|it| it.has_positive_weight(0));
+
+        // An induction over a list needs that one more position adds exactly its own weight.
+        let are_prefixes = self.value.node().head == other.value.node().head && self.has_variable_bound();
+        let next = differences.iter().filter(|_| are_prefixes).map(|it| it.has_positive_weight(1));
         larger
             .into_iter()
+            .chain(next)
             .chain(overlap.map(|it| it.has_positive_weight(1)))
             .chain(
                 self.of_majorities(other)
@@ -229,6 +235,21 @@ impl Total {
                     .filter(|_| self.wholes().len() == 2 && other.wholes().len() == 2),
             )
             .collect()
+    }
+
+    /// Whether its only variable is compared with an argument, as in a count over `list.take(i)` for all `i`.
+    fn has_variable_bound(&self) -> bool {
+        let Head::Apply(symbol) = self.value.node().head else { return false };
+        let family = symbol.data().family;
+        let Some((variables, weight)) = family.summand() else { return false };
+        let parameters = family.parameters();
+
+        let is_bound = |term: Term| {
+            let node = term.node();
+            let has = |terms: &[Term]| node.args.iter().any(|arg| terms.contains(arg));
+            matches!(node.head, Head::Sum(..)) && has(&variables) && has(&parameters)
+        };
+        variables.len() == 1 && weight.subterms(|_| true).into_iter().any(is_bound)
     }
 
     /// If it is the size of the intersection of some sets of nodes: the size of each of these that is not computed, unless they are many.
