@@ -89,6 +89,7 @@ pub const PROOFS: &[LibraryModule] = &[
         "proofs/primary_backup_durable.verdi",
         Visibility::Named(&["primary_backup_durable"])
     ),
+    module!("std.proofs.sessions", "proofs/sessions.verdi", Visibility::Named(&["sessions"])),
 ];
 
 /// The hints for the proof of a transformer under a network, such as `raft.crash`. Most have none.
