@@ -2,7 +2,9 @@
 //!
 //! The interpreter is much faster than a comparison. So most steps are only taken, and a step is compared if
 //! it goes a way that few have gone. Its worlds are then kept and changed further, as a fuzzer that is guided
-//! by coverage does with its inputs.
+//! by coverage does with its inputs. The branches that remain get a directed search (`near_misses`).
+
+mod near_misses;
 
 use super::instance::SmallInstance;
 use super::recorder::{Log, Site};
@@ -10,6 +12,7 @@ use super::worlds::Draft;
 use super::{Branches, Invalid};
 use crate::Work;
 use crate::instance::{is_of_limit, next};
+use near_misses::NearMisses;
 use std::collections::BTreeSet;
 use verdi_core::{NodeId, Value, show};
 use verdi_logic::validation::{Answer, Comparison, Translated};
@@ -40,9 +43,14 @@ const FIRST_WORLDS_MAX: usize = 8;
 /// The work of comparisons for each translated expression and statement.
 const WORK_OF_PIECE: u64 = 10_000;
 
+// TEMP
+fn temp(name: &str, default: usize) -> usize {
+    std::env::var(name).ok().and_then(|it| it.parse().ok()).unwrap_or(default)
+}
+
 /// The work of comparing each branch once, at most.
 pub(super) fn work_for_branches(translated: &Translated) -> u64 {
-    WORK_OF_PIECE * translated.code.len() as u64
+    temp("SW", WORK_OF_PIECE as usize) as u64 * translated.code.len() as u64
 }
 
 /// What was compared in the instances so far. These differ only in their constants, so they have the same
@@ -54,6 +62,9 @@ pub(super) struct History {
     /// For each [edge](Log::edges), and then for each value of each invariant: how often it was in a
     /// question.
     asked: Vec<u8>,
+    /// For each entry of `asked`: whether one of the questions was decided.
+    decided: Vec<bool>,
+    asks: u8, // TEMP
     shapes: BTreeSet<Vec<u32>>,
 }
 
@@ -61,13 +72,23 @@ impl History {
     fn add_instance(&mut self, edges: usize) {
         if self.asked.len() != edges {
             self.asked = vec![0; edges];
+            self.decided = vec![false; edges];
         }
+        self.asks = temp("SA", 1) as u8;
         if self.instances == 1 {
             self.asked.iter_mut().for_each(|it| *it = (*it).min(REPEATS - REPEATS_AGAIN));
         }
         self.instances += 1;
     }
+
+    /// Whether an edge still needs a question that is decided.
+    fn is_open(&self, edge: usize) -> bool {
+        !self.decided[edge] && self.asked[edge] < self.asks
+    }
 }
+
+/// A step, and the [edges](Log::edges) that it has taken.
+type TracedStep = (Step<World>, Vec<usize>);
 
 pub(super) struct Trials<'t> {
     instance: &'t SmallInstance<'t>,
@@ -80,6 +101,7 @@ pub(super) struct Trials<'t> {
     sites: Vec<Site>,
     /// The worlds that are changed to get new ones.
     corpus: Vec<Draft>,
+    near_misses: NearMisses,
     history: &'t mut History,
     /// For each of its edges: whether it was taken in this instance, and whether in something that was
     /// compared.
@@ -110,6 +132,7 @@ impl<'t> Trials<'t> {
             random,
             sites: instance.sites(),
             corpus: Vec::new(),
+            near_misses: NearMisses::default(),
             history,
             taken: vec![false; edges],
             compared: vec![false; edges],
@@ -121,7 +144,7 @@ impl<'t> Trials<'t> {
     /// Adds what has run to the `branches`.
     pub(super) fn run(mut self, branches: &mut Branches) -> Result<(), Invalid> {
         self.first_worlds()?;
-        for _ in 0..WORLDS_MAX {
+        for _ in 0..temp("SM", WORLDS_MAX) {
             if self.idle == PATIENCE[0] {
                 self.report(branches);
             }
@@ -137,7 +160,33 @@ impl<'t> Trials<'t> {
             self.try_world()?;
         }
         self.report(branches);
+        self.trace("random", branches); // TEMP
+
+        if branches.unvalidated().is_some_and(|missed| !missed.is_empty()) {
+            self.pursue_near_misses()?;
+            self.report(branches);
+        }
+        self.trace("directed", branches); // TEMP
         Ok(())
+    }
+
+    // TEMP
+    fn trace(&self, what: &str, branches: &Branches) {
+        if temp("ST", 0) > 0 {
+            let undecided =
+                self.history.asked.iter().zip(&self.history.decided).filter(|it| *it.0 > 0 && !*it.1).count();
+            let stat = std::fs::read_to_string("/proc/self/stat").unwrap_or_default();
+            eprintln!(
+                "T {what} cpu {:?} stmts {} work {} taken {} undecided {undecided} missed {:?} progress {} {}",
+                stat.split(' ').nth(13),
+                self.statements,
+                self.work.left(),
+                self.taken.iter().filter(|it| **it).count(),
+                branches.unvalidated().map(|it| it.len()),
+                branches.progress(),
+                self.instance.program().name
+            );
+        }
     }
 
     fn report(&self, branches: &mut Branches) {
@@ -200,24 +249,29 @@ impl<'t> Trials<'t> {
             let mut choice = choices[next(self.random, choices.len())].clone();
             self.vary_input(&mut choice, &numbers);
             // Chance rarely makes an answer that fits a wait, but a run does.
-            if let Some(after) = self.try_step(&world, &choice)?.filter(|_| next(self.random, 2) == 0) {
+            let after = self.try_step(&world, &choice)?.and_then(|(step, _)| step.after.ok());
+            if let Some(after) = after.filter(|_| next(self.random, 2) == 0) {
                 (world, enabled) = (after, Vec::new());
             }
         }
         Ok(())
     }
 
-    /// Gives the input of a choice other fields. What a handler chooses may depend on them.
+    /// Gives the input of a choice other fields.
     fn vary_input(&mut self, choice: &mut Choice, numbers: &[i64]) {
-        let program = self.instance.program();
-        let binders = &program.network.rules[choice.rule].binders;
-        if let Some(at) = binders.iter().position(|it| it.ty == program.special.invocation)
-            && at + 1 == choice.args.len()
-            && let Some(other) =
-                self.instance.generator.invocation(choice.args[at].fields()[1].tag(), numbers, self.random)
+        if let Some((at, input)) = self.variable_input(choice)
+            && let Some(other) = self.instance.generator.invocation(input, numbers, self.random)
         {
             choice.args[at] = other;
         }
+    }
+
+    /// The position and the constructor of a choice's input, unless later arguments may depend on its fields.
+    fn variable_input(&self, choice: &Choice) -> Option<(usize, u32)> {
+        let program = self.instance.program();
+        let binders = &program.network.rules[choice.rule].binders;
+        let at = binders.iter().position(|it| it.ty == program.special.invocation)?;
+        (at + 1 == choice.args.len()).then(|| (at, choice.args[at].fields()[1].tag()))
     }
 
     fn try_invariants(&mut self, world: &World) -> Result<(), Invalid> {
@@ -253,8 +307,8 @@ impl<'t> Trials<'t> {
         self.note(&edges, answer, || "the packets that the `lift` gives in a world".to_owned(), world)
     }
 
-    /// Returns the world after the step, if there is one.
-    fn try_step(&mut self, world: &World, choice: &Choice) -> Result<Option<World>, Invalid> {
+    /// Returns `None` if the guard of the rule is false.
+    fn try_step(&mut self, world: &World, choice: &Choice) -> Result<Option<TracedStep>, Invalid> {
         let (machine, program) = (&self.instance.machine, self.instance.program());
         let (rule, drawn) = (&program.network.rules[choice.rule], choice.drawn(program));
         self.take_log();
@@ -268,7 +322,7 @@ impl<'t> Trials<'t> {
         }
         let (step, Log { edges, effects }) = (machine.step(world, choice), self.take_log());
         // Proofs say nothing of a step that faults.
-        let Ok(after) = &step.after else { return Ok(None) };
+        let Ok(after) = &step.after else { return Ok(Some((step, edges))) };
         self.keep_if_new(&edges, &[world, after]);
         let shape = (self.history.shapes.len() < SHAPES_MAX && self.may_repeat())
             .then(|| self.shape(world, &step, after));
@@ -281,7 +335,8 @@ impl<'t> Trials<'t> {
             };
             self.note(&edges, answer, what, world)?;
         }
-        Ok(step.after.ok())
+        self.note_near_misses(world, &step, &edges);
+        Ok(Some((step, edges)))
     }
 
     /// What tells steps apart besides their branches: the handler, the kind of the sender, whether that is
@@ -318,7 +373,7 @@ impl<'t> Trials<'t> {
 
     fn is_rare(&self, edges: &[usize]) -> bool {
         let most = if self.may_repeat() { REPEATS } else { 1 };
-        edges.iter().any(|it| self.history.asked[*it] < most)
+        edges.iter().any(|it| self.history.asked[*it] < most || self.history.is_open(*it))
     }
 
     /// Adds some worlds to the corpus if they have led along a new edge.
@@ -346,7 +401,12 @@ impl<'t> Trials<'t> {
                 self.shown(world)
             )));
         }
+        // TEMP
+        if temp("ST", 0) > 1 {
+            eprintln!("Q {answer:?} {} {}", self.work.left(), what());
+        }
         for edge in BTreeSet::from_iter(edges) {
+            self.history.decided[*edge] |= answer == Answer::Allowed;
             self.history.asked[*edge] = self.history.asked[*edge].saturating_add(1);
             self.compared[*edge] |= answer == Answer::Allowed;
         }
