@@ -8,6 +8,7 @@ mod faults;
 mod linearizable;
 mod protocols;
 mod services;
+mod sessions;
 mod solvers;
 mod soundness;
 mod sources;

@@ -266,6 +266,7 @@ impl Template {
                 add_laws(&mut atoms, &context, vocabulary, examples.reached);
             }
         }
+        atoms.add_quorums(&context, vocabulary, items.len() <= 1);
         let Atoms(mut atoms) = atoms;
         atoms.sort_by_key(|it| it.cost);
         vocabulary.problem.work.add(4 * atoms.len() as u64);

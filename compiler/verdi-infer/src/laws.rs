@@ -55,10 +55,13 @@ pub(crate) fn add_laws(
         }
         vocabulary.problem.work.add(binding.work / 2);
     }
+
+    // What a thread holds across several waits is counted once for each of their places.
+    let places = vocabulary.problem.system.written.as_ref().map_or(0, |it| it.places.0.len());
     let mut laws: Vec<Vec<i64>> = Vec::new();
     for (at, rows) in tables.into_iter().enumerate() {
         vocabulary.problem.work.add((rows.len() * quantities.len() * quantities.len() / 30) as u64);
-        let mut new = equations(rows.into_iter().collect());
+        let mut new = equations(rows.into_iter().collect(), TERMS_MAX.max(places + 2));
         new.retain(|law| !laws.contains(law));
         laws.extend(new.into_iter().take(if at == 0 { LAWS_MAX / 2 } else { LAWS_MAX / CONDITIONS_MAX }));
     }
@@ -70,7 +73,7 @@ pub(crate) fn add_laws(
                 (sign * law[0]).max(0),
             ))
         });
-        let cost = size(&law) as u32 / 2;
+        let cost = size(&law).min(TERMS_MAX) as u32 / 2;
         atoms.add_conclusion(Term::Equal(Rc::clone(&left), Rc::clone(&right)), cost);
         atoms.add_conclusion(Term::AtMost(Rc::clone(&left), Rc::clone(&right)), cost + 1);
         atoms.add_conclusion(Term::AtMost(right, left), cost + 1);
@@ -167,12 +170,21 @@ fn quantities(context: &Context, vocabulary: &Vocabulary<'_>, worlds: &[(World, 
                 .collect(),
             _ => vec![None],
         };
+        let outcomes = crate::threads::outcomes(message, at);
         let amounts = message.fields.iter().enumerate().filter(|it| it.1.1.uses.is_added);
         let weights = amounts
             .map(|(field, _)| Some(Rc::new(Term::Part(Rc::new(Term::Body(at)), Rc::clone(message), field))));
         for weight in [None].into_iter().chain(weights) {
             let binder = Binder::Packet(Rc::clone(message), [None; 2]);
             all.extend(filters.iter().map(|it| total(&binder, it.clone(), weight.clone())));
+            for outcome in &outcomes {
+                if node.is_none() {
+                    all.push(total(&binder, Some(Rc::clone(outcome)), weight.clone()));
+                } else if weight.is_none() {
+                    let one_if = Some(Rc::new(Term::OneIf((Rc::clone(outcome), true))));
+                    all.extend(filters.iter().map(|it| total(&binder, it.clone(), one_if.clone())));
+                }
+            }
         }
         for field in varying_flags(message, worlds) {
             let binder = Binder::Packet(Rc::clone(message), [None; 2]);
@@ -224,7 +236,7 @@ fn size(law: &[i64]) -> usize {
 }
 
 /// Short vectors whose products with all rows are 0, the shortest first.
-fn equations(rows: Vec<Vec<i64>>) -> Vec<Vec<i64>> {
+fn equations(rows: Vec<Vec<i64>>, terms_max: usize) -> Vec<Vec<i64>> {
     let Some(columns) = rows.first().map(Vec::len) else { return Vec::new() };
     let mut basis: Vec<Vec<i64>> = rows;
     let mut laws = BTreeSet::new();
@@ -239,7 +251,7 @@ fn equations(rows: Vec<Vec<i64>>) -> Vec<Vec<i64>> {
             vector[free] = 1;
             reduced.iter().for_each(|(pivot, row)| vector[*pivot] = (PRIME - row[free]) % PRIME);
             laws.extend(
-                small(&vector).filter(|it| (2..=TERMS_MAX).contains(&size(it))).map(|it| (size(&it), it)),
+                small(&vector).filter(|it| (2..=terms_max).contains(&size(it))).map(|it| (size(&it), it)),
             );
         }
         basis = reduced.into_iter().map(|it| it.1).collect();
@@ -289,6 +301,6 @@ mod tests {
     #[test]
     fn what_is_sent_is_in_flight_or_answered() {
         let rows = [[1, 0, 0, 0, 7], [1, 1, 1, 0, 2], [1, 2, 1, 1, 9], [1, 3, 2, 1, 1], [1, 5, 2, 3, 4]];
-        assert_eq!(super::equations(rows.map(Vec::from).into()), [[0, 1, -1, -1, 0]]);
+        assert_eq!(super::equations(rows.map(Vec::from).into(), 3), [[0, 1, -1, -1, 0]]);
     }
 }

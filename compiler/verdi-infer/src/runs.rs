@@ -1,6 +1,7 @@
 //! Worlds that small instances reach in random runs. The choices are seeded, so they are always the same.
 
 use crate::shape::Shapes;
+use crate::starts::sampled_choices;
 use crate::world::World;
 use rustc_hash::{FxBuildHasher, FxHashSet, FxHasher};
 use smol_str::SmolStr;
@@ -120,17 +121,14 @@ impl<'i> Runs<'i> {
         let (seed, allows_faults, machine) = (self.next(1 << 30), self.next(3) > 0, &instance.machine);
         let is_fault = |choice: &Choice| is_fault(machine.program(), choice);
         for _ in 0..STEPS {
-            let mut choices = machine.choices(&world).enabled;
+            let mut choices = sampled_choices(machine, &world, seed as u64);
             work.add(WORK_OF_STEP + WORK_OF_CHOICE * choices.len() as u64);
             choices.retain(|it| allows_faults || !is_fault(it));
             let mut weights = weights(&choices, seed, &is_fault);
             // A choice that changes nothing is not a step.
             for _ in 0..4 {
-                let mut lot = self.next(weights.iter().sum());
-                let is_drawn = |weight: &usize| lot.checked_sub(*weight).map(|rest| lot = rest).is_none();
-                let Some(chosen) = weights.iter().position(is_drawn) else { return };
-                weights[chosen] = 0;
-                let Fired::World(after) = machine.fire(&world, &choices[chosen]) else { continue };
+                let Some(choice) = self.draw(machine, &world, &choices, &mut weights) else { return };
+                let Fired::World(after) = machine.fire(&world, &choice) else { continue };
                 if after.packets() == world.packets()
                     && (0..world.node_count()).all(|it| after.node(it) == world.node(it))
                     && machine.program().network.vars.keys().all(|it| after.var(it) == world.var(it))
@@ -141,11 +139,35 @@ impl<'i> Runs<'i> {
                 if is_large(&after) {
                     return;
                 }
-                (world, is_faultless) = (after, is_faultless && !is_fault(&choices[chosen]));
+                (world, is_faultless) = (after, is_faultless && !is_fault(&choice));
                 if self.add(instance, &world, is_faultless) {
                     self.starts[at].push((world.clone(), is_faultless));
                 }
                 break;
+            }
+        }
+    }
+
+    /// Draws firings by their weights until one is enabled, and then the values that its handler chooses.
+    /// No firing is drawn twice.
+    fn draw(
+        &mut self,
+        machine: &Machine,
+        world: &verdi_machine::World,
+        firings: &[Choice],
+        weights: &mut [usize],
+    ) -> Option<Choice> {
+        loop {
+            let mut lot = self.next(weights.iter().sum());
+            let is_drawn = |weight: &usize| lot.checked_sub(*weight).map(|rest| lot = rest).is_none();
+            let drawn = weights.iter().position(is_drawn)?;
+            weights[drawn] = 0;
+
+            let mut choices = machine.completions(world, firings[drawn].clone());
+            match choices.len() {
+                0 => {}
+                1 => return choices.pop(),
+                count => return Some(choices.swap_remove(self.next(count))),
             }
         }
     }

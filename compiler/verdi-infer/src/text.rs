@@ -14,7 +14,7 @@ const WAIT: char = '\0';
 /// The text of a clause. Its last literal is the conclusion.
 pub(crate) fn text(clause: &Clause, problem: Problem<'_>) -> String {
     let (names, binders, waits) = Default::default();
-    let mut writer = Writer { problem, levels: vec![Level::default()], names, binders, waits };
+    let mut writer = Writer { problem, clause, levels: vec![Level::default()], names, binders, waits };
     for (at, binder) in clause.binders.iter().enumerate() {
         let has_position =
             clause.literals.iter().any(|it| it.0.has(&|it| matches!(it, Term::Key(own) if *own == at)));
@@ -90,6 +90,7 @@ fn pattern(constructor: &str, names: &[Option<String>]) -> String {
 
 struct Writer<'p> {
     problem: Problem<'p>,
+    clause: &'p Clause,
     levels: Vec<Level>,
     /// The variables so far.
     names: Vec<String>,
@@ -124,7 +125,8 @@ impl<'p> Writer<'p> {
         let names = (1..).flat_map(|round| {
             letters.chars().map(move |it| if round == 1 { it.into() } else { format!("{it}{round}") })
         });
-        let name = { names }
+        let name = names
+            .filter(|name: &String| network.vars.iter().all(|it| it.ghost_name() != Some(name.as_str())))
             .find(|name| !self.names.contains(name) && declared().all(|it| it != name))
             .unwrap_or_default();
         self.names.push(name.clone());
@@ -312,7 +314,10 @@ impl<'p> Writer<'p> {
             Term::Constant(number) => number.as_int().to_string(),
             Term::Duration(us) => Micros::exact(*us).to_string(),
             Term::Param(at) => self.problem.system.params[*at].name.to_string(),
-            Term::NetVar(at) => self.problem.variables()[*at].name.to_string(),
+            Term::NetVar(at) => {
+                let variables = self.problem.variables();
+                variables[*at].ghost_name().unwrap_or(&variables[*at].name).to_owned()
+            }
             Term::Single(kind) => self.kind(*kind).name.to_string(),
             Term::Count(kind) => format!("{}.len()", self.kind(*kind).name),
             Term::State(node, kind, at) => match self.kind(*kind).fields.values().nth(*at) {
@@ -346,12 +351,32 @@ impl<'p> Writer<'p> {
             Term::Sum(terms, constant) => self.sum(terms, *constant),
             Term::Total(total) => self.total(total),
             Term::OneIf((atom, truth)) => format!("(if {} {{ 1 }} else {{ 0 }})", self.literal(atom, *truth)),
-            Term::Copies(binder) => {
-                let copy = self.name("qr");
-                format!("count({copy} in packets if {copy} == {})", self.binders[*binder].key)
-            }
+            Term::Copies(binder) => self.copies(*binder),
             _ => self.literal(term, true),
         }
+    }
+
+    /// The number of copies of the packet of a binder. Requests are compared field by field, because `==`
+    /// would also compare their tickets.
+    fn copies(&mut self, binder: usize) -> String {
+        let copy = self.name("qr");
+        let packet = self.binders[binder].key.clone();
+        let request = match &self.clause.binders[binder] {
+            Binder::Packet(message, _) if message.is_request => Rc::clone(message),
+            _ => return format!("count({copy} in packets if {copy} == {packet})"),
+        };
+
+        let mut tests = Vec::from(["src", "dst"].map(|end| format!("{copy}.{end} == {packet}.{end}")));
+        let mut names = Vec::new();
+        for at in 0..request.fields.len() {
+            let original = self.term(&Term::Part(Rc::new(Term::Body(binder)), Rc::clone(&request), at));
+            let name = self.name("xyzw");
+            tests.push(format!("{name} == {original}"));
+            names.push(Some(name));
+        }
+
+        let body = pattern(&request.name, &names);
+        format!("count({copy} in packets if {copy}.body is {body} && {})", tests.join(" && "))
     }
 
     fn sum(&mut self, terms: &[(i64, Rc<Term>)], constant: i64) -> String {

@@ -198,7 +198,11 @@ impl<'p> Vocabulary<'p> {
             .filter(|at| !is_count(**at))
             .for_each(|at| add(Term::Param(*at), &self.shapes.params[*at], 0));
         let (vars, of_network) = (self.shapes.vars.iter().enumerate(), self.shapes.of_network);
-        vars.clone().take(of_network).for_each(|(at, shape)| add(Term::NetVar(at), shape, 2));
+        for ((at, shape), var) in vars.clone().zip(&self.problem.network.vars) {
+            if !var.name.contains(verdi_core::HIDDEN) {
+                add(Term::NetVar(at), shape, if var.ghost_name().is_some() { 0 } else { 2 });
+            }
+        }
         let fields_of_monitors = vars.skip(of_network + self.problem.system.members.monitors.len());
         fields_of_monitors.for_each(|(at, shape)| add(Term::NetVar(at), shape, 0));
         context
@@ -241,7 +245,8 @@ impl<'p> Vocabulary<'p> {
             let is_own = |it: &&Typed| {
                 it.items == items
                     && !it.is_remote
-                    && !matches!(*it.term, Term::NetVar(at) if at < self.shapes.of_network)
+                    && !matches!(*it.term, Term::NetVar(at) 
+                        if self.problem.network.vars.get(at).is_some_and(|var| var.ghost_name().is_none()))
             };
             terms.iter().filter(is_own).filter(|it| it.shape.collection().is_some()).cloned().collect()
         };

@@ -115,7 +115,7 @@ impl Proof {
 /// What has to be true of a step from a world.
 pub(crate) type OfStep<'f> = &'f dyn Fn(&mut Translator<'_>, &World, &Step) -> Term;
 
-/// Proves invariants by induction.
+/// Proves invariants by induction. For a [sketch](verdi_hir::hir::Proof::is_sketch), verdicts only propose.
 ///
 /// # Errors
 /// The system has something that cannot be translated, or no instance.
@@ -131,7 +131,7 @@ pub(crate) fn prove_with(
     let Request { invariants, wanted, uses, least, retries, with_conditions } = request;
     let place = Rc::new(Cell::new(problem.system.span));
     let proof = with_store(|| {
-        if problem.system.members.proof.is_some() {
+        if problem.system.members.proof.as_ref().is_some_and(|proof| !proof.is_sketch) {
             give_up("a system with a proof by hand");
         }
         let mut translator = Translator::new(problem);

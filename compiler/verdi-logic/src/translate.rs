@@ -14,6 +14,7 @@ mod monitors;
 mod operation;
 mod operations;
 mod pattern;
+mod sketch;
 mod statement;
 mod step;
 mod subject;

@@ -15,6 +15,7 @@ mod structure;
 mod subject;
 mod timing;
 mod transformer;
+mod unprovable;
 mod validation;
 mod violation;
 
@@ -29,6 +30,7 @@ pub use structure::claims_of;
 pub use subject::Subject;
 pub use timing::{Assumed, Timing};
 pub use transformer::{TransformerProof, prove_transformer};
+pub use unprovable::{Ignored, find_unprovable};
 pub use validation::{Branches, Invalid, Translation, validate};
 pub use verdi_logic::Time;
 pub use verdi_logic::solver::external::{ExternalSolvers, SmtSolver};

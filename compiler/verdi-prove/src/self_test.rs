@@ -177,7 +177,7 @@ pub(crate) fn run(
     let weights: Vec<usize> = rules.map(|_| WEIGHTS[next(random, WEIGHTS.len())]).collect();
     // A step that is taken again and again makes many copies of a packet, and large counts.
     let repeats = next(random, 3) == 0;
-    let mut enabled = machine.choices(&world).enabled;
+    let mut enabled = verdi_infer::sampled_choices(machine, &world, *random);
     let mut found = violated(machine, &world);
     for _ in 0..STEPS {
         *listed += enabled.len();

@@ -156,8 +156,9 @@ fn compare(
 /// No engine runs ghost code, and what it takes for granted holds only where the invariants do.
 fn remove_ghost_code(members: &mut Members) {
     if let Some(proof) = &mut members.proof {
-        let Proof { state, requires, without, .. } = std::mem::take(&mut **proof);
-        **proof = Proof { state, requires, without, ..Proof::default() };
+        let Proof { state, requires, without, annotations, .. } = std::mem::take(&mut **proof);
+        let annotations = annotations.declarations();
+        **proof = Proof { state, requires, without, annotations, ..Proof::default() };
     }
 }
 

@@ -92,9 +92,22 @@ pub(super) fn around_any_machine(
     let mut report = attempt.empty_report(system);
     let refinement = claim_of_refinement(&program.transformers[id]);
     let linearizability = system.members.proof.as_deref().and_then(claim_of_linearizability).map(|it| it.0);
-    let is_needed = refinement.or(linearizability).is_some();
+    let is_about_machine = refinement.or(linearizability).is_some();
+
+    // If a proof has no other results, its lemmas are the results.
+    let shows_lemmas = !is_about_machine && system.members.properties.is_empty();
+    let lemmas =
+        Vec::from_iter(attempt.claims().iter().enumerate().filter(|it| shows_lemmas && it.1.is_lemma));
+
+    let is_needed = is_about_machine || !lemmas.is_empty();
     let findings = attempt.prove(None, &[], &|_| true, is_needed, &mut report)?.findings;
     let is_proved = |at: usize| findings.get(at).is_some_and(|it| it.gap.is_none());
+    for (at, lemma) in lemmas {
+        let verdict = if is_proved(at) { ProofVerdict::Proved } else { ProofVerdict::Inconclusive(None) };
+        report.claims.retain(|row| row.name != lemma.name);
+        report.properties.push(ProofRow { name: lemma.name.clone(), verdict });
+    }
+
     let claims =
         OfMachine { refines: refinement.map(is_proved), is_linearizable: linearizability.map(is_proved) };
     Ok(Some((report, claims)))

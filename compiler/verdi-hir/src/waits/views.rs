@@ -297,15 +297,18 @@ impl Builder<'_> {
             self.program.systems[self.view.system].members.calls[asking.call as usize].kind,
         );
         let value = fields.pop().unwrap_or_else(|| build::nothing(self.span));
-        let answer = build::tuple(self.span, vec![Expr { ty: server, ..source }, value]);
-        let mut all = self.list(answer.clone(), binder, Some(is_own));
+        let value_ty = value.ty.clone();
+        let answer = build::tuple(self.span, vec![Expr { ty: server.clone(), ..source }, value]);
+        let mut all = self.list(answer, binder, Some(is_own));
         if let Some((_, _, received)) = &asking.several {
-            let (answer, binds) = self.fresh(answer.ty);
-            all = op(
-                all.ty.clone(),
-                Op::ListConcat,
-                vec![self.list(answer, (binds, received.clone()), None), all],
-            );
+            // The type of the stored map allows keys of any kind, but that of the result does not.
+            let (peer, binds_peer) = self.fresh(Ty::Node);
+            let (value, binds_value) = self.fresh(value_ty);
+            let kind = self.program.systems[self.view.system].members.calls[asking.call as usize].kind;
+            let is_server = self.expr(Ty::Bool, ExprKind::NodeIs(Box::new(peer.clone()), kind));
+            let answer = build::tuple(self.span, vec![Expr { ty: server, ..peer }, value]);
+            let binder = (pair(binds_peer, binds_value), received.clone());
+            all = op(all.ty.clone(), Op::ListConcat, vec![self.list(answer, binder, Some(is_server)), all]);
         }
         self.finish(asking, all)
     }

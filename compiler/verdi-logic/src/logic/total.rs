@@ -196,6 +196,17 @@ impl Total {
             .into()
     }
 
+    /// Whether it ranges over ints, as a total over threads does.
+    pub(crate) fn is_over_ints(&self) -> bool {
+        self.variables.iter().any(|it| it.sort() == Sort::Int)
+    }
+
+    /// The cheapest of its [lemmas](Self::lemmas): unless a weight is negative, it is at least 0 and at least
+    /// each weight.
+    pub(crate) fn lower_bounds(&self) -> Vec<Term> {
+        (0..2).map(|left_out| self.negated().has_positive_weight(left_out)).collect()
+    }
+
     /// What is known of it alone.
     pub(crate) fn lemmas(&self) -> Vec<Term> {
         let mut lemmas: Vec<Term> = (0..2).map(|left_out| self.has_positive_weight(left_out)).collect();

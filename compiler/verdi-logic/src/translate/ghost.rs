@@ -243,7 +243,7 @@ impl<'p> Translator<'p> {
 
     /// Whether the current code runs at most once in a step, and the world is complete.
     pub(super) fn may_cut(&self) -> bool {
-        self.scope.is_empty() && self.changing.is_none() && !self.is_start
+        self.scope.is_empty() && self.changing.is_none() && !self.is_start && !self.is_sketch()
     }
 
     /// Adds the obligation that the invariants hold here, and goes on in a world of which only they are known, as far as some code may have
@@ -285,6 +285,9 @@ impl<'p> Translator<'p> {
 
     /// Runs a loop that keeps the invariants.
     pub(super) fn cut(&mut self, pattern: &Pattern, parts: &[Part], body: &Expr, writes: &Writes) {
+        if self.is_sketch() {
+            return self.sketch_round(pattern, parts, body);
+        }
         if !self.may_cut() || writes.jumps() {
             give_up("`keeps invariants` at the start, within another loop, or with `return` or `break`");
         }

@@ -232,7 +232,7 @@ impl Facts<'_> {
             return Vec::new();
         };
         let server = self.translator.problem.system.members.calls[call as usize].kind;
-        let Some(Case { when, fields, .. }) = thread.at(place) else { return vec![Term::TRUE; 2] };
+        let Some(Case { when, fields, .. }) = thread.at(place) else { return vec![Term::TRUE; 3] };
         let (asked, answers, needed) = (fields[at - 1].table(), fields[at].table(), fields[at + 1].term());
         let is_server = |node: &Value| is_of(node, server);
         let each = |parts: Vec<Part>, holds: &dyn Fn(&Value) -> Term| {
@@ -248,7 +248,11 @@ impl Facts<'_> {
             Quorum::All => (size(&asked.keys()) + size(&answers.keys())).at_most(needed),
             Quorum::Count => Term::TRUE,
         };
-        vec![thread.always(when.implies(are_apart)), thread.always(when.implies(is_enough))]
+        let needs_whole_kind = match quorum {
+            Quorum::All => self.translator.nodes(server).len().at_most(needed),
+            Quorum::Majority | Quorum::Count => Term::TRUE,
+        };
+        [are_apart, is_enough, needs_whole_kind].map(|it| thread.always(when.implies(it))).into()
     }
 
     /// With fresh variables, and always in the same order.
