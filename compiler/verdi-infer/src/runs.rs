@@ -1,7 +1,7 @@
 //! Worlds that small instances reach in random runs. The choices are seeded, so they are always the same.
 
 use crate::shape::Shapes;
-use crate::starts::sampled_choices;
+use crate::starts::random_start;
 use crate::world::World;
 use rustc_hash::{FxBuildHasher, FxHashSet, FxHasher};
 use smol_str::SmolStr;
@@ -121,13 +121,15 @@ impl<'i> Runs<'i> {
         let (seed, allows_faults, machine) = (self.next(1 << 30), self.next(3) > 0, &instance.machine);
         let is_fault = |choice: &Choice| is_fault(machine.program(), choice);
         for _ in 0..STEPS {
-            let mut choices = sampled_choices(machine, &world, seed as u64);
+            let mut choices = machine.allowed_firings(&world);
             work.add(WORK_OF_STEP + WORK_OF_CHOICE * choices.len() as u64);
             choices.retain(|it| allows_faults || !is_fault(it));
             let mut weights = weights(&choices, seed, &is_fault);
             // A choice that changes nothing is not a step.
             for _ in 0..4 {
-                let Some(choice) = self.draw(machine, &world, &choices, &mut weights) else { return };
+                let choice = random_start(machine, &world, seed as u64)
+                    .or_else(|| self.draw(machine, &world, &choices, &mut weights));
+                let Some(choice) = choice else { return };
                 let Fired::World(after) = machine.fire(&world, &choice) else { continue };
                 if after.packets() == world.packets()
                     && (0..world.node_count()).all(|it| after.node(it) == world.node(it))

@@ -15,7 +15,8 @@ pub fn sampled_choices(machine: &Machine, world: &World, seed: u64) -> Vec<Choic
     random_start(machine, world, seed).map_or_else(|| machine.choices(world).enabled, |start| vec![start])
 }
 
-fn random_start(machine: &Machine, world: &World, seed: u64) -> Option<Choice> {
+/// One way in which the nodes can start. `None` if they have started, or if all starts must be listed.
+pub(crate) fn random_start(machine: &Machine, world: &World, seed: u64) -> Option<Choice> {
     let start = Choice { rule: machine.program().start?, args: Vec::new() };
     // The offsets of clocks are listed only when all starts are.
     if machine.has_started(world) || machine.program().clocks.is_some() {
