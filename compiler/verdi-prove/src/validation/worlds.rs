@@ -223,7 +223,7 @@ impl<'g> Generator<'g> {
     pub(super) fn change_packets(&self, draft: &mut Draft, numbers: &[i64], random: &mut u64) {
         let source = &mut Source { numbers, random, depth: 0 };
         let mut packets = Vec::new();
-        for packet in draft.packets.as_list() {
+        for packet in draft.packets.as_list().iter() {
             let mut parts = packet.fields().to_vec();
             if source.below(4) == 0 {
                 parts[0] = Value::Node(source.below(self.nodes.len()) as u32);
