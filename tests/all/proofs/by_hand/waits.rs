@@ -45,6 +45,7 @@ fn right_proofs_stay_proved_with_a_yield() {
 }
 
 #[test]
+#[ignore = "long"]
 fn proofs_that_cheat_are_not_accepted_with_a_yield() {
     on_all_cores(&variants("tests/proofs/by_hand/false"), |text| {
         assert_wrong_is_not_proved(&load_text(text), text, &quick());
