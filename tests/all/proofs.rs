@@ -7,6 +7,8 @@ mod deep;
 mod faults;
 mod linearizable;
 mod protocols;
+mod services;
+mod sessions;
 mod solvers;
 mod soundness;
 mod sources;

@@ -1,13 +1,14 @@
 //! Worlds that small instances reach in random runs. The choices are seeded, so they are always the same.
 
 use crate::shape::Shapes;
+use crate::starts::random_start;
 use crate::world::World;
 use rustc_hash::{FxBuildHasher, FxHashSet, FxHasher};
 use smol_str::SmolStr;
 use std::collections::BTreeSet;
 use std::hash::{BuildHasher, Hash, Hasher};
 use std::rc::Rc;
-use verdi_core::{DataStyle, Fairness, PropertyKind, TyId, Value};
+use verdi_core::{DataStyle, Fairness, Program, PropertyKind, TimerRole, TyId, Value};
 use verdi_logic::solver::work::Work;
 use verdi_logic::time_to_ints;
 use verdi_machine::{Choice, Fired, Machine, Model};
@@ -46,6 +47,16 @@ fn is_large(world: &verdi_machine::World) -> bool {
     world.packets().hash(&mut bytes);
     (0..world.node_count()).for_each(|at| world.node(at).hash(&mut bytes));
     bytes.0 > BYTES_MAX
+}
+
+/// Whether a step is a fault of the network, or a timeout of `within`, which loses an answer as a drop does.
+/// With clocks, a run cannot do without such timeouts.
+fn is_fault(program: &Program, choice: &Choice) -> bool {
+    let rule = &program.network.rules[choice.rule];
+    let gives_up = rule.binders.iter().zip(&choice.args).any(|(binder, value)| {
+        binder.ty == program.special.timer && program.timers[value.tag() as usize].role == TimerRole::Within
+    });
+    rule.fairness == Fairness::None || gives_up && program.clocks.is_none()
 }
 
 /// A system with fixed arguments.
@@ -108,20 +119,18 @@ impl<'i> Runs<'i> {
         let Some((mut world, mut is_faultless)) = self.starts[at].get(start).cloned() else { return };
         self.add(instance, &world, is_faultless);
         let (seed, allows_faults, machine) = (self.next(1 << 30), self.next(3) > 0, &instance.machine);
-        let is_fault =
-            |choice: &Choice| machine.program().network.rules[choice.rule].fairness == Fairness::None;
+        let is_fault = |choice: &Choice| is_fault(machine.program(), choice);
         for _ in 0..STEPS {
-            let mut choices = machine.choices(&world).enabled;
+            let mut choices = machine.allowed_firings(&world);
             work.add(WORK_OF_STEP + WORK_OF_CHOICE * choices.len() as u64);
             choices.retain(|it| allows_faults || !is_fault(it));
             let mut weights = weights(&choices, seed, &is_fault);
             // A choice that changes nothing is not a step.
             for _ in 0..4 {
-                let mut lot = self.next(weights.iter().sum());
-                let is_drawn = |weight: &usize| lot.checked_sub(*weight).map(|rest| lot = rest).is_none();
-                let Some(chosen) = weights.iter().position(is_drawn) else { return };
-                weights[chosen] = 0;
-                let Fired::World(after) = machine.fire(&world, &choices[chosen]) else { continue };
+                let choice = random_start(machine, &world, seed as u64)
+                    .or_else(|| self.draw(machine, &world, &choices, &mut weights));
+                let Some(choice) = choice else { return };
+                let Fired::World(after) = machine.fire(&world, &choice) else { continue };
                 if after.packets() == world.packets()
                     && (0..world.node_count()).all(|it| after.node(it) == world.node(it))
                     && machine.program().network.vars.keys().all(|it| after.var(it) == world.var(it))
@@ -132,11 +141,35 @@ impl<'i> Runs<'i> {
                 if is_large(&after) {
                     return;
                 }
-                (world, is_faultless) = (after, is_faultless && !is_fault(&choices[chosen]));
+                (world, is_faultless) = (after, is_faultless && !is_fault(&choice));
                 if self.add(instance, &world, is_faultless) {
                     self.starts[at].push((world.clone(), is_faultless));
                 }
                 break;
+            }
+        }
+    }
+
+    /// Draws firings by their weights until one is enabled, and then the values that its handler chooses.
+    /// No firing is drawn twice.
+    fn draw(
+        &mut self,
+        machine: &Machine,
+        world: &verdi_machine::World,
+        firings: &[Choice],
+        weights: &mut [usize],
+    ) -> Option<Choice> {
+        loop {
+            let mut lot = self.next(weights.iter().sum());
+            let is_drawn = |weight: &usize| lot.checked_sub(*weight).map(|rest| lot = rest).is_none();
+            let drawn = weights.iter().position(is_drawn)?;
+            weights[drawn] = 0;
+
+            let mut choices = machine.completions(world, firings[drawn].clone());
+            match choices.len() {
+                0 => {}
+                1 => return choices.pop(),
+                count => return Some(choices.swap_remove(self.next(count))),
             }
         }
     }
@@ -152,7 +185,15 @@ impl<'i> Runs<'i> {
         let states = (0..)
             .zip(&world.states)
             .map(|(at, state)| outline(&[Value::Node(at)]).rotate_left(1) ^ outline(state));
-        let packets = world.packets.chunk_by(Value::eq).map(|copies| outline(&copies[..1]));
+        let is_old = crate::search::knob("TK_OLDOUT", 0) > 0; // TEMP
+        let packets = world.packets.chunk_by(Value::eq).map(|copies| {
+            if is_old {
+                return outline(&copies[..1]);
+            } // TEMP
+            // Otherwise each further thread would be unusual, and the runs would only pile up threads.
+            let anonymous = self.shapes.without_thread_number(&copies[0]);
+            outline(std::slice::from_ref(&anonymous))
+        });
         let mut parts = Vec::from_iter(states.chain(packets).chain([outline(&world.vars)]));
         parts.sort_unstable();
         let known = self.seen.len();

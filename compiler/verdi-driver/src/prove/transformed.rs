@@ -193,7 +193,7 @@ pub(super) fn claim_of_parts(prover: Prover<'_, '_>, target: &Target<'_>) -> any
 }
 
 /// A check of a transformed system, for its subject. The inputs of that come before those of the transformer.
-fn inner_check(program: &Program, check: &Check, subject: SystemId) -> Check {
+pub(super) fn inner_check(program: &Program, check: &Check, subject: SystemId) -> Check {
     let inputs = program.systems[subject].members.inputs.len() as u32;
     let mut check = Check { subject: inner_subject(program, &check.subject, subject), ..check.clone() };
     check.domains.retain(|domain| domain.input < inputs);
@@ -308,6 +308,7 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
     let program = &session.program;
     let found = program.transformers.iter().rfind(|(_, transformer)| transformer.name == name);
     let Some((id, transformer)) = found else { bail!("there is no transformer `{name}`") };
+    super::validation::only_validate(session, id); // TEMP
     let system: SmolStr = format!("{name}({})", transformer.subject).into();
     let network = transformer.to.map(|to| program.networks[to].name.clone()).unwrap_or_default();
     let mut report = ProofReport::new(&system, transformer.span, &network);

@@ -196,6 +196,17 @@ impl Total {
             .into()
     }
 
+    /// Whether it ranges over ints, as a total over threads does.
+    pub(crate) fn is_over_ints(&self) -> bool {
+        self.variables.iter().any(|it| it.sort() == Sort::Int)
+    }
+
+    /// The cheapest of its [lemmas](Self::lemmas): unless a weight is negative, it is at least 0 and at least
+    /// each weight.
+    pub(crate) fn lower_bounds(&self) -> Vec<Term> {
+        (0..2).map(|left_out| self.negated().has_positive_weight(left_out)).collect()
+    }
+
     /// What is known of it alone.
     pub(crate) fn lemmas(&self) -> Vec<Term> {
         let mut lemmas: Vec<Term> = (0..2).map(|left_out| self.has_positive_weight(left_out)).collect();
@@ -212,6 +223,28 @@ impl Total {
         lemmas
     }
 
+    /// If it is the size of a stored set of ints: that the set fits between two of its elements.
+    ///
+    /// A finite set that is not empty has a least and a greatest element. It is a subset of the
+    /// `greatest - least + 1` ints from the one to the other, and a proper subset if it lacks one of them.
+    pub(crate) fn pigeonhole(&self) -> Option<Term> {
+        let weight = self.weight.node();
+        let is_size = weight.head == Head::If
+            && weight.args[1..] == [Term::ONE, Term::ZERO]
+            && matches!(weight.args[0].node().head, Head::Apply(_));
+        if !is_size || !matches!(self.variables[..], [only] if only.sort() == Sort::Int) {
+            return None;
+        }
+
+        let [least, greatest, gap] = [Sort::Int; 3].map(Term::variable);
+        let has = |int: Term| weight.args[0].replace(&[(self.variables[0], int)]);
+        let is_gap = least.at_most(gap) & gap.at_most(greatest) & !has(gap);
+        let fits = self.value.at_most(greatest - least + Term::ONE)
+            & forall(&[gap], is_gap.implies(self.value.at_most(greatest - least)));
+        let has_ends = exists(&[least, greatest], has(least) & has(greatest) & fits);
+        Some(Term::ZERO.less_than(self.value).implies(has_ends))
+    }
+
     /// What is known of it and another one: the larger set has an element that the other lacks, and two majorities have one in common.
     pub(crate) fn lemmas_with(&self, other: &Self) -> Vec<Term> {
         if !self.variables.iter().map(|it| it.sort()).eq(other.variables.iter().map(|it| it.sort())) {
@@ -219,9 +252,15 @@ impl Total {
         }
         let difference = self.plus(1, other, -1);
         let overlap = self.everything().map(|everything| self.plus(1, other, 1).plus(1, &everything, -1));
-        let larger = [difference.negated(), difference].map(|it| it.has_positive_weight(0));
+        let differences = [difference.negated(), difference];
+        let larger = differences.each_ref().map(|it| it.has_positive_weight(0));
+
+        // An induction over a list needs that one more position adds exactly its own weight.
+        let are_prefixes = self.value.node().head == other.value.node().head && self.has_variable_bound();
+        let next = differences.iter().filter(|_| are_prefixes).map(|it| it.has_positive_weight(1));
         larger
             .into_iter()
+            .chain(next)
             .chain(overlap.map(|it| it.has_positive_weight(1)))
             .chain(
                 self.of_majorities(other)
@@ -229,6 +268,21 @@ impl Total {
                     .filter(|_| self.wholes().len() == 2 && other.wholes().len() == 2),
             )
             .collect()
+    }
+
+    /// Whether its only variable is compared with an argument, as in a count over `list.take(i)` for all `i`.
+    fn has_variable_bound(&self) -> bool {
+        let Head::Apply(symbol) = self.value.node().head else { return false };
+        let family = symbol.data().family;
+        let Some((variables, weight)) = family.summand() else { return false };
+        let parameters = family.parameters();
+
+        let is_bound = |term: Term| {
+            let node = term.node();
+            let has = |terms: &[Term]| node.args.iter().any(|arg| terms.contains(arg));
+            matches!(node.head, Head::Sum(..)) && has(&variables) && has(&parameters)
+        };
+        variables.len() == 1 && weight.subterms(|_| true).into_iter().any(is_bound)
     }
 
     /// If it is the size of the intersection of some sets of nodes: the size of each of these that is not computed, unless they are many.
