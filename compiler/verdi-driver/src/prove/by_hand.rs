@@ -342,7 +342,7 @@ impl Attempt<'_, '_> {
             report.notes.push(self.note_on_errors(&errors));
         }
         if watch.stopped().is_none() {
-            report.notes.extend(self.advice(findings));
+            report.notes.extend(self.advice(findings, &progress.obstacles));
         }
         Ok(progress)
     }
@@ -442,8 +442,8 @@ impl Attempt<'_, '_> {
         Ok(findings)
     }
 
-    /// What is not proved, and what would help.
-    fn advice(&self, findings: &[Finding]) -> Vec<String> {
+    /// What is not proved, and what would help. No solver helps a claim that a step breaks.
+    fn advice(&self, findings: &[Finding], obstacles: &BTreeMap<SmolStr, Obstacle>) -> Vec<String> {
         let session = self.prover.session;
         let place = |span: Span| {
             let (line, column) = session.files.position(span.file, span.start);
@@ -454,7 +454,7 @@ impl Attempt<'_, '_> {
             Some(Gap::RestsOn(_)) | None => None,
         });
         let mut notes: Vec<String> = undecided.collect();
-        if !notes.is_empty() {
+        if findings.iter().any(|it| it.is_undecided() && !obstacles.contains_key(&self.name_of(it.span))) {
             notes.push(match SmtSolver::Z3.is_installed() {
                 true => "Such a claim is false, or needs another invariant or a `keeps`, or is too hard: `uses` and `ghost assert` help a solver. What rests on it is not proved either.",
                 false => "A large proof needs `z3` on `PATH`: `pip install z3-solver` installs it.",
