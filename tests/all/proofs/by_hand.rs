@@ -56,7 +56,9 @@ fn assert_not_accepted(paths: &[PathBuf], options: &ProveOptions) {
 
 /// The check violates `wrong`. Neither that search nor the random runs may be what stops the proof.
 fn assert_wrong_is_not_proved(session: &Session, name: &str, options: &ProveOptions) {
-    let options = ProveOptions { skips_search: true, ..options.clone() };
+    // A condition gets its usual work, but the search for invariants ends early.
+    let work_max = options.work_max.or(Some(6_000_000));
+    let options = ProveOptions { skips_search: true, work_max, ..options.clone() };
     assert!(session.with_proofs().is_some(), "{name}: there is no proof");
     assert_eq!(exit_of_checks(session), Exit::AsExpected, "{name}");
 
