@@ -339,10 +339,6 @@ fn prove_directly(
     let wanted = |name: &str| target.wants(name) && !violated.contains(name);
     let ruled_out = unprovable::rule_out(prover, target, &wanted, &mut report);
     let wanted = |name: &str| wanted(name) && ruled_out.iter().all(|row| row.name != name);
-    // TEMP
-    if std::env::var("VERDI_SIZE").is_ok() {
-        subject.is_too_large();
-    }
     let (proof, certified) = with_certificates(options, &name, watch, |certify| {
         let task = format!("proving {} under {}", system.name, network.name);
         let search = text.is_some().then_some(search);
@@ -373,7 +369,7 @@ fn prove_directly(
     if network.packets == PacketStore::Fifo && report.unexplained().next().is_some() {
         report
             .notes
-            .push(format!("A proof does not rely on the order in which `{}` keeps packets.", network.name));
+            .push(unprovable::caveat(&format!("the order in which `{}` keeps packets", network.name)));
     }
     if !options.skips_search && violated.is_empty() && report.properties.iter().any(is_open) {
         let violated = find_violations(session, target, &LONG, watch, &mut report);

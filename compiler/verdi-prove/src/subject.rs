@@ -25,11 +25,6 @@ pub struct Subject<'a> {
 }
 
 impl Subject<'_> {
-    /// Whether the system is too large to translate.
-    pub fn is_too_large(self) -> bool {
-        self.with_problem(verdi_logic::is_too_large)
-    }
-
     /// Runs a function with the same as a problem of logic.
     pub(crate) fn with_problem<T>(self, run: impl FnOnce(Problem<'_>) -> T) -> T {
         let Self { program, system, network, time, work, external, .. } = self;

@@ -26,11 +26,9 @@ const LIKELY_FACTOR: usize = 16;
 /// The choices that a run may list on average. An input with many fields has thousands in every world.
 const CHOICES_PER_RUN: usize = 1_000;
 
-/// What a check assumes and a proof ignores.
+/// What a check assumes and a proof ignores, besides bounds, constraints and `ordered`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ignored {
-    /// Its bounds, constraints and `ordered`. The other variants ignore these too.
-    Bounds,
     /// `tick`, `delay`, `late`, the number of slips, and the durations of timers and waits.
     Timing,
     /// The order of the packets in the queues of its network.
@@ -41,20 +39,24 @@ pub enum Ignored {
     Inputs,
 }
 
-/// Finds at most one violation of each invariant, in about so many `runs` for each assumption.
+/// Finds at most one violation of each invariant, in about so many `runs` for each assumption. A run without
+/// an [`Ignored`] assumption only goes beyond the bounds, constraints and `ordered` of the check.
 pub fn find_unprovable(
     claimed: Claimed<'_>,
     runs: usize,
     stop: &dyn Fn() -> bool,
-) -> Vec<(Ignored, Refutation)> {
+) -> Vec<(Option<Ignored>, Refutation)> {
     let Some(system) = claimed.program.system_of(&claimed.check.subject) else { return Vec::new() };
     let system = &claimed.program.systems[system];
     let mut search = Search { claimed, system, open: claimed.invariants.to_vec(), random: 1, stop };
     let mut found = Vec::new();
 
-    for ignored in [Ignored::Bounds, Ignored::Timing, Ignored::Order, Ignored::Arguments, Ignored::Inputs] {
+    for ignored in
+        [None, Some(Ignored::Timing), Some(Ignored::Order), Some(Ignored::Arguments), Some(Ignored::Inputs)]
+    {
         let checks = search.checks_without(ignored);
-        let factor = if matches!(ignored, Ignored::Timing | Ignored::Order) { LIKELY_FACTOR } else { 1 };
+        let factor =
+            if matches!(ignored, Some(Ignored::Timing | Ignored::Order)) { LIKELY_FACTOR } else { 1 };
         for check in &checks {
             while let Some(refutation) = search.refute_one(check, ignored, runs * factor / checks.len()) {
                 found.push((ignored, refutation));
@@ -75,19 +77,21 @@ struct Search<'a> {
 
 impl Search<'_> {
     /// The instances in which to try runs without an assumption. None if the check does not make it.
-    fn checks_without(&mut self, ignored: Ignored) -> Vec<Check> {
+    fn checks_without(&mut self, ignored: Option<Ignored>) -> Vec<Check> {
         let Claimed { program, check, network, arguments, time, .. } = self.claimed;
         let own = with_slips_only(check);
         match ignored {
-            Ignored::Bounds => vec![own],
-            Ignored::Timing if time.clocks.is_some() => vec![own],
-            Ignored::Order if program.networks[network].packets == PacketStore::Fifo => vec![own],
-            Ignored::Arguments if (0..self.system.params.len()).any(|at| arguments.get(at).is_none()) => {
+            None => vec![own],
+            Some(Ignored::Timing) if time.clocks.is_some() => vec![own],
+            Some(Ignored::Order) if program.networks[network].packets == PacketStore::Fifo => vec![own],
+            Some(Ignored::Arguments)
+                if (0..self.system.params.len()).any(|at| arguments.get(at).is_none()) =>
+            {
                 let with =
                     |count| self.claimed.with_other_arguments(self.system, Some(count), &mut self.random);
                 NODES.map(with).into()
             }
-            Ignored::Inputs if !self.system.members.inputs.is_empty() => {
+            Some(Ignored::Inputs) if !self.system.members.inputs.is_empty() => {
                 NUMBERS.iter().map(|numbers| self.with_other_inputs(own.clone(), numbers)).collect()
             }
             _ => Vec::new(),
@@ -108,7 +112,7 @@ impl Search<'_> {
     }
 
     /// A run that violates an open invariant, which is then no longer open.
-    fn refute_one(&mut self, check: &Check, ignored: Ignored, runs: usize) -> Option<Refutation> {
+    fn refute_one(&mut self, check: &Check, ignored: Option<Ignored>, runs: usize) -> Option<Refutation> {
         if self.open.is_empty() || (self.stop)() {
             return None;
         }
@@ -136,10 +140,10 @@ impl Search<'_> {
     }
 
     /// `None` if the check has no instance that a proof covers.
-    fn machine(&self, check: &Check, ignored: Ignored) -> Option<Machine> {
+    fn machine(&self, check: &Check, ignored: Option<Ignored>) -> Option<Machine> {
         let Claimed { program, network, time, limits, .. } = self.claimed;
         let mut program = Cow::Borrowed(program);
-        if ignored == Ignored::Order {
+        if ignored == Some(Ignored::Order) {
             program.to_mut().networks[network].packets = PacketStore::Bag;
         }
 
@@ -147,11 +151,11 @@ impl Search<'_> {
             network: Some(network),
             packets_max: Some(PACKETS_MAX),
             without: limits.without.clone(),
-            ignores_durations: ignored == Ignored::Timing,
+            ignores_durations: ignored == Some(Ignored::Timing),
             ..lower::Options::default()
         };
         let mut lowered = match ignored {
-            Ignored::Timing => lower_timed(&program, check, time, options)?.program,
+            Some(Ignored::Timing) => lower_timed(&program, check, time, options)?.program,
             _ => lower::lower_check(&program, check, &options, &evaluate).ok()?.program,
         };
         limit_first_clocks(&mut lowered);

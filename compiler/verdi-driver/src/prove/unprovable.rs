@@ -49,6 +49,13 @@ pub(super) fn explain_open(prover: Prover<'_, '_>, target: &Target<'_>, report: 
     }
 }
 
+/// The note on an ignored assumption, if no run shows whether an open invariant needs it.
+pub(super) fn caveat(assumption: &str) -> String {
+    format!(
+        "A proof does not rely on {assumption}. If the property does, no invariant can help: use `verdic check`."
+    )
+}
+
 /// A row for each of the `wanted` invariants that a run violates. Adds the runs to the report.
 fn search(
     prover: Prover<'_, '_>,
@@ -75,27 +82,22 @@ fn search(
         limits: &report.limits,
     };
     let task = format!("searching random runs of {} for a violation", report.system);
-    // TEMP
-    let temp: Option<usize> = std::env::var("VERDI_RUNS").ok().and_then(|it| it.parse().ok());
-    let began = std::time::Instant::now(); // TEMP
-    let found = watch.during(task, || find_unprovable(claimed, temp.unwrap_or(runs), &|| watch.poll()));
-    // TEMP
-    if temp.is_some() {
-        let all = Vec::from_iter(found.iter().map(|it| (it.0, it.1.choices.len())));
-        eprintln!("runs {:?} of {}: {all:?}", began.elapsed(), invariants.len());
-    }
+    let found = watch.during(task, || find_unprovable(claimed, runs, &|| watch.poll()));
 
     let mut rows = Vec::new();
     for (ignored, refutation) in found {
         let run = counterexample_of(session, refutation);
         let name = SmolStr::from(run.row.property.as_str());
-        // As in the search of a small instance, a violation beyond the bounds is a violation.
-        let verdict = if ignored == Ignored::Bounds {
-            report.add_violation(run, target.check);
-            ProofVerdict::Violated
-        } else {
-            report.unprovable.push(Unprovable { ignored, run });
-            ProofVerdict::Inconclusive(None)
+        let verdict = match ignored {
+            Some(ignored) => {
+                report.unprovable.push(Unprovable { ignored, run });
+                ProofVerdict::Inconclusive(None)
+            }
+            // As in the search of a small instance, a violation beyond the bounds is a violation.
+            None => {
+                report.add_violation(run, target.check);
+                ProofVerdict::Violated
+            }
         };
         rows.push(ProofRow { name, verdict });
     }

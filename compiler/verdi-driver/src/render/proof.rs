@@ -112,6 +112,10 @@ fn proof_text(files: &Files, report: &ProofReport, basis: Option<String>, style:
     let end = match report.search {
         SearchEnd::Complete => None,
         SearchEnd::Limit => Some("The search for supporting invariants reached its limit."),
+        SearchEnd::TooLarge => Some(
+            "The system is too large for the search for supporting invariants. Use `verdic check`, or write all \
+             of them in a `proof` block.",
+        ),
         SearchEnd::NotTried => {
             Some("Supporting invariants are only searched for in systems that a file declares.")
         }
@@ -157,7 +161,6 @@ fn run_text(Counterexample { row, arguments }: &Counterexample, setting: &str, s
 /// Why no invariant can help, and what to do instead.
 fn unprovable_text(report: &ProofReport, unprovable: &Unprovable) -> String {
     let (reason, advice) = match unprovable.ignored {
-        Ignored::Bounds => ("It is false beyond the bounds of the check".to_owned(), "Use `verdic check`"),
         Ignored::Timing => (
             "It depends on timing. Proofs ignore `delay`, `late`, `tick`, the number of slips, and the \
              durations of timers and waits"
@@ -209,7 +212,6 @@ fn run_json(Counterexample { row, arguments }: &Counterexample) -> Option<Value>
 
 fn unprovable_json(unprovable: &Unprovable) -> Value {
     let ignored = match unprovable.ignored {
-        Ignored::Bounds => "bounds",
         Ignored::Timing => "timing",
         Ignored::Order => "order",
         Ignored::Arguments => "arguments",
@@ -324,7 +326,7 @@ pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value 
             "search": match report.search {
                 SearchEnd::Complete => "complete",
                 SearchEnd::Limit => "limit",
-                SearchEnd::NotTried => "not tried",
+                SearchEnd::NotTried | SearchEnd::TooLarge => "not tried",
             },
             "stopped": report.stopped.map(|reason| match reason {
                 StopReason::Time => "time",
