@@ -1,12 +1,12 @@
 //! Invariants that rely on something that a check assumes and a proof ignores.
 
-use super::instances::counterexample_of;
+use super::instances::{counterexample_of, violations_without_deadlines};
 use super::subject::Target;
 use super::{Counterexample, ProofReport, ProofRow, ProofVerdict, Prover};
 use smol_str::SmolStr;
 use std::collections::BTreeSet;
 use verdi_hir::hir::PropertyKind;
-use verdi_prove::{Claimed, Ignored, find_unprovable};
+use verdi_prove::{Claimed, Ignored, Limits, find_unprovable};
 
 /// The random runs for each assumption before a proof is tried.
 const RUNS_BEFORE: usize = 8;
@@ -30,11 +30,29 @@ pub(super) fn rule_out(
     wanted: &dyn Fn(&str) -> bool,
     report: &mut ProofReport,
 ) -> Vec<ProofRow> {
-    let properties = prover.session.program.systems[target.system].members.properties.iter();
+    let members = &prover.session.program.systems[target.system].members;
+    let properties = members.properties.iter();
     let inductive =
         properties.filter(|it| matches!(it.kind, PropertyKind::Invariant { inductive: true, .. }));
     let inductive = BTreeSet::from_iter(inductive.map(|it| it.name.as_str()));
-    search(prover, target, &|name| wanted(name) && !inductive.contains(name), RUNS_BEFORE, report)
+    let wanted = |name: &str| wanted(name) && !inductive.contains(name);
+    let mut rows = search(prover, target, &wanted, RUNS_BEFORE, report);
+
+    // The check may have runs that a proof by hand leaves out.
+    let is_left = |name: &str, rows: &[ProofRow]| wanted(name) && rows.iter().all(|row| row.name != name);
+    if !prover.options.skips_search
+        && report.limits == Limits::default()
+        && members.safety_properties().any(|it| is_left(it.0.as_str(), &rows))
+    {
+        for run in violations_without_deadlines(prover.session, target, prover.watch) {
+            let name = SmolStr::from(run.row.property.as_str());
+            if is_left(name.as_str(), &rows) {
+                report.unprovable.push(Unprovable { ignored: Ignored::Timing, run: Box::new(run) });
+                rows.push(ProofRow { name, verdict: ProofVerdict::Inconclusive(None) });
+            }
+        }
+    }
+    rows
 }
 
 /// After a proof: looks longer for the reason why invariants are still open.

@@ -162,13 +162,13 @@ fn run_text(Counterexample { row, arguments }: &Counterexample, setting: &str, s
 fn unprovable_text(report: &ProofReport, unprovable: &Unprovable) -> String {
     let (reason, advice) = match unprovable.ignored {
         Ignored::Timing => (
-            "It depends on timing. Proofs ignore `delay`, `late`, `tick`, the number of slips, and the \
-             durations of timers and waits"
+            "It is false without assumptions about timing. Proofs ignore `delay`, `late`, `tick`, the number \
+             of slips, and the durations of timers and waits"
                 .to_owned(),
             "Use `verdic check`, which takes them into account",
         ),
         Ignored::Order => (
-            format!("It depends on the order in which `{}` keeps packets. Proofs ignore it", report.network),
+            format!("It is false if packets are reordered. Proofs ignore the order that `{}` keeps", report.network),
             "Use `verdic check`, which keeps the order",
         ),
         Ignored::Arguments => (
