@@ -1,12 +1,12 @@
 //! Invariants that rely on something that a check assumes and a proof ignores.
 
-use super::instances::counterexample_of;
+use super::instances::{counterexample_of, violations_without_deadlines};
 use super::subject::Target;
 use super::{Counterexample, ProofReport, ProofRow, ProofVerdict, Prover};
 use smol_str::SmolStr;
 use std::collections::BTreeSet;
 use verdi_hir::hir::PropertyKind;
-use verdi_prove::{Claimed, Ignored, find_unprovable};
+use verdi_prove::{Claimed, Ignored, Limits, find_unprovable};
 
 /// The random runs for each assumption before a proof is tried.
 const RUNS_BEFORE: usize = 8;
@@ -30,11 +30,29 @@ pub(super) fn rule_out(
     wanted: &dyn Fn(&str) -> bool,
     report: &mut ProofReport,
 ) -> Vec<ProofRow> {
-    let properties = prover.session.program.systems[target.system].members.properties.iter();
+    let members = &prover.session.program.systems[target.system].members;
+    let properties = members.properties.iter();
     let inductive =
         properties.filter(|it| matches!(it.kind, PropertyKind::Invariant { inductive: true, .. }));
     let inductive = BTreeSet::from_iter(inductive.map(|it| it.name.as_str()));
-    search(prover, target, &|name| wanted(name) && !inductive.contains(name), RUNS_BEFORE, report)
+    let wanted = |name: &str| wanted(name) && !inductive.contains(name);
+    let mut rows = search(prover, target, &wanted, RUNS_BEFORE, report);
+
+    // The check may have runs that a proof by hand leaves out.
+    let is_left = |name: &str, rows: &[ProofRow]| wanted(name) && rows.iter().all(|row| row.name != name);
+    if !prover.options.skips_search
+        && report.limits == Limits::default()
+        && members.safety_properties().any(|it| is_left(it.0.as_str(), &rows))
+    {
+        for run in violations_without_deadlines(prover.session, target, prover.watch) {
+            let name = SmolStr::from(run.row.property.as_str());
+            if is_left(name.as_str(), &rows) {
+                report.unprovable.push(Unprovable { ignored: Ignored::Timing, run: Box::new(run) });
+                rows.push(ProofRow { name, verdict: ProofVerdict::Inconclusive(None) });
+            }
+        }
+    }
+    rows
 }
 
 /// After a proof: looks longer for the reason why invariants are still open.
@@ -47,6 +65,13 @@ pub(super) fn explain_open(prover: Prover<'_, '_>, target: &Target<'_>, report: 
             *row = found;
         }
     }
+}
+
+/// The note on an ignored assumption, if no run shows whether an open invariant needs it.
+pub(super) fn caveat(assumption: &str) -> String {
+    format!(
+        "A proof does not rely on {assumption}. If the property does, no invariant can help: use `verdic check`."
+    )
 }
 
 /// A row for each of the `wanted` invariants that a run violates. Adds the runs to the report.
@@ -75,27 +100,22 @@ fn search(
         limits: &report.limits,
     };
     let task = format!("searching random runs of {} for a violation", report.system);
-    // TEMP
-    let temp: Option<usize> = std::env::var("VERDI_RUNS").ok().and_then(|it| it.parse().ok());
-    let began = std::time::Instant::now(); // TEMP
-    let found = watch.during(task, || find_unprovable(claimed, temp.unwrap_or(runs), &|| watch.poll()));
-    // TEMP
-    if temp.is_some() {
-        let all = Vec::from_iter(found.iter().map(|it| (it.0, it.1.choices.len())));
-        eprintln!("runs {:?} of {}: {all:?}", began.elapsed(), invariants.len());
-    }
+    let found = watch.during(task, || find_unprovable(claimed, runs, &|| watch.poll()));
 
     let mut rows = Vec::new();
     for (ignored, refutation) in found {
         let run = counterexample_of(session, refutation);
         let name = SmolStr::from(run.row.property.as_str());
-        // As in the search of a small instance, a violation beyond the bounds is a violation.
-        let verdict = if ignored == Ignored::Bounds {
-            report.add_violation(run, target.check);
-            ProofVerdict::Violated
-        } else {
-            report.unprovable.push(Unprovable { ignored, run });
-            ProofVerdict::Inconclusive(None)
+        let verdict = match ignored {
+            Some(ignored) => {
+                report.unprovable.push(Unprovable { ignored, run });
+                ProofVerdict::Inconclusive(None)
+            }
+            // As in the search of a small instance, a violation beyond the bounds is a violation.
+            None => {
+                report.add_violation(run, target.check);
+                ProofVerdict::Violated
+            }
         };
         rows.push(ProofRow { name, verdict });
     }
