@@ -185,11 +185,7 @@ impl<'i> Runs<'i> {
         let states = (0..)
             .zip(&world.states)
             .map(|(at, state)| outline(&[Value::Node(at)]).rotate_left(1) ^ outline(state));
-        let is_old = crate::search::knob("TK_OLDOUT", 0) > 0; // TEMP
         let packets = world.packets.chunk_by(Value::eq).map(|copies| {
-            if is_old {
-                return outline(&copies[..1]);
-            } // TEMP
             // Otherwise each further thread would be unusual, and the runs would only pile up threads.
             let anonymous = self.shapes.without_thread_number(&copies[0]);
             outline(std::slice::from_ref(&anonymous))

@@ -37,10 +37,6 @@ enum Root {
 impl Item {
     /// What it adds to the cost of a clause.
     pub(crate) fn cost(&self) -> u32 {
-        if matches!(&self.root, Root::Packet(of, _) if of.thread.as_ref().is_some_and(|it| matches!(it.stage, crate::threads::Stage::Requested(_))))
-        {
-            return 1 + crate::search::knob("TK_REQ", 0) + self.path.len() as u32;
-        } // TEMP
         u32::from(!matches!(self.root, Root::World)) + self.path.len() as u32
     }
 
