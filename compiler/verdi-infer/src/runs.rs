@@ -98,9 +98,19 @@ impl<'i> Runs<'i> {
     }
 
     /// Makes up to so many more runs of each instance. Each instance has its share of so many more worlds.
-    pub(crate) fn extend(&mut self, runs: usize, worlds: usize, work: &Work<'_>) {
+    /// It ends early once `is_enough` is true.
+    pub(crate) fn extend(
+        &mut self,
+        runs: usize,
+        worlds: usize,
+        is_enough: impl Fn(&Self) -> bool,
+        work: &Work<'_>,
+    ) {
         let mut added = vec![0; self.instances.len()];
         for at in (0..runs).flat_map(|_| 0..self.instances.len()).take_while(|_| !work.is_exhausted()) {
+            if is_enough(self) {
+                return;
+            }
             let known = self.worlds.len();
             if added[at] * added.len() >= worlds {
                 continue;
@@ -192,6 +202,8 @@ impl<'i> Runs<'i> {
         });
         let mut parts = Vec::from_iter(states.chain(packets).chain([outline(&world.vars)]));
         parts.sort_unstable();
+        // A third equal part makes no new pair.
+        let parts = Vec::from_iter(parts.chunk_by(u64::eq).flat_map(|equal| equal.iter().take(2).copied()));
         let known = self.seen.len();
         for (at, part) in parts.iter().enumerate() {
             self.seen.extend(parts[..at].iter().map(|other| FxBuildHasher.hash_one((instance, part, other))));

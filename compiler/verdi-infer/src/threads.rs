@@ -57,6 +57,26 @@ pub(crate) fn names_of(places: &WaitPlaces, at: usize) -> Option<String> {
     (at < PLACES_MAX).then(|| Some(Vec::from_iter(places.names_of(at)?.iter().map(name)).concat()))?
 }
 
+/// Whether a system has waits, of which none is for the answers of several nodes. Then two threads mostly
+/// interfere as any number of them do.
+pub(crate) fn waits_without_quorums(system: &System) -> bool {
+    let Some(written) = &system.written else { return false };
+    !written.places.0.is_empty() && written.places.0.iter().all(|it| it.answers.is_none())
+}
+
+/// Whether each packet of `special` is also seen as one of `general`: a thread with a request or an answer
+/// is a thread, and the request of a thread is a request.
+pub(crate) fn is_special_case(special: &Constructor, general: &Constructor) -> bool {
+    let Some(own) = special.thread.as_ref().filter(|it| it.peer.is_none()) else { return false };
+    match &general.thread {
+        Some(other) => {
+            let is_there = other.place.is_none() || other.names == own.names;
+            other.stage == Stage::Waiting && other.kind == own.kind && is_there
+        }
+        None => matches!(&own.stage, Stage::Requested(name) if *name == general.name),
+    }
+}
+
 /// The kinds that wait at several places.
 pub(crate) fn kinds_with_several(system: &System) -> impl Iterator<Item = KindId> {
     let has_several =

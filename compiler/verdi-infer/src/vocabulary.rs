@@ -2,6 +2,7 @@
 
 use crate::shape::{Constructor, Form, Shape, Shapes, is_readable};
 use crate::term::{Binder, Term};
+use crate::threads::is_special_case;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 use verdi_core::Value;
@@ -155,6 +156,21 @@ impl<'p> Vocabulary<'p> {
 
     pub(crate) fn kind(&self, kind: KindId) -> &'p Kind {
         &self.problem.system.members.kinds[kind]
+    }
+
+    /// Whether some items are some other ones, with at least one [special case](is_special_case) among them.
+    pub(crate) fn are_special_cases(&self, special: &[usize], general: &[usize]) -> bool {
+        let message = |item: usize| match &self.items[item] {
+            Item { root: Root::Packet(message, _), path } if path.is_empty() => Some(message),
+            _ => None,
+        };
+        let fits = |own: usize, other: usize| {
+            own == other || message(own).zip(message(other)).is_some_and(|it| is_special_case(it.0, it.1))
+        };
+        special.len() == general.len()
+            && special.iter().any(|own| !general.contains(own))
+            && special.iter().all(|own| general.iter().any(|other| fits(*own, *other)))
+            && general.iter().all(|other| special.iter().any(|own| fits(*own, *other)))
     }
 
     /// The kinds that may have several nodes.

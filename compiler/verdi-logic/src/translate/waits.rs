@@ -342,9 +342,6 @@ impl Facts<'_> {
     /// For each kind that makes a call: that a thread waits for each of its tokens. This is false if a
     /// timeout, a crash, a quorum or a repeated packet can end the wait first.
     fn are_awaited(&self, call: u32) -> Vec<Term> {
-        if std::env::var_os("TK_NOAWAIT").is_some() {
-            return Vec::new();
-        } // TEMP
         let problem = self.translator.problem;
         if problem.network.rules.iter().any(repeats_packets) {
             return Vec::new();
