@@ -192,13 +192,15 @@ struct Candidate {
     clause: Option<(Clause, String)>,
     cost: u32,
     is_given_up: bool,
+    /// Then no clause can help it, in any stage.
+    fails_at_start: bool,
     /// For each step that it was checked for, the candidates that it needs there.
     supports: Vec<Option<Vec<usize>>>,
 }
 
 impl Candidate {
     fn new(code: Code, clause: Option<(Clause, String)>, cost: u32) -> Self {
-        Self { code, clause, cost, is_given_up: false, supports: Vec::new() }
+        Self { code, clause, cost, is_given_up: false, fails_at_start: false, supports: Vec::new() }
     }
 
     /// The text of its clause. `None` for a declared invariant.
@@ -225,7 +227,7 @@ impl Search<'_> {
                 Some((clause, _)) => {
                     !clause.holds_in_all(self.runs.worlds.iter().map(|it| &it.0), problem.work)
                 }
-                None => self.runs.violated.contains(declared[at].0),
+                None => candidate.fails_at_start || self.runs.violated.contains(declared[at].0),
             };
         }
         self.candidates.retain(|it| !it.is_given_up || it.clause.is_none());
@@ -275,7 +277,8 @@ impl Search<'_> {
         let known_params =
             (0..self.shapes.params.len()).filter(|at| instances.iter().all(|it| it.params[*at].is_some()));
         let vocabulary = Vocabulary::new(problem, self.shapes, finite, known_params.collect());
-        let (goals, known) = (self.goals().count(), self.candidates.len());
+        let mut goals = Vec::from_iter(self.goals());
+        let known = self.candidates.len();
         self.add_single_threads(finite);
         let exclusion = &mut Exclusion::new(&vocabulary, stage.grammar);
         self.strengthen(finite, exclusion);
@@ -302,7 +305,9 @@ impl Search<'_> {
             }
             *best = Best { proved: reached, rejected: None };
         }
-        if reached == goals { End::Accepted } else { End::Failed }
+
+        goals.retain(|at| !self.candidates[*at].fails_at_start);
+        if reached == goals.len() { End::Accepted } else { End::Failed }
     }
 
     fn add_single_threads(&mut self, finite: &mut Finite<'_>) {
@@ -391,6 +396,7 @@ impl Search<'_> {
                 Checked::Fails(counterexample) => {
                     if let Some(after) = self.exclude(finite, exclusion, (counterexample, step), &conceded) {
                         self.candidates[goal].is_given_up = true;
+                        self.candidates[goal].fails_at_start = step == 0;
                         for candidate in self.candidates.iter_mut() {
                             candidate.is_given_up |=
                                 candidate.clause.as_ref().is_some_and(|it| !it.0.holds(&after));

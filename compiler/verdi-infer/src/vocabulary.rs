@@ -257,7 +257,7 @@ impl<'p> Vocabulary<'p> {
             let is_own = |it: &&Typed| {
                 it.items == items
                     && !it.is_remote
-                    && !matches!(*it.term, Term::NetVar(at) 
+                    && !matches!(*it.term, Term::NetVar(at)
                         if self.problem.network.vars.get(at).is_some_and(|var| var.ghost_name().is_none()))
             };
             terms.iter().filter(is_own).filter(|it| it.shape.collection().is_some()).cloned().collect()

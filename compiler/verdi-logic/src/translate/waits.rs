@@ -339,6 +339,17 @@ impl Facts<'_> {
         Some(Case { when: node.when & has & at.when, ..at.clone() })
     }
 
+    /// That each request of a call has a ticket, and so is a token.
+    fn have_tickets(&self, call: u32) -> Term {
+        let request = self.translator.problem.system.members.first_request() + 2 * call;
+        all(self.world.packets.iter().map(Part::opened).filter_map(|packet| {
+            let body = packet.element.field(2);
+            let request = body.case(request)?;
+            let has_ticket = request.fields.last()?.case(1).map_or(Term::FALSE, |it| it.when);
+            Some(forall(&packet.variables, (packet.guard & request.when).implies(has_ticket)))
+        }))
+    }
+
     /// For each kind that makes a call: that a thread waits for each of its tokens. This is false if a
     /// timeout, a crash, a quorum or a repeated packet can end the wait first.
     fn are_awaited(&self, call: u32) -> Vec<Term> {
@@ -348,7 +359,7 @@ impl Facts<'_> {
         }
 
         let tokens = self.tokens(call);
-        let mut facts = Vec::new();
+        let mut facts = vec![self.have_tickets(call)];
         for kind in problem.system.members.kinds.keys() {
             let places =
                 Vec::from_iter(self.places.of(kind).map(|it| it.1).filter(|it| it.call() == Some(call)));
