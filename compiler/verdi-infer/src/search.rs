@@ -110,24 +110,7 @@ pub fn propose(task: Task<'_>, accept: &mut dyn FnMut(&Proposal) -> bool) -> End
     let is_refuted = |runs: &Runs<'_>| task.needs_all && wanted().any(|it| runs.violated.contains(it.0));
     let mut is_narrow = waits_without_quorums(task.problem.system);
 
-    trace(1, 0, || "BEGIN".to_owned());
-    for it in &shapes.seen {
-        trace(2, 0, || {
-            format!("tag {} {} {:?}", it.tag, it.name, it.thread.as_ref().map(|it| (&it.names, &it.stage)))
-        });
-    } // TEMP
-    is_narrow &= knob("TK_WIDE", 0) == 0; // TEMP
     for stage in STAGES {
-        let stage = Stage {
-            share: (stage.share * f64::from(knob("TK_SHARE", 1))).min(1.0),
-            runs: stage.runs * knob("TK_RUNS", 1) as usize,
-            grammar: Grammar {
-                cost_max: stage.grammar.cost_max + knob("TK_COST", 0),
-                irrelevant_cost: stage.grammar.irrelevant_cost + knob("TK_IRR", 0),
-                ..stage.grammar
-            },
-            ..stage
-        }; // TEMP
         let is_repeated = failed == Some((stage.nodes, stage.grammar));
         if stage.nodes != nodes || is_repeated || task.problem.work.is_stopped() {
             continue;
@@ -136,15 +119,6 @@ pub fn propose(task: Task<'_>, accept: &mut dyn FnMut(&Proposal) -> bool) -> End
             .work
             .afresh()
             .with_share(1.0, |work| runs.extend(stage.runs, WORLDS_PER_RUN * stage.runs, is_refuted, work));
-        trace(1, 0, || {
-            format!(
-                "STAGE nodes {} cost {} worlds {} violated {:?}",
-                stage.nodes,
-                stage.grammar.cost_max,
-                runs.worlds.len(),
-                runs.violated
-            )
-        }); // TEMP
         if is_refuted(&runs) {
             return Ended::Exhausted;
         }
@@ -163,24 +137,13 @@ pub fn propose(task: Task<'_>, accept: &mut dyn FnMut(&Proposal) -> bool) -> End
             end = search(is_narrow);
         }
 
-        trace(1, 0, || {
-            format!(
-                "END {}",
-                match end {
-                    End::Accepted => "accepted",
-                    End::Rejected => "rejected",
-                    End::Failed => "failed",
-                    End::Unfinished => "unfinished",
-                }
-            )
-        }); // TEMP
         is_complete = matches!(end, End::Failed);
         match end {
             End::Accepted if best.proved == wanted().count() => return Ended::Proved,
             End::Accepted => return Ended::Exhausted,
             End::Rejected => nodes += 1,
             End::Failed => failed = Some((stage.nodes, stage.grammar)),
-            End::Unfinished => candidates.retain(|it| it.cost <= knob("TK_KEPT", KEPT_COST_MAX)),
+            End::Unfinished => candidates.retain(|it| it.cost <= KEPT_COST_MAX),
         }
     }
     if let Some(last) = best.rejected {
@@ -306,7 +269,6 @@ impl Search<'_> {
         best: &mut Best,
         accept: &mut dyn FnMut(&Proposal) -> bool,
     ) -> End {
-        trace(1, self.task.problem.work.left(), || format!("SCOPE with {} steps", finite.steps())); // TEMP
         let Task { problem, instances, .. } = self.task;
         for candidate in self.candidates.iter_mut() {
             finite.add(candidate.code.clone());
@@ -320,9 +282,6 @@ impl Search<'_> {
         self.add_single_threads(finite);
         let exclusion = &mut Exclusion::new(&vocabulary, stage.grammar);
         self.strengthen(finite, exclusion);
-        trace(1, self.task.problem.work.left(), || {
-            format!("STRENGTHENED {} needed of {}", self.needed().len(), self.candidates.len())
-        }); // TEMP
         let reached = self.goals().count();
         if problem.work.is_exhausted() {
             return End::Unfinished;
@@ -334,7 +293,6 @@ impl Search<'_> {
                 || vocabulary.groups().next().is_none()
                 || stage.nodes == STAGES[STAGES.len() - 1].nodes;
             let proposal = Proposal { is_likely, ..self.proposal(finite) };
-            trace(1, self.task.problem.work.left(), || format!("PROPOSAL {:#?}", proposal.found)); // TEMP
             let is_accepted = accept(&proposal)
                 || is_likely
                     && !self.is_narrow
@@ -436,7 +394,6 @@ impl Search<'_> {
                 Checked::Holds(support) => self.candidates[goal].supports[step] = Some(support),
                 Checked::Unknown => self.candidates[goal].is_given_up = true,
                 Checked::Fails(counterexample) => {
-                    trace(1, self.task.problem.work.left(), || format!("fails #{goal} at step {step}")); // TEMP
                     if let Some(after) = self.exclude(finite, exclusion, (counterexample, step), &conceded) {
                         self.candidates[goal].is_given_up = true;
                         self.candidates[goal].fails_at_start = step == 0;
@@ -444,7 +401,6 @@ impl Search<'_> {
                             candidate.is_given_up |=
                                 candidate.clause.as_ref().is_some_and(|it| !it.0.holds(&after));
                         }
-                        trace(1, self.task.problem.work.left(), || format!("GIVEN UP #{goal}")); // TEMP
                         conceded.push(after);
                     }
                 }
@@ -484,9 +440,6 @@ impl Search<'_> {
     ) -> Option<World> {
         let [(before, relevance), (after, _)] =
             finite.worlds(counterexample).map(|it| World::of(&it, self.shapes));
-        for it in [&before, &after] {
-            trace(2, 0, || format!("    world {:?} {:?} {:?}", it.states, it.vars, it.packets));
-        } // TEMP
         if step == 0 {
             return Some(after);
         }
@@ -501,17 +454,10 @@ impl Search<'_> {
 
     /// Makes candidates of some clauses. Returns whether there are any.
     fn add(&mut self, finite: &mut Finite<'_>, found: Vec<Found>) -> bool {
-        for (at, it) in found.iter().enumerate() {
-            trace(1, self.task.problem.work.left(), || {
-                format!("  #{} cost {}: {}", self.candidates.len() + at, it.2, it.1)
-            });
-        } // TEMP
         let texts: Vec<String> = found.iter().map(|it| it.1.clone()).collect();
         let Some(codes) = (!texts.is_empty()).then(|| (self.task.read)(&texts)).flatten() else {
-            trace(1, 0, || format!("  none read of {}", texts.len())); // TEMP
             return false;
         };
-        trace(2, 0, || "  read".to_owned()); // TEMP
         self.task.problem.work.add(WORK_OF_READING);
         for ((clause, text, cost), code) in found.into_iter().zip(codes) {
             finite.add(code.clone());
@@ -556,18 +502,5 @@ impl Search<'_> {
         let uses = all.iter().map(uses).collect();
         needed.retain(|at| *at < count);
         Proposal { declared: needed, found, uses, is_likely: false }
-    }
-}
-
-// TEMP
-pub(crate) fn knob(name: &str, default: u32) -> u32 {
-    std::env::var(name).ok().and_then(|it| it.parse().ok()).unwrap_or(default)
-}
-
-// TEMP
-fn trace(level: u32, left: u64, text: impl FnOnce() -> String) {
-    if knob("VERDI_TRACE", 0) >= level {
-        let stat = std::fs::read_to_string("/proc/self/stat").unwrap_or_default();
-        eprintln!("[{}0ms {}k] {}", stat.split(' ').nth(13).unwrap_or(""), left / 1000, text());
     }
 }
