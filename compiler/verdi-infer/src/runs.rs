@@ -98,9 +98,19 @@ impl<'i> Runs<'i> {
     }
 
     /// Makes up to so many more runs of each instance. Each instance has its share of so many more worlds.
-    pub(crate) fn extend(&mut self, runs: usize, worlds: usize, work: &Work<'_>) {
+    /// It ends early once `is_enough` is true.
+    pub(crate) fn extend(
+        &mut self,
+        runs: usize,
+        worlds: usize,
+        is_enough: impl Fn(&Self) -> bool,
+        work: &Work<'_>,
+    ) {
         let mut added = vec![0; self.instances.len()];
         for at in (0..runs).flat_map(|_| 0..self.instances.len()).take_while(|_| !work.is_exhausted()) {
+            if is_enough(self) {
+                return;
+            }
             let known = self.worlds.len();
             if added[at] * added.len() >= worlds {
                 continue;
@@ -185,17 +195,15 @@ impl<'i> Runs<'i> {
         let states = (0..)
             .zip(&world.states)
             .map(|(at, state)| outline(&[Value::Node(at)]).rotate_left(1) ^ outline(state));
-        let is_old = crate::search::knob("TK_OLDOUT", 0) > 0; // TEMP
         let packets = world.packets.chunk_by(Value::eq).map(|copies| {
-            if is_old {
-                return outline(&copies[..1]);
-            } // TEMP
             // Otherwise each further thread would be unusual, and the runs would only pile up threads.
             let anonymous = self.shapes.without_thread_number(&copies[0]);
             outline(std::slice::from_ref(&anonymous))
         });
         let mut parts = Vec::from_iter(states.chain(packets).chain([outline(&world.vars)]));
         parts.sort_unstable();
+        // A third equal part makes no new pair.
+        let parts = Vec::from_iter(parts.chunk_by(u64::eq).flat_map(|equal| equal.iter().take(2).copied()));
         let known = self.seen.len();
         for (at, part) in parts.iter().enumerate() {
             self.seen.extend(parts[..at].iter().map(|other| FxBuildHasher.hash_one((instance, part, other))));
