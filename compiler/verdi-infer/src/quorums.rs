@@ -63,12 +63,13 @@ impl Property {
 impl Atoms {
     /// Adds the atoms about calls to several nodes. Nodes are counted only in contexts that are `small`.
     pub(crate) fn add_quorums(&mut self, context: &Context, vocabulary: &Vocabulary<'_>, is_small: bool) {
-        if std::env::var_os("QU_OFF").is_some() {
-            return;
-        } // TEMP
+        // A count is expensive to check, and that for a thread covers its requests and answers.
+        let has_peer = |binder: &Binder| matches!(binder, Binder::Packet(of, _) if of.thread.as_ref().is_some_and(|it| it.peer.is_some()));
+        let has_counts = is_small && !context.binders.iter().any(has_peer);
+
         for kind in vocabulary.groups() {
             self.add_answered(context, vocabulary, kind);
-            if is_small {
+            if has_counts {
                 self.add_counts(context, vocabulary, kind);
             }
         }
@@ -114,8 +115,7 @@ impl Atoms {
                 let outer = property.outer.clone();
                 let nodes = Total { binder: Binder::Node(kind), filter: Some(filter), weight: None, outer };
                 for threshold in &thresholds {
-                    let cost = std::env::var("QU_COST").map_or(1, |it| it.parse().unwrap_or(1)); // TEMP
-                    self.add_conclusion(threshold.is_reached_by(nodes.clone()), cost);
+                    self.add_conclusion(threshold.is_reached_by(nodes.clone()), 1);
                 }
             }
         }
