@@ -40,8 +40,12 @@ pub(crate) fn text(clause: &Clause, problem: Problem<'_>) -> String {
     let text = writer.levels.into_iter().rfold(conclusion, quantified).unwrap_or_default();
     // The compiler warns of a variable that is not used.
     let words = || text.split_inclusive(|it: char| !it.is_alphanumeric() && !"_.".contains(it));
-    let name =
-        |word: &str| word.split(|it: char| !it.is_alphanumeric() && it != '_').next().map(str::to_owned);
+    let name = |word: &str| {
+        word.trim_start_matches("0..")
+            .split(|it: char| !it.is_alphanumeric() && it != '_')
+            .next()
+            .map(str::to_owned)
+    };
     let is_unused = |word: &str| {
         name(word).is_some_and(|it| writer.names.contains(&it))
             && words().filter(|it| name(it) == name(word)).count() == 1
