@@ -150,12 +150,6 @@ impl<'p> Finite<'p> {
         let assumed = self.unfolder.formula(of_unused(&routes, &unused));
         self.unfolder.gates.require(vec![assumed]);
         self.unused_routes = unused;
-        // TEMP
-        if std::env::var_os("SV_RESET").is_some() {
-            for step in &mut self.steps {
-                step.sat = Sat::default();
-            }
-        }
     }
 
     /// Whether nodes of a kind may send a message that is not one of a call, and whether they may get it.

@@ -211,15 +211,6 @@ pub(crate) fn routes_of(translator: &Translator<'_>, worlds: &[World], steps: &[
     let nothing = vec![Term::TRUE; worlds.len()];
     let of_nodes =
         work.afresh().with_at_most(WORK_OF_WAITS, |work| inductive(&|at| claims[at].clone(), &nothing, work));
-    // TEMP
-    if std::env::var_os("SV_TRACE").is_some() {
-        let proved = of_nodes[0].conjuncts();
-        let has = |it: &Term| u8::from(it.conjuncts().iter().all(|it| proved.contains(it)));
-        _ = std::io::Write::write_all(
-            &mut std::io::stderr(),
-            format!("nodes {:?}\n", Vec::from_iter(claims[0].iter().map(has))).as_bytes(),
-        );
-    }
     together(together(routes, known), of_nodes)
 }
 
