@@ -252,15 +252,10 @@ impl Total {
         }
         let difference = self.plus(1, other, -1);
         let overlap = self.everything().map(|everything| self.plus(1, other, 1).plus(1, &everything, -1));
-        let differences = [difference.negated(), difference];
-        let larger = differences.each_ref().map(|it| it.has_positive_weight(0));
-
-        // An induction over a list needs that one more position adds exactly its own weight.
-        let are_prefixes = self.value.node().head == other.value.node().head && self.has_variable_bound();
-        let next = differences.iter().filter(|_| are_prefixes).map(|it| it.has_positive_weight(1));
+        let larger = [difference.negated(), difference].map(|it| it.has_positive_weight(0));
         larger
             .into_iter()
-            .chain(next)
+            .chain(self.of_prefixes(other))
             .chain(overlap.map(|it| it.has_positive_weight(1)))
             .chain(
                 self.of_majorities(other)
@@ -270,17 +265,32 @@ impl Total {
             .collect()
     }
 
+    /// If both totals are over prefixes of one list: that one more position adds exactly its own weight. An
+    /// induction needs this. The formulas hold for any two totals, whichever positions are left out.
+    fn of_prefixes(&self, other: &Self) -> Vec<Term> {
+        let own = self.value.node();
+        let others = other.value.node();
+        if own.head != others.head || !self.has_variable_bound() {
+            return Vec::new();
+        }
+
+        let args = own.args.iter().chain(others.args.iter()).copied();
+        let ends = Vec::from_iter(args.filter(|it| it.sort() == Sort::Int));
+        let difference = self.plus(1, other, -1);
+        [difference.negated(), difference].map(|it| it.has_positive_weight_besides(&ends)).into()
+    }
+
     /// Whether its only variable is compared with an argument, as in a count over `list.take(i)` for all `i`.
     fn has_variable_bound(&self) -> bool {
         let Head::Apply(symbol) = self.value.node().head else { return false };
         let family = symbol.data().family;
         let Some((variables, weight)) = family.summand() else { return false };
-        let parameters = family.parameters();
+        let ints = Vec::from_iter(family.parameters().into_iter().filter(|it| it.sort() == Sort::Int));
 
         let is_bound = |term: Term| {
             let node = term.node();
-            let has = |terms: &[Term]| node.args.iter().any(|arg| terms.contains(arg));
-            matches!(node.head, Head::Sum(..)) && has(&variables) && has(&parameters)
+            let has_variable = node.args.iter().any(|arg| variables.contains(arg));
+            matches!(node.head, Head::Sum(..)) && has_variable && term.mentions(&ints)
         };
         variables.len() == 1 && weight.subterms(|_| true).into_iter().any(is_bound)
     }
