@@ -25,6 +25,9 @@ const REPEATS: u8 = 5;
 /// rare.
 const REPEATS_AGAIN: u8 = 1;
 
+/// A way is given up after so many comparisons that the solver could not decide.
+const UNDECIDED_MAX: u8 = 2;
+
 /// So many more steps are compared because their [shape](Trials::shape) is new.
 const SHAPES_MAX: usize = 64;
 
@@ -50,7 +53,7 @@ fn temp(name: &str, default: usize) -> usize {
 
 /// The work of comparing each branch once, at most.
 pub(super) fn work_for_branches(translated: &Translated) -> u64 {
-    temp("SW", WORK_OF_PIECE as usize) as u64 * translated.code.len() as u64
+    WORK_OF_PIECE * translated.code.len() as u64
 }
 
 /// What was compared in the instances so far. These differ only in their constants, so they have the same
@@ -64,7 +67,6 @@ pub(super) struct History {
     asked: Vec<u8>,
     /// For each entry of `asked`: whether one of the questions was decided.
     decided: Vec<bool>,
-    asks: u8, // TEMP
     shapes: BTreeSet<Vec<u32>>,
 }
 
@@ -74,7 +76,6 @@ impl History {
             self.asked = vec![0; edges];
             self.decided = vec![false; edges];
         }
-        self.asks = temp("SA", 1) as u8;
         if self.instances == 1 {
             self.asked.iter_mut().for_each(|it| *it = (*it).min(REPEATS - REPEATS_AGAIN));
         }
@@ -83,7 +84,7 @@ impl History {
 
     /// Whether an edge still needs a question that is decided.
     fn is_open(&self, edge: usize) -> bool {
-        !self.decided[edge] && self.asked[edge] < self.asks
+        !self.decided[edge] && self.asked[edge] < UNDECIDED_MAX
     }
 }
 
@@ -144,7 +145,7 @@ impl<'t> Trials<'t> {
     /// Adds what has run to the `branches`.
     pub(super) fn run(mut self, branches: &mut Branches) -> Result<(), Invalid> {
         self.first_worlds()?;
-        for _ in 0..temp("SM", WORLDS_MAX) {
+        for _ in 0..WORLDS_MAX {
             if self.idle == PATIENCE[0] {
                 self.report(branches);
             }

@@ -4,7 +4,7 @@
 //! step rarely leads to that condition again. So a step that has reached the condition is repeated, with
 //! changes only to its packet or input and to the fields that it has read, above all the last ones.
 
-use super::{Draft, Invalid, STATEMENTS_MAX, Trials};
+use super::{Draft, Invalid, Trials};
 use crate::instance::next;
 use std::collections::{BTreeSet, VecDeque};
 use verdi_core::FieldId;
@@ -12,6 +12,9 @@ use verdi_machine::{Choice, Model, Step, World};
 
 /// The most variants of a step that are tried for one edge.
 const VARIANTS_MAX: usize = 100;
+
+/// The search in an instance ends after so many statements of the interpreter.
+const STATEMENTS_MAX: usize = 3_000_000;
 
 /// The most changes that lead to a variant.
 const CHANGES_MAX: usize = 3;
@@ -80,7 +83,7 @@ impl Trials<'_> {
         let mut draft = near_miss.draft.clone();
         let mut choice = near_miss.choice.clone();
         let numbers = draft.numbers();
-        for _ in 0..=next(self.random, super::temp("SC", CHANGES_MAX)) {
+        for _ in 0..=next(self.random, CHANGES_MAX) {
             let recent = 1 + next(self.random, near_miss.fields.len());
             let field = near_miss.fields.get(next(self.random, recent));
             if let Some(field) = field.filter(|_| next(self.random, 3) > 0) {
@@ -95,7 +98,7 @@ impl Trials<'_> {
         let Some(world) = draft.world(&self.instance.machine) else { return Ok(None) };
         let Some(choice) = self.enabled_like(&world, choice) else { return Ok(None) };
         let Some((step, edges)) = self.try_step(&world, &choice)? else { return Ok(None) };
-        let is_closer = step.after.is_ok() || super::temp("SF", 1) == 1 && edges.contains(&near_miss.edge);
+        let is_closer = step.after.is_ok() || edges.contains(&near_miss.edge);
         Ok(if is_closer { self.near_miss(near_miss.edge, &world, &step, &edges) } else { None })
     }
 
