@@ -308,7 +308,6 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
     let program = &session.program;
     let found = program.transformers.iter().rfind(|(_, transformer)| transformer.name == name);
     let Some((id, transformer)) = found else { bail!("there is no transformer `{name}`") };
-    super::validation::only_validate(session, id); // TEMP
     let system: SmolStr = format!("{name}({})", transformer.subject).into();
     let network = transformer.to.map(|to| program.networks[to].name.clone()).unwrap_or_default();
     let mut report = ProofReport::new(&system, transformer.span, &network);

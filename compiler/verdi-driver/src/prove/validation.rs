@@ -15,44 +15,6 @@ use verdi_prove::{Arguments, Branches, Claimed, Invalid, Time, Translation, vali
 /// transformer of systems, and of machines. Each gets the first that it accepts.
 const SAMPLES: [[&str; 2]; 2] = [["TwoKinds", "Anything"], ["Deferring", "AnyMachine"]];
 
-// TEMP
-pub(super) fn only_validate(session: &Session, id: TransformerId) {
-    let Ok(mode) = std::env::var("SONLY") else { return };
-    let (Some(check), Some(with)) = (session.checks().next(), session.with_proofs()) else { return };
-    let Some(network) = check.network else { return };
-    let program = &session.program;
-    let names = program.transformers[id].members.properties.iter().map(|it| it.name.as_str());
-    let invariants = &Vec::from_iter(names.filter(|_| mode.contains('i')));
-    let limits = &verdi_prove::Limits {
-        params: vec!["spare".into(), "replicas".into(), "bootstrap".into()],
-        without: Vec::new(),
-    };
-    let claimed = Claimed {
-        program,
-        check,
-        network,
-        arguments: &Arguments::default(),
-        time: Time::default(),
-        invariants,
-        limits,
-    };
-    let result = validate(claimed, Translation::ByHand { program: with, arguments: &[] }, &|| false)
-        .and_then(|mut branches| {
-            if mode.contains('s') {
-                add_sample(session, id, claimed, &|| false, &mut branches)?;
-            }
-            Ok(Vec::from_iter(
-                branches
-                    .unvalidated()
-                    .unwrap_or_default()
-                    .iter()
-                    .map(|it| session.files.position(it.file, it.start)),
-            ))
-        });
-    eprintln!("R {result:?}");
-    std::process::exit(3);
-}
-
 /// Validates the translation behind the `proved` rows of a report. Nothing stays proved unless it passes.
 pub(super) fn validate_proofs(
     session: &Session,

@@ -46,11 +46,6 @@ const FIRST_WORLDS_MAX: usize = 8;
 /// The work of comparisons for each translated expression and statement.
 const WORK_OF_PIECE: u64 = 10_000;
 
-// TEMP
-fn temp(name: &str, default: usize) -> usize {
-    std::env::var(name).ok().and_then(|it| it.parse().ok()).unwrap_or(default)
-}
-
 /// The work of comparing each branch once, at most.
 pub(super) fn work_for_branches(translated: &Translated) -> u64 {
     WORK_OF_PIECE * translated.code.len() as u64
@@ -161,33 +156,12 @@ impl<'t> Trials<'t> {
             self.try_world()?;
         }
         self.report(branches);
-        self.trace("random", branches); // TEMP
 
         if branches.unvalidated().is_some_and(|missed| !missed.is_empty()) {
             self.pursue_near_misses()?;
             self.report(branches);
         }
-        self.trace("directed", branches); // TEMP
         Ok(())
-    }
-
-    // TEMP
-    fn trace(&self, what: &str, branches: &Branches) {
-        if temp("ST", 0) > 0 {
-            let undecided =
-                self.history.asked.iter().zip(&self.history.decided).filter(|it| *it.0 > 0 && !*it.1).count();
-            let stat = std::fs::read_to_string("/proc/self/stat").unwrap_or_default();
-            eprintln!(
-                "T {what} cpu {:?} stmts {} work {} taken {} undecided {undecided} missed {:?} progress {} {}",
-                stat.split(' ').nth(13),
-                self.statements,
-                self.work.left(),
-                self.taken.iter().filter(|it| **it).count(),
-                branches.unvalidated().map(|it| it.len()),
-                branches.progress(),
-                self.instance.program().name
-            );
-        }
     }
 
     fn report(&self, branches: &mut Branches) {
@@ -401,10 +375,6 @@ impl<'t> Trials<'t> {
                 self.instance.program().name,
                 self.shown(world)
             )));
-        }
-        // TEMP
-        if temp("ST", 0) > 1 {
-            eprintln!("Q {answer:?} {} {}", self.work.left(), what());
         }
         for edge in BTreeSet::from_iter(edges) {
             self.history.decided[*edge] |= answer == Answer::Allowed;

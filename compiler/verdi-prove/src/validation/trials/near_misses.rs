@@ -56,7 +56,7 @@ impl Trials<'_> {
     pub(super) fn pursue_near_misses(&mut self) -> Result<(), Invalid> {
         let statements_max = self.statements + STATEMENTS_MAX;
         while let Some(mut near_miss) = self.near_misses.queue.pop_front() {
-            for _ in 0..super::temp("SV", VARIANTS_MAX) {
+            for _ in 0..VARIANTS_MAX {
                 if self.statements > statements_max || self.work.is_exhausted() {
                     return Ok(());
                 }
