@@ -26,7 +26,7 @@ const REPEATS: u8 = 5;
 const REPEATS_AGAIN: u8 = 1;
 
 /// A way is given up after so many comparisons that the solver could not decide.
-const UNDECIDED_MAX: u8 = 2;
+const UNDECIDED_MAX: u8 = 12;
 
 /// So many more steps are compared because their [shape](Trials::shape) is new.
 const SHAPES_MAX: usize = 64;
