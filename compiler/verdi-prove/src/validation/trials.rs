@@ -25,6 +25,9 @@ const REPEATS: u8 = 5;
 /// rare.
 const REPEATS_AGAIN: u8 = 1;
 
+/// A way is given up after so many comparisons that the solver could not decide.
+const UNDECIDED_MAX: u8 = 12;
+
 /// So many more steps are compared because their [shape](Trials::shape) is new.
 const SHAPES_MAX: usize = 64;
 
@@ -43,14 +46,9 @@ const FIRST_WORLDS_MAX: usize = 8;
 /// The work of comparisons for each translated expression and statement.
 const WORK_OF_PIECE: u64 = 10_000;
 
-// TEMP
-fn temp(name: &str, default: usize) -> usize {
-    std::env::var(name).ok().and_then(|it| it.parse().ok()).unwrap_or(default)
-}
-
 /// The work of comparing each branch once, at most.
 pub(super) fn work_for_branches(translated: &Translated) -> u64 {
-    temp("SW", WORK_OF_PIECE as usize) as u64 * translated.code.len() as u64
+    WORK_OF_PIECE * translated.code.len() as u64
 }
 
 /// What was compared in the instances so far. These differ only in their constants, so they have the same
@@ -64,7 +62,6 @@ pub(super) struct History {
     asked: Vec<u8>,
     /// For each entry of `asked`: whether one of the questions was decided.
     decided: Vec<bool>,
-    asks: u8, // TEMP
     shapes: BTreeSet<Vec<u32>>,
 }
 
@@ -74,7 +71,6 @@ impl History {
             self.asked = vec![0; edges];
             self.decided = vec![false; edges];
         }
-        self.asks = temp("SA", 1) as u8;
         if self.instances == 1 {
             self.asked.iter_mut().for_each(|it| *it = (*it).min(REPEATS - REPEATS_AGAIN));
         }
@@ -83,7 +79,7 @@ impl History {
 
     /// Whether an edge still needs a question that is decided.
     fn is_open(&self, edge: usize) -> bool {
-        !self.decided[edge] && self.asked[edge] < self.asks
+        !self.decided[edge] && self.asked[edge] < UNDECIDED_MAX
     }
 }
 
@@ -144,7 +140,7 @@ impl<'t> Trials<'t> {
     /// Adds what has run to the `branches`.
     pub(super) fn run(mut self, branches: &mut Branches) -> Result<(), Invalid> {
         self.first_worlds()?;
-        for _ in 0..temp("SM", WORLDS_MAX) {
+        for _ in 0..WORLDS_MAX {
             if self.idle == PATIENCE[0] {
                 self.report(branches);
             }
@@ -160,33 +156,12 @@ impl<'t> Trials<'t> {
             self.try_world()?;
         }
         self.report(branches);
-        self.trace("random", branches); // TEMP
 
         if branches.unvalidated().is_some_and(|missed| !missed.is_empty()) {
             self.pursue_near_misses()?;
             self.report(branches);
         }
-        self.trace("directed", branches); // TEMP
         Ok(())
-    }
-
-    // TEMP
-    fn trace(&self, what: &str, branches: &Branches) {
-        if temp("ST", 0) > 0 {
-            let undecided =
-                self.history.asked.iter().zip(&self.history.decided).filter(|it| *it.0 > 0 && !*it.1).count();
-            let stat = std::fs::read_to_string("/proc/self/stat").unwrap_or_default();
-            eprintln!(
-                "T {what} cpu {:?} stmts {} work {} taken {} undecided {undecided} missed {:?} progress {} {}",
-                stat.split(' ').nth(13),
-                self.statements,
-                self.work.left(),
-                self.taken.iter().filter(|it| **it).count(),
-                branches.unvalidated().map(|it| it.len()),
-                branches.progress(),
-                self.instance.program().name
-            );
-        }
     }
 
     fn report(&self, branches: &mut Branches) {
@@ -400,10 +375,6 @@ impl<'t> Trials<'t> {
                 self.instance.program().name,
                 self.shown(world)
             )));
-        }
-        // TEMP
-        if temp("ST", 0) > 1 {
-            eprintln!("Q {answer:?} {} {}", self.work.left(), what());
         }
         for edge in BTreeSet::from_iter(edges) {
             self.history.decided[*edge] |= answer == Answer::Allowed;
