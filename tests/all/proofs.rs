@@ -1,7 +1,9 @@
 //! Proofs for any number of nodes: what holds is proved, and what has a bug never is.
 
+mod advice;
 mod by_hand;
 mod clocks;
+mod completion;
 mod constructs;
 mod deep;
 mod faults;

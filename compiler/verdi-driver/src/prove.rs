@@ -334,6 +334,7 @@ fn prove_directly(
         check: target.check,
         network: target.network,
         extend: &extend,
+        on_too_large: &|| watch.warn_of_size(),
         remembered: &remembered,
     };
     let wanted = |name: &str| target.wants(name) && !violated.contains(name);

@@ -22,6 +22,15 @@ const USUAL_PER_KEPT: usize = 8;
 /// How likely a sort of step is in a run, compared with the others.
 const WEIGHTS: [usize; 4] = [1, 8, 8, 40];
 
+/// Of so many runs of a system with calls, one is [calm](is_calm).
+const RUNS_PER_CALM: usize = 3;
+
+/// The weights of rules in a calm run: of a fault, an input, a delivery, and any other.
+const CALM_FAULT: usize = 100;
+const CALM_INPUT: usize = 400;
+const CALM_DELIVERY: usize = 6400;
+const CALM_OTHER: usize = 800;
+
 /// The work of a step, and of each choice that is listed for it.
 const WORK_OF_STEP: u64 = 200;
 const WORK_OF_CHOICE: u64 = 6;
@@ -134,13 +143,20 @@ impl<'i> Runs<'i> {
             let mut choices = machine.allowed_firings(&world);
             work.add(WORK_OF_STEP + WORK_OF_CHOICE * choices.len() as u64);
             choices.retain(|it| allows_faults || !is_fault(it));
-            let mut weights = weights(&choices, seed, &is_fault);
+            let mut weights = match is_calm(machine, seed) {
+                true => calm_weights(machine, &choices, &is_fault),
+                false => weights(&choices, seed, &is_fault),
+            };
             // A choice that changes nothing is not a step.
             for _ in 0..4 {
                 let choice = random_start(machine, &world, seed as u64)
                     .or_else(|| self.draw(machine, &world, &choices, &mut weights));
                 let Some(choice) = choice else { return };
-                let Fired::World(after) = machine.fire(&world, &choice) else { continue };
+                let fired = machine.fire(&world, &choice);
+                if let Fired::Fault(fault) = &fired {
+                    self.violated.extend(failed_assertion(machine, fault.span));
+                }
+                let Fired::World(after) = fired else { continue };
                 if after.packets() == world.packets()
                     && (0..world.node_count()).all(|it| after.node(it) == world.node(it))
                     && machine.program().network.vars.keys().all(|it| after.var(it) == world.var(it))
@@ -299,6 +315,32 @@ impl<'i> Runs<'i> {
     }
 }
 
+/// Whether the run with a seed mostly delivers packets. In other runs, one slow link or message holds up a
+/// thread, so few threads get to the last of several calls.
+fn is_calm(machine: &Machine, seed: usize) -> bool {
+    machine.program().calls.is_some() && seed.is_multiple_of(RUNS_PER_CALM)
+}
+
+/// The weights of firings in a calm run. The firings of a rule share its weight.
+fn calm_weights(machine: &Machine, firings: &[Choice], is_fault: &dyn Fn(&Choice) -> bool) -> Vec<usize> {
+    let program = machine.program();
+    let mut weights = Vec::new();
+    for alike in firings.chunk_by(|one, other| one.rule == other.rule && is_fault(one) == is_fault(other)) {
+        let draws = |ty: TyId| program.network.rules[alike[0].rule].binders.iter().any(|it| it.ty == ty);
+        let weight = if is_fault(&alike[0]) {
+            CALM_FAULT
+        } else if draws(program.special.invocation) {
+            CALM_INPUT
+        } else if draws(program.special.packet) {
+            CALM_DELIVERY
+        } else {
+            CALM_OTHER
+        };
+        weights.extend(std::iter::repeat_n(weight.div_ceil(alike.len()), alike.len()));
+    }
+    weights
+}
+
 /// The weights of choices in the run with a seed. Those with the same rule and the same message or input share one.
 fn weights(choices: &[Choice], seed: usize, is_fault: &dyn Fn(&Choice) -> bool) -> Vec<usize> {
     let lottery = |key: u64| {
@@ -329,4 +371,10 @@ fn weights(choices: &[Choice], seed: usize, is_fault: &dyn Fn(&Choice) -> bool) 
         1 + lottery(sort) * pace * if is_fault(choice) { 8 } else { 64 } / alike
     };
     choices.iter().zip(sorts).map(weight).collect()
+}
+
+/// The invariant that stands for the `assert` of ghost code at this place, if there is one.
+fn failed_assertion(machine: &Machine, place: verdi_core::Span) -> Option<SmolStr> {
+    let mut properties = machine.program().properties.values().filter(|it| it.span.file == place.file);
+    properties.find(|it| place.start <= it.span.start && it.span.end <= place.end).map(|it| it.name.clone())
 }

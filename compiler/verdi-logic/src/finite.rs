@@ -95,11 +95,23 @@ pub fn within<'p, T>(
 
 impl<'p> Finite<'p> {
     fn new(problem: Problem<'p>, scope: &Scope) -> Self {
+        let mut places = problem.system.written.iter().flat_map(|it| &it.places.0);
+        // Invariants that count a quorum for each thread are the hardest ones to check.
+        let has_quorums = places.any(|it| it.answers.is_some());
+        if has_quorums {
+            crate::logic::total::keep_whole();
+        }
+
         let mut translator = Translator::in_units(problem);
         let before = translator.any_world();
         let steps: Vec<Step> = [translator.start()].into_iter().chain(translator.steps(&before)).collect();
         let mut unfolder = Unfolder::new(&translator, scope, problem.work);
         translator.tickets(&before).into_iter().for_each(|(has, last)| unfolder.limit_tickets(has, last));
+        if has_quorums {
+            for step in &steps {
+                unfolder.fix_drawn_packet(step.given);
+            }
+        }
         let view = Snapshot::of(&mut unfolder, &translator, &before);
         let unfolded = |Step { given, after, .. }| Unfolded {
             view: Snapshot::of(&mut unfolder, &translator, &after),

@@ -6,7 +6,7 @@
 //! | `value` | Verdi's values as terms |
 //! | `time` | what is assumed about clocks |
 //! | `translate` | expressions, statements, worlds and steps |
-//! | `size` | whether a system is too large to translate |
+//! | `size` | whether a system is too large for the search for invariants |
 //! | [`solver`] | the built-in procedure, and external solvers |
 //! | `induction` | the conditions of a proof |
 //! | `by_hand` | those of a proof with lemmas and ghost code |

@@ -347,11 +347,32 @@ fn raft_is_proved_for_any_machine() {
         "committed_is_kept",
         "answered_is_kept",
         "exactly_once",
+        "answers_are_current",
         "linearizable as S",
         "refines S under async",
     ];
     assert_eq!(proved(&reports), expected, "{:?}", reports[0].notes);
     assert!(reports[0].claims.is_empty(), "{:?}", reports[0].notes);
+    assert_eq!(proofs_exit(&reports), Exit::AsExpected);
+}
+
+/// The assertion is false at every node but the first.
+#[test]
+fn ghost_code_cannot_read_the_trace_at_the_start() {
+    let text = "
+system S(size: int = 2) {
+  node N[size] {
+    output Hello
+    on start {
+      ghost assert trace.is_empty()
+      output Hello
+    }
+  }
+  invariant trivial: true
+}
+check \"c\" S { under async }";
+    let reports = prove_all(&super::load_text(text), &quick(), &mut SilentReporter).unwrap();
+    assert!(reports[0].notes.iter().any(|it| it.contains("`trace` in `on start`")), "{reports:?}");
 }
 
 #[test]

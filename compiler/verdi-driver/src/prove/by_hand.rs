@@ -10,6 +10,7 @@ use super::instances::{QUICK, find_violations};
 use super::report::lines_of;
 use super::subject::Target;
 use super::text::one_line;
+use super::unprovable::rule_out;
 use super::validation::validate_proofs;
 use super::watch::Checked;
 use super::{ProofReport, ProofRow, ProofVerdict, Prover};
@@ -162,6 +163,12 @@ impl Attempt<'_, '_> {
         match target.written.iter().find_map(|subject| self.unfulfilled(subject, others)) {
             None => {
                 let declared = system.transformed.is_none().then_some(target);
+                report.limits = self.limits();
+                let ruled_out =
+                    declared.map_or_else(Vec::new, |it| rule_out(self.prover, it, &wanted, &mut report));
+                let wanted = |name: &str| wanted(name) && ruled_out.iter().all(|row| row.name != name);
+                report.properties.extend(ruled_out.iter().cloned());
+
                 let progress = self.prove(declared, arguments, &wanted, false, &mut report)?;
                 let translation = match &progress.translated {
                     Some((arguments, program)) => Translation::ByHand { program, arguments },

@@ -13,9 +13,17 @@ pub(super) struct SystemText {
     pub(super) file: FileId,
     /// The position of its closing brace. If it has a proof by hand, the end of the file with that proof.
     pub(super) end: usize,
-    /// If it has a proof by hand: its name, and whether a claim has `uses`. The invariants then form another
-    /// `proof` block, because they may read ghost state or depend on `requires` and `without`.
-    proof: Option<(String, bool)>,
+    proof: Option<ProofBlock>,
+}
+
+/// The new `proof` block that gets the invariants of a system with a proof by hand. They may read ghost state
+/// or depend on `requires` and `without`, so they cannot stand in the system.
+struct ProofBlock {
+    system: String,
+    /// Whether a claim of the proof has `uses`.
+    has_uses: bool,
+    /// The names of its claims, which may be in other files.
+    claims: Vec<String>,
 }
 
 impl SystemText {
@@ -35,18 +43,19 @@ impl SystemText {
     /// The end of the last file with a `proof` of a system. `None` if the system has no proof by hand.
     fn of_proof(session: &Session, system: Span) -> Option<Self> {
         let declared = session.with_proofs()?.systems.values().find(|it| it.span == system)?;
-        let has_uses = declared.members.proof.as_ref()?.uses.values().any(|names| !names.is_empty());
+        let proof = declared.members.proof.as_ref()?;
+        let block = ProofBlock {
+            system: declared.name.to_string(),
+            has_uses: proof.uses.values().any(|names| !names.is_empty()),
+            claims: proof.claims.iter().map(|it| it.name.to_string()).collect(),
+        };
 
         let is_block =
             |item: &Item| matches!(item, Item::Proof(block) if block.subject.text == declared.name);
         let has_block = |file: &FileId| session.module(*file).is_some_and(|it| it.items.iter().any(is_block));
         let others = session.roots.iter().copied().filter(|file| *file != system.file);
         let file = others.rev().find(has_block).unwrap_or(system.file);
-        Some(Self {
-            file,
-            end: session.files.text(file).len(),
-            proof: Some((declared.name.to_string(), has_uses)),
-        })
+        Some(Self { file, end: session.files.text(file).len(), proof: Some(block) })
     }
 
     /// The text of the file with more invariants at the end of the system.
@@ -54,11 +63,13 @@ impl SystemText {
         let (before, after) = text.split_at(if self.proof.is_some() { text.len() } else { self.end });
         let prefix =
             (0..).map(|number| if number == 0 { "found".to_owned() } else { format!("found{number}") });
-        let prefix =
-            prefix.into_iter().find(|prefix| !text.contains(&format!("{prefix}_"))).unwrap_or_default();
+        let claims = || self.proof.iter().flat_map(|block| &block.claims);
+        let is_taken = |start: &str| text.contains(start) || claims().any(|name| name.starts_with(start));
+        let prefix = prefix.into_iter().find(|prefix| !is_taken(&format!("{prefix}_"))).unwrap_or_default();
+
         let mut result = before.trim_end().to_owned();
         result.push_str("\n\n");
-        if let Some((system, has_uses)) = &self.proof {
+        if let Some(ProofBlock { system, has_uses, .. }) = &self.proof {
             let names = Vec::from_iter((1..=added.len()).map(|number| format!("{prefix}_{number}")));
             let uses = (*has_uses && !names.is_empty()).then(|| format!(" uses {}", names.join(", ")));
             result.push_str(&format!("proof {system}{} {{\n", uses.unwrap_or_default()));

@@ -3,6 +3,7 @@
 //! A weight is 0 for all but finitely many values, and stays so if a condition in it is replaced by a constant: it has a guard that is made of
 //! memberships, ranges and equations.
 
+use super::store::STORE;
 use super::{Family, Head, Sort, Substitution, Term, all, any, exists, forall};
 use rustc_hash::FxHashMap;
 
@@ -18,7 +19,21 @@ pub(crate) fn count(variables: &[Term], formula: Term) -> Term {
     total(variables, formula.select(Term::ONE, Term::ZERO))
 }
 
+/// From now on, totals over nodes are not split into cases. Cases help the lemmas, but a total that is
+/// unfolded for a few nodes would need an adder for each case.
+pub(crate) fn keep_whole() {
+    STORE.with_borrow_mut(|store| store.keeps_totals_whole = true);
+}
+
 pub(crate) fn total(variables: &[Term], weight: Term) -> Term {
+    if STORE.with_borrow(|store| store.keeps_totals_whole)
+        && matches!(variables, [only] if only.sort().size().is_some())
+        && weight.mentions(variables)
+    {
+        let args = Vec::from_iter(weight.node().free.iter().copied().filter(|it| !variables.contains(it)));
+        return symbol_with(&args, variables, weight);
+    }
+
     let mut cases = Cases::default();
     let whole = split(variables, weight, u32::MAX, &mut cases);
     if cases.len() <= CASES_MAX { whole } else { split(variables, weight, SPLITS_MAX, &mut Cases::default()) }
@@ -92,13 +107,18 @@ fn symbol(variables: &[Term], weight: Term) -> Term {
     };
     let args: Vec<Term> =
         weight.subterms(|it| !is_argument(it)).into_iter().filter(|it| is_argument(*it)).collect();
+    symbol_with(&args, variables, weight)
+}
+
+/// A total as a function of some parts of its weight.
+fn symbol_with(args: &[Term], variables: &[Term], weight: Term) -> Term {
     let numbered = |(term, number): (&Term, u32)| (*term, Term::numbered_variable(number, term.sort()));
     let pairs: Substitution = args.iter().chain(variables).zip(0..).map(numbered).collect();
     let (weight, new): (Term, Vec<Term>) = (weight.replace(&pairs), pairs.iter().map(|it| it.1).collect());
     let (parameters, variables) = new.split_at(args.len());
     let (family, _) = Family::named(&format!("total {weight:?} {parameters:?} {variables:?}"), parameters);
     family.set_summand(variables.to_vec(), weight);
-    family.apply("", &args, Sort::Int)
+    family.apply("", args, Sort::Int)
 }
 
 /// A total with its weight.

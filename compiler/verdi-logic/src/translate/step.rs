@@ -276,9 +276,6 @@ impl<'p> Translator<'p> {
     /// Whether a `match` runs anyway, and continues a thread from one of several places. As one step, all
     /// these continuations would be in each formula about threads.
     pub(super) fn ends_any_wait(&self, whole: &Expr, value: &Expr, arms: &[Arm]) -> bool {
-        if std::env::var_os("TK_NOSPLIT").is_some() {
-            return false;
-        } // TEMP
         let wait = self.problem.system.written.as_ref().map(|it| it.wait);
         let is_of_wait = matches!(value.ty, Ty::Data(id, _) if Some(id) == wait);
         let runs_anyway = self.is_in_rule && self.path == Term::TRUE && self.scope.is_empty();

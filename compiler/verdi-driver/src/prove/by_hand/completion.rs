@@ -79,7 +79,13 @@ impl Completion<'_, '_> {
         let program = sketched(self.attempt.program.clone());
         let extend = |added: &[String]| self.text.reload(session, added).map(sketched);
         let check = self.check_in(&program)?;
-        let search = SearchOptions { check: &check, network: target.network, extend: &extend, remembered };
+        let search = SearchOptions {
+            check: &check,
+            network: target.network,
+            extend: &extend,
+            on_too_large: &|| watch.warn_of_size(),
+            remembered,
+        };
 
         let stop = || watch.poll();
         let subject = Subject {
