@@ -49,7 +49,6 @@ impl Elaboration<'_> {
             span: declared.span,
             count: declared.count.clone(),
             wraps_subject: false,
-            invariants: Vec::new(),
             fields: PrimaryMap::new(),
             inputs: Vec::new(),
             outputs: Vec::new(),

@@ -192,7 +192,6 @@ fn values(span: Span) -> Kind {
         span,
         count: None,
         wraps_subject: false,
-        invariants: Vec::new(),
         fields: Default::default(),
         inputs: Vec::new(),
         outputs: Vec::new(),

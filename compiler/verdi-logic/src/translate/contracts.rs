@@ -76,7 +76,7 @@ impl<'p> Translator<'p> {
             self.world.packets.extend(self.any_packets().iter().map(|it| it.opened().only_if(self.path)));
         }
         if writes.outputs {
-            self.forget_trace();
+            self.world.trace = self.unknown(&self.trace_type(), "trace");
         }
         self.note_any_events(writes);
     }

@@ -153,8 +153,7 @@ impl<'e> Encoding<'e> {
                 )
             }
             (Type::Data(constructors), Known::Data(tag, fields)) => {
-                // The last fields of a wait may be ghost variables, which are not compared.
-                let types = constructors.get(tag).filter(|it| it.len() >= fields.len())?;
+                let types = constructors.get(tag).filter(|it| it.len() == fields.len())?;
                 Known::data(
                     *tag,
                     fields.iter().zip(types).map(|(it, ty)| self.value(it, ty)).collect::<Option<_>>()?,
