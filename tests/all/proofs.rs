@@ -1,12 +1,16 @@
 //! Proofs for any number of nodes: what holds is proved, and what has a bug never is.
 
+mod advice;
 mod by_hand;
 mod clocks;
+mod completion;
 mod constructs;
 mod deep;
 mod faults;
 mod linearizable;
 mod protocols;
+mod services;
+mod sessions;
 mod solvers;
 mod soundness;
 mod sources;

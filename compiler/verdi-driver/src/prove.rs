@@ -7,10 +7,12 @@ mod claims;
 mod clocks;
 mod instances;
 mod report;
+mod skipped;
 mod solvers;
 mod subject;
 mod text;
 mod transformed;
+mod unprovable;
 mod validation;
 mod watch;
 
@@ -38,8 +40,10 @@ pub use certificates::Certified;
 pub(crate) use claims::prove_claims;
 pub(crate) use report::listed;
 pub use report::{Counterexample, NamedArguments, ProofReport, ProofRow, ProofVerdict};
+pub use skipped::{SkippedClaim, skipped_claims};
 pub use solvers::SolverChoice;
 pub use transformed::prove_generic;
+pub use unprovable::Unprovable;
 
 /// What is proved.
 #[derive(Clone, Debug, Default)]
@@ -134,7 +138,8 @@ fn prove_goal(
     let hints = if general.found.is_empty() { &hints } else { &general.found };
     let reports: Vec<ProofReport> =
         goal.variants.iter().map(|variant| attempt(variant, hints)).collect::<anyhow::Result<_>>()?;
-    if reports.iter().any(|report| report.decides_more_than(&general)) {
+    // A run that rules out a proof for all arguments says nothing of those of another check.
+    if reports.iter().any(|report| report.decides_more_than(&general) || !general.unprovable.is_empty()) {
         return Ok(reports);
     }
     general.stopped = watch.stopped();
@@ -265,7 +270,8 @@ fn described(prover: Prover<'_, '_>, target: &Target<'_>, mut report: ProofRepor
     let Prover { session, watch, .. } = prover;
     let system = &session.program.systems[target.system];
     test_proofs(session, target, watch, &mut report);
-    if report.properties.iter().any(ProofRow::is_open) {
+    unprovable::explain_open(prover, target, &mut report);
+    if report.unexplained().next().is_some() {
         let has_timers = !system.members.timers.is_empty();
         let unused = target.timing.assumed.and_then(|it| clocks::unused_note(it, has_timers));
         report.notes.extend(unused.filter(|note| !report.notes.contains(note)));
@@ -328,9 +334,12 @@ fn prove_directly(
         check: target.check,
         network: target.network,
         extend: &extend,
+        on_too_large: &|| watch.warn_of_size(),
         remembered: &remembered,
     };
     let wanted = |name: &str| target.wants(name) && !violated.contains(name);
+    let ruled_out = unprovable::rule_out(prover, target, &wanted, &mut report);
+    let wanted = |name: &str| wanted(name) && ruled_out.iter().all(|row| row.name != name);
     let (proof, certified) = with_certificates(options, &name, watch, |certify| {
         let task = format!("proving {} under {}", system.name, network.name);
         let search = text.is_some().then_some(search);
@@ -339,7 +348,7 @@ fn prove_directly(
     report.certified = certified;
     let row = |name: &SmolStr, verdict| ProofRow { name: name.clone(), verdict };
     report.properties = violated.iter().map(|name| row(name, ProofVerdict::Violated)).collect();
-    report.properties.extend(target.refused_rows());
+    report.properties.extend(target.refused_rows().chain(ruled_out.iter().cloned()));
     match proof {
         Err(refusal) => {
             let names = system.members.safety_properties().map(|it| it.0);
@@ -358,10 +367,10 @@ fn prove_directly(
     {
         cache.write(&report.found)?;
     }
-    if network.packets == PacketStore::Fifo && report.properties.iter().any(is_open) {
+    if network.packets == PacketStore::Fifo && report.unexplained().next().is_some() {
         report
             .notes
-            .push(format!("A proof does not rely on the order in which `{}` keeps packets.", network.name));
+            .push(unprovable::caveat(&format!("the order in which `{}` keeps packets", network.name)));
     }
     if !options.skips_search && violated.is_empty() && report.properties.iter().any(is_open) {
         let violated = find_violations(session, target, &LONG, watch, &mut report);

@@ -54,6 +54,13 @@ pub mod services {
     /// A node that declares a function of this name loses its unused calls, like those of the library.
     pub const DROPS_UNUSED_CALLS: &str = "_drops_unused_calls";
 
+    /// A function of a node whose name begins like this states an invariant of the node.
+    pub const INVARIANT: &str = "_invariant_";
+    /// The parameter of an [`INVARIANT`] that says whether the node has crashed and not yet rebooted.
+    pub const IS_DOWN: &str = "is_down";
+    /// The parameter of an [`INVARIANT`] that has the node's `now`.
+    pub const CLOCK: &str = "clock";
+
     /// The node that models a store with watches.
     pub const WATCHED: &str = "Watched";
     /// The store's log. [`verdi_core::reduce::with_compacted_logs`] depends on how the store uses it.

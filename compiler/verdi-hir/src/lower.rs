@@ -71,6 +71,8 @@ pub struct Options {
     pub tickets: crate::Tickets,
     /// Replace arguments of the check's `clocks`, if it has that clause.
     pub clocks: ClockArguments,
+    /// An armed timer or a wait is always due, even with `clocks`, as it is in a proof.
+    pub ignores_durations: bool,
     /// Further code that reads the world, such as the expressions that a user types into a debugger.
     pub probes: Vec<hir::Code>,
     /// Every node has a clock that is set from outside, as a deployed one recorded it. The check must have no `clocks`.
@@ -143,6 +145,7 @@ pub fn lower_check(
     let slips = clocks::may_slip(program, check, options);
     lowering.define_clocks(check.clocks.as_ref(), options.clocks, slips);
     (lowering.time.is_real, lowering.time.is_recorded) = (options.recorded_clocks, options.recorded_clocks);
+    lowering.time.ignores_durations = options.ignores_durations;
     lowering.keeps_requests = options.keeps_requests;
     lowering.tests_all_conditions = options.tests_all_conditions;
     lowering.define_surroundings(network, &check.ordered);

@@ -4,7 +4,7 @@
 //! A handler that comes to a wait stores its *place* and the variables that it still needs in a field of its node, under a *ticket*, and
 //! returns. The handler of the answer or timeout takes the entry out, and calls a proc with the rest of the code.
 //!
-//! - [`ghost_code`] ties the code of a proof to its place.
+//! - [`ghost_code`] ties the code of a proof to its place, and gives it its variables.
 //! - [`threads`] turns each `spawn` into the call of a proc that begins with a wait.
 //! - [`prepare`] makes explicit what the rest of a handler needs: its caller, its answer, its timer.
 //! - [`rest`] names what has been computed when a wait begins, and [`cut`] finds the code that follows it.
@@ -32,13 +32,14 @@ mod views;
 
 use crate::build::{self};
 use crate::hir::{
-    Call, Code, Countdown, CtorRef, Durability, Expr, ExprKind, Field, FieldId, Fire, Kind, KindId, Local,
-    Members, Network, NetworkId, Pattern, Place, PlaceRoot, ProcId, Program, Rule, Span, Stmt, StmtKind,
-    Subject, System, SystemId, ThreadOrigin, Timer, Ty, TypeDef, TypeId, Variant, Wait, WaitFor, WaitPlace,
-    WaitPlaces, Written,
+    Annotations, Call, Code, Countdown, CtorRef, Durability, Expr, ExprKind, Field, FieldId, Fire, Kind,
+    KindId, Local, Members, Network, NetworkId, Pattern, Place, PlaceRoot, ProcId, Program, Rule, Span, Stmt,
+    StmtKind, Subject, System, SystemId, ThreadOrigin, Timer, Ty, TypeDef, TypeId, Variant, Wait, WaitFor,
+    WaitPlace, WaitPlaces, Written,
 };
 use crate::visit::{TreeNode, preorder};
 use cranelift_entity::PrimaryMap;
+use ghost_code::Ghosts;
 use rustc_hash::{FxHashMap, FxHashSet};
 use smol_str::{SmolStr, format_smolstr};
 use std::borrow::Cow;
@@ -156,7 +157,7 @@ pub(crate) fn rewrite(program: &mut Program, system: SystemId) -> Result<(), Fai
         return Ok(());
     }
     let (mut members, span) = (members.clone(), program.systems[system].span);
-    ghost_code::anchor(&mut members);
+    ghost_code::prepare(program, &mut members);
     let [ticket, wait] = [(TICKET, DataRole::Ticket), ("#Wait", DataRole::Wait)].map(|(name, role)| {
         let def = TypeDef {
             name: name.into(),
@@ -270,7 +271,7 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
         services: naming::services(program),
         timeless_places: FxHashMap::default(),
         count: 0,
-        has_proof: members.proof.is_some(),
+        ghost_code: members.proof.as_ref().map(|proof| proof.annotations.clone()),
         timed_types: timed_types(program),
     };
     let Members { kinds, timers, messages, .. } = &mut members;
@@ -318,6 +319,7 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
         fields: Vec::new(),
     });
     program.types[wait].ctors = shared.places.into_iter().chain(nowhere).collect();
+    ghost_code::renumber_timers(program, system, &mut members);
     program.systems[system].members = members;
     program.systems[system].resume = program.systems[system].resume_rule();
     if let Some(written) = &mut program.systems[system].written {
@@ -361,8 +363,8 @@ struct Shared {
     timeless_places: FxHashMap<u32, u32>,
     /// The number of places, and of copies of procs.
     count: usize,
-    /// Whether the system has a proof by hand, whose ghost code refers to variables by their numbers.
-    has_proof: bool,
+    /// The code of the system's proof by hand, if it has one. It refers to variables by their numbers.
+    ghost_code: Option<Annotations>,
     /// The data types whose values may contain instants or durations, whatever their type arguments are.
     timed_types: BTreeSet<TypeId>,
 }
@@ -477,6 +479,8 @@ struct Site {
     ctor: u32,
     /// The variables that the rest of the code needs, those of the outermost handler or proc first.
     saved: Vec<Local>,
+    /// Positions among the saved variables that are [in its place](Rewriter::is_in_place).
+    ghosts: Ghosts,
     timer: Option<u32>,
     /// Of `await until`: a proc of the saved variables that says whether it can go on.
     is_ready: Option<ProcId>,

@@ -40,7 +40,7 @@ fn is_quorum(typed: &Typed) -> bool {
 }
 
 /// `factor * term + constant`.
-fn scaled(factor: i64, term: &Rc<Term>, constant: i64) -> Rc<Term> {
+pub(crate) fn scaled(factor: i64, term: &Rc<Term>, constant: i64) -> Rc<Term> {
     Rc::new(Term::Sum(vec![(factor, Rc::clone(term))], constant))
 }
 
@@ -85,9 +85,8 @@ impl Atoms {
         atoms.add_distances(terms, is_small);
         if is_small {
             atoms.add_sums(terms);
-            // Proofs do not tell requests apart, and threads differ anyway.
-            let is_message =
-                |it: &Binder| matches!(it, Binder::Packet(of, _) if of.thread.is_none() && !of.is_request);
+            // Threads have no copies.
+            let is_message = |it: &Binder| matches!(it, Binder::Packet(of, _) if of.thread.is_none());
             for (at, _) in context.binders.iter().enumerate().filter(|it| is_message(it.1)) {
                 atoms.add_conclusion(Term::AtMost(Rc::new(Term::Copies(at)), Term::int(1)), 0);
             }

@@ -161,11 +161,17 @@ impl<'v> Exclusion<'v> {
         let values: Vec<_> = self.binders.iter().map(|it| values_of(it, world)).collect();
         let mut occurrences = occurrences(vocabulary, &values, relevance, irrelevant_cost);
         let mut found: Vec<Found> = Vec::new();
+        let mut found_items: Vec<Vec<usize>> = Vec::new();
         for budget in 1..=cost_max {
             for occurrence in occurrences.iter_mut().filter(|it| !it.is_hopeless && it.cost <= budget) {
                 if work.is_exhausted() || found.len() == CLAUSES_MAX {
                     return found;
                 }
+                // Its clause would most likely be a weaker form of one that is found.
+                if found_items.iter().any(|it| vocabulary.are_special_cases(&occurrence.items, it)) {
+                    continue;
+                }
+
                 let template = self.templates.entry(occurrence.items.clone());
                 let template = template
                     .or_insert_with(|| Template::new(vocabulary, &occurrence.items, has_totals, examples));
@@ -188,6 +194,7 @@ impl<'v> Exclusion<'v> {
                         occurrence.is_hopeless = true;
                         if !known.contains(&text) && found.iter().all(|it| it.1 != text) {
                             found.push((clause, text, budget));
+                            found_items.push(occurrence.items.clone());
                         }
                     }
                     Err(Hopeless) => occurrence.is_hopeless = true,
@@ -266,6 +273,7 @@ impl Template {
                 add_laws(&mut atoms, &context, vocabulary, examples.reached);
             }
         }
+        atoms.add_quorums(&context, vocabulary, items.len() <= 1);
         let Atoms(mut atoms) = atoms;
         atoms.sort_by_key(|it| it.cost);
         vocabulary.problem.work.add(4 * atoms.len() as u64);

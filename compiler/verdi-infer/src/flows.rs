@@ -78,6 +78,8 @@ pub(crate) struct Flows<'p> {
     pub(crate) constants: BTreeSet<Value>,
     /// The durations in the code, in microseconds.
     pub(crate) durations: BTreeSet<i64>,
+    /// The variables of the network and the global ghost state, by name.
+    variables: FxHashMap<String, Class>,
     /// How many more calls are followed.
     calls_left: usize,
 }
@@ -99,6 +101,7 @@ impl<'p> Flows<'p> {
             result: SYSTEM,
             constants: BTreeSet::new(),
             durations: BTreeSet::new(),
+            variables: FxHashMap::default(),
             calls_left: CALLS_MAX,
         };
         for (at, code) in arguments.iter().enumerate().filter_map(|(at, it)| Some((at, (*it)?))) {
@@ -153,6 +156,12 @@ impl<'p> Flows<'p> {
     fn initialize(&mut self, path: &[Part], code: &Code) {
         let (place, value) = (self.path(SYSTEM, path), self.call(code, Vec::new()));
         self.merge(place, value);
+    }
+
+    pub(crate) fn variable(&mut self, name: &str) -> Class {
+        let class = self.variables.get(name).copied().unwrap_or_else(|| self.fresh());
+        self.variables.insert(name.to_owned(), class);
+        self.root(class)
     }
 
     pub(crate) fn fresh(&mut self) -> Class {
@@ -309,6 +318,7 @@ impl<'p> Flows<'p> {
                 clock
             }
             ExprKind::Local(local) => self.local(*local),
+            ExprKind::NetVar(name) => self.variable(name),
             ExprKind::Param(at) => self.part(SYSTEM, Part::Param(*at as usize)),
             ExprKind::Field(field) => self.own_state(*field),
             ExprKind::Monitor(at, field) => {
@@ -439,6 +449,11 @@ impl<'p> Flows<'p> {
             ExprKind::Scope(_, body) => _ = self.expr(body),
             ExprKind::Block(statements, last) => {
                 statements.iter().for_each(|it| self.statement(it));
+                let proof = self.system.members.proof.as_deref();
+                let ghost_code = proof.and_then(|it| it.annotations.statements.get(&expr.span));
+                for (_, statement) in ghost_code.into_iter().flatten() {
+                    self.statement(statement);
+                }
                 last.iter().for_each(|it| self.flow(it, own));
             }
             _ => {}
@@ -491,7 +506,7 @@ impl<'p> Flows<'p> {
         let root = match place.root {
             PlaceRoot::Local(local) => self.local(local),
             PlaceRoot::Field(field) => self.own_state(field),
-            PlaceRoot::NetVar(_) => self.fresh(),
+            PlaceRoot::NetVar(ref name) => self.variable(name),
         };
         place.path.iter().fold(root, |class, step| match &step.kind {
             PlaceStepKind::Field(ctor, at) => self.part(class, Part::Field(ctor.tag(), *at as usize)),

@@ -4,7 +4,7 @@
 //! direction of it becomes an atom, because it may hold only under a condition, or only one way if packets get lost.
 
 use crate::atoms::Atoms;
-use crate::shape::Form;
+use crate::shape::{Constructor, Form};
 use crate::term::{Binder, Binding, Literal, Term, Total};
 use crate::threads::Stage;
 use crate::vocabulary::{Context, Typed, Vocabulary};
@@ -33,8 +33,10 @@ pub(crate) fn add_laws(
     vocabulary: &Vocabulary<'_>,
     worlds: &[(World, bool)],
 ) {
-    let (mut quantities, conditions) = (quantities(context, vocabulary), tests(&context.terms));
+    let (mut quantities, conditions) = (quantities(context, vocabulary, worlds), tests(&context.terms));
     quantities.truncate(QUANTITIES_MAX);
+    // Later quantities are expressed by earlier ones: a semaphore by the threads that hold its permits.
+    quantities.sort_by_key(|it| !is_of_place(it));
     let conditions: Vec<Literal> = conditions
         .into_iter()
         .flat_map(|it| [(Rc::clone(&it), true), (it, false)])
@@ -53,10 +55,13 @@ pub(crate) fn add_laws(
         }
         vocabulary.problem.work.add(binding.work / 2);
     }
+
+    // What a thread holds across several waits is counted once for each of their places.
+    let places = vocabulary.problem.system.written.as_ref().map_or(0, |it| it.places.0.len());
     let mut laws: Vec<Vec<i64>> = Vec::new();
     for (at, rows) in tables.into_iter().enumerate() {
         vocabulary.problem.work.add((rows.len() * quantities.len() * quantities.len() / 30) as u64);
-        let mut new = equations(rows.into_iter().collect());
+        let mut new = equations(rows.into_iter().collect(), TERMS_MAX.max(places + 2));
         new.retain(|law| !laws.contains(law));
         laws.extend(new.into_iter().take(if at == 0 { LAWS_MAX / 2 } else { LAWS_MAX / CONDITIONS_MAX }));
     }
@@ -68,7 +73,7 @@ pub(crate) fn add_laws(
                 (sign * law[0]).max(0),
             ))
         });
-        let cost = size(&law) as u32 / 2;
+        let cost = size(&law).min(TERMS_MAX) as u32 / 2;
         atoms.add_conclusion(Term::Equal(Rc::clone(&left), Rc::clone(&right)), cost);
         atoms.add_conclusion(Term::AtMost(Rc::clone(&left), Rc::clone(&right)), cost + 1);
         atoms.add_conclusion(Term::AtMost(right, left), cost + 1);
@@ -118,7 +123,25 @@ fn numbers(terms: &[Typed]) -> Vec<Rc<Term>> {
     terms.iter().filter(is_plain).filter_map(number).collect()
 }
 
-fn quantities(context: &Context, vocabulary: &Vocabulary<'_>) -> Vec<Rc<Term>> {
+/// The positions of the flags in which the threads at a place differ. A flag may say whether its thread holds
+/// a lock or a permit.
+fn varying_flags(message: &Constructor, worlds: &[(World, bool)]) -> Vec<usize> {
+    let varies = |field: &usize| {
+        let bodies = worlds.iter().flat_map(|it| &it.0.packets).map(|it| &it.fields()[2]);
+        let mut flags = bodies.filter(|it| it.tag() == message.tag).map(|it| &it.fields()[*field]);
+        flags.next().is_some_and(|first| flags.any(|it| it != first))
+    };
+    let is_flag = |at: &usize| message.thread.is_some() && matches!(message.fields[*at].1.form, Form::Bool);
+    (0..message.fields.len()).filter(is_flag).filter(varies).collect()
+}
+
+/// Whether a quantity is a total over the threads at one place.
+fn is_of_place(quantity: &Term) -> bool {
+    let Term::Total(Total { binder: Binder::Packet(message, _), .. }) = quantity else { return false };
+    message.thread.as_ref().is_some_and(|it| it.place.is_some() && it.stage == Stage::Waiting)
+}
+
+fn quantities(context: &Context, vocabulary: &Vocabulary<'_>, worlds: &[(World, bool)]) -> Vec<Rc<Term>> {
     let (at, node) =
         (context.binders.len(), context.terms.iter().find(|it| matches!(*it.term, Term::Key(0))));
     let total = |binder: &Binder, filter: Option<Rc<Term>>, weight: Option<Rc<Term>>| {
@@ -147,12 +170,29 @@ fn quantities(context: &Context, vocabulary: &Vocabulary<'_>) -> Vec<Rc<Term>> {
                 .collect(),
             _ => vec![None],
         };
+        let outcomes = crate::threads::outcomes(message, at);
         let amounts = message.fields.iter().enumerate().filter(|it| it.1.1.uses.is_added);
         let weights = amounts
             .map(|(field, _)| Some(Rc::new(Term::Part(Rc::new(Term::Body(at)), Rc::clone(message), field))));
         for weight in [None].into_iter().chain(weights) {
             let binder = Binder::Packet(Rc::clone(message), [None; 2]);
             all.extend(filters.iter().map(|it| total(&binder, it.clone(), weight.clone())));
+            for outcome in &outcomes {
+                if node.is_none() {
+                    all.push(total(&binder, Some(Rc::clone(outcome)), weight.clone()));
+                } else if weight.is_none() {
+                    let one_if = Some(Rc::new(Term::OneIf((Rc::clone(outcome), true))));
+                    all.extend(filters.iter().map(|it| total(&binder, it.clone(), one_if.clone())));
+                }
+            }
+        }
+        for field in varying_flags(message, worlds) {
+            let binder = Binder::Packet(Rc::clone(message), [None; 2]);
+            let flag = Rc::new(Term::Part(Rc::new(Term::Body(at)), Rc::clone(message), field));
+            for filter in &filters {
+                let both = filter.iter().chain([&flag]).map(|it| (Rc::clone(it), true)).collect();
+                all.push(total(&binder, Some(Rc::new(Term::All(both))), None));
+            }
         }
     }
     // What the terms of another node, or of the whole world, say of this node.
@@ -196,7 +236,7 @@ fn size(law: &[i64]) -> usize {
 }
 
 /// Short vectors whose products with all rows are 0, the shortest first.
-fn equations(rows: Vec<Vec<i64>>) -> Vec<Vec<i64>> {
+fn equations(rows: Vec<Vec<i64>>, terms_max: usize) -> Vec<Vec<i64>> {
     let Some(columns) = rows.first().map(Vec::len) else { return Vec::new() };
     let mut basis: Vec<Vec<i64>> = rows;
     let mut laws = BTreeSet::new();
@@ -211,7 +251,7 @@ fn equations(rows: Vec<Vec<i64>>) -> Vec<Vec<i64>> {
             vector[free] = 1;
             reduced.iter().for_each(|(pivot, row)| vector[*pivot] = (PRIME - row[free]) % PRIME);
             laws.extend(
-                small(&vector).filter(|it| (2..=TERMS_MAX).contains(&size(it))).map(|it| (size(&it), it)),
+                small(&vector).filter(|it| (2..=terms_max).contains(&size(it))).map(|it| (size(&it), it)),
             );
         }
         basis = reduced.into_iter().map(|it| it.1).collect();
@@ -261,6 +301,6 @@ mod tests {
     #[test]
     fn what_is_sent_is_in_flight_or_answered() {
         let rows = [[1, 0, 0, 0, 7], [1, 1, 1, 0, 2], [1, 2, 1, 1, 9], [1, 3, 2, 1, 1], [1, 5, 2, 3, 4]];
-        assert_eq!(super::equations(rows.map(Vec::from).into()), [[0, 1, -1, -1, 0]]);
+        assert_eq!(super::equations(rows.map(Vec::from).into(), 3), [[0, 1, -1, -1, 0]]);
     }
 }

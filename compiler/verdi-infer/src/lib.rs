@@ -8,10 +8,10 @@
 //! | module | job |
 //! | --- | --- |
 //! | `flows`, `shape` | which values belong together, and their types |
-//! | `world`, `runs` | the worlds that small instances reach |
+//! | `world`, `runs`, `starts` | the worlds that small instances reach |
 //! | `threads` | how calls and waits look in them |
 //! | `term`, `text` | clauses, their values in a world, and their text |
-//! | `vocabulary`, `atoms`, `laws`, `time` | what clauses can say |
+//! | `vocabulary`, `atoms`, `laws`, `quorums`, `time` | what clauses can say |
 //! | `exclusion` | the simplest clauses that exclude a world |
 //! | `search` | which of them are needed |
 
@@ -19,9 +19,11 @@ mod atoms;
 mod exclusion;
 mod flows;
 mod laws;
+mod quorums;
 mod runs;
 mod search;
 mod shape;
+mod starts;
 mod term;
 mod text;
 mod threads;
@@ -31,4 +33,5 @@ mod world;
 
 pub use runs::Instance;
 pub use search::{Ended, Proposal, Task, propose};
+pub use starts::sampled_choices;
 pub use threads::all_threads;

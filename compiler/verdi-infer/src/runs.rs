@@ -1,13 +1,14 @@
 //! Worlds that small instances reach in random runs. The choices are seeded, so they are always the same.
 
 use crate::shape::Shapes;
+use crate::starts::random_start;
 use crate::world::World;
 use rustc_hash::{FxBuildHasher, FxHashSet, FxHasher};
 use smol_str::SmolStr;
 use std::collections::BTreeSet;
 use std::hash::{BuildHasher, Hash, Hasher};
 use std::rc::Rc;
-use verdi_core::{DataStyle, Fairness, PropertyKind, TyId, Value};
+use verdi_core::{DataStyle, Fairness, Program, PropertyKind, TimerRole, TyId, Value};
 use verdi_logic::solver::work::Work;
 use verdi_logic::time_to_ints;
 use verdi_machine::{Choice, Fired, Machine, Model};
@@ -20,6 +21,15 @@ const USUAL_PER_KEPT: usize = 8;
 
 /// How likely a sort of step is in a run, compared with the others.
 const WEIGHTS: [usize; 4] = [1, 8, 8, 40];
+
+/// Of so many runs of a system with calls, one is [calm](is_calm).
+const RUNS_PER_CALM: usize = 3;
+
+/// The weights of rules in a calm run: of a fault, an input, a delivery, and any other.
+const CALM_FAULT: usize = 100;
+const CALM_INPUT: usize = 400;
+const CALM_DELIVERY: usize = 6400;
+const CALM_OTHER: usize = 800;
 
 /// The work of a step, and of each choice that is listed for it.
 const WORK_OF_STEP: u64 = 200;
@@ -46,6 +56,16 @@ fn is_large(world: &verdi_machine::World) -> bool {
     world.packets().hash(&mut bytes);
     (0..world.node_count()).for_each(|at| world.node(at).hash(&mut bytes));
     bytes.0 > BYTES_MAX
+}
+
+/// Whether a step is a fault of the network, or a timeout of `within`, which loses an answer as a drop does.
+/// With clocks, a run cannot do without such timeouts.
+fn is_fault(program: &Program, choice: &Choice) -> bool {
+    let rule = &program.network.rules[choice.rule];
+    let gives_up = rule.binders.iter().zip(&choice.args).any(|(binder, value)| {
+        binder.ty == program.special.timer && program.timers[value.tag() as usize].role == TimerRole::Within
+    });
+    rule.fairness == Fairness::None || gives_up && program.clocks.is_none()
 }
 
 /// A system with fixed arguments.
@@ -87,9 +107,19 @@ impl<'i> Runs<'i> {
     }
 
     /// Makes up to so many more runs of each instance. Each instance has its share of so many more worlds.
-    pub(crate) fn extend(&mut self, runs: usize, worlds: usize, work: &Work<'_>) {
+    /// It ends early once `is_enough` is true.
+    pub(crate) fn extend(
+        &mut self,
+        runs: usize,
+        worlds: usize,
+        is_enough: impl Fn(&Self) -> bool,
+        work: &Work<'_>,
+    ) {
         let mut added = vec![0; self.instances.len()];
         for at in (0..runs).flat_map(|_| 0..self.instances.len()).take_while(|_| !work.is_exhausted()) {
+            if is_enough(self) {
+                return;
+            }
             let known = self.worlds.len();
             if added[at] * added.len() >= worlds {
                 continue;
@@ -108,20 +138,25 @@ impl<'i> Runs<'i> {
         let Some((mut world, mut is_faultless)) = self.starts[at].get(start).cloned() else { return };
         self.add(instance, &world, is_faultless);
         let (seed, allows_faults, machine) = (self.next(1 << 30), self.next(3) > 0, &instance.machine);
-        let is_fault =
-            |choice: &Choice| machine.program().network.rules[choice.rule].fairness == Fairness::None;
+        let is_fault = |choice: &Choice| is_fault(machine.program(), choice);
         for _ in 0..STEPS {
-            let mut choices = machine.choices(&world).enabled;
+            let mut choices = machine.allowed_firings(&world);
             work.add(WORK_OF_STEP + WORK_OF_CHOICE * choices.len() as u64);
             choices.retain(|it| allows_faults || !is_fault(it));
-            let mut weights = weights(&choices, seed, &is_fault);
+            let mut weights = match is_calm(machine, seed) {
+                true => calm_weights(machine, &choices, &is_fault),
+                false => weights(&choices, seed, &is_fault),
+            };
             // A choice that changes nothing is not a step.
             for _ in 0..4 {
-                let mut lot = self.next(weights.iter().sum());
-                let is_drawn = |weight: &usize| lot.checked_sub(*weight).map(|rest| lot = rest).is_none();
-                let Some(chosen) = weights.iter().position(is_drawn) else { return };
-                weights[chosen] = 0;
-                let Fired::World(after) = machine.fire(&world, &choices[chosen]) else { continue };
+                let choice = random_start(machine, &world, seed as u64)
+                    .or_else(|| self.draw(machine, &world, &choices, &mut weights));
+                let Some(choice) = choice else { return };
+                let fired = machine.fire(&world, &choice);
+                if let Fired::Fault(fault) = &fired {
+                    self.violated.extend(failed_assertion(machine, fault.span));
+                }
+                let Fired::World(after) = fired else { continue };
                 if after.packets() == world.packets()
                     && (0..world.node_count()).all(|it| after.node(it) == world.node(it))
                     && machine.program().network.vars.keys().all(|it| after.var(it) == world.var(it))
@@ -132,11 +167,35 @@ impl<'i> Runs<'i> {
                 if is_large(&after) {
                     return;
                 }
-                (world, is_faultless) = (after, is_faultless && !is_fault(&choices[chosen]));
+                (world, is_faultless) = (after, is_faultless && !is_fault(&choice));
                 if self.add(instance, &world, is_faultless) {
                     self.starts[at].push((world.clone(), is_faultless));
                 }
                 break;
+            }
+        }
+    }
+
+    /// Draws firings by their weights until one is enabled, and then the values that its handler chooses.
+    /// No firing is drawn twice.
+    fn draw(
+        &mut self,
+        machine: &Machine,
+        world: &verdi_machine::World,
+        firings: &[Choice],
+        weights: &mut [usize],
+    ) -> Option<Choice> {
+        loop {
+            let mut lot = self.next(weights.iter().sum());
+            let is_drawn = |weight: &usize| lot.checked_sub(*weight).map(|rest| lot = rest).is_none();
+            let drawn = weights.iter().position(is_drawn)?;
+            weights[drawn] = 0;
+
+            let mut choices = machine.completions(world, firings[drawn].clone());
+            match choices.len() {
+                0 => {}
+                1 => return choices.pop(),
+                count => return Some(choices.swap_remove(self.next(count))),
             }
         }
     }
@@ -152,9 +211,15 @@ impl<'i> Runs<'i> {
         let states = (0..)
             .zip(&world.states)
             .map(|(at, state)| outline(&[Value::Node(at)]).rotate_left(1) ^ outline(state));
-        let packets = world.packets.chunk_by(Value::eq).map(|copies| outline(&copies[..1]));
+        let packets = world.packets.chunk_by(Value::eq).map(|copies| {
+            // Otherwise each further thread would be unusual, and the runs would only pile up threads.
+            let anonymous = self.shapes.without_thread_number(&copies[0]);
+            outline(std::slice::from_ref(&anonymous))
+        });
         let mut parts = Vec::from_iter(states.chain(packets).chain([outline(&world.vars)]));
         parts.sort_unstable();
+        // A third equal part makes no new pair.
+        let parts = Vec::from_iter(parts.chunk_by(u64::eq).flat_map(|equal| equal.iter().take(2).copied()));
         let known = self.seen.len();
         for (at, part) in parts.iter().enumerate() {
             self.seen.extend(parts[..at].iter().map(|other| FxBuildHasher.hash_one((instance, part, other))));
@@ -250,6 +315,32 @@ impl<'i> Runs<'i> {
     }
 }
 
+/// Whether the run with a seed mostly delivers packets. In other runs, one slow link or message holds up a
+/// thread, so few threads get to the last of several calls.
+fn is_calm(machine: &Machine, seed: usize) -> bool {
+    machine.program().calls.is_some() && seed.is_multiple_of(RUNS_PER_CALM)
+}
+
+/// The weights of firings in a calm run. The firings of a rule share its weight.
+fn calm_weights(machine: &Machine, firings: &[Choice], is_fault: &dyn Fn(&Choice) -> bool) -> Vec<usize> {
+    let program = machine.program();
+    let mut weights = Vec::new();
+    for alike in firings.chunk_by(|one, other| one.rule == other.rule && is_fault(one) == is_fault(other)) {
+        let draws = |ty: TyId| program.network.rules[alike[0].rule].binders.iter().any(|it| it.ty == ty);
+        let weight = if is_fault(&alike[0]) {
+            CALM_FAULT
+        } else if draws(program.special.invocation) {
+            CALM_INPUT
+        } else if draws(program.special.packet) {
+            CALM_DELIVERY
+        } else {
+            CALM_OTHER
+        };
+        weights.extend(std::iter::repeat_n(weight.div_ceil(alike.len()), alike.len()));
+    }
+    weights
+}
+
 /// The weights of choices in the run with a seed. Those with the same rule and the same message or input share one.
 fn weights(choices: &[Choice], seed: usize, is_fault: &dyn Fn(&Choice) -> bool) -> Vec<usize> {
     let lottery = |key: u64| {
@@ -280,4 +371,10 @@ fn weights(choices: &[Choice], seed: usize, is_fault: &dyn Fn(&Choice) -> bool) 
         1 + lottery(sort) * pace * if is_fault(choice) { 8 } else { 64 } / alike
     };
     choices.iter().zip(sorts).map(weight).collect()
+}
+
+/// The invariant that stands for the `assert` of ghost code at this place, if there is one.
+fn failed_assertion(machine: &Machine, place: verdi_core::Span) -> Option<SmolStr> {
+    let mut properties = machine.program().properties.values().filter(|it| it.span.file == place.file);
+    properties.find(|it| place.start <= it.span.start && it.span.end <= place.end).map(|it| it.name.clone())
 }

@@ -6,7 +6,7 @@ use crate::runs::{Instance, Runs};
 use crate::shape::Shapes;
 use crate::term::Clause;
 use crate::text::text;
-use crate::threads::single_threads;
+use crate::threads::{single_threads, waits_without_quorums};
 use crate::vocabulary::Vocabulary;
 use crate::world::World;
 use smol_str::SmolStr;
@@ -52,6 +52,13 @@ const WORLDS_PER_RUN: usize = 60;
 /// The most packets in counterexamples.
 const PACKETS: i64 = 3;
 
+/// The most nodes of a kind, and the most packets, in the narrow scope. A clause about two threads is unfolded
+/// for each pair of a node, a thread and a packet, so the usual scope takes more than ten times the work.
+const NARROW: i64 = 2;
+
+/// A stage has so many times its share in the narrow scope. Each place of a wait adds steps and clauses.
+const NARROW_SHARES: f64 = 2.0;
+
 /// The strings and callers in counterexamples that the code does not name.
 const UNNAMED: i64 = 2;
 
@@ -88,7 +95,7 @@ pub struct Proposal {
     pub found: Vec<String>,
     /// For each declared invariant and then for the first new ones: which of these it needs in the scope.
     pub uses: Vec<Uses>,
-    /// Whether more nodes have changed nothing, or will not be tried. Then a proof is worth more work.
+    /// Whether more nodes have changed nothing, or are not expected to. Then a proof is worth more work.
     pub is_likely: bool,
 }
 
@@ -100,6 +107,9 @@ pub fn propose(task: Task<'_>, accept: &mut dyn FnMut(&Proposal) -> bool) -> End
     let (mut runs, mut candidates) = (Runs::new(task.instances, &shapes), Vec::from_iter(declared));
     let (mut best, mut nodes, mut failed) = (Best::default(), STAGES[0].nodes, None);
     let (mut is_complete, wanted) = (false, || task.declared.iter().filter(|it| it.2));
+    let is_refuted = |runs: &Runs<'_>| task.needs_all && wanted().any(|it| runs.violated.contains(it.0));
+    let mut is_narrow = waits_without_quorums(task.problem.system);
+
     for stage in STAGES {
         let is_repeated = failed == Some((stage.nodes, stage.grammar));
         if stage.nodes != nodes || is_repeated || task.problem.work.is_stopped() {
@@ -108,15 +118,25 @@ pub fn propose(task: Task<'_>, accept: &mut dyn FnMut(&Proposal) -> bool) -> End
         task.problem
             .work
             .afresh()
-            .with_share(1.0, |work| runs.extend(stage.runs, WORLDS_PER_RUN * stage.runs, work));
-        if task.needs_all && wanted().any(|it| runs.violated.contains(it.0)) {
+            .with_share(1.0, |work| runs.extend(stage.runs, WORLDS_PER_RUN * stage.runs, is_refuted, work));
+        if is_refuted(&runs) {
             return Ended::Exhausted;
         }
-        let end = task.problem.work.afresh().with_share(stage.share, |work| {
-            let task = Task { problem: Problem { work, ..task.problem }, ..task };
-            Search { task, shapes: &shapes, runs: &runs, candidates: &mut candidates }
-                .run(stage, &mut best, accept)
-        });
+
+        let mut search = |is_narrow: bool| {
+            let share = if is_narrow { (NARROW_SHARES * stage.share).min(1.0) } else { stage.share };
+            task.problem.work.afresh().with_share(share, |work| {
+                let task = Task { problem: Problem { work, ..task.problem }, ..task };
+                Search { task, shapes: &shapes, runs: &runs, candidates: &mut candidates, is_narrow }
+                    .run(stage, &mut best, accept)
+            })
+        };
+        let mut end = search(is_narrow);
+        if is_narrow && matches!(end, End::Rejected) {
+            is_narrow = false;
+            end = search(is_narrow);
+        }
+
         is_complete = matches!(end, End::Failed);
         match end {
             End::Accepted if best.proved == wanted().count() => return Ended::Proved,
@@ -172,13 +192,15 @@ struct Candidate {
     clause: Option<(Clause, String)>,
     cost: u32,
     is_given_up: bool,
+    /// Then no clause can help it, in any stage.
+    fails_at_start: bool,
     /// For each step that it was checked for, the candidates that it needs there.
     supports: Vec<Option<Vec<usize>>>,
 }
 
 impl Candidate {
     fn new(code: Code, clause: Option<(Clause, String)>, cost: u32) -> Self {
-        Self { code, clause, cost, is_given_up: false, supports: Vec::new() }
+        Self { code, clause, cost, is_given_up: false, fails_at_start: false, supports: Vec::new() }
     }
 
     /// The text of its clause. `None` for a declared invariant.
@@ -193,6 +215,8 @@ struct Search<'s> {
     runs: &'s Runs<'s>,
     /// The declared invariants come first.
     candidates: &'s mut Vec<Candidate>,
+    /// Whether counterexamples have the size [`NARROW`], instead of that of the stage.
+    is_narrow: bool,
 }
 
 impl Search<'_> {
@@ -203,7 +227,7 @@ impl Search<'_> {
                 Some((clause, _)) => {
                     !clause.holds_in_all(self.runs.worlds.iter().map(|it| &it.0), problem.work)
                 }
-                None => self.runs.violated.contains(declared[at].0),
+                None => candidate.fails_at_start || self.runs.violated.contains(declared[at].0),
             };
         }
         self.candidates.retain(|it| !it.is_given_up || it.clause.is_none());
@@ -215,8 +239,8 @@ impl Search<'_> {
         let constants = numbers.iter().copied().filter(|it| !small.contains(it)).take(CONSTANTS_MAX);
         let numbers = BTreeSet::from_iter(constants.chain(small.clone())).into_iter().collect();
         let scope = Scope {
-            nodes: stage.nodes,
-            packets: PACKETS,
+            nodes: if self.is_narrow { NARROW } else { stage.nodes },
+            packets: if self.is_narrow { NARROW } else { PACKETS },
             numbers,
             texts: texts.clone(),
             unnamed: UNNAMED,
@@ -253,7 +277,8 @@ impl Search<'_> {
         let known_params =
             (0..self.shapes.params.len()).filter(|at| instances.iter().all(|it| it.params[*at].is_some()));
         let vocabulary = Vocabulary::new(problem, self.shapes, finite, known_params.collect());
-        let (goals, known) = (self.goals().count(), self.candidates.len());
+        let mut goals = Vec::from_iter(self.goals());
+        let known = self.candidates.len();
         self.add_single_threads(finite);
         let exclusion = &mut Exclusion::new(&vocabulary, stage.grammar);
         self.strengthen(finite, exclusion);
@@ -264,11 +289,13 @@ impl Search<'_> {
         if reached > best.proved {
             // A majority of four nodes shows little more than one of three.
             let is_likely = self.candidates.len() == known && stage.nodes % 2 == 1
+                || waits_without_quorums(problem.system)
                 || vocabulary.groups().next().is_none()
                 || stage.nodes == STAGES[STAGES.len() - 1].nodes;
             let proposal = Proposal { is_likely, ..self.proposal(finite) };
             let is_accepted = accept(&proposal)
                 || is_likely
+                    && !self.is_narrow
                     && self
                         .with_helpers(&proposal, finite, exclusion, &vocabulary)
                         .is_some_and(|it| accept(&it));
@@ -278,7 +305,9 @@ impl Search<'_> {
             }
             *best = Best { proved: reached, rejected: None };
         }
-        if reached == goals { End::Accepted } else { End::Failed }
+
+        goals.retain(|at| !self.candidates[*at].fails_at_start);
+        if reached == goals.len() { End::Accepted } else { End::Failed }
     }
 
     fn add_single_threads(&mut self, finite: &mut Finite<'_>) {
@@ -367,6 +396,7 @@ impl Search<'_> {
                 Checked::Fails(counterexample) => {
                     if let Some(after) = self.exclude(finite, exclusion, (counterexample, step), &conceded) {
                         self.candidates[goal].is_given_up = true;
+                        self.candidates[goal].fails_at_start = step == 0;
                         for candidate in self.candidates.iter_mut() {
                             candidate.is_given_up |=
                                 candidate.clause.as_ref().is_some_and(|it| !it.0.holds(&after));

@@ -135,13 +135,17 @@ impl Shapes {
         let mut builder = Builder { problem, flows: Flows::of(program, system, arguments), has_time: false };
         let message = builder.flows.part(SYSTEM, Part::Message);
         let messages = builder.constructors(&system.members.messages, &|ty| ty.clone(), message, 0);
+        let mut vars = Vec::new();
+        for var in &network.vars {
+            let class = builder.flows.variable(&var.name);
+            vars.push(builder.shape(&var.ty, class, 0));
+        }
         let mut at = |ty: &Ty, path: &[Part]| {
             let class =
                 if path.is_empty() { builder.flows.fresh() } else { builder.flows.path(SYSTEM, path) };
             builder.shape(ty, class, 0)
         };
         let params = system.params.iter().enumerate().map(|(i, it)| at(&it.ty, &[Part::Param(i)])).collect();
-        let mut vars = Vec::from_iter(network.vars.iter().map(|it| at(&it.ty, &[])));
         let of_monitors = system.members.monitor_variables();
         vars.extend(of_monitors.iter().enumerate().map(|(i, it)| at(&it.ty, &[Part::OfMonitor(i)])));
         let clock = time.clocks.map(|_| at(&Ty::Time, &[Part::Clock]));

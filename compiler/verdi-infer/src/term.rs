@@ -66,6 +66,9 @@ pub(crate) enum Term {
     Total(Total),
     /// That a total without a weight is not 0.
     Exists(Total),
+    HasAnswer(Answer),
+    /// That all literals are true. It always has a value.
+    All(Vec<Literal>),
     /// 1 or 0.
     OneIf(Literal),
     /// The copies of the packet of a binder.
@@ -90,6 +93,18 @@ pub(crate) struct Total {
     pub(crate) weight: Option<Rc<Term>>,
     /// A term in the filter without which the total has no value.
     pub(crate) outer: Option<Rc<Term>>,
+}
+
+/// An answer of a node to a thread, which passes a filter. It is in flight or has arrived.
+#[derive(Debug)]
+pub(crate) struct Answer {
+    /// The position of the thread's binder.
+    pub(crate) thread: usize,
+    /// The position of the node's binder.
+    pub(crate) node: usize,
+    /// One more binder, for the answers to all threads at the same place.
+    pub(crate) binder: Binder,
+    pub(crate) filter: Option<Literal>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -255,6 +270,8 @@ impl<'a> Binding<'a> {
             }
             Term::Total(total) => Known::Int(self.total(total)?),
             Term::Exists(total) => Known::Bool(self.total(total)? > 0),
+            Term::HasAnswer(answer) => Known::Bool(self.has_answer(answer)),
+            Term::All(literals) => Known::Bool(literals.iter().all(|it| self.holds(it))),
             Term::OneIf(literal) => Known::Int(self.holds(literal).into()),
             Term::Copies(binder) => {
                 Known::Int(world.packets.iter().filter(|it| Some(*it) == self.packet(*binder)).count() as i64)
@@ -289,6 +306,19 @@ impl<'a> Binding<'a> {
         Some(total)
     }
 
+    fn has_answer(&mut self, Answer { thread, node, binder, filter }: &'a Answer) -> bool {
+        let own = self.values.len();
+        let is_found = self.any(binder, false, &mut |this| {
+            let (Some(answer), Some(thread)) = (this.packet(own), this.packet(*thread)) else { return false };
+            // The first field of each body is the thread itself.
+            Known::from(&answer.fields()[1]) == this.values[*node][0]
+                && answer.fields()[2].fields()[0] == thread.fields()[2].fields()[0]
+                && filter.iter().all(|it| this.holds(it))
+        });
+        self.values.truncate(own);
+        is_found
+    }
+
     /// Whether a counterexample depends on all fields that a term reads.
     pub(crate) fn matters(&mut self, term: &'a Term, relevance: &Relevance) -> bool {
         match term {
@@ -298,7 +328,7 @@ impl<'a> Binding<'a> {
             Term::Clock(node) => {
                 self.node(node).is_some_and(|it| relevance.states[it as usize].last() == Some(&true))
             }
-            Term::Total(_) | Term::Exists(_) => true,
+            Term::Total(_) | Term::Exists(_) | Term::HasAnswer(_) => true,
             _ => !term.has_part(&mut |it| !self.matters(it, relevance)),
         }
     }
@@ -325,6 +355,8 @@ impl Term {
             Self::Make(_, all) => all.iter().any(|it| test(it)),
             Self::Between(all) => all.iter().any(|it| test(it)),
             Self::Sum(all, _) => all.iter().any(|it| test(&it.1)),
+            Self::All(all) => all.iter().any(|it| test(&it.0)),
+            Self::HasAnswer(answer) => answer.filter.iter().any(|it| test(&it.0)),
             Self::Total(Total { binder, filter, weight, .. })
             | Self::Exists(Total { binder, filter, weight, .. }) => {
                 matches!(binder, Binder::Element(it, ..) if test(it))
@@ -354,7 +386,7 @@ impl Clause {
                 *at == binder
             }
             // Its own binder comes after all others.
-            Term::Total(_) | Term::Exists(_) => true,
+            Term::Total(_) | Term::Exists(_) | Term::HasAnswer(_) => true,
             _ => false,
         };
         let depth = |atom: &Term| {

@@ -1,7 +1,7 @@
 //! Clauses as Verdi.
 
 use crate::shape::Constructor;
-use crate::term::{Binder, Clause, Literal, Term, Total};
+use crate::term::{Answer, Binder, Clause, Literal, Term, Total};
 use crate::threads::{OfThread, Stage};
 use std::rc::Rc;
 use verdi_core::{HIDDEN, Micros, Value};
@@ -14,7 +14,7 @@ const WAIT: char = '\0';
 /// The text of a clause. Its last literal is the conclusion.
 pub(crate) fn text(clause: &Clause, problem: Problem<'_>) -> String {
     let (names, binders, waits) = Default::default();
-    let mut writer = Writer { problem, levels: vec![Level::default()], names, binders, waits };
+    let mut writer = Writer { problem, clause, levels: vec![Level::default()], names, binders, waits };
     for (at, binder) in clause.binders.iter().enumerate() {
         let has_position =
             clause.literals.iter().any(|it| it.0.has(&|it| matches!(it, Term::Key(own) if *own == at)));
@@ -40,8 +40,12 @@ pub(crate) fn text(clause: &Clause, problem: Problem<'_>) -> String {
     let text = writer.levels.into_iter().rfold(conclusion, quantified).unwrap_or_default();
     // The compiler warns of a variable that is not used.
     let words = || text.split_inclusive(|it: char| !it.is_alphanumeric() && !"_.".contains(it));
-    let name =
-        |word: &str| word.split(|it: char| !it.is_alphanumeric() && it != '_').next().map(str::to_owned);
+    let name = |word: &str| {
+        word.trim_start_matches("0..")
+            .split(|it: char| !it.is_alphanumeric() && it != '_')
+            .next()
+            .map(str::to_owned)
+    };
     let is_unused = |word: &str| {
         name(word).is_some_and(|it| writer.names.contains(&it))
             && words().filter(|it| name(it) == name(word)).count() == 1
@@ -90,6 +94,7 @@ fn pattern(constructor: &str, names: &[Option<String>]) -> String {
 
 struct Writer<'p> {
     problem: Problem<'p>,
+    clause: &'p Clause,
     levels: Vec<Level>,
     /// The variables so far.
     names: Vec<String>,
@@ -99,6 +104,7 @@ struct Writer<'p> {
 }
 
 /// The texts for the parts of a binder.
+#[derive(Clone)]
 struct Bound {
     key: String,
     /// Of a thread: its request, or the value of its answer.
@@ -123,7 +129,8 @@ impl<'p> Writer<'p> {
         let names = (1..).flat_map(|round| {
             letters.chars().map(move |it| if round == 1 { it.into() } else { format!("{it}{round}") })
         });
-        let name = { names }
+        let name = names
+            .filter(|name: &String| network.vars.iter().all(|it| it.ghost_name() != Some(name.as_str())))
             .find(|name| !self.names.contains(name) && declared().all(|it| it != name))
             .unwrap_or_default();
         self.names.push(name.clone());
@@ -136,6 +143,9 @@ impl<'p> Writer<'p> {
     }
 
     fn require(&mut self, (atom, truth): &Literal) {
+        if let (Term::All(literals), true) = (&**atom, *truth) {
+            return literals.iter().for_each(|it| self.require(it));
+        }
         let text = self.literal(atom, *truth);
         self.level().conditions.push(Condition::Text(text));
     }
@@ -308,7 +318,10 @@ impl<'p> Writer<'p> {
             Term::Constant(number) => number.as_int().to_string(),
             Term::Duration(us) => Micros::exact(*us).to_string(),
             Term::Param(at) => self.problem.system.params[*at].name.to_string(),
-            Term::NetVar(at) => self.problem.variables()[*at].name.to_string(),
+            Term::NetVar(at) => {
+                let variables = self.problem.variables();
+                variables[*at].ghost_name().unwrap_or(&variables[*at].name).to_owned()
+            }
             Term::Single(kind) => self.kind(*kind).name.to_string(),
             Term::Count(kind) => format!("{}.len()", self.kind(*kind).name),
             Term::State(node, kind, at) => match self.kind(*kind).fields.values().nth(*at) {
@@ -342,12 +355,32 @@ impl<'p> Writer<'p> {
             Term::Sum(terms, constant) => self.sum(terms, *constant),
             Term::Total(total) => self.total(total),
             Term::OneIf((atom, truth)) => format!("(if {} {{ 1 }} else {{ 0 }})", self.literal(atom, *truth)),
-            Term::Copies(binder) => {
-                let copy = self.name("qr");
-                format!("count({copy} in packets if {copy} == {})", self.binders[*binder].key)
-            }
+            Term::Copies(binder) => self.copies(*binder),
             _ => self.literal(term, true),
         }
+    }
+
+    /// The number of copies of the packet of a binder. Requests are compared field by field, because `==`
+    /// would also compare their tickets.
+    fn copies(&mut self, binder: usize) -> String {
+        let copy = self.name("qr");
+        let packet = self.binders[binder].key.clone();
+        let request = match &self.clause.binders[binder] {
+            Binder::Packet(message, _) if message.is_request => Rc::clone(message),
+            _ => return format!("count({copy} in packets if {copy} == {packet})"),
+        };
+
+        let mut tests = Vec::from(["src", "dst"].map(|end| format!("{copy}.{end} == {packet}.{end}")));
+        let mut names = Vec::new();
+        for at in 0..request.fields.len() {
+            let original = self.term(&Term::Part(Rc::new(Term::Body(binder)), Rc::clone(&request), at));
+            let name = self.name("xyzw");
+            tests.push(format!("{name} == {original}"));
+            names.push(Some(name));
+        }
+
+        let body = pattern(&request.name, &names);
+        format!("count({copy} in packets if {copy}.body is {body} && {})", tests.join(" && "))
     }
 
     fn sum(&mut self, terms: &[(i64, Rc<Term>)], constant: i64) -> String {
@@ -385,6 +418,34 @@ impl<'p> Writer<'p> {
         }
     }
 
+    /// That a thread has an answer, in parentheses.
+    fn has_answer(&mut self, Answer { thread, node, filter, .. }: &Answer) -> String {
+        let thread = self.binders[*thread].clone();
+        let peer = self.name("sr");
+        let value = self.name("vw");
+        let level = Level {
+            binders: vec![format!("({peer}, {value}) in {}.answers()", thread.key)],
+            conditions: vec![Condition::Text(format!("{peer} == {}", self.binders[*node].key))],
+        };
+
+        self.binders.push(Bound { entry: value, ..thread });
+        let text = self.conjunction(level, filter.as_slice());
+        self.binders.pop();
+        text
+    }
+
+    /// That some values of the binders of a level satisfy its conditions and some literals, in parentheses.
+    fn conjunction(&mut self, level: Level, literals: &[Literal]) -> String {
+        self.levels.push(level);
+        literals.iter().for_each(|it| self.require(it));
+        let level = self.levels.pop().unwrap_or_default();
+        if level.binders.is_empty() {
+            format!("({})", level.conditions())
+        } else {
+            format!("(exists {}: {})", level.binders.join(", "), level.conditions())
+        }
+    }
+
     /// A term that is only compared, so that the kind of a node need not be known.
     fn compared(&mut self, term: &Term) -> String {
         if let Term::End(binder, end, _) = term {
@@ -404,6 +465,11 @@ impl<'p> Writer<'p> {
                 let (binders, filter, _) = self.clauses(total);
                 format!("{not}(exists {binders}: {filter})")
             }
+            Term::HasAnswer(answer) => format!("{not}{}", self.has_answer(answer)),
+            Term::All(literals) => match literals.as_slice() {
+                [(only, own)] if !only.is_partial() => self.literal(only, *own == truth),
+                _ => format!("{not}{}", self.conjunction(Level::default(), literals)),
+            },
             Term::AtMost(a, b) if matches!(**a, Term::Constant(_) | Term::Duration(_)) => {
                 format!("{} {} {}", self.term(b), if truth { ">=" } else { "<" }, self.term(a))
             }

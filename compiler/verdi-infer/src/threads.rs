@@ -3,7 +3,7 @@
 //! A request is a packet like any other. A thread is made to look like one, too, and so is each request and each answer of a thread,
 //! together with its variables. So clauses can say of them what they say of messages.
 
-use crate::shape::{Constructor, Shapes};
+use crate::shape::{Constructor, Form, Shapes};
 use crate::term::{Binder, Clause, Term};
 use crate::world::World;
 use smol_str::SmolStr;
@@ -57,6 +57,26 @@ pub(crate) fn names_of(places: &WaitPlaces, at: usize) -> Option<String> {
     (at < PLACES_MAX).then(|| Some(Vec::from_iter(places.names_of(at)?.iter().map(name)).concat()))?
 }
 
+/// Whether a system has waits, of which none is for the answers of several nodes. Then two threads mostly
+/// interfere as any number of them do.
+pub(crate) fn waits_without_quorums(system: &System) -> bool {
+    let Some(written) = &system.written else { return false };
+    !written.places.0.is_empty() && written.places.0.iter().all(|it| it.answers.is_none())
+}
+
+/// Whether each packet of `special` is also seen as one of `general`: a thread with a request or an answer
+/// is a thread, and the request of a thread is a request.
+pub(crate) fn is_special_case(special: &Constructor, general: &Constructor) -> bool {
+    let Some(own) = special.thread.as_ref().filter(|it| it.peer.is_none()) else { return false };
+    match &general.thread {
+        Some(other) => {
+            let is_there = other.place.is_none() || other.names == own.names;
+            other.stage == Stage::Waiting && other.kind == own.kind && is_there
+        }
+        None => matches!(&own.stage, Stage::Requested(name) if *name == general.name),
+    }
+}
+
 /// The kinds that wait at several places.
 pub(crate) fn kinds_with_several(system: &System) -> impl Iterator<Item = KindId> {
     let has_several =
@@ -76,6 +96,23 @@ pub(crate) fn single_threads(shapes: &Shapes, system: &System) -> impl Iterator<
         let literals = same_node.into_iter().chain([(same_thread, false)]).collect();
         Some(Clause { binders: vec![Binder::Packet(Rc::clone(message), [None; 2]); 2], literals })
     })
+}
+
+/// The tests that tell apart the answers of a binder, such as a grant and a refusal. With messages, these would
+/// have different constructors.
+pub(crate) fn outcomes(message: &Rc<Constructor>, binder: usize) -> Vec<Rc<Term>> {
+    let Some(thread) = message.thread.as_ref().filter(|it| it.stage == Stage::Answered) else {
+        return Vec::new();
+    };
+    let at = 1 + thread.variables.len();
+    let value = Rc::new(Term::Part(Rc::new(Term::Body(binder)), Rc::clone(message), at));
+    match message.fields.get(at).map(|it| &it.1.form) {
+        Some(Form::Bool) => vec![value],
+        Some(Form::Data(all)) if all.len() > 1 => {
+            all.iter().map(|it| Rc::new(Term::Is(Rc::clone(&value), Rc::clone(it)))).collect()
+        }
+        _ => Vec::new(),
+    }
 }
 
 /// An invariant that mentions the threads at each place, if a system has any. The compiler adds functions and types for these. So the
@@ -125,6 +162,17 @@ impl Shapes {
         }
         seen.sort_unstable();
         seen
+    }
+
+    /// A [seen packet](Self::seen_packets) without the field that tells equal threads apart.
+    pub(crate) fn without_thread_number(&self, packet: &Value) -> Value {
+        match packet.fields() {
+            [source, destination, body] if body.tag() as usize >= self.messages.len() => {
+                let body = Value::data(body.tag(), body.fields()[1..].to_vec());
+                Value::tuple(vec![source.clone(), destination.clone(), body])
+            }
+            _ => packet.clone(),
+        }
     }
 
     /// A world as clauses see it.

@@ -2,6 +2,7 @@
 
 use crate::shape::{Constructor, Form, Shape, Shapes, is_readable};
 use crate::term::{Binder, Term};
+use crate::threads::is_special_case;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 use verdi_core::Value;
@@ -157,6 +158,21 @@ impl<'p> Vocabulary<'p> {
         &self.problem.system.members.kinds[kind]
     }
 
+    /// Whether some items are some other ones, with at least one [special case](is_special_case) among them.
+    pub(crate) fn are_special_cases(&self, special: &[usize], general: &[usize]) -> bool {
+        let message = |item: usize| match &self.items[item] {
+            Item { root: Root::Packet(message, _), path } if path.is_empty() => Some(message),
+            _ => None,
+        };
+        let fits = |own: usize, other: usize| {
+            own == other || message(own).zip(message(other)).is_some_and(|it| is_special_case(it.0, it.1))
+        };
+        special.len() == general.len()
+            && special.iter().any(|own| !general.contains(own))
+            && special.iter().all(|own| general.iter().any(|other| fits(*own, *other)))
+            && general.iter().all(|other| special.iter().any(|own| fits(*own, *other)))
+    }
+
     /// The kinds that may have several nodes.
     pub(crate) fn groups(&self) -> impl Iterator<Item = KindId> {
         self.problem.system.members.kinds.iter().filter(|it| it.1.count.is_some()).map(|it| it.0)
@@ -194,7 +210,11 @@ impl<'p> Vocabulary<'p> {
             .filter(|at| !is_count(**at))
             .for_each(|at| add(Term::Param(*at), &self.shapes.params[*at], 0));
         let (vars, of_network) = (self.shapes.vars.iter().enumerate(), self.shapes.of_network);
-        vars.clone().take(of_network).for_each(|(at, shape)| add(Term::NetVar(at), shape, 2));
+        for ((at, shape), var) in vars.clone().zip(&self.problem.network.vars) {
+            if !var.name.contains(verdi_core::HIDDEN) {
+                add(Term::NetVar(at), shape, if var.ghost_name().is_some() { 0 } else { 2 });
+            }
+        }
         let fields_of_monitors = vars.skip(of_network + self.problem.system.members.monitors.len());
         fields_of_monitors.for_each(|(at, shape)| add(Term::NetVar(at), shape, 0));
         context
@@ -237,7 +257,8 @@ impl<'p> Vocabulary<'p> {
             let is_own = |it: &&Typed| {
                 it.items == items
                     && !it.is_remote
-                    && !matches!(*it.term, Term::NetVar(at) if at < self.shapes.of_network)
+                    && !matches!(*it.term, Term::NetVar(at)
+                        if self.problem.network.vars.get(at).is_some_and(|var| var.ghost_name().is_none()))
             };
             terms.iter().filter(is_own).filter(|it| it.shape.collection().is_some()).cloned().collect()
         };

@@ -69,6 +69,13 @@ pub struct Finding {
     pub hints: Hints,
 }
 
+impl Finding {
+    /// Whether one of its own conditions has failed.
+    pub fn is_undecided(&self) -> bool {
+        matches!(self.gap, Some(Gap::Undecided(_)))
+    }
+}
+
 /// Why something is not proved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Gap {

@@ -95,11 +95,23 @@ pub fn within<'p, T>(
 
 impl<'p> Finite<'p> {
     fn new(problem: Problem<'p>, scope: &Scope) -> Self {
+        let mut places = problem.system.written.iter().flat_map(|it| &it.places.0);
+        // Invariants that count a quorum for each thread are the hardest ones to check.
+        let has_quorums = places.any(|it| it.answers.is_some());
+        if has_quorums {
+            crate::logic::total::keep_whole();
+        }
+
         let mut translator = Translator::in_units(problem);
         let before = translator.any_world();
         let steps: Vec<Step> = [translator.start()].into_iter().chain(translator.steps(&before)).collect();
         let mut unfolder = Unfolder::new(&translator, scope, problem.work);
         translator.tickets(&before).into_iter().for_each(|(has, last)| unfolder.limit_tickets(has, last));
+        if has_quorums {
+            for step in &steps {
+                unfolder.fix_drawn_packet(step.given);
+            }
+        }
         let view = Snapshot::of(&mut unfolder, &translator, &before);
         let unfolded = |Step { given, after, .. }| Unfolded {
             view: Snapshot::of(&mut unfolder, &translator, &after),
@@ -117,12 +129,16 @@ impl<'p> Finite<'p> {
         this
     }
 
-    /// Assumes what a proof assumes of who sends which messages to whom, and of waits.
+    /// Assumes what a proof assumes of who sends which messages to whom, of waits, and of nodes from a library.
     fn exclude_unused_routes(&mut self) {
-        let of = |world: &World| {
-            [self.translator.routes(world), self.translator.facts_of_waits(world).concat().concat()].concat()
-        };
-        let (routes, after) = (of(&self.before), Vec::from_iter(self.steps.iter().map(|it| of(&it.after))));
+        let worlds = Vec::from_iter([&self.before].into_iter().chain(self.steps.iter().map(|it| &it.after)));
+        let mut after = Vec::new();
+        for (world, of_nodes) in worlds.iter().zip(self.translator.node_invariants(&worlds)) {
+            let routes = self.translator.routes(world);
+            after.push([routes, self.translator.facts_of_waits(world).concat().concat(), of_nodes].concat());
+        }
+        let routes = after.remove(0);
+
         let mut unused = vec![true; routes.len()];
         let of_unused = |routes: &[Term], unused: &[bool]| {
             all(routes.iter().zip(unused).filter(|it| *it.1).map(|it| *it.0))

@@ -115,7 +115,7 @@ impl Proof {
 /// What has to be true of a step from a world.
 pub(crate) type OfStep<'f> = &'f dyn Fn(&mut Translator<'_>, &World, &Step) -> Term;
 
-/// Proves invariants by induction.
+/// Proves invariants by induction. For a [sketch](verdi_hir::hir::Proof::is_sketch), verdicts only propose.
 ///
 /// # Errors
 /// The system has something that cannot be translated, or no instance.
@@ -131,7 +131,7 @@ pub(crate) fn prove_with(
     let Request { invariants, wanted, uses, least, retries, with_conditions } = request;
     let place = Rc::new(Cell::new(problem.system.span));
     let proof = with_store(|| {
-        if problem.system.members.proof.is_some() {
+        if problem.system.members.proof.as_ref().is_some_and(|proof| !proof.is_sketch) {
             give_up("a system with a proof by hand");
         }
         let mut translator = Translator::new(problem);
@@ -177,7 +177,8 @@ pub(crate) fn prove_with(
     proof.map_err(|what| Refusal { span: place.get(), what: what.to_owned() })
 }
 
-/// The invariant about the routes of packets and about waits, in each world that steps begin with and then after each step.
+/// The invariant about the routes of packets, about waits and about nodes from a library, in each world that
+/// steps begin with and then after each step.
 pub(crate) fn routes_of(translator: &Translator<'_>, worlds: &[World], steps: &[Step]) -> Vec<Term> {
     let (before, worlds) =
         (worlds.len(), Vec::from_iter(worlds.iter().chain(steps.iter().map(|step| &step.after))));
@@ -204,7 +205,13 @@ pub(crate) fn routes_of(translator: &Translator<'_>, worlds: &[World], steps: &[
         };
         known = (0..groups.len()).map(of_group).fold(known.clone(), together);
     }
-    together(inductive(&|at| translator.routes(worlds[at]), &known, work), known)
+    let routes = inductive(&|at| translator.routes(worlds[at]), &known, work);
+
+    let claims = translator.node_invariants(&worlds);
+    let nothing = vec![Term::TRUE; worlds.len()];
+    let of_nodes =
+        work.afresh().with_at_most(WORK_OF_WAITS, |work| inductive(&|at| claims[at].clone(), &nothing, work));
+    together(together(routes, known), of_nodes)
 }
 
 struct Induction<'i> {

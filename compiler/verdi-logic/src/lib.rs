@@ -6,6 +6,7 @@
 //! | `value` | Verdi's values as terms |
 //! | `time` | what is assumed about clocks |
 //! | `translate` | expressions, statements, worlds and steps |
+//! | `size` | whether a system is too large for the search for invariants |
 //! | [`solver`] | the built-in procedure, and external solvers |
 //! | `induction` | the conditions of a proof |
 //! | `by_hand` | those of a proof with lemmas and ghost code |
@@ -20,7 +21,9 @@ mod by_hand;
 pub mod finite;
 mod induction;
 mod logic;
+mod node_invariants;
 pub mod scope;
+mod size;
 pub mod solver;
 mod time;
 pub mod transformer;
@@ -32,5 +35,6 @@ pub use by_hand::{
     Checking, Finding, Findings, Gap, Hints, Sampled, check_alone, fulfils, prove_by_hand, sample_by_hand,
 };
 pub use induction::{Condition, Problem, Proof, Request, Uses, Verdict, prove};
+pub use size::is_too_large;
 pub use time::{Clocks, Time, time_from_ints, time_to_ints};
 pub use translate::around_any_machine;

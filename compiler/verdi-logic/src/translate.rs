@@ -14,9 +14,11 @@ mod monitors;
 mod operation;
 mod operations;
 mod pattern;
+mod sketch;
 mod statement;
 mod step;
 mod subject;
+mod thread_views;
 mod types;
 mod waiting_loops;
 mod waits;
@@ -217,7 +219,8 @@ impl<'p> Translator<'p> {
         'p: 'w,
     {
         let (params, counts, has_nodes) = (self.params.clone(), self.counts.clone(), self.has_nodes.clone());
-        Translator { params, counts, has_nodes, ..Translator::blank(Problem { work, ..self.problem }) }
+        let blank = Translator::blank(Problem { work, ..self.problem });
+        Translator { params, counts, has_nodes, unit_us: self.unit_us, ..blank }
     }
 
     /// With some requirements besides those of the system.

@@ -13,8 +13,8 @@ use verdi_diagnostics::render::{Style, human};
 use verdi_driver::commands::{check_all, test_all};
 use verdi_driver::numbers::amount;
 use verdi_driver::options::{CheckOptions, Layer};
-use verdi_driver::prove::{ProofReport, ProofVerdict, ProveOptions, prove_all};
-use verdi_driver::render::{check_text, progress_text, proofs_text, svg, test_text, within};
+use verdi_driver::prove::{ProofReport, ProofVerdict, ProveOptions, prove_all, skipped_claims};
+use verdi_driver::render::{check_text, progress_text, proofs_text, skipped_text, svg, test_text, within};
 use verdi_driver::report::{CheckReport, Row, TestOutcome, Verdict};
 use verdi_driver::walk::path_of_row;
 use verdi_driver::{Reporter, Session};
@@ -199,7 +199,8 @@ fn prove(session: &Session, system: &str, reporter: &mut dyn Reporter) -> anyhow
     Ok(Ok(RunResult {
         expected: proved == all,
         summary,
-        text: proofs_text(&session.files, &reports, &Style::PLAIN),
+        text: proofs_text(&session.files, &reports, &Style::PLAIN)
+            + skipped_text(&skipped_claims(session, &options), &Style::PLAIN).as_str(),
         chart: None,
         path: Vec::new(),
         version: 0,

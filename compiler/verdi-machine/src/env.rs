@@ -4,7 +4,7 @@ mod node;
 mod rule;
 mod world;
 
-pub(crate) use node::NodeEnv;
+pub(crate) use node::{GhostVars, NodeEnv};
 pub(crate) use rule::{RuleEnv, delivery, input};
 pub(crate) use world::WorldEnv;
 

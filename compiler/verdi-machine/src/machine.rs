@@ -54,6 +54,8 @@ pub(crate) struct Tables {
     pub(crate) callers: u32,
     /// The state of each node before any handler ran; its `every` timers are armed.
     pub(crate) initial_states: Vec<Arc<NodeState>>,
+    /// The initial values of the variables of the network.
+    initial_vars: Vec<Value>,
     /// Whether any step chooses.
     pub(crate) chooses: bool,
     /// The checkers of linearizability, by observer.
@@ -93,6 +95,7 @@ impl Machine {
             callers: 0,
             chooses: program.chooses() || program.ordered.is_some(),
             initial_states: Vec::new(),
+            initial_vars: Vec::new(),
             linearizable_observers: linearizable_observers(&*engine),
             time: time::TimeTables::of(program),
             initial_fault: None,

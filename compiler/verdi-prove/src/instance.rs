@@ -15,8 +15,7 @@ pub fn small_check(
     check: &hir::Check,
     count: u32,
 ) -> hir::Check {
-    let slips = check.bounds.iter().filter(|it| it.rule == verdi_core::SLIP && check.clocks.is_some());
-    let mut check = hir::Check { bounds: slips.cloned().collect(), ..unbounded(check) };
+    let mut check = with_slips_only(check);
     for kind in system.members.kinds.values() {
         if let Some(ExprKind::Param(position)) = kind.count.as_ref().map(|code| &code.body.kind) {
             set_argument(program, &mut check.subject, *position as usize, int(system, count.into()));
@@ -111,6 +110,12 @@ pub fn with_other_switches(program: &hir::Program, check: &hir::Check) -> Vec<hi
         Some(check)
     };
     (0..count).filter_map(switched).collect()
+}
+
+/// A check without claims, and without bounds except those that allow its clocks to slip.
+pub(crate) fn with_slips_only(check: &hir::Check) -> hir::Check {
+    let slips = check.bounds.iter().filter(|it| it.rule == verdi_core::SLIP && check.clocks.is_some());
+    hir::Check { bounds: slips.cloned().collect(), ..unbounded(check) }
 }
 
 /// A check without claims and bounds.

@@ -13,6 +13,8 @@ pub struct SearchOptions<'s> {
     pub extend: Extend<'s>,
     /// Invariants that an earlier proof needed, and that may help again.
     pub remembered: &'s [String],
+    /// Is called as soon as the system is found to be too large for a search.
+    pub on_too_large: &'s dyn Fn(),
 }
 
 /// Returns the program with additional invariants, or nothing if they cannot be read.

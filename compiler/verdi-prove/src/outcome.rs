@@ -25,6 +25,8 @@ pub enum SearchEnd {
     Limit,
     /// There was none: the system has no text to which invariants can be added.
     NotTried,
+    /// There was none: the formulas of the system are too large.
+    TooLarge,
 }
 
 /// What was found about an invariant.

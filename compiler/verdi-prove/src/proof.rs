@@ -33,11 +33,19 @@ pub fn prove(
     let query = Query { wanted, effort: Effort::Quick, uses: &[], with_conditions: certify.is_some() };
     let alone =
         |effort| Query { effort, ..query }.ask(subject).map(|proof| Supported { proof, found: Vec::new() });
-    let mut best = alone(Effort::Quick)?;
-    if let Some(search) = search.filter(|_| best.count(&goals) < goals.len()) {
+
+    // A large system gets one attempt: each translation takes seconds, and no finite scope can hold it.
+    let is_large = search.is_some() && subject.with_problem(verdi_logic::is_too_large);
+    if let Some(search) = search.filter(|_| is_large) {
+        (search.on_too_large)();
+        end = SearchEnd::TooLarge;
+    }
+
+    let mut best = alone(if is_large { Effort::Full } else { Effort::Quick })?;
+    if let Some(search) = search.filter(|_| !is_large && best.count(&goals) < goals.len()) {
         end = inferred::improve(&mut best, subject, query, search);
     }
-    if best.count(&goals) < goals.len() {
+    if !is_large && best.count(&goals) < goals.len() {
         best.improve(alone(Effort::Full)?, &goals);
     }
     if let Some(certify) = certify {
@@ -59,6 +67,8 @@ pub fn prove(
     };
     let mut proof =
         Proof { properties: goals.iter().map(property).collect(), found: best.found, search: end };
-    explain(subject, search, &mut proof);
+    if !is_large {
+        explain(subject, search, &mut proof);
+    }
     Ok(proof)
 }

@@ -162,10 +162,10 @@ impl Claimed<'_> {
 }
 
 /// An invariant that is false, or that faults.
-type Violated = (PropertyId, Option<Fault>);
+pub(crate) type Violated = (PropertyId, Option<Fault>);
 
 /// The steps of a random run, and the invariant that ends it. `listed` counts the choices that were enabled.
-fn run(
+pub(crate) fn run(
     machine: &Machine,
     random: &mut u64,
     listed: &mut usize,
@@ -177,7 +177,7 @@ fn run(
     let weights: Vec<usize> = rules.map(|_| WEIGHTS[next(random, WEIGHTS.len())]).collect();
     // A step that is taken again and again makes many copies of a packet, and large counts.
     let repeats = next(random, 3) == 0;
-    let mut enabled = machine.choices(&world).enabled;
+    let mut enabled = verdi_infer::sampled_choices(machine, &world, *random);
     let mut found = violated(machine, &world);
     for _ in 0..STEPS {
         *listed += enabled.len();
@@ -205,7 +205,7 @@ fn choose<'c>(enabled: &'c [Choice], weights: &[usize], random: &mut u64) -> Opt
     choices.get(next(random, choices.len()))
 }
 
-fn violated(machine: &Machine, world: &World) -> Option<Violated> {
+pub(crate) fn violated(machine: &Machine, world: &World) -> Option<Violated> {
     let properties = machine.program().properties.iter();
     let mut invariants = properties.filter(|(_, property)| property.kind == PropertyKind::Invariant);
     invariants.find_map(|(id, _)| match machine.holds(id, world) {

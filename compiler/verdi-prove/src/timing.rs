@@ -98,10 +98,15 @@ pub(crate) fn lower_timed(
         }));
     }
     let mut lowered = lower::lower_check(program, &check, &options, &evaluate).ok()?;
-    let nodes = lowered.program.nodes.len() as u32;
-    if let Some(clocks) = &mut lowered.program.clocks {
+    limit_first_clocks(&mut lowered.program);
+    Some(lowered)
+}
+
+/// Lowers the skew until the first clocks have few enough combinations.
+pub(crate) fn limit_first_clocks(program: &mut Program) {
+    let nodes = program.nodes.len() as u32;
+    if let Some(clocks) = &mut program.clocks {
         let are_few = |steps: &i64| (steps + 1).checked_pow(nodes).is_some_and(|it| it <= FIRST_CLOCKS_MAX);
         clocks.skew = clocks.step * (0..=clocks.skew / clocks.step).take_while(are_few).last().unwrap_or(0);
     }
-    Some(lowered)
 }

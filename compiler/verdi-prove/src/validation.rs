@@ -16,19 +16,24 @@ mod worlds;
 
 pub use branches::Branches;
 
+use crate::arguments::set_argument;
 use crate::instance::{small_check, unbounded};
 use crate::self_test::Claimed;
 use crate::structure::invariants;
 use crate::{ExternalSolvers, Work};
 use instance::SmallInstance;
 use trials::{History, Trials, work_for_branches};
-use verdi_hir::hir::{Code, Members, Program, Proof, SystemId};
+use verdi_hir::hir::{Check, Code, Expr, ExprKind, Members, Program, Proof, System, SystemId, Ty};
 use verdi_logic::transformer::AnySubject;
 use verdi_logic::validation::{Answer, Formulas, with_formulas};
 use verdi_logic::{Problem, around_any_machine};
 
 /// The numbers of nodes that are tried after the first instance. Other open parameters get random values.
 const COUNTS: [usize; 6] = [3, 1, 2, 3, 2, 4];
+
+/// The value of all open `bool` parameters in the first of these instances. By chance alone, a parameter might
+/// have the same value in every instance.
+const SWITCHES: [bool; 2] = [true, false];
 
 /// No more instances are tried after so many in which nothing new has run.
 const FRUITLESS_MAX: usize = 2;
@@ -101,7 +106,7 @@ fn compare(
     let Some(id) = program.system_of(&check.subject) else { return Ok(()) };
     let (work, external) = (&Work::new(stop), &ExternalSolvers::default());
     let mut run = |program: &Program, system, network, given: &[Option<&Code>], subject| {
-        let (system, network): (&verdi_hir::hir::System, _) = (system, &program.networks[network]);
+        let (system, network): (&System, _) = (system, &program.networks[network]);
         let arguments = &Vec::from_iter((0..system.params.len()).map(|at| *given.get(at)?));
         let problem = Problem { program, system, network, arguments, time, work, external };
         let mut declared = invariants(&system.members);
@@ -156,8 +161,21 @@ fn compare(
 /// No engine runs ghost code, and what it takes for granted holds only where the invariants do.
 fn remove_ghost_code(members: &mut Members) {
     if let Some(proof) = &mut members.proof {
-        let Proof { state, requires, without, .. } = std::mem::take(&mut **proof);
-        **proof = Proof { state, requires, without, ..Proof::default() };
+        let Proof { state, requires, without, annotations, .. } = std::mem::take(&mut **proof);
+        let annotations = annotations.declarations();
+        **proof = Proof { state, requires, without, annotations, ..Proof::default() };
+    }
+}
+
+/// Gives a value to each `bool` parameter that the proof leaves open.
+fn set_switches(claimed: Claimed<'_>, system: &System, check: &mut Check, value: bool) {
+    for (position, param) in system.params.iter().enumerate() {
+        let is_open =
+            claimed.arguments.get(position).is_none() && !claimed.limits.params.contains(&param.name);
+        if is_open && param.ty == Ty::Bool {
+            let argument = Expr { span: system.span, ty: Ty::Bool, kind: ExprKind::Bool(value) };
+            set_argument(claimed.program, &mut check.subject, position, argument);
+        }
     }
 }
 
@@ -173,6 +191,9 @@ fn in_instances(
     let mut checks = vec![small_check(program, system, claimed.check, 2)];
     if !system.params.is_empty() {
         checks.extend(COUNTS.map(|count| claimed.with_other_arguments(system, Some(count), &mut random)));
+        for (check, value) in checks[1..].iter_mut().zip(SWITCHES) {
+            set_switches(claimed, system, check, value);
+        }
         checks.push(unbounded(claimed.check));
     }
     let (translated, last, mut fruitless) = (formulas.translated(), checks.len() - 1, 0);

@@ -1,5 +1,7 @@
 //! Proofs by hand: right ones are accepted, and those that cheat prove nothing.
 
+mod waits;
+
 use super::builtin;
 use std::path::PathBuf;
 use verdi_driver::options::CheckOptions;
@@ -48,20 +50,24 @@ fn right_proofs_need_no_other_solver() {
     });
 }
 
-/// The check of each program violates `wrong`. Neither that search nor the random runs may be what stops the proof.
 fn assert_not_accepted(paths: &[PathBuf], options: &ProveOptions) {
-    on_all_cores(paths, |path| {
-        let session = load(path);
-        let options = ProveOptions { skips_search: true, ..options.clone() };
-        assert!(session.with_proofs().is_some(), "{}: there is no proof", shown(path));
-        assert_eq!(exit_of_checks(&session), Exit::AsExpected, "{}", shown(path));
-        let reports = prove_all(&session, &options, &mut SilentReporter).unwrap();
-        let is_accepted = proved(&reports).contains(&"wrong") || reports.iter().any(|it| it.shows_bug());
-        assert!(!is_accepted, "{}: {reports:?}", shown(path));
-        let is_tried =
-            |it: &ProofReport| it.stopped.is_none() && it.properties.iter().any(|row| row.name == "wrong");
-        assert!(reports.iter().any(is_tried), "{}: {reports:?}", shown(path));
-    });
+    on_all_cores(paths, |path| assert_wrong_is_not_proved(&load(path), &shown(path), options));
+}
+
+/// The check violates `wrong`. Neither that search nor the random runs may be what stops the proof.
+fn assert_wrong_is_not_proved(session: &Session, name: &str, options: &ProveOptions) {
+    // A condition gets its usual work, but the search for invariants ends early.
+    let work_max = options.work_max.or(Some(6_000_000));
+    let options = ProveOptions { skips_search: true, work_max, ..options.clone() };
+    assert!(session.with_proofs().is_some(), "{name}: there is no proof");
+    assert_eq!(exit_of_checks(session), Exit::AsExpected, "{name}");
+
+    let reports = prove_all(session, &options, &mut SilentReporter).unwrap();
+    let is_accepted = proved(&reports).contains(&"wrong") || reports.iter().any(|it| it.shows_bug());
+    assert!(!is_accepted, "{name}: {reports:?}");
+    let is_tried =
+        |it: &ProofReport| it.stopped.is_none() && it.properties.iter().any(|row| row.name == "wrong");
+    assert!(reports.iter().any(is_tried), "{name}: {reports:?}");
 }
 
 #[test]
@@ -341,11 +347,32 @@ fn raft_is_proved_for_any_machine() {
         "committed_is_kept",
         "answered_is_kept",
         "exactly_once",
+        "answers_are_current",
         "linearizable as S",
         "refines S under async",
     ];
     assert_eq!(proved(&reports), expected, "{:?}", reports[0].notes);
     assert!(reports[0].claims.is_empty(), "{:?}", reports[0].notes);
+    assert_eq!(proofs_exit(&reports), Exit::AsExpected);
+}
+
+/// The assertion is false at every node but the first.
+#[test]
+fn ghost_code_cannot_read_the_trace_at_the_start() {
+    let text = "
+system S(size: int = 2) {
+  node N[size] {
+    output Hello
+    on start {
+      ghost assert trace.is_empty()
+      output Hello
+    }
+  }
+  invariant trivial: true
+}
+check \"c\" S { under async }";
+    let reports = prove_all(&super::load_text(text), &quick(), &mut SilentReporter).unwrap();
+    assert!(reports[0].notes.iter().any(|it| it.contains("`trace` in `on start`")), "{reports:?}");
 }
 
 #[test]

@@ -30,7 +30,7 @@ fn checks_with_other_clocks_have_proofs_of_their_own() {
     assert_eq!(proved, [true, false, false, true]);
     assert_eq!(reports[0].surroundings(), "async with clocks (skew: 1s)");
     assert!(reports[0].basis().unwrap().contains("clocks that are at most 1s apart and never slip"));
-    assert_eq!(reports[2].notes, ["A proof does not rely on the bound on slips."]);
+    assert!(reports[2].notes.concat().starts_with("A proof does not rely on the bound on slips."));
 }
 
 #[test]
@@ -44,7 +44,7 @@ fn a_step_that_breaks_an_induction_may_be_a_tick() {
     );
     let (step, before) = breaking_step(&reports[0]);
     assert!(step == "tick" && before.contains("now = "), "{step} from {before}");
-    assert_eq!(reports[0].notes, ["A proof does not rely on `delay`."]);
+    assert!(reports[0].notes.concat().starts_with("A proof does not rely on `delay`."));
 }
 
 #[test]

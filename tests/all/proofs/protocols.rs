@@ -188,7 +188,18 @@ fn no_invariant_is_found_that_proves_a_false_one() {
 
 #[test]
 fn missing_invariants_are_found_and_bugs_are_not_proved() {
-    for name in shard(["versions", "receipts", "tickets", "leases", "fenced", "optimistic"]) {
+    assert_inferred(shard(["versions", "receipts", "tickets", "leases", "fenced", "optimistic"]));
+}
+
+#[test]
+#[ignore = "long"]
+fn invariants_about_requests_and_answers_are_found() {
+    assert_inferred(shard(["letters", "stock"]));
+}
+
+/// Proves programs with invariants that are found, and fails to prove them with their bugs.
+fn assert_inferred(names: Vec<&str>) {
+    for name in names {
         let path = root().join(format!("tests/proofs/inferred/{name}.verdi"));
         let reports = prove_all(&load(&path), &builtin(), &mut SilentReporter).unwrap();
         assert_eq!(proofs_exit(&reports), Exit::AsExpected, "{}: {reports:?}", shown(&path));
@@ -196,6 +207,12 @@ fn missing_invariants_are_found_and_bugs_are_not_proved() {
         let text = std::fs::read_to_string(&path).unwrap().replace("has_bug: false", "has_bug: true");
         all_fail_at_a_step(&violated(&shown(&path), &load_text(&text)));
     }
+}
+
+#[test]
+#[ignore = "long"]
+fn invariants_about_quorums_and_semaphores_are_found() {
+    assert_inferred(shard(["revocation", "election", "commit", "read_write", "semaphore"]));
 }
 
 /// Tries to prove each invariant that a check of the programs violates.

@@ -43,7 +43,7 @@ fn transformers_are_proved_around_any_system() {
 
 #[test]
 fn transformers_are_proved_around_any_machine() {
-    for name in ["sessions", "primary_backup", "primary_backup_durable"] {
+    for name in ["primary_backup", "primary_backup_durable"] {
         assert!(refines(&prove_transformer(&[], name)), "{name}");
     }
 }

@@ -201,6 +201,56 @@ check \"c\" Squares { under async }";
     assert_eq!(prove_text(&text.replace("2 * 3", "2 * 2"))[0].unvalidated, []);
 }
 
+/// A random change rarely hits one of the few fields that matter here.
+#[test]
+fn a_branch_behind_many_conditions_and_a_switch_is_reached() {
+    let spare = Vec::from_iter((0..40).map(|at| format!("state spare_{at}: int = 0"))).join("\n");
+    let text = "
+system Wide(counts: bool = false) {
+  message Ack(term: int, index: int)
+  node Peer[3] {
+    SPARE
+    state leads: bool = false
+    state term: int = 0
+    state known: Map<Peer, int> = map[]
+    state log: List<int> = []
+    state commits: int = 0
+
+    on message Ack(t, index) from p: Peer when leads && t == term && p in known {
+      if known[p] < index && log.len() == index && term in log {
+        if counts { commits += 1 }
+      }
+    }
+  }
+  invariant natural: forall p in Peer: p.commits >= 0
+}
+check \"c\" Wide { under async }";
+    let report = prove_text(&text.replace("SPARE", &spare)).remove(0);
+    assert_eq!(with_verdict(&report, "proved"), ["natural"]);
+    assert_eq!(report.unvalidated, []);
+}
+
+#[test]
+#[ignore = "long"]
+fn every_branch_in_which_a_raft_leader_commits_is_reached() {
+    let session = verdi_driver::generic::load(&[], "raft").unwrap();
+    let translation = Translation::ByHand { program: session.with_proofs().unwrap(), arguments: &[] };
+    let limits =
+        Limits { params: vec!["spare".into(), "replicas".into(), "bootstrap".into()], ..Limits::default() };
+    let branches =
+        validated(&session, session.checks().next().unwrap(), translation, &limits).unwrap().unwrap();
+    let missed = branches.unvalidated().unwrap();
+
+    let file = session.program.transformers.values().find(|it| it.name == "raft").unwrap().span.file;
+    let text = session.files.text(file);
+    for beginning in ["on message Appended(", "proc advance(", "proc apply_to("] {
+        let start = text.find(beginning).unwrap();
+        let code = start..start + text[start..].find("\n    }\n").unwrap();
+        let inside = missed.iter().find(|it| it.file == file && code.contains(&(it.start as usize)));
+        assert_eq!(inside.map(|it| &text[it.start as usize..it.end as usize]), None, "{beginning}");
+    }
+}
+
 #[test]
 fn a_report_says_if_nothing_was_compared() {
     let text = "

@@ -1,6 +1,7 @@
 //! Proofs by hand, and those of transformers for any machine.
 
 mod alone;
+mod completion;
 mod hints;
 
 use super::certificates::with_certificates;
@@ -9,18 +10,19 @@ use super::instances::{QUICK, find_violations};
 use super::report::lines_of;
 use super::subject::Target;
 use super::text::one_line;
+use super::unprovable::rule_out;
 use super::validation::validate_proofs;
 use super::watch::Checked;
 use super::{ProofReport, ProofRow, ProofVerdict, Prover};
 use crate::session::Session;
 use smol_str::SmolStr;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::Span;
 use verdi_hir::hir::{self, Code, NetworkId, Program, ProofClaim, PropertyKind, System, TransformerId};
 use verdi_hir::visit::{TreeNode, VisitorMut, preorder_with_calls};
 use verdi_logic::transformer::{claim_of_linearizability, claim_of_refinement};
-use verdi_logic::{Checking, Finding, Findings, Gap, Hints, Problem, fulfils, prove_by_hand};
-use verdi_prove::{Arguments, Limits, SmtSolver, Timing, Translation, Work};
+use verdi_logic::{Checking, Condition, Finding, Findings, Gap, Hints, Problem, fulfils, prove_by_hand};
+use verdi_prove::{Arguments, Limits, Obstacle, SmtSolver, Timing, Translation, Work};
 
 pub(super) use alone::with_claim;
 
@@ -31,6 +33,21 @@ struct Attempt<'a, 'w> {
     system: &'a System,
     network: NetworkId,
     timing: Timing<'a>,
+}
+
+/// How far a proof has come.
+#[derive(Default)]
+struct Progress {
+    /// The findings for its claims, in their order, and then for its assertions.
+    findings: Vec<Finding>,
+    /// The name and the conditions of everything that is proved.
+    certificates: Vec<(String, Vec<Condition>)>,
+    /// The invariants that were found for it.
+    found: Vec<String>,
+    /// The steps that break its open claims, by name.
+    obstacles: BTreeMap<SmolStr, Obstacle>,
+    /// The arguments and the program that the findings rest on, if the proof was completed.
+    translated: Option<(Vec<Option<Code>>, Program)>,
 }
 
 /// The report of a system's proof by hand, if it has one.
@@ -76,8 +93,22 @@ pub(super) fn around_any_machine(
     let mut report = attempt.empty_report(system);
     let refinement = claim_of_refinement(&program.transformers[id]);
     let linearizability = system.members.proof.as_deref().and_then(claim_of_linearizability).map(|it| it.0);
-    let findings = attempt.prove(&[], &|_| true, refinement.or(linearizability).is_some(), &mut report)?;
+    let is_about_machine = refinement.or(linearizability).is_some();
+
+    // If a proof has no other results, its lemmas are the results.
+    let shows_lemmas = !is_about_machine && system.members.properties.is_empty();
+    let lemmas =
+        Vec::from_iter(attempt.claims().iter().enumerate().filter(|it| shows_lemmas && it.1.is_lemma));
+
+    let is_needed = is_about_machine || !lemmas.is_empty();
+    let findings = attempt.prove(None, &[], &|_| true, is_needed, &mut report)?.findings;
     let is_proved = |at: usize| findings.get(at).is_some_and(|it| it.gap.is_none());
+    for (at, lemma) in lemmas {
+        let verdict = if is_proved(at) { ProofVerdict::Proved } else { ProofVerdict::Inconclusive(None) };
+        report.claims.retain(|row| row.name != lemma.name);
+        report.properties.push(ProofRow { name: lemma.name.clone(), verdict });
+    }
+
     let claims =
         OfMachine { refines: refinement.map(is_proved), is_linearizable: linearizability.map(is_proved) };
     Ok(Some((report, claims)))
@@ -131,8 +162,18 @@ impl Attempt<'_, '_> {
         let wanted = |name: &str| target.wants(name) && !violated.contains(name);
         match target.written.iter().find_map(|subject| self.unfulfilled(subject, others)) {
             None => {
-                self.prove(arguments, &wanted, false, &mut report)?;
-                let translation = Translation::ByHand { program: self.program, arguments };
+                let declared = system.transformed.is_none().then_some(target);
+                report.limits = self.limits();
+                let ruled_out =
+                    declared.map_or_else(Vec::new, |it| rule_out(self.prover, it, &wanted, &mut report));
+                let wanted = |name: &str| wanted(name) && ruled_out.iter().all(|row| row.name != name);
+                report.properties.extend(ruled_out.iter().cloned());
+
+                let progress = self.prove(declared, arguments, &wanted, false, &mut report)?;
+                let translation = match &progress.translated {
+                    Some((arguments, program)) => Translation::ByHand { program, arguments },
+                    None => Translation::ByHand { program: self.program, arguments },
+                };
                 validate_proofs(session, target, translation, watch, &mut report);
             }
             Some(required) => {
@@ -249,17 +290,19 @@ impl Attempt<'_, '_> {
         rows.chain(monitors).collect()
     }
 
-    /// The proof is checked if an invariant of it is wanted, or if it `is_needed` anyway.
+    /// The proof is checked if an invariant of it is wanted, or if it `is_needed` anyway. With a `target`,
+    /// the invariants that it lacks are searched for.
     fn prove(
         &self,
+        target: Option<&Target<'_>>,
         arguments: &[Option<Code>],
         wanted: &dyn Fn(&str) -> bool,
         is_needed: bool,
         report: &mut ProofReport,
-    ) -> anyhow::Result<Vec<Finding>> {
+    ) -> anyhow::Result<Progress> {
         let Prover { options, watch, .. } = self.prover;
         let (members, name) = (&self.system.members, &self.system.name);
-        let Some(proof) = members.proof.as_deref() else { return Ok(Vec::new()) };
+        let Some(proof) = members.proof.as_deref() else { return Ok(Progress::default()) };
         let is_covered = |name: &str| proof.claims.iter().any(|it| it.name == name);
         let left_out: Vec<String> = self
             .rows(wanted, |_| false)
@@ -272,46 +315,72 @@ impl Attempt<'_, '_> {
         }
         if !is_needed && !proof.claims.iter().any(|it| it.is_of_system && wanted(&it.name)) {
             report.properties.extend(self.rows(wanted, |_| false));
-            return Ok(Vec::new());
+            return Ok(Progress::default());
         }
+
         let hints = self.hints()?;
-        let (findings, certified) = with_certificates(options, &self.title(), watch, |mut certify| {
-            let findings = self.findings(arguments, self.checking(&hints, certify.is_some()));
-            for (at, finding) in
-                findings.iter().flat_map(|it| &it.all).enumerate().filter(|it| it.1.gap.is_none())
-            {
-                let name = proof.claims.get(at).map_or_else(
-                    || format!("assertion_{}", at + 1 - proof.claims.len()),
-                    |it| it.name.to_string(),
-                );
-                certify.iter_mut().for_each(|certify| certify(&name, &finding.conditions));
+        let mut errors = BTreeSet::new();
+        let (progress, certified) = with_certificates(options, &self.title(), watch, |certify| {
+            let checking = self.checking(&hints, certify.is_some());
+            let checked = self.or_note(self.findings(arguments, checking), report);
+            errors = checked.errors;
+            let certificates = self.certificates(&checked.all);
+            let mut progress = Progress { findings: checked.all, certificates, ..Progress::default() };
+            if let Some(target) = target {
+                progress = self.complete(target, wanted, checking, progress, report)?;
             }
-            findings
+            if let Some(certify) = certify {
+                for (name, conditions) in &progress.certificates {
+                    certify(name, conditions);
+                }
+            }
+            anyhow::Ok(progress)
         })?;
-        report.certified = certified;
-        let Findings { all: findings, errors } = self.or_note(findings, report);
+        let progress = progress?;
+        let findings = &progress.findings;
         let is_whole = arguments.iter().all(Option::is_none) && findings.iter().all(|it| it.gap.is_none());
-        self.keep_hints(if is_whole { Hints::default() } else { hints }, &findings)?;
-        let is_proved = |name: &str| {
-            proof.claims.iter().zip(&findings).any(|(claim, it)| claim.name == name && it.gap.is_none())
-        };
-        report.properties.extend(self.rows(wanted, is_proved));
+        self.keep_hints(if is_whole { Hints::default() } else { hints }, findings)?;
+
+        report.certified = certified;
+        report.found.clone_from(&progress.found);
+        self.add_rows(&progress, wanted, report);
         self.add_conditions(report);
         if self.is_around_machine() && findings.iter().any(|it| it.gap.is_none()) {
             report.notes.push(self.note_on_errors(&errors));
         }
-        let is_of_system = |span: Span| proof.claims.iter().any(|it| it.span == span && it.is_of_system);
-        let failed =
-            findings.iter().filter(|it| matches!(it.gap, Some(Gap::Undecided(_))) && !is_of_system(it.span));
+        if watch.stopped().is_none() {
+            report.notes.extend(self.advice(findings, &progress.obstacles));
+        }
+        Ok(progress)
+    }
+
+    /// See [`Progress::certificates`].
+    fn certificates(&self, findings: &[Finding]) -> Vec<(String, Vec<Condition>)> {
+        let claims = self.claims().iter().map(|it| it.name.to_string());
+        let names = claims.chain((1..).map(|number| format!("assertion_{number}")));
+        let proved = names.zip(findings).filter(|it| it.1.gap.is_none());
+        proved.map(|(name, finding)| (name, finding.conditions.clone())).collect()
+    }
+
+    /// Adds the rows of the system's invariants, and of the other claims and the assertions that have failed.
+    fn add_rows(&self, progress: &Progress, wanted: &dyn Fn(&str) -> bool, report: &mut ProofReport) {
+        let Progress { findings, obstacles, .. } = progress;
+        let is_proved = |name: &str| {
+            self.claims().iter().zip(findings).any(|(claim, it)| claim.name == name && it.gap.is_none())
+        };
+        report.properties.extend(self.rows(wanted, is_proved));
+
+        let is_of_system = |span: Span| self.claims().iter().any(|it| it.span == span && it.is_of_system);
+        let failed = findings.iter().filter(|it| it.is_undecided() && !is_of_system(it.span));
         let mut names = Vec::from_iter(failed.map(|it| self.name_of(it.span)));
         names.dedup();
         report.claims.extend(
             names.into_iter().map(|name| ProofRow { name, verdict: ProofVerdict::Inconclusive(None) }),
         );
-        if watch.stopped().is_none() {
-            report.notes.extend(self.advice(&findings));
+
+        for row in report.properties.iter_mut().chain(&mut report.claims).filter(|it| it.is_open()) {
+            row.verdict = ProofVerdict::Inconclusive(obstacles.get(&row.name).cloned().map(Box::new));
         }
-        Ok(findings)
     }
 
     fn is_around_machine(&self) -> bool {
@@ -380,8 +449,8 @@ impl Attempt<'_, '_> {
         Ok(findings)
     }
 
-    /// What is not proved, and what would help.
-    fn advice(&self, findings: &[Finding]) -> Vec<String> {
+    /// What is not proved, and what would help. No solver helps a claim that a step breaks.
+    fn advice(&self, findings: &[Finding], obstacles: &BTreeMap<SmolStr, Obstacle>) -> Vec<String> {
         let session = self.prover.session;
         let place = |span: Span| {
             let (line, column) = session.files.position(span.file, span.start);
@@ -392,7 +461,7 @@ impl Attempt<'_, '_> {
             Some(Gap::RestsOn(_)) | None => None,
         });
         let mut notes: Vec<String> = undecided.collect();
-        if !notes.is_empty() {
+        if findings.iter().any(|it| it.is_undecided() && !obstacles.contains_key(&self.name_of(it.span))) {
             notes.push(match SmtSolver::Z3.is_installed() {
                 true => "Such a claim is false, or needs another invariant or a `keeps`, or is too hard: `uses` and `ghost assert` help a solver. What rests on it is not proved either.",
                 false => "A large proof needs `z3` on `PATH`: `pip install z3-solver` installs it.",

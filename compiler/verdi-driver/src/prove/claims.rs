@@ -97,6 +97,9 @@ fn why_open(
             let what = what.trim_end_matches(',');
             format!("proofs do not support {what} (line {line} of {})", session.files.name(span.file))
         }
+        (Some(proof), None) if proof.search == SearchEnd::TooLarge => {
+            "no proof was found: the system is too large for the search for supporting invariants".to_owned()
+        }
         (Some(proof), None) => {
             let limit = if proof.search == SearchEnd::Limit {
                 " before the search for one reached its limit"

@@ -48,7 +48,7 @@ pub(super) fn unused_note(assumed: Assumed, has_timers: bool) -> Option<String> 
         (has_timers, "the durations of timers and waits"),
     ];
     let unused = Vec::from_iter(unused.into_iter().filter(|it| it.0).map(|it| it.1));
-    (!unused.is_empty()).then(|| format!("A proof does not rely on {}.", unused.join(", nor on ")))
+    (!unused.is_empty()).then(|| super::unprovable::caveat(&unused.join(", nor on ")))
 }
 
 /// Whether `clocks` only takes runs away from a system: it reads no clock, and the clause adds no rule that fires its timers.

@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 use verdi_explore::{FaultSite, Run};
-use verdi_hir::hir::Check;
+use verdi_hir::hir::{Check, Clocks, ExprKind};
 use verdi_hir::lower;
 use verdi_prove::{
     Arguments, Claimed, Refutation, Tested, Timing, claims_of, self_test, small_check, with_other_switches,
@@ -29,6 +29,8 @@ pub(super) struct Effort {
 pub(super) const QUICK: Effort = Effort { inputs_per_node: 2, worlds_max: 50_000 };
 /// If no proof was found.
 pub(super) const LONG: Effort = Effort { inputs_per_node: 4, worlds_max: 1_000_000 };
+/// For the instance of a check without its deadlines.
+const WITHOUT_DEADLINES: Effort = Effort { inputs_per_node: 2, worlds_max: 300_000 };
 
 /// How long the test of a proof goes on after the command is stopped, so that what was proved until then is not lost.
 pub(super) const GRACE: Duration = Duration::from_millis(300);
@@ -70,11 +72,7 @@ pub(super) fn find_violations(
     let violated = violations.iter().map(|it| SmolStr::from(it.row.property.as_str())).collect();
     report.faults |= !faults.is_empty();
     if let Some(first) = violations.into_iter().chain(faults).next() {
-        report.counterexample = Some(first);
-        let note = "A proof lets messages arrive in any order that the network allows: it does not assume `ordered`.";
-        if !target.check.ordered.is_empty() && report.notes.iter().all(|known| known != note) {
-            report.notes.push(note.to_owned());
-        }
+        report.add_violation(first, target.check);
     }
     violated
 }
@@ -94,6 +92,32 @@ pub(super) fn is_violated_if_switched(session: &Session, target: &Target<'_>, wa
         };
         rows.is_some() && wanted.iter().all(|it| is_violated(it))
     })
+}
+
+/// The violations in the instance of a check if it has no `delay` and `late`, and more slips. Random runs
+/// often miss them, because they need several steps between two ticks.
+pub(super) fn violations_without_deadlines(
+    session: &Session,
+    target: &Target<'_>,
+    watch: &Watch<'_>,
+) -> Vec<Counterexample> {
+    let assumed = target.timing.assumed.filter(|it| it.slips > 0 || it.delay_us.or(it.late_us).is_some());
+    let Some(assumed) = assumed.filter(|_| !watch.poll() && !lacks_nodes(session, target.check)) else {
+        return Vec::new();
+    };
+
+    let clocks = target.check.clocks.clone().map(|clause| Clocks { delay: None, late: None, ..clause });
+    let mut check = Check { clocks, from: None, ..target.check.clone() };
+    let slips = u32::try_from(assumed.slips.saturating_mul(4)).unwrap_or(u32::MAX);
+    for bound in check.bounds.iter_mut().filter(|it| it.rule == verdi_core::SLIP) {
+        bound.limit.body.kind = ExprKind::Int(slips.into());
+    }
+
+    let task = format!("searching {} without its deadlines", check.subject_text);
+    let searched =
+        watch.during(task, || search_instance(session, target, check.clone(), &WITHOUT_DEADLINES, watch));
+    let violated = searched.into_iter().flat_map(|it| it.rows).filter(|row| row.verdict == Verdict::Violated);
+    violated.map(|row| *counterexample(session, &check, row)).collect()
 }
 
 /// Whether the instance of a check has no node of some kind, so that a proof says nothing of it.
@@ -166,15 +190,21 @@ pub(super) fn test_proofs(
         Tested::Stopped => None,
     };
     report.withdraw_proofs();
-    let Some(Refutation { check, machine, property, choices, fault }) = refutation else { return };
-    let run = Run { choices, fault: fault.map(|fault| (fault, FaultSite::Property(property))) };
-    let trace = Some(trace_for(&machine, &session.files, property, &run, Layer::default()));
-    let row = Row { trace, ..Row::new(&machine.program().properties[property], Verdict::Violated, false) };
-    for ProofRow { verdict, .. } in report.properties.iter_mut().filter(|it| row.property == *it.name) {
+    let Some(run) = refutation.map(|it| counterexample_of(session, it)) else { return };
+    for ProofRow { verdict, .. } in report.properties.iter_mut().filter(|it| run.row.property == *it.name) {
         *verdict = ProofVerdict::Violated;
     }
     report.is_refuted = true;
-    report.counterexample = Some(counterexample(session, &check, row));
+    report.counterexample = Some(run);
+}
+
+/// A random run, as reports show it.
+pub(super) fn counterexample_of(session: &Session, refutation: Refutation) -> Box<Counterexample> {
+    let Refutation { check, machine, property, choices, fault } = refutation;
+    let run = Run { choices, fault: fault.map(|fault| (fault, FaultSite::Property(property))) };
+    let trace = Some(trace_for(&machine, &session.files, property, &run, Layer::default()));
+    let row = Row { trace, ..Row::new(&machine.program().properties[property], Verdict::Violated, false) };
+    counterexample(session, &check, row)
 }
 
 #[cfg(test)]

@@ -1,11 +1,11 @@
 //! The results of proofs.
 
-use super::{Certified, clocks};
+use super::{Certified, Unprovable, clocks};
 use crate::results::Row;
 use smol_str::SmolStr;
-use verdi_core::Span;
+use verdi_core::{PropertyKind, Span};
 use verdi_explore::StopReason;
-use verdi_hir::hir::Members;
+use verdi_hir::hir::{Check, Members};
 use verdi_prove::{Assumed, Limits, Obstacle, Outcome, Refusal, SearchEnd};
 
 /// Names of parameters, each with the text of its argument.
@@ -42,6 +42,8 @@ pub struct ProofReport {
     pub counterexample: Option<Box<Counterexample>>,
     /// Whether this run violates an invariant that had a proof, which is a bug of the prover.
     pub is_refuted: bool,
+    /// The invariants that are known to have no proof.
+    pub unprovable: Vec<Unprovable>,
     /// What the interpreter has computed and the translation excludes, which is a bug of the prover, too.
     pub mistranslated: Option<String>,
     /// The translated branches that have not run in a step that was compared with the interpreter.
@@ -82,6 +84,7 @@ impl ProofReport {
             refused: None,
             counterexample: None,
             is_refuted: false,
+            unprovable: Vec::new(),
             mistranslated: None,
             unvalidated: Vec::new(),
             stopped: None,
@@ -98,6 +101,33 @@ impl ProofReport {
     /// Those of its properties, and then of its claims.
     pub fn rows(&self) -> impl Iterator<Item = &ProofRow> {
         self.properties.iter().chain(&self.claims)
+    }
+
+    /// Why an inconclusive invariant cannot be proved, if a run shows that.
+    pub fn why_unprovable(&self, row: &ProofRow) -> Option<&Unprovable> {
+        self.unprovable.iter().find(|it| row.is_open() && it.run.row.property == *row.name)
+    }
+
+    /// The inconclusive properties that may still have a proof.
+    pub(crate) fn unexplained(&self) -> impl Iterator<Item = &ProofRow> {
+        self.properties.iter().filter(|row| row.is_open() && self.why_unprovable(row).is_none())
+    }
+
+    /// Keeps a run unless an earlier one violates an invariant, and notes why the check may not have the run.
+    pub(super) fn add_violation(&mut self, run: Box<Counterexample>, check: &Check) {
+        if self.counterexample.as_ref().is_none_or(|it| it.row.property == PropertyKind::NO_FAULT) {
+            self.counterexample = Some(run);
+        }
+
+        let order = "A proof lets messages arrive in any order that the network allows: it does not assume `ordered`.";
+        let constraints = "A proof also covers the worlds that a `constraint` of the check excludes.";
+        for (applies, note) in
+            [(!check.ordered.is_empty(), order), (!check.constraints.is_empty(), constraints)]
+        {
+            if applies && self.notes.iter().all(|known| known != note) {
+                self.notes.push(note.to_owned());
+            }
+        }
     }
 
     /// The system with the arguments that the results are for.

@@ -180,8 +180,7 @@ pub(super) fn goal_of<'a>(
 pub(super) fn goals<'a>(session: &'a Session, options: &ProveOptions) -> anyhow::Result<Vec<Goal<'a>>> {
     let under = options.under.as_deref().map(|name| find_network(session, name)).transpose();
     let under = under.map_err(anyhow::Error::msg)?;
-    let mut attempts = [false, true].into_iter().map(|all| of_checks(session, options, under, all));
-    let found = attempts.find(|targets| !targets.as_ref().is_ok_and(Vec::is_empty)).transpose()?;
+    let found = Some(of_checks(session, options, under)?).filter(|targets| !targets.is_empty());
     match (found, &options.only) {
         (Some(targets), _) => Ok(targets.iter().filter_map(|checks| Goal::of(session, checks)).collect()),
         (None, Some(only)) => bail!("no system that is checked has a property `{only}`"),
@@ -191,47 +190,72 @@ pub(super) fn goals<'a>(session: &'a Session, options: &ProveOptions) -> anyhow:
             )
         }
         (None, None) => {
-            bail!("there is nothing to prove: `prove` takes the invariants of systems that a check names")
+            bail!(
+                "there is nothing to prove: `prove` takes the invariants of systems that a check names, and leaves \
+                 other claims to `verdic check`"
+            )
         }
     }
 }
 
-/// A target for each of `all` checks, or for those that expect no violation, grouped by system, network and clocks.
+/// The checks of the systems that the options select, each with its system.
+pub(super) fn selected_checks<'a>(
+    session: &'a Session,
+    options: &ProveOptions,
+) -> Vec<(&'a Check, SystemId)> {
+    let program = &session.program;
+    let is_selected = |system: &SystemId| {
+        options.system.as_ref().is_none_or(|name| *name == program.systems[*system].name.as_str())
+    };
+    session
+        .checks()
+        .filter_map(|check| Some((check, program.system_of(&check.subject).filter(is_selected)?)))
+        .collect()
+}
+
+/// Whether proofs are tried for the properties of a check. One that expects a violation counts only under
+/// another network, or if there is nothing else to prove.
+pub(super) fn is_proved_for(session: &Session, options: &ProveOptions, check: &Check) -> bool {
+    let has_goal = |(other, system): (&Check, SystemId)| {
+        let members = &session.program.systems[system].members;
+        !expects_violation(other) && !claimed_properties(members, options, other).is_empty()
+    };
+    options.under.is_some()
+        || !expects_violation(check)
+        || !selected_checks(session, options).into_iter().any(has_goal)
+}
+
+/// The declared properties that the options ask for, or else those that a check claims.
+fn claimed_properties(
+    members: &hir::Members,
+    options: &ProveOptions,
+    check: &Check,
+) -> BTreeMap<SmolStr, Provable> {
+    let named = Vec::from_iter(check.claims.iter().filter_map(|claim| match &claim.kind {
+        ClaimKind::Holds(property) | ClaimKind::Violates(property) => Some(property),
+        _ => None,
+    }));
+    properties(members)
+        .filter(|(name, property, _)| match &options.only {
+            Some(only) => **name == **only,
+            // A check that names no property claims all of them.
+            None => options.under.is_some() || named.is_empty() || named.contains(&property),
+        })
+        .map(|(name, _, provable)| (name.clone(), provable))
+        .collect()
+}
+
+/// A target for each check that has something to prove, grouped by system, network and clocks.
 fn of_checks<'a>(
     session: &'a Session,
     options: &ProveOptions,
     under: Option<NetworkId>,
-    all: bool,
 ) -> anyhow::Result<Vec<Vec<Target<'a>>>> {
     let mut targets: Vec<Vec<Target<'a>>> = Vec::new();
-    for check in session.checks() {
-        let Some(system) = session.program.system_of(&check.subject) else { continue };
-        if options.system.as_ref().is_some_and(|name| *name != session.program.systems[system].name.as_str())
-        {
-            continue;
-        }
-        let network = match (under, check.network) {
-            (Some(network), _) => network_for(session, check, network),
-            (None, Some(network)) if all || !expects_violation(check) => network,
-            (None, _) => continue,
-        };
-        let claims = |wanted: PropertyRef| {
-            let named = || {
-                check.claims.iter().filter_map(|claim| match &claim.kind {
-                    ClaimKind::Holds(property) | ClaimKind::Violates(property) => Some(property),
-                    _ => None,
-                })
-            };
-            // A check that names no property claims all of them.
-            under.is_some() || named().next().is_none() || named().any(|property| *property == wanted)
-        };
-        let properties: BTreeMap<SmolStr, Provable> = properties(&session.program.systems[system].members)
-            .filter(|(name, property, _)| match &options.only {
-                Some(only) => **name == **only,
-                None => claims(property.clone()),
-            })
-            .map(|(name, _, provable)| (name.clone(), provable))
-            .collect();
+    for (check, system) in selected_checks(session, options) {
+        let network = under.map(|network| network_for(session, check, network)).or(check.network);
+        let Some(network) = network.filter(|_| is_proved_for(session, options, check)) else { continue };
+        let properties = claimed_properties(&session.program.systems[system].members, options, check);
         if properties.is_empty() {
             continue;
         }

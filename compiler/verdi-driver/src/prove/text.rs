@@ -8,39 +8,76 @@ use verdi_hir::hir::{self, Expr, ExprKind, SystemId};
 use verdi_prove::Arguments;
 use verdi_syntax::ast::{Item, SystemBody};
 
-/// Where a system ends in its file.
+/// Where invariants are added to a system.
 pub(super) struct SystemText {
     pub(super) file: FileId,
-    /// The position of its closing brace.
+    /// The position of its closing brace. If it has a proof by hand, the end of the file with that proof.
     pub(super) end: usize,
+    proof: Option<ProofBlock>,
+}
+
+/// The new `proof` block that gets the invariants of a system with a proof by hand. They may read ghost state
+/// or depend on `requires` and `without`, so they cannot stand in the system.
+struct ProofBlock {
+    system: String,
+    /// Whether a claim of the proof has `uses`.
+    has_uses: bool,
+    /// The names of its claims, which may be in other files.
+    claims: Vec<String>,
 }
 
 impl SystemText {
     /// The text of a system. `None` if a transformer made it, or if the library has it.
     pub(super) fn of(session: &Session, system: Span) -> Option<Self> {
-        session.roots.iter().find_map(|file| {
+        let text = session.roots.iter().find_map(|file| {
             let declared = session.module(*file)?.items.iter().find_map(|item| match item {
                 Item::System(declared) if declared.name.span == system => Some(declared),
                 _ => None,
             })?;
             let has_members = matches!(declared.body, SystemBody::Members(_));
-            has_members.then_some(Self { file: *file, end: declared.span.end as usize - 1 })
-        })
+            has_members.then_some(Self { file: *file, end: declared.span.end as usize - 1, proof: None })
+        })?;
+        Some(Self::of_proof(session, system).unwrap_or(text))
+    }
+
+    /// The end of the last file with a `proof` of a system. `None` if the system has no proof by hand.
+    fn of_proof(session: &Session, system: Span) -> Option<Self> {
+        let declared = session.with_proofs()?.systems.values().find(|it| it.span == system)?;
+        let proof = declared.members.proof.as_ref()?;
+        let block = ProofBlock {
+            system: declared.name.to_string(),
+            has_uses: proof.uses.values().any(|names| !names.is_empty()),
+            claims: proof.claims.iter().map(|it| it.name.to_string()).collect(),
+        };
+
+        let is_block =
+            |item: &Item| matches!(item, Item::Proof(block) if block.subject.text == declared.name);
+        let has_block = |file: &FileId| session.module(*file).is_some_and(|it| it.items.iter().any(is_block));
+        let others = session.roots.iter().copied().filter(|file| *file != system.file);
+        let file = others.rev().find(has_block).unwrap_or(system.file);
+        Some(Self { file, end: session.files.text(file).len(), proof: Some(block) })
     }
 
     /// The text of the file with more invariants at the end of the system.
     pub(super) fn with(&self, text: &str, added: &[String]) -> String {
-        let (before, after) = text.split_at(self.end);
+        let (before, after) = text.split_at(if self.proof.is_some() { text.len() } else { self.end });
         let prefix =
             (0..).map(|number| if number == 0 { "found".to_owned() } else { format!("found{number}") });
-        let prefix =
-            prefix.into_iter().find(|prefix| !text.contains(&format!("{prefix}_"))).unwrap_or_default();
+        let claims = || self.proof.iter().flat_map(|block| &block.claims);
+        let is_taken = |start: &str| text.contains(start) || claims().any(|name| name.starts_with(start));
+        let prefix = prefix.into_iter().find(|prefix| !is_taken(&format!("{prefix}_"))).unwrap_or_default();
+
         let mut result = before.trim_end().to_owned();
         result.push_str("\n\n");
+        if let Some(ProofBlock { system, has_uses, .. }) = &self.proof {
+            let names = Vec::from_iter((1..=added.len()).map(|number| format!("{prefix}_{number}")));
+            let uses = (*has_uses && !names.is_empty()).then(|| format!(" uses {}", names.join(", ")));
+            result.push_str(&format!("proof {system}{} {{\n", uses.unwrap_or_default()));
+        }
         for (position, invariant) in added.iter().enumerate() {
             result.push_str(&format!("  invariant {prefix}_{}: {invariant}\n", position + 1));
         }
-        result.push_str(after);
+        result.push_str(if self.proof.is_some() { "}\n" } else { after });
         result
     }
 
@@ -51,12 +88,15 @@ impl SystemText {
         let path = PathBuf::from(session.files.name(self.file));
         let changed = session.reload_edited(path, text);
         let (items, members) = declarations(session);
-        (!changed.has_errors() && declarations(&changed) == (items, members + added.len()))
-            .then_some(changed.program)
+        let expected = (items + usize::from(self.proof.is_some()), members + added.len());
+        if changed.has_errors() || declarations(&changed) != expected {
+            return None;
+        }
+        if self.proof.is_some() { changed.with_proofs().cloned() } else { Some(changed.program) }
     }
 }
 
-/// How many items the files that were named have, and how many members their systems have.
+/// How many items the files that were named have, and how many members their systems and proofs have.
 fn declarations(session: &Session) -> (usize, usize) {
     let items =
         || session.roots.iter().filter_map(|file| session.module(*file)).flat_map(|module| &module.items);
@@ -65,6 +105,7 @@ fn declarations(session: &Session) -> (usize, usize) {
             SystemBody::Members(members) => members.len(),
             SystemBody::Application(_) => 0,
         },
+        Item::Proof(block) => block.items.len(),
         _ => 0,
     };
     (items().count(), items().map(members).sum())

@@ -193,7 +193,7 @@ pub(super) fn claim_of_parts(prover: Prover<'_, '_>, target: &Target<'_>) -> any
 }
 
 /// A check of a transformed system, for its subject. The inputs of that come before those of the transformer.
-fn inner_check(program: &Program, check: &Check, subject: SystemId) -> Check {
+pub(super) fn inner_check(program: &Program, check: &Check, subject: SystemId) -> Check {
     let inputs = program.systems[subject].members.inputs.len() as u32;
     let mut check = Check { subject: inner_subject(program, &check.subject, subject), ..check.clone() };
     check.domains.retain(|domain| domain.input < inputs);

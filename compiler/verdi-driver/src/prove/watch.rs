@@ -62,6 +62,14 @@ impl<'r> Watch<'r> {
         result
     }
 
+    /// Says at once that there will be no search, because the rest of the proof may still take minutes.
+    pub(super) fn warn_of_size(&self) {
+        self.reporter.borrow_mut().advise(
+            "this system is too large for the search for supporting invariants. Only the written invariants \
+             are tried, which can take minutes. `verdic check` does not need to translate the system",
+        );
+    }
+
     /// Changes what the next reports of progress say.
     pub(super) fn go_on_with(&self, task: String) {
         self.task.replace(task);

@@ -7,7 +7,9 @@ use super::trace_text::{ascii_symbols, trace_text};
 use crate::check::evidence::place;
 use crate::numbers::amount;
 use crate::options::Layer;
-use crate::prove::{Counterexample, NamedArguments, ProofReport, ProofRow, ProofVerdict, listed};
+use crate::prove::{
+    Counterexample, NamedArguments, ProofReport, ProofRow, ProofVerdict, SkippedClaim, Unprovable, listed,
+};
 use crate::report::Exit;
 use serde_json::{Value, json};
 use smol_str::SmolStr;
@@ -15,7 +17,7 @@ use verdi_core::Span;
 use verdi_diagnostics::Files;
 use verdi_diagnostics::render::{Paint, Style, printable, width, wrap};
 use verdi_explore::StopReason;
-use verdi_prove::{Failure, Obstacle, SearchEnd, ShownEvent, ShownWorld, Violation};
+use verdi_prove::{Failure, Ignored, Obstacle, SearchEnd, ShownEvent, ShownWorld, Violation};
 use verdi_syntax::one_line;
 
 /// The most invariants that were found which the text lists.
@@ -53,6 +55,10 @@ fn proof_text(files: &Files, report: &ProofReport, basis: Option<String>, style:
         let space = " ".repeat(longest - width(&row.name));
         let verdict = style.paint(paint, row.verdict.name());
         out.push_str(&format!("  {} {}{space}  {verdict}\n", style.paint(paint, mark), row.name));
+        if let Some(unprovable) = report.why_unprovable(row) {
+            lines(&mut out, &unprovable_text(report, unprovable), "      ", style);
+            continue;
+        }
         match &row.verdict {
             // It stands above.
             ProofVerdict::Refused(span, _) if report.refused.as_ref().is_some_and(|(at, _)| at == span) => {}
@@ -106,6 +112,10 @@ fn proof_text(files: &Files, report: &ProofReport, basis: Option<String>, style:
     let end = match report.search {
         SearchEnd::Complete => None,
         SearchEnd::Limit => Some("The search for supporting invariants reached its limit."),
+        SearchEnd::TooLarge => Some(
+            "The system is too large for the search for supporting invariants. Use `verdic check`, or write all \
+             of them in a `proof` block.",
+        ),
         SearchEnd::NotTried => {
             Some("Supporting invariants are only searched for in systems that a file declares.")
         }
@@ -121,23 +131,93 @@ fn proof_text(files: &Files, report: &ProofReport, basis: Option<String>, style:
         lines(&mut out, &printable(&format!("The translation excludes {what}.")), "  ", style);
     } else if let Some(why) = report.why_stopped() {
         lines(&mut out, &format!("Stopped early: {why}."), "  ", style);
-    } else if let Some(end) = end.filter(|_| report.properties.iter().any(ProofRow::is_open)) {
+    } else if let Some(end) = end.filter(|_| report.unexplained().next().is_some()) {
         lines(&mut out, end, "  ", style);
     }
     if report.faults {
         let note = "A step has a runtime error in a small instance. The proofs are about runs without one.";
         lines(&mut out, note, "  ", style);
     }
-    if let Some(Counterexample { row, arguments }) = report.counterexample.as_deref()
-        && let Some(trace) = &row.trace
-    {
-        let with = if arguments.is_empty() { String::new() } else { format!(" with {}", listed(arguments)) };
-        out.push_str(&format!("\n  `{}` in a small instance{with}:\n\n", row.property));
-        out.push_str(&trace_text(trace, style));
-        out.push('\n');
-        out.push_str(&chart(trace, style));
+    if let Some(run) = &report.counterexample {
+        out.push_str(&run_text(run, "in a small instance", style));
+    }
+    if let Some(first) = report.rows().find_map(|row| report.why_unprovable(row)) {
+        out.push_str(&run_text(&first.run, "in a run that a proof must cover", style));
     }
     out
+}
+
+fn run_text(Counterexample { row, arguments }: &Counterexample, setting: &str, style: &Style) -> String {
+    let Some(trace) = &row.trace else { return String::new() };
+    let with = if arguments.is_empty() { String::new() } else { format!(" with {}", listed(arguments)) };
+    format!(
+        "\n  `{}` {setting}{with}:\n\n{}\n{}",
+        row.property,
+        trace_text(trace, style),
+        chart(trace, style)
+    )
+}
+
+/// Why no invariant can help, and what to do instead.
+fn unprovable_text(report: &ProofReport, unprovable: &Unprovable) -> String {
+    let (reason, advice) = match unprovable.ignored {
+        Ignored::Timing => (
+            "It is false without assumptions about timing. Proofs ignore `delay`, `late`, `tick`, the number \
+             of slips, and the durations of timers and waits"
+                .to_owned(),
+            "Use `verdic check`, which takes them into account",
+        ),
+        Ignored::Order => (
+            format!("It is false if packets are reordered. Proofs ignore the order that `{}` keeps", report.network),
+            "Use `verdic check`, which keeps the order",
+        ),
+        Ignored::Arguments => (
+            format!("It is false with `{}`. A proof covers that instance", listed(&unprovable.run.arguments)),
+            "Fix the system, or exclude the instance with `requires`",
+        ),
+        Ignored::Inputs => (
+            "It is false if any input may arrive. Proofs ignore `domain`, `only` and `clients`".to_owned(),
+            "Make the handlers reject other inputs, or use `verdic check`",
+        ),
+    };
+    format!("{reason}, so no invariant can help. {advice}.")
+}
+
+/// A row for each claim that was skipped. The text follows that of the proofs.
+pub fn skipped_text(claims: &[SkippedClaim], style: &Style) -> String {
+    let Some(longest) = claims.iter().map(|claim| width(&claim.name)).max() else { return String::new() };
+    let mut out = format!("\n{}\n", style.paint(Paint::Strong, "Not proved, and left to `verdic check`"));
+    for SkippedClaim { name, check, .. } in claims {
+        let space = " ".repeat(longest - width(name));
+        let verdict = style.paint(Paint::Name, "skipped");
+        out.push_str(&format!("  - {name}{space}  {verdict}  in \"{}\"\n", printable(check)));
+    }
+    out
+}
+
+/// The claims that were skipped, as a JSON array.
+pub fn skipped_json(files: &Files, claims: &[SkippedClaim]) -> Value {
+    let row = |SkippedClaim { name, check, span }: &SkippedClaim| {
+        let (line, column) = files.position(span.file, span.start);
+        json!({ "name": name, "check": check.as_str(), "file": files.name(span.file), "line": line, "column": column })
+    };
+    claims.iter().map(row).collect()
+}
+
+fn run_json(Counterexample { row, arguments }: &Counterexample) -> Option<Value> {
+    let mut run = json!({ "property": row.property, "arguments": named_json(arguments) });
+    add_run(&mut run, row.trace.as_ref()?, Layer::default());
+    Some(run)
+}
+
+fn unprovable_json(unprovable: &Unprovable) -> Value {
+    let ignored = match unprovable.ignored {
+        Ignored::Timing => "timing",
+        Ignored::Order => "order",
+        Ignored::Arguments => "arguments",
+        Ignored::Inputs => "inputs",
+    };
+    json!({ "depends_on": ignored, "run": run_json(&unprovable.run) })
 }
 
 /// A step that would violate an invariant, the part of it that fails, and what would help.
@@ -216,8 +296,11 @@ fn lines(out: &mut String, text: &str, indent: &str, style: &Style) {
 /// The results as one JSON object.
 pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value {
     let place = |span: &Span, what: &str| place_json(files, span, what);
-    let property = |row: &ProofRow| {
+    let property = |report: &ProofReport, row: &ProofRow| {
         let mut object = json!({ "name": row.name.as_str(), "verdict": row.verdict.name() });
+        if let Some(unprovable) = report.why_unprovable(row) {
+            object["unprovable"] = unprovable_json(unprovable);
+        }
         match &row.verdict {
             ProofVerdict::Refused(span, what) => object["refused"] = place(span, what),
             ProofVerdict::Inconclusive(Some(obstacle)) => match &**obstacle {
@@ -238,12 +321,12 @@ pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value 
             "system": report.system.as_str(),
             "network": report.network.as_str(),
             "arguments": named_json(&report.arguments),
-            "properties": report.rows().map(property).collect::<Vec<_>>(),
+            "properties": report.rows().map(|row| property(report, row)).collect::<Vec<_>>(),
             "found": report.found,
             "search": match report.search {
                 SearchEnd::Complete => "complete",
                 SearchEnd::Limit => "limit",
-                SearchEnd::NotTried => "not tried",
+                SearchEnd::NotTried | SearchEnd::TooLarge => "not tried",
             },
             "stopped": report.stopped.map(|reason| match reason {
                 StopReason::Time => "time",
@@ -266,11 +349,7 @@ pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value 
         if let Some(certified) = &report.certified {
             object["certificates"] = json!({ "files": certified.files, "solver": certified.solver });
         }
-        if let Some(Counterexample { row, arguments }) = report.counterexample.as_deref()
-            && let Some(trace) = &row.trace
-        {
-            let mut run = json!({ "property": row.property, "arguments": named_json(arguments) });
-            add_run(&mut run, trace, Layer::default());
+        if let Some(run) = report.counterexample.as_deref().and_then(run_json) {
             object["counterexample"] = run;
         }
         object

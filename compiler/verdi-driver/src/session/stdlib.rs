@@ -79,6 +79,7 @@ pub const PROOFS: &[LibraryModule] = &[
     module!("std.proofs.raft_answers", "proofs/raft_answers.verdi", Visibility::Named(&["raft"])),
     module!("std.proofs.raft_reads", "proofs/raft_reads.verdi", Visibility::Named(&["raft"])),
     module!("std.proofs.raft_properties", "proofs/raft_properties.verdi", Visibility::Named(&["raft"])),
+    module!("std.proofs.raft_trace", "proofs/raft_trace.verdi", Visibility::Named(&["raft"])),
     module!(
         "std.proofs.primary_backup",
         "proofs/primary_backup.verdi",
@@ -89,6 +90,7 @@ pub const PROOFS: &[LibraryModule] = &[
         "proofs/primary_backup_durable.verdi",
         Visibility::Named(&["primary_backup_durable"])
     ),
+    module!("std.proofs.sessions", "proofs/sessions.verdi", Visibility::Named(&["sessions"])),
 ];
 
 /// The hints for the proof of a transformer under a network, such as `raft.crash`. Most have none.

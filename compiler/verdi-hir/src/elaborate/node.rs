@@ -49,6 +49,7 @@ impl Elaboration<'_> {
             span: declared.span,
             count: declared.count.clone(),
             wraps_subject: false,
+            invariants: Vec::new(),
             fields: PrimaryMap::new(),
             inputs: Vec::new(),
             outputs: Vec::new(),

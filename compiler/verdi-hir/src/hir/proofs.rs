@@ -1,6 +1,6 @@
 //! Proofs by hand. Their code stands beside that of the system, so whatever reads a handler does not meet it.
 
-use super::{Code, Expr, LocalId, NetVar, Span, Stmt};
+use super::{Code, Expr, ExprKind, LocalId, NetVar, Span, Stmt, StmtKind};
 use crate::visit::VisitorMut;
 use smol_str::SmolStr;
 use std::collections::BTreeMap;
@@ -22,6 +22,16 @@ pub struct Proof {
     pub uses: BTreeMap<Span, Vec<SmolStr>>,
     /// What is added to the handlers and procs.
     pub annotations: Annotations,
+    /// Whether it only guides a search for invariants. Its claims and assertions are then assumed, so what
+    /// follows from them is a proposal.
+    pub is_sketch: bool,
+}
+
+impl NetVar {
+    /// Its name in the source, if it is [ghost state](Proof::state).
+    pub fn ghost_name(&self) -> Option<&str> {
+        self.name.strip_prefix("ghost ")
+    }
 }
 
 /// An invariant or a lemma.
@@ -48,9 +58,27 @@ pub struct Annotations {
     pub loops: BTreeMap<Span, Keeps>,
     /// By the place of a proc's body.
     pub contracts: BTreeMap<Span, Contract>,
+    /// By the place of an empty block: `bool`s that hold there if all `assert`s are proved. Only the
+    /// rewriting of waits adds them.
+    pub assumptions: BTreeMap<Span, Vec<Expr>>,
 }
 
 impl Annotations {
+    /// Only the declarations of the ghost variables that a wait may save, with empty blocks as their values.
+    #[must_use]
+    pub fn declarations(&self) -> Self {
+        let mut kept = Self::default();
+        for (block, stmts) in self.statements.iter().filter(|(block, _)| block.start == block.end) {
+            for (position, stmt) in stmts {
+                let StmtKind::Let(pattern, value) = &stmt.kind else { continue };
+                let value = Expr { kind: ExprKind::Block(Vec::new(), None), ..value.clone() };
+                let declaration = Stmt { span: stmt.span, kind: StmtKind::Let(pattern.clone(), value) };
+                kept.statements.entry(*block).or_default().push((*position, declaration));
+            }
+        }
+        kept
+    }
+
     /// The expressions of all `keeps`, `requires` and `ensures`.
     pub(crate) fn clauses_mut(&mut self) -> impl Iterator<Item = &mut Expr> {
         self.clauses_of(|_| true)
@@ -76,13 +104,16 @@ impl Annotations {
         for clause in self.clauses_of(is_selected) {
             visitor.visit_expr(clause);
         }
+        for (_, facts) in self.assumptions.iter_mut().filter(|(block, _)| is_selected(**block)) {
+            visitor.walk_exprs(facts);
+        }
     }
 
     /// The ghost statements of all blocks in some code.
     pub fn statements_in(&self, code: &Expr) -> Vec<&Stmt> {
         let mut found = Vec::new();
         crate::visit::preorder(code, |node| {
-            if let crate::visit::TreeNode::Expr(Expr { span, kind: super::ExprKind::Block(..), .. }) = node {
+            if let crate::visit::TreeNode::Expr(Expr { span, kind: ExprKind::Block(..), .. }) = node {
                 found.extend(self.statements.get(span).into_iter().flatten().map(|it| &it.1));
             }
         });

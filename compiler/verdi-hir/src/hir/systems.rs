@@ -302,6 +302,8 @@ pub struct Kind {
     pub handlers: Vec<Handler>,
     /// Its procs.
     pub procs: PrimaryMap<ProcId, Proc>,
+    /// Of a node from a library: the functions that state its invariants. Only proofs read them.
+    pub invariants: Vec<FnId>,
 }
 
 /// A field of a node's or monitor's state.

@@ -48,6 +48,8 @@ pub struct Kept {
     pub ty: Ty,
     /// Its position in the constructor of the place.
     pub field: usize,
+    /// Whether only a proof by hand needs it.
+    pub is_ghost: bool,
 }
 
 /// What begins a thread.
@@ -115,17 +117,22 @@ impl WaitPlace {
     /// The names by which a property reads the first so many variables. Those that the compiler has added begin with `_`, and one that a
     /// later one hides gets a number.
     pub fn names(&self, count: usize) -> Vec<SmolStr> {
-        let mut names: Vec<SmolStr> = Vec::new();
-        for Kept { name, ty, .. } in self.variables[..count].iter().rev() {
+        // A proof must not change what a name means in the properties of its system.
+        let mut order = Vec::from_iter((0..count).rev());
+        order.sort_by_key(|at| self.variables[*at].is_ghost);
+
+        let mut names = vec![SmolStr::default(); count];
+        for at in order {
+            let Kept { name, ty, .. } = &self.variables[at];
             let stem: SmolStr = match name.strip_prefix(HIDDEN) {
                 Some(added) => format_smolstr!("_{added}"),
                 None if name.is_empty() => if *ty == Ty::Caller { "_caller" } else { "_value" }.into(),
                 None => name.clone(),
             };
             let numbered = (2..).map(|number| format_smolstr!("{stem}_{number}"));
-            names.extend([stem.clone()].into_iter().chain(numbered).find(|it| !names.contains(it)));
+            let unused = [stem.clone()].into_iter().chain(numbered).find(|it| !names.contains(it));
+            names[at] = unused.unwrap_or_default();
         }
-        names.reverse();
         names
     }
 }

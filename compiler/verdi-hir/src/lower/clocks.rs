@@ -23,6 +23,8 @@ pub(super) struct TimeInLowering<'a> {
     pub(super) is_real: bool,
     /// Whether those that never read their clocks have them too; see [`Options::recorded_clocks`].
     pub(super) is_recorded: bool,
+    /// See [`Options::ignores_durations`].
+    pub(super) ignores_durations: bool,
     /// The argument `tick`.
     tick: Option<i64>,
     /// Whether the program has the rule `slip`.

@@ -114,6 +114,11 @@ impl<'a> FunctionBuilder<'_, 'a> {
 
     /// Whether no time is left of the countdown of a key, or it has none.
     fn is_due(&mut self, span: Span, countdowns: Operand, key: Operand) -> Operand {
+        if self.lowering.time.ignores_durations {
+            let bool = self.lowering.core.special.bool;
+            return self.constant(bool, Value::Bool(true));
+        }
+
         let ty = self.lowering.countdown_ty();
         let over = self.constant(ty, core::Countdown { left: 0, slack: 0, over: 0 }.into());
         let countdown = self.assign(span, ty, Rvalue::Op(Op::MapGetOr, vec![countdowns, key, over]));

@@ -2,7 +2,7 @@
 
 use super::function::FunctionBuilder;
 use crate::check::diverges;
-use crate::hir::{Expr, ExprKind, FieldId, FoldKind, KindId, LocalId, Ty};
+use crate::hir::{Expr, ExprKind, FieldId, FoldKind, KindId, LocalId, Proof, Ty};
 use smol_str::SmolStr;
 use verdi_core::{Ambient, Context, Op, Operand, Rvalue, Span, Value};
 
@@ -29,10 +29,7 @@ impl<'a> FunctionBuilder<'_, 'a> {
             ExprKind::Field(field) => self.read_field(expr, *field),
             ExprKind::NodeIs(node, kind) => self.node_is(expr, node, *kind),
             ExprKind::NetVar(name) => self.read_net_var(expr, name),
-            ExprKind::NodeField(node, kind, field) => self.read_world(expr, |builder| {
-                let node = builder.expr(node);
-                Ambient::NodeField(node, *kind, *field)
-            }),
+            ExprKind::NodeField(node, kind, field) => self.read_node_field(expr, node, *kind, *field),
             ExprKind::Packets => self.read_world(expr, |_| Ambient::Packets),
             ExprKind::DistinctPackets => self.read_world(expr, |_| Ambient::DistinctPackets),
             // Queues that are only there for `ordered` are not the network's.
@@ -118,10 +115,27 @@ impl<'a> FunctionBuilder<'_, 'a> {
     /// The value of an expression. If that jumps instead, the operand may have any type.
     pub(super) fn unfitted(&mut self, expr: &'a Expr) -> Operand {
         let ExprKind::Block(stmts, result) = &expr.kind else { return self.expr(expr) };
-        stmts.iter().for_each(|stmt| self.stmt(stmt));
+        for (position, stmt) in stmts.iter().enumerate() {
+            self.ghost_code(expr.span, position);
+            self.stmt(stmt);
+        }
+        self.ghost_code(expr.span, stmts.len());
         match result {
             Some(result) => self.unfitted(result),
             None => self.unit(),
+        }
+    }
+
+    /// The proof of the system. Only the search for invariants lowers one, for the interpreter.
+    pub(super) fn proof(&self) -> Option<&'a Proof> {
+        self.lowering.hir.systems.get(self.lowering.system)?.members.proof.as_deref()
+    }
+
+    /// The ghost code of the proof that follows so many statements of a block.
+    fn ghost_code(&mut self, block: Span, position: usize) {
+        let all = self.proof().and_then(|proof| proof.annotations.statements.get(&block));
+        for (_, stmt) in all.into_iter().flatten().filter(|it| it.0 == position) {
+            self.stmt(stmt);
         }
     }
 
@@ -165,6 +179,21 @@ impl<'a> FunctionBuilder<'_, 'a> {
         let ty = self.ty(&expr.ty);
         let node = self.expr(node);
         self.assign(expr.span, ty, Rvalue::NodeIs(node, kind))
+    }
+
+    /// In the claims of a proof, the timers of a node follow its fields.
+    fn read_node_field(&mut self, expr: &'a Expr, node: &'a Expr, kind: KindId, field: FieldId) -> Operand {
+        let system = self.lowering.hir.systems.get(self.lowering.system);
+        let declared = system.and_then(|it| it.members.kinds.get(kind)).filter(|_| expr.ty == Ty::Bool);
+        let Some(timer) = declared.and_then(|it| field.as_u32().checked_sub(it.fields.len() as u32)) else {
+            return self.read_world(expr, |builder| Ambient::NodeField(builder.expr(node), kind, field));
+        };
+
+        let node = self.expr(node);
+        let ty = self.ty(&Ty::List(Box::new(Ty::Timer)));
+        let armed = self.assign(expr.span, ty, Rvalue::Read(Ambient::Timers(node)));
+        let timer = self.timer(timer);
+        self.test(expr.span, Op::ListContains, vec![armed, timer])
     }
 
     fn read_net_var(&mut self, expr: &'a Expr, name: &SmolStr) -> Operand {

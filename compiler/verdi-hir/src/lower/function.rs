@@ -238,7 +238,8 @@ impl<'l, 'a> FunctionBuilder<'l, 'a> {
 
     /// Reports code that reads the world in an argument, bound or input, where there is none.
     pub(super) fn needs_world(&mut self, span: Span) {
-        if self.context != Context::World {
+        // Ghost code reads the state of its proof as variables of the network.
+        if self.context != Context::World && self.proof().is_none() {
             self.lowering.diagnostics.push(
                 Diagnostic::error(codes::V0724, span, "the world cannot be read here")
                     .label("this is computed before the initial world exists"),

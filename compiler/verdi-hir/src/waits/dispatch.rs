@@ -105,8 +105,9 @@ impl Rewriter<'_> {
     fn found(&self, site: usize, locals: &mut Locals) -> Found {
         let (span, ctor) = (self.sites[site].span, self.sites[site].ctor);
         let fields = self.system.places[ctor as usize].fields.iter();
-        let (mut saved, patterns): (Vec<Expr>, _) =
+        let (values, patterns): (Vec<Expr>, _) =
             fields.map(|(name, ty)| fresh(locals, name, span, ty.clone())).unzip();
+        let mut saved = self.sites[site].ghosts.move_back(values);
         let asked = saved.split_off(self.sites[site].saved.iter().filter(|it| self.is_in_place(it)).count());
         let kind = PatternKind::Ctor(CtorRef::Data(self.system.wait, ctor), patterns);
         Found { site, pattern: Pattern { span, ty: self.system.wait_ty(), kind }, saved, asked }
@@ -142,7 +143,7 @@ impl Rewriter<'_> {
             );
             stmts.extend(self.release(&ticket, source.clone()));
             found.asked = vec![asked, answers.clone(), needed.clone()];
-            let fields = [&found.saved[..], &found.asked].concat();
+            let fields = self.sites[site].ghosts.move_to_end([&found.saved[..], &found.asked].concat());
             let later = self.system.wait_at(span, self.sites[site].ctor, fields);
             let goes_on = update(&self.waits(span), Op::MapInsert, vec![ticket.clone(), later]);
             let is_short =

@@ -187,6 +187,13 @@ pub(crate) fn free_variables(expr: &Expr) -> BTreeSet<LocalId> {
     Variables::of(expr).free()
 }
 
+/// The variables that a pattern binds.
+pub(super) fn bound_variables(pattern: &Pattern) -> BTreeSet<LocalId> {
+    let mut found = Variables::default();
+    found.visit_pattern(pattern);
+    found.bound
+}
+
 struct Rename(BTreeMap<LocalId, LocalId>);
 
 impl VisitorMut for Rename {

@@ -1,6 +1,7 @@
 //! Cuts handlers and procs at their waits.
 
 use super::cut::{LaterRounds, Remainder, remainders};
+use super::ghost_code::{Ghosts, with_ghost_code};
 use super::naming::{Owner, WaitNames};
 use super::rest::{
     Locals, change_exprs, change_stmts, free_variables, is_fixed, name_intermediates, prune, waits,
@@ -12,12 +13,12 @@ use super::{
 };
 use crate::build::{self, block, block_with, either, fresh, int, named, nothing, op, run, unit, when};
 use crate::hir::{
-    Arm, Clauses, Code, Countdown, CtorRef, Delay, Durability, Expr, ExprKind, FoldKind, Label, Local,
-    LocalId, Proc, ProcId, ProcRole, Quorum, Span, Stmt, StmtKind, ThreadOrigin, Timer, Ty, Variant, Wait,
-    WaitFor,
+    Annotations, Arm, Clauses, Code, Countdown, CtorRef, Delay, Durability, Expr, ExprKind, FoldKind, Label,
+    Local, LocalId, Proc, ProcId, ProcRole, Quorum, Span, Stmt, StmtKind, ThreadOrigin, Timer, Ty, Variant,
+    Wait, WaitFor,
 };
 use smol_str::{SmolStr, format_smolstr};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::{CtorRole, FieldRole, HIDDEN, Op, PlaceNames, TimerRole};
 
 /// A handler, or a copy of a proc, that is being cut.
@@ -25,7 +26,9 @@ struct Level {
     owner: Owner,
     /// The parameters that hold the saved variables of what has awaited it.
     inherited: Vec<LocalId>,
-    /// The rest of that, the innermost first.
+    /// Positions in `inherited`.
+    ghosts: Ghosts,
+    /// The rest of what has awaited it, the innermost first.
     outer: Vec<Rest>,
     /// Of a proc: the type of its result.
     result: Option<Ty>,
@@ -35,7 +38,7 @@ impl Level {
     /// The level of code that nothing awaits.
     fn root(kind: &str, name: &str) -> Self {
         let owner = Owner { name: name.into(), path: format_smolstr!("{kind}, {name}") };
-        Self { owner, inherited: Vec::new(), outer: Vec::new(), result: None }
+        Self { owner, inherited: Vec::new(), ghosts: Ghosts::default(), outer: Vec::new(), result: None }
     }
 }
 
@@ -47,6 +50,8 @@ pub(super) struct Cut {
     /// Its value, in the code that follows it.
     value: Expr,
     saved: Vec<LocalId>,
+    /// Positions in `saved`.
+    ghosts: Ghosts,
 }
 
 /// What takes the place of a wait.
@@ -96,7 +101,7 @@ impl Rewriter<'_> {
         let mut cuts = number_waits(code);
         cuts.iter().try_for_each(|found| self.count_place(found.span))?;
         let values: Vec<Expr> = cuts.iter().map(|found| found.value.clone()).collect();
-        save_variables(code, &mut cuts, &values, level);
+        save_variables(code, &mut cuts, &values, level, self.system.ghost_code.as_ref());
 
         let (mut rests, mut targets) = (Vec::new(), Vec::new());
         for found in &cuts {
@@ -115,14 +120,19 @@ impl Rewriter<'_> {
             let saved: Vec<Local> = found.saved.iter().map(|local| code.locals[*local].clone()).collect();
             rests.push(proc);
             targets.push(match found.wait.until {
-                WaitFor::Proc(id) => Target::Proc(self.copy_proc(id, names.path, saved, chain)?),
+                WaitFor::Proc(id) => {
+                    Target::Proc(self.copy_proc(id, names.path, saved, found.ghosts.clone(), chain)?)
+                }
                 _ => Target::Site(self.add_site(found, names, &code.locals, saved, chain)),
             });
         }
 
         let mut locals = code.locals.clone();
-        let rounds =
-            if self.system.has_proof { LaterRounds::SameVariables } else { LaterRounds::OwnVariables };
+        let rounds = if self.system.ghost_code.is_some() {
+            LaterRounds::SameVariables
+        } else {
+            LaterRounds::OwnVariables
+        };
         let remainders = remainders(&code.body, &values, &mut locals, rounds);
         self.add_timeless_places(&remainders, &targets);
         for ((found, proc), remainder) in cuts.iter().zip(rests).zip(remainders) {
@@ -163,7 +173,7 @@ impl Rewriter<'_> {
 
     /// A part of some code as code of its own.
     fn part_of_code(&self, params: Vec<LocalId>, body: Expr, locals: &Locals) -> Code {
-        if self.system.has_proof {
+        if self.system.ghost_code.is_some() {
             Code { params, locals: locals.clone(), body }
         } else {
             with_used_variables(params, body, locals)
@@ -195,6 +205,7 @@ impl Rewriter<'_> {
         id: ProcId,
         path: SmolStr,
         saved: Vec<Local>,
+        ghosts: Ghosts,
         outer: Vec<Rest>,
     ) -> Result<ProcId, Failure> {
         if self.open.contains(&id) {
@@ -217,7 +228,7 @@ impl Rewriter<'_> {
         let result = result.unwrap_or_else(unit);
         self.open.push(id);
         let owner = Owner { name: name.clone(), path };
-        self.split(&mut code, &Level { owner, inherited, outer, result: Some(result.clone()) })?;
+        self.split(&mut code, &Level { owner, inherited, ghosts, outer, result: Some(result.clone()) })?;
         self.open.pop();
         Ok(self.add_proc(&name, span, Some(self.system.option_of(result)), code))
     }
@@ -252,6 +263,10 @@ impl Rewriter<'_> {
             }
         }
 
+        let in_place = |at: &usize| saved[..*at].iter().filter(|it| self.is_in_place(it)).count();
+        let ghosts = Ghosts(found.ghosts.0.iter().map(in_place).collect());
+        let fields = ghosts.move_to_end(fields);
+
         let WaitNames { awaited, path, line } = names;
         let ctor = self.system.places.len() as u32;
         let mut name = format_smolstr!("line {line}");
@@ -273,7 +288,7 @@ impl Rewriter<'_> {
             (WaitFor::Step | WaitFor::Condition, None) => Some(self.timer("#resume", TimerRole::Resume, 0)),
             (_, timeout) => timeout.map(|us| self.timer("within", TimerRole::Within, us)),
         };
-        self.sites.push(Site { span, wait, ctor, saved, timer, is_ready, rests });
+        self.sites.push(Site { span, wait, ctor, saved, ghosts, timer, is_ready, rests });
         self.sites.len() - 1
     }
 
@@ -418,6 +433,7 @@ impl Rewriter<'_> {
             if self.is_in_place(local) { fields.push(value) } else { reply = Some(value) }
         }
         fields.extend(asked);
+        let fields = self.sites[site].ghosts.move_to_end(fields);
         let wait = named(locals, stmts, "#wait", self.system.wait_at(span, ctor, fields));
         let place = self.system.timeless(ctor, &wait);
         let ticket = self.new_ticket(&place, (locals, stmts));
@@ -519,25 +535,54 @@ fn number_waits(code: &mut Code) -> Vec<Cut> {
         } else {
             fresh(locals, "#value", expr.span, expr.ty.clone()).0
         };
-        cuts.push(Cut { span: expr.span, wait: *wait, operands: operands.clone(), value, saved: Vec::new() });
+        cuts.push(Cut {
+            span: expr.span,
+            wait: *wait,
+            operands: operands.clone(),
+            value,
+            saved: Vec::new(),
+            ghosts: Ghosts::default(),
+        });
     });
     cuts
 }
 
-/// Adds to the operands of each wait the variables that it has to save.
-fn save_variables(code: &mut Code, cuts: &mut [Cut], values: &[Expr], level: &Level) {
-    let Code { locals, body, .. } = code;
-    for (found, remainder) in
-        cuts.iter_mut().zip(remainders(body, values, &mut locals.clone(), LaterRounds::OwnVariables))
-    {
+/// For each wait, the variables that its condition and the code after it need.
+fn needed_variables(body: &Expr, locals: &Locals, cuts: &[Cut], values: &[Expr]) -> Vec<BTreeSet<LocalId>> {
+    let needed_by = |(found, remainder): (&Cut, Remainder<Expr>)| {
         let mut rest = remainder.code;
         prune(&mut rest);
         let mut needed = &free_variables(&rest) - &free_variables(&found.value);
         needed.extend(
             found.operands.iter().filter(|_| found.wait.until == WaitFor::Condition).flat_map(free_variables),
         );
-        found.saved = level.inherited.iter().copied().chain(needed).collect();
+        needed
+    };
+    let remainders = remainders(body, values, &mut locals.clone(), LaterRounds::OwnVariables);
+    cuts.iter().zip(remainders).map(needed_by).collect()
+}
+
+/// Adds to the operands of each wait the variables that it has to save.
+fn save_variables(
+    code: &mut Code,
+    cuts: &mut [Cut],
+    values: &[Expr],
+    level: &Level,
+    ghost_code: Option<&Annotations>,
+) {
+    let Code { locals, body, .. } = code;
+    let by_system = needed_variables(body, locals, cuts, values);
+    let with_proof = ghost_code.map(|it| needed_variables(&with_ghost_code(body, it), locals, cuts, values));
+
+    for (number, (found, needed)) in cuts.iter_mut().zip(by_system).enumerate() {
+        found.saved = level.inherited.iter().chain(&needed).copied().collect();
+        found.ghosts.clone_from(&level.ghosts);
+        for local in with_proof.iter().flat_map(|all| &all[number] - &needed) {
+            found.ghosts.0.insert(found.saved.len());
+            found.saved.push(local);
+        }
     }
+
     change_exprs(body, |expr| {
         let ExprKind::Wait(wait, operands) = &mut expr.kind else { return };
         let saved = cuts[wait.number as usize].saved.iter();

@@ -39,14 +39,16 @@ impl Rewriter<'_> {
     }
 
     fn described(&self, kind: KindId, root: usize, site: usize) -> WaitPlace {
-        let (Root { sites, origin, spawned }, Site { wait, ctor, saved, rests, .. }) =
+        let (Root { sites, origin, spawned }, Site { wait, ctor, saved, ghosts, rests, .. }) =
             (&self.roots[root], &self.sites[site]);
         let fields = Vec::from_iter(saved.iter().filter(|it| self.is_in_place(it)));
+        let positions = ghosts.move_back(Vec::from_iter(0..self.system.places[*ctor as usize].fields.len()));
         let variables = fields.iter().enumerate().filter(|it| it.1.name != REPLY);
-        let mut variables = Vec::from_iter(variables.map(|(field, it)| Kept {
+        let mut variables = Vec::from_iter(variables.map(|(at, it)| Kept {
             name: it.name.clone(),
             ty: it.ty.clone(),
-            field,
+            field: positions[at],
+            is_ghost: ghosts.0.contains(&at),
         }));
         let mut levels = Vec::from_iter(rests.iter().rev().map(|rest| WaitLevel {
             span: self.kind.procs[rest.proc].span,
@@ -54,7 +56,12 @@ impl Rewriter<'_> {
             variables: saved[..rest.saved].iter().filter(|it| it.name != REPLY).count(),
         }));
         let server = |call: u32| Ty::Kind(self.system.id, self.system.calls[call as usize].kind);
-        let added = |name: &str, ty: Ty, at: usize| Kept { name: name.into(), ty, field: fields.len() + at };
+        let added = |name: &str, ty: Ty, at: usize| Kept {
+            name: name.into(),
+            ty,
+            field: positions[fields.len() + at],
+            is_ghost: false,
+        };
         match wait.until {
             WaitFor::Answer(call) => variables.push(added("#asked", server(call), 0)),
             WaitFor::Answers(call, _) => {
@@ -79,8 +86,8 @@ impl Rewriter<'_> {
             until: wait.until,
             levels,
             variables,
-            answers: matches!(wait.until, WaitFor::Answers(..)).then_some(fields.len() + 1),
-            reply: fields.iter().position(|it| it.name == REPLY),
+            answers: matches!(wait.until, WaitFor::Answers(..)).then(|| positions[fields.len() + 1]),
+            reply: fields.iter().position(|it| it.name == REPLY).map(|at| positions[at]),
             root,
             origin: *origin,
         }
@@ -290,15 +297,18 @@ impl Builder<'_> {
             self.program.systems[self.view.system].members.calls[asking.call as usize].kind,
         );
         let value = fields.pop().unwrap_or_else(|| build::nothing(self.span));
-        let answer = build::tuple(self.span, vec![Expr { ty: server, ..source }, value]);
-        let mut all = self.list(answer.clone(), binder, Some(is_own));
+        let value_ty = value.ty.clone();
+        let answer = build::tuple(self.span, vec![Expr { ty: server.clone(), ..source }, value]);
+        let mut all = self.list(answer, binder, Some(is_own));
         if let Some((_, _, received)) = &asking.several {
-            let (answer, binds) = self.fresh(answer.ty);
-            all = op(
-                all.ty.clone(),
-                Op::ListConcat,
-                vec![self.list(answer, (binds, received.clone()), None), all],
-            );
+            // The type of the stored map allows keys of any kind, but that of the result does not.
+            let (peer, binds_peer) = self.fresh(Ty::Node);
+            let (value, binds_value) = self.fresh(value_ty);
+            let kind = self.program.systems[self.view.system].members.calls[asking.call as usize].kind;
+            let is_server = self.expr(Ty::Bool, ExprKind::NodeIs(Box::new(peer.clone()), kind));
+            let answer = build::tuple(self.span, vec![Expr { ty: server, ..peer }, value]);
+            let binder = (pair(binds_peer, binds_value), received.clone());
+            all = op(all.ty.clone(), Op::ListConcat, vec![self.list(answer, binder, Some(is_server)), all]);
         }
         self.finish(asking, all)
     }

@@ -139,6 +139,16 @@ impl<'w> Unfolder<'w> {
         }
     }
 
+    /// If the condition of a step names one packet, lets that be the first one. Packets are interchangeable,
+    /// so the solver would otherwise repeat each refutation for each of them.
+    pub(super) fn fix_drawn_packet(&mut self, given: Term) {
+        let sort = Sort::named("packet");
+        let packets = given.subterms(|_| true).into_iter().filter(|it| it.sort() == sort);
+        if let [drawn] = Vec::from_iter(packets.filter_map(constant_symbol))[..] {
+            self.results.insert((drawn, Values::new()), Number::constant(0));
+        }
+    }
+
     /// For each value of a sort with a size, such as the nodes of a kind: whether it exists.
     pub(crate) fn elements(&self, sort: Sort) -> Vec<Bit> {
         self.elements.get(&sort).cloned().unwrap_or_default()

@@ -20,6 +20,8 @@ pub(super) struct Store {
     pub(super) settled: usize,
     /// How often a term was made or found since [`take_work`].
     pub(super) work: u64,
+    /// See [`keep_whole`](super::total::keep_whole).
+    pub(super) keeps_totals_whole: bool,
 }
 
 thread_local! {

@@ -109,7 +109,7 @@ impl Term {
             store.terms.insert_full(Rc::new(node)).0
         });
         if id >= TERMS_MAX {
-            give_up("formulas of this size");
+            give_up("a system that is too large to translate");
         }
         Self(id as u32)
     }

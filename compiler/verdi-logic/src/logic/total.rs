@@ -3,6 +3,7 @@
 //! A weight is 0 for all but finitely many values, and stays so if a condition in it is replaced by a constant: it has a guard that is made of
 //! memberships, ranges and equations.
 
+use super::store::STORE;
 use super::{Family, Head, Sort, Substitution, Term, all, any, exists, forall};
 use rustc_hash::FxHashMap;
 
@@ -18,7 +19,21 @@ pub(crate) fn count(variables: &[Term], formula: Term) -> Term {
     total(variables, formula.select(Term::ONE, Term::ZERO))
 }
 
+/// From now on, totals over nodes are not split into cases. Cases help the lemmas, but a total that is
+/// unfolded for a few nodes would need an adder for each case.
+pub(crate) fn keep_whole() {
+    STORE.with_borrow_mut(|store| store.keeps_totals_whole = true);
+}
+
 pub(crate) fn total(variables: &[Term], weight: Term) -> Term {
+    if STORE.with_borrow(|store| store.keeps_totals_whole)
+        && matches!(variables, [only] if only.sort().size().is_some())
+        && weight.mentions(variables)
+    {
+        let args = Vec::from_iter(weight.node().free.iter().copied().filter(|it| !variables.contains(it)));
+        return symbol_with(&args, variables, weight);
+    }
+
     let mut cases = Cases::default();
     let whole = split(variables, weight, u32::MAX, &mut cases);
     if cases.len() <= CASES_MAX { whole } else { split(variables, weight, SPLITS_MAX, &mut Cases::default()) }
@@ -92,13 +107,18 @@ fn symbol(variables: &[Term], weight: Term) -> Term {
     };
     let args: Vec<Term> =
         weight.subterms(|it| !is_argument(it)).into_iter().filter(|it| is_argument(*it)).collect();
+    symbol_with(&args, variables, weight)
+}
+
+/// A total as a function of some parts of its weight.
+fn symbol_with(args: &[Term], variables: &[Term], weight: Term) -> Term {
     let numbered = |(term, number): (&Term, u32)| (*term, Term::numbered_variable(number, term.sort()));
     let pairs: Substitution = args.iter().chain(variables).zip(0..).map(numbered).collect();
     let (weight, new): (Term, Vec<Term>) = (weight.replace(&pairs), pairs.iter().map(|it| it.1).collect());
     let (parameters, variables) = new.split_at(args.len());
     let (family, _) = Family::named(&format!("total {weight:?} {parameters:?} {variables:?}"), parameters);
     family.set_summand(variables.to_vec(), weight);
-    family.apply("", &args, Sort::Int)
+    family.apply("", args, Sort::Int)
 }
 
 /// A total with its weight.
@@ -196,6 +216,17 @@ impl Total {
             .into()
     }
 
+    /// Whether it ranges over ints, as a total over threads does.
+    pub(crate) fn is_over_ints(&self) -> bool {
+        self.variables.iter().any(|it| it.sort() == Sort::Int)
+    }
+
+    /// The cheapest of its [lemmas](Self::lemmas): unless a weight is negative, it is at least 0 and at least
+    /// each weight.
+    pub(crate) fn lower_bounds(&self) -> Vec<Term> {
+        (0..2).map(|left_out| self.negated().has_positive_weight(left_out)).collect()
+    }
+
     /// What is known of it alone.
     pub(crate) fn lemmas(&self) -> Vec<Term> {
         let mut lemmas: Vec<Term> = (0..2).map(|left_out| self.has_positive_weight(left_out)).collect();
@@ -212,6 +243,28 @@ impl Total {
         lemmas
     }
 
+    /// If it is the size of a stored set of ints: that the set fits between two of its elements.
+    ///
+    /// A finite set that is not empty has a least and a greatest element. It is a subset of the
+    /// `greatest - least + 1` ints from the one to the other, and a proper subset if it lacks one of them.
+    pub(crate) fn pigeonhole(&self) -> Option<Term> {
+        let weight = self.weight.node();
+        let is_size = weight.head == Head::If
+            && weight.args[1..] == [Term::ONE, Term::ZERO]
+            && matches!(weight.args[0].node().head, Head::Apply(_));
+        if !is_size || !matches!(self.variables[..], [only] if only.sort() == Sort::Int) {
+            return None;
+        }
+
+        let [least, greatest, gap] = [Sort::Int; 3].map(Term::variable);
+        let has = |int: Term| weight.args[0].replace(&[(self.variables[0], int)]);
+        let is_gap = least.at_most(gap) & gap.at_most(greatest) & !has(gap);
+        let fits = self.value.at_most(greatest - least + Term::ONE)
+            & forall(&[gap], is_gap.implies(self.value.at_most(greatest - least)));
+        let has_ends = exists(&[least, greatest], has(least) & has(greatest) & fits);
+        Some(Term::ZERO.less_than(self.value).implies(has_ends))
+    }
+
     /// What is known of it and another one: the larger set has an element that the other lacks, and two majorities have one in common.
     pub(crate) fn lemmas_with(&self, other: &Self) -> Vec<Term> {
         if !self.variables.iter().map(|it| it.sort()).eq(other.variables.iter().map(|it| it.sort())) {
@@ -222,6 +275,7 @@ impl Total {
         let larger = [difference.negated(), difference].map(|it| it.has_positive_weight(0));
         larger
             .into_iter()
+            .chain(self.of_prefixes(other))
             .chain(overlap.map(|it| it.has_positive_weight(1)))
             .chain(
                 self.of_majorities(other)
@@ -229,6 +283,36 @@ impl Total {
                     .filter(|_| self.wholes().len() == 2 && other.wholes().len() == 2),
             )
             .collect()
+    }
+
+    /// If both totals are over prefixes of one list: that one more position adds exactly its own weight. An
+    /// induction needs this. The formulas hold for any two totals, whichever positions are left out.
+    fn of_prefixes(&self, other: &Self) -> Vec<Term> {
+        let own = self.value.node();
+        let others = other.value.node();
+        if own.head != others.head || !self.has_variable_bound() {
+            return Vec::new();
+        }
+
+        let args = own.args.iter().chain(others.args.iter()).copied();
+        let ends = Vec::from_iter(args.filter(|it| it.sort() == Sort::Int));
+        let difference = self.plus(1, other, -1);
+        [difference.negated(), difference].map(|it| it.has_positive_weight_besides(&ends)).into()
+    }
+
+    /// Whether its only variable is compared with an argument, as in a count over `list.take(i)` for all `i`.
+    fn has_variable_bound(&self) -> bool {
+        let Head::Apply(symbol) = self.value.node().head else { return false };
+        let family = symbol.data().family;
+        let Some((variables, weight)) = family.summand() else { return false };
+        let ints = Vec::from_iter(family.parameters().into_iter().filter(|it| it.sort() == Sort::Int));
+
+        let is_bound = |term: Term| {
+            let node = term.node();
+            let has_variable = node.args.iter().any(|arg| variables.contains(arg));
+            matches!(node.head, Head::Sum(..)) && has_variable && term.mentions(&ints)
+        };
+        variables.len() == 1 && weight.subterms(|_| true).into_iter().any(is_bound)
     }
 
     /// If it is the size of the intersection of some sets of nodes: the size of each of these that is not computed, unless they are many.

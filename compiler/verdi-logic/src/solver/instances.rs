@@ -26,6 +26,10 @@ const TRIES_MAX: usize = 5_000;
 /// So many nodes of a kind are counted one by one.
 const NAMED_MAX: usize = 5;
 
+/// With so many totals over ints, their lower bounds are tried first. The other lemmas bring witnesses, and
+/// have an instance for each triple of witnesses.
+const MANY_TOTALS: usize = 3;
+
 /// A formula that holds if a term is relevant and, if it is a quantifier, has this truth value.
 struct Consequence {
     of: (Term, bool),
@@ -101,6 +105,8 @@ struct Chooser {
     sources: FxHashMap<Term, Vec<Vec<Source>>>,
     /// What is known of an application, or of two totals together, if so many of the `named` nodes are counted one by one.
     facts: FxHashMap<(Term, Option<Term>, Option<usize>), Vec<Term>>,
+    /// See [`Total::lower_bounds`].
+    lower_bounds: FxHashMap<Term, Vec<Term>>,
     counterexamples: FxHashMap<Term, Term>,
     /// The constants that these have introduced.
     witnesses: Vec<Term>,
@@ -179,11 +185,30 @@ impl Chooser {
         let (mut found, mut known) = (Vec::new(), FxHashMap::default());
         let mut applications: BTreeMap<Symbol, Vec<Term>> = BTreeMap::new();
         let (mut totals, limit) = (Vec::new(), self.generation);
+        let over_ints = model.applications().filter_map(|it| Total::of(it.1)).filter(Total::is_over_ints);
+        let has_only_bounds = limit < GENERATION_MAX - 1 && over_ints.count() >= MANY_TOTALS;
         for (symbol, term) in model.applications() {
             applications.entry(symbol).or_default().push(term);
             let (generation, total) = (model.generation(term), Total::of(term));
             // For nodes, these lemmas are the last resort.
             if limit < GENERATION_MAX && total.as_ref().is_some_and(|it| it.kind().is_some()) {
+                continue;
+            }
+            if has_only_bounds && let Some(total) = &total {
+                for formula in
+                    self.lower_bounds.entry(term).or_insert_with(|| total.lower_bounds()).iter().copied()
+                {
+                    let value = model.value(formula, &mut known);
+                    if generation <= limit && value != Some(Element::Bool(true)) {
+                        let is_violated = value.is_some();
+                        found.push(Consequence {
+                            of: (term, true),
+                            formula,
+                            generation: generation + 1,
+                            is_violated,
+                        });
+                    }
+                }
                 continue;
             }
             let others = totals
@@ -280,7 +305,7 @@ fn facts((term, other): (Term, Option<Term>)) -> Vec<Term> {
     let node = term.node();
     let facts = match (Total::of(term), other.and_then(Total::of), &node.head) {
         (Some(total), Some(other), _) => total.lemmas_with(&other),
-        (Some(total), None, _) => total.lemmas(),
+        (Some(total), None, _) => total.lemmas().into_iter().chain(total.pigeonhole()).collect(),
         (None, _, Head::Apply(symbol)) => {
             let family = symbol.data().family;
             let args: Substitution = family.parameters().into_iter().zip(node.args.iter().copied()).collect();

@@ -192,6 +192,7 @@ fn values(span: Span) -> Kind {
         span,
         count: None,
         wraps_subject: false,
+        invariants: Vec::new(),
         fields: Default::default(),
         inputs: Vec::new(),
         outputs: Vec::new(),

@@ -76,7 +76,7 @@ impl<'p> Translator<'p> {
             self.world.packets.extend(self.any_packets().iter().map(|it| it.opened().only_if(self.path)));
         }
         if writes.outputs {
-            self.world.trace = self.unknown(&self.trace_type(), "trace");
+            self.forget_trace();
         }
         self.note_any_events(writes);
     }

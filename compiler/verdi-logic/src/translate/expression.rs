@@ -108,6 +108,10 @@ impl<'p> Translator<'p> {
                 family.add_fact(is_possible.implies(contains(&among, &chosen)));
                 // Like a step that faults, one without a choice leads to no world.
                 self.fault_if(!is_possible);
+                // Ghost code ignores faults, but it may rely on this: the thread that resumes was due.
+                if self.proof().is_some() && problem.program.is_ticket(&expr.ty) {
+                    self.known.facts.push(self.path.implies(is_possible));
+                }
                 chosen
             }
             ExprKind::Now(node) => self.now(expr.span, node.as_deref()),
@@ -120,7 +124,9 @@ impl<'p> Translator<'p> {
                 waits.map_or(Term::ZERO, |it| size(&it.table().keys())).into()
             }),
             ExprKind::Trace if self.has_subject() => give_up("the history of any system"),
-            ExprKind::Trace => self.world.trace.clone(),
+            // The nodes of a kind start at once here, so each would miss the outputs of the others.
+            ExprKind::Trace if self.is_start && self.node.is_some() => give_up("`trace` in `on start`"),
+            ExprKind::Trace => self.on_path(self.world.trace.clone()),
             ExprKind::Tuple(fields) => Value::tuple(self.exprs(fields)),
             ExprKind::Make(ctor, _) if self.unmade.contains(*ctor) => {
                 give_up("a call that seemed never to be made")
@@ -170,6 +176,9 @@ impl<'p> Translator<'p> {
                 self.bind(pattern, &value).into()
             }
             ExprKind::If(condition, yes, no) => self.conditional(expr, condition, yes, no.as_deref()),
+            ExprKind::Match(value, arms) if self.ends_any_wait(expr, value, arms) => {
+                self.in_each_arm(value, arms)
+            }
             ExprKind::Match(value, arms) => self.arms(expr, value, arms),
             ExprKind::Scope(label, body) => {
                 self.in_scope(*label, body);
@@ -311,6 +320,9 @@ impl<'p> Translator<'p> {
         match &source.kind {
             ExprKind::Block(statements, Some(last)) if statements.is_empty() => self.elements(last, counted),
             ExprKind::Packets | ExprKind::DistinctPackets if !counted => self.seen_packets(),
+            ExprKind::Call(id, _, args) if self.is_thread_view(*id) => {
+                self.elements_of_view(*id, args, counted)
+            }
             _ => Self::parts(&self.expr(source), &source.ty),
         }
     }

@@ -69,6 +69,12 @@ impl<'p> Translator<'p> {
                 this.is_ghost = outer;
             }
         });
+
+        let assumed = self.proof().and_then(|proof| proof.annotations.assumptions.get(&block));
+        for fact in assumed.filter(|_| self.path != Term::FALSE).into_iter().flatten() {
+            let holds = self.without_faults(fact).term();
+            self.learn(fact, holds);
+        }
     }
 
     /// That an expression is true here, without a fault.
@@ -94,10 +100,15 @@ impl<'p> Translator<'p> {
         }
     }
 
-    /// `x == e` becomes the value of `x`.
+    /// Proves a claim here, and then assumes it.
     pub(super) fn ghost_assert(&mut self, claim: &Expr) {
         let goal = self.demand(claim, "");
-        self.known.facts.push(self.path.implies(goal));
+        self.learn(claim, goal);
+    }
+
+    /// Assumes a claim, of which `holds` is the formula. `x == e` becomes the value of `x`.
+    fn learn(&mut self, claim: &Expr, holds: Term) {
+        self.known.facts.push(self.path.implies(holds));
         for (slot, value) in self.defined_by(claim) {
             // A value of one round must not outlast the loop.
             if self.changing.as_ref().is_none_or(|slots| slots.contains(&slot)) {
@@ -232,7 +243,7 @@ impl<'p> Translator<'p> {
 
     /// Whether the current code runs at most once in a step, and the world is complete.
     pub(super) fn may_cut(&self) -> bool {
-        self.scope.is_empty() && self.changing.is_none() && !self.is_start
+        self.scope.is_empty() && self.changing.is_none() && !self.is_start && !self.is_sketch()
     }
 
     /// Adds the obligation that the invariants hold here, and goes on in a world of which only they are known, as far as some code may have
@@ -274,6 +285,9 @@ impl<'p> Translator<'p> {
 
     /// Runs a loop that keeps the invariants.
     pub(super) fn cut(&mut self, pattern: &Pattern, parts: &[Part], body: &Expr, writes: &Writes) {
+        if self.is_sketch() {
+            return self.sketch_round(pattern, parts, body);
+        }
         if !self.may_cut() || writes.jumps() {
             give_up("`keeps invariants` at the start, within another loop, or with `return` or `break`");
         }

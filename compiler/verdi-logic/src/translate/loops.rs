@@ -147,7 +147,8 @@ struct Assigned {
 struct Rounds {
     /// Those that run, with their keys as elements.
     keys: Part,
-    /// For everything that is assigned: its values at their start and at their end.
+    /// For everything that is assigned: its values at their start and at their end. The trace comes last, if
+    /// the text of the loop has an output.
     values: Vec<(Value, Value)>,
     /// Those that return, with their results as elements.
     returning: Part,
@@ -258,6 +259,7 @@ impl Translator<'_> {
         let returns = if writes.returns { returns.term() } else { Term::FALSE };
         let breaks = self.unknown_break(writes);
         let stops = breaks.as_ref().map_or(returns, |it| returns | it.happens);
+        let trace = self.world.trace.clone();
         let mut rounds = Vec::new();
         for part in parts.iter().map(Part::opened) {
             let part = part.only_if(self.bind(pattern, &part.element));
@@ -277,6 +279,14 @@ impl Translator<'_> {
             self.stored(it.slot).into_iter().for_each(|stored| stored.clone_from(&after));
             changed.extend(is_changed.then_some((it, after)));
         }
+
+        // The trace is treated like an assigned variable: each round began with any trace, so if no round has
+        // changed it, neither has the loop. Otherwise only the `keeps` describe it.
+        self.world.trace = trace;
+        if rounds.iter().filter_map(|it| it.values.get(assigned.len())).any(|(start, end)| start != end) {
+            self.forget_trace();
+        }
+
         if let Some((keeps, collection, _)) = kept {
             self.frame.locals[keeps.progress.as_u32() as usize] = Some(whole_progress(collection));
             let slots: Vec<Slot> = changed.iter().map(|it| it.0.slot).collect();
@@ -288,7 +298,7 @@ impl Translator<'_> {
                 .into_iter()
                 .for_each(|kept| *kept = Value::select(path, &Value::select(stops, after, kept), &it.before));
         }
-        self.forget_world(writes);
+        self.forget_packets(writes);
         if let (Some(_), true) = (kept, writes.jumps()) {
             // The round that returns or breaks leaves the last values.
             let last = |it: &Rounds| Part {
@@ -296,8 +306,7 @@ impl Translator<'_> {
                 guard: it.returning.guard | it.breaks,
                 ..it.returning.clone()
             };
-            let now =
-                Value::tuple(Vec::from_iter(assigned.iter().filter_map(|it| self.stored(it.slot).cloned())));
+            let now = Value::tuple(self.loop_values(&assigned, writes));
             self.known
                 .facts
                 .push((self.path & stops).implies(contains(&Vec::from_iter(rounds.iter().map(last)), &now)));
@@ -352,21 +361,14 @@ impl Translator<'_> {
                 this.frame.locals[keeps.progress.as_u32() as usize] = Some(before.clone());
                 this.assume_conditions(&keeps.conditions, &Vec::from_iter(assigned.iter().map(|it| it.slot)));
             }
-            let values = |this: &mut Self| {
-                Vec::from_iter(
-                    assigned
-                        .iter()
-                        .map(|it| this.stored(it.slot).cloned().unwrap_or_else(|| it.before.clone())),
-                )
-            };
-            let starts = values(this);
+            let starts = this.loop_values(assigned, writes);
             let outer = this.changing.replace(assigned.iter().map(|it| it.slot).collect());
             this.expr(body);
             this.changing = outer;
             if let Some((keeps, [_, after])) = kept {
                 this.demand_kept(keeps, after, ", after a round of the loop");
             }
-            (runs, starts.into_iter().zip(values(this)).collect())
+            (runs, starts.into_iter().zip(this.loop_values(assigned, writes)).collect())
         });
         let of = |guard, element| Part { variables: part.variables.clone(), guard, element };
         let returning = of(self.frame.returned, self.frame.result.take().unwrap_or_else(Value::unit));
@@ -374,6 +376,13 @@ impl Translator<'_> {
         (self.frame.returned, self.frame.result) = outer;
         self.frame.left = left_before;
         Rounds { keys: of(runs, key), values, returning, breaks, facts: self.known.facts.split_off(facts) }
+    }
+
+    /// The current values of what a loop may change, in the order of [`Rounds::values`].
+    fn loop_values(&mut self, assigned: &[Assigned], writes: &Writes) -> Vec<Value> {
+        let trace = writes.outputs.then(|| self.world.trace.clone());
+        let value = |it: &Assigned| self.stored(it.slot).cloned().unwrap_or_else(|| it.before.clone());
+        assigned.iter().map(value).chain(trace).collect()
     }
 
     /// Does not run some code. Afterwards, nothing is known of what it may change.
@@ -406,6 +415,16 @@ impl Translator<'_> {
         if writes.outputs {
             self.world.trace = self.unknown(&self.trace_type(), "trace");
         }
+        self.forget_packets(writes);
+    }
+
+    /// Makes the trace unknown if the current code runs.
+    pub(super) fn forget_trace(&mut self) {
+        let unknown = self.unknown(&self.trace_type(), "trace");
+        self.world.trace = Value::select(self.path, &unknown, &self.world.trace);
+    }
+
+    fn forget_packets(&mut self, writes: &Writes) {
         if writes.packets {
             self.world.packets = self.any_packets();
         }

@@ -8,9 +8,12 @@ use super::{Notes, Running, Translator, World};
 use crate::logic::{Term, all, give_up};
 use crate::value::{Case, Part, Type, Value};
 use verdi_hir::hir::{
-    Code, Durability, Event, EventClass, Expr, ExprKind, Fire, FiredEvent, Handler, Kind, KindId, Rule,
+    Arm, Code, Durability, Event, EventClass, Expr, ExprKind, Fire, FiredEvent, Handler, Kind, KindId, Rule,
     SubjectTy, Ty,
 };
+
+/// The most places of a timer that each get a case. Every case translates the conditions of all of them.
+const PLACE_CASES_MAX: usize = 32;
 
 /// Some of the ways to reach a world.
 pub(crate) struct Step {
@@ -146,7 +149,7 @@ impl<'p> Translator<'p> {
             self.notify_monitors();
             steps.extend(self.steps_so_far("after time passes"));
         }
-        steps
+        if self.is_sketch() { self.sketched(steps, before) } else { steps }
     }
 
     /// Leaves the cases in which a formula is false to another run. The path is true, unless this case is impossible.
@@ -268,6 +271,33 @@ impl<'p> Translator<'p> {
         let case = &value.cases()[self.cases.choose(value.cases().len())];
         self.assume(case.when);
         run(self, case);
+    }
+
+    /// Whether a `match` runs anyway, and continues a thread from one of several places. As one step, all
+    /// these continuations would be in each formula about threads.
+    pub(super) fn ends_any_wait(&self, whole: &Expr, value: &Expr, arms: &[Arm]) -> bool {
+        let wait = self.problem.system.written.as_ref().map(|it| it.wait);
+        let is_of_wait = matches!(value.ty, Ty::Data(id, _) if Some(id) == wait);
+        let runs_anyway = self.is_in_rule && self.path == Term::TRUE && self.scope.is_empty();
+        is_of_wait
+            && runs_anyway
+            && whole.ty == Ty::Tuple(Vec::new())
+            && (3..=PLACE_CASES_MAX + 1).contains(&arms.len())
+            && self.proof().is_none()
+            && !self.has_subject()
+    }
+
+    /// Runs a `match` without a value so that each arm is a case of the rule. A `match` is exhaustive, so the
+    /// cases together have all its runs.
+    pub(super) fn in_each_arm(&mut self, value: &Expr, arms: &[Arm]) -> Value {
+        let value = self.expr(value);
+        let chosen = self.cases.choose(arms.len());
+        for (at, arm) in arms[..=chosen].iter().enumerate() {
+            let fits = self.bind(&arm.pattern, &value);
+            self.assume(if at == chosen { fits } else { !fits });
+        }
+        self.expr(&arms[chosen].body);
+        Value::unit()
     }
 
     fn at_node(&mut self, node: &Value, caller: &Value, run: &dyn Fn(&mut Self, &'p Kind)) {

@@ -5,7 +5,7 @@ use super::{Translator, World};
 use crate::logic::{Sort, Term, all, any, forall};
 use crate::transformer::repeats_packets;
 use crate::value::{Case, Part, Value, size};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::FieldRole;
 use verdi_hir::hir::{KindId, Quorum, ThreadOrigin, Ty, WaitFor, WaitPlace, WaitPlaces};
 
@@ -40,6 +40,12 @@ struct Token {
     asker: Value,
     server: Value,
     ticket: Term,
+    /// The arguments of the call that it still has, by their positions.
+    arguments: BTreeMap<usize, Value>,
+}
+
+fn each_token(tokens: &[Token], holds: impl Fn(&Token) -> Term) -> Term {
+    all(tokens.iter().map(|it| forall(&it.variables, it.exists.implies(holds(it)))))
 }
 
 fn ticket(number: Term) -> Value {
@@ -61,7 +67,8 @@ impl Translator<'_> {
         self.problem.system.written.as_deref().filter(|_| !self.has_subject()).map(|it| &it.places)
     }
 
-    /// In three stages, of which each may need the earlier ones: those of each kind, who calls whom, and those of each call.
+    /// In four stages, of which each may need the earlier ones: those of each kind, who calls whom, those of
+    /// each call, and what ties the tokens of each call to their threads.
     pub(crate) fn facts_of_waits(&self, world: &World) -> Vec<Vec<Vec<Term>>> {
         let Some(places) = self.wait_places() else { return Vec::new() };
         let facts = Facts { translator: self, places, world };
@@ -70,7 +77,11 @@ impl Translator<'_> {
         vec![
             of_kinds.collect(),
             vec![vec![facts.routes()]],
-            calls.into_iter().map(|call| facts.of_call(call)).collect(),
+            calls.iter().map(|call| facts.of_call(*call)).collect(),
+            calls
+                .iter()
+                .map(|call| [facts.are_awaited(*call), facts.keep_arguments(*call)].concat())
+                .collect(),
         ]
     }
 
@@ -212,7 +223,7 @@ impl Facts<'_> {
     fn has_asked_server(&self, thread: &Thread, place: &WaitPlace) -> Option<Term> {
         let (WaitFor::Answer(call), at) = (place.until, thread.at(place)?) else { return None };
         let server = self.translator.problem.system.members.calls[call as usize].kind;
-        Some(at.when.implies(is_of(at.fields.last()?, server)))
+        Some(at.when.implies(is_of(&at.fields[place.variables.last()?.field], server)))
     }
 
     /// Whom a thread has asked, and how many answers it needs.
@@ -221,7 +232,7 @@ impl Facts<'_> {
             return Vec::new();
         };
         let server = self.translator.problem.system.members.calls[call as usize].kind;
-        let Some(Case { when, fields, .. }) = thread.at(place) else { return vec![Term::TRUE; 2] };
+        let Some(Case { when, fields, .. }) = thread.at(place) else { return vec![Term::TRUE; 3] };
         let (asked, answers, needed) = (fields[at - 1].table(), fields[at].table(), fields[at + 1].term());
         let is_server = |node: &Value| is_of(node, server);
         let each = |parts: Vec<Part>, holds: &dyn Fn(&Value) -> Term| {
@@ -237,7 +248,11 @@ impl Facts<'_> {
             Quorum::All => (size(&asked.keys()) + size(&answers.keys())).at_most(needed),
             Quorum::Count => Term::TRUE,
         };
-        vec![thread.always(when.implies(are_apart)), thread.always(when.implies(is_enough))]
+        let needs_whole_kind = match quorum {
+            Quorum::All => self.translator.nodes(server).len().at_most(needed),
+            Quorum::Majority | Quorum::Count => Term::TRUE,
+        };
+        [are_apart, is_enough, needs_whole_kind].map(|it| thread.always(when.implies(it))).into()
     }
 
     /// With fresh variables, and always in the same order.
@@ -246,23 +261,30 @@ impl Facts<'_> {
             (self.translator.problem.system.members.first_request() + 2 * call, Vec::new());
         for Part { variables, guard, element } in self.world.packets.iter().map(Part::opened) {
             let [source, destination, body] = [0, 1, 2].map(|at| element.field(at));
-            let mut add = |exists: Term, [asker, server]: [&Value; 2], ticket: &Value| {
-                let (asker, server, ticket) = (asker.clone(), server.clone(), ticket.field(0).term());
-                tokens.push(Token {
-                    variables: variables.clone(),
-                    exists: guard & exists,
-                    asker,
-                    server,
-                    ticket,
-                });
-            };
+            let mut add =
+                |exists: Term, [asker, server]: [&Value; 2], ticket: &Value, arguments: &[Value]| {
+                    let (asker, server, ticket) = (asker.clone(), server.clone(), ticket.field(0).term());
+                    tokens.push(Token {
+                        variables: variables.clone(),
+                        exists: guard & exists,
+                        asker,
+                        server,
+                        ticket,
+                        arguments: arguments.iter().cloned().enumerate().collect(),
+                    });
+                };
             if let Some(Case { when, fields, .. }) = body.case(request)
                 && let Some(given) = fields[fields.len() - 1].case(1)
             {
-                add(*when & given.when, [&source, &destination], &given.fields[0]);
+                add(
+                    *when & given.when,
+                    [&source, &destination],
+                    &given.fields[0],
+                    &fields[..fields.len() - 1],
+                );
             }
             if let Some(Case { when, fields, .. }) = body.case(request + 1) {
-                add(*when, [&destination, &source], &fields[fields.len() - 1]);
+                add(*when, [&destination, &source], &fields[fields.len() - 1], &[]);
             }
         }
         let owing = |place: &WaitPlace| {
@@ -272,7 +294,13 @@ impl Facts<'_> {
             // The first variable of a call is the node that has made it.
             let (asker, ticket) = (at.fields[0].clone(), reply.fields[0].field(1).field(0).term());
             let exists = thread.exists & at.when & reply.when;
-            Some(Token { variables: thread.variables, exists, asker, server: thread.node, ticket })
+            let parameters = &self.translator.problem.system.members.calls[call as usize].request.fields;
+            let arguments = parameters.iter().enumerate().filter_map(|(position, (name, ty))| {
+                let kept = place.variables.iter().find(|it| it.name == *name && it.ty == *ty)?;
+                Some((position, at.fields[kept.field].clone()))
+            });
+            let arguments: BTreeMap<usize, Value> = arguments.collect();
+            Some(Token { variables: thread.variables, exists, asker, server: thread.node, ticket, arguments })
         };
         tokens.extend(
             self.places.0.iter().filter(|it| it.origin == ThreadOrigin::Call(call)).filter_map(owing),
@@ -282,12 +310,9 @@ impl Facts<'_> {
 
     fn of_call(&self, call: u32) -> Vec<Term> {
         let (problem, tokens) = (self.translator.problem, self.tokens(call));
-        let each = |holds: &dyn Fn(&Token) -> Term| {
-            all(tokens.iter().map(|it| forall(&it.variables, it.exists.implies(holds(it)))))
-        };
-        let mut facts = vec![each(&|it| self.is_given(&it.asker, it.ticket))];
+        let mut facts = vec![each_token(&tokens, |it| self.is_given(&it.asker, it.ticket))];
         if problem.system.members.kinds[problem.system.members.calls[call as usize].kind].count.is_some() {
-            facts.push(each(&|it| self.is_for_asked(it, call)));
+            facts.push(each_token(&tokens, |it| self.is_for_asked(it, call)));
         }
         if !problem.network.rules.iter().any(repeats_packets) {
             let others = self.tokens(call);
@@ -299,14 +324,81 @@ impl Facts<'_> {
 
     /// That a token is at the one node that its thread has asked, if that still waits.
     fn is_for_asked(&self, token: &Token, call: u32) -> Term {
-        let of_node = |node: &Case| {
-            let (has, wait) = self.waits(node)?.table().entry(&ticket(token.ticket));
+        let places = self.places.0.iter().filter(|it| it.until == WaitFor::Answer(call));
+        all(places.filter_map(|place| {
+            let at = self.asker_at(token, place)?;
+            Some(at.when.implies(at.fields[place.variables.last()?.field].equals(&token.server)))
+        }))
+    }
+
+    /// When the thread that has asked for a token waits at a place, and what it keeps there.
+    fn asker_at(&self, token: &Token, place: &WaitPlace) -> Option<Case> {
+        let node = token.asker.case(place.kind.as_u32())?;
+        let (has, wait) = self.waits(node)?.table().entry(&ticket(token.ticket));
+        let at = wait.case(place.ctor)?;
+        Some(Case { when: node.when & has & at.when, ..at.clone() })
+    }
+
+    /// That each request of a call has a ticket, and so is a token.
+    fn have_tickets(&self, call: u32) -> Term {
+        let request = self.translator.problem.system.members.first_request() + 2 * call;
+        all(self.world.packets.iter().map(Part::opened).filter_map(|packet| {
+            let body = packet.element.field(2);
+            let request = body.case(request)?;
+            let has_ticket = request.fields.last()?.case(1).map_or(Term::FALSE, |it| it.when);
+            Some(forall(&packet.variables, (packet.guard & request.when).implies(has_ticket)))
+        }))
+    }
+
+    /// For each kind that makes a call: that a thread waits for each of its tokens. This is false if a
+    /// timeout, a crash, a quorum or a repeated packet can end the wait first.
+    fn are_awaited(&self, call: u32) -> Vec<Term> {
+        let problem = self.translator.problem;
+        if problem.network.rules.iter().any(repeats_packets) {
+            return Vec::new();
+        }
+
+        let tokens = self.tokens(call);
+        let mut facts = vec![self.have_tickets(call)];
+        for kind in problem.system.members.kinds.keys() {
             let places =
-                self.places.of(KindId::from_u32(node.tag)).filter(|it| it.1.until == WaitFor::Answer(call));
-            let is_asked = |at: &Case| at.when.implies(at.fields[at.fields.len() - 1].equals(&token.server));
-            Some((node.when & has).implies(all(places.filter_map(|it| wait.case(it.1.ctor)).map(is_asked))))
-        };
-        all(token.asker.cases().iter().filter_map(of_node))
+                Vec::from_iter(self.places.of(kind).map(|it| it.1).filter(|it| it.call() == Some(call)));
+            if places.is_empty() || places.iter().any(|it| it.answers.is_some()) {
+                continue;
+            }
+            facts.push(each_token(&tokens, |token| {
+                let askers = places.iter().filter_map(|place| self.asker_at(token, place));
+                is_of(&token.asker, kind).implies(any(askers.map(|it| it.when)))
+            }));
+        }
+        facts
+    }
+
+    /// If the handler of a call waits: that an argument equals a variable of the thread that has asked, for
+    /// each pair of the same type. No invariant can say this, because none can tell whom a handler serves.
+    fn keep_arguments(&self, call: u32) -> Vec<Term> {
+        if self.places.0.iter().all(|it| it.origin != ThreadOrigin::Call(call)) {
+            return Vec::new();
+        }
+
+        let tokens = self.tokens(call);
+        let parameters = &self.translator.problem.system.members.calls[call as usize].request.fields;
+        let mut facts = Vec::new();
+        for place in self.places.0.iter().filter(|it| it.call() == Some(call)) {
+            for (position, (_, ty)) in parameters.iter().enumerate() {
+                for kept in place.variables.iter().filter(|it| it.ty == *ty) {
+                    facts.push(each_token(&tokens, |token| {
+                        match (self.asker_at(token, place), token.arguments.get(&position)) {
+                            (Some(at), Some(argument)) => {
+                                at.when.implies(at.fields[kept.field].equals(argument))
+                            }
+                            _ => Term::TRUE,
+                        }
+                    }));
+                }
+            }
+        }
+        facts
     }
 }
 

@@ -153,7 +153,8 @@ impl<'e> Encoding<'e> {
                 )
             }
             (Type::Data(constructors), Known::Data(tag, fields)) => {
-                let types = constructors.get(tag).filter(|it| it.len() == fields.len())?;
+                // The last fields of a wait may be ghost variables, which are not compared.
+                let types = constructors.get(tag).filter(|it| it.len() >= fields.len())?;
                 Known::data(
                     *tag,
                     fields.iter().zip(types).map(|(it, ty)| self.value(it, ty)).collect::<Option<_>>()?,

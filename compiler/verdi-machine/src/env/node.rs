@@ -1,7 +1,7 @@
 use crate::machine::chooser::{CachedLists, Chooser};
 use crate::{Effect, Env, NodeState};
 use std::sync::Arc;
-use verdi_core::{FieldId, Value};
+use verdi_core::{FieldId, Value, VarId};
 
 /// The environment of a handler. The state of the node is copied at the first write if it is shared.
 pub(crate) struct NodeEnv<'a, 'c> {
@@ -12,16 +12,30 @@ pub(crate) struct NodeEnv<'a, 'c> {
     effects: Vec<Effect>,
     chooser: &'a mut Chooser<'c>,
     lists: Option<CachedLists<'a>>,
+    vars: Option<GhostVars<'a>>,
+}
+
+/// The variables of the network in a handler. Only the ghost code of a proof reads and writes them there,
+/// in the runs that propose invariants.
+pub(crate) struct GhostVars<'a> {
+    pub(crate) before: &'a [Value],
+    /// All variables, once one of them was written.
+    pub(crate) written: &'a mut Option<Vec<Value>>,
 }
 
 impl<'a, 'c> NodeEnv<'a, 'c> {
     pub(crate) fn new(node: u32, caller: u32, state: Arc<NodeState>, chooser: &'a mut Chooser<'c>) -> Self {
-        Self { node, caller, state, effects: Vec::new(), chooser, lists: None }
+        Self { node, caller, state, effects: Vec::new(), chooser, lists: None, vars: None }
     }
 
     /// Lets the handler use the lists that earlier runs of its event have chosen from.
     pub(crate) fn with_lists(self, lists: Option<CachedLists<'a>>) -> Self {
         Self { lists, ..self }
+    }
+
+    /// Lets ghost code use the variables of the network.
+    pub(crate) fn with_vars(self, vars: GhostVars<'a>) -> Self {
+        Self { vars: Some(vars), ..self }
     }
 
     /// The state and the effects of the handler.
@@ -70,6 +84,16 @@ impl Env for NodeEnv<'_, '_> {
 
     fn store_field(&mut self, field: FieldId, value: Value) {
         Arc::make_mut(&mut self.state).fields[field.as_u32() as usize] = value;
+    }
+
+    fn var(&self, var: VarId) -> Value {
+        let vars = self.vars.as_ref().expect("ghost code runs only in handlers");
+        vars.written.as_deref().unwrap_or(vars.before)[var.as_u32() as usize].clone()
+    }
+
+    fn store_var(&mut self, var: VarId, value: Value) {
+        let GhostVars { before, written } = self.vars.as_mut().expect("ghost code runs only in handlers");
+        written.get_or_insert_with(|| before.to_vec())[var.as_u32() as usize] = value;
     }
 
     fn effect(&mut self, effect: Effect) {

@@ -41,11 +41,15 @@ impl<'a, 'c> RuleEnv<'a, 'c> {
 
     /// Stores the written variables in the world. Returns the packets that the rule moved and the events at
     /// nodes.
-    pub(crate) fn finish(self) -> (Vec<PacketMove>, Vec<NodeEvent>) {
-        if let Some(vars) = self.written {
+    pub(crate) fn finish(mut self) -> (Vec<PacketMove>, Vec<NodeEvent>) {
+        self.store_written();
+        (self.moved, self.ran)
+    }
+
+    fn store_written(&mut self) {
+        if let Some(vars) = self.written.take() {
             self.world.vars = self.machine.tables.interner.vars(vars);
         }
-        (self.moved, self.ran)
     }
 
     fn read_packets(&self, packets: List) -> Value {
@@ -83,6 +87,8 @@ impl<'a, 'c> RuleEnv<'a, 'c> {
     }
 
     fn run_event(&mut self, node: u32, event: Event) -> Result<(), Fault> {
+        // The ghost code of a proof may write variables, too.
+        self.store_written();
         match self.machine.run_event(self.world, node, event.clone(), self.chooser) {
             Ok(ran) => self.ran.push(ran),
             Err(fault) => {

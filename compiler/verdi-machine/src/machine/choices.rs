@@ -21,11 +21,40 @@ impl Machine {
         self.choices_where(world, rules, is_wanted).enabled
     }
 
+    /// The firings that the network allows in a world. No handler is tried, so a random run can pick one, and
+    /// pay only for its [completions](Self::completions).
+    pub fn allowed_firings(&self, world: &World) -> Vec<Choice> {
+        let rules = self.program().network.rules.keys();
+        self.draw_firings(world, rules, |firing, choices| choices.enabled.push(firing)).enabled
+    }
+
+    /// The enabled choices of an [allowed firing](Self::allowed_firings). There are none if its handler
+    /// refuses the event.
+    pub fn completions(&self, world: &World, firing: Choice) -> Vec<Choice> {
+        let mut choices = Choices::default();
+        self.add_completions(world, firing, &mut choices);
+        choices.enabled
+    }
+
     fn choices_where(
         &self,
         world: &World,
         rules: impl Iterator<Item = RuleId>,
         is_wanted: &dyn Fn(&[Value]) -> bool,
+    ) -> Choices {
+        self.draw_firings(world, rules, |firing, choices| {
+            if is_wanted(&firing.args) {
+                self.add_completions(world, firing, choices);
+            }
+        })
+    }
+
+    /// Calls `add` with each firing of some rules whose guard holds.
+    fn draw_firings(
+        &self,
+        world: &World,
+        rules: impl Iterator<Item = RuleId>,
+        add: impl Fn(Choice, &mut Choices),
     ) -> Choices {
         let mut choices = Choices::default();
         let is_start = |id: &RuleId| self.program().start == Some(*id);
@@ -35,24 +64,28 @@ impl Machine {
             let drawn =
                 draw(&self.program().network.rules[id], &[], &|func, args| self.evaluate(world, func, args));
             choices.faults.extend(drawn.faults.into_iter().map(|fault| (id, fault)));
-            for args in drawn.enabled.into_iter().filter(|args| is_wanted(args)) {
-                let firing = Choice { rule: id, args };
-                if self.program().passes_time(id) || !self.tables.chooses && !is_start(&id) {
-                    self.enabled(world, firing, &mut choices);
-                    continue;
-                }
-                if self.overtakes(world, &firing) {
-                    continue;
-                }
-                match self.variants(world, &firing) {
-                    Ok(all) => all.into_iter().for_each(|choice| self.enabled(world, choice, &mut choices)),
-                    Err(fault) => choices.faults.push((id, fault)),
-                }
+            for args in drawn.enabled {
+                add(Choice { rule: id, args }, &mut choices);
             }
         }
         choices.held_back.sort_unstable();
         choices.held_back.dedup();
         choices
+    }
+
+    /// Adds a firing with each sequence of values that its handler can choose.
+    fn add_completions(&self, world: &World, firing: Choice, choices: &mut Choices) {
+        let id = firing.rule;
+        if self.program().passes_time(id) || !self.tables.chooses && self.program().start != Some(id) {
+            return self.enabled(world, firing, choices);
+        }
+        if self.overtakes(world, &firing) {
+            return;
+        }
+        match self.variants(world, &firing) {
+            Ok(all) => all.into_iter().for_each(|choice| self.enabled(world, choice, choices)),
+            Err(fault) => choices.faults.push((id, fault)),
+        }
     }
 
     /// The firings that the network allows, but whose handler refuses the event or has nothing to choose from.

@@ -3,7 +3,7 @@
 use super::Machine;
 use super::chooser::Chooser;
 use crate::Env;
-use crate::env::NodeEnv;
+use crate::env::{GhostVars, NodeEnv};
 use crate::{Effect, Event, Fault, NodeEvent, NodeState, World};
 use std::sync::Arc;
 use verdi_core::{Durability, FieldId, FieldRole, FuncId, Kind, Program, Value};
@@ -46,7 +46,14 @@ impl Machine {
         let (slot, fresh) = (&mut world.nodes[node as usize], &self.tables.initial_states[node as usize]);
         let before = Arc::as_ptr(&slot.value);
         let state = std::mem::replace(&mut slot.value, Arc::clone(fresh));
-        let Reaction { state, effects, handler } = self.react(node, &event, state, chooser)?;
+
+        let mut written = None;
+        let vars = GhostVars { before: &world.vars.value, written: &mut written };
+        let Reaction { state, effects, handler } = self.react_with(node, &event, state, vars, chooser)?;
+        if let Some(vars) = written {
+            world.vars = self.tables.interner.vars(vars);
+        }
+
         // An interned state is shared with the interner, so it is never changed in place.
         if std::ptr::eq(before, Arc::as_ptr(&state)) {
             slot.value = state;
@@ -75,7 +82,19 @@ impl Machine {
         state: Arc<NodeState>,
         chooser: &mut Chooser<'_>,
     ) -> Result<Reaction, Fault> {
-        let reaction = self.run_handler(node, event, state, chooser);
+        let vars = GhostVars { before: &self.tables.initial_vars, written: &mut None };
+        self.react_with(node, event, state, vars, chooser)
+    }
+
+    fn react_with(
+        &self,
+        node: u32,
+        event: &Event,
+        state: Arc<NodeState>,
+        vars: GhostVars<'_>,
+        chooser: &mut Chooser<'_>,
+    ) -> Result<Reaction, Fault> {
+        let reaction = self.run_handler(node, event, state, vars, chooser);
         if event.is_forced() {
             chooser.force();
         }
@@ -87,6 +106,7 @@ impl Machine {
         node: u32,
         event: &Event,
         mut state: Arc<NodeState>,
+        vars: GhostVars<'_>,
         chooser: &mut Chooser<'_>,
     ) -> Result<Reaction, Fault> {
         let kind = self.program().kind_of(node);
@@ -94,7 +114,7 @@ impl Machine {
         let lists = self.list_cache.of_event(node, event, &state, chooser);
         self.before_handler(node, event, &mut state)?;
         let (func, args) = handler(kind, event);
-        let mut env = NodeEnv::new(node, caller, state, chooser).with_lists(lists);
+        let mut env = NodeEnv::new(node, caller, state, chooser).with_lists(lists).with_vars(vars);
         if self.tables.chooses {
             for id in self.fields_chosen_at(node, event) {
                 let value = super::result(self.engine(), kind.fields[id].init, &[], &mut env)?;

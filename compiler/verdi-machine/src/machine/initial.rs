@@ -10,7 +10,7 @@ use std::sync::Arc;
 use verdi_core::{Micros, Prefix, Program, TyId, Value};
 
 impl Tables {
-    /// Computes the initial states and the inputs of all nodes.
+    /// Computes the initial states and the inputs of all nodes, and the initial variables.
     pub(super) fn prepare(&mut self, engine: &dyn Engine) -> Result<(), Fault> {
         let program = engine.program();
         for node in 0..program.nodes.len() as u32 {
@@ -27,6 +27,10 @@ impl Tables {
             .map(|it| it.fields()[0].as_caller().saturating_add(1))
             .max()
             .unwrap_or(0);
+
+        for var in program.network.vars.values() {
+            self.initial_vars.push(pure(engine, var.init)?);
+        }
         Ok(())
     }
 }
@@ -225,11 +229,10 @@ impl Machine {
             return Err(fault.clone());
         }
         let (network, interner) = (&self.program().network, &self.tables.interner);
-        let vars = network.vars.values().map(|var| pure(&self.engine, var.init)).collect::<Result<_, _>>()?;
         Ok(World {
             nodes: self.tables.initial_states.iter().map(|state| interner.state(Arc::clone(state))).collect(),
             packets: Packets::new(network.packets),
-            vars: interner.vars(vars),
+            vars: interner.vars(self.tables.initial_vars.clone()),
             remaining: self.tables.bounds.initial.clone().into(),
             trace: Interned { id: 0, value: Arc::default() },
             observers: interner.observers(self.initial_observers()),

@@ -63,7 +63,13 @@ pub(super) fn lowered(subject: Subject<'_>, example: &Example, conditions: Vec<C
         proves: Vec::new(),
         claims: claims.map(|kind| hir::Claim { span, kind }).collect(),
     };
-    Some(lower_timed(program, &check, subject.time, lower::Options::default())?.program)
+
+    let without = system.members.proof.iter().flat_map(|proof| &proof.without);
+    let without = without.map(|at| system.members.inputs[*at as usize].name.clone()).collect();
+    Some(
+        lower_timed(program, &check, subject.time, lower::Options { without, ..lower::Options::default() })?
+            .program,
+    )
 }
 
 /// The text of an argument. The instance has it as a constant, whose type has the names of constructors.

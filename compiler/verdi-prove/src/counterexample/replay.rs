@@ -44,7 +44,9 @@ impl Claim<'_> {
         let parts: Vec<Code> =
             conjuncts(&goal.body).into_iter().map(|body| Code { body, ..goal.clone() }).collect();
         let (first_part, part_count) = (self.declared.len(), parts.len());
-        let conditions = self.declared.iter().map(|it| it.code.clone()).chain(parts).collect();
+        let mut conditions = Vec::from_iter(self.declared.iter().map(|it| it.code.clone()).chain(parts));
+        conditions.extend(self.subject.with_problem(|problem| problem.node_invariants()));
+        let of_nodes = first_part + part_count..conditions.len();
         let machine = Machine::without_keys(Interp::new(lowered(self.subject, example, conditions)?));
         let (program, initial) = (machine.program(), machine.initial().ok()?);
         let unit_us = self.subject.time.unit_us;
@@ -55,7 +57,14 @@ impl Claim<'_> {
                 let states = states.chain([sample.vars.clone()]).collect();
                 let trace = if program.keeps_trace { example.trace.clone() } else { Vec::new() };
                 let draft = Draft { states, lists: [sample.packets.clone(), trace], unit_us };
-                let draft = self.simplified(&machine, self.in_order(&machine, draft)?, &firsts);
+                let draft = self.in_order(&machine, draft)?;
+
+                // A simpler world keeps the invariants of library nodes that the example has.
+                let world = draft.world(&machine)?;
+                let mut assumed = self.assumed.to_vec();
+                assumed.extend(of_nodes.filter(|at| machine.holds(property(*at), &world) == Ok(true)));
+                let draft = Claim { assumed: &assumed, ..*self }.simplified(&machine, draft, &firsts);
+
                 let (before, choice) = self.breaking_step(&machine, &draft)?;
                 let step = machine.step(&before, &choice);
                 (before, Some(step))

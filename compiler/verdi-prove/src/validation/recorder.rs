@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use verdi_core::{FuncId, FunctionRole, Program, Span, StmtKind, Value};
+use verdi_core::{Ambient, FieldId, FuncId, FunctionRole, Program, Rvalue, Span, StmtKind, Value};
 use verdi_interp::{Interp, Tracer};
 use verdi_machine::{Engine, Env, Fault};
 
@@ -25,10 +25,30 @@ pub(super) struct Log {
     pub(super) effects: Vec<Value>,
 }
 
+/// What a statement means to the search for a branch.
+#[derive(Clone, Copy)]
+enum Role {
+    Branches,
+    Reads(FieldId),
+    Other,
+}
+
+impl Role {
+    fn of(stmt: &StmtKind) -> Self {
+        match stmt {
+            StmtKind::If(..) | StmtKind::For { .. } => Self::Branches,
+            StmtKind::Assign(_, Rvalue::Read(Ambient::Field(field))) => Self::Reads(*field),
+            _ => Self::Other,
+        }
+    }
+}
+
 pub(super) struct Recorder {
     interp: Interp,
     /// For each function the position of its first statement, and last the number of all.
     firsts: Vec<usize>,
+    /// The role of each statement, by its position.
+    roles: Vec<Role>,
     /// The functions that run the handlers of the subject.
     of_subject: BTreeSet<FuncId>,
     log: Mutex<Log>,
@@ -37,12 +57,20 @@ pub(super) struct Recorder {
 impl Recorder {
     pub(super) fn new(program: Program) -> Self {
         let mut firsts = vec![0];
+        let mut roles = Vec::new();
         for function in program.functions.values() {
-            firsts.push(firsts[firsts.len() - 1] + function.body.walk().count());
+            roles.extend(function.body.walk().map(|stmt| Role::of(&stmt.kind)));
+            firsts.push(roles.len());
         }
         let of_subject =
             program.functions.iter().filter(|it| it.1.role == FunctionRole::SubjectHandlers).map(|it| it.0);
-        Self { of_subject: of_subject.collect(), firsts, interp: Interp::new(program), log: Mutex::default() }
+        Self {
+            of_subject: of_subject.collect(),
+            firsts,
+            roles,
+            interp: Interp::new(program),
+            log: Mutex::default(),
+        }
     }
 
     fn log(&self) -> MutexGuard<'_, Log> {
@@ -56,7 +84,17 @@ impl Recorder {
 
     /// The number of all [edges](Log::edges).
     pub(super) fn edges(&self) -> usize {
-        2 * self.firsts[self.firsts.len() - 1]
+        2 * self.roles.len()
+    }
+
+    /// The other way that the statement of an edge can go, if it is a branch or a loop.
+    pub(super) fn other_edge(&self, edge: usize) -> Option<usize> {
+        matches!(self.roles[edge / 2], Role::Branches).then_some(edge ^ 1)
+    }
+
+    /// The field of its own node that the statement of an edge reads.
+    pub(super) fn field_read_at(&self, edge: usize) -> Option<FieldId> {
+        if let Role::Reads(field) = self.roles[edge / 2] { Some(field) } else { None }
     }
 
     /// The statements of some functions, and of those that they call.

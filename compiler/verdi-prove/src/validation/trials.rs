@@ -2,7 +2,9 @@
 //!
 //! The interpreter is much faster than a comparison. So most steps are only taken, and a step is compared if
 //! it goes a way that few have gone. Its worlds are then kept and changed further, as a fuzzer that is guided
-//! by coverage does with its inputs.
+//! by coverage does with its inputs. The branches that remain get a directed search (`near_misses`).
+
+mod near_misses;
 
 use super::instance::SmallInstance;
 use super::recorder::{Log, Site};
@@ -10,6 +12,7 @@ use super::worlds::Draft;
 use super::{Branches, Invalid};
 use crate::Work;
 use crate::instance::{is_of_limit, next};
+use near_misses::NearMisses;
 use std::collections::BTreeSet;
 use verdi_core::{NodeId, Value, show};
 use verdi_logic::validation::{Answer, Comparison, Translated};
@@ -21,6 +24,9 @@ const REPEATS: u8 = 5;
 /// In the second instance, it is compared again so often. In later ones, it is only compared if it is still
 /// rare.
 const REPEATS_AGAIN: u8 = 1;
+
+/// A way is given up after so many comparisons that the solver could not decide.
+const UNDECIDED_MAX: u8 = 12;
 
 /// So many more steps are compared because their [shape](Trials::shape) is new.
 const SHAPES_MAX: usize = 64;
@@ -54,6 +60,8 @@ pub(super) struct History {
     /// For each [edge](Log::edges), and then for each value of each invariant: how often it was in a
     /// question.
     asked: Vec<u8>,
+    /// For each entry of `asked`: whether one of the questions was decided.
+    decided: Vec<bool>,
     shapes: BTreeSet<Vec<u32>>,
 }
 
@@ -61,13 +69,22 @@ impl History {
     fn add_instance(&mut self, edges: usize) {
         if self.asked.len() != edges {
             self.asked = vec![0; edges];
+            self.decided = vec![false; edges];
         }
         if self.instances == 1 {
             self.asked.iter_mut().for_each(|it| *it = (*it).min(REPEATS - REPEATS_AGAIN));
         }
         self.instances += 1;
     }
+
+    /// Whether an edge still needs a question that is decided.
+    fn is_open(&self, edge: usize) -> bool {
+        !self.decided[edge] && self.asked[edge] < UNDECIDED_MAX
+    }
 }
+
+/// A step, and the [edges](Log::edges) that it has taken.
+type TracedStep = (Step<World>, Vec<usize>);
 
 pub(super) struct Trials<'t> {
     instance: &'t SmallInstance<'t>,
@@ -80,6 +97,7 @@ pub(super) struct Trials<'t> {
     sites: Vec<Site>,
     /// The worlds that are changed to get new ones.
     corpus: Vec<Draft>,
+    near_misses: NearMisses,
     history: &'t mut History,
     /// For each of its edges: whether it was taken in this instance, and whether in something that was
     /// compared.
@@ -110,6 +128,7 @@ impl<'t> Trials<'t> {
             random,
             sites: instance.sites(),
             corpus: Vec::new(),
+            near_misses: NearMisses::default(),
             history,
             taken: vec![false; edges],
             compared: vec![false; edges],
@@ -137,6 +156,11 @@ impl<'t> Trials<'t> {
             self.try_world()?;
         }
         self.report(branches);
+
+        if branches.unvalidated().is_some_and(|missed| !missed.is_empty()) {
+            self.pursue_near_misses()?;
+            self.report(branches);
+        }
         Ok(())
     }
 
@@ -200,24 +224,29 @@ impl<'t> Trials<'t> {
             let mut choice = choices[next(self.random, choices.len())].clone();
             self.vary_input(&mut choice, &numbers);
             // Chance rarely makes an answer that fits a wait, but a run does.
-            if let Some(after) = self.try_step(&world, &choice)?.filter(|_| next(self.random, 2) == 0) {
+            let after = self.try_step(&world, &choice)?.and_then(|(step, _)| step.after.ok());
+            if let Some(after) = after.filter(|_| next(self.random, 2) == 0) {
                 (world, enabled) = (after, Vec::new());
             }
         }
         Ok(())
     }
 
-    /// Gives the input of a choice other fields. What a handler chooses may depend on them.
+    /// Gives the input of a choice other fields.
     fn vary_input(&mut self, choice: &mut Choice, numbers: &[i64]) {
-        let program = self.instance.program();
-        let binders = &program.network.rules[choice.rule].binders;
-        if let Some(at) = binders.iter().position(|it| it.ty == program.special.invocation)
-            && at + 1 == choice.args.len()
-            && let Some(other) =
-                self.instance.generator.invocation(choice.args[at].fields()[1].tag(), numbers, self.random)
+        if let Some((at, input)) = self.variable_input(choice)
+            && let Some(other) = self.instance.generator.invocation(input, numbers, self.random)
         {
             choice.args[at] = other;
         }
+    }
+
+    /// The position and the constructor of a choice's input, unless later arguments may depend on its fields.
+    fn variable_input(&self, choice: &Choice) -> Option<(usize, u32)> {
+        let program = self.instance.program();
+        let binders = &program.network.rules[choice.rule].binders;
+        let at = binders.iter().position(|it| it.ty == program.special.invocation)?;
+        (at + 1 == choice.args.len()).then(|| (at, choice.args[at].fields()[1].tag()))
     }
 
     fn try_invariants(&mut self, world: &World) -> Result<(), Invalid> {
@@ -253,8 +282,8 @@ impl<'t> Trials<'t> {
         self.note(&edges, answer, || "the packets that the `lift` gives in a world".to_owned(), world)
     }
 
-    /// Returns the world after the step, if there is one.
-    fn try_step(&mut self, world: &World, choice: &Choice) -> Result<Option<World>, Invalid> {
+    /// Returns `None` if the guard of the rule is false.
+    fn try_step(&mut self, world: &World, choice: &Choice) -> Result<Option<TracedStep>, Invalid> {
         let (machine, program) = (&self.instance.machine, self.instance.program());
         let (rule, drawn) = (&program.network.rules[choice.rule], choice.drawn(program));
         self.take_log();
@@ -268,7 +297,7 @@ impl<'t> Trials<'t> {
         }
         let (step, Log { edges, effects }) = (machine.step(world, choice), self.take_log());
         // Proofs say nothing of a step that faults.
-        let Ok(after) = &step.after else { return Ok(None) };
+        let Ok(after) = &step.after else { return Ok(Some((step, edges))) };
         self.keep_if_new(&edges, &[world, after]);
         let shape = (self.history.shapes.len() < SHAPES_MAX && self.may_repeat())
             .then(|| self.shape(world, &step, after));
@@ -281,7 +310,8 @@ impl<'t> Trials<'t> {
             };
             self.note(&edges, answer, what, world)?;
         }
-        Ok(step.after.ok())
+        self.note_near_misses(world, &step, &edges);
+        Ok(Some((step, edges)))
     }
 
     /// What tells steps apart besides their branches: the handler, the kind of the sender, whether that is
@@ -318,7 +348,7 @@ impl<'t> Trials<'t> {
 
     fn is_rare(&self, edges: &[usize]) -> bool {
         let most = if self.may_repeat() { REPEATS } else { 1 };
-        edges.iter().any(|it| self.history.asked[*it] < most)
+        edges.iter().any(|it| self.history.asked[*it] < most || self.history.is_open(*it))
     }
 
     /// Adds some worlds to the corpus if they have led along a new edge.
@@ -347,6 +377,7 @@ impl<'t> Trials<'t> {
             )));
         }
         for edge in BTreeSet::from_iter(edges) {
+            self.history.decided[*edge] |= answer == Answer::Allowed;
             self.history.asked[*edge] = self.history.asked[*edge].saturating_add(1);
             self.compared[*edge] |= answer == Answer::Allowed;
         }

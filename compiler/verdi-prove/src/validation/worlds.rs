@@ -53,6 +53,12 @@ impl Draft {
         }
     }
 
+    /// Removes all packets that are not among some values.
+    pub(super) fn with_packets_among(self, values: &[Value]) -> Self {
+        let kept = self.packets.as_list().iter().filter(|it| values.contains(it)).cloned().collect();
+        Self { packets: Value::list(kept), ..self }
+    }
+
     pub(super) fn world(&self, machine: &Machine) -> Option<World> {
         let states = self.states.iter().map(|(fields, armed)| NodeState::new(fields.clone(), armed.clone()));
         let world =
@@ -195,6 +201,38 @@ impl<'g> Generator<'g> {
         if let Some(changed) = self.changed(value, &ty, source) {
             *value = changed;
         }
+    }
+
+    /// Changes a field of a node, unless it is a clock or a countdown, which only Core has.
+    pub(super) fn change_field(
+        &self,
+        draft: &mut Draft,
+        (node, field): (u32, FieldId),
+        numbers: &[i64],
+        random: &mut u64,
+    ) {
+        let kind = &self.system.members.kinds[self.nodes[node as usize]];
+        let Some(declared) = kind.fields.get(field) else { return };
+        let value = &mut draft.states[node as usize].0[field.as_u32() as usize];
+        if let Some(changed) = self.changed(value, &declared.ty, &mut Source { numbers, random, depth: 0 }) {
+            *value = changed;
+        }
+    }
+
+    /// Changes the message of each packet, or sometimes its sender.
+    pub(super) fn change_packets(&self, draft: &mut Draft, numbers: &[i64], random: &mut u64) {
+        let source = &mut Source { numbers, random, depth: 0 };
+        let mut packets = Vec::new();
+        for packet in draft.packets.as_list().iter() {
+            let mut parts = packet.fields().to_vec();
+            if source.below(4) == 0 {
+                parts[0] = Value::Node(source.below(self.nodes.len()) as u32);
+            } else if let Some(message) = self.changed(&parts[2], &Ty::Message, source) {
+                parts[2] = message;
+            }
+            packets.push(Value::tuple(parts));
+        }
+        draft.packets = Value::list(packets);
     }
 
     /// A value that is like another one.

@@ -9,8 +9,10 @@ use std::time::Duration;
 use verdi_driver::fs::Disk;
 use verdi_driver::numbers::parse_size;
 use verdi_driver::options::seconds;
-use verdi_driver::prove::{ProveOptions, SolverChoice, proofs_exit, prove_all, prove_generic, with_found};
-use verdi_driver::render::{proofs_json, proofs_text};
+use verdi_driver::prove::{
+    ProveOptions, SolverChoice, proofs_exit, prove_all, prove_generic, skipped_claims, with_found,
+};
+use verdi_driver::render::{proofs_json, proofs_text, skipped_json, skipped_text};
 use verdi_driver::report::Exit;
 use verdi_driver::session::Overrides;
 use verdi_driver::{Session, generic};
@@ -102,10 +104,14 @@ pub(crate) fn run(args: &ProveArgs, console: &Console) -> anyhow::Result<Exit> {
         None => prove_all(&session, &options, &mut reporter)?,
     };
     let exit = proofs_exit(&reports);
+    let skipped = if args.generic.is_some() { Vec::new() } else { skipped_claims(&session, &options) };
     if args.json {
-        console.out(&format!("{}\n", proofs_json(&session.files, &reports, exit)));
+        let mut object = proofs_json(&session.files, &reports, exit);
+        object["skipped"] = skipped_json(&session.files, &skipped);
+        console.out(&format!("{object}\n"));
     } else {
         console.out(&proofs_text(&session.files, &reports, &console.style));
+        console.out(&skipped_text(&skipped, &console.style));
     }
     if args.write {
         for (path, text) in with_found(&session, &reports)? {

@@ -3,6 +3,7 @@
 use super::{Attempt, line_of};
 use crate::prove::{ProofReport, ProofRow, ProofVerdict, ProveOptions, Prover};
 use anyhow::bail;
+use std::collections::BTreeMap;
 use verdi_core::Span;
 use verdi_hir::hir::Code;
 use verdi_logic::check_alone;
@@ -67,7 +68,7 @@ impl Attempt<'_, '_> {
             verdict: if it.gap.is_none() { ProofVerdict::Follows } else { open() },
         }));
         if watch.stopped().is_none() {
-            report.notes.extend(self.advice(&findings));
+            report.notes.extend(self.advice(&findings, &BTreeMap::new()));
         }
         self.add_conditions(&mut report);
         if findings.iter().any(|it| it.gap.is_none()) {

@@ -255,7 +255,7 @@ impl BodyChecker<'_, '_> {
             self.error(codes::V0410, span, "a network cannot see the history of inputs and outputs");
             return error(span);
         }
-        if !self.reads_world(span, "the history of inputs and outputs") {
+        if !self.ghost.is_current && !self.reads_world(span, "the history of inputs and outputs") {
             return error(span);
         }
         make(span, Ty::List(Box::new(Ty::Event)), ExprKind::Trace)

@@ -11,6 +11,7 @@ use crate::hir::{
     Code, Event, Expr, ExprKind, FnDef, FnId, KindId, Span, Stmt, StmtKind, SystemId, Timer, Ty, TyParamId,
     Wait, WaitFor,
 };
+use crate::known::services::INVARIANT;
 use crate::visit::VisitorMut;
 use rustc_hash::FxHashMap;
 use verdi_core::FieldRole;
@@ -90,6 +91,10 @@ impl<'a> Checker<'a> {
                 expand_constant(def);
             }
             self.fold_given(&instance, &is_given, first_fn);
+
+            let copied = self.program.fns.iter().skip(first_fn);
+            let invariants = copied.filter(|(_, def)| is_invariant(def)).map(|(id, _)| id).collect();
+            self.program.systems[system].members.kinds[instance.kind].invariants = invariants;
         }
     }
 
@@ -225,6 +230,10 @@ impl<'a> Checker<'a> {
             (kind.fields, kind.procs, kind.handlers, kind.timers);
         fns
     }
+}
+
+fn is_invariant(function: &FnDef) -> bool {
+    function.name.starts_with(INVARIANT) && function.result == Ty::Bool && function.type_params.is_empty()
 }
 
 /// Turns code of a node into code of an instance.

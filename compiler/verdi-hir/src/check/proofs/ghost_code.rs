@@ -311,7 +311,7 @@ impl<'a> BodyChecker<'_, 'a> {
 
     /// Gives the ghost code of this body to the proof, once it has its final types.
     pub(crate) fn hand_over_ghost_code(&mut self) {
-        let Annotations { statements, loops, contracts } = std::mem::take(&mut self.ghost.annotations);
+        let Annotations { statements, loops, contracts, .. } = std::mem::take(&mut self.ghost.annotations);
         if !(statements.is_empty() && loops.is_empty() && contracts.is_empty())
             && let Some(proof) = self.checker.proof_mut(self.env.owner)
         {

@@ -389,6 +389,7 @@ impl<'a> Checker<'a> {
             span: name.span,
             count: None,
             wraps_subject,
+            invariants: Vec::new(),
             fields: PrimaryMap::new(),
             inputs: Vec::new(),
             outputs: Vec::new(),
