@@ -171,7 +171,7 @@ fn connection(
 
 /// Begins a search on all workers.
 fn connect(hosts: &Hosts, job: &mut Job) -> anyhow::Result<Connection> {
-    getrandom::fill(&mut job.search).map_err(|error| anyhow!("there are no random numbers: {error}"))?;
+    getrandom::fill(&mut job.search).map_err(|error| anyhow!("cannot generate random numbers: {error}"))?;
     let (mut sockets, mut saved) = (vec![None], Vec::new());
     for (index, worker) in (1..).zip(&hosts.workers) {
         job.index = index;
@@ -187,8 +187,8 @@ fn connect(hosts: &Hosts, job: &mut Job) -> anyhow::Result<Connection> {
                 saved.push(levels);
                 continue;
             }
-            Reply::Busy => "takes part in another search".to_owned(),
-            Reply::OtherVersion(other) => format!("has verdic {other}, and this is {}", version()),
+            Reply::Busy => "is busy with another search".to_owned(),
+            Reply::OtherVersion(other) => format!("runs verdic {other}, but this host runs {}", version()),
             Reply::Unreachable { worker, why } => format!("cannot reach the worker `{worker}`: {why}"),
         };
         return Err(anyhow!("the worker `{worker}` {why}"));

@@ -37,13 +37,14 @@ impl Hosts {
     pub fn read(path: &Path) -> anyhow::Result<Self> {
         let shown = path.display();
         let text = fs::read_to_string(path).with_context(|| format!("cannot read `{shown}`"))?;
-        let File { workers, secret_file } = toml::from_str(&text)
-            .map_err(|error| anyhow::anyhow!("`{shown}` is wrong: {}", error.to_string().trim_end()))?;
+        let File { workers, secret_file } = toml::from_str(&text).map_err(|error| {
+            anyhow::anyhow!("`{shown}` is not a valid hosts file: {}", error.to_string().trim_end())
+        })?;
         if workers.is_empty() {
             bail!("`{shown}` lists no workers: write `workers = [\"10.0.0.2:7411\"]`");
         }
         if workers.len() > WORKERS_MAX {
-            bail!("`{shown}` lists {} workers, and a search can have {WORKERS_MAX}", workers.len());
+            bail!("`{shown}` lists {} workers, but a search can use at most {WORKERS_MAX}", workers.len());
         }
         if let Some(address) = workers.iter().find(|address| !has_port(address)) {
             bail!("`{shown}` has no port for the worker `{address}`: write `{address}:7411`");

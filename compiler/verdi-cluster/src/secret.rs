@@ -43,7 +43,7 @@ impl fmt::Display for Refusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Stranger => f.write_str("it is not a `verdic worker` of this version"),
-            Self::OtherSecret => f.write_str("it has another secret"),
+            Self::OtherSecret => f.write_str("it uses a different secret"),
             Self::Connection(error) if error.kind() == io::ErrorKind::UnexpectedEof => {
                 f.write_str("it closed the connection")
             }
@@ -78,7 +78,8 @@ impl Secret {
         let text = text.trim();
         if text.len() < LENGTH_MIN {
             bail!(
-                "the secret in {place} is too short: it needs {LENGTH_MIN} characters. `openssl rand -hex 32` makes one"
+                "the secret in {place} is too short: it needs at least {LENGTH_MIN} characters. `openssl \
+                 rand -hex 32` makes one"
             );
         }
         Ok(Self(text.as_bytes().to_vec()))

@@ -116,7 +116,7 @@ impl Worker {
                 };
                 let builder = thread::Builder::new().name("search".into()).stack_size(STACK_BYTES);
                 if let Err(error) = builder.spawn_scoped(scope, handle) {
-                    log(&format!("a connection is closed, because there are too many: {error}"));
+                    log(&format!("closed a connection because too many are open: {error}"));
                 }
             }
         });

@@ -59,6 +59,14 @@ pub fn parse_size(text: &str) -> Result<u64, String> {
     if bytes.is_finite() && (1.0..1e18).contains(&bytes) { Ok(bytes as u64) } else { Err(wrong()) }
 }
 
+/// A number of bytes as the value of a flag, such as `512M`. Unlike [`show_size`], it never rounds.
+pub(crate) fn exact_size(bytes: u64) -> String {
+    let units: [(u64, &str); 4] = [(1 << 40, "T"), (1 << 30, "G"), (1 << 20, "M"), (1 << 10, "K")];
+    let (factor, unit) =
+        units.into_iter().find(|(factor, _)| bytes.is_multiple_of(*factor)).unwrap_or((1, ""));
+    format!("{}{unit}", bytes / factor)
+}
+
 /// A number of bytes as text, such as `1.5 GiB`.
 pub fn show_size(bytes: u64) -> String {
     let units = ["B", "KiB", "MiB", "GiB", "TiB"];
@@ -97,5 +105,12 @@ mod tests {
         }
         assert_eq!(show_size(3 << 29), "1.5 GiB");
         assert_eq!(show_size(100), "100 B");
+    }
+
+    #[test]
+    fn exact_sizes_can_be_read_back() {
+        for text in ["1025", "4K", "1536M", "1G", "2T"] {
+            assert_eq!(parse_size(text).map(exact_size), Ok(text.to_owned()));
+        }
     }
 }

@@ -67,7 +67,7 @@ pub enum CollapseUse {
     Drops,
     /// Explore neither duplicates nor drops, and keep every packet in flight instead.
     Duplicates,
-    /// Take packets out of flight that have no effect any more.
+    /// Remove packets that can no longer have an effect.
     Dead,
     /// Leave out as much as is shown to be sound for each check.
     Auto,
@@ -80,7 +80,7 @@ pub enum SymbolicChoice {
     Off,
     /// In all checks that allow it.
     On,
-    /// Where that turns out to be faster.
+    /// In checks where it turns out to be faster.
     #[default]
     Auto,
 }
@@ -88,12 +88,12 @@ pub enum SymbolicChoice {
 /// Whether checks with `clocks` are searched with zones, whose cost does not depend on the tick.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
 pub enum ZoneUse {
-    /// Ticks and zones take turns, and the first to finish decides.
+    /// Alternate between ticks and zones, and use the search that finishes first.
     #[default]
     Auto,
-    /// Only zones search. What they do not decide is inconclusive.
+    /// Use only zones. A property that they cannot decide is inconclusive.
     Only,
-    /// Only ticks search.
+    /// Search tick by tick.
     Off,
 }
 
@@ -262,10 +262,10 @@ pub struct CheckOptions {
     /// Deprecated: use `--reduce`
     #[arg(long, value_enum, default_value_t, value_name = "WHEN", help_heading = REDUCTIONS, hide_short_help = true)]
     pub por: PorUse,
-    /// Explore worlds that differ only in their packets together
+    /// Group worlds that differ only in their packets into sets
     #[arg(long, value_enum, default_value_t, value_name = "WHEN", help_heading = REDUCTIONS, hide_short_help = true)]
     pub symbolic: SymbolicChoice,
-    /// Explore worlds that differ only in their times together
+    /// Group worlds that differ only in their times into zones
     #[arg(long, value_enum, default_value_t, value_name = "WHEN", help_heading = REDUCTIONS, hide_short_help = true, conflicts_with = "coverage")]
     pub zones: ZoneUse,
 

@@ -164,7 +164,7 @@ impl Player<'_> {
             several => {
                 let several: Vec<Choice> = several.iter().copied().cloned().collect();
                 Err((
-                    format!("this step could be any of {}: specify which one", several.len()),
+                    format!("this matches {} possible steps: specify which one", several.len()),
                     vec![format!("it could be {}", list(program, &several))],
                 ))
             }

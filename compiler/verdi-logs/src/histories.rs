@@ -101,7 +101,7 @@ pub fn check_histories(
     reporter: &dyn Reporter,
 ) -> anyhow::Result<(Vec<HistoryReport>, Vec<Diagnostic>)> {
     let machine = Sequential::new(Interp::new(program))
-        .map_err(|fault| anyhow!("the first state of the machine cannot be computed: {}", fault.kind))?;
+        .map_err(|fault| anyhow!("the initial state of the machine cannot be computed: {}", fault.kind))?;
     let machine = Arc::new(machine);
     let (mut all, mut wrong) = (Vec::new(), Vec::new());
     for path in &options.files {

@@ -45,7 +45,7 @@ pub(crate) fn actions(
     // A single correction has its own action, unless the editor asks for this kind.
     if all.len() > usize::from(only.is_none()) {
         actions.push(CodeAction {
-            title: "Make all corrections in this file".to_owned(),
+            title: "Apply all fixes in this file".to_owned(),
             kind: Some(FIX_ALL),
             edit: Some(edit(uri, all.into_iter().map(|fix| text_edit(analysis, fix)).collect())),
             ..CodeAction::default()

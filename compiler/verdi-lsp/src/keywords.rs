@@ -27,7 +27,8 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     (
         "transformer",
         "transformer name(S: system) from a to b { … }",
-        "Declares a transformer, which makes a system for one network into a system for another.",
+        "Declares a transformer, which turns a system written for one network into a system that tolerates \
+         another.",
     ),
     (
         "lift",
@@ -37,7 +38,8 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     (
         "proof",
         "proof Name { … }",
-        "Declares what only the proof of a system needs. Checks and emitted code do not have it.",
+        "Declares invariants, lemmas and ghost code for the proof of a system. Checks and emitted code \
+         ignore them.",
     ),
     (
         "lemma",
@@ -59,7 +61,7 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
         "before \"statement\" { … }",
         "In a proof: adds ghost code to the statement that begins with this text.",
     ),
-    ("keeps", "keeps condition", "For a proof: states what holds before and after each round of a loop."),
+    ("keeps", "keeps condition", "For a proof: states what holds before and after each iteration of a loop."),
     ("ensures", "ensures condition", "For a proof: states what holds after each call of a proc."),
     ("inner", "inner", "The wrapped node, in the handlers of a transformer."),
     (
@@ -80,7 +82,7 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     (
         "input",
         "input Name(…) | …\non input Name(…) { … }\ninput Name(…) at node",
-        "A request of a client: its declaration, its handler, or the event in a rule or a test.",
+        "A request from a client: its declaration, its handler, or the event in a rule or a test.",
     ),
     (
         "output",
@@ -90,7 +92,7 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     (
         "state",
         "state name: Type = value\nstate name: Type in values",
-        "Declares a field. A crash resets an ordinary one.",
+        "Declares a field. A crash resets it unless it is `durable`.",
     ),
     ("durable", "durable state name: Type = value", "Declares a field that survives a crash."),
     (
@@ -121,12 +123,13 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     (
         "start",
         "on start { … }\nstart timer\nstart timer after duration",
-        "The event with which a node begins, or the statement that arms a timer. Only `after` changes one that is armed.",
+        "The event with which a node begins, or the statement that arms a timer. Starting an armed timer \
+         has no effect unless you give `after`.",
     ),
     ("stop", "stop timer", "Disarms a timer."),
-    ("timeout", "on timeout timer { … }\ntimeout timer at node", "The event of a timer that fires."),
-    ("crash", "crash node", "The event of a node that loses all its state but the durable one."),
-    ("reboot", "on reboot { … }\nreboot node", "The event of a node that comes back after a crash."),
+    ("timeout", "on timeout timer { … }\ntimeout timer at node", "The event that occurs when a timer fires."),
+    ("crash", "crash node", "A node crashes, and loses all state that is not `durable`."),
+    ("reboot", "on reboot { … }\nreboot node", "The event that occurs when a node restarts after a crash."),
     (
         "send",
         "send message to node",
@@ -135,39 +138,41 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     (
         "call",
         "on call Name(…): Type { … }",
-        "Declares a request that this node answers. The value of the body is the answer.",
+        "Declares a remote procedure call (RPC) that this node answers. The value of the body is the answer.",
     ),
     (
         "await",
         "await node.Name(…)\nawait name(…)",
-        "Waits for the answer to a call, or runs a proc that waits. The node takes other events meanwhile.",
+        "Waits for the answer to a call, or runs a proc that waits. Meanwhile, the node handles other events.",
     ),
     (
         "of majority all",
         "await majority of nodes.Name(…)\nawait all of nodes.Name(…)\nawait 2 of nodes.Name(…)",
-        "Asks all these nodes and waits for so many of them. The value is a map of their answers.",
+        "Calls all these nodes, and waits until the given number of them have answered. The value is a map \
+         of their answers.",
     ),
     (
         "within",
         "await node.Name(…) within 1s",
-        "Gives a call a timeout. The value is then `None`, which does not say whether the call took effect.",
+        "Gives a call a timeout. If the call times out, the value is `None`, and the call may or may not \
+         have taken effect.",
     ),
     ("until", "await until condition", "Waits for a later step in which the condition is true."),
-    ("sleep", "sleep 1s", "Waits for a timeout. The node takes other events meanwhile."),
-    ("yield", "yield", "Continues in a later step. The node takes other events meanwhile."),
+    ("sleep", "sleep 1s", "Waits for a timeout. Meanwhile, the node handles other events."),
+    ("yield", "yield", "Continues in a later step. Meanwhile, the node handles other events."),
     (
         "spawn",
         "spawn name(arguments)",
         "Starts a `proc` of this node as a thread. It begins in a later step.",
     ),
-    ("loop", "loop { … }", "Repeats until `break` or `return`. Every path to the next round must wait."),
+    ("loop", "loop { … }", "Repeats until `break` or `return`. Every path to the next iteration must wait."),
     (
         "while",
         "while condition { … }",
-        "Repeats while the condition is true. Every path to the next round must wait.",
+        "Repeats while the condition is true. Every path to the next iteration must wait.",
     ),
     ("break", "break", "Leaves the innermost loop."),
-    ("continue", "continue", "Begins the next round of the innermost loop."),
+    ("continue", "continue", "Begins the next iteration of the innermost loop."),
     (
         "resume",
         "bound resume <= n\nresume node",
@@ -197,7 +202,8 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     (
         "choose",
         "choose x in xs if condition",
-        "Binds a name to any one element. A check tries all; without one, the step cannot happen.",
+        "Chooses an element nondeterministically: a check tries every element. If there is none, the step \
+         cannot happen.",
     ),
     ("choosing", "input Name at node choosing a, b", "In a test: the values that a step chooses, in order."),
     (
@@ -205,7 +211,7 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
         "deliver answer Name from server to node",
         "In a test: the answer to a call, and not its request.",
     ),
-    ("broadcast", "broadcast message to nodes", "Sends a message to each of some nodes."),
+    ("broadcast", "broadcast message to nodes", "Sends a message to every node of a collection."),
     (
         "assert",
         "assert condition, \"message\"",
@@ -238,7 +244,7 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     (
         "if",
         "if condition { … } else { … }",
-        "Chooses by a condition. With `let`, the condition is that a value matches a pattern.",
+        "Branches on a condition. With `let`, the condition is that a value matches a pattern.",
     ),
     (
         "match",
@@ -248,13 +254,13 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     (
         "for",
         "for x in xs { … }\n[f(x) for x in xs]\ntest \"title\" for System under network { … }",
-        "Goes through a collection, or names the system of a test.",
+        "Iterates over a collection, or names the system of a test.",
     ),
     ("in", "x in xs", "Whether a collection contains a value, or the collection that a name draws from."),
     ("not", "x not in xs", "Whether a collection does not contain a value."),
     ("is", "value is pattern", "Whether a value matches a pattern."),
     ("return", "return value", "Ends a function, a proc or a handler."),
-    ("true false", "bool", "A truth value."),
+    ("true false", "bool", "A Boolean value."),
     ("forall", "forall x in xs: condition", "Whether the condition is true for every element."),
     ("exists", "exists x in xs: condition", "Whether the condition is true for some element."),
     ("count", "count(x in xs if condition)", "The number of elements for which the condition is true."),
@@ -273,7 +279,8 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     (
         "liveness eventually always",
         "liveness name: p ~> q\nliveness name: eventually q\nliveness name: always eventually q\nliveness name: eventually always q",
-        "Declares that on every fair run `q` becomes true: after each world with `p`, at some time, again and again, or for good.",
+        "Declares that on every fair run `q` becomes true: after each world with `p`, at least once, \
+         infinitely often, or permanently.",
     ),
     (
         "monitor",
@@ -313,11 +320,11 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
         "Liveness does not assume that this handler ever runs, even if the rule of its event is fair.",
     ),
     ("restrict", "restrict rule(…) when guard", "Adds a guard to an inherited rule."),
-    ("deliver", "deliver packet", "The event of a packet that arrives at its destination."),
+    ("deliver", "deliver packet", "The event that occurs when a packet arrives at its destination."),
     (
         "check",
         "check \"title\" System { … }",
-        "Declares a search through all worlds of a system under a network, and the expected verdicts.",
+        "Declares a search of the state space of a system under a network, and the expected verdicts.",
     ),
     (
         "under",
@@ -327,7 +334,8 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     (
         "bound per",
         "bound rule <= n\nbound rule <= n per node\nbound drop Message <= n",
-        "Limits how often a rule fires in a run, in all or at each node. `depth` and `packets` can be bounded too.",
+        "Limits how often a rule fires in a run, in total or at each node. `depth` and `packets` can be \
+         bounded too.",
     ),
     ("domain", "domain Input.field = [a, b]", "Lists the values that are tried for a field of an input."),
     ("only", "only Put, Get", "Leaves out all other inputs, which then need no domains."),
@@ -358,7 +366,8 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     (
         "slip",
         "bound slip <= n",
-        "A tick in which the clock of one node stands still or advances by two steps. Without a bound, there is none.",
+        "A tick in which the clock of one node stands still or advances by two steps. Clocks slip only if \
+         the check has this bound.",
     ),
     ("clients", "clients n", "Sets the number of callers that inputs can come from."),
     (
@@ -398,7 +407,7 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     (
         "test",
         "test \"title\" for System under network { … }",
-        "Declares one run, step by step, with what is expected on the way.",
+        "Declares one run, step by step, with the conditions to check along the way.",
     ),
     ("expect", "expect condition", "Fails the test if the condition is false in the current world."),
     (
@@ -411,7 +420,8 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     (
         "reset",
         "reset = \"command\"",
-        "Prepares a server or process for each run. Without it, PostgreSQL and Redis get their data back.",
+        "Prepares a server or process for each run. Without `reset`, `drive` restores the data of \
+         PostgreSQL and Redis.",
     ),
 ];
 

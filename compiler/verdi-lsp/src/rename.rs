@@ -25,7 +25,7 @@ pub(crate) fn renamed(analysis: &Analysis, file: FileId, offset: u32) -> Result<
         return Err("the standard library declares this name".to_owned());
     }
     let is_title = analysis.session.files.slice(symbol.place).starts_with('"');
-    if is_title { Err("this is a title, not a name: edit it".to_owned()) } else { Ok(symbol.place) }
+    if is_title { Err("this is a title, not a name: edit it directly".to_owned()) } else { Ok(symbol.place) }
 }
 
 /// Renames what is declared by the name at a position of the root.

@@ -162,7 +162,11 @@ fn check(session: &Arc<Session>, title: &str, reporter: &mut dyn Reporter) -> an
 fn verdict(report: &CheckReport) -> String {
     let worlds = amount(report.work.distinct, report.work.unit());
     if let Some(row) = report.rows.iter().find(|row| !row.expected && row.verdict != Verdict::Inconclusive) {
-        let steps = row.trace.as_ref().map(|trace| format!(" in {} steps", trace.len())).unwrap_or_default();
+        let steps = row
+            .trace
+            .as_ref()
+            .map(|trace| format!(" in {}", amount(trace.len() as u64, "step")))
+            .unwrap_or_default();
         return format!("✗ {} is {}{steps}", row.property, row.verdict.name());
     }
     match report.rows.iter().find(|row| row.verdict == Verdict::Inconclusive) {

@@ -94,7 +94,7 @@ impl Phase {
                 refuse(ErrorCode::ServerNotInitialized, "`initialize` must come first")
             }
             (Self::Serving(_), r::Initialize::METHOD) => {
-                refuse(ErrorCode::InvalidRequest, "`initialize` came before")
+                refuse(ErrorCode::InvalidRequest, "`initialize` was already received")
             }
             (Self::Serving(server), r::Shutdown::METHOD) => {
                 server.publish();

@@ -176,7 +176,11 @@ impl<'a, 'w> Graph<'a, 'w> {
         self.watch.tick(|| format!("{} of the model", amount(self.states.len() as u64, "world")))?;
         if self.states.len() > STATES_MAX {
             let most = grouped(STATES_MAX as u64);
-            return Err(anyhow!("the check has more than {most} worlds, which is too many to force; bound it, as with `--bound input=1`").into());
+            return Err(anyhow!(
+                "the check has more than {most} worlds, which is too many to test; bound \
+                it, as with `--bound input=1`"
+            )
+            .into());
         }
         let first = self.edges.len();
         match self.states[state].place.clone() {
@@ -402,7 +406,8 @@ impl<'a, 'w> Graph<'a, 'w> {
         if (is_held_back || is_stuck) && self.goes_on(place) {
             let advice = "let timers fire, as `timed` does, and bound only `timeout within`";
             self.unforced.insert(format!(
-                "the check holds back a `sleep` or `resume`, which a real node ends by itself: {advice}"
+                "the check holds back a `sleep` or `resume`, which `drive` cannot delay in a real process: \
+                 {advice}"
             ));
         }
         (steps, is_cut || is_held_back || is_stuck)

@@ -342,10 +342,10 @@ impl<'a, 'w> Network<'a, 'w> {
         let ended = self.processes.iter_mut().filter_map(|(node, process)| Some((*node, process.status()?)));
         for (node, status) in ended.collect::<Vec<_>>() {
             let name = self.hub.rules.name(node);
-            ensure!(status.success(), "`{name}` has ended ({status})");
+            ensure!(status.success(), "`{name}` exited ({status})");
             ensure!(
                 !self.hub.rules.nodes[node].listens(),
-                "`{name}` has ended ({status}); its command must keep running in the foreground"
+                "`{name}` exited ({status}); its command must keep running in the foreground"
             );
             if !self.has_ended(node) {
                 self.hub.see(Sighting {
@@ -436,7 +436,7 @@ impl<'a, 'w> Network<'a, 'w> {
         if let Some(refusal) =
             link.session().and_then(|session| session.refusal.as_ref()).filter(|_| link.asker().is_some())
         {
-            self.refusal = Some(format!("`{}` has told it: {refusal}", self.hub.rules.name(link.service)));
+            self.refusal = Some(format!("`{}` replied: {refusal}", self.hub.rules.name(link.service)));
         }
 
         // A process may give up a poll that no timer has asked for yet.
@@ -457,7 +457,7 @@ impl<'a, 'w> Network<'a, 'w> {
         for (node, process) in &mut self.processes {
             let output = process.output();
             if !output.is_empty() && process.status().is_some() == has_any_ended {
-                lines.push(format!("`{}` has printed:", self.hub.rules.name(*node)));
+                lines.push(format!("`{}` printed:", self.hub.rules.name(*node)));
                 lines.extend(output.into_iter().map(|line| format!("  {line}")));
             }
         }

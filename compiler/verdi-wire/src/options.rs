@@ -46,10 +46,10 @@ pub struct DriveOptions {
 /// How a process is made to give up a call.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
 pub enum Timeouts {
-    /// Its connection is reset
+    /// Reset the call's connection
     #[default]
     Reset,
-    /// No answer comes until its own timeout is over
+    /// Withhold the answer until the process times out
     Silence,
 }
 

@@ -112,7 +112,7 @@ impl Driven {
         self.warnings
             .iter()
             .for_each(|warning| lines.extend(labelled("warning:", Paint::Doubt, warning, style)));
-        lines.push(format!("  {} {}", style.paint(Paint::Faint, "again:"), report.again));
+        lines.push(format!("  {} {}", style.paint(Paint::Faint, "to repeat:"), report.again));
         heading(&report.name, &subject, style) + &lines.join("\n") + "\n"
     }
 

@@ -86,7 +86,8 @@ pub fn subjects<'s>(session: &'s Session, options: &DriveOptions) -> anyhow::Res
     let system = &session.program.systems[mappings[0].system].name;
     ensure!(
         !subjects.is_empty(),
-        "the program \"{}\" is for `{system}`, but no selected check is; a check says what is forced",
+        "the program \"{}\" is for `{system}`, but no selected check is; `drive` needs a check to know \
+         which runs to test",
         mappings[0].title
     );
     Ok(subjects)
@@ -100,7 +101,7 @@ fn select_programs<'m>(all: &'m [Mapping], text: Option<&str>) -> anyhow::Result
         all.iter().filter(|it| it.title.to_lowercase().contains(&text.to_lowercase())).collect();
     ensure!(
         !partial.is_empty(),
-        "no title of a program contains `{text}`; the programs are\n{}",
+        "no program has a title that contains `{text}`; the programs are\n{}",
         titles(all)
     );
     Ok(if exact.is_empty() { partial } else { exact })
@@ -135,10 +136,10 @@ impl Subject<'_> {
                 Some(("has `clocks`", "a real program keeps its own time; use `under timed` instead"))
             }
             program if program.prefix.is_some() => {
-                Some(("begins with a test", "a real program begins at its start; leave out `from`"))
+                Some(("begins with a test", "a real program starts from its initial state; remove `from`"))
             }
             program if program.calls.is_none() && !calls.is_empty() => Some((
-                "has a network that makes or keeps packets",
+                "has a network that creates or stores packets",
                 "on the wire, a request can only be held or lost",
             )),
             _ => None,

@@ -94,7 +94,7 @@ impl Tally {
         if !self.writes.is_empty() {
             let writes: Vec<&str> = self.writes.iter().map(String::as_str).collect();
             warnings.push(format!(
-                "no rule maps these writes, so the model knows nothing of them: {}",
+                "no rule maps these writes, so the model does not see them: {}",
                 writes.join(", ")
             ));
         }

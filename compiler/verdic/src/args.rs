@@ -228,7 +228,7 @@ pub(crate) enum Command {
     /// checks instead that the histories of the clients are linearizable.
     /// For random runs of the model itself, use `verdic check --simulate`.
     Simulate(SimulateArgs),
-    /// Test an emitted crate for real, with nodes killed and cut off
+    /// Test an emitted crate with real crashes and partitions
     ///
     /// Starts a real cluster on this machine, injects faults, and checks that the history of its clients is
     /// linearizable.
@@ -260,7 +260,7 @@ pub(crate) enum Command {
     /// To spread a large search over several machines, start a worker on each machine, and then use
     /// `verdic check --hosts`.
     Worker(WorkerArgs),
-    /// Print a script that completes commands in a shell
+    /// Print a shell completion script
     Completions(CompletionsArgs),
     /// Write the manual pages
     Man(ManArgs),

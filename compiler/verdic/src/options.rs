@@ -9,7 +9,7 @@ pub(crate) const OUTPUT: &str = "Output";
 
 /// The end of `--help` for commands that use all exit codes.
 pub(crate) const EXIT_CODES: &str = "Exit codes:
-  0  everything is as the program states
+  0  every result is as expected
   1  a property, an expectation or a test failed
   2  the input or the command line is wrong, or output cannot be written
   3  something could not be decided

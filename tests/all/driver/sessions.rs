@@ -152,7 +152,7 @@ fn a_violation_is_shortest_and_shown_in_every_form() {
     assert_eq!(trace.len(), 10);
     for columns in [40, 60, 80, 100] {
         let text = check_text(check, true, &Style { width: columns, ..Style::PLAIN });
-        for line in text.lines().filter(|line| !line.contains("again:")) {
+        for line in text.lines().filter(|line| !line.contains("to repeat:")) {
             assert!(width(line) <= columns, "{line}");
         }
     }
@@ -497,8 +497,8 @@ fn an_exact_title_wins_over_a_part_of_one() {
 #[test]
 fn an_unknown_title_is_an_error_that_lists_the_others() {
     let error = |titles: &[&str]| select_checks(&titled(titles), Some("x")).unwrap_err().to_string();
-    assert_eq!(error(&["a", "b"]), "no title of a check contains `x`; the checks are\n  a\n  b");
-    assert_eq!(error(&[]), "no title of a check contains `x`: there are no checks");
+    assert_eq!(error(&["a", "b"]), "no check has a title that contains `x`; the checks are\n  a\n  b");
+    assert_eq!(error(&[]), "no check has a title that contains `x`: there are no checks");
 }
 
 /// Its invariant is false after 86 billion ticks. It sorts the present, so a replay can skip none.

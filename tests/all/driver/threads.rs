@@ -235,7 +235,7 @@ fn a_lost_request_is_a_reason() {
         }
         check "lost" S { under flaky; violates ends }"#,
     );
-    assert_tells(&trace, &["waits forever at line 3", "neither Save(1) nor an answer of Db is in flight"]);
+    assert_tells(&trace, &["waits forever at line 3", "neither Save(1) nor an answer from Db is in flight"]);
 }
 
 #[test]

@@ -175,7 +175,7 @@ fn calls_and_clocks_are_explained() {
         ("].Ta¦ke", "on call Take(amount: int): int"),
         ("on call Ta¦ke", "says how many are left"),
         ("answer Ta¦ke", "says how many are left"),
-        ("on ca¦ll Take", "Declares a request"),
+        ("on ca¦ll Take", "Declares a remote procedure call"),
         ("Sales.A¦dd", "in `Counter`"),
         ("timeout re¦set <=", "timer reset every 5s"),
         ("clocks(ti¦ck", "The step in which time passes"),

@@ -29,7 +29,8 @@ pub(super) fn begin(
         if timing(&lowered.program) != timing(program)
             || program.clocks.as_ref().is_some_and(|it| it.skew > 0)
         {
-            let note = "give both the same `tick`, `delay` and `late`, and no `skew`: a test begins with clocks that agree";
+            let note = "give the test and the check the same `tick`, `delay` and `late`, and no `skew`: a \
+                test begins with clocks that agree";
             return Err(vec![refusal("the clocks of this test differ from those of the check").note(note)]);
         }
         match play(session, lowered, Layer::All) {
@@ -41,8 +42,8 @@ pub(super) fn begin(
     };
     let (trace, as_test) = (run(options.tickets)?, run(Tickets::Ordered)?);
     if options.tickets == Tickets::Reused && words(trace.in_full()) != words(as_test.in_full()) {
-        let note =
-            "a check does not know which of several waits is the oldest: let the test have one at a time";
+        let note = "a check does not know which of several waits is the oldest: let the test have only \
+                 one pending wait at a time";
         return Err(vec![refusal("a step of this test could end several waits").note(note)]);
     }
     let firings = trace.steps.iter().skip(1).map(|step| {
@@ -58,7 +59,7 @@ pub(super) fn begin(
     if let Some(Overlap { caller, open, next }) = overlap_in_prefix(&machine) {
         let error = refusal(&format!("in this test, caller {caller} has two open operations"))
             .note(format!("`{next}` begins before `{open}` is answered"))
-            .note("`linearizable` needs a caller for each: write `input … from 1`");
+            .note("`linearizable` needs a separate caller for each operation: write `input … from 1`");
         return Err(vec![error]);
     }
     Ok(Note::BeganAfterTest { title: from.title.to_string(), is_quiet: from.is_quiet })

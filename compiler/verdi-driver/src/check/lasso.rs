@@ -9,6 +9,7 @@ mod unrolled;
 use super::evidence::place;
 use super::time;
 use super::verdict::bound_text;
+use crate::numbers::amount;
 use crate::trace::{Ending, Layer, Trace, describe, is_ignored, trace_of, waiters};
 use fairness::Reason;
 use std::collections::BTreeSet;
@@ -218,7 +219,10 @@ impl<'a> InfiniteRun<'a> {
             lines.push("the run is fair: no fair step is enabled in the part that repeats".to_owned());
         }
         if reasons.len() > FIRINGS_MAX {
-            lines.push(format!("the same is true of {} more fair steps", reasons.len() - FIRINGS_MAX));
+            lines.push(format!(
+                "the same is true of {}",
+                amount((reasons.len() - FIRINGS_MAX) as u64, "more fair step")
+            ));
         }
         lines
     }
@@ -252,8 +256,8 @@ impl<'a> InfiniteRun<'a> {
                 let (step, after) = (self.back + first + 1, self.back + elsewhere);
                 let what = describe(self.program, &self.unrolled.choices[self.back + first]);
                 format!(
-                    "no handler takes {what} in step {step}, although one would after step {after}: fairness is \
-                     about firings, not about handlers that run"
+                    "no handler takes {what} in step {step}, although one would after step {after}: \
+                     fairness guarantees that a rule fires, not that a handler runs"
                 )
             })
         })

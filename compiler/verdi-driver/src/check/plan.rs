@@ -66,7 +66,7 @@ pub(super) fn conflict(plan: &Plan, program: &Program, span: Span) -> Option<Dia
     let live = program.properties.values().find(|property| is_live && property.kind.needs_graph());
     Some(live.into_iter().fold(error, |error, live| {
         let why = if live.kind.is_settled() {
-            "says `settled`, which depends on all that can follow"
+            "uses `settled`, which depends on every possible later step"
         } else {
             "is a claim about whole runs"
         };

@@ -207,7 +207,7 @@ fn refusal_text(machine: &Machine, choices: &[Choice], at: usize, why: &Refusal)
             return format!("the initial world cannot be computed: {}", fault_text(fault));
         }
         Refusal::Disabled if choices.get(at).is_some_and(|choice| choice.is_leap(program)) => {
-            "so much time cannot pass in this world".to_owned()
+            "this much time cannot pass in this world".to_owned()
         }
         Refusal::Disabled => {
             "the rule cannot draw these values in this world, or its guard is false".to_owned()

@@ -58,7 +58,9 @@ pub(crate) fn verdict_of(program: &Program, outcome: &Outcome, id: PropertyId) -
                 if property.kind == PropertyKind::NoDeadlock && time_hides_deadlocks(program) =>
             {
                 return undecided(
-                    "a slip, or a tick that has a bound, counts as a step in every world: check this without them".into(),
+                    "a slip or a bounded tick counts as a step in every world, which hides deadlocks: \
+                     remove `bound slip` and `bound tick`"
+                        .into(),
                 );
             }
             Coverage::Complete(limits)

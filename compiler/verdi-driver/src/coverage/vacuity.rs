@@ -76,7 +76,11 @@ fn missing_witness(need: Need, source: Span, text: &str) -> Diagnostic {
     let warning =
         |code: Code, message: String, label: &str| Diagnostic::warning(code, source, message).label(label);
     let empty = |consequence: &str| {
-        warning(codes::V0731, format!("`{text}` is always empty, so {consequence}"), "nothing is drawn here")
+        warning(
+            codes::V0731,
+            format!("`{text}` is always empty, so {consequence}"),
+            "this never has an element",
+        )
     };
     let unawaited = |label: &str| {
         warning(codes::V0738, format!("no run has to wait for `{text}`, so it claims nothing"), label)
@@ -91,7 +95,7 @@ fn missing_witness(need: Need, source: Span, text: &str) -> Diagnostic {
         Need::PremiseAfterChange => warning(
             codes::V0730,
             format!("`{text}` is true only where all fields have their initial values"),
-            "true only before anything happens, or after all is undone",
+            "true only before anything happens, or after every change is undone",
         ),
         Need::Element => empty("this `forall` claims nothing"),
         Need::Binder => empty("this property claims nothing"),
@@ -103,10 +107,10 @@ fn missing_witness(need: Need, source: Span, text: &str) -> Diagnostic {
         ),
         Need::InitialWait => unawaited("its goal is true before anything happens")
             .note("`always eventually` claims that the goal becomes true again"),
-        Need::TriggeredWait => unawaited("no world has its left side without its right side"),
+        Need::TriggeredWait => unawaited("whenever its left side is true, its right side is already true"),
         Need::Wait => unawaited("its goal is true in every world"),
         Need::Assertion => {
-            warning(codes::V0738, "this `assert` of a monitor never ran".into(), "no check comes here")
+            warning(codes::V0738, "this `assert` of a monitor never ran".into(), "no check reaches this line")
         }
         Need::MonitorHandler => {
             warning(codes::V0738, "this handler of a monitor never ran".into(), "no check makes it run")

@@ -75,8 +75,7 @@ pub fn of_test(session: &Session, test: &hir::Test) -> Result<String, Error> {
     // The first step is the start, which is a choice only if nodes choose how to begin.
     let steps = trace.steps.iter().skip(1 - program.uncounted_steps());
     let choices: Result<Vec<Choice>, String> = steps.map(|step| step.choice_in(&program)).collect();
-    let choices =
-        choices.map_err(|why| anyhow!("a step of \"{}\" cannot be read again: {why}", test.title))?;
+    let choices = choices.map_err(|why| anyhow!("a step of \"{}\" cannot be replayed: {why}", test.title))?;
     Ok(of_choices(&Machine::new(Interp::new(program)), choices))
 }
 

@@ -31,7 +31,7 @@ fn text(note: &Note) -> String {
             "the clause `reduce` is overridden by `--symmetry` and `--collapse`".into()
         }
         Note::PorHasNoEffect => {
-            "`--por` has no effect: there is no partial-order reduction, so this was the ordinary search"
+            "`--por` has no effect: it is deprecated; use `--reduce` instead"
                 .into()
         }
         Note::IdleBound { rule } => {
@@ -41,12 +41,12 @@ fn text(note: &Note) -> String {
         Note::LeftOut { features, obstacle, reason } => {
             let features: Vec<&str> = features.iter().copied().map(feature_name).collect();
             format!(
-                "with {}, the search goes without {}: {reason}",
+                "with {}, the search runs without {}: {reason}",
                 feature_name(*obstacle),
                 features.join(" or ")
             )
         }
-        Note::Replayed { steps } => format!("replayed {steps} steps"),
+        Note::Replayed { steps } => format!("replayed {}", amount(*steps as u64, "step")),
 
         Note::NeverHappened { gaps, cause } => super::never::text(gaps, cause.as_ref()),
 
@@ -54,7 +54,8 @@ fn text(note: &Note) -> String {
             format!("worlds that differ only by swapping {swapped} are counted as one")
         }
         Note::SymmetryGivenUp(swapped) => format!(
-            "the search gave up symmetry: there are too many ways to swap {swapped}; try fewer nodes"
+            "the search turned symmetry reduction off: there are too many ways to swap {swapped}; try \
+             fewer nodes"
         ),
         Note::FaultsTestedInSomeOrders => {
             "properties were tested for runtime errors in several orders of these nodes, not in all".into()
@@ -78,6 +79,7 @@ fn text(note: &Note) -> String {
             "`--collapse {faults}` has no effect: no rule only {faults} packets, or a bound prevents it from firing"
         ),
         Note::DeadPackets(0) => "`--collapse dead` had no effect: it took no packet out of flight".into(),
+        Note::DeadPackets(1) => "1 packet was taken out of flight, because it had no effect any more".into(),
         Note::DeadPackets(count) => format!(
             "{} packets were taken out of flight, because they had no effect any more",
             grouped(*count)
@@ -87,14 +89,14 @@ fn text(note: &Note) -> String {
             let place = line.as_ref().map(|line| format!("of {line}: ")).unwrap_or_default();
             format!("the search stores a world after every step, because {place}{reason}")
         }
-        Note::ReducedWaits => "worlds that no claim can tell from others were left out (`--no-reduce` counts all)".into(),
+        Note::ReducedWaits => "worlds that make no difference to any claim were skipped (`--no-reduce` counts all)".into(),
         Note::Symbolic { sets } => format!(
-            "worlds that differ only in their packets were explored together, in {} sets",
-            grouped(*sets)
+            "worlds that differ only in their packets were explored together, in {}",
+            amount(*sets, "set")
         ),
         Note::SymbolicNotApplied => {
-            "`--symbolic on` was not applied: something has a runtime error or depends on several \
-             packets, or another option needs single worlds"
+            "`--symbolic on` was not applied: something has a runtime error or depends on several packets, \
+             or another option needs to visit worlds one by one"
                 .into()
         }
         Note::Collisions { expected } => format!(
@@ -190,7 +192,7 @@ fn text(note: &Note) -> String {
         Note::NotSwapped { kind, line, reason, needs_clause } => {
             let also =
                 if *needs_clause { format!(". It also needs `symmetric {kind}`") } else { String::new() };
-            format!("the search has no symmetry for `{kind}`, because of {line}: {reason}{also}")
+            format!("symmetry reduction does not apply to `{kind}`, because of {line}: {reason}{also}")
         }
         Note::ReduceWouldEnd { worlds } => {
             format!("with `reduce`, this search would visit only {} worlds", grouped(*worlds))
@@ -221,21 +223,21 @@ fn text(note: &Note) -> String {
             "`{property}` depends on the timer `disconnect`, which rolls back every transaction that stays \
              open: a real database does so if the client has crashed, but waits forever for a client that is still running"
         ),
-Note::Unsettled { limits } => format!("`settled` says nothing about the runs that are cut short by {}", limits.join(", ")),
-Note::HangsBeyond { limits } => format!("single threads may hang in the runs that are cut short by {}", limits.join(", ")),
+        Note::Unsettled { limits } => format!("`settled` says nothing about the runs that are cut short by {}", limits.join(", ")),
+        Note::HangsBeyond { limits } => format!("individual threads may hang in the runs that are cut short by {}", limits.join(", ")),
         Note::SkippedRow { kind } => format!(
-            "an update of `{kind}` can leave a row alone, because its map lacks the row's value; \
-             `UpdateWhere` and `ModifyWhere` take functions instead"
+            "an update of `{kind}` can leave a row unchanged, because its map has no entry for the row's \
+             value; `UpdateWhere` and `ModifyWhere` take functions instead"
         ),
         Note::DeadlockLimit => format!(
-            "some worlds count as no deadlock only because more than {} worlds follow them",
+            "some worlds were assumed not to be deadlocks, because more than {} worlds follow them",
             grouped(verdi_machine::Machine::DEADLOCK_WORLDS_MAX as u64)
         ),
         Note::HangsUndecided(StopReason::Worlds) => {
-            "this check is too large to tell whether single threads hang; try it with smaller bounds".into()
+            "this check is too large to tell whether individual threads hang; try it with smaller bounds".into()
         }
         Note::HangsUndecided(reason) => {
-            format!("{} before it could tell whether single threads hang", stop_reason(*reason))
+            format!("{} before it could tell whether individual threads hang", stop_reason(*reason))
         }
         Note::RestartsUndecided { property, timers } => format!(
             "`{property}` assumes that {timers} fires even if it is restarted again and again; a short search \
@@ -250,8 +252,8 @@ Note::HangsBeyond { limits } => format!("single threads may hang in the runs tha
              now, stop the search (Ctrl-C) or use `--zones only`",
             verdicts.join(", ")
         ),
-        Note::ZonesDidNotEnd => "a search with zones did not end either; `--zones only` lets it go on".into(),
-        Note::RunsOfZones => "runs that were found with zones need not be the shortest".into(),
+        Note::ZonesDidNotEnd => "a search with zones did not end either; `--zones only` lets it run longer".into(),
+        Note::RunsOfZones => "runs found with zones may not be the shortest".into(),
         Note::OnlyTicksDecide => {
             "liveness, `settled` and `deadlock free` are searched tick by tick: claim them in another check, \
              whose durations are a few ticks"
@@ -381,11 +383,11 @@ pub(crate) fn feature_name(feature: Feature) -> &'static str {
         Feature::DeadPacketsIfWorthwhile => "removing dead packets",
         Feature::FutileSteps => "skipping futile steps",
         Feature::Symmetry | Feature::AutomaticSymmetry | Feature::Columns => "symmetry",
-        Feature::WiderSymmetry => "a part of its symmetry",
+        Feature::WiderSymmetry => "part of its symmetry reduction",
         Feature::Symbolic | Feature::SymbolicRuns => "`--symbolic`",
         Feature::SecondTry => "a second try",
         Feature::Words => "packed worlds",
-        Feature::MoreParents => "recording the way to expected runs",
+        Feature::MoreParents => "recording the paths of expected runs",
         Feature::Tickets => "calls",
     }
 }

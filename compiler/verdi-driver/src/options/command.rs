@@ -1,6 +1,7 @@
 //! The command that repeats a check, as reports print it.
 
 use super::{CheckOptions, SearchOrder, flag_value};
+use crate::numbers::exact_size;
 use clap::ValueEnum;
 use std::fmt::Display;
 use verdi_diagnostics::render::is_formatting;
@@ -82,7 +83,7 @@ impl CheckOptions {
             line.flag("runs", Some(runs).filter(|runs| **runs != defaults.runs));
         }
         line.flag("max-worlds", *worlds_max);
-        line.flag("memory", *memory);
+        line.flag("memory", memory.map(exact_size));
         line.flag("disk", disk.as_ref().map(|folder| quote(&folder.to_string_lossy())));
         line.flag("time", time.map(|time| time.as_secs_f64()));
         line.flag("seed", search.is_seeded().then_some(seed));
@@ -148,7 +149,7 @@ mod tests {
     #[test]
     fn a_command_yields_the_options_that_it_was_made_of() {
         let flags = "--check c --system S --under busy --bound drop=1 --clocks skew=2s --depth 9 --symmetry auto --collapse drops --por auto \
-                     --engine interp --simulate=pct:5 --steps 7 --runs 8 --max-worlds 6 --memory 5 --disk d --time 1.5 --seed 3";
+                     --engine interp --simulate=pct:5 --steps 7 --runs 8 --max-worlds 6 --memory 5G --disk d --time 1.5 --seed 3";
         let options = parsed(&flags.split_whitespace().collect::<Vec<_>>());
         assert_eq!(options.command("a.verdi", "c"), format!("verdic check a.verdi {flags}"));
     }

@@ -66,7 +66,7 @@ struct SearchFlags {
     ///
     /// STRATEGY chooses the steps of a run. With `uniform`, the default and the same as `--search random`, all rules have the
     /// same chance. With `pct` or `pct:DEPTH`, random priorities decide, which change DEPTH - 1 times. With `coverage`, runs
-    /// start from earlier runs that did something new. With `novelty`, they go on from where a node has come into a new state.
+    /// start from earlier runs that did something new. With `novelty`, they go on from where a node reached a new state.
     #[arg(
         long,
         value_name = "STRATEGY",
@@ -77,7 +77,7 @@ struct SearchFlags {
         help_heading = SEARCH
     )]
     simulate: Option<Strategy>,
-    /// Make several bitstate searches, for worlds that do not fit into memory
+    /// Run several bitstate searches, for a state space that does not fit into memory
     ///
     /// SEARCHES is 4 by default. A world takes three bits, and each search misses some worlds.
     #[arg(

@@ -22,7 +22,7 @@ pub fn findings(report: &Report) -> Vec<Finding> {
                 rule_title,
                 severity: Severity::Error,
                 message: format!(
-                    "{}: {} in check \"{}\"{reason}; again: {}",
+                    "{}: {} in check \"{}\"{reason}; to repeat: {}",
                     row.property,
                     verdict_text(row, check),
                     check.name,
@@ -58,7 +58,7 @@ fn broken(ladder: &Ladder) -> Vec<Finding> {
         rule_title: "a property breaks under a network of the ladder",
         severity: Severity::Note,
         message: format!(
-            "{}: violated under {} with the system of check \"{}\"; again: {}",
+            "{}: violated under {} with the system of check \"{}\"; to repeat: {}",
             row.property, cell.run.network, ladder.check, cell.run.again
         ),
         span: cell.row.span,

@@ -136,7 +136,7 @@ fn undecided(row: &Row) -> Outcome {
 /// The run that shows a verdict, and the command that repeats the search.
 fn evidence(check: &CheckReport, row: &Row) -> String {
     let trace = row.trace.as_ref().map_or(String::new(), |trace| trace_text(trace, &Style::PLAIN));
-    trace + &format!("again: {}\n", check.again)
+    trace + &format!("to repeat: {}\n", check.again)
 }
 
 /// The time for each property of a check: one search decides all of them.

@@ -42,7 +42,7 @@ pub fn check_text(report: &CheckReport, timed: bool, style: &Style) -> String {
             out.push_str(&chart(trace, style));
         }
     }
-    out.push_str(&format!("  {} {}\n", style.paint(Paint::Faint, "again:"), report.again));
+    out.push_str(&format!("  {} {}\n", style.paint(Paint::Faint, "to repeat:"), report.again));
     out
 }
 
@@ -198,20 +198,10 @@ pub fn summary_line(report: &Report, style: &Style) -> String {
     let open = report.checks.iter().filter(|c| rows(c, |row| row.verdict == Verdict::Inconclusive)).count();
     let all = report.checks.len();
     if all > 0 {
-        let word = if all == 1 { "check" } else { "checks" };
-        let mut outcome = Vec::new();
         let good = report.checks.iter().filter(|c| c.rows.iter().all(|row| row.expected)).count();
-        if good > 0 {
-            outcome.push(format!("{good} as expected"));
-        }
-        if failed > 0 {
-            outcome.push(format!("{failed} failed"));
-        }
-        if open > 0 {
-            outcome.push(format!("{open} inconclusive"));
-        }
-        parts.push(format!("{all} {word}: {}", outcome.join(", ")));
+        parts.push(checks_summary(all, [(good, "as expected"), (failed, "failed"), (open, "inconclusive")]));
     }
+
     let tests = report.tests.len();
     if tests > 0 {
         let passed = report.tests.iter().filter(|test| matches!(test.outcome, TestOutcome::Passed)).count();
@@ -230,9 +220,30 @@ pub fn summary_line(report: &Report, style: &Style) -> String {
     style.paint(paint, &parts.join("; "))
 }
 
+/// `2 checks failed` if all checks have the same outcome, and otherwise the count of each outcome.
+fn checks_summary(all: usize, outcomes: [(usize, &str); 3]) -> String {
+    let checks = amount(all as u64, "check");
+    let outcomes: Vec<(usize, &str)> = outcomes.into_iter().filter(|(count, _)| *count > 0).collect();
+    if let [(count, outcome)] = outcomes.as_slice()
+        && *count == all
+    {
+        return format!("{checks} {outcome}");
+    }
+
+    let counts: Vec<String> = outcomes.iter().map(|(count, outcome)| format!("{count} {outcome}")).collect();
+    format!("{checks}: {}", counts.join(", "))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn outcomes_are_counted_only_if_they_differ() {
+        let outcomes = |good, failed| [(good, "as expected"), (failed, "failed"), (0, "inconclusive")];
+        assert_eq!(checks_summary(1, outcomes(0, 1)), "1 check failed");
+        assert_eq!(checks_summary(3, outcomes(2, 1)), "3 checks: 2 as expected, 1 failed");
+    }
 
     #[test]
     fn durations_are_readable() {

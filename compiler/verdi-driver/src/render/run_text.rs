@@ -42,7 +42,7 @@ pub fn run_text(report: &CheckReport, style: &Style) -> String {
     let reason = run.reason.iter().flat_map(|reason| reason.lines());
     let reason: Vec<String> = reason.map(|line| style.paint(paint, &printable(line))).collect();
     out.push_str(&indented(&reason, 2, 2));
-    out + &format!("  {} {}\n", style.paint(Paint::Faint, "again:"), report.again)
+    out + &format!("  {} {}\n", style.paint(Paint::Faint, "to repeat:"), report.again)
 }
 
 /// The system and network of a run, and its seed if it is random.

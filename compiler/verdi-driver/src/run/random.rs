@@ -66,7 +66,7 @@ pub fn run_random(
         }
         // To list the steps would take more time and memory.
         Err(limit) => {
-            let reason = format!("the run {} after {steps} steps", stopped_by(limit));
+            let reason = format!("the run {} after {}", stopped_by(limit), amount(steps as u64, "step"));
             run_row(check, Verdict::Inconclusive, Some(reason), None)
         }
     };

@@ -26,8 +26,8 @@ pub fn select_checks<'a>(session: &'a Session, text: Option<&str>) -> anyhow::Re
         return Ok(partial);
     }
     if all.is_empty() {
-        bail!("no title of a check contains `{text}`: there are no checks");
+        bail!("no check has a title that contains `{text}`: there are no checks");
     }
     let titles: Vec<String> = all.iter().map(|check| format!("  {}", check.title)).collect();
-    bail!("no title of a check contains `{text}`; the checks are\n{}", titles.join("\n"))
+    bail!("no check has a title that contains `{text}`; the checks are\n{}", titles.join("\n"))
 }

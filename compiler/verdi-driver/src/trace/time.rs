@@ -104,7 +104,8 @@ pub(crate) fn ignored_durations(machine: &Machine, choices: &[Choice]) -> Option
                 {
                     let [first, second] = [long.from_us, short.to_us].map(|us| Micros::exact(us as i64));
                     return Some(format!(
-                        "durations were ignored: in step {}, `{}` ({first}) fires before `{}` ({second}). With the clause `clocks`, they count",
+                        "durations were ignored: in step {}, `{}` ({first}) fires before `{}` ({second}). \
+                         Add the clause `clocks` to enforce them",
                         at + 1 - program.uncounted_steps(),
                         long.name,
                         short.name,

@@ -182,7 +182,7 @@ impl LastWorld<'_> {
             return vec![format!("the answer of {asked} to {text} is in flight")];
         }
         if !packets.iter().any(is_request) {
-            return vec![format!("neither {text} nor an answer of {asked} is in flight")];
+            return vec![format!("neither {text} nor an answer from {asked} is in flight")];
         }
         let delivers = |choice: &Choice| {
             choice.packets(program).any(is_request)

@@ -2,6 +2,7 @@
 
 use super::step_text::step_text;
 use super::{Path, Walkable};
+use crate::numbers::amount;
 use crate::report::TestOutcome;
 use crate::session::Session;
 use crate::session::appended::Appended;
@@ -34,7 +35,7 @@ impl Walkable {
             std::iter::repeat_n(step_text(program, choice), choice.tick_count(program).max(1) as usize)
         });
         let mut steps: Vec<String> = program.clocks.iter().map(ToString::to_string).chain(taken).collect();
-        let mut title = format!("{} steps of {}", choices.len(), self.check().title);
+        let mut title = format!("{} of {}", amount(choices.len() as u64, "step"), self.check().title);
         if let Some(name) = property {
             let source = self.source_of(name).with_context(|| format!("a test cannot expect `{name}`"))?;
             let found = program.properties.iter().find(|(_, property)| property.name == name);

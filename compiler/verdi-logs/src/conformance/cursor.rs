@@ -72,7 +72,7 @@ impl<'a> Cursor<'a> {
         self.left -= 1;
         self.next = self.log.next(&mut |caller| survey.caller(caller))?;
         let Some(LogEntry { n, event, result, place, tickets, .. }) = &self.next else {
-            anyhow::bail!("the log of {name} has become shorter while it was read: check a copy of it");
+            anyhow::bail!("the log of {name} was truncated while it was being read: check a copy of it");
         };
         let is_restart = matches!(event, Event::Start | Event::Reboot);
         let has_lost_data = *event == Event::Start && self.has_rebooted;
@@ -108,8 +108,8 @@ impl<'a> Cursor<'a> {
         }
         if matches!(event, Event::Message { body, .. } if is_partly_unknown(body)) {
             return Ok(Gap::StateUnknown(format!(
-                "{place}: {name} receives the state of an extern machine, which the model does not know, so that \
-                 {name} can no longer be followed"
+                "{place}: {name} receives the state of an extern machine, which the model does not know, \
+                 so later events of {name} cannot be checked"
             )));
         }
         Ok(missing.map_or(Gap::Nothing, Gap::StateUnknown))

@@ -5,6 +5,7 @@ use super::cursor::Cursor;
 use super::log::{HandlerResult, LogEntry};
 use verdi_core::{Program, TyId, Value, show};
 use verdi_diagnostics::render::clip;
+use verdi_driver::numbers::amount;
 use verdi_machine::{Effect, Event, LoggedEvent, Machine, World};
 
 /// The maximum length of a value, in characters.
@@ -53,9 +54,10 @@ pub(super) fn difference(
         HandlerResult::Failed(fault) => {
             Some(vec![format!("the handler failed in the program, but not in the model: {fault}")])
         }
-        HandlerResult::Finished { sent, .. } if *sent != sends => {
-            Some(vec![format!("the program sent {sent} messages, but the model sends {sends}")])
-        }
+        HandlerResult::Finished { sent, .. } if *sent != sends => Some(vec![format!(
+            "the program sent {}, but the model sends {sends}",
+            amount(*sent as u64, "message")
+        )]),
         HandlerResult::Finished { outputs, .. } if *outputs != given => {
             let list = |outputs: &[(u32, Value)]| match outputs {
                 [] => "none".to_owned(),

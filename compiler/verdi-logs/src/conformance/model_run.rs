@@ -336,7 +336,7 @@ impl<'a> ModelRun<'a> {
         if kind == FaultKind::OutOfFuel {
             self.unknown[entry.node as usize] = true;
             let what = format!(
-                "{}: the handler takes too long in the model, so that {name} can no longer be followed",
+                "{}: the handler takes too long in the model, so later events of {name} cannot be checked",
                 entry.place
             );
             self.report.undecided.push(what);

@@ -353,5 +353,7 @@ fn same_operation(invoked: &Entry, entry: &Entry) -> CallResult<()> {
 
 fn another_operation(invoked: &Entry, entry: &Entry, label: String) -> Box<Diagnostic> {
     let report = Diagnostic::error(codes::V0742, entry.span, "this answer belongs to another operation");
-    Box::new(report.label(label).also(invoked.span, format!("process {} has begun this one", entry.process)))
+    Box::new(
+        report.label(label).also(invoked.span, format!("process {} began this operation", entry.process)),
+    )
 }

@@ -324,7 +324,7 @@ impl<'a> Reader<'a> {
         let word = self.pass(ends_word);
         let digits = word.strip_prefix(['+', '-']).unwrap_or(word);
         match word {
-            "" => Err((start, "this closes nothing".into())),
+            "" => Err((start, "this closing bracket has no opening bracket".into())),
             "nil" => Ok(Term::Nil),
             "true" => Ok(Term::Bool(true)),
             "false" => Ok(Term::Bool(false)),

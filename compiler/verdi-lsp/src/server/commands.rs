@@ -35,9 +35,9 @@ impl Server {
             return Ok(());
         }
         let (Some(uri), Some(subject)) = (params.arguments.first(), params.arguments.get(1)) else {
-            return Err(format!("`{}` needs the address of a file and what to run", params.command));
+            return Err(format!("`{}` needs the URI of a file and what to run", params.command));
         };
-        let uri = uri.as_str().and_then(uri::normal).ok_or("the first argument is not an address")?;
+        let uri = uri.as_str().and_then(uri::normal).ok_or("the first argument is not a URI")?;
         let subject: Subject = serde_json::from_value(subject.clone()).map_err(|e| e.to_string())?;
         match params.command.as_str() {
             RUN => self.run(request.id, uri, subject),

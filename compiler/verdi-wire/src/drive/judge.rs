@@ -127,8 +127,9 @@ impl Judge<'_, '_, '_> {
                 _ => (Verdict::Inconclusive, format!("in {run}"), record),
             },
             Finding::Unrepeatable(record, Some(error)) => {
-                let reason =
-                    format!("{run} has differed, but could not be repeated in fresh processes: {error:#}");
+                let reason = format!(
+                    "{run} differed from the model, but could not be repeated in fresh processes: {error:#}"
+                );
                 (Verdict::Inconclusive, reason, record)
             }
             Finding::Unrepeatable(record, None) => {
@@ -139,7 +140,7 @@ impl Judge<'_, '_, '_> {
                 };
                 (
                     Verdict::Inconclusive,
-                    format!("{run} has differed, but not again in fresh processes; {advice}"),
+                    format!("{run} differed from the model, but not again in fresh processes; {advice}"),
                     record,
                 )
             }
@@ -205,7 +206,7 @@ impl Judge<'_, '_, '_> {
         doubts: &BTreeSet<Uncompared>,
     ) {
         let Some((last, choices)) = self.campaign.graph.violation(&record.paths[0], property) else {
-            unreachable!("the run has violated the property")
+            unreachable!("the run violated the property")
         };
         let (verdict, mut reason) = verdict::violation(&row, doubts);
         let is_confirmed = verdict == Verdict::Confirmed;

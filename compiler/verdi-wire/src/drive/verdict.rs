@@ -56,7 +56,7 @@ pub(super) fn violation(row: &Row, doubts: &BTreeSet<Uncompared>) -> (Verdict, S
 
     let what = match row.kind {
         Some(PropertyKind::NoFault) => {
-            "the program comes to the step in which the model has a runtime error".to_owned()
+            "the program reaches the step in which the model has a runtime error".to_owned()
         }
         _ => format!("{} fails in the program", row.property),
     };

@@ -51,7 +51,7 @@ impl Address {
         let url = Url::parse(&url).with_context(|| format!("its address cannot be read; {form}"))?;
         ensure!(
             !["https", "rediss"].contains(&url.scheme()),
-            "its address asks for TLS, which `drive` does not speak"
+            "its address asks for TLS, which `drive` does not support"
         );
         let host = url.host_str().with_context(|| format!("its address has no host; {form}"))?;
         let port = url.port().unwrap_or(match protocol {
@@ -71,9 +71,10 @@ impl Address {
                 .to_socket_addrs()
                 .ok()
                 .and_then(|mut all| all.next())
-                .with_context(|| format!("`{host}` is unknown"))?,
+                .with_context(|| format!("the host `{host}` cannot be resolved"))?,
             None => bail!(
-                "`{name}` is not on loopback, and a drive changes and deletes data; if that may happen there, add `--allow-server {name}`"
+                "`{name}` is not on loopback, and a drive changes and deletes data; if that is acceptable \
+                 on this server, add `--allow-server {name}`"
             ),
         };
         Ok(Self { socket, name, account: Account::in_url(&url) })

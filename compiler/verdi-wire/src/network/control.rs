@@ -99,7 +99,7 @@ impl Network<'_, '_> {
             Some(GivenUp {
                 asker,
                 service: link.service,
-                text: format!("{name} has closed its connection {seconds:.2}s after {line}"),
+                text: format!("{name} closed its connection {seconds:.2}s after {line}"),
             })
         })
     }

@@ -97,7 +97,8 @@ impl Hub<'_> {
     fn used_too_early(&self, server: NodeId, database: &str) -> anyhow::Error {
         let name = self.rules.name(server);
         anyhow!(
-            "the program has used the database `{database}` of `{name}` before `drive` knew which one to reset; name that one in the address of `{name}`"
+            "the program used the database `{database}` of `{name}` before `drive` knew which one to \
+             reset; name that database in the address of `{name}`"
         )
     }
 

@@ -204,7 +204,7 @@ impl Network<'_, '_> {
         let backup = self.source(server, database).back_up(rules.nodes[server].protocol());
         if let Err(error) = &backup {
             let name = rules.name(server);
-            let runs = if rewinds { ", also from run to run unless you add a `reset`" } else { "" };
+            let runs = if rewinds { ", even between runs unless you add a `reset`" } else { "" };
             self.watch.warn(&format!(
                 "`drive` cannot restore the database `{database}` of `{name}`: {error:#}; changes will stay{runs}"
             ));

@@ -211,7 +211,8 @@ impl Network<'_, '_> {
                     Err(error) => format!("could not be written to a file: {error}"),
                 };
                 self.watch.warn(&format!(
-                    "the database `{database}` of `{name}` is not as it was before: {problem}; its earlier data {rescue}"
+                    "the database `{database}` of `{name}` was not fully restored: {problem}; its earlier \
+                     data {rescue}"
                 ));
             }
 

@@ -151,12 +151,16 @@ impl Network<'_, '_> {
             }
             match link.answer.take() {
                 Some(answer) if answer.is_error => {
-                    return Err(anyhow!("`{name}` has answered `{shown}` with: {}", answer.line).into());
+                    return Err(anyhow!("`{name}` answered `{shown}` with: {}", answer.line).into());
                 }
                 Some(answer) => return Ok(answer),
                 None if began.elapsed() > self.options.patience => {
                     let seconds = self.options.patience.as_secs_f64();
-                    return Err(anyhow!("`{name}` has not answered `{shown}` in {seconds}s; check its address, or raise `--patience`").into());
+                    return Err(anyhow!(
+                        "`{name}` did not answer `{shown}` in {seconds}s; check its \
+                        address, or raise `--patience`"
+                    )
+                    .into());
                 }
                 None if link.session().is_some() => {
                     self.move_bytes(TICK, || format!("waiting for {name}"))?

@@ -33,9 +33,8 @@ pub(super) fn render(sections: &[Section], rules: &Rules) -> String {
         }
 
         if !rules.nodes[id].is_process() && drafts.iter().all(|draft| draft.node() != id) {
-            out += &format!(
-                "\n// Nothing has gone to {kind}. Does a process get `{{{kind}}}` as its address?\n"
-            );
+            out +=
+                &format!("\n// No request reached {kind}. Does a process get `{{{kind}}}` as its address?\n");
         }
     }
     out

@@ -34,8 +34,8 @@ impl Obstacle {
         match self {
             Self::Order => "one connection keeps the order of its requests",
             Self::SharedConnection => "a timeout would also end another request on its connection",
-            Self::NotChosen => "the model allows several outcomes, and the real side took others",
-            Self::Missed => "repeated runs went elsewhere on the way",
+            Self::NotChosen => "the model allows several outcomes, and the real system chose a different one",
+            Self::Missed => "repeated runs took a different path",
         }
     }
 }

@@ -82,7 +82,7 @@ impl Run<'_, '_, '_> {
                 ", outside the connection of its transaction"
             }
             Some(_) if rule.line.iter().any(|piece| matches!(piece, Piece::Hole(Hole::Generated(..)))) => {
-                ", with another value, or a generated name that is not equal where the model's is"
+                ", with another value, or with generated names that differ where the model's are equal"
             }
             Some(_) => ", with other values",
         };

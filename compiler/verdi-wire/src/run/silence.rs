@@ -44,7 +44,7 @@ impl Run<'_, '_, '_> {
         }
         if self.has_responded(node) {
             causes.push(format!(
-                "{name} has already responded, so its code may take another branch than the model"
+                "{name} has already responded, so its code may take a different branch from the model"
             ));
         }
         causes.push(format!(

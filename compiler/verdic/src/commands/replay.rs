@@ -11,6 +11,7 @@ use verdi_diagnostics::render::{Paint, clip, printable};
 use verdi_driver::Session;
 use verdi_driver::emission::Regression;
 use verdi_driver::fs::Disk;
+use verdi_driver::numbers::amount;
 use verdi_driver::report::Exit;
 use verdi_driver::session::Overrides;
 
@@ -91,7 +92,7 @@ fn repeat(program: &Path, run: &Regression, console: &Console) -> anyhow::Result
         ));
     };
     if let Some(events) = result["events"].as_u64() {
-        print_verdict(Paint::Good, "the same", &format!("  {events} events"));
+        print_verdict(Paint::Good, "the same", &format!("  {}", amount(events, "event")));
         return Ok(Exit::AsExpected);
     }
     let number = result["line"].as_u64().unwrap_or_default();

@@ -14,6 +14,7 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::{Duration, Instant};
 use verdi_driver::internal::on_large_stack;
+use verdi_driver::numbers::amount;
 use verdi_driver::report::Exit;
 
 #[derive(Debug, clap::Args)]
@@ -247,7 +248,7 @@ fn report(args: &SimulateArgs, console: &Console, batches: &[Batch], failure: Op
     }
     let (answered, unanswered) = (sum(|report| report.answered), sum(|report| report.unanswered));
     let mut text =
-        format!("{hours:.1} hours of virtual time: {answered} inputs answered, {unanswered} not\n");
+        format!("{hours:.1} hours of virtual time: {answered} inputs answered, {unanswered} unanswered\n");
     let failures: Vec<String> = failures.iter().map(|(name, count)| format!("{count} {name}")).collect();
     if !failures.is_empty() {
         text += &format!("  {}\n", failures.join(", "));
@@ -274,12 +275,12 @@ fn report(args: &SimulateArgs, console: &Console, batches: &[Batch], failure: Op
                 steps.iter().map(|(_, step)| format!("  {step}\n")).collect::<String>()
             ));
         }
-        console.out(&format!("again: {}\n", command(args, seed, steps.as_deref())));
+        console.out(&format!("to repeat: {}\n", command(args, seed, steps.as_deref())));
         Exit::Failed
     } else if let Some((seed, why)) = undecided.iter().min() {
         console.out(&format!("\nseed {seed}: {}\n", why.trim_end()));
-        let runs = undecided.len();
-        console.out(&format!("{runs} runs could not be decided\nagain: {}\n", command(args, *seed, None)));
+        let runs = amount(undecided.len() as u64, "run");
+        console.out(&format!("{runs} could not be decided\nto repeat: {}\n", command(args, *seed, None)));
         Exit::Inconclusive
     } else {
         let linearizable = if args.emitted.has_machine() { "every history is linearizable, " } else { "" };
@@ -288,7 +289,7 @@ fn report(args: &SimulateArgs, console: &Console, batches: &[Batch], failure: Op
         } else {
             ""
         };
-        console.out(&format!("{linearizable}{explained}and no node stopped without a reason\n"));
+        console.out(&format!("{linearizable}{explained}and no node stopped unexpectedly\n"));
         Exit::AsExpected
     }
 }

@@ -54,7 +54,7 @@ fn symmetric_is_recommended_only_where_the_search_would_use_it() {
 
 #[test]
 fn the_line_that_costs_symmetry_is_named() {
-    let note = "no symmetry for `Lamp`, because of line 5: `.index` tells";
+    let note = "symmetry reduction does not apply to `Lamp`, because of line 5: `.index` tells";
     let (small, large) =
         (lamps("self.index % 4", "level < 2", ""), lamps("self.index % 4", "level < 12", ""));
     assert!(notes(&large, &[]).contains(note));
@@ -285,8 +285,10 @@ fn a_trial_has_only_the_reductions_that_a_checkpoint_allows() {
 fn a_line_is_blamed_only_if_the_nodes_would_be_swapped_without_it() {
     let four = lamps("self.index % 4", "level < 12", "");
     let two = four.replace("Lamp[4]", "Lamp[2]");
-    assert!(!notes(&two, &["--max-worlds=30"]).contains("no symmetry"));
-    assert!(notes(&two, &["--max-worlds=30", "--symmetry=auto"]).contains("no symmetry"));
+    assert!(!notes(&two, &["--max-worlds=30"]).contains("symmetry reduction does not apply"));
+    assert!(
+        notes(&two, &["--max-worlds=30", "--symmetry=auto"]).contains("symmetry reduction does not apply")
+    );
     let clause = "It also needs `symmetric Lamp`";
     assert!(notes(&four, &["--max-worlds=30"]).contains(clause));
     assert!(!notes(&four, &["--max-worlds=30", "--reduce"]).contains(clause));
@@ -310,7 +312,7 @@ fn no_line_is_blamed_for_a_short_memory_of_instants() {
         check \"votes\" Votes { under async; clocks(tick: 1s) }";
     // The limit stops the attempt that has given up strict properties.
     let notes = notes(text, &["--reduce", "--max-worlds=1000"]);
-    assert!(!notes.contains("no symmetry"), "{notes}");
+    assert!(!notes.contains("symmetry reduction does not apply"), "{notes}");
 }
 
 #[test]

@@ -32,7 +32,7 @@ fn the_report_shows_the_source() {
     assert!(painted.out.contains("\u{1b}[1;31mnever"), "{}", painted.out);
     let narrow = verdic(&["check", &file, "--coverage", "--width", "40", "--ascii"]);
     let text = narrow.out.split("coverage\n").nth(1).expect("it is there");
-    assert!(text.lines().all(|line| line.contains("again:") || line.len() <= 40), "{text}");
+    assert!(text.lines().all(|line| line.contains("to repeat:") || line.len() <= 40), "{text}");
 }
 
 #[test]

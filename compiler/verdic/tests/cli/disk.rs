@@ -60,7 +60,7 @@ fn unsupported_options_and_folders_are_rejected() {
         (&["--simulate"], &kept, "requires a breadth-first search"),
         (&["--engine", "interp"], &kept, "requires a breadth-first search"),
         (&["--checkpoint", &save], &kept, "a checkpoint contains only what is in memory"),
-        (&["--memory", "3M"], &kept, "is too little"),
+        (&["--memory", "3M"], &kept, "is too small"),
     ];
     for (flags, disk, why) in cases {
         let args = ["check", TWO_PHASE, "--check", "2pc(3)", "--disk", disk];

@@ -68,7 +68,7 @@ fn a_reduction_that_is_left_out_is_named_with_the_reason() {
     let folder = Folder::new();
     let ended = check(&notices(2, "reduce"), &["--checkpoint", &folder.path("saved")]);
     assert_eq!(ended.code, 0, "{}", ended.err);
-    assert!(notes(&ended).contains("goes without removing dead packets"), "{}", ended.out);
+    assert!(notes(&ended).contains("runs without removing dead packets"), "{}", ended.out);
 }
 
 #[test]
@@ -190,5 +190,5 @@ fn symmetry_that_would_be_given_up_is_not_advised() {
 fn symmetry_that_a_checkpoint_cannot_have_is_named() {
     let (folder, text) = (Folder::new(), endless_sum("x := 1"));
     let ended = check(&text, &["--reduce", "--checkpoint", &folder.path("saved")]);
-    assert!(notes(&ended).contains("a part of its symmetry"), "{}", ended.out);
+    assert!(notes(&ended).contains("part of its symmetry"), "{}", ended.out);
 }

@@ -120,7 +120,8 @@ fn all_layers_are_shown_by_default() {
     // A system without transformers has one layer.
     let bare = ["check", "examples/lock_server_bug.verdi"];
     for layer in ["outer", "inner"] {
-        let again = |text: String| text.lines().filter(|line| !line.contains("again:")).collect::<String>();
+        let again =
+            |text: String| text.lines().filter(|line| !line.contains("to repeat:")).collect::<String>();
         assert_eq!(again(printed(&[&bare[..], &["--layer", layer]].concat())), again(printed(&bare)));
     }
     assert_eq!(verdic(&["check", TWO, "--layer", "middle"]).code, 2);

@@ -88,8 +88,8 @@ fn impossible_leaps_and_offsets_are_refused() {
         (1, json!(0), "positive integer"),
         (1, json!(-5), "positive integer"),
         (1, json!("many"), "step 1 of the trace is not possible"),
-        (1, json!(3_600_101), "so much time cannot pass"),
-        (1, json!(i64::MAX), "so much time cannot pass"),
+        (1, json!(3_600_101), "this much time cannot pass"),
+        (1, json!(i64::MAX), "this much time cannot pass"),
         (0, json!(30_001_000), "step 0 of the trace is not possible"),
     ] {
         let mut edited = trace.clone();

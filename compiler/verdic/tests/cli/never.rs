@@ -265,7 +265,7 @@ fn a_table_has_a_line_for_a_note() {
         .file("a.verdi", format!("{SHOP}\ncheck \"it\" Shop(late: n) for n in [1, 9] {{ under async }}"));
     let ended = verdic(&["check", &file]);
     assert!(ended.out.contains(&format!("  note (n: 9): {RETURN}\n")), "{}", ended.out);
-    assert!(!ended.out.contains("again:"), "no report follows the table: {}", ended.out);
+    assert!(!ended.out.contains("to repeat:"), "no report follows the table: {}", ended.out);
 }
 
 #[test]

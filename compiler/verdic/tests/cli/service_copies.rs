@@ -86,7 +86,7 @@ fn a_pass_mentions_a_row_that_the_map_of_an_update_lacks() {
         for (rows, is_skipped) in [("1: 9", false), ("1: 10", true), ("2: 10", false)] {
             let instance = format!("Database<int, int>(ReadCommitted, initial: map[{rows}])");
             let text = program(&head, &instance, "await Service.Modify(1, map[n: n - 1 for n in 1..=9])");
-            assert_eq!(has_note(&text, "its map lacks"), is_skipped, "{rows}");
+            assert_eq!(has_note(&text, "its map has no entry"), is_skipped, "{rows}");
         }
     }
 }

@@ -13,7 +13,7 @@ fn results(ended: &Ended) -> Vec<&str> {
     ended
         .out
         .lines()
-        .take_while(|line| !line.starts_with("  note:") && !line.starts_with("  again:"))
+        .take_while(|line| !line.starts_with("  note:") && !line.starts_with("  to repeat:"))
         .collect()
 }
 

@@ -127,7 +127,10 @@ fn a_search_says_that_it_gave_up_symmetry() {
     check \"linked\" Crowd { under async; bound input <= 1; symmetric Fan; holds few }";
     let folder = Folder::new();
     let report = verdic(&["check", &folder.file("crowd.verdi", text), "--symbolic", "off"]).out;
-    assert!(report.contains("gave up symmetry") && !report.contains("counted as one"), "{report}");
+    assert!(
+        report.contains("turned symmetry reduction off") && !report.contains("counted as one"),
+        "{report}"
+    );
 }
 
 #[test]

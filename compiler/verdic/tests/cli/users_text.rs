@@ -52,7 +52,7 @@ fn the_printed_command_has_the_title() {
     let folder = Folder::new();
     let found = verdic(&["check", &folder.file("a.verdi", program()), "--no-tests"]);
     let (_, flags) =
-        found.out.lines().find_map(|line| line.split_once("again: verdic")).expect("it is printed");
+        found.out.lines().find_map(|line| line.split_once("to repeat: verdic")).expect("it is printed");
     let command = format!("\"$0\" {flags}");
     let again =
         std::process::Command::new("bash").args(["-c", &command, env!("CARGO_BIN_EXE_verdic")]).output();

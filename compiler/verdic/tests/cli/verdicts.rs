@@ -266,7 +266,7 @@ check \"c\" Lock {
     let ended = verdic(&["check", &folder.file("lock.verdi", lock)]);
     assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
     let out = ended.out.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(out.contains("fairness is about firings, not about handlers that run"), "{}", ended.out);
+    assert!(out.contains("fairness guarantees that a rule fires, not that a handler runs"), "{}", ended.out);
 }
 
 #[test]

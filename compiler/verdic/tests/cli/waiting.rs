@@ -2,7 +2,7 @@
 
 use crate::{Ended, Folder, verdic};
 
-const LEFT_OUT: &str = "worlds that no claim can tell from others were left out";
+const LEFT_OUT: &str = "worlds that make no difference to any claim were skipped";
 
 fn shop(orders: u32, claim: &str) -> String {
     format!(

@@ -53,14 +53,14 @@ fn watch_shows_what_a_change_makes_different() {
     let save = |text: String| std::fs::rename(folder.file("draft", text), &file).expect("it was written");
 
     let mut watch = Running::start(&["watch", &file]);
-    let first = watch.read_to("1 check: ");
+    let first = watch.read_to("1 check ");
     assert!(first.contains("✗ violated     low"), "{first}");
     save(text.replace("Server.n < 3", "Server.n < 9"));
-    let second = watch.read_to("1 check: ");
+    let second = watch.read_to("1 check ");
     assert!(second.contains("changed: low was violated, and is now bounded"), "{second}");
     // A change that makes no difference is reported in one line.
     save(text.replace("Server.n < 3", "Server.n < 9 // as before"));
-    let third = watch.read_to("1 check: ");
+    let third = watch.read_to("1 check ");
     assert!(third.starts_with("1 unchanged\n"), "{third}");
 }
 

@@ -59,7 +59,7 @@ fn a_report_counts_zones_and_has_no_depth() {
     let ended = check(PING, "clocks(tick: 1ms, delay: 1500ms); holds trusts", &["--zones", "only"]);
     assert_eq!(ended.code, 1, "{}", ended.out);
     assert!(ended.says(" zones ") && !ended.says("depth"), "{}", ended.out);
-    assert!(ended.says("need not be the shortest") && ended.says("--zones only"), "{}", ended.out);
+    assert!(ended.says("may not be the shortest") && ended.says("--zones only"), "{}", ended.out);
 }
 
 #[test]

@@ -179,7 +179,7 @@ fn strangers_are_refused() {
     folder.file("secret", "another secret for the tests");
     let ended = check("2pc(8)", &["--hosts", &file]);
     assert_eq!(ended.code, 2, "{}", ended.out);
-    assert!(ended.err.contains("it has another secret"), "{}", ended.err);
+    assert!(ended.err.contains("it uses a different secret"), "{}", ended.err);
 }
 
 #[test]
@@ -192,7 +192,7 @@ fn mistakes_in_the_file_are_explained() {
         ("workers = [\"10.0.0.2\"]", "has no port for the worker `10.0.0.2`: write `10.0.0.2:7411`"),
         ("workers = [\"a:1\", \"a:1\"]\nsecret_file = \"secret\"", "lists the worker `a:1` again"),
         ("worker = [\"a:1\"]", "unknown field `worker`"),
-        ("workers = [\"a:1\"]\nsecret_file = \"short\"", "needs 16 characters"),
+        ("workers = [\"a:1\"]\nsecret_file = \"short\"", "needs at least 16 characters"),
         ("workers = [\"a:1\"]\nsecret_file = \"none\"", "cannot read"),
         ("workers = [\"a:1\"]", "there is no secret"),
     ];

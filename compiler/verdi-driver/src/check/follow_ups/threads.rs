@@ -110,7 +110,7 @@ impl FollowUp<'_> {
         let program = machine.program();
         let message = format!("a thread of `{}` can wait here forever", program.node_name(hang.node));
         let mut warning = Diagnostic::warning(codes::V0751, program.wait_spans[&hang.place][0], message)
-            .label("no run without faults takes it further");
+            .label("it cannot continue unless a fault occurs");
 
         let trace = trace_of(machine, &hang.run, self.request.layer);
         let steps = trace.steps.iter().filter(|step| step.number > 0);
@@ -122,7 +122,7 @@ impl FollowUp<'_> {
         let bounds = Vec::from_iter(input_bounds.iter().map(|at| bound_text(program, &program.bounds[*at])));
         if !bounds.is_empty() {
             warning = warning.note(format!(
-                "as many inputs again as {} allows do not help; more were not tried",
+                "it still hangs after as many extra inputs as {} allows; more were not tried",
                 bounds.join(", ")
             ));
         }

@@ -95,7 +95,7 @@ fn other_program_text(program: &Program, files: &Files) -> String {
     let cause = if services.is_empty() {
         String::new()
     } else {
-        format!(" (the library's service {} may have other states now)", services.join(" or "))
+        format!(" (the library's service {} may store its state differently now)", services.join(" or "))
     };
     format!(
         "either the program has changed, or this release checks it differently than the one that saved the \

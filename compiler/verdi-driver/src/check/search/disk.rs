@@ -19,7 +19,7 @@ pub(super) fn validate(request: &Request) -> anyhow::Result<()> {
         && let Some(memory) = request.base.memory_max.filter(|memory| *memory < MEMORY_MIN)
     {
         bail!(
-            "`--memory {}` is too little: `--disk` needs at least {}",
+            "`--memory {}` is too small: `--disk` needs at least {}",
             show_size(memory),
             show_size(MEMORY_MIN)
         );

@@ -75,7 +75,8 @@ impl Standstill {
         let steps = machine.steps_at_limit(worlds.last()?);
         let details = vec![
             format!("time waits for {}", list(program, &steps)),
-            "whatever happens next, a step is at its limit again, so no run from here has a tick".to_owned(),
+            "whatever happens next, another step is due immediately, so time never advances from here"
+                .to_owned(),
             "a timer that is started after `0s` or less is due at once, and so is a `yield`".to_owned(),
         ];
         let ending = Ending::new("time stops here".to_owned(), details);

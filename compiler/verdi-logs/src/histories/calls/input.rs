@@ -9,6 +9,7 @@ use serde_json::Value as Json;
 use smol_str::SmolStr;
 use std::collections::BTreeSet;
 use verdi_core::{Ctor, Program, TyId, Value};
+use verdi_driver::numbers::amount;
 use verdi_driver::trace::values::emitted::{from_plain, to_plain};
 use verdi_driver::trace::values::{json_to_value, value_to_json};
 
@@ -183,6 +184,12 @@ fn fields<'t>(
             }
         }
     }
-    let count = || format!("`{}` has {} fields, but this entry gives {given}", ctor.name, ctor.fields.len());
+    let count = || {
+        format!(
+            "`{}` has {}, but this entry gives {given}",
+            ctor.name,
+            amount(ctor.fields.len() as u64, "field")
+        )
+    };
     Err(wrong.unwrap_or_else(count))
 }

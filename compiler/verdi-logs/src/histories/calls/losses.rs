@@ -80,7 +80,7 @@ impl Losses {
         if first == term {
             return Ok(());
         }
-        let report = Diagnostic::error(codes::V0744, entry.span, "the machine has no place for this value")
+        let report = Diagnostic::error(codes::V0744, entry.span, "the machine has no field for this value")
             .label(format!("{} would be dropped", term.show()))
             .also(*before, format!("and so would {}", first.show()))
             .note("if these are keys of independent objects, write each `value` as `[key value]`; otherwise, remove them");

@@ -30,7 +30,7 @@ impl CallBuilder<'_> {
                 tag,
                 entry,
                 &strays,
-                "this may have its answer beside its `value`",
+                "the answer may be in a key other than `value`",
             )));
         }
         if value.is_none()

@@ -70,7 +70,7 @@ fn entry(line: &str, place: Range<usize>) -> Parsed {
     }
     if !before.chars().all(is_space) && !before.contains("jepsen") {
         return Err(wrong(
-            "this looks like an operation, but Jepsen has not logged it: remove the text before it",
+            "this looks like an operation, but Jepsen did not log it: remove the text before it",
         ));
     }
     let mut next = || -> Result<Term, SyntaxError> {
@@ -119,7 +119,7 @@ fn noise(line: &str) -> Parsed {
     let entry = term.and_then(|(term, _)| map::entry(term, None, span(0..0)).ok().flatten());
     let is_json = line.starts_with("{\"") && line.contains("\"invoke\"");
     if is_json || entry.is_some_and(|entry| entry.kind == Kind::Invoke) {
-        return Err((0, "this operation is in another format than the lines of the log".into()));
+        return Err((0, "this operation's format differs from the rest of the log".into()));
     }
     Ok(None)
 }

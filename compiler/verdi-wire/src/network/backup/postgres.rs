@@ -70,7 +70,9 @@ impl Connection {
                 client.run(&format!("BEGIN; SET LOCAL {WAIT_FOR_LOCKS}"))?;
                 snapshot.write(client, &mut catalog, Removal::Delete)
             });
-            refusals.extend(written.err().map(|error| format!("{name} refuses its old rows ({error:#})")));
+            refusals.extend(
+                written.err().map(|error| format!("the old rows of {name} cannot be restored ({error:#})")),
+            );
         }
         Ok((!refusals.is_empty()).then(|| refusals.join(", ")))
     }
@@ -189,7 +191,7 @@ impl Backup for PostgresBackup {
         let rest = if is_migrated {
             "the data is as it was after the processes had started"
         } else {
-            "the tables that have kept their columns have their rows back"
+            "rows were restored in the tables whose columns did not change"
         };
         Ok(self.differences()?.map(|differences| format!("{differences}; {rest}")))
     }

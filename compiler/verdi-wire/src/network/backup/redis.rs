@@ -224,7 +224,7 @@ impl Client {
                     values.push(value);
                 }
                 ("*" | "$", Err(_)) => {}
-                _ => bail!("the server does not speak the protocol of Redis"),
+                _ => bail!("the server does not speak the Redis protocol"),
             }
         }
         Ok(error.map_or(Ok(values), Err))

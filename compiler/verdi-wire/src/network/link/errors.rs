@@ -21,13 +21,14 @@ impl Link {
     pub(super) fn breach(&self, breach: &Breach, is_client: bool, hub: &Hub<'_>) -> anyhow::Error {
         let sender = self.sender(is_client, hub);
         let (name, without_tls) = match hub.rules.nodes[self.service].protocol() {
-            Protocol::Postgres => ("the protocol of PostgreSQL", "`sslmode=disable`"),
-            Protocol::Redis => ("the protocol of Redis", "`redis://`"),
+            Protocol::Postgres => ("the PostgreSQL protocol", "`sslmode=disable`"),
+            Protocol::Redis => ("the Redis protocol", "`redis://`"),
             Protocol::Http => ("HTTP/1.1", "`http://`"),
         };
         match breach {
             Breach::Tls => anyhow!(
-                "{sender} demands TLS, which `drive` cannot look into; turn it off for the test, as with {without_tls}"
+                "{sender} requires TLS, which `drive` cannot inspect; turn it off for the test, as with \
+                 {without_tls}"
             ),
             Breach::Garbled(bytes) => anyhow!("{sender} has sent \"{bytes}\", which is not {name}"),
         }

@@ -159,7 +159,9 @@ impl Greeting {
                 frontend::sasl_response(scram.message(), out)
             }
             (Message::AuthenticationSaslFinal(body), Some(scram)) => scram.finish(body.data()),
-            _ => Err(io::Error::other("it accepts no password, and `drive` has no other way to log in")),
+            _ => Err(io::Error::other(
+                "it does not offer password authentication, and `drive` has no other way to log in",
+            )),
         }
     }
 }

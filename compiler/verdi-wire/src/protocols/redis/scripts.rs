@@ -131,11 +131,12 @@ impl Scripts {
             Some(_) => format!(
                 "the program has not sent the text, so put a rule for \"EVAL {hash} ...\" first, or use `SCRIPT LOAD` in a `reset`"
             ),
-            None => "the program has then sent the text; to avoid this, run `SCRIPT FLUSH` before the drive"
+            None => "the program then sent the text; to avoid this, run `SCRIPT FLUSH` before the drive"
                 .to_owned(),
         };
         Some(format!(
-            "`drive` has told the program that `{server}` lacks the script {hash}{others} (NOSCRIPT), in order to see its text; {outcome}"
+            "`drive` told the program that `{server}` lacks the script {hash}{others} (NOSCRIPT), in order \
+             to see its text; {outcome}"
         ))
     }
 }

@@ -79,7 +79,7 @@ pub(crate) fn check_names(
         ensure!(is_new, "two reports would be written to `{}`: give one another name", path.display());
     }
     if reports().chain(out).any(|path| is_stdout(path)) {
-        ensure!(!is_json, "`--json` uses standard output: give the report another name than `-`");
+        ensure!(!is_json, "`--json` uses standard output: write the report to a file instead of `-`");
         console.reserve_out();
     }
     Ok(())

@@ -28,7 +28,7 @@ fn a_thread_hangs_while_others_go_on() {
         }
     }
     check(&hotel("await until has_key", "", "deadlock free; bound timeout <= 2"), &[])
-        .assert_says("single threads may hang");
+        .assert_says("individual threads may hang");
     check(&hotel("await until has_key", "", ""), &[]).assert_passes_with(&[]);
 }
 

@@ -104,7 +104,7 @@ fn a_deferred_reset_that_fails_is_an_error() {
     stage.assert(
         &format!("USES=postgres {POSTGRES} --check counts"),
         2,
-        &["`Store` has answered `DELETE FROM items` with: ERROR 42P01"],
+        &["`Store` answered `DELETE FROM items` with: ERROR 42P01"],
     );
 }
 
@@ -114,7 +114,7 @@ fn a_failed_run_does_not_choose_a_database() {
     let stage = with_postgres();
 
     let drive = format!("VARIANT=own_reset {POSTGRES} --check counts");
-    stage.assert(&drive, 2, &["has used the database `test` of `Store`"]);
+    stage.assert(&drive, 2, &["used the database `test` of `Store`"]);
     assert_eq!(sql(&stage, "test", "TABLE items"), "[['7']]");
 
     stage.assert(&format!("USES=dev {drive}"), 0, &["✓ agrees"]);
@@ -125,7 +125,7 @@ fn a_failed_run_does_not_choose_a_database() {
 fn a_difference_counts_in_the_run_that_finds_the_database() {
     let stage = with_redis();
 
-    stage.assert(&format!("VARIANT=differs_once {REDIS} --check counts"), 3, &["has differed"]);
+    stage.assert(&format!("VARIANT=differs_once {REDIS} --check counts"), 3, &["differed from the model"]);
 }
 
 #[test]
@@ -136,7 +136,7 @@ fn a_recording_does_not_go_on_without_its_reset() {
     stage.assert(
         &format!("VARIANT=unmapped_first {REDIS} --check counts --record"),
         2,
-        &["has used the database `3`"],
+        &["used the database `3`"],
     );
 }
 

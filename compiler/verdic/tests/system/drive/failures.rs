@@ -10,20 +10,17 @@ fn a_program_that_fails_is_shown_with_its_output() {
     stage.assert(
         "VARIANT=dies_at_once broken.verdi --program http",
         2,
-        &["error: `Web` has ended (exit status: 1) `Web` has printed: starting no configuration"],
+        &["error: `Web` exited (exit status: 1) `Web` printed: starting no configuration"],
     );
     stage.assert(
         "VARIANT=dies_in_a_run broken.verdi --program http",
         2,
-        &[
-            "`Web` has ended (exit status: 7) the run so far: 1 input Go at Web",
-            "has printed: starting at work",
-        ],
+        &["`Web` exited (exit status: 7) the run so far: 1 input Go at Web", "printed: starting at work"],
     );
     stage.assert(
         "VARIANT=speaks_no_http broken.verdi --program http",
         2,
-        &["`Web` has sent \"220 mail is ready\\r\\n\", which is not HTTP/1.1", "has printed: starting"],
+        &["`Web` has sent \"220 mail is ready\\r\\n\", which is not HTTP/1.1", "printed: starting"],
     );
     stage.assert(
         "VARIANT=never_listens broken.verdi --program http --patience 0.1",
@@ -38,16 +35,16 @@ fn rubbish_and_tls_are_named_in_each_protocol() {
     let stage = Stage::new().with_postgres(None).with_redis();
     for (variant, program, expected) in [
         ("rubbish", "http", "hello there\\r\\n\\r\\n\", which is not HTTP/1.1"),
-        ("rubbish", "postgres", "which is not the protocol of PostgreSQL"),
+        ("rubbish", "postgres", "which is not the PostgreSQL protocol"),
         ("handshake", "http", "turn it off for the test, as with `http://`"),
         ("handshake", "postgres", "as with `sslmode=disable`"),
-        ("ssl_request", "postgres", "demands TLS"),
+        ("ssl_request", "postgres", "requires TLS"),
         ("handshake", "redis", "as with `redis://`"),
     ] {
         stage.assert(
             &format!("VARIANT={variant} broken.verdi --program {program}"),
             2,
-            &["`Web`, on a connection to `Service`,", expected, "has printed: starting at work"],
+            &["`Web`, on a connection to `Service`,", expected, "printed: starting at work"],
         );
     }
 }
@@ -89,7 +86,7 @@ fn a_check_needs_one_program_with_all_its_rules() {
         2,
         &["has several programs; name one with `--program`: processes server played"],
     );
-    stage.assert("stock.verdi --program other", 2, &["no title of a program contains `other`"]);
+    stage.assert("stock.verdi --program other", 2, &["no program has a title that contains `other`"]);
     stage.assert("broken.verdi --program without_call", 2, &["no rule of `Service` maps the call Ask"]);
     stage.assert(
         "checkout.verdi --check clocks",

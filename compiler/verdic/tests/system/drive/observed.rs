@@ -318,7 +318,7 @@ fn a_difference_names_an_earlier_violation() {
 #[test]
 #[ignore = "needs python"]
 fn a_process_that_dies_in_a_repetition_is_reported() {
-    let parts = ["could not be repeated in fresh processes", "`App` has ended", "FileExistsError"];
+    let parts = ["could not be repeated in fresh processes", "`App` exited", "FileExistsError"];
     Model { paths: "ask,ask", ..ASKING }.stage().assert("VARIANT=starts_once a.verdi", 3, &parts);
 }
 

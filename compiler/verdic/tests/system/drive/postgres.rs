@@ -126,7 +126,7 @@ fn a_password_is_used_and_never_shown() {
     all.push(stage.assert(
         "PASSWORD=close:sesame locks.verdi --check turns",
         2,
-        &["`Web[0]` has ended", "`Db` has told it: ERROR 28P01"],
+        &["`Web[0]` exited", "`Db` replied: ERROR 28P01"],
     ));
     assert!(all.iter().all(|ended| !ended.out.contains("sesame") && !ended.err.contains("sesame")));
 }

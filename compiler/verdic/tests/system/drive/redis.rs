@@ -113,7 +113,7 @@ fn a_script_is_reported_missing_only_if_a_rule_needs_its_text() {
         assert!(!ended.out.contains("NOSCRIPT") && !ended.err.contains("NOSCRIPT"));
     }
 
-    stage.assert("VARIANT=reloads cached.verdi --program text", 0, &["agrees", "has then sent the text"]);
-    stage.assert("VARIANT=checks cached.verdi --program text", 0, &["agrees", "has then sent the text"]);
+    stage.assert("VARIANT=reloads cached.verdi --program text", 0, &["agrees", "then sent the text"]);
+    stage.assert("VARIANT=checks cached.verdi --program text", 0, &["agrees", "then sent the text"]);
     stage.assert("cached.verdi --program text", 1, &["lacks the script", "has not sent the text"]);
 }

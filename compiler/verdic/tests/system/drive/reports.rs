@@ -14,7 +14,7 @@ fn what_passed_unchecked_and_doubtful_rules_are_named() {
         0,
         &[
             "passed unchecked: POST /audit",
-            "warning: no rule maps these writes, so the model knows nothing of them: POST /audit",
+            "warning: no rule maps these writes, so the model does not see them: POST /audit",
             "has matched requests of several shapes: `POST /charges` and `POST /charges/again`",
         ],
     );
@@ -116,10 +116,10 @@ fn a_report_fits_a_narrow_terminal() {
         [("keyless", "single", 1), ("keyless", "claimed", 0), ("chatty", "orders", 0)]
     {
         let line = format!("VARIANT={variant} checkout.verdi --check {check} --width 40 --ascii");
-        let out = stage.assert(&line, code, &["again: verdic drive checkout.verdi --check"]).out;
+        let out = stage.assert(&line, code, &["to repeat: verdic drive checkout.verdi --check"]).out;
         // A command is never broken, so that it can be copied.
         assert!(
-            out.is_ascii() && out.lines().all(|line| line.len() <= 40 || line.contains("again:")),
+            out.is_ascii() && out.lines().all(|line| line.len() <= 40 || line.contains("to repeat:")),
             "{out}"
         );
     }

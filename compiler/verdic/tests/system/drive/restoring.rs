@@ -90,7 +90,7 @@ fn the_dump_of_postgres_is_unchanged_however_a_drive_ends() {
     assert_eq!(stage.dump_postgres("app"), before);
 
     let prepared = "SELECT change_all() | BEGIN | DELETE FROM pets | PREPARE TRANSACTION 'left'";
-    assert_ends(start(&stage, POSTGRES, &[("VARIANT", "dies"), ("IN_RUN", prepared)]), 2, &["has ended"]);
+    assert_ends(start(&stage, POSTGRES, &[("VARIANT", "dies"), ("IN_RUN", prepared)]), 2, &["exited"]);
     assert_ends(start(&stage, POSTGRES, &[("IN_RUN", "UPDATE counter SET n = 0")]), 1, &["differs"]);
     stage.assert(&format!("{POSTGRES} --record"), 0, &["change_all"]);
     stop(&stage, POSTGRES, &[Signal::INT, Signal::INT, Signal::HUP]);
@@ -188,11 +188,11 @@ fn what_cannot_be_restored_has_a_warning() {
 
     let recreation =
         [("AT_START", "DROP TABLE old; CREATE TABLE old (n int DEFAULT 1); INSERT INTO old VALUES (1)")];
-    assert_ends(start(&stage, POSTGRES, &recreation), 0, &["have their rows back"]);
+    assert_ends(start(&stage, POSTGRES, &recreation), 0, &["rows were restored"]);
     assert_eq!(sql(&stage, "TABLE old"), "42");
 
     let other_type = [("AT_START", "DROP TABLE old; CREATE TABLE old (n date)")];
-    assert_ends(start(&stage, POSTGRES, &other_type), 0, &["public.old refuses its old rows"]);
+    assert_ends(start(&stage, POSTGRES, &other_type), 0, &["the old rows of public.old cannot be restored"]);
     assert_eq!(sql(&stage, "TABLE counter"), "7");
 
     sql(&stage, "CREATE FUNCTION wipe() RETURNS void LANGUAGE sql AS 'DROP TABLE old'");

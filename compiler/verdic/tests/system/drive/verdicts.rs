@@ -91,7 +91,7 @@ fn a_difference_that_fresh_processes_do_not_repeat_is_undecided() {
     stage.assert(
         "VARIANT=remembers checkout.verdi --check mended",
         3,
-        &["? undecided run 2 has differed, but not again in fresh processes", "use `--restart`"],
+        &["? undecided run 2 differed from the model, but not again in fresh processes", "use `--restart`"],
     );
     stage.assert(
         "VARIANT=remembers checkout.verdi --check mended --restart",

@@ -87,13 +87,13 @@ impl Client {
             client.receive()?;
             codec
                 .idle(&mut client.input, &mut out)
-                .map_err(|_| anyhow!("the server does not speak the protocol of PostgreSQL"))?;
+                .map_err(|_| anyhow!("the server does not speak the PostgreSQL protocol"))?;
         }
 
         client.stream.set_read_timeout(Some(source.answer_time()))?;
         client.run(SETTINGS)?;
         // Triggers, rules and foreign keys stay quiet.
-        client.run("SET session_replication_role = replica").context("its user is no superuser")?;
+        client.run("SET session_replication_role = replica").context("its user is not a superuser")?;
         Ok(client)
     }
 
@@ -104,7 +104,8 @@ impl Client {
     /// The rows of all statements. `NULL` is the empty text.
     pub(super) fn rows<const N: usize>(&mut self, sql: &str) -> Result<Vec<[String; N]>> {
         let rows = self.exchange(sql, &[])?.rows.into_iter();
-        rows.map(|row| <[String; N]>::try_from(row).map_err(|_| anyhow!("a row has other columns"))).collect()
+        rows.map(|row| <[String; N]>::try_from(row).map_err(|_| anyhow!("a row has unexpected columns")))
+            .collect()
     }
 
     pub(super) fn column(&mut self, sql: &str) -> Result<Vec<String>> {
