@@ -145,10 +145,10 @@ ops! {
     RangeInclusive Operator("..="), [Int, Int] => ListInt, ANY, FLAT, [TooLarge], "the ints from the first to the second";
     NodeIndex Property("index"), [Node] => Int, ANY, FLAT, [], "the node's position in its kind";
     StrLen Method("len"), [Str] => Int, ANY, WALKS, [], "the number of characters";
-    StrIsEmpty Method("is_empty"), [Str] => Bool, ANY, FLAT, [], "whether there is no character";
-    StrConcat Operator("++"), [Str, Str] => Str, ANY, WALKS, [TooLarge], "both, one after the other";
+    StrIsEmpty Method("is_empty"), [Str] => Bool, ANY, FLAT, [], "whether the string is empty";
+    StrConcat Operator("++"), [Str, Str] => Str, ANY, WALKS, [TooLarge], "the concatenation of both";
     ListLen Method("len"), [ListA] => Int, ANY, FLAT, [], "the number of elements";
-    ListIsEmpty Method("is_empty"), [ListA] => Bool, ANY, FLAT, [], "whether there is no element";
+    ListIsEmpty Method("is_empty"), [ListA] => Bool, ANY, FLAT, [], "whether it is empty";
     ListFirst Method("first"), [ListA] => OptionA, ANY, FLAT, [], "the first element, if any";
     ListLast Method("last"), [ListA] => OptionA, ANY, FLAT, [], "the last element, if any";
     ListGet Method("get"), [ListA, Int] => OptionA, ANY, FLAT, [], "the element at a position, if there is one";
@@ -156,12 +156,12 @@ ops! {
     ListSlice Method("slice"), [ListA, Int, Int] => ListA, ANY, WALKS, [IndexOutOfRange], "the elements from one position up to, not including, another";
     ListTake Method("take"), [ListA, Int] => ListA, ANY, WALKS, [], "the first n elements, or all";
     ListDrop Method("drop"), [ListA, Int] => ListA, ANY, WALKS, [], "all but the first n elements";
-    ListTakeBytes Method("take_bytes"), [ListA, Int] => ListA, ANY, WALKS, [], "the first elements, as many as take up at most n bytes in a message, but at least one";
-    ListContains Method("contains"), [ListA, A] => Bool, ANY, WALKS, [], "whether an element is there";
+    ListTakeBytes Method("take_bytes"), [ListA, Int] => ListA, ANY, WALKS, [], "the longest prefix that fits in n bytes of a message, but at least one element";
+    ListContains Method("contains"), [ListA, A] => Bool, ANY, WALKS, [], "whether it contains the element";
     ListIndexOf Method("index_of"), [ListA, A] => OptionInt, ANY, WALKS, [], "the first position of an element, if it is there";
     ListReverse Method("reverse"), [ListA] => ListA, ANY, WALKS, [], "the elements backwards";
     ListSorted Method("sorted"), [ListA] => ListA, ORDERED, WALKS, [], "the elements in ascending order";
-    ListConcat Operator("++"), [ListA, ListA] => ListA, ANY, WALKS, [TooLarge], "both, one after the other";
+    ListConcat Operator("++"), [ListA, ListA] => ListA, ANY, WALKS, [TooLarge], "the concatenation of both";
     ListPush Mutator("push"), [ListA, A] => ListA, ANY, WALKS, [TooLarge], "with an element added at the end";
     ListPop Mutator("pop"), [ListA] => ListA, ANY, WALKS, [], "without its last element; an empty list stays as it is";
     ListPopFront Mutator("pop_front"), [ListA] => ListA, ANY, WALKS, [], "without its first element; an empty list stays as it is";
@@ -170,16 +170,16 @@ ops! {
     ListMax Internal, [ListA] => A, ORDERED, WALKS, [Empty], "the greatest element: `max(e for …)`";
     ListMin Internal, [ListA] => A, ORDERED, WALKS, [Empty], "the least element: `min(e for …)`";
     SetLen Method("len"), [SetA] => Int, ANY, FLAT, [], "the number of elements";
-    SetIsEmpty Method("is_empty"), [SetA] => Bool, ANY, FLAT, [], "whether there is no element";
-    SetContains Method("contains"), [SetA, A] => Bool, ANY, FLAT, [], "whether an element is there";
+    SetIsEmpty Method("is_empty"), [SetA] => Bool, ANY, FLAT, [], "whether it is empty";
+    SetContains Method("contains"), [SetA, A] => Bool, ANY, FLAT, [], "whether it contains the element";
     SetInsert Mutator("insert"), [SetA, A] => SetA, ANY, WALKS, [TooLarge], "with an element";
     SetRemove Mutator("remove"), [SetA, A] => SetA, ANY, WALKS, [], "without an element; one that is absent changes nothing";
     SetClear Mutator("clear"), [SetA] => SetA, ANY, FLAT, [], "the empty set";
-    SetSubsets Method("subsets"), [SetA] => SetSetA, ANY, WALKS, [TooLarge], "every subset, the empty one and itself among them";
+    SetSubsets Method("subsets"), [SetA] => SetSetA, ANY, WALKS, [TooLarge], "every subset, including the empty set and the set itself";
     SetIsSubset Method("is_subset"), [SetA, SetA] => Bool, ANY, WALKS, [], "whether every element is in the other set";
-    SetUnion Operator("|"), [SetA, SetA] => SetA, ANY, WALKS, [TooLarge], "what is in either";
-    SetIntersect Operator("&"), [SetA, SetA] => SetA, ANY, WALKS, [], "what is in both";
-    SetDifference Operator("-"), [SetA, SetA] => SetA, ANY, WALKS, [], "what is in the first and not in the second";
+    SetUnion Operator("|"), [SetA, SetA] => SetA, ANY, WALKS, [TooLarge], "the union of both sets";
+    SetIntersect Operator("&"), [SetA, SetA] => SetA, ANY, WALKS, [], "the intersection of both sets";
+    SetDifference Operator("-"), [SetA, SetA] => SetA, ANY, WALKS, [], "the elements of the first set that are not in the second";
     SetOf Internal, [ListA] => SetA, ANY, WALKS, [], "the set of a list's elements: `set[…]`";
     SetToList Internal, [SetA] => ListA, ANY, FLAT, [], "the elements in canonical order, to loop over them";
     MapIndex Operator("[]"), [MapAB, A] => B, ANY, FLAT, [MissingKey], "the value of a key";
@@ -188,14 +188,14 @@ ops! {
     MapKeys Method("keys"), [MapAB] => SetA, ANY, WALKS, [], "the set of keys";
     MapValues Method("values"), [MapAB] => ListB, ANY, WALKS, [], "the values, in the order of their keys";
     MapLen Method("len"), [MapAB] => Int, ANY, FLAT, [], "the number of keys";
-    MapIsEmpty Method("is_empty"), [MapAB] => Bool, ANY, FLAT, [], "whether there is no key";
-    MapContains Method("contains"), [MapAB, A] => Bool, ANY, FLAT, [], "whether a key is there";
+    MapIsEmpty Method("is_empty"), [MapAB] => Bool, ANY, FLAT, [], "whether the map is empty";
+    MapContains Method("contains"), [MapAB, A] => Bool, ANY, FLAT, [], "whether it contains the key";
     MapInsert Mutator("insert"), [MapAB, A, B] => MapAB, ANY, WALKS, [TooLarge], "with a key's value set: `m[k] := v`";
     MapRemove Mutator("remove"), [MapAB, A] => MapAB, ANY, WALKS, [], "without a key; one that is absent changes nothing";
     MapClear Mutator("clear"), [MapAB] => MapAB, ANY, FLAT, [], "the empty map";
-    MapOf Internal, [ListAB] => MapAB, ANY, WALKS, [], "the map of a list of pairs, a later one winning: `map[…]`";
+    MapOf Internal, [ListAB] => MapAB, ANY, WALKS, [], "the map of a list of pairs, with the last value for each key: `map[…]`";
     MapToList Internal, [MapAB] => ListAB, ANY, WALKS, [], "the pairs in the order of their keys, to loop over them";
-    OptionOr Method("or"), [OptionA, A] => A, ANY, WALKS, [], "what is in it, or else the default";
+    OptionOr Method("or"), [OptionA, A] => A, ANY, WALKS, [], "the contained value, or the default for `None`";
 }
 
 #[cfg(test)]

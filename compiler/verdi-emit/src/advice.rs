@@ -8,7 +8,7 @@ const UNSUITABLE: [(&str, Value, &str); 2] = [
     (
         known::raft::PRE_VOTE,
         Value::Bool(false),
-        "`pre_vote` is off: a node that was cut off costs the others their leader when it comes back. Write `pre_vote: true`",
+        "`pre_vote` is off: a node that rejoins after a partition forces a new election. Write `pre_vote: true`",
     ),
     (
         known::raft::SNAPSHOT_EVERY,

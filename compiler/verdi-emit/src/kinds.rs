@@ -114,7 +114,7 @@ impl<'a> Emitter<'a> {
         let mut text = String::new();
         for (id, field) in kind.fields.iter().filter(|(_, field)| is_new(field)) {
             if field.durability == Durability::Ghost {
-                self.unsupported(field.span, "ghost state with several first values");
+                self.unsupported(field.span, "ghost state with several initial values");
                 continue;
             }
             let mut body = Body::new(self, &field.init, Site::Node(kind));

@@ -114,11 +114,11 @@ const ALL_SYMBOLIC: &[Feature] = &[Symbolic, SymbolicRuns];
 
 const ONLY_FAST: &str = "that requires a breadth-first search with `--engine jit`";
 const ALL_STEPS: &str = "a claim about whole runs needs every world and every step";
-const NOT_SAVED: &str = "a checkpoint does not say which packets still have an effect";
+const NOT_SAVED: &str = "a checkpoint does not record which packets still have an effect";
 const NOT_SHARED: &str = "hosts that share a search keep all packets in flight";
 const ONE_RESULT: &str = "it assumes that an event has one result, and leaves other packets alone";
 const ALL_AGE: &str = "a tick changes every node and packet, and any packet may keep time from passing";
-const FROM_START: &str = "it assumes that runs begin where the nodes start";
+const FROM_START: &str = "it assumes that runs begin in the initial world";
 const EACH_STEP: &str = "a refinement has to match every step";
 
 /// The rows apply in order: a feature that one has taken away is no obstacle in later ones.
@@ -156,7 +156,7 @@ const EXCLUSIONS: &[Exclusion] = &[
     leave_out(FEWER_PACKETS, &[Hosts], NOT_SHARED),
     leave_out(&[WiderSymmetry, Columns], &[Checkpoint], "checkpoints keep the format of earlier releases"),
     leave_out(&[SecondTry], OTHER_SEARCHES, ONLY_FAST),
-    leave_out(&[SecondTry], &[Checkpoint, Disk, Hosts], "the user has said where the search is to go on"),
+    leave_out(&[SecondTry], &[Checkpoint, Disk, Hosts], "an option specifies where the search continues"),
     leave_out(
         &[MoreParents],
         &[Disk, Checkpoint, Hosts, DeadPackets, DeadPacketsIfWorthwhile],

@@ -377,7 +377,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             && let Err(error) = write(log, &self.node)
         {
             self.actions
-                .push(Action::Warn(format!("cannot write the log of events, and stop writing it: {error}")));
+                .push(Action::Warn(format!("cannot write the event log, so it is now disabled: {error}")));
             self.settings.events = None;
         }
     }

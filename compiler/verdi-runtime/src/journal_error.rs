@@ -129,7 +129,7 @@ impl fmt::Display for JournalError {
             Self::OtherHandlers { folder } => write!(
                 f,
                 "`{folder}` was written by a program with other handlers, so this one would replay its log differently: \
-                 emit this program with `--upgrade-from` and the crate of that one. If that program has the \
+                 emit this program with `--upgrade-from` and the earlier crate. If the earlier program has the \
                  command `migrate` and no state machine, you can instead start it once and stop it with SIGTERM"
             ),
             Self::PartlyRestored { folder } => {
@@ -137,9 +137,9 @@ impl fmt::Display for JournalError {
             }
             Self::OtherLogic { folder } => write!(
                 f,
-                "`{folder}` belongs to a program whose machine has other handlers or another first state, \
-                 and this one would give its past inputs \
-                 other results. Start the program that the cluster runs, or emit this one from it with `--upgrade-from`"
+                "`{folder}` belongs to a program whose machine has other handlers or another initial state, \
+                 so this program would compute different results for \
+                 past inputs. Start the program that the cluster runs, or emit this one from it with `--upgrade-from`"
             ),
             Self::Missing { folder, what } => write!(
                 f,

@@ -180,7 +180,7 @@ async fn run<P: Process>(
     let Opened { node, journal, fresh } = Journal::open::<P>(folder.clone(), &cluster.name, me, seed()?)?;
     if place.spare && !fresh {
         tracing::warn!(
-            "{me} has run: remove its `spare = true` from the cluster files, or emptied nodes may found another cluster without it"
+            "{me} has run: remove its `spare = true` from the cluster files, or emptied nodes may form another cluster without it"
         );
     }
     if cluster.transport == Transport::Udp && node.process().replicated_log().is_some() {
@@ -191,7 +191,7 @@ async fn run<P: Process>(
     let lead = node.clock_lead(machine_time());
     if lead > clock::RESERVED {
         tracing::warn!(
-            "the clock of this host was set back: that of {me} stays {:.1?} ahead of it",
+            "the clock of this host was set back: the clock of {me} stays {:.1?} ahead of it",
             lead - clock::RESERVED
         );
     }
@@ -461,7 +461,7 @@ pub(crate) fn data_folder(place: &Place) -> Result<Folder> {
 fn events(place: &Place) -> Result<EventLog<Box<dyn Write>>> {
     let path = place.data.with_added_extension("events.jsonl");
     let file = Rotated::open(&path, EVENTS_MAX, 4);
-    let file = file.with_context(|| format!("cannot write the log of events `{}`", path.display()))?;
+    let file = file.with_context(|| format!("cannot write the event log `{}`", path.display()))?;
     Ok(EventLog::new(Box::new(file)))
 }
 
@@ -490,7 +490,7 @@ async fn next_connection(listener: &TcpListener) -> (TcpStream, SocketAddr) {
             Ok(accepted) => return accepted,
             Err(error) => {
                 // The usual cause is too many open files, which is temporary.
-                tracing::warn!("cannot take a connection: {error}");
+                tracing::warn!("cannot accept a connection: {error}");
                 tokio::time::sleep(Duration::from_millis(100)).await;
             }
         }

@@ -60,7 +60,7 @@ pub struct Constructor {
 }
 
 /// How JSON is written on a command line.
-pub(crate) const JSON: &str = "a text has quotes, as in '\"a\"', and `null` stands for no value";
+pub(crate) const JSON: &str = "a string needs quotes, as in '\"a\"', and `null` stands for no value";
 
 /// How a field is written on a command line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -13,7 +13,7 @@ use crate::token::{Spanned, Tok};
 
 /// The note for format strings.
 pub(crate) const NO_FORMAT: &str =
-    "a string cannot contain values: give the message or output a field for each value instead";
+    "Verdi has no string interpolation: give the message or output a field for each value instead";
 
 /// The equivalent of an operator.
 pub(crate) fn operator(text: &str) -> Option<Tok> {
@@ -140,7 +140,7 @@ const STATEMENTS: &[Row] = &[
     (&["of"], Some("in"), "a loop is written `for x in xs { … }`"),
     (&["do"], None, "a loop is written `for x in xs { … }`, `while c { … }` or `loop { … }`"),
     (&["then", "THEN"], None, "a condition is followed by its block: `if c { … } else { … }`"),
-    (&["switch", "when"], Some("match"), "a choice by pattern is written `match e { pattern => … }`"),
+    (&["switch", "when"], Some("match"), "pattern matching is written `match e { pattern => … }`"),
     (&["case"], Some(""), "the arms of a `match` are written `pattern => …`"),
     (&["default"], Some("_"), "the last arm of a `match` is written `_ => …`"),
     (
@@ -171,7 +171,11 @@ const STATEMENTS: &[Row] = &[
         None,
         "choose between branches with `choose first in [true, false]`, and then `if first { … } else { … }`",
     ),
-    (&["with", "nondet", "oneof"], None, "a choice is written `choose x in xs`; a check tries every element"),
+    (
+        &["with", "nondet", "oneof"],
+        None,
+        "a nondeterministic choice is written `choose x in xs`; a check tries every element",
+    ),
     (&["new"], Some(""), NO_NEW),
     (&["UNCHANGED"], Some(""), "fields that a handler does not assign keep their values: remove this"),
     (&["EXCEPT"], None, "an entry of a map is changed in place: `m[key] := value`"),

@@ -117,7 +117,7 @@ impl Lexer<'_> {
         let indent = &before[before.rfind('\n').map_or(0, |at| at + 1)..];
         let follows = self.text[end as usize..].split('\n').next().unwrap_or_default().trim_start();
         match foreign::comment(text, indent) {
-            None => error = error.note("this comment has no end, so the rest of the file was ignored"),
+            None => error = error.note("this comment is never closed, so the rest of the file was ignored"),
             Some(fixed) if follows.is_empty() || follows.starts_with("//") => {
                 error = error.fix("write `//` before each line", span, fixed)
             }
@@ -190,7 +190,7 @@ impl Lexer<'_> {
                 }
             }
             Tok::BadStr => {
-                let error = Diagnostic::error(V0104, span, "this string has no end")
+                let error = Diagnostic::error(V0104, span, "this string is never closed")
                     .label("the closing `\"` is missing on this line");
                 self.report(error);
                 return self.out.tokens.push(Lexeme { tok: Tok::ErrExpr, ..lexeme });

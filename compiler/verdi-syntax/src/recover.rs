@@ -299,7 +299,7 @@ fn no_subject(at: Span) -> Diagnostic {
 
 /// The error for text that was not parsed.
 fn unread(last: Span) -> Diagnostic {
-    Diagnostic::error(V0114, last.after(), "the rest of this item was ignored after so many errors")
+    Diagnostic::error(V0114, last.after(), "the rest of this item was skipped because it has too many errors")
 }
 
 /// Splits tokens at the line ends outside of brackets.

@@ -75,7 +75,7 @@ tokens! {
         ForeignComment "a comment of another language",
         #[regex(r"/\\|\\/|\\[A-Za-z]*|~|===|!==|<>|<<>>|[∧∨¬∀∃∈∉∪∩≤≥≠⇒]")]
         #[token("#", hash)]
-        ForeignOperator "a sign of another language",
+        ForeignOperator "a symbol of another language",
         #[regex(r"[0-9][0-9_]*")] Int "a number",
         #[regex(r"[0-9][0-9_]*[a-zA-Z][a-zA-Z0-9_]*")] Duration "a duration",
         #[token("\"", string)] Str "a string",

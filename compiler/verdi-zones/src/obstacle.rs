@@ -63,12 +63,12 @@ impl Display for Reason {
             Self::Depth => "`bound depth` counts ticks",
             Self::Constraint => "the `constraint` depends on time",
             Self::FailedStart => "an initial world has a runtime error",
-            Self::Range => "a duration is too long, or no multiple of the tick",
+            Self::Range => "a duration is too long, or not a multiple of the tick",
             Self::TooManyInstants => "a world has too many instants, timers and packets",
             Self::TooManyPaths => "a step or a claim has too many outcomes",
             Self::Unsettled => "instants are compared at ever greater distances",
             Self::Standstill => "steps that are due at once may follow each other forever",
-            Self::NoRun => "a run that they found could not be replayed",
+            Self::NoRun => "a run found with zones could not be replayed",
         })
     }
 }

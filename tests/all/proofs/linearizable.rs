@@ -133,7 +133,7 @@ fn ghost_state_may_begin_with_the_value_of_a_function() {
 #[test]
 fn a_line_that_may_have_a_runtime_error_is_named() {
     let has_note = |report: &ProofReport, words: &str| report.notes.iter().any(|it| it.contains(words));
-    assert!(has_note(&prove_with(&[]), "no runtime error but an overflow or an exceeded limit."));
+    assert!(has_note(&prove_with(&[]), "no runtime error other than an overflow or an exceeded limit."));
     let report =
         prove_with(&[("      let state = machine\n", "      let state = machine; assert previous == c\n")]);
     assert!(has_note(&report, "served.verdi:16."), "{:?}", report.notes);

@@ -83,7 +83,7 @@ fn what_is_no_input_is_refused_before_the_load() {
     let told = |text: &str| format!("{:#}", Template::parse::<Store>(text).unwrap_err());
     assert!(told("push 1").contains("the inputs are put, get, assert"));
     assert!(told("put a").contains("has no value"));
-    assert!(told("get a b").contains("`b` is one word too many"));
+    assert!(told("get a b").contains("`b` is an extra argument"));
     assert!(told("get $kee").contains("use $key, $next"));
     assert!(told(r#"{"Got":1}"#).contains("is not an input of the system"));
 }

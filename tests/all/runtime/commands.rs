@@ -91,7 +91,7 @@ fn an_operator_needs_no_other_tools() {
     let (copied, is_right) = run(folder, &["backup", "copy"]);
     assert!(is_right && copied.contains("wrote copy") && folder.join("copy").exists(), "{copied}");
     let (refused, is_right) = run(folder, &["restore", "copy"]);
-    assert!(!is_right && refused.contains("another process uses"), "{refused}");
+    assert!(!is_right && refused.contains("another process is using"), "{refused}");
 }
 
 #[test]

@@ -59,10 +59,10 @@ fn a_new_cluster_begins_with_a_backup() {
     assert_eq!(nodes.call(put("a", "2")), Ok(Output::Stored));
 
     let error = restore::<Store>(&nodes.cluster, &file, &[]).unwrap_err();
-    assert!(format!("{error:#}").contains("another process uses"), "{error:#}");
+    assert!(format!("{error:#}").contains("another process is using"), "{error:#}");
     (0..3).for_each(|index| nodes.stop(index).unwrap());
     let error = restore::<Store>(&nodes.cluster, &file, &[]).unwrap_err();
-    assert!(format!("{error:#}").contains("has data already"), "{error:#}");
+    assert!(format!("{error:#}").contains("already contains data"), "{error:#}");
 
     // One restored node cannot join the old cluster.
     let old: Vec<_> = nodes.cluster.nodes.iter().map(|place| place.data.clone()).collect();

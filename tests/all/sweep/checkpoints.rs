@@ -169,7 +169,7 @@ fn checkpoints_of_other_searches_are_rejected_with_the_difference() {
     assert!(matches!(&refused, CheckpointError::Differs { what, .. } if what == "program"), "{refused:?}");
     let more = identity(&machine).into_iter().chain([("order".to_owned(), "backwards".to_owned())]).collect();
     let refused = Checkpoints::new(more).resume(&file).expect_err("it says nothing of an order");
-    assert_eq!(refused.to_string(), "its order is another: nothing there, backwards here");
+    assert_eq!(refused.to_string(), "its order differs: nothing in the checkpoint, backwards now");
     let missing = Checkpoints::new(identity(&machine)).resume(&checkpoint_file("nowhere"));
     assert!(matches!(missing, Err(CheckpointError::Unreadable(_))));
 }

@@ -83,7 +83,7 @@ pub fn collapse(program: &Program, which: Collapse) -> Result<Collapsed, Vec<Rea
     vanished.sort();
     if program.network.packets == PacketStore::Fifo {
         let span = program.network.rules[first].span;
-        return Err(vec![Reason::new(span, "in a queue, a packet that is gone lets the next one through")]);
+        return Err(vec![Reason::new(span, "in a queue, dropping a packet unblocks the next one")]);
     }
     conditions.check(&vanished, first);
     if !conditions.violated.is_empty() {

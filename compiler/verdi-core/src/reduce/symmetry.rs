@@ -221,7 +221,7 @@ impl ProgramCheck<'_> {
         // Until the start, such a field has the first of its values.
         let fields = program.kinds.values().flat_map(|kind| kind.fields.values());
         for field in fields.filter(|field| field.is_chosen && program.types.holds_nodes(field.ty)) {
-            let text = "this first value is chosen among nodes: choose it in `on start` instead";
+            let text = "this initial value is chosen among nodes: choose it in `on start` instead";
             self.reasons.push(Reason::new(program.functions[field.init].span, text));
         }
         for kind in program.kinds.values() {

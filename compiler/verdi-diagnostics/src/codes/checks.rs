@@ -34,7 +34,7 @@ Bools, nodes, and variants and records of them need no domain. An input with an 
 that it is violated. Remove one of them."#;
     V0508 "duplicate clause" r#"This clause can occur only once in a check. A second `under` or `clients`, or
 a second bound on the same rule, would contradict the first."#;
-    V0509 "step does not fit its rule" r#"How a test fires a rule depends on what the rule draws:
+    V0509 "test step does not match its rule" r#"How a test fires a rule depends on what the rule draws (the values in its parentheses):
 
 - an input: `input Acquire at Client[0]`
 - one packet: `deliver Lock from Client[0] to Server`
@@ -70,7 +70,7 @@ needs a network with `packets: fifo`. In a bag or set, any packet can be next: d
 interchangeable: `symmetric Client`."#;
     V0519 "negative bound" r#"A bound is the maximum number of times that something may happen, so it cannot
 be negative. `bound drop <= 0` means never."#;
-    V0520 "system defined by itself" r#"`system A = B` gives a name to an application of another system. This
+    V0520 "circular system definition" r#"`system A = B` gives a name to an application of another system. This
 definition leads back to itself. Name a system that does not depend on this one."#;
     V0521 "extern system is not a machine" r#"`extern system KV { node Store { … } }` means that your own Rust
 code runs in place of `KV` when the system is deployed. This requires a machine: a system of one node that
@@ -91,7 +91,7 @@ bound input Put <= 2
 bound timeout election <= 2
 bound crash Worker <= 1
 ```"#;
-    V0524 "no table of checks" r#"`check "…" S(n) for n in [2, 3] { … }` stands for one check for each value. The
+    V0524 "invalid parameterized check" r#"`check "…" S(n) for n in [2, 3] { … }` stands for one check for each value. The
 values must come from a list, set or map that does not depend on a system, and must give between 1 and 1,000
 checks. Bind each value to a name, or unpack a tuple: `for (n, quorum) in [(3, 2), (5, 3)]`."#;
     V0525 "a check cannot begin with this test" r#"`from "a test"` begins a check in the world in which a test of the same file ends:
@@ -108,7 +108,7 @@ The check replays the steps of the test, so the two must agree:
   begins with clocks that agree.
 - The check needs at least as many `clients` as the test has callers, and cannot have `refines`.
 - With `linearizable`, each caller in the test must get its answer before it begins another operation."#;
-    V0526 "`clocks` cannot be used like this" r#"`clocks` lets time pass in a check or a test. In a test, it is the first line. Its arguments have labels:
+    V0526 "invalid use of `clocks`" r#"`clocks` lets time pass in a check or a test. In a test, it is the first line. Its arguments have labels:
 
 ```verdi
 clocks(tick: 1s, skew: 2s, delay: 3s, late: 1s)
@@ -131,10 +131,10 @@ check "leases do not overlap" Lease() {
 ```"#;
     V0529 "time needs a bound" r#"A check with `clocks` needs no bound on time, because it forgets instants that are too old to matter. That is
 impossible if a program compares such instants with each other, keeps them in a set or as keys of a map, or computes with their age.
-Zones can compare old instants, but they decide neither liveness nor deadlocks.
+The search with zones (symbolic time) can compare old instants, but cannot check liveness or deadlocks.
 
 Compare with `now` instead, as in `now - last > timeout`, or count with an `int`. Otherwise, limit the time that passes: `bound tick <= 10`."#;
-    V0530 "a `program` does not fit its system" r#"A `program` tells `verdic drive` whether each node kind is a real process, a real server, or
+    V0530 "a `program` does not match its system" r#"A `program` tells `verdic drive` whether each node kind is a real process, a real server, or
 played by the model. The rules for a node kind must fit that role:
 
 ```text
@@ -145,17 +145,17 @@ program "wallet" for Wallet {
 }
 ```
 
-What `verdic drive` sends to a process is an HTTP request, such as `"POST /pay amount=10"`. What it answers for a played service is a
-response, such as `"200 {}"`."#;
-    V0531 "unknown name in braces" r#"In the texts of a `program`, `{x}` stands for a variable of the rule's patterns, for a parameter of the system, or
-for `index`, the position of the node in its kind. A command and its `env` also know `{port}` and the addresses of nodes: `{Db}`, `{Db.port}`,
-`{Replica[1]}`. The command of a timer knows `{chosen}`.
+`verdic drive` sends HTTP requests to a process, such as `"POST /pay amount=10"`. For a service that the model plays, it sends
+responses, such as `"200 {}"`."#;
+    V0531 "unknown name in braces" r#"In the strings of a `program`, `{x}` stands for a variable of the rule's patterns, for a parameter of the system, or
+for `index`, the position of the node in its kind. A command and its `env` can also use `{port}` and the addresses of nodes: `{Db}`, `{Db.port}`,
+`{Replica[1]}`. The command of a timer can use `{chosen}`.
 
 Braces around anything but a name are text. To write a name in braces as text, split it: `"{" ++ "print}"`."#;
-    V0532 "the threads of a halted node go on" r#"The network keeps packets, and inputs or timeouts, from some nodes
+    V0532 "the threads of a halted node keep running" r#"The network withholds packets, and inputs or timeouts, from some nodes
 without crashing them. It does not restrict `resume`, the rule that begins spawned threads and ends `yield`
 and `await until`. So these threads keep running, and a check may pass only because they finish their work.
 
-Add a restriction such as `restrict resume(n) when n not in halted`. If the threads should go on, write
+Add a restriction such as `restrict resume(n) when n not in halted`. If the threads should keep running, write
 `restrict resume(n) when true`."#;
 }

@@ -73,7 +73,7 @@ move these values, but not look inside them."#;
     V0416 "more than one event" r#"Firing a rule of a network is one step of the world and runs at most one
 handler. Each path through the rule can therefore have only one `input … at`, `deliver`, `timeout … at`,
 `crash` or `reboot`, and none of them can be in a loop. For two events, write two rules."#;
-    V0417 "requirement about more than parameters" r#"`requires` states for which parameters a system is right.
+    V0417 "requirement depends on more than parameters" r#"`requires` states which parameter values a system supports.
 It is checked before there is an initial world, so it can read the parameters of the system and name its nodes, but
 not their state, the packets, the variables of the network or the trace:
 
@@ -85,7 +85,7 @@ system Ring(ids: List<int>) {
 ```
 
 Write an `invariant` for what must hold in every world."#;
-    V0418 "a part of a proof does not fit" r#"A `proof` is about a system or transformer, and refers to it in
+    V0418 "invalid part of a proof" r#"A `proof` is about a system or transformer, and refers to it in
 several ways. `uses` names invariants and lemmas, and a lemma can only use the lemmas before it. `without` names
 invariants and inputs of the system. `before`, `after`, `for` and `proc` give the beginning of the text of
 exactly one statement or proc:
@@ -101,7 +101,7 @@ proof Election {
 
 `ghost` statements belong in handlers and procs, and `keeps` directly in the body of a loop. `requires`, `ensures`
 and `keeps invariants` belong directly in the body of a proc that does not wait."#;
-    V0419 "this cannot wait in this way" r#"A handler or proc of a system waits for the answer to a call, for a proc that waits, or for
+    V0419 "invalid or missing `await`" r#"A handler or proc of a system waits for the answer to a call, for a proc that waits, or for
 a condition. Each such place has `await`, since other events can happen there:
 
 ```verdi
@@ -116,7 +116,7 @@ on input Add {
 `of` needs a list or set of nodes of one kind. The nodes of a transformer cannot wait.
 
 A property names a wait by its first words: `threads(n, "await Db.Read")`."#;
-    V0420 "there is no such call" r#"A kind of node declares the calls that it answers:
+    V0420 "unknown call" r#"A kind of node declares the calls that it answers:
 
 ```verdi
 node Db {
@@ -126,7 +126,7 @@ node Db {
 ```
 
 A message has no answer, and is sent with `send`."#;
-    V0421 "a node from a library does not fit" r#"A node at the top of a file has state, timers, procs and calls. A system gives it a name, its
+    V0421 "invalid use of a library node" r#"A library node is declared outside any system, and has state, timers, procs and calls. A system gives it a name, its
 types and its arguments:
 
 ```verdi
@@ -140,8 +140,8 @@ system Counter {
 }
 ```
 
-Those of the library are imported: `use std.services.{Cache}`."#;
-    V0422 "a loop can repeat without waiting" r#"Every step of a node has to end. So each path from one round of a `loop` or `while` to the next
+Import the nodes of the standard library first: `use std.services.{Cache}`."#;
+    V0422 "a loop can repeat without waiting" r#"Every step of a node has to end. So each path from one iteration of a `loop` or `while` to the next
 must wait:
 
 ```verdi
@@ -164,7 +164,7 @@ proc index(file: int) { await Search.Add(file) }
 The thread has no result. To make a call or to run a block in the background, put it into a `proc`."#;
     V0424 "`settled` cannot be used here" r#"A world is settled if the system has finished all that it can finish
 without further inputs or faults. That depends on everything that can follow the world, so only the search of a
-check can tell. The word restricts a whole invariant or `reaches` claim to such worlds:
+check can tell. `settled` restricts a whole invariant or `reaches` claim to such worlds:
 
 ```verdi
 invariant all_done: settled ==> Worker.done == Shop.sent

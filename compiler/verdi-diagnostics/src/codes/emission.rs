@@ -32,7 +32,7 @@ Name the system that you want to deploy: `verdic emit store.verdi --system 'Stor
 is named in this way gets no warning."#;
     V0764 "no check covers the faults of a deployment" r#"An emitted program runs on a real network: packets are lost or arrive twice,
 timers fire, and nodes crash. That is the network `crash`. No check of the emitted system allows the faults that the
-warning names, so nothing shows that the system tolerates them. The crate is written all the same.
+warning names, so nothing shows that the system tolerates them. The crate is still written.
 
 Run the command below the warning. If it finds a violation, `verdic check --ladder` may suggest a transformer. The warning
 goes away once the file has a check of the system with these faults.
@@ -42,7 +42,7 @@ of type `int`. Each invariant of these checks must be claimed with each fault. `
     V0765 "the runtime does not recognize all of `raft`" r#"The runtime of a deployed node reads the state of
 `raft` to repair a damaged log, to change members and to restore backups. It finds this state by the names and
 types that the library gives it. Here, a copy of `raft` declares something differently, or another transformer
-is applied around `raft`. The crate is written all the same, but lacks the feature that the warning names.
+is applied around `raft`. The crate is still written, but lacks the feature that the warning names.
 
 Declare what the warning expects, and make `raft` the outermost transformer. A copy may have additional fields,
 messages and constructors: to remember who got a vote, keep `voted` and add a durable field beside it."#;

@@ -4,7 +4,7 @@ use super::codes;
 
 codes! {
     V0740 "not a machine" r#"
-Histories are checked against a machine: a system of one node that answers each input at once. The machine
+Histories are checked against a machine (a sequential specification): a system of one node that answers each input at once. The machine
 defines what every operation does when it happens alone.
 
 ```verdi
@@ -56,7 +56,7 @@ first field of the input, and the value at `:value` gives the other fields. Choo
     V0743 "event not possible in the model" r#"
 `verdic trace check` makes the model follow the logs of a deployed system, node by node. A log contains an
 event that no rule of the network allows, or whose handler does something else in the model. This is the first
-such event; later ones may only follow from it. Possible causes:
+such event; later mismatches may just be its consequences. Possible causes:
 
 - The message was never sent, or arrived more often than it was sent, and the network given by `--under` does
   not do that. The default is `crash`, which loses, repeats and reorders messages, and under which nodes
@@ -67,7 +67,7 @@ such event; later ones may only follow from it. Possible causes:
   hand. `verdic replay` shows more about that.
 - The logs are from several clusters, or from data folders that were removed in between.
 "#;
-    V0744 "history in doubt" r#"
+    V0744 "ambiguous history" r#"
 The history can be read, but a verdict would rest on a guess. The report names the entry and what to change.
 
 - **An answer is not recorded.** The machine answers an operation with a value, but its `ok` has none, repeats

@@ -25,7 +25,7 @@ reached. Or the pattern of an `if let` or a `let … else` matches everything, s
 without effect, and counts towards a bound on inputs."#;
     V0609 "duplicate title" r#"Two checks, or two tests, have the same title. Reports and `--check` identify
 them by title, so give each its own."#;
-    V0610 "a transformer does not pass this on" r#"A wrapped node only sees the events that its transformer gives
+    V0610 "a transformer does not forward this event" r#"A wrapped node only sees the events that its transformer gives
 it, and only what the transformer sends leaves it. Without `inner.timeout`, no timer of the subject has an effect,
 no spawned thread begins, and no `yield`, `sleep`, `within` or `await until` ends by its timer. A check then
 passes without having run that code.

@@ -3,7 +3,7 @@
 use super::codes;
 
 codes! {
-    V0750 "a crash ends a loop for good" r#"
+    V0750 "loop is not restarted after a crash" r#"
 A crash ends all threads of its node, and `on start` does not run again. Here it ended a thread in a `loop`, and
 the node has no `on reboot`. The check therefore says nothing about a worker that is restarted, which may repeat
 what it was doing:
@@ -17,14 +17,14 @@ If the real node does not restart the thread either, say so with an empty `on re
 "#;
     V0751 "a thread hangs" r#"
 `deadlock free` holds as long as anything can still happen, such as a heartbeat, a fault, or the timer
-`disconnect` of a `Database`. But a run without faults leads to a world from which one thread never gets beyond
-its wait, even with as many more inputs as the check allows. Often it waits for a lock that is never released.
+`disconnect` of a `Database`. But a run without faults leads to a world in which one thread is blocked
+forever, even with as many more inputs as the check allows. Often the thread waits for a lock that is never released.
 
-A worker that waits for work is not reported: that is the first wait of a `loop` or of a timer's handler. A
-thread that needs many more inputs, such as one at a large barrier, is. Raise `bound input` in that case.
+An idle worker is not reported. A thread counts as idle at the first wait of a `loop` or of a timer's handler. A
+thread that needs many more inputs, such as one at a large barrier, is reported. Raise `bound input` in that case.
 "#;
     V0752 "liveness relies on a timer that is restarted" r#"
-Without `clocks`, a timer that stays armed fires eventually. A real one does not if it is restarted again and
+Without `clocks`, a timer that stays armed fires eventually. A real timer never fires if it is restarted again and
 again before it is due:
 
 ```verdi
@@ -35,7 +35,7 @@ The property fails once time is modelled. Add `clocks` to the check to see the r
 in practice, state that with `clocks(late: …)`.
 "#;
     V0753 "a shorter tick shows a violation" r#"
-Time passes in ticks. Unless `tick:` says otherwise, a tick is the greatest duration that divides all those of
+Time passes in ticks. Unless `tick:` says otherwise, a tick is the greatest duration that divides every duration in
 the program. A strict comparison of instants may need a moment between two ticks, so a check that passes is
 repeated with shorter ticks. One of these searches has found a violation.
 

@@ -5,7 +5,7 @@ use super::codes;
 codes! {
     V0702 "unbounded rule" r#"
 A rule of the network puts packets in flight and removes none, and nothing limits how often it fires. The
-number of worlds is infinite. A search can often end anyway, by forgetting how many copies of a packet are in
+state space is infinite. A search can often end anyway, by forgetting how many copies of a packet are in
 flight. Here it may end as `inconclusive`, for one of these reasons:
 
 - The check has a liveness property or uses `settled`.
@@ -24,7 +24,7 @@ check "one duplicate is survived" LockServ(clients: 2) {
 }
 ```
 
-`bound packets <= n` and `bound depth <= n` make the number of worlds finite too. If the `packets` of the
+`bound packets <= n` and `bound depth <= n` make the state space finite too. If the `packets` of the
 network are a `set`, adding a packet that is already there changes nothing, and no bound is needed.
 
 Do not bound `timeout` in a check with `late`, where that can stop time, or with liveness or `settled`, where
@@ -79,7 +79,7 @@ reduction.
 "#;
     V0706 "liveness needs every world" r#"
 A liveness property (`p ~> q`, `eventually p`) is about whole infinite runs, and about which steps are fair in
-them. A search that leaves out worlds or steps preserves what happens in single worlds, but not this:
+them. A search that leaves out worlds or steps preserves what happens in single worlds, but not liveness:
 
 - `--collapse` leaves out steps that could continue forever.
 - Random runs and `--swarm` follow no run to its end.
@@ -123,12 +123,12 @@ system Ring(ids: List<int> = [2, 3, 1]) {
 check "equal numbers" Ring(ids: [2, 2, 1]) { under async }   // error
 ```
 
-Change the arguments. If the system is right for them, change the requirement.
+Change the arguments. If the system should support them, change the requirement.
 "#;
     V0708 "too many initial worlds" r#"
 A search begins by listing all initial worlds. Each value that a node chooses at its start, and each clock that `skew`
 lets begin at another time, multiplies their number. It must stay below 1,048,576. Nothing was explored.
-Zones need no list of the clocks, but they decide neither liveness nor deadlocks.
+The search with zones (symbolic time) does not enumerate clock values, but cannot check liveness or deadlocks.
 
 ```
 system Fleet {

@@ -120,8 +120,8 @@ allowed."#;
 `timer patience after 150ms..300ms`."#;
     V0325 "default value not allowed" r#"Only parameters of systems and transformers can have default values.
 A call of a function or proc always gives all arguments."#;
-    V0326 "a timer cannot be started like this" r#"`start t` arms a timer with the duration in its declaration, so the declaration must have a duration. `start t after e` arms it
-anew with any duration, unless it is periodic:
+    V0326 "invalid start of a timer" r#"`start t` arms a timer with the duration in its declaration, so the declaration must have a duration. `start t after e` restarts
+it with any duration, unless it is periodic:
 
 ```verdi
 timer retry after 1s   // `start retry` or `start retry after 2s`
@@ -148,7 +148,7 @@ they leave the type of a parameter open, state it:
 ```verdi
 total([], fn(entry: Entry) { entry.term })
 ```"#;
-    V0342 "`else` of a `let` does not leave" r#"The `else` block of a `let` runs if the pattern does not match.
+    V0342 "`else` of a `let` can fall through" r#"The `else` block of a `let` runs if the pattern does not match.
 The names of the pattern then have no values, so every path through the block must end in `return`, `break` or
 `continue`.
 
@@ -156,5 +156,5 @@ The names of the pattern then have no values, so every path through the block mu
 let Some(next) = queue.first() else { return }
 ```
 
-To go on with a default, write `let n = numbers.first().or(0)`, or use `match`."#;
+To continue with a default, write `let n = numbers.first().or(0)`, or use `match`."#;
 }

@@ -14,8 +14,8 @@ invariant no_loss: forall c in Client: c.acked ==> c.id in Server.log   // and n
 
 Either the left side is not what you meant, or the program cannot make it true, or the bounds of the check are
 too small for that. To show that it can be true, add `reaches acked: exists c in Client: c.acked` to a check.
-If the point is that `a` never happens, write `!a`. To claim something of the worlds in which all work is done,
-write `settled ==> b`. No world is settled while a bound keeps the system from a step, such as a retry.
+If the point is that `a` never happens, write `!a`. To make a claim about the worlds in which all work is done,
+write `settled ==> b`. No world is settled while a bound prevents a step, such as a retry.
 "#;
     V0731 "quantifier over an empty collection" r#"
 `forall x in xs: p` is true if `xs` is empty. Here, `xs` was empty in every world in which the property was
@@ -66,7 +66,7 @@ must be true in the worlds to explore:
 constraint Server.log.len() <= 3
 ```
 "#;
-    V0736 "handler of events that no network has" r#"
+    V0736 "handler for events that no check allows" r#"
 The network determines which events can happen. Under `sync` and `async`, no timer fires and no node crashes,
 so `on timeout` and `on reboot` never run. The verdict of such a check is about a system without these
 handlers:
@@ -86,8 +86,8 @@ timer `redeliver` then cannot repeat a message at any time, as a standard SQS qu
 `repeats: 1` to try this, or `repeats: 0` to state that your broker never does.
 "#;
     V0737 "property that no check claims" r#"
-A check that names properties with `holds`, `violates` or `proves` looks at those alone. No check names this
-one, so it may be false although every check passes:
+A check that names properties with `holds`, `violates` or `proves` verifies only those properties. No check names this
+property, so it may be false although every check passes:
 
 ```verdi
 check "the account is sound" Bank {
@@ -98,7 +98,7 @@ check "the account is sound" Bank {
 
 Add it to `holds` in a check of its system, or remove it. A check that names no property claims all of them.
 "#;
-    V0738 "claim was never put to the test" r#"
+    V0738 "claim holds vacuously" r#"
 The claim holds, but nothing happened that could have violated it:
 
 - No run had to wait for the goal of a liveness property. `eventually p` holds at once if `p` is true initially.
@@ -110,7 +110,7 @@ Look for a guard that is never true, or for a bound that ends the runs too early
 "#;
     V0739 "time never passed" r#"
 The check has `clocks`, but none of its runs has a tick, so no timer or `sleep` ever became due. With `late` or
-`delay`, time waits for steps that are due. A thread that keeps yielding then stops it:
+`delay`, time waits for steps that are due. A thread that keeps yielding therefore stops time:
 
 ```verdi
 while !expired { yield }   // write `await until expired`, or `sleep`

@@ -56,7 +56,7 @@ pub(super) fn with_solvers(
     } else if report.properties.iter().any(is_undecided)
         && !solvers.iter().any(|solver| solver.is_installed())
     {
-        let note = "The built-in solver left a condition undecided. With `z3` or `cvc5` on `PATH`, there may be a proof.";
+        let note = "The built-in solver left a condition undecided. With `z3` or `cvc5` on `PATH`, the proof may succeed.";
         report.notes.push(note.to_owned());
     }
     Ok(report)

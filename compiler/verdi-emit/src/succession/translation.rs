@@ -200,7 +200,7 @@ impl<'s> Translator<'s> {
         let Some(new) = counterpart(old, news) else {
             return match way {
                 Way::Forward => Err(format!(
-                    "`{}` of `{from}` is gone, and the data may have it. Keep it, even if nothing uses it",
+                    "`{}` of `{from}` was removed, but stored data may contain it. Keep it, even if nothing uses it",
                     old.name
                 )),
                 Way::Back => Ok(format!("{old_path} {{ .. }} => return None,\n")),
@@ -220,7 +220,7 @@ impl<'s> Translator<'s> {
                     Way::Forward => {
                         format!("{} is new, and only fields of a state have initial values", self.at)
                     }
-                    Way::Back => format!("{} is gone, and the earlier program needs it", self.at),
+                    Way::Back => format!("{} was removed, but the earlier program needs it", self.at),
                 });
             };
             let value = self.value(way, &old.fields[at].1, ty, &format!("f{at}"))?;
@@ -281,7 +281,7 @@ impl<'s> Translator<'s> {
     /// Notes the fields of a constructor that the new program does not have.
     fn note_dropped(&mut self, of: &Type, old: &Constructor, new: &Constructor) {
         for (name, _) in old.fields.iter().filter(|(old, _)| new.fields.iter().all(|(new, _)| new != old)) {
-            self.notes.insert(format!("`{name}` of `{of}` is gone, and its value is dropped"));
+            self.notes.insert(format!("`{name}` of `{of}` was removed, so its value is dropped"));
         }
     }
 

@@ -349,7 +349,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
             && args.first() == Some(&expected)
         {
             error = error.note(
-                "it may be `None`: give a default with `.or(…)`, or take it apart with `if let Some(x) = …`",
+                "it may be `None`: give a default with `.or(…)`, or unwrap it with `if let Some(x) = …`",
             );
         }
         let is_list_of_nodes = matches!(&found, Ty::List(t) if matches!(**t, Ty::Kind(..) | Ty::Node));

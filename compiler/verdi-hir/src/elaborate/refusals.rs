@@ -229,7 +229,7 @@ impl Visitor for NodeUses {
             self.caller.get_or_insert(e.span);
         }
         if let ExprKind::Choose(_) = e.kind {
-            self.forbid(e.span, "a machine does not choose: its replicas have to agree");
+            self.forbid(e.span, "a machine must be deterministic, so that its replicas agree");
         }
         if let ExprKind::SelfNode | ExprKind::Nodes(_) | ExprKind::SingleNode(_) = e.kind {
             self.forbid(e.span, NO_IDENTITY);

@@ -87,7 +87,7 @@ impl Lowering<'_> {
         let of_packets = [
             (
                 removal.or(uses.first).filter(|_| is_set),
-                "this tells apart the packets of a set, which have instants",
+                "this distinguishes packets that are in a set and contain instants",
             ),
             (
                 removal.filter(|_| crate::waits::hides_packets(self.hir, declared)),

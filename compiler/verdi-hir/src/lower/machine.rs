@@ -47,8 +47,7 @@ pub fn lower_machine(
     if reasons.is_empty() {
         return Ok(core);
     }
-    let report =
-        not_a_machine_error(span, name).label("it is more than a function of its state and an input");
+    let report = not_a_machine_error(span, name).label("it is not a pure function of its state and an input");
     Err(vec![reasons.into_iter().fold(report, |report, reason| report.also(reason.span, reason.text))])
 }
 

@@ -22,7 +22,7 @@ pub fn what_sees_dead_packets(program: &Program) -> Vec<Reason> {
                 );
             }
         } else if program.network.packets == PacketStore::Fifo {
-            see(rule.span, "in a queue, a packet that is gone lets the next one through".to_owned());
+            see(rule.span, "in a queue, dropping a packet unblocks the next one".to_owned());
         } else if program.packets_max.is_some() {
             see(rule.span, format!("`bound packets` counts what `{}` draws", rule.name));
         }
@@ -54,7 +54,7 @@ pub fn what_sees_dead_packets(program: &Program) -> Vec<Reason> {
         if let ObserverKind::Monitor(monitor) = &observer.kind
             && let Some(func) = monitor.on_step
         {
-            see(program.functions[func].span, format!("`{}` is told of every step", observer.name));
+            see(program.functions[func].span, format!("`{}` observes every step", observer.name));
         }
         if let Some(func) = observer.functions().find(|func| sees(*func)) {
             see(program.functions[func].span, format!("`{}` reads the packets in flight", observer.name));

@@ -24,7 +24,7 @@ pub enum BadSave {
 impl fmt::Display for BadSave {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::OtherProgram => "it was saved of another program",
+            Self::OtherProgram => "it was saved for a different program",
             Self::Damaged => "it is damaged",
         })
     }

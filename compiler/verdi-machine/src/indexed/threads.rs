@@ -111,7 +111,7 @@ pub fn what_prevents_lazy_steps(program: &Program, was_eager: bool) -> Option<Re
     }
 
     let monitor = step_monitor(program);
-    let of_monitor = monitor.map(|monitor| format!("`{}` is told of every step", monitor.name));
+    let of_monitor = monitor.map(|monitor| format!("`{}` observes every step", monitor.name));
     let of_bound = program.packets_max.map(|_| "`bound packets` counts the packets in flight".to_owned());
     let texts: Vec<String> = of_monitor.into_iter().chain(of_bound).collect();
     let span = monitor.map_or_else(Span::default, |monitor| monitor.span);

@@ -104,7 +104,7 @@ impl<P: Process> Beginning<P> {
         for disk in &disks {
             ensure!(
                 restoring::is_free(disk, number)?,
-                "`{disk}` has data already: a backup is the beginning of a new cluster, in new folders"
+                "`{disk}` already contains data: restoring a backup creates a new cluster, which needs new folders"
             );
         }
         // No folder can be used before all are complete. An empty one would be taken for that of a new node.

@@ -207,7 +207,7 @@ async fn needed_logic<P: Process>(
     {
         ensure!(
             other.is_of_cluster(one.folder.marks.backup, &one.origins).is_ok(),
-            "{} and {} are of different clusters. Leave the one that is out of date out with `--without`",
+            "{} and {} belong to different clusters. Exclude the outdated node with `--without`",
             one.folder.node,
             other.folder.node
         );

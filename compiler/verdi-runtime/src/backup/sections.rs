@@ -26,7 +26,7 @@ pub(super) struct Sections<'a> {
 
 impl Sections<'_> {
     pub(super) fn damaged(&self) -> String {
-        format!("`{}` is damaged or cut short", self.name)
+        format!("`{}` is damaged or truncated", self.name)
     }
 
     /// The state in the snapshot of a node. `None` if it is discarded or does not fit.

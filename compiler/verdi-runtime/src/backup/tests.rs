@@ -225,7 +225,7 @@ fn an_interrupted_restore_is_refused_by_nodes_and_can_be_repeated() {
             }
             restore::<1>(&file, &disks).unwrap();
             assert_eq!(ends::<1>(&disks), [(1, 2); 3]);
-            assert!(restore::<1>(&file, &disks).err().unwrap().to_string().contains("has data already"));
+            assert!(restore::<1>(&file, &disks).err().unwrap().to_string().contains("contains data"));
             if has_ended {
                 break;
             }

@@ -100,7 +100,7 @@ impl fmt::Display for Report {
         let Self { node, clients, connections, seconds, .. } = self;
         write!(f, "{clients} clients over {connections} connections to {node}, {seconds:.1} s")?;
         if let Some(rate) = self.rate {
-            write!(f, ", {rate} inputs per second due")?;
+            write!(f, ", {rate} inputs per second scheduled")?;
         }
         writeln!(f)?;
         writeln!(

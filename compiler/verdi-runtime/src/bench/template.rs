@@ -99,7 +99,7 @@ fn words<S: Service>(input: &str) -> Result<Value> {
     });
     let value = constructor.value(fields.collect::<Result<Vec<_>>>()?);
     match words.next() {
-        Some(word) => bail!("`{word}` is one word too many in `{input}`"),
+        Some(word) => bail!("`{word}` is an extra argument in `{input}`"),
         None => Ok(value),
     }
 }

@@ -228,7 +228,7 @@ fn name(failure: Failure) -> String {
 
 fn unknown(text: &str) -> anyhow::Error {
     let names: Vec<String> = Failure::value_variants().iter().copied().map(name).collect();
-    anyhow::anyhow!("`{text}` is not a failure: use all, none, or some of {}", names.join(", "))
+    anyhow::anyhow!("`{text}` is not a kind of failure: use all, none, or some of {}", names.join(", "))
 }
 
 fn keep<S: Service>(folder: &Path, seed: u64, outcome: &Outcome<S>) -> Result<()> {

@@ -22,7 +22,7 @@ name = {name:?}
 
 [log]
 level = \"info\"
-# Each node writes down what happened to it, for `verdic trace check`.
+# Each node records its events, for `verdic trace check`.
 events = false
 "
     );

@@ -41,7 +41,7 @@ impl Folder {
         match lock_after_readers(&lock) {
             Ok(()) => Ok(Self { path, in_background: false, _lock: Some(Arc::new(lock)) }),
             Err(TryLockError::WouldBlock) => {
-                let text = format!("another process uses the data folder `{}`", path.display());
+                let text = format!("another process is using the data folder `{}`", path.display());
                 Err(Error::new(ErrorKind::ResourceBusy, text))
             }
             Err(TryLockError::Error(error)) => Err(error),

@@ -164,8 +164,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             if self.clocks.is_ahead && !was_ahead {
                 let me = self.node.me();
                 self.actions.push(Action::Warn(format!(
-                    "the clock of {me} is ahead of those of a majority and cannot go back, so {me} leaves the lead to them. To end \
-                     that, replace it with an empty folder"
+                    "the clock of {me} is ahead of those of a majority and cannot go back, so {me} leaves leadership to them. To fix \
+                     this, replace it with an empty folder"
                 )));
             }
         }

@@ -108,7 +108,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         if let Some(Reach { term, index }) = self.doubt.bound.filter(|bound| *bound > self.doubt.stored) {
             self.actions.push(Action::Warn(format!(
                 "the last write of the log, up to entry {index} of term {term}, was interrupted or is damaged. Until a leader has \
-                 repaired the log or all members have shown theirs, {} stands for no election, and votes only for a log that goes so far",
+                 repaired the log or all members have shown theirs, {} does not run for leader, and votes only for candidates whose log reaches that entry",
                 self.node.me()
             )));
         }

@@ -18,7 +18,8 @@ pub(super) async fn send_state<P: Process>(
     writer: &mut (impl AsyncWrite + Unpin),
 ) -> io::Result<()> {
     let Some(snapshot) = host.change(Engine::copy) else {
-        let reason = format!("the node stood still for longer than {} ms, and went on", HOLD_MAX.as_millis());
+        let reason =
+            format!("the node was paused for more than {} ms, and has resumed", HOLD_MAX.as_millis());
         return send(writer, &Copied::Err(reason)).await;
     };
     let ((tell_size, size), (queue, mut chunks)) = (oneshot::channel(), mpsc::channel(CHUNKS_QUEUED));

@@ -59,7 +59,7 @@ impl<P: Process> CallPool<P> {
 
         let is_queued = self.queue.try_send(call).is_ok();
         if !is_queued && !self.is_overloaded.replace(true) {
-            tracing::warn!("{QUEUED_MAX} calls wait for a thread, and further ones are dropped");
+            tracing::warn!("{QUEUED_MAX} calls are waiting for a thread, so further calls are dropped");
         }
         is_queued
     }

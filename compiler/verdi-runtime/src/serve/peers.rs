@@ -171,7 +171,7 @@ async fn dial<P: Process>(host: Rc<Host<P>>, to: P::Node, introduction: Introduc
             Err(error) => {
                 let reason = format!("{error:#}");
                 if reason != last_reason {
-                    tracing::warn!("cannot reach {to} at {}, and keep trying: {reason}", place.peers);
+                    tracing::warn!("cannot reach {to} at {}, still retrying: {reason}", place.peers);
                     last_reason = reason;
                 }
             }

@@ -53,7 +53,7 @@ impl Operator {
         if self.is_recovering && world.now > world.settings.time + RECOVERY {
             self.is_recovering = false;
             let conditions: Vec<String> = servers.iter().map(condition).collect();
-            world.referee.object(format!("the cluster does not serve again. {}", conditions.join("; ")));
+            world.referee.object(format!("the cluster did not recover. {}", conditions.join("; ")));
         }
     }
 

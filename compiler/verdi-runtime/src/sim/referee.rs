@@ -33,7 +33,7 @@ impl Referee {
             let Some(logic) = program.get(input.caller.generation()) else { continue };
             if self.logics.entry(input.caller).or_insert(*logic) != logic {
                 self.object(format!(
-                    "{node} has applied an input by other handlers than were used for it before"
+                    "{node} has applied an input with different handlers than were used for it before"
                 ));
             }
         }

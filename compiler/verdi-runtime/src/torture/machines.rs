@@ -112,7 +112,7 @@ impl Machine {
         self.process = None;
         let log = self.log.display();
         (self.condition != Condition::Full)
-            .then(|| format!("{} stopped by itself with {status}: see {log}", self.name))
+            .then(|| format!("{} exited unexpectedly with {status}: see {log}", self.name))
     }
 
     /// Whether it is down for long.

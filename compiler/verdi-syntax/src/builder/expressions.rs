@@ -188,7 +188,7 @@ impl Builder<'_> {
         let [c_text, x_text, y_text] = [&c, &x, &y].map(|e| self.slice(e.span.start, e.span.end));
         let fixed = format!("if {c_text} {{ {x_text} }} else {{ {y_text} }}");
         let error =
-            Diagnostic::error(V0119, at, "a choice between two values is written `if c { a } else { b }`");
+            Diagnostic::error(V0119, at, "a conditional expression is written `if c { a } else { b }`");
         self.report(error.fix(format!("write `{fixed}`"), self.span(l, r), fixed));
         let block = |e: Expr| WithDepth {
             depth: e.depth,

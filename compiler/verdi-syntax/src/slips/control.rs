@@ -58,7 +58,7 @@ impl Failure<'_> {
         let is = |at: usize, word: &str| {
             self.tokens.get(at).is_some_and(|t| self.slice(*t).eq_ignore_ascii_case(word))
         };
-        let error = Diagnostic::error(V0120, self.span(), "a choice is written `if c { … } else { … }`");
+        let error = Diagnostic::error(V0120, self.span(), "a conditional is written `if c { … } else { … }`");
         if self.tok(0) == Some(Tok::If) && self.after_operand() {
             let other = self.next_at_level(self.at + 1, |t| matches!(t.1, Tok::Else | Tok::LetElse))?;
             let (from, to) = (self.start_of(self.at), self.end_of(other));

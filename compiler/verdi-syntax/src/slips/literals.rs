@@ -14,15 +14,21 @@ impl Failure<'_> {
         let whole = self.token(-2).filter(|t| t.1 == Tok::Int)?;
         let dotted = self.tok(-1)? == Tok::Dot && matches!(self.tok(0)?, Tok::Int | Tok::Duration);
         dotted.then(|| {
-            Diagnostic::error(V0101, self.span_of(whole).to(self.span()), "there are only whole numbers")
-                .note("an `int` has no fraction, and neither does a duration: one and a half seconds are `1500ms`")
+            Diagnostic::error(
+                V0101,
+                self.span_of(whole).to(self.span()),
+                "Verdi has no floating-point numbers",
+            )
+            .note(
+                "an `int` has no fraction, and neither does a duration: one and a half seconds are `1500ms`",
+            )
         })
     }
 
     /// `pair.0`.
     pub(super) fn tuple_index(&self) -> Option<Diagnostic> {
         (self.tok(-1)? == Tok::Dot && self.tok(0)? == Tok::Int).then(|| {
-            Diagnostic::error(V0101, self.span(), "the parts of a tuple have no numbers")
+            Diagnostic::error(V0101, self.span(), "tuple elements cannot be accessed by position")
                 .note("name them with a pattern, as in `let (first, second) = pair`, or use a record")
         })
     }
@@ -32,7 +38,7 @@ impl Failure<'_> {
         let before = self.token(-1).filter(|t| t.1 == Tok::LowerName)?;
         let string = self.token(0).filter(|t| t.1 == Tok::Str && t.0 == before.2)?;
         let span = self.span_of(before).to(self.span_of(string));
-        Some(Diagnostic::error(V0109, span, "a string has no prefix").note(foreign::NO_FORMAT))
+        Some(Diagnostic::error(V0109, span, "a string cannot have a prefix").note(foreign::NO_FORMAT))
     }
 
     /// `\A a, b \in S`, with two names before one set.
@@ -69,7 +75,7 @@ impl Failure<'_> {
             (from, to) => format!(".slice({from}, {to})"),
         };
         let span = self.span_between(open, close + 1);
-        let error = Diagnostic::error(V0119, span, "a part of a list is selected with a method");
+        let error = Diagnostic::error(V0119, span, "a list is sliced with a method");
         Some(error.fix(format!("write `{fixed}`"), span, fixed))
     }
 

@@ -86,7 +86,7 @@ impl Failure<'_> {
                 return Some(error.fix(format!("write `{fixed}`"), self.span_between(self.at, end), fixed));
             }
             (Tok::Star, _) if self.tok(-1) == Some(Tok::Star) => {
-                let error = Diagnostic::error(V0119, span, "there is no operator for powers");
+                let error = Diagnostic::error(V0119, span, "there is no exponentiation operator");
                 return Some(error.note("use multiplication instead"));
             }
             (Tok::Amp | Tok::Star, sign) if self.expects("!") => {

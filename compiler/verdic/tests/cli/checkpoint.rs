@@ -111,11 +111,11 @@ fn unusable_checkpoints_are_rejected() {
         (
             &["--check", "lock(3, 2)"],
             &file,
-            "its check is another: \"lock(2, 2)\" there, \"lock(3, 2)\" here",
+            "its check differs: \"lock(2, 2)\" in the checkpoint, \"lock(3, 2)\" now",
         ),
-        (&["--check", "lock(2, 2)", "--under", "sync"], &file, "its network is another"),
-        (&["--check", "lock(2, 2)", "--bound", "deliver=3"], &file, "its list of bounds is another"),
-        (&["--check", "lock(2, 2)", "--depth", "9"], &file, "its depth is another"),
+        (&["--check", "lock(2, 2)", "--under", "sync"], &file, "its network differs"),
+        (&["--check", "lock(2, 2)", "--bound", "deliver=3"], &file, "its list of bounds differs"),
+        (&["--check", "lock(2, 2)", "--depth", "9"], &file, "its depth differs"),
         (&["--check", "lock(2, 2)", "--engine", "interp"], &file, "with `--engine jit`"),
         (&[], &file, "but there are 5"),
     ];

@@ -193,7 +193,7 @@ fn packets_whose_instants_decide_their_order_or_number_need_a_bound_on_time() {
     let folder = Folder::new();
     let path = file(&folder, system, "Stamps", "clocks; bound input <= 2; holds few");
     assert_eq!(verdic(&["check", &path]).code, 0);
-    for (network, why) in [("keep", "packets of a set"), ("old", "keeps or makes packets")] {
+    for (network, why) in [("keep", "packets that are in a set"), ("old", "keeps or makes packets")] {
         let ended = verdic(&["check", &path, "--under", network, "--width", "300"]);
         assert!(ended.code == 2 && ended.err.contains(why), "{}", ended.err);
     }

@@ -148,7 +148,7 @@ fn properties_that_count_packets_are_refused() {
         let case = case("flaky", "", "", invariant);
         let reasons = refusals(&case, Collapse::Drops);
         assert!(
-            reasons[0].text.contains("otherwise than to say something of all packets"),
+            reasons[0].text.contains("other than in a claim about all packets"),
             "{invariant}: {reasons:?}"
         );
     }
@@ -175,7 +175,7 @@ fn reasons_are_named() {
         (Duplicates, "busy", "", "bound depth <= 4", "true", "duplicate", "`bound depth` counts"),
         (Drops, "flaky", "", "constraint packets.len() < 4", "true", "packets", "the constraint reads"),
         (Drops, "flaky", "", "deadlock free", "true", "deadlock free", "can fire"),
-        (Drops, "queued", "", "", "true", "drop", "lets the next one through"),
+        (Drops, "queued", "", "", "true", "drop", "unblocks the next one"),
         (Duplicates, "busy", "", "bound duplicate <= 3", "true", "bound duplicate", "`duplicate` is bounded"),
         (
             Duplicates,
@@ -220,7 +220,7 @@ fn reasons_are_named() {
             "",
             "true",
             "packets.remove",
-            "may take other packets",
+            "may remove packets other than",
         ),
         (
             Drops,

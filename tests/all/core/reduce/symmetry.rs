@@ -134,52 +134,52 @@ fn handlers_that_are_symmetric() {
 fn handlers_that_distinguish_nodes() {
     for (handler, text, reason) in [
         ("total := c.index", "c.index", "`.index` tells"),
-        ("send Tell(c) to Client[1]", "Client[1]", "by the position"),
-        ("one := Client.first()", "Client.first()", "by the position"),
-        ("one := leading(Client)", "all.first()", "by the position"),
+        ("send Tell(c) to Client[1]", "Client[1]", "on the position"),
+        ("one := Client.first()", "Client.first()", "on the position"),
+        ("one := leading(Client)", "all.first()", "on the position"),
         ("order := Client", "order := Client", "the order is kept"),
         ("order := [x for x in seen]", "order :=", "the order is kept"),
-        ("for x in Client { one := Some(x) }", "Client", "leaves behind"),
-        ("for x in Client { order := [x] }", "Client", "leaves behind"),
-        ("for x in seen { if x in seen { send Tell(x) to c; return } }", "seen", "leaves behind"),
-        ("for x in seen { total := total * 2 + 1 }", "total * 2", "earlier round"),
-        ("for x in seen { if total < 2 { total := total + 1 } }", "total", "earlier round"),
+        ("for x in Client { one := Some(x) }", "Client", "the result of"),
+        ("for x in Client { order := [x] }", "Client", "the result of"),
+        ("for x in seen { if x in seen { send Tell(x) to c; return } }", "seen", "the result of"),
+        ("for x in seen { total := total * 2 + 1 }", "total * 2", "earlier iteration"),
+        ("for x in seen { if total < 2 { total := total + 1 } }", "total", "earlier iteration"),
         (
             "for x in Client { if votes[x] > 0 { return } }",
             "votes[x]",
             "a key may be missing here, in a loop",
         ),
         ("total := sum(v for (x, v) in votes)", "votes", "overflows"),
-        ("let m = map[c: x for x in Client]; one := m.get(c)", "map[c", "the last wins"),
-        ("for x in Client { if x in seen { start late } else { stop late } }", "stop late", "leaves behind"),
+        ("let m = map[c: x for x in Client]; one := m.get(c)", "map[c", "equal keys"),
+        ("for x in Client { if x in seen { start late } else { stop late } }", "stop late", "the result of"),
         ("for x in Client { total := total + 1; total := total - 1 }", "Client", "overflows"),
-        ("for x in Client { seen.insert(x); seen.remove(c) }", "seen.remove(c)", "leaves behind"),
+        ("for x in Client { seen.insert(x); seen.remove(c) }", "seen.remove(c)", "the result of"),
         ("if [x for x in seen] == order { total := 1 }", "==", "sees a list"),
-        ("for x in Client { votes[c] := votes.get(x, 0) }", "votes", "earlier round"),
+        ("for x in Client { votes[c] := votes.get(x, 0) }", "votes", "earlier iteration"),
         (
             "for x in Client { for y in Client { votes[x] := if y == c { 1 } else { 2 } } }",
             "votes[x]",
-            "earlier round",
+            "earlier iteration",
         ),
         (
             "var t = 0; for (x, v) in votes { t := v }; for x in seen { t := t + 1 }; total := t",
             "votes",
-            "leaves behind",
+            "the result of",
         ),
         (
             "var m: Map<Client, int> = map[]; for x in seen { for y in Client { if y not in m { m[y] := 1; one := None } } }",
             "Client",
-            "sees what others did",
+            "depend on each other",
         ),
         (
             "var m = votes; for x in seen { m := map[x: 1] }; for x in seen { if x in m { send Tell(x) to x }; m[x] := 2 }",
             "seen",
-            "sees what others did",
+            "depend on each other",
         ),
         (
             "let m = map[(if x in seen { pair(x, c) } else { pair(c, x) }): x for x in Client]; one := m.get(pair(c, c))",
             "map[(",
-            "the last wins",
+            "equal keys",
         ),
         ("for x in Client { remember(x) }", "Client", "the order is kept"),
         ("for x in Client { assert x in seen; if x == c { return } }", "assert", "may fail"),
@@ -194,7 +194,7 @@ fn whether_there_is_an_output_counts_for_deadlocks() {
     let (free, early) =
         (Text { clauses: "deadlock free", ..PLAIN }, "for x in seen { if x == c { return }; output Seen }");
     assert_eq!(Text { handler: early, ..PLAIN }.passes(), 0);
-    Text { handler: early, ..free }.fails("seen", "leaves behind");
+    Text { handler: early, ..free }.fails("seen", "the result of");
     for handler in ["for x in seen { output Seen }", "for x in seen { if x == c { output Seen; return } }"] {
         assert_eq!(Text { handler, ..free }.passes(), 0, "{handler}");
     }
@@ -207,9 +207,9 @@ fn the_order_of_a_queue_counts() {
         Text { handler: "for x in Client { send Tell(c) to x; send Tell(x) to x }", ..sync }.passes(),
         0
     );
-    Text { handler: "for x in Client { send Tell(x) to c }", ..sync }.fails("send", "in which order");
+    Text { handler: "for x in Client { send Tell(x) to c }", ..sync }.fails("send", "the order in which");
     Text { handler: "for x in Client { for y in Client { send Tell(x) to y } }", ..sync }
-        .fails("send", "in which order");
+        .fails("send", "the order in which");
 }
 
 #[test]
@@ -230,7 +230,7 @@ fn properties_may_fault_with_a_proviso() {
 #[test]
 fn properties_that_distinguish_nodes() {
     for (invariant, text, reason) in [
-        ("Client[0].n >= 0", "Client[0]", "by the position"),
+        ("Client[0].n >= 0", "Client[0]", "on the position"),
         ("forall x in Client: x.n >= x.index", "x.index", "`.index` tells"),
         ("Hub.order == [x for x in Client] || true", "==", "sees a list"),
         ("forall e in trace: e is Event.Input(..)", "trace", "history"),
@@ -245,7 +245,7 @@ fn first_states_and_inputs_count() {
     assert_eq!(Text { initial: "Client.len()", ..PLAIN }.passes(), 0);
     Text { clauses: "domain Go.to = [Client[1]]", ..PLAIN }.fails("", "this is `Client[1]` and no other");
     assert_eq!(Text { clauses: "domain Go.to = [c for c in Client]", ..PLAIN }.passes(), 0);
-    Text { clauses: "constraint Client[2].n == 0", ..PLAIN }.fails("Client[2]", "by the position");
+    Text { clauses: "constraint Client[2].n == 0", ..PLAIN }.fails("Client[2]", "on the position");
 }
 
 #[test]
@@ -289,5 +289,5 @@ fn declarations_are_checked() {
     let errors = checks("wrong", &wrong).map(|cases| cases.len()).expect_err("one client is named");
     let codes: Vec<_> = errors.iter().map(|error| error.code.name()).collect();
     assert_eq!(codes, ["V0727"]);
-    assert!(errors[0].secondary[0].text.contains("by the position"), "{:?}", errors[0]);
+    assert!(errors[0].secondary[0].text.contains("on the position"), "{:?}", errors[0]);
 }

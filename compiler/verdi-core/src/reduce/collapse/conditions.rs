@@ -93,8 +93,7 @@ impl<'a> Conditions<'a> {
         for stmt in body.body.walk() {
             let assigned = stmt.assigns().is_some_and(|local| local.index() < body.params);
             if assigned || self.may_remove_others(rule, stmt) {
-                let text =
-                    format!("the rule `{}` may take other packets out of flight than it drew", rule.name);
+                let text = format!("the rule `{}` may remove packets other than those it drew", rule.name);
                 self.refuse(stmt.span, text);
             }
         }
@@ -138,7 +137,7 @@ impl<'a> Conditions<'a> {
     fn observers(&mut self, rule: &Rule) {
         for observer in self.program.observers.values() {
             if let ObserverKind::Monitor(Monitor { on_step: Some(func), .. }) = &observer.kind {
-                let text = format!("`{}` is told of the steps of `{}`", observer.name, rule.name);
+                let text = format!("`{}` observes the steps of `{}`", observer.name, rule.name);
                 self.refuse(self.program.functions[*func].span, text);
             }
             if let Some(span) = observer.functions().find_map(|func| self.facts[func].packets) {
@@ -175,8 +174,7 @@ impl<'a> Conditions<'a> {
                 let facts = &self.facts[part.func];
                 let Some(span) = facts.packets else { continue };
                 if ![Change::Equal, harmless].contains(&monotonicity.result(part.func)) {
-                    let text =
-                        format!("`{name}` reads the packets otherwise than to say something of {packets}");
+                    let text = format!("`{name}` reads the packets other than in a claim about {packets}");
                     self.refuse(span, text);
                 } else if let Some(span) = facts.fault {
                     self.refuse(

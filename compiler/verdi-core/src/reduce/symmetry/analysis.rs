@@ -160,7 +160,7 @@ impl<'a> Analysis<'a> {
         match value.dependence {
             Dependence::OnOrder(at, OrderCause::Rounds) => self.refuse(
                 at,
-                format!("what this leaves behind depends on the order of the nodes of `{}`", self.name),
+                format!("the result of this code depends on the order of the nodes of `{}`", self.name),
             ),
             Dependence::OnOrder(at, OrderCause::List) => {
                 self.check_not_shuffled(at, value.with(Dependence::Shuffled(Distinct::No)))
@@ -172,7 +172,7 @@ impl<'a> Analysis<'a> {
             Dependence::Accumulated(..) => self.refuse(
                 span,
                 format!(
-                    "this sees what an earlier round of a loop did, and so the order of the nodes of `{}`",
+                    "this depends on an earlier iteration of a loop, and so on the order of the nodes of `{}`",
                     self.name
                 ),
             ),

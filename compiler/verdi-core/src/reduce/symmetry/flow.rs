@@ -100,7 +100,7 @@ impl<'a> Analysis<'a> {
     ) -> Result<Option<State>, Reason> {
         self.nesting += 1;
         if self.nesting > NESTING_MAX {
-            return self.refuse(span, "this is nested too deep to be looked through");
+            return self.refuse(span, "this is nested too deeply to analyze");
         }
         let mut state = start;
         for stmt in &block.stmts {
@@ -115,7 +115,7 @@ impl<'a> Analysis<'a> {
         let span = stmt.span;
         self.steps += 1;
         if self.steps > STEPS_MAX {
-            return self.refuse(span, "this is too large to be looked through");
+            return self.refuse(span, "this is too large to analyze");
         }
         match &stmt.kind {
             StmtKind::If(cond, then, other) => {
@@ -227,7 +227,7 @@ impl<'a> Analysis<'a> {
             }
             head = next;
         }
-        self.refuse(span, "what this loop does is too intricate to be looked through")
+        self.refuse(span, "this loop is too complex to analyze")
     }
 
     /// Continues after a shuffled loop that paths leave early. Which round leaves it depends on the order of the nodes,
@@ -238,10 +238,7 @@ impl<'a> Analysis<'a> {
         if looped.exits.iter().any(|exit| exit.to != first.to) {
             return self.refuse(
                 span,
-                format!(
-                    "this loop ends in several ways: which, depends on the order of the nodes of `{}`",
-                    self.name
-                ),
+                format!("which exit this loop takes depends on the order of the nodes of `{}`", self.name),
             );
         }
         if let Some(reason) = looped.fault {

@@ -140,7 +140,10 @@ impl<'a> Analysis<'a> {
             (MapOf, Dependence::Shuffled(Distinct::Keys)) => Ok(Dependence::Equivariant),
             (MapOf, _) => self.refuse(
                 span,
-                format!("of equal keys the last wins, in the order of the nodes of `{}`", self.name),
+                format!(
+                    "which of several equal keys wins depends on the order of the nodes of `{}`",
+                    self.name
+                ),
             ),
             (ListReverse, dependence) => Ok(dependence),
             (ListConcat, _) => Ok(Dependence::Shuffled(Distinct::No)),
@@ -152,8 +155,10 @@ impl<'a> Analysis<'a> {
                 ListFirst | ListLast | ListGet | ListIndex | ListIndexOf | ListSlice | ListTake | ListDrop
                 | ListTakeBytes,
                 _,
-            ) => self
-                .refuse(span, format!("this goes by the position of a node among those of `{}`", self.name)),
+            ) => self.refuse(
+                span,
+                format!("this depends on the position of a node among those of `{}`", self.name),
+            ),
             _ => self.refuse(span, format!("this sees a list in the order of the nodes of `{}`", self.name)),
         }
     }

@@ -25,7 +25,7 @@ impl<'a> Analysis<'a> {
     ) -> Result<Option<State>, Reason> {
         let at = self.loops.len();
         if at == LOOPS_MAX {
-            return self.refuse(span, "loops are nested too deep to be looked through");
+            return self.refuse(span, "loops are nested too deeply to analyze");
         }
         let mut written = self.written(body);
         written.insert(self.local(element));
@@ -95,7 +95,7 @@ impl<'a> Analysis<'a> {
             false => self.refuse(
                 looped.span,
                 format!(
-                    "a round of this loop sees what others did: the order of the nodes of `{}`",
+                    "the iterations of this loop depend on each other, and so on the order of the nodes of `{}`",
                     self.name
                 ),
             ),

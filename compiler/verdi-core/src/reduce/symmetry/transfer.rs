@@ -201,7 +201,7 @@ impl<'a> Analysis<'a> {
     fn refuse_order<T>(&self, span: Span, what: &str) -> Result<T, Reason> {
         self.refuse(
             span,
-            format!("in which order {what} depends on the order of the nodes of `{}`", self.name),
+            format!("the order in which {what} depends on the order of the nodes of `{}`", self.name),
         )
     }
 

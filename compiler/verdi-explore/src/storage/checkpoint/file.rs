@@ -50,7 +50,7 @@ impl fmt::Display for CheckpointError {
             Self::Unreadable(error) => write!(f, "it cannot be read: {error}"),
             Self::NotACheckpoint => f.write_str("it is not a checkpoint"),
             Self::OtherFormat(form) => {
-                write!(f, "it has form {form} of checkpoints, and this version of verdic reads form {FORMAT}")
+                write!(f, "it has checkpoint format {form}, but this version of verdic reads format {FORMAT}")
             }
             Self::Damaged => f.write_str("it is damaged: its checksum is wrong"),
             Self::Differs { what, .. } if what == DEADLOCK_REVISION => f.write_str(
@@ -58,7 +58,7 @@ impl fmt::Display for CheckpointError {
                  a deadlock: start again without `--resume`",
             ),
             Self::Differs { what, saved, current } => {
-                write!(f, "its {what} is another: {saved} there, {current} here")
+                write!(f, "its {what} differs: {saved} in the checkpoint, {current} now")
             }
             Self::Memory(worlds) => write!(f, "its {worlds} worlds do not fit into the available memory"),
         }

@@ -48,8 +48,8 @@ impl fmt::Display for FolderError {
         match self {
             Self::Missing => f.write_str("there is no such folder"),
             Self::NotAFolder => f.write_str("it is not a folder"),
-            Self::InUse => f.write_str("another search uses it"),
-            Self::Forbidden(error) => write!(f, "no files can be kept there: {error}"),
+            Self::InUse => f.write_str("another search is using it"),
+            Self::Forbidden(error) => write!(f, "files cannot be written there: {error}"),
         }
     }
 }

@@ -283,7 +283,7 @@ impl BodyChecker<'_, '_> {
         if self.proc_waits(id) == Some(true) && self.awaited != Some(name.span) {
             let report =
                 Diagnostic::error(codes::V0419, name.span, format!("the proc `{}` waits", name.text));
-            let report = report.note("other events can happen meanwhile, so each such place is marked");
+            let report = report.note("other events can happen during a wait, so every wait needs `await`");
             self.report(report.fix("write `await` before it", name.span, format!("await {}", name.text)));
         }
         self.callee = declaration;

@@ -438,7 +438,7 @@ impl BodyChecker<'_, '_> {
                     spread.span,
                     format!("`{name}` has several constructors, so it cannot be copied with `..`"),
                 )
-                .note("use `match` to take it apart"),
+                .note("use `match` to destructure it"),
             );
             return ExprKind::Error;
         }

@@ -265,7 +265,7 @@ impl BodyChecker<'_, '_> {
         let shown = self.show(&Ty::Data(id, args.to_vec()));
         if Some(id) == self.checker.program.builtin.option {
             let message = format!("this `{shown}` may be `None`, which has no `{}`", name.text);
-            let note = "take it apart with `if let Some(x) = … { }`, or give a default with `.or(…)`";
+            let note = "unwrap it with `if let Some(x) = … { }`, or give a default with `.or(…)`";
             self.report(Diagnostic::error(codes::V0319, name.span, message).note(note));
             return None;
         }
@@ -281,10 +281,10 @@ impl BodyChecker<'_, '_> {
         );
         report = match has {
             Some(ctor) => report.note(format!(
-                "take it apart: `if let {ctor}({}: x) = … {{ }}`, or `… is {ctor}(..)`",
+                "destructure it: `if let {ctor}({}: x) = … {{ }}`, or `… is {ctor}(..)`",
                 name.text
             )),
-            None => report.note("take it apart with `match`, `if let` or `is`"),
+            None => report.note("destructure it with `match`, `if let` or `is`"),
         };
         self.report(report);
         None

@@ -55,8 +55,8 @@ impl BodyChecker<'_, '_> {
             repeats |= matches!(node, TreeNode::Stmt(Stmt { kind: StmtKind::Loop(_), .. }))
         });
         let reason = match (left_scopes(after).is_empty(), repeats) {
-            (false, _) => "this always ends the round",
-            (true, true) => "no `break` leads out of this",
+            (false, _) => "this always ends the iteration",
+            (true, true) => "no `break` exits this loop",
             (true, false) => "this always returns",
         };
         self.report(

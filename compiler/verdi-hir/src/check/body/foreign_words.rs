@@ -134,7 +134,7 @@ const NOTES: &[(&[&str], &str)] = &[
     ),
     (
         &["oneOf", "oneof", "choose", "choice", "random", "randint", "CHOOSE"],
-        "a choice is a statement of its own, `choose x in [1, 2]`; a check tries every element",
+        "a nondeterministic choice is a statement of its own, `choose x in [1, 2]`; a check tries every element",
     ),
     (
         &["sleep", "setTimeout", "now", "time"],
@@ -209,9 +209,9 @@ const TYPES: &[(&[&str], &str)] = &[
 const NO_TYPES: &[(&[&str], &str)] = &[
     (
         &["float", "double", "f32", "f64", "real", "Real", "decimal"],
-        "there are only whole numbers: use a smaller unit",
+        "Verdi has no floating-point numbers: use a smaller unit",
     ),
-    (&["void", "unit", "never"], "without a result, no type is written"),
+    (&["void", "unit", "never"], "if there is no result, omit the type"),
     (
         &["any", "object", "Any", "unknown"],
         "every value has a single type; for several forms, declare `type Value = Number(n: int) | Text(s: string)`",

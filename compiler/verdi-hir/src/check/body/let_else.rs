@@ -58,12 +58,12 @@ impl BodyChecker<'_, '_> {
         let has_errors =
             self.holes || self.checker.diagnostics.iter().skip(reported).any(Diagnostic::is_error);
         if !has_errors && !diverges(&checked) {
-            let message = "the `else` of a `let` must leave by `return`, `break` or `continue`";
+            let message = "the `else` of a `let` must end with `return`, `break` or `continue`";
             let end = Span { start: block.span.end.saturating_sub(1), ..block.span };
             self.report(
                 Diagnostic::error(codes::V0342, end, message)
-                    .label("it can reach its end")
-                    .note("to go on with another value, use `.or(…)` or `match`"),
+                    .label("this block can fall through")
+                    .note("to continue with a default value, use `.or(…)` or `match`"),
             );
         }
         checked

@@ -117,9 +117,9 @@ impl BodyChecker<'_, '_> {
     fn report_missing_wait(&mut self, word: Span, body: &ast::Block, next: &NextRound) {
         let end = next.by_continue.unwrap_or(Span { start: body.span.end.saturating_sub(1), ..body.span });
         let mut report =
-            Diagnostic::error(codes::V0422, word, "this loop can begin its next round without waiting")
-                .label("each path to the next round must wait")
-                .also(end, "a round can come here at once");
+            Diagnostic::error(codes::V0422, word, "this loop can begin its next iteration without waiting")
+                .label("each path to the next iteration must wait")
+                .also(end, "an iteration can get here without waiting");
         if let Some((span, why)) = next.uncertain_wait {
             report = report.also(span, why);
         }

@@ -136,7 +136,7 @@ impl BodyChecker<'_, '_> {
         let shown = self.show(ty);
         self.report(
             Diagnostic::error(codes::V0317, span, format!("{what} cannot match a value of type `{shown}`"))
-                .label(format!("what is matched is of type `{shown}`")),
+                .label(format!("the matched value is of type `{shown}`")),
         );
     }
 
@@ -415,7 +415,7 @@ impl BodyChecker<'_, '_> {
                 Diagnostic::error(
                     codes::V0415,
                     name.span,
-                    format!("a value of type `{shown}` cannot be taken apart here"),
+                    format!("a value of type `{shown}` cannot be destructured here"),
                 )
                 .note("a transformer does not know the declarations of its subject"),
             );

@@ -92,11 +92,7 @@ impl BodyChecker<'_, '_> {
         }
         let is_own = |first: usize| self.find_local(&name.text).is_some_and(|id| id.index() >= first);
         if !self.ghost.claim_from.is_none_or(is_own) {
-            self.error(
-                codes::V0418,
-                name.span,
-                format!("what is to be proved cannot change `{}`", name.text),
-            );
+            self.error(codes::V0418, name.span, format!("a claim of a proof cannot change `{}`", name.text));
             return None;
         }
         if let Some(id) = self.find_local(&name.text) {

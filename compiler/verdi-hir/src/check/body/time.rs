@@ -133,7 +133,7 @@ impl BodyChecker<'_, '_> {
                 let message = format!("`{}` is not defined for `{x}` and `{y}`", op.symbol());
                 let note = match (op, &left, &right) {
                     (BinaryOp::Div | BinaryOp::Rem, ..) => {
-                        "time passes in whole steps, so a duration cannot be divided: name the part, and multiply it"
+                        "time passes in whole steps, so a duration cannot be divided: declare the shorter duration, and multiply it"
                     }
                     (BinaryOp::Add | BinaryOp::Sub, Int, _) | (BinaryOp::Add | BinaryOp::Sub, _, Int) => {
                         UNIT_NOTE

@@ -102,7 +102,7 @@ impl BodyChecker<'_, '_> {
         let message = format!("`{name}` still means what it did before the `await until`");
         self.report(
             Diagnostic::warning(codes::V0612, read, message)
-                .also(span, format!("this `{name}` ends with the condition"))
+                .also(span, format!("this `{name}` is in scope only in the condition"))
                 .note("to use the matched value after the wait, give it another name"),
         );
         self.info[local].exempt = true;

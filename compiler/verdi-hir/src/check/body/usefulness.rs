@@ -423,7 +423,7 @@ pub(crate) fn check_irrefutable(checker: &mut Checker<'_>, pattern: &Pattern, wh
     let Some(report) = refutation(checker, pattern, what) else { return };
     let written = checker.text_of(pattern.span);
     checker.report(report.note(format!(
-        "take the value apart with `let {written} = value else {{ … }}`, `if let` or `match`"
+        "destructure the value with `let {written} = value else {{ … }}`, `if let` or `match`"
     )));
 }
 

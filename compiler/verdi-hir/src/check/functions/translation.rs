@@ -71,7 +71,7 @@ impl Checker<'_> {
             }
             Failure::TooManyCopies(span) => {
                 Diagnostic::error(codes::V0340, span, "functions are passed in too many combinations")
-                    .note("a `fn` is compiled once for each: wrap fewer function parameters in new literals")
+                    .note("a `fn` is compiled once for each combination: wrap fewer function parameters in new literals")
             }
         });
     }

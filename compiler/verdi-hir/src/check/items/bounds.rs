@@ -70,7 +70,8 @@ impl Checker<'_> {
     /// A rule after `without`.
     pub(crate) fn without(&mut self, scope: &CheckScope, check: &mut Check, rule: &ast::Name) {
         if is_capital(&rule.text) {
-            let message = format!("`without` leaves out rules of the network, and `{}` is none", rule.text);
+            let message =
+                format!("`without` leaves out rules of the network, and `{}` is not a rule", rule.text);
             let note = format!(
                 "to leave out an input, write `bound input {} <= 0`, or name the others after `only`",
                 rule.text

@@ -476,7 +476,7 @@ impl<'a> Checker<'a> {
                     titles,
                 ));
             } else if check.claims.iter().any(|claim| matches!(claim.kind, ClaimKind::Refines(..))) {
-                found.push(error("a refinement has to begin where the nodes start".to_owned()));
+                found.push(error("a refinement check must begin in the initial world".to_owned()));
             }
         }
         // The rows of a table have the same clause.

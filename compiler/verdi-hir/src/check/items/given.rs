@@ -25,7 +25,7 @@ impl BodyChecker<'_, '_> {
     /// Checks `is_given(p)`. Its argument is a name, and no expression.
     pub(crate) fn call_is_given(&mut self, span: Span, args: &[ast::Arg]) -> Expr {
         let Some(node) = self.node_with_arguments() else {
-            let message = "only the body of a node at the top of a file can use `is_given`";
+            let message = "only the body of a top-level node can use `is_given`";
             let note = "it says whether an instance of that node has an argument for a parameter";
             self.report(Diagnostic::error(codes::V0421, span, message).note(note));
             return error(span);
@@ -50,7 +50,7 @@ impl BodyChecker<'_, '_> {
 
     fn ask_about_call(&mut self, span: Span, args: &[ast::Arg], word: &str, role: fn(u32) -> FnRole) -> Expr {
         let Some(node) = self.node_with_arguments() else {
-            let message = format!("only the body of a node at the top of a file can use `{word}`");
+            let message = format!("only the body of a top-level node can use `{word}`");
             self.error(codes::V0421, span, message);
             return error(span);
         };

@@ -39,11 +39,11 @@ impl Checker<'_> {
 }
 
 fn warning(network: &Network, var: &NetVar, system: &str) -> Diagnostic {
-    let message = format!("`{}` halts nodes, but their threads go on", network.name);
+    let message = format!("`{}` halts nodes, but their threads keep running", network.name);
     Diagnostic::warning(codes::V0532, network.span, message)
-        .also(var.span, "this variable keeps other events from a node")
+        .also(var.span, "this variable blocks the node's other events")
         .note(format!("`{system}` has `spawn`, `yield` or `await until`, which the rule `resume` continues"))
-        .note("add `restrict resume(n) when …`; if the threads should go on, write `when true`")
+        .note("add `restrict resume(n) when …`; if the threads should keep running, write `when true`")
 }
 
 fn halts_nodes(network: &Network, var: &NetVar) -> bool {

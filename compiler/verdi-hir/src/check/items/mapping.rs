@@ -53,10 +53,8 @@ impl Checker<'_> {
             all.filter(|(kind, _)| !places.contains_key(kind)).map(|(_, kind)| kind.name.clone()).collect();
         let is_sound = self.diagnostics.len() == before && decl.nodes.iter().all(Option::is_some);
         if let Some(first) = missing.first().filter(|_| is_sound) {
-            let message = format!(
-                "this program does not say what stands for {}",
-                listed(missing.iter().map(SmolStr::as_str))
-            );
+            let message =
+                format!("this program has no mapping for {}", listed(missing.iter().map(SmolStr::as_str)));
             let note = format!(
                 "write `node {first} runs \"command\" {{ … }}` for a process, `node {first} is postgres \"5432\" {{ … }}` \
                  for a server, or `node {first} is http {{ … }}` to let the model play it"
@@ -307,9 +305,11 @@ impl NodeChecker<'_, '_> {
         let known: Vec<_> = names.map(|name| (name.clone(), place(name))).collect();
         if matches!(&*name.text, "within" | "sleep") && !known.iter().any(|(known, _)| *known == name.text) {
             let report = Diagnostic::error(codes::V0530, name.span, format!("`{}` needs no rule", name.text));
-            return self
-                .checker
-                .report(report.note("a process sleeps by itself, and `--timeouts` says how its waits end"));
+            return self.checker.report(
+                report.note(
+                    "a real process does its own sleeping, and `--timeouts` controls how its waits end",
+                ),
+            );
         }
         self.own(name, &known, OfferKind::Timer);
     }
@@ -352,8 +352,11 @@ impl NodeChecker<'_, '_> {
             ast::PatternKind::Error => return None,
             _ => {
                 let names = listed(known.iter().map(|(name, _)| name.as_str()));
-                let report =
-                    Diagnostic::error(codes::V0530, head.pattern.span, "this rule must name what it is for");
+                let report = Diagnostic::error(
+                    codes::V0530,
+                    head.pattern.span,
+                    "this rule must name the event that it maps",
+                );
                 self.checker.report(if known.is_empty() {
                     report
                 } else {

@@ -189,7 +189,7 @@ impl<'a> Checker<'a> {
                 expr
             });
             let message =
-                "a rule can only draw a value into a name; take the value apart in the body of the rule";
+                "a rule can only draw a value into a name; destructure the value in the body of the rule";
             let Some((name, span)) = self.drawn_name(pattern, message) else { continue };
             binders.push((name, span, element));
             domains.push(code);

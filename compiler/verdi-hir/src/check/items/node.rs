@@ -226,7 +226,7 @@ impl<'a> Checker<'a> {
         if let Some((contract, wait)) = contract.zip(body.effects.waits) {
             let report =
                 Diagnostic::error(codes::V0418, contract, "a proc that waits cannot have a contract");
-            body.report(report.also(wait, "it waits here").note("invariants can speak of its `threads`"));
+            body.report(report.also(wait, "it waits here").note("invariants can refer to its `threads`"));
         }
         body.effects.always_waits = body.always_waits(&expr);
         body.checker.effects.procs.insert((owner, kind, id), body.effects.clone());

@@ -47,8 +47,8 @@ impl BodyChecker<'_, '_> {
     pub(crate) fn settled(&mut self, span: Span) -> Expr {
         let Some(words) = &mut self.settled_words else {
             let report =
-                Diagnostic::error(codes::V0424, span, "only an invariant or `reaches` can say `settled`");
-            self.report(report.note("it takes the search of a check to tell whether a world is settled"));
+                Diagnostic::error(codes::V0424, span, "only an invariant or `reaches` can use `settled`");
+            self.report(report.note("only the search of a check can tell whether a world is settled"));
             return error(span);
         };
         words.push(span);

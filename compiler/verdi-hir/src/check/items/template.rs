@@ -168,8 +168,11 @@ impl BodyChecker<'_, '_> {
             Diagnostic::error(codes::V0531, place, format!("there is no `{}` in this rule", written.name));
         let report = did_you_mean(report, place, written.name, names()).note(match known.is_empty() {
             true => "bind it in the pattern before `=`".to_owned(),
-            false => format!("a text here can contain {}", listed(names())),
+            false => format!("a string here can contain {}", listed(names())),
         });
-        self.report(report.note("braces are text if a space follows the first, or if `++` splits them"));
+        self.report(
+            report
+                .note("braces are literal text if a space follows the opening brace, or if `++` splits them"),
+        );
     }
 }

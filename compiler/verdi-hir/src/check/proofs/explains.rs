@@ -9,7 +9,7 @@ use verdi_syntax::ast;
 impl BodyChecker<'_, '_> {
     pub(crate) fn explains(&mut self, span: Span, args: &[ast::Arg]) -> Expr {
         if self.env.context != Context::World || !self.checker.is_in_proof(span) {
-            self.error(codes::V0418, span, "`explains` can only stand in a claim of a proof");
+            self.error(codes::V0418, span, "`explains` can only appear in a claim of a proof");
             return error(span);
         }
         let values: Vec<Expr> = args.iter().map(|arg| self.positional(arg, None)).collect();

@@ -91,12 +91,12 @@ impl<'a> Checker<'a> {
             }
             Some(_) => {
                 Diagnostic::error(codes::V0418, name.span, format!("`{}` declares no nodes", name.text))
-                    .note("write the proof for the system or transformer that does")
+                    .note("write the proof for the system or transformer that declares the nodes")
             }
             None => {
                 let message = format!("there is no system or transformer `{}`", name.text);
                 let report = Diagnostic::error(codes::V0418, name.span, message)
-                    .note("one of another file is imported first: `use \"other.verdi\".{Name}`");
+                    .note("if it is in another file, import it: `use \"other.verdi\".{Name}`");
                 did_you_mean(report, name.span, &name.text, known.iter().map(|it| it.0.as_str()))
             }
         };
@@ -261,7 +261,7 @@ impl<'a> Checker<'a> {
             (None, None) => {
                 let message = format!("the system has no invariant `{}`", name.text);
                 let report = Diagnostic::error(codes::V0418, name.span, message)
-                    .note("a new claim is followed by `:` and what it says");
+                    .note("a new claim needs a `:` and a condition");
                 let names = declared.iter().map(|it| it.name.as_str());
                 return self.report(did_you_mean(report, name.span, &name.text, names));
             }
@@ -292,7 +292,7 @@ impl<'a> Checker<'a> {
             let ty =
                 param.ty.as_ref().map_or(Ty::Error, |ty| body.checker.resolve_type(&body.env.types(), ty));
             if !params.is_empty() || !decl.is_lemma || !matches!(ty, Ty::Int | Ty::Error) {
-                let message = "only a lemma has a parameter: one int, on which its proof is an induction";
+                let message = "only a lemma can have a parameter: a single int, for a proof by induction";
                 body.report(
                     Diagnostic::error(codes::V0418, param.name.span, message)
                         .note("write `forall` for other values"),
@@ -344,23 +344,23 @@ impl<'a> Checker<'a> {
             let error = |span, message: &str| Diagnostic::error(codes::V0418, span, message);
             let report = match (&decl.within, found.len()) {
                 (_, 1) => continue,
-                (Some((_, span)), _) if bodies.is_empty() => error(*span, "no handler or proc begins like this")
+                (Some((_, span)), _) if bodies.is_empty() => error(*span, "no handler or proc begins with this text")
                     .note("write the beginning of its text, such as \"on message Vote\" or \"proc lead\""),
-                (_, 0) if decl.position == ast::Position::Proc => error(decl.statement.1, "no proc begins like this")
+                (_, 0) if decl.position == ast::Position::Proc => error(decl.statement.1, "no proc begins with this text")
                     .note("write the beginning of its text after `proc`, such as \"lead\" or \"answer(\""),
-                (_, 0) => error(decl.statement.1, "no statement begins like this")
-                    .note("write the beginning of its text, as it stands in a handler or proc"),
+                (_, 0) => error(decl.statement.1, "no statement begins with this text")
+                    .note("write the beginning of its text, as it appears in a handler or proc"),
                 _ if decl.position == ast::Position::Proc => found
                     .iter()
                     .take(2)
-                    .fold(error(decl.statement.1, "several procs begin like this"), |report, span| {
+                    .fold(error(decl.statement.1, "several procs begin with this text"), |report, span| {
                         report.also(*span, "this is one")
                     })
                     .note("write more of its text, such as the `(` after its name"),
                 _ => found
                     .iter()
                     .take(2)
-                    .fold(error(decl.statement.1, "several statements begin like this"), |report, span| {
+                    .fold(error(decl.statement.1, "several statements begin with this text"), |report, span| {
                         report.also(*span, "this is one")
                     })
                     .note("write more of its text, or add where it is: `in \"on message Vote\"`, `in \"proc lead\"`"),
@@ -374,7 +374,7 @@ impl<'a> Checker<'a> {
         for found @ (place, declaration) in &with_proofs.uses {
             if !self.is_in_proof(*place) && without.uses.binary_search(found).is_err() {
                 let message = format!(
-                    "a proof declares `{}`, and hides what the system means by it",
+                    "a proof declares `{}`, which shadows a name that the system uses",
                     self.text_of(*place)
                 );
                 let report =

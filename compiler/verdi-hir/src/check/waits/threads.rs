@@ -208,7 +208,7 @@ impl BodyChecker<'_, '_> {
                         arg.span,
                         "the first words of a wait are expected here, in quotes",
                     );
-                    self.report(report.note("a number from 1 on may follow, if several waits begin with them: `threads(n, \"yield\", 2)`"));
+                    self.report(report.note("if several waits begin with these words, select one by its number, starting at 1: `threads(n, \"yield\", 2)`"));
                     return None;
                 }
             }
@@ -302,5 +302,5 @@ fn no_such_wait(span: Span, name: &str, places: &WaitPlaces, kind: KindId) -> Di
     let more = if texts.len() > LISTED_MAX { ", among others" } else { "" };
     Diagnostic::error(codes::V0419, span, format!("no thread of `{name}` waits there"))
         .note(format!("it waits at {}{more}", listed(texts.iter().map(|it| it.1).take(LISTED_MAX))))
-        .note("of several waits, write the one that awaits a proc first, and then the one in that proc")
+        .note("for nested waits, first name the `await` of the proc, and then the wait inside that proc")
 }

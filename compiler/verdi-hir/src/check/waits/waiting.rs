@@ -305,7 +305,7 @@ impl BodyChecker<'_, '_> {
                 name.span,
                 format!("`{}` is for another kind of node", name.text),
             );
-            self.report(report.also(request.span, "it says whom it takes requests from"));
+            self.report(report.also(request.span, "this declaration restricts who can call it"));
         }
         self.checker.refer(name.span, request.span);
         self.callee = request.span;
@@ -457,7 +457,7 @@ impl BodyChecker<'_, '_> {
                     format!("`{}` has {}", variant.name, crate::check::body::args::arguments(declared.len()));
                 self.report(
                     Diagnostic::error(codes::V0303, span, message)
-                        .note("without parentheses, it stands for any"),
+                        .note("omit the parentheses to match any arguments"),
                 );
                 break;
             };
@@ -476,7 +476,7 @@ impl BodyChecker<'_, '_> {
             let report = Diagnostic::error(
                 codes::V0419,
                 span,
-                format!("`{}` is a call, whose answer takes time", name.text),
+                format!("`{}` is a remote call, so it must be awaited", name.text),
             );
             self.report(report.fix("write `await` before it", Span { end: span.start, ..span }, "await "));
         }

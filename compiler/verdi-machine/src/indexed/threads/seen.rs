@@ -32,7 +32,7 @@ impl Seen {
                 | PropertyKind::SettledInvariant
                 | PropertyKind::SettledReach => {}
                 PropertyKind::NoDeadlock => {
-                    return Err(refusal(property.span, &who, "asks which steps are left"));
+                    return Err(refusal(property.span, &who, "depends on which steps are enabled"));
                 }
                 PropertyKind::Invariant | PropertyKind::Reach => {
                     seen.add(program, property.parts.iter().map(|part| part.func), &who, true)?;

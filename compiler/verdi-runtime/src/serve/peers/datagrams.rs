@@ -156,7 +156,7 @@ impl Datagrams {
                 Ok((source, packet)) => host.change(|engine, now| engine.packet(source, packet, now)),
                 Err(error) => {
                     host.counters.strangers.add(1);
-                    tracing::debug!("dropped a datagram of {address}: {error}");
+                    tracing::debug!("dropped a datagram from {address}: {error}");
                 }
             }
         }
@@ -169,13 +169,13 @@ impl Datagrams {
         let right = hmac::sign(&self.key, body);
         let differs = right.as_ref().iter().zip(proof).fold(0, |differs, (a, b)| differs | (a ^ b));
         if differs != 0 {
-            return Err(stranger("it is of another cluster, or another secret"));
+            return Err(stranger("it comes from another cluster, or uses a different secret"));
         }
         let ((protocol, source), packet) =
             postcard::take_from_bytes::<(u64, u32)>(body).map_err(malformed)?;
         let before = self.before.filter(|before| before.protocol == protocol);
         if protocol != self.protocol && before.is_none() {
-            return Err(stranger("it is of a program that was emitted from another system"));
+            return Err(stranger("it comes from a program that was emitted from another system"));
         }
         let source = P::Node::from_index(source as usize).ok_or_else(|| stranger("there is no such node"))?;
         Ok((source, PacketOf::<P>::read(packet, before)?))

@@ -455,7 +455,7 @@ fn a_backup_does_not_mix_a_restored_cluster_with_the_one_before() {
     (1..3).for_each(|node| store.serve(node));
     store.wait("takes part", 2);
     let (told, is_made) = store.run(&["backup", "second", "--without", "0"]);
-    assert!(!is_made && told.contains("are of different clusters"), "{told}");
+    assert!(!is_made && told.contains("belong to different clusters"), "{told}");
 }
 
 /// It ran `put a 1`, `put a 2`, and `kill -9`.
