@@ -24,7 +24,7 @@ impl Api {
     /// # Errors
     /// The question cannot be answered.
     pub(crate) fn answer(&self, name: &str, question: &str) -> anyhow::Result<Option<Json>> {
-        let question: Json = serde_json::from_str(question).context("the question is not JSON")?;
+        let question: Json = serde_json::from_str(question).context("the request is not JSON")?;
         let check = || question["check"].as_u64().context("`check` must be a number").map(|at| at as usize);
         let path = || -> anyhow::Result<Vec<usize>> {
             let path = question["path"].as_array().context("`path` must be a list of numbers")?;

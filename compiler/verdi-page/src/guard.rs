@@ -33,20 +33,20 @@ impl Headers {
     fn refusal(&self, posts: bool, port: u16) -> Option<&'static str> {
         let own = [format!("127.0.0.1:{port}"), format!("localhost:{port}")];
         if !self.host.as_ref().is_some_and(|host| own.contains(host)) {
-            return Some("this server is only for 127.0.0.1 and localhost");
+            return Some("this server only accepts requests to 127.0.0.1 or localhost");
         }
         let is_own = |origin: &String| own.iter().any(|host| *origin == format!("http://{host}"));
         if self.origin.as_ref().is_some_and(|origin| !is_own(origin)) {
-            return Some("this server is not for pages of other origins");
+            return Some("this server rejects cross-origin requests");
         }
         // A link on another page may lead here, but no other page may ask questions.
         if posts && self.site.as_deref().is_some_and(|site| site != "same-origin" && site != "none") {
-            return Some("this server is not for pages of other origins");
+            return Some("this server rejects cross-origin requests");
         }
         // Other pages cannot send this type without asking first.
         let is_json = |kind: &String| kind.starts_with("application/json");
         if posts && !self.content.as_ref().is_some_and(is_json) {
-            return Some("questions are asked in JSON: `Content-Type: application/json`");
+            return Some("the request must have `Content-Type: application/json`");
         }
         None
     }

@@ -25,7 +25,7 @@ export function Causes({ check }: { check: number }) {
         {growth.complete
           ? `In all ${count(growth.worlds)} worlds`
           : `In the first ${count(growth.worlds)} worlds`}
-        : how many values each part takes, and how many new worlds each rule leads to.
+        : how many values each part of the state takes, and how many new worlds each rule leads to.
       </p>
       <table class="bars">
         <tbody>

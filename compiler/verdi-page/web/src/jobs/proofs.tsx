@@ -72,7 +72,7 @@ export function ProofsPanel(state: JobProps) {
 function Refused({ file, line, what }: { file: string; line: number; what: string }) {
   return (
     <p class="quiet">
-      No proof is possible: {what} ({file}:{line})
+      Not supported in proofs: {what} ({file}:{line})
     </p>
   );
 }

@@ -142,7 +142,7 @@ export function Properties({ frame, system, visit }: { frame: Frame; system: str
         {rows([2])}
         {saved ? (
           <p class="quiet">
-            This file evaluates its properties and simple expressions. Functions and patterns need{' '}
+            A saved page can only evaluate properties and simple expressions. For functions and patterns, use{' '}
             <code>verdic explore</code>.
           </p>
         ) : null}

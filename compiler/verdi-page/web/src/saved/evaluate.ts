@@ -129,7 +129,9 @@ function named(name: string, { world, variables, isWord }: Scope): Value {
   if (known) return known;
   const nodes = world.nodes.filter((node) => name === 'Node' || node.name.startsWith(`${name}[`));
   if (nodes.length > 0) return list(nodes.map((node) => atom(node.name)));
-  return /^[A-Z]/.test(name) && isWord(name) ? atom(name) : refuse(`\`${name}\` is not known here`);
+  return /^[A-Z]/.test(name) && isWord(name)
+    ? atom(name)
+    : refuse(`\`${name}\` is unknown in this saved page`);
 }
 
 function field(of: Value, name: string, { nodes }: World): Value {
@@ -175,7 +177,7 @@ function call(callee: Expr, args: Field[], scope: Scope): Value {
   const method = callee.kind === 'field' ? METHODS[`${callee.name}/${args.length}`] : undefined;
   const result =
     callee.kind === 'field' && method?.(evaluate(callee.of, scope), ...args.map(({ value }) => value));
-  return result || refuse('this function is not known here');
+  return result || refuse('a saved page cannot call this function');
 }
 
 const contains = (all: Value, one: Value): boolean =>
