@@ -189,7 +189,7 @@ pub fn with_found(session: &Session, reports: &[ProofReport]) -> anyhow::Result<
     for (system, found) in systems.into_iter().filter(|(_, found)| !found.is_empty()) {
         let Some(text) = SystemText::of(session, system.span) else {
             anyhow::bail!(
-                "`{}` is made by a transformer, so no invariants can be added to it",
+                "`{}` is the result of a transformer, so no invariants can be added to it",
                 system.system
             );
         };

@@ -169,7 +169,7 @@ pub fn lower_check(
     if let (Some(_), Some(claim)) = (lowering.core.start, details.refinements.first()) {
         let error = Diagnostic::error(codes::V0419, claim.span, "a refinement needs one initial world");
         return Err(vec![error.note(
-            "give each field its first value with `=`, or check the properties of the transformed system",
+            "give each field its initial value with `=`, or check the properties of the transformed system",
         )]);
     }
     let probes = options.probes.iter().map(|code| lowering.probe(code)).collect();

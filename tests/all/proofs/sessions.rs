@@ -39,7 +39,7 @@ fn a_request_is_proved_to_be_applied_at_most_once() {
     let proved =
         ["applied_at_most_once", "answers_are_repeated", "expired_is_final", "refines S under async"];
     assert_eq!(with_verdict(&report, "proved"), proved, "{report:?}");
-    let no_errors = "no runtime error but an overflow or an exceeded limit.";
+    let no_errors = "no runtime error other than an overflow or an exceeded limit.";
     assert!(report.notes.iter().any(|it| it.ends_with(no_errors)), "{report:?}");
 }
 

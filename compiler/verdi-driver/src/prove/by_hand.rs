@@ -272,7 +272,7 @@ impl Attempt<'_, '_> {
             let verdict = match it.kind {
                 PropertyKind::Invariant { inductive: true, .. } => ProofVerdict::Refused(
                     it.span,
-                    "that an invariant is `inductive` beside a proof by hand".to_owned(),
+                    "that an invariant is `inductive` alongside a proof by hand".to_owned(),
                 ),
                 PropertyKind::Invariant { .. } if is_proved(&it.name) => ProofVerdict::Proved,
                 PropertyKind::Invariant { .. } => ProofVerdict::Inconclusive(None),
@@ -392,7 +392,7 @@ impl Attempt<'_, '_> {
         let (name, places) = (&self.system.name, Vec::from_iter(errors.iter().copied()));
         let lines = lines_of(&places, &self.prover.session.files, usize::MAX);
         format!(
-            "Under {}, around a state machine that uses no clock or timers, the handlers of `{name}` have no runtime error but an overflow or an exceeded limit{}.",
+            "Under {}, around a state machine that uses no clock or timers, the handlers of `{name}` have no runtime error other than an overflow or an exceeded limit{}.",
             self.program.networks[self.network].name,
             lines.map(|lines| format!(", except perhaps at {lines}")).unwrap_or_default()
         )
@@ -463,7 +463,7 @@ impl Attempt<'_, '_> {
         let mut notes: Vec<String> = undecided.collect();
         if findings.iter().any(|it| it.is_undecided() && !obstacles.contains_key(&self.name_of(it.span))) {
             notes.push(match SmtSolver::Z3.is_installed() {
-                true => "Such a claim is false, or needs another invariant or a `keeps`, or is too hard: `uses` and `ghost assert` help a solver. What rests on it is not proved either.",
+                true => "Such a claim is false, or needs another invariant or a `keeps`, or is too hard: `uses` and `ghost assert` help a solver. Claims that depend on it are not proved either.",
                 false => "A large proof needs `z3` on `PATH`: `pip install z3-solver` installs it.",
             }.to_owned());
         }

@@ -52,7 +52,7 @@ pub(crate) fn prove_claims(
         } else {
             row.reason = Some(match (is_interrupted, has_nodes) {
                 (true, _) => "the check was interrupted before the proof".to_owned(),
-                (_, false) => "proofs are about systems with a node of each kind".to_owned(),
+                (_, false) => "proofs require at least one node of each kind".to_owned(),
                 _ => why_open(session, &report.file, proof.as_ref(), row, found),
             });
             (row.verdict, row.expected) = (Verdict::Inconclusive, false);

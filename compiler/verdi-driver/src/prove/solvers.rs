@@ -9,7 +9,7 @@ use verdi_prove::{ExternalSolvers, Obstacle, SmtSolver};
 /// Who gets the conditions that the built-in solver leaves undecided.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
 pub enum SolverChoice {
-    /// `z3` and then `cvc5`, as far as they are installed
+    /// `z3` and then `cvc5`, if they are installed
     #[default]
     Auto,
     /// No other solver

@@ -186,7 +186,7 @@ pub(super) fn goals<'a>(session: &'a Session, options: &ProveOptions) -> anyhow:
         (None, Some(only)) => bail!("no system that is checked has a property `{only}`"),
         (None, None) if session.with_proofs().is_some() && session.checks().next().is_none() => {
             bail!(
-                "there is nothing to prove: beside a file with a `proof`, name one with a check of its system"
+                "there is nothing to prove: along with the file that has the `proof`, pass a file with a check of its system"
             )
         }
         (None, None) => {

@@ -115,7 +115,7 @@ pub(super) fn prove_transformed(prover: Prover<'_, '_>, target: &Target<'_>) -> 
     // A run of the subject that violates an invariant is not one of this system.
     if lifted.iter().any(|row| matches!(row.verdict, ProofVerdict::Violated)) {
         return Ok(Carried::Nothing(Some(format!(
-            "An invariant of {} does not hold by itself.",
+            "An invariant of {} is violated without the transformer.",
             inner.name
         ))));
     }
@@ -243,7 +243,7 @@ fn lifted_verdict(program: &Program, report: Option<&ProofReport>, property: &Pr
 fn note(transformer: &Transformer, subject: &str, from: &str) -> String {
     match transformer.machine {
         true => format!(
-            "Every state of {subject} here is one that it reaches by itself under {from}, so what is proved of it holds here."
+            "Every state of {subject} here is one that it also reaches alone under {from}, so what is proved of it holds here."
         ),
         false => format!(
             "What is proved of {subject} under {from} holds here, because `{}` is proved for any system.",
@@ -394,7 +394,7 @@ fn meaning_of_linearizable(transformer: &Transformer) -> String {
     let names =
         format!(" Its inputs and outputs must not have the names of those of `{}`.", transformer.name);
     format!(
-        "Each input is answered at most once, as by one {0} that takes it between the request and the answer.{1} An output that {0} defers is \
+        "Each input is answered at most once, as if a single {0} applied it between the request and the answer.{1} An output that {0} defers is \
          one that it gives in the same order of inputs. It is not proved that an answer arrives, or that a deferred answer arrives only once.",
         transformer.subject,
         if has_events { &names } else { "" }
@@ -408,7 +408,7 @@ fn meaning_of_refines(transformer: &Transformer) -> String {
         false => ("at most one step", "outputs"),
     };
     format!(
-        "This `refines` is about states only: each step is {steps} of {}. Unlike that of a check, it says nothing of {others}.",
+        "This `refines` is about states only: each step is {steps} of {}. Unlike `refines` in a check, it says nothing about {others}.",
         transformer.subject
     )
 }

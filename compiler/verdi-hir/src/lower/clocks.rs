@@ -181,7 +181,7 @@ impl<'a> Lowering<'a> {
         ];
         let of_packets = of_packets.into_iter().flatten().find(|_| self.core.has_packet_ages());
         let error = |(place, message)| {
-            Diagnostic::error(codes::V0526, clause, message).also(place, "this is not so here")
+            Diagnostic::error(codes::V0526, clause, message).also(place, "this does not meet the requirement")
         };
         self.diagnostics.extend(of_timers.or(of_packets).map(error));
     }
@@ -266,8 +266,8 @@ impl<'a> Lowering<'a> {
                 Some(timer) => (clause.span, format!(" of the timer `{}`", timer.name)),
                 None => (*place, String::new()),
             };
-            let message = format!("the duration {us}{whose} is no multiple of the tick, which is {step}");
-            let note = "without `tick:`, the longest step that divides every duration is taken";
+            let message = format!("the duration {us}{whose} is not a multiple of the tick, which is {step}");
+            let note = "without `tick:`, the tick is the greatest common divisor of all durations";
             self.diagnostics.push(Diagnostic::error(codes::V0527, place, message).note(note));
         }
         let obstacle = self.obstacle_to_forgetting();

@@ -332,7 +332,7 @@ impl Translator<'_> {
     fn unknown_break(&self, writes: &Writes) -> Option<Break> {
         let label = *writes.leaves.first()?;
         if writes.leaves.len() > 1 {
-            give_up("a loop that is left in several ways");
+            give_up("a loop with several exits");
         }
         let (happens, family) = Type::Atom(Sort::Bool).unknown("breaks", &self.scope);
         Some(Break { label, happens: happens.term(), family })

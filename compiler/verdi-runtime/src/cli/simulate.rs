@@ -283,7 +283,7 @@ impl Tally {
         }
         for (seed, why) in &self.wrong {
             writeln!(out, "seed {seed}: {why}")?;
-            writeln!(out, "  again: simulate --from {seed} --seeds 1 --out DIR")?;
+            writeln!(out, "  to repeat: simulate --from {seed} --seeds 1 --out DIR")?;
         }
         for (number, step) in self.steps.iter().filter(|_| *runs == 1) {
             writeln!(out, "{number:>4} {step}")?;

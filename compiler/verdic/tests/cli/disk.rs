@@ -122,7 +122,7 @@ fn a_folder_is_used_by_one_search_at_a_time() {
     let mut child = start_long_search(&kept);
     let second = verdic(&small);
     assert_eq!(second.code, 2, "{}", second.out);
-    assert!(second.err.contains("another search uses it"), "{}", second.err);
+    assert!(second.err.contains("another search is using it"), "{}", second.err);
     child.kill().expect("it runs");
     child.wait().expect("it has ended");
     assert!(files(&kept) > 0, "nothing was left by the one that was killed");

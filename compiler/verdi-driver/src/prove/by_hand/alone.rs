@@ -76,7 +76,7 @@ impl Attempt<'_, '_> {
             let conditions =
                 required.chain(report.limits.without.iter().map(|it| format!(", on `without {it}`")));
             report.notes.push(format!(
-                "Nothing is proved yet: what follows rests on the other claims, which were not checked{}.",
+                "Nothing is proved yet: these results assume the other claims, which were not checked{}.",
                 conditions.collect::<String>()
             ));
         }

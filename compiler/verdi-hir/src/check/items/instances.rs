@@ -109,7 +109,7 @@ impl<'a> Checker<'a> {
                 }) => pattern.span,
                 _ => continue,
             };
-            let message = "a node at the top of a file has calls, but no inputs, outputs or messages";
+            let message = "a top-level node can have calls, but no inputs, outputs or messages";
             let note = "to have these, put the node into a system: `system Name { node … }`";
             return self.report(Diagnostic::error(codes::V0421, span, message).note(note));
         }
@@ -134,7 +134,7 @@ impl<'a> Checker<'a> {
             let report = did_you_mean(report, name.span, &name.text, nodes().map(|(name, _)| name.as_str()));
             self.report(
                 report
-                    .note(format!("those of the library are imported: `use std.services.{{{}}}`", name.text)),
+                    .note(format!("import it from the library: `use std.services.{{{}}}`", name.text)),
             );
             return None;
         };

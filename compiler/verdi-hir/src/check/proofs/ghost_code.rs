@@ -72,9 +72,9 @@ impl<'a> BodyChecker<'_, 'a> {
             }
             ProofStmt::Assert(..) => "only a `ghost assert` is proved, and can say what its proof uses",
             ProofStmt::Clause(ProofClause::Keeps, ..) => {
-                "`keeps` can only stand directly in the body of a `for` or a proc"
+                "`keeps` can only appear directly in the body of a `for` or a proc"
             }
-            ProofStmt::Clause(..) => "`requires` and `ensures` can only stand directly in the body of a proc",
+            ProofStmt::Clause(..) => "`requires` and `ensures` can only appear directly in the body of a proc",
         };
         self.error(codes::V0418, span, message);
         crate::check::body::place::error_stmt(span)
@@ -89,25 +89,25 @@ impl<'a> BodyChecker<'_, 'a> {
         let outer = self.ghost.claim_from.replace(self.locals.len());
         let expr = self.scoped(|this| this.cond(e));
         self.ghost.claim_from = outer;
-        self.expect(&expr, &Ty::Bool, format_args!("what is to be proved"));
+        self.expect(&expr, &Ty::Bool, format_args!("a claim of a proof"));
         expr
     }
 
     /// Reports if it is not.
     fn allows_ghost_code(&mut self, span: Span) -> bool {
         if self.is_in_literal() {
-            self.error(codes::V0418, span, "code for a proof cannot stand in a function literal");
+            self.error(codes::V0418, span, "ghost code is not allowed in a function literal");
             return false;
         }
         if self.ghost.claim_from.is_some() {
-            self.error(codes::V0418, span, "what is to be proved cannot have `keeps` in it");
+            self.error(codes::V0418, span, "a claim of a proof cannot contain `keeps`");
             return false;
         }
         let is_allowed = self.ghost.is_current
             || matches!(self.env.context, Context::Handler | Context::Proc(_)) && self.effect_free_depth == 0;
         if !is_allowed {
             let message =
-                "code for a proof can only stand in a handler or proc, outside guards and comprehensions";
+                "ghost code is only allowed in a handler or proc, outside guards and comprehensions";
             self.error(codes::V0418, span, message);
         }
         is_allowed
@@ -188,7 +188,7 @@ impl<'a> BodyChecker<'_, 'a> {
                     _ => "the annotation of a loop only has `keeps`",
                 };
                 let report = Diagnostic::error(codes::V0418, other, message);
-                self.report(report.note("other ghost code stands `before` or `after` a statement"));
+                self.report(report.note("put other ghost code `before` or `after` a statement"));
             }
         }
         self.ghost.taken.extend(clauses.iter().map(|it| it.span));
@@ -216,7 +216,7 @@ impl<'a> BodyChecker<'_, 'a> {
         if let Some(owner) = has_no_proof {
             let report =
                 Diagnostic::error(codes::V0418, place, format!("a proc of {owner} cannot have a contract"));
-            self.report(report.note("a proof follows its code at each call"));
+            self.report(report.note("the prover inlines the proc at each call"));
         }
         let requires = of_kind(ProofClause::Requires).map(|it| self.condition_of(it)).collect();
         let result = result.map(|ty| self.new_local("result", Span::default(), ty.clone(), false));
@@ -261,7 +261,7 @@ impl<'a> BodyChecker<'_, 'a> {
             if !clause.is_of_invariants() {
                 conditions.push(self.condition_of(clause));
             } else if clauses.len() > 1 || !clause.uses.is_empty() || self.ghost.is_current {
-                let message = "`keeps invariants` stands alone in a loop of the system, and has no `uses`";
+                let message = "`keeps invariants` must appear alone in a loop of the system, without `uses`";
                 self.error(codes::V0418, clause.span, message);
             }
         }
