@@ -59,7 +59,10 @@ pub fn find_unprovable(
             if matches!(ignored, Some(Ignored::Timing | Ignored::Order)) { LIKELY_FACTOR } else { 1 };
         for check in &checks {
             while let Some(refutation) = search.refute_one(check, ignored, runs * factor / checks.len()) {
-                found.push((ignored, refutation));
+                found.push(match ignored.and_then(|_| search.with_all_assumptions(&refutation)) {
+                    Some(own) => (None, own),
+                    None => (ignored, refutation),
+                });
             }
         }
     }
@@ -139,6 +142,26 @@ impl Search<'_> {
         None
     }
 
+    /// Repeats a run in the instance of the check. A run that was free to break an assumption may not have
+    /// done so, and then the assumption is not to blame.
+    fn with_all_assumptions(&self, other: &Refutation) -> Option<Refutation> {
+        let check = Check { claims: other.check.claims.clone(), ..with_slips_only(self.claimed.check) };
+        let machine = self.machine(&check, None)?;
+
+        // The two instances may number their rules differently.
+        let own_choice = |choice: &Choice| {
+            let name = &other.machine.program().network.rules[choice.rule].name;
+            let (rule, _) = machine.program().network.rules.iter().find(|(_, it)| it.name == *name)?;
+            Some(Choice { rule, args: choice.args.clone() })
+        };
+        let choices = Vec::from_iter(other.choices.iter().filter_map(own_choice));
+        let (choices, (property, fault)) = replay(&machine, choices)?;
+
+        let name = &other.machine.program().properties[other.property].name;
+        let is_same = machine.program().properties[property].name == *name;
+        is_same.then_some(Refutation { check, machine, property, choices, fault })
+    }
+
     /// `None` if the check has no instance that a proof covers.
     fn machine(&self, check: &Check, ignored: Option<Ignored>) -> Option<Machine> {
         let Claimed { program, network, time, limits, .. } = self.claimed;
@@ -188,7 +211,7 @@ fn replay(machine: &Machine, choices: Vec<Choice>) -> Option<(Vec<Choice>, Viola
     let mut world = machine.initial().ok()?;
     let mut taken = Vec::new();
     for choice in choices {
-        if machine.choices(&world).enabled.contains(&choice)
+        if machine.is_enabled(&world, &choice)
             && let Fired::World(after) = machine.fire(&world, &choice)
         {
             world = after;

@@ -90,6 +90,38 @@ fn a_violation_far_beyond_the_bounds_is_found() {
     assert_eq!(with_verdict(&reports[0], "proved"), ["counted"]);
 }
 
+/// Few random runs alternate for long enough.
+const ALTERNATION: &str = "system S {
+  node A {
+    input Up | Reset
+    state x: int = 0
+    state was_up: bool = false
+    on input Up { x := if was_up { 0 } else { x + 1 }; was_up := true }
+    on input Reset { x := if was_up { x + 1 } else { 0 }; was_up := false }
+  }
+  invariant small: A.x < 9
+}
+check \"c\" S { under async; clocks; bound input <= 12 }";
+
+/// Random runs miss the combination, and the small instance has too few nodes.
+const COMBINATION: &str = "system S(n: int = 3) {
+  node A[n] {
+    input Set(digit: int)
+    state digit: int = 0
+    on input Set(new) { if digit == 0 { digit := new } }
+  }
+  invariant shut: A.len() < 3 || exists a in A: a.digit != 7
+}
+check \"c\" S { under async; clocks(delay: 1s); domain Set.digit = 1..16; bound input <= 3 }";
+
+#[test]
+fn timing_is_not_blamed_for_a_violation_that_the_check_has() {
+    for (text, invariant) in [(ALTERNATION, "small"), (COMBINATION, "shut")] {
+        let reports = prove_all(&load_text(text), &builtin(), &mut SilentReporter).unwrap();
+        assert_eq!(with_verdict(&reports[0], "violated"), [invariant]);
+    }
+}
+
 const CHECKS: &str = "
 check \"a\" Counter(n) for n in [1, 2] {
   under async
@@ -121,6 +153,26 @@ fn claims_without_a_proof_are_listed() {
 
     let only = ProveOptions { only: Some("counted".into()), ..builtin() };
     assert!(skipped_claims(&session, &only).is_empty());
+}
+
+const BUG_AND_FIX: &str = "system S(step: int) {
+  node A { input Up
+    state x: int = 0
+    on input Up { x += step } }
+  invariant natural: A.x >= 0
+  invariant other: A.x != -3
+}
+check \"fix\" S(1) { under async; bound input <= 3; holds natural }
+check \"bug\" S(-1) { under async; bound input <= 3; violates natural; holds other }";
+
+#[test]
+fn claims_about_other_arguments_are_listed_under_another_network() {
+    let options = ProveOptions { under: Some("flaky".into()), ..builtin() };
+    let skipped = skipped_claims(&load_text(BUG_AND_FIX), &options);
+    assert_eq!(
+        Vec::from_iter(skipped.iter().map(|it| it.name.as_str())),
+        ["violates natural", "holds other"]
+    );
 }
 
 #[test]

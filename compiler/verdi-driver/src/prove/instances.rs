@@ -16,7 +16,8 @@ use verdi_explore::{FaultSite, Run};
 use verdi_hir::hir::{Check, Clocks, ExprKind};
 use verdi_hir::lower;
 use verdi_prove::{
-    Arguments, Claimed, Refutation, Tested, Timing, claims_of, self_test, small_check, with_other_switches,
+    Arguments, Claimed, Ignored, Refutation, Tested, Timing, claims_of, self_test, small_check,
+    with_other_switches,
 };
 
 /// How far a small instance is searched.
@@ -95,29 +96,40 @@ pub(super) fn is_violated_if_switched(session: &Session, target: &Target<'_>, wa
 }
 
 /// The violations in the instance of a check if it has no `delay` and `late`, and more slips. Random runs
-/// often miss them, because they need several steps between two ticks.
+/// often miss them, because they need several steps between two ticks. Timing is blamed only for the
+/// invariants that the unchanged check does not violate.
 pub(super) fn violations_without_deadlines(
     session: &Session,
     target: &Target<'_>,
     watch: &Watch<'_>,
-) -> Vec<Counterexample> {
+) -> Vec<(Option<Ignored>, Counterexample)> {
     let assumed = target.timing.assumed.filter(|it| it.slips > 0 || it.delay_us.or(it.late_us).is_some());
     let Some(assumed) = assumed.filter(|_| !watch.poll() && !lacks_nodes(session, target.check)) else {
         return Vec::new();
     };
 
     let clocks = target.check.clocks.clone().map(|clause| Clocks { delay: None, late: None, ..clause });
-    let mut check = Check { clocks, from: None, ..target.check.clone() };
+    let timed = Check { from: None, ..target.check.clone() };
+    let mut relaxed = Check { clocks, ..timed.clone() };
     let slips = u32::try_from(assumed.slips.saturating_mul(4)).unwrap_or(u32::MAX);
-    for bound in check.bounds.iter_mut().filter(|it| it.rule == verdi_core::SLIP) {
+    for bound in relaxed.bounds.iter_mut().filter(|it| it.rule == verdi_core::SLIP) {
         bound.limit.body.kind = ExprKind::Int(slips.into());
     }
 
-    let task = format!("searching {} without its deadlines", check.subject_text);
-    let searched =
-        watch.during(task, || search_instance(session, target, check.clone(), &WITHOUT_DEADLINES, watch));
-    let violated = searched.into_iter().flat_map(|it| it.rows).filter(|row| row.verdict == Verdict::Violated);
-    violated.map(|row| *counterexample(session, &check, row)).collect()
+    let violations = |check: &Check, setting: &str| -> Vec<Counterexample> {
+        let task = format!("searching {} {setting} its deadlines", check.subject_text);
+        let searched =
+            watch.during(task, || search_instance(session, target, check.clone(), &WITHOUT_DEADLINES, watch));
+        let rows = searched.into_iter().flat_map(|it| it.rows);
+        let violated = rows.filter(|row| row.verdict == Verdict::Violated && target.wants(&row.property));
+        violated.map(|row| *counterexample(session, check, row)).collect()
+    };
+    let mut untimely = violations(&relaxed, "without");
+    let timely = if untimely.is_empty() { Vec::new() } else { violations(&timed, "with") };
+    untimely.retain(|run| timely.iter().all(|it| it.row.property != run.row.property));
+
+    let blamed = untimely.into_iter().map(|run| (Some(Ignored::Timing), run));
+    timely.into_iter().map(|run| (None, run)).chain(blamed).collect()
 }
 
 /// Whether the instance of a check has no node of some kind, so that a proof says nothing of it.

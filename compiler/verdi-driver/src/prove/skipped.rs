@@ -1,7 +1,7 @@
 //! The claims of checks that `verdic prove` leaves to `verdic check`.
 
 use super::ProveOptions;
-use super::subject::{is_proved_for, selected_checks};
+use super::subject::{goals, is_proved_for, selected_checks};
 use crate::check::refinement::claim_name;
 use crate::session::Session;
 use smol_str::SmolStr;
@@ -27,9 +27,11 @@ pub fn skipped_claims(session: &Session, options: &ProveOptions) -> Vec<SkippedC
         return skipped;
     }
 
+    let goals = goals(session, options).unwrap_or_default();
     for (check, system) in selected_checks(session, options) {
         let members = &session.program.systems[system].members;
-        let has_rows = is_proved_for(session, options, check);
+        let has_rows = is_proved_for(session, options, check)
+            && goals.iter().any(|goal| goal.has_subject_of(&session.program, check));
         for claim in check.claims.iter().filter(|claim| !(has_rows && is_about_declared_property(claim))) {
             let Some(name) = name_of(&session.program, members, check, claim) else { continue };
             let claim = SkippedClaim { name, check: check.declared_title().into(), span: claim.span };

@@ -157,6 +157,14 @@ impl<'a> Goal<'a> {
         });
         Some(Self { general, variants, is_switched })
     }
+
+    /// Whether its reports cover the system and the arguments of a check, even if there is no proof for all
+    /// arguments.
+    pub(super) fn has_subject_of(&self, program: &hir::Program, check: &Check) -> bool {
+        let arguments = Arguments::of(program, &check.subject);
+        program.system_of(&check.subject) == Some(self.general.system)
+            && (self.variants.is_empty() || self.variants.iter().any(|it| it.arguments == arguments))
+    }
 }
 
 pub(super) fn expects_violation(check: &Check) -> bool {

@@ -44,11 +44,9 @@ pub(super) fn rule_out(
         && report.limits == Limits::default()
         && members.safety_properties().any(|it| is_left(it.0.as_str(), &rows))
     {
-        for run in violations_without_deadlines(prover.session, target, prover.watch) {
-            let name = SmolStr::from(run.row.property.as_str());
-            if is_left(name.as_str(), &rows) {
-                report.unprovable.push(Unprovable { ignored: Ignored::Timing, run: Box::new(run) });
-                rows.push(ProofRow { name, verdict: ProofVerdict::Inconclusive(None) });
+        for (ignored, run) in violations_without_deadlines(prover.session, target, prover.watch) {
+            if is_left(run.row.property.as_str(), &rows) {
+                rows.push(add_run(report, target, ignored, Box::new(run)));
             }
         }
     }
@@ -102,22 +100,28 @@ fn search(
     let task = format!("searching random runs of {} for a violation", report.system);
     let found = watch.during(task, || find_unprovable(claimed, runs, &|| watch.poll()));
 
-    let mut rows = Vec::new();
-    for (ignored, refutation) in found {
-        let run = counterexample_of(session, refutation);
-        let name = SmolStr::from(run.row.property.as_str());
-        let verdict = match ignored {
-            Some(ignored) => {
-                report.unprovable.push(Unprovable { ignored, run });
-                ProofVerdict::Inconclusive(None)
-            }
-            // As in the search of a small instance, a violation beyond the bounds is a violation.
-            None => {
-                report.add_violation(run, target.check);
-                ProofVerdict::Violated
-            }
-        };
-        rows.push(ProofRow { name, verdict });
-    }
-    rows
+    let runs = found.into_iter().map(|(ignored, it)| (ignored, counterexample_of(session, it)));
+    runs.map(|(ignored, run)| add_run(report, target, ignored, run)).collect()
+}
+
+/// Adds a run to a report, and returns the row of the invariant that the run violates.
+fn add_run(
+    report: &mut ProofReport,
+    target: &Target<'_>,
+    ignored: Option<Ignored>,
+    run: Box<Counterexample>,
+) -> ProofRow {
+    let name = SmolStr::from(run.row.property.as_str());
+    let verdict = match ignored {
+        Some(ignored) => {
+            report.unprovable.push(Unprovable { ignored, run });
+            ProofVerdict::Inconclusive(None)
+        }
+        // As in the search of a small instance, a violation beyond the bounds is a violation.
+        None => {
+            report.add_violation(run, target.check);
+            ProofVerdict::Violated
+        }
+    };
+    ProofRow { name, verdict }
 }

@@ -109,6 +109,7 @@ impl<'p> Translator<'p> {
                 // Like a step that faults, one without a choice leads to no world.
                 self.fault_if(!is_possible);
                 // Ghost code ignores faults, but it may rely on this: the thread that resumes was due.
+                // If none is due, the step is not enabled, so no run reaches the assertions that follow.
                 if self.proof().is_some() && problem.program.is_ticket(&expr.ty) {
                     self.known.facts.push(self.path.implies(is_possible));
                 }
