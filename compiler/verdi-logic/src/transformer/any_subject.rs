@@ -380,7 +380,8 @@ impl Visitor for Loops<'_> {
         if let StmtKind::For(pattern, Expr { kind: ExprKind::EffectsField(_, field), .. }, body) = &stmt.kind
         {
             if depends_on_others(pattern, body) {
-                let what = "a loop over effects of the subject that does more than handle each effect separately";
+                let what =
+                    "a loop over effects of the subject that does more than handle each effect separately";
                 self.refusal = Some(Refusal { span: stmt.span, what: what.to_owned() });
             }
             let code = Code { body: body.clone(), ..self.code.clone() };

@@ -133,8 +133,7 @@ impl<'a> Checker<'a> {
             );
             let report = did_you_mean(report, name.span, &name.text, nodes().map(|(name, _)| name.as_str()));
             self.report(
-                report
-                    .note(format!("import it from the library: `use std.services.{{{}}}`", name.text)),
+                report.note(format!("import it from the library: `use std.services.{{{}}}`", name.text)),
             );
             return None;
         };

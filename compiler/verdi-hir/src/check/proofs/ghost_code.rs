@@ -74,7 +74,9 @@ impl<'a> BodyChecker<'_, 'a> {
             ProofStmt::Clause(ProofClause::Keeps, ..) => {
                 "`keeps` can only appear directly in the body of a `for` or a proc"
             }
-            ProofStmt::Clause(..) => "`requires` and `ensures` can only appear directly in the body of a proc",
+            ProofStmt::Clause(..) => {
+                "`requires` and `ensures` can only appear directly in the body of a proc"
+            }
         };
         self.error(codes::V0418, span, message);
         crate::check::body::place::error_stmt(span)
