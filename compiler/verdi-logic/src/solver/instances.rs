@@ -182,11 +182,26 @@ impl Chooser {
     }
 
     fn consequences(&mut self, model: &Model<'_, '_>, work: &Work<'_>) -> Vec<Consequence> {
-        let (mut found, mut known) = (Vec::new(), FxHashMap::default());
-        let mut applications: BTreeMap<Symbol, Vec<Term>> = BTreeMap::new();
-        let (mut totals, limit) = (Vec::new(), self.generation);
+        // The facts about a term that the model does not make true. They belong to the next generation.
+        let mut known = FxHashMap::default();
+        let mut unmet_facts = |term: Term, formulas: &[Term], generation: u32| {
+            let values = formulas.iter().map(|formula| (*formula, model.value(*formula, &mut known)));
+            let unmet = values.filter(|(_, value)| *value != Some(Element::Bool(true)));
+            Vec::from_iter(unmet.map(|(formula, value)| Consequence {
+                of: (term, true),
+                formula,
+                generation: generation + 1,
+                is_violated: value.is_some(),
+            }))
+        };
+
+        let limit = self.generation;
         let over_ints = model.applications().filter_map(|it| Total::of(it.1)).filter(Total::is_over_ints);
         let has_only_bounds = limit < GENERATION_MAX - 1 && over_ints.count() >= MANY_TOTALS;
+
+        let mut found = Vec::new();
+        let mut applications: BTreeMap<Symbol, Vec<Term>> = BTreeMap::new();
+        let mut totals: Vec<Term> = Vec::new();
         for (symbol, term) in model.applications() {
             applications.entry(symbol).or_default().push(term);
             let (generation, total) = (model.generation(term), Total::of(term));
@@ -194,45 +209,28 @@ impl Chooser {
             if limit < GENERATION_MAX && total.as_ref().is_some_and(|it| it.kind().is_some()) {
                 continue;
             }
+
             if has_only_bounds && let Some(total) = &total {
-                for formula in
-                    self.lower_bounds.entry(term).or_insert_with(|| total.lower_bounds()).iter().copied()
-                {
-                    let value = model.value(formula, &mut known);
-                    if generation <= limit && value != Some(Element::Bool(true)) {
-                        let is_violated = value.is_some();
-                        found.push(Consequence {
-                            of: (term, true),
-                            formula,
-                            generation: generation + 1,
-                            is_violated,
-                        });
-                    }
+                let bounds = self.lower_bounds.entry(term).or_insert_with(|| total.lower_bounds());
+                let unmet = unmet_facts(term, bounds, generation);
+                if generation <= limit {
+                    found.extend(unmet);
                 }
                 continue;
             }
+
             let others = totals
                 .iter()
                 .filter(|other| total.is_some() && generation.max(model.generation(**other)) < limit);
             for other in [None].into_iter().chain(others.copied().map(Some)).filter(|_| generation <= limit) {
                 let pair = other.map_or((term, None), |other: Term| (term.max(other), Some(term.min(other))));
-                for formula in
-                    self.facts.entry((pair.0, pair.1, None)).or_insert_with(|| facts(pair)).iter().copied()
-                {
-                    let value = model.value(formula, &mut known);
-                    if value != Some(Element::Bool(true)) {
-                        let generation = generation.max(other.map_or(0, |it| model.generation(it))) + 1;
-                        found.push(Consequence {
-                            of: (pair.0, true),
-                            formula,
-                            generation,
-                            is_violated: value.is_some(),
-                        });
-                    }
-                }
+                let formulas = self.facts.entry((pair.0, pair.1, None)).or_insert_with(|| facts(pair));
+                let generation = generation.max(other.map_or(0, |it| model.generation(it)));
+                found.extend(unmet_facts(pair.0, formulas, generation));
             }
             totals.extend(total.map(|_| term));
         }
+
         for quantifier in model.relevant.iter().copied().filter(|it| it.node().head == Head::Forall) {
             if model.is_true(quantifier) {
                 self.add_instances(quantifier, (model, &applications), work, &mut found);
