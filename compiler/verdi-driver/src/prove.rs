@@ -21,7 +21,7 @@ use crate::results::Exit;
 use crate::session::Session;
 use cache::Cache;
 use certificates::with_certificates;
-use instances::{LONG, QUICK, find_violations, is_violated_if_switched, test_proofs};
+use instances::{LONG, QUICK, find_violations, is_violated_if_switched, search_without_nodes, test_proofs};
 use smol_str::SmolStr;
 use solvers::with_solvers;
 use std::collections::BTreeSet;
@@ -270,6 +270,7 @@ fn described(prover: Prover<'_, '_>, target: &Target<'_>, mut report: ProofRepor
     let Prover { session, watch, .. } = prover;
     let system = &session.program.systems[target.system];
     test_proofs(session, target, watch, &mut report);
+    search_without_nodes(prover, target, &mut report);
     unprovable::explain_open(prover, target, &mut report);
     if report.unexplained().next().is_some() {
         let has_timers = !system.members.timers.is_empty();

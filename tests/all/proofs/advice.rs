@@ -122,6 +122,34 @@ fn timing_is_not_blamed_for_a_violation_that_the_check_has() {
     }
 }
 
+const OPTIONAL_NODES: &str = "system S(n: int = 1) {
+  node C[n] {}
+  node N {
+    input Go | Other
+    state x: int = 0
+    on input Go { x += 1 }
+    on input Other { x := -1 }
+  }
+  invariant watched: N.x == 0 || C.len() > 0
+  invariant natural: N.x >= 0
+}";
+
+#[test]
+fn no_proof_hides_a_violation_in_a_check_with_zero_nodes() {
+    let report = |rest: &str| {
+        let session = load_text(&format!("{OPTIONAL_NODES}\n{rest}"));
+        prove_all(&session, &builtin(), &mut SilentReporter).unwrap().remove(0)
+    };
+
+    let by_hand = report("proof S { without Other }\ncheck \"c\" S(0) { under async }");
+    assert_eq!(with_verdict(&by_hand, "violated"), ["watched"]);
+    assert_eq!(with_verdict(&by_hand, "proved"), ["natural"]);
+    assert!(by_hand.notes.iter().any(|it| it.contains("at least one node of each kind")), "{by_hand:?}");
+
+    let transformed = report("check \"c\" seq_num(S(0)) { under duplicating; holds watched }");
+    assert_eq!(with_verdict(&transformed, "violated"), ["watched"]);
+}
+
 const CHECKS: &str = "
 check \"a\" Counter(n) for n in [1, 2] {
   under async

@@ -3,7 +3,7 @@
 use super::subject::{Target, expects_violation};
 use super::text::arguments_text;
 use super::watch::Watch;
-use super::{Counterexample, ProofReport, ProofRow, ProofVerdict};
+use super::{Counterexample, ProofReport, ProofRow, ProofVerdict, Prover};
 use crate::check::{self, evidence::trace_for, prepare::prepare, request::Request};
 use crate::options::{CheckOptions, Layer};
 use crate::results::{CheckReport, Row, Verdict};
@@ -49,14 +49,10 @@ pub(super) fn find_violations(
     let small = small_check(program, &program.systems[target.system], target.check, 2);
     let arguments = Arguments::of(program, &target.check.subject);
     let others = session.checks().filter(|check| {
-        program.system_of(&check.subject) == Some(target.system)
-            && check.network == Some(target.network)
+        check.network == Some(target.network)
+            && has_setting_of(session, target, check)
             && Arguments::of(program, &check.subject) == arguments
-            // No run need lead to a world whose packets were taken out.
-            && check.from.as_ref().is_none_or(|from| !from.is_quiet)
             && (expects_violation(check) || lacks_nodes(session, check))
-            && Timing::of(program, check, target.network)
-                .is_some_and(|it| it.assumed == target.timing.assumed)
     });
     let (mut violations, mut faults) = (Vec::new(), Vec::new());
     for check in std::iter::once(&small).chain(others).take_while(|_| !watch.poll()) {
@@ -130,6 +126,59 @@ pub(super) fn violations_without_deadlines(
 
     let blamed = untimely.into_iter().map(|run| (Some(Ignored::Timing), run));
     timely.into_iter().map(|run| (None, run)).chain(blamed).collect()
+}
+
+/// After any proof: searches the checks that have zero nodes of some kind, which it may not cover.
+/// The search is bounded, so a note warns of the gap if an invariant stays proved.
+pub(super) fn search_without_nodes(prover: Prover<'_, '_>, target: &Target<'_>, report: &mut ProofReport) {
+    let Prover { session, options, watch, .. } = prover;
+    let program = &session.program;
+    let has_proof = |report: &ProofReport| report.properties.iter().any(ProofRow::is_proved);
+    if !has_proof(report) {
+        return;
+    }
+
+    let uncovered = Vec::from_iter(session.checks().filter(|check| {
+        has_setting_of(session, target, check)
+            && (options.under.is_some() || check.network == Some(target.network))
+            && (target.arguments.is_empty() || Arguments::of(program, &check.subject) == target.arguments)
+            && !expects_violation(check)
+            && lacks_nodes(session, check)
+    }));
+    for check in uncovered.iter().copied().take_while(|_| !options.skips_search && !watch.poll()) {
+        // The report already says which inputs the proof leaves out.
+        let inputs = (0..).zip(&program.systems[target.system].members.inputs);
+        let covered = inputs
+            .filter(|(at, input)| !check.leaves_out(*at) && !report.limits.without.contains(&input.name));
+        let limited = Check { only: Some(covered.map(|(at, _)| at).collect()), ..check.clone() };
+
+        let task = format!("searching {} for a violation", check.subject_text);
+        let searched = watch.during(task, || search_instance(session, target, limited, &QUICK, watch));
+        let rows = searched.into_iter().flat_map(|it| it.rows);
+        for row in rows.filter(|row| row.verdict == Verdict::Violated) {
+            let proved = report.properties.iter_mut().find(|it| it.is_proved() && row.property == *it.name);
+            if let Some(proved) = proved {
+                proved.verdict = ProofVerdict::Violated;
+                report.add_violation(counterexample(session, check, row), check);
+            }
+        }
+    }
+
+    if let Some(check) = uncovered.first().filter(|_| has_proof(report)) {
+        report.notes.push(format!(
+            "A proof may assume at least one node of each kind, so do not rely on it for the check \"{}\": use `verdic check`.",
+            check.title
+        ));
+    }
+}
+
+/// Whether a check has the system and the clocks of a target, and begins in a reachable world.
+fn has_setting_of(session: &Session, target: &Target<'_>, check: &Check) -> bool {
+    let program = &session.program;
+    program.system_of(&check.subject) == Some(target.system)
+        // No run need lead to a world whose packets were taken out.
+        && check.from.as_ref().is_none_or(|from| !from.is_quiet)
+        && Timing::of(program, check, target.network).is_some_and(|it| it.assumed == target.timing.assumed)
 }
 
 /// Whether the instance of a check has no node of some kind, so that a proof says nothing of it.
