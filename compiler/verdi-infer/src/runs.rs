@@ -22,15 +22,6 @@ const USUAL_PER_KEPT: usize = 8;
 /// How likely a sort of step is in a run, compared with the others.
 const WEIGHTS: [usize; 4] = [1, 8, 8, 40];
 
-/// Of so many runs of a system with calls, one is [calm](is_calm).
-const RUNS_PER_CALM: usize = 3;
-
-/// The weights of rules in a calm run: of a fault, an input, a delivery, and any other.
-const CALM_FAULT: usize = 100;
-const CALM_INPUT: usize = 400;
-const CALM_DELIVERY: usize = 6400;
-const CALM_OTHER: usize = 800;
-
 /// The work of a step, and of each choice that is listed for it.
 const WORK_OF_STEP: u64 = 200;
 const WORK_OF_CHOICE: u64 = 6;
@@ -143,10 +134,7 @@ impl<'i> Runs<'i> {
             let mut choices = machine.allowed_firings(&world);
             work.add(WORK_OF_STEP + WORK_OF_CHOICE * choices.len() as u64);
             choices.retain(|it| allows_faults || !is_fault(it));
-            let mut weights = match is_calm(machine, seed) {
-                true => calm_weights(machine, &choices, &is_fault),
-                false => weights(&choices, seed, &is_fault),
-            };
+            let mut weights = weights(&choices, seed, &is_fault);
             // A choice that changes nothing is not a step.
             for _ in 0..4 {
                 let choice = random_start(machine, &world, seed as u64)
@@ -313,32 +301,6 @@ impl<'i> Runs<'i> {
         }
         is_unusual
     }
-}
-
-/// Whether the run with a seed mostly delivers packets. In other runs, one slow link or message holds up a
-/// thread, so few threads get to the last of several calls.
-fn is_calm(machine: &Machine, seed: usize) -> bool {
-    machine.program().calls.is_some() && seed.is_multiple_of(RUNS_PER_CALM)
-}
-
-/// The weights of firings in a calm run. The firings of a rule share its weight.
-fn calm_weights(machine: &Machine, firings: &[Choice], is_fault: &dyn Fn(&Choice) -> bool) -> Vec<usize> {
-    let program = machine.program();
-    let mut weights = Vec::new();
-    for alike in firings.chunk_by(|one, other| one.rule == other.rule && is_fault(one) == is_fault(other)) {
-        let draws = |ty: TyId| program.network.rules[alike[0].rule].binders.iter().any(|it| it.ty == ty);
-        let weight = if is_fault(&alike[0]) {
-            CALM_FAULT
-        } else if draws(program.special.invocation) {
-            CALM_INPUT
-        } else if draws(program.special.packet) {
-            CALM_DELIVERY
-        } else {
-            CALM_OTHER
-        };
-        weights.extend(std::iter::repeat_n(weight.div_ceil(alike.len()), alike.len()));
-    }
-    weights
 }
 
 /// The weights of choices in the run with a seed. Those with the same rule and the same message or input share one.
