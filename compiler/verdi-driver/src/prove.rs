@@ -58,6 +58,8 @@ pub struct ProveOptions {
     pub claim: Option<String>,
     /// Tries a proof at once, without a search for a run that violates an invariant.
     pub skips_search: bool,
+    /// Whether a proof by hand is checked only as it is written, without a search for what it lacks.
+    pub skips_completion: bool,
     /// Who gets the conditions that the built-in solver leaves undecided.
     pub solver: SolverChoice,
     /// The folder for certificates.

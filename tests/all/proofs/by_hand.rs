@@ -13,7 +13,7 @@ use verdi_driver::{
 };
 use verdi_logic::{Hints, Problem, Time, around_any_machine, sample_by_hand};
 use verdi_prove::{ExternalSolvers, SmtSolver, Work};
-use verdi_tests::{on_all_cores, programs, root, shard, shown};
+use verdi_tests::{on_all_cores, programs, root, sample, shard, shown};
 
 /// The built-in solver with little work for each condition. It is enough for the right proofs.
 fn quick() -> ProveOptions {
@@ -23,6 +23,11 @@ fn quick() -> ProveOptions {
 /// A proof with these options is an error if z3 is not installed.
 fn with_z3() -> ProveOptions {
     ProveOptions { solver: SolverChoice::Z3, ..ProveOptions::default() }
+}
+
+/// A false claim keeps the search for missing invariants busy for seconds.
+fn as_written(options: ProveOptions) -> ProveOptions {
+    ProveOptions { skips_completion: true, ..options }
 }
 
 fn load(path: &PathBuf) -> Session {
@@ -56,9 +61,7 @@ fn assert_not_accepted(paths: &[PathBuf], options: &ProveOptions) {
 
 /// The check violates `wrong`. Neither that search nor the random runs may be what stops the proof.
 fn assert_wrong_is_not_proved(session: &Session, name: &str, options: &ProveOptions) {
-    // A condition gets its usual work, but the search for invariants ends early.
-    let work_max = options.work_max.or(Some(6_000_000));
-    let options = ProveOptions { skips_search: true, work_max, ..options.clone() };
+    let options = ProveOptions { skips_search: true, ..options.clone() };
     assert!(session.with_proofs().is_some(), "{name}: there is no proof");
     assert_eq!(exit_of_checks(session), Exit::AsExpected, "{name}");
 
@@ -72,13 +75,24 @@ fn assert_wrong_is_not_proved(session: &Session, name: &str, options: &ProveOpti
 
 #[test]
 fn proofs_that_cheat_are_not_accepted() {
-    assert_not_accepted(&programs("tests/proofs/by_hand/false"), &builtin());
+    assert_not_accepted(&programs("tests/proofs/by_hand/false"), &as_written(builtin()));
+}
+
+#[test]
+fn what_the_search_assumes_is_not_proved() {
+    assert_not_accepted(&[root().join("tests/proofs/by_hand/false/assumed_by_the_search.verdi")], &quick());
+}
+
+#[test]
+#[ignore = "long"]
+fn no_search_completes_a_proof_that_cheats() {
+    assert_not_accepted(&sample("tests/proofs/by_hand/false"), &quick());
 }
 
 #[test]
 #[ignore = "needs z3"]
 fn z3_accepts_no_proof_that_cheats() {
-    assert_not_accepted(&programs("tests/proofs/by_hand/false"), &with_z3());
+    assert_not_accepted(&programs("tests/proofs/by_hand/false"), &as_written(with_z3()));
 }
 
 const LIMITED: &str = "
@@ -275,7 +289,7 @@ fn majorities_intersect_after_a_change_of_one_member() {
 #[ignore = "long"]
 fn systems_with_a_database_are_proved_unless_they_have_a_bug() {
     let text = std::fs::read_to_string(root().join("tests/proofs/by_hand/database.verdi")).unwrap();
-    let options = ProveOptions { skips_search: true, ..builtin() };
+    let options = ProveOptions { skips_search: true, ..as_written(builtin()) };
     let reports = |text: &str| prove_all(&super::load_text(text), &options, &mut SilentReporter).unwrap();
     assert_eq!(proved(&reports(&text)), ["never_oversold", "no_debts"]);
     let with_bug = text.replace("left >= 1", "left >= 0").replace("balance >= 1", "balance >= 0");

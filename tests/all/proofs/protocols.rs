@@ -275,7 +275,7 @@ fn invariants_of_the_examples_are_proved() {
 #[test]
 #[ignore = "long"]
 fn examples_that_wait_are_proved() {
-    for name in ["fencing", "job_queue", "saga", "threads"] {
+    for name in ["fencing", "job_queue", "operator", "saga", "threads"] {
         let verdicts = prove(&root().join(format!("examples/{name}.verdi")), &builtin());
         // Liveness properties are refused.
         let tried = Vec::from_iter(verdicts.iter().map(|it| it.1.name()).filter(|it| *it != "refused"));

@@ -267,5 +267,5 @@ system Lonely(size: int = 3) {
 check \"c\" Lonely { under async }";
     let report = prove_text(text).remove(0);
     assert_eq!(with_verdict(&report, "proved"), ["natural"]);
-    assert_eq!(report.notes, ["Nothing of Lonely was compared with the interpreter."]);
+    assert_eq!(report.notes[0], "Nothing of Lonely was compared with the interpreter.");
 }

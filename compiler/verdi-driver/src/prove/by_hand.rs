@@ -326,7 +326,7 @@ impl Attempt<'_, '_> {
             errors = checked.errors;
             let certificates = self.certificates(&checked.all);
             let mut progress = Progress { findings: checked.all, certificates, ..Progress::default() };
-            if let Some(target) = target {
+            if let Some(target) = target.filter(|_| !options.skips_completion) {
                 progress = self.complete(target, wanted, checking, progress, report)?;
             }
             if let Some(certify) = certify {

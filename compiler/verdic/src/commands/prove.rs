@@ -90,6 +90,7 @@ pub(crate) fn run(args: &ProveArgs, console: &Console) -> anyhow::Result<Exit> {
         only: args.only.clone(),
         claim: args.claim.clone(),
         skips_search: false,
+        skips_completion: false,
         solver: args.solver,
         certificates: args.certificates.clone(),
         check_with: args.check_with.clone(),

@@ -1,6 +1,6 @@
 //! A proof by hand means the same if its system waits.
 
-use super::{assert_wrong_is_not_proved, proved, quick, rows};
+use super::{as_written, assert_wrong_is_not_proved, proved, quick, rows};
 use crate::proofs::load_text;
 use verdi_driver::SilentReporter;
 use verdi_driver::prove::{ProveOptions, prove_all};
@@ -48,7 +48,7 @@ fn right_proofs_stay_proved_with_a_yield() {
 #[ignore = "long"]
 fn proofs_that_cheat_are_not_accepted_with_a_yield() {
     on_all_cores(&variants("tests/proofs/by_hand/false"), |text| {
-        assert_wrong_is_not_proved(&load_text(text), text, &quick());
+        assert_wrong_is_not_proved(&load_text(text), text, &as_written(quick()));
     });
 }
 
