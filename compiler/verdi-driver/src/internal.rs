@@ -15,6 +15,7 @@ pub fn on_large_stack<T>(work: impl FnOnce() -> T) -> Option<T> {
 /// Makes panics print a message that identifies them as a bug in verdic and says how to report it.
 pub fn install_panic_hook(version: &'static str) {
     panic::set_hook(Box::new(move |info| {
+        #[cfg(not(target_family = "wasm"))]
         if verdi_cluster::reports_lost_connection(info) {
             return;
         }

@@ -51,4 +51,5 @@ pub use error::Error;
 pub use reporter::{Reporter, SilentReporter};
 pub use session::{Session, formatting, fs, stdlib};
 pub use verdi_hir::hir::Check;
+#[cfg(not(target_family = "wasm"))]
 pub use verdi_jit::print_clif;

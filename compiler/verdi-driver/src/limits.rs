@@ -3,7 +3,8 @@
 use crate::internal::STACK_BYTES;
 use crate::reporter::Reporter;
 use std::sync::OnceLock;
-use std::time::{Duration, Instant};
+use std::time::Duration;
+use verdi_machine::platform::Instant;
 use verdi_machine::{Budget, Exhausted, MemoryLimit, Meter, resident_bytes};
 
 /// The process needs about so much before it searches, and so much more for each thread. A smaller limit applies only to the tables of a search.
@@ -60,8 +61,8 @@ pub fn stopped_by(limit: Exhausted) -> &'static str {
     }
 }
 
-/// The limit in bytes if the available memory is unknown.
-const DEFAULT: u64 = 4 << 30;
+/// The limit in bytes if the available memory is unknown. WebAssembly has only 4 GiB of addresses.
+const DEFAULT: u64 = if cfg!(target_family = "wasm") { 1 << 30 } else { 4 << 30 };
 
 /// The default limit on memory, in bytes: 70 % of the memory that is available on the machine or, if
 /// that is less, in the container. 4 GiB if it is unknown.

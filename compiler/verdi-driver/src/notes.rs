@@ -9,7 +9,6 @@ pub use never::{Cause, Gap, WaitGap};
 pub(crate) use text::{feature_name, stop_reason};
 
 use std::path::PathBuf;
-use verdi_cluster::Incident;
 use verdi_explore::{Asymmetry, Feature, StopReason, SwarmCoverage};
 
 /// A note of a check. Strings are the names of things in the program, unless a variant says otherwise.
@@ -119,7 +118,8 @@ pub enum Note {
         error: String,
     },
     Resumable(PathBuf),
-    Workers(Incident),
+    #[cfg(not(target_family = "wasm"))]
+    Workers(verdi_cluster::Incident),
 
     // Searches that began again.
     RestartedWithoutSymmetry(Asymmetry),

@@ -12,9 +12,9 @@ use crate::results::{CheckReport, Row, TestOutcome, TestReport, Verdict};
 use crate::session::Session;
 use crate::session::constants::evaluate;
 use crate::trace::{Layer, Trace};
-use std::time::Instant;
 use verdi_diagnostics::Diagnostic;
 use verdi_hir::{hir, lower};
+use verdi_machine::platform::Instant;
 
 /// The row for a run as a whole. It comes first in the report of a run, has its trace, and gives the reason for its end.
 fn run_row(check: &hir::Check, verdict: Verdict, reason: Option<String>, trace: Option<Trace>) -> Row {

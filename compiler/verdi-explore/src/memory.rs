@@ -3,7 +3,8 @@
 //! A search plans its tables by estimates, which are the same on every machine. They miss what it does not know of: values, learned steps,
 //! other searches, and what the allocator keeps. The resident size includes all of that.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
+use verdi_machine::platform::Instant;
 use verdi_machine::{MemoryLimit, resident_bytes};
 
 /// The resident size is read again before a search that grows by so many bytes a microsecond has used up its room.

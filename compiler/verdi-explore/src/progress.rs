@@ -3,8 +3,9 @@
 use crate::memory::MemoryGauge;
 use crate::{Options, Phase, Stats, StopReason};
 use std::ops::ControlFlow;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use verdi_machine::Budget;
+use verdi_machine::platform::Instant;
 
 /// The answer of a progress callback.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

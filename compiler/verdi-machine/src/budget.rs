@@ -14,9 +14,9 @@ mod spending;
 pub use meter::Meter;
 pub use spending::Spending;
 
+use crate::platform::Instant;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Instant;
 
 /// When work has to stop. The default has no limits.
 #[derive(Clone, Debug, Default)]

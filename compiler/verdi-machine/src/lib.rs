@@ -23,10 +23,10 @@ mod hash;
 mod indexed;
 mod intern;
 mod machine;
-mod memory;
 mod milestones;
 mod model;
 mod packets;
+pub mod platform;
 mod refinement;
 mod replay;
 mod sequential;
@@ -48,9 +48,9 @@ pub use indexed::{
     WorldRuleBounds, renamed, what_prevents_lazy_steps, what_sees_dead_packets,
 };
 pub use machine::{Machine, TimedSubject, TooManyFirstWorlds, WorldParts};
-pub use memory::resident_bytes;
 pub use milestones::{Milestone, Milestones, PartPremises, PremiseStatus, StmtId};
 pub use model::{Choice, Choices, Event, Fired, Model, NodeEvent, PacketMove, Step, StepClass, TimeFlow};
+pub use platform::resident_bytes;
 pub use refinement::{IndexedRefinement, Mismatch, RefinementMachine, RefinementWorld, StepRelation};
 pub use replay::{NotEnabled, Refusal};
 pub use sequential::{Applied, Sequential};

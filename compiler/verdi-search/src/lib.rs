@@ -2,9 +2,11 @@
 //!
 //! The reference search is generic. Here it is compiled with optimizations, which its callers do without.
 
+mod fast;
 mod metered;
 pub mod recording;
 
+pub use fast::jit;
 pub use metered::MeteredEngine;
 
 use clap::ValueEnum;
@@ -20,7 +22,6 @@ use verdi_explore::{
     find_hang, find_standstill, nearest_worlds, sample_indexed, shrink_within, swarm_indexed,
 };
 use verdi_interp::Interp;
-use verdi_jit::{CompiledMachine, Jit};
 use verdi_machine::{Component, IndexedMachine, IndexedRefinement, Machine, Milestones, RefinementMachine};
 
 /// What runs the functions of a program, and which search explores its worlds.
@@ -35,15 +36,6 @@ pub enum EngineKind {
 
 /// Is called with the statistics of a search while it runs, and says whether it goes on.
 pub type Progress<'a> = &'a mut dyn FnMut(&Stats) -> Go;
-
-/// The number of calls after which a small function is compiled. Small checks end before compiling pays off.
-const CALLS_BEFORE_CODE: u32 = 64;
-
-/// The fast engine for a program.
-#[must_use]
-pub fn jit(program: &Arc<Program>) -> Jit {
-    Jit::compiling_after(CALLS_BEFORE_CODE, Arc::clone(program))
-}
 
 /// Shortens the run that answers a property, within some limits.
 pub type Shrink<'a> = &'a dyn Fn(PropertyId, &Run, &Options, Progress<'_>) -> Run;
@@ -69,22 +61,22 @@ impl<'p> Searcher<'p> {
     }
 
     /// The fast engine, which records what the reference engine does.
-    fn jit(&self) -> Jit {
+    fn jit(&self) -> fast::Engine {
         match self.machine.engine().milestones() {
-            Some(milestones) => Jit::recording(CALLS_BEFORE_CODE, milestones),
+            Some(milestones) => fast::recording(milestones),
             None => jit(self.program),
         }
     }
 
-    fn compiled(&self) -> CompiledMachine<'_> {
-        CompiledMachine::new(&self.machine, self.jit())
+    fn compiled(&self) -> fast::Model<'_> {
+        fast::model(&self.machine, self.jit())
     }
 
     /// Makes models without ids, which share their compiled code.
-    fn models<'m>(&'m self) -> impl Fn() -> CompiledMachine<'m> {
+    fn models<'m>(&'m self) -> impl Fn() -> fast::Model<'m> {
         let machine = &self.machine;
         let jit = Arc::new(self.jit());
-        move || CompiledMachine::new(machine, Arc::clone(&jit))
+        move || fast::model(machine, Arc::clone(&jit))
     }
 
     /// The fast search.
@@ -122,7 +114,7 @@ impl<'p> Searcher<'p> {
         checkpoints: &mut Checkpoints,
         progress: Progress<'_>,
     ) -> Result<Outcome, CheckpointError> {
-        let load = |ids: &[u8]| CompiledMachine::load(&self.machine, self.jit(), ids);
+        let load = |ids: &[u8]| fast::load(&self.machine, self.jit(), ids);
         explore_with_checkpoints(self.models(), load, options, checkpoints, progress)
     }
 
@@ -144,7 +136,7 @@ impl<'p> Searcher<'p> {
         files: &LevelFiles,
         progress: Progress<'_>,
     ) -> Outcome {
-        let load = |ids: &[u8]| CompiledMachine::load(&self.machine, self.jit(), ids);
+        let load = |ids: &[u8]| fast::load(&self.machine, self.jit(), ids);
         explore_with_peers(self.models(), load, options, anchors, peers, files, progress)
     }
 
@@ -157,7 +149,7 @@ impl<'p> Searcher<'p> {
     ) -> Option<(usize, Vec<(Component, usize)>)> {
         let model = self.compiled();
         let worlds = nearest_worlds(&model, options, progress)?;
-        Some((worlds.len(), model.indexed().census(&worlds)))
+        Some((worlds.len(), fast::indexed(&model).census(&worlds)))
     }
 
     /// The reference search.
@@ -286,11 +278,11 @@ pub fn fast_refinement(
     progress: Progress<'_>,
 ) -> Outcome {
     // The search that reconstructs a run needs a model without ids from the first search.
-    let models = [(); 2].map(|()| CompiledMachine::new(machine, jit(program)));
+    let models = [(); 2].map(|()| fast::model(machine, jit(program)));
     let made = AtomicUsize::new(0);
     let make = || {
         let model = &models[made.fetch_add(1, Ordering::Relaxed) % models.len()];
-        RefinementModel::new(model, IndexedRefinement::new(refining, model.indexed()), refines)
+        RefinementModel::new(model, IndexedRefinement::new(refining, fast::indexed(model)), refines)
     };
     explore_indexed(make, options, progress)
 }

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use verdi_core::{FuncId, Program, Value};
 use verdi_interp::{Interp, Tracer};
+use verdi_machine::platform::CAN_UNWIND;
 use verdi_machine::{Budget, Engine, Env, Fault};
 
 /// An interpreter that counts the statements that it runs.
@@ -21,6 +22,7 @@ impl MeteredEngine {
     }
 
     /// Makes it [abandon](Budget::abandon) the work after so many statements, even within a list of steps.
+    /// This has no effect where the stack cannot be unwound.
     #[must_use]
     pub fn with_limit(self, limit: u64) -> Self {
         Self { limit, ..self }
@@ -40,7 +42,7 @@ impl Engine for MeteredEngine {
     fn call(&self, func: FuncId, args: &[Value], env: &mut dyn Env) -> Result<Option<Value>, Fault> {
         let mut counter = Counter(0);
         let result = self.interp.call_traced(func, args, env, &mut counter);
-        if self.statements.fetch_add(counter.0, Ordering::Relaxed) > self.limit {
+        if self.statements.fetch_add(counter.0, Ordering::Relaxed) > self.limit && CAN_UNWIND {
             Budget::abandon();
         }
         result

@@ -7,9 +7,9 @@ use crate::search::{Route, Search};
 use crate::work::Halt;
 use crate::{Obstacle, Progress, Request, decides};
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Instant;
 use verdi_core::{PropertyId, PropertyKind};
 use verdi_explore::{Answer, Coverage, Limits, Outcome, Run, Stats, StopReason, Unknown};
+use verdi_machine::platform::Instant;
 use verdi_machine::{Milestones, World};
 
 /// The result of a search with zones.

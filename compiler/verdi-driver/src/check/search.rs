@@ -3,6 +3,7 @@
 mod checkpoint;
 mod disk;
 pub(crate) mod endless;
+#[cfg_attr(target_family = "wasm", path = "search/no_hosts.rs")]
 mod hosts;
 mod liveness;
 mod order;
@@ -27,13 +28,13 @@ use order::answer_calls_early;
 use shrinking::shrink_runs;
 use std::cell::Cell;
 use std::sync::Arc;
-use std::time::Instant;
 use verdi_core::{Expect, Fire, Program, Property, PropertyId, PropertyKind};
 use verdi_diagnostics::Files;
 use verdi_explore::{Answer, Checkpoints, Go, Options, Order, Outcome, Phase, Stats};
 use verdi_hir::hir;
 use verdi_interp::Interp;
 use verdi_machine::Machine;
+use verdi_machine::platform::Instant;
 use verdi_search::Searcher;
 
 /// A search, and what it is for.

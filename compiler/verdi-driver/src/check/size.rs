@@ -19,11 +19,12 @@ pub(crate) use multiplier::describe_field;
 use multiplier::multiplier;
 use remedies::Trials;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use verdi_core::{Program, Span};
 use verdi_diagnostics::Files;
 use verdi_explore::{Answer, Coverage, Options, Outcome, Phase, Stats, StopReason, Unknown, WaitReduction};
 use verdi_machine::Budget;
+use verdi_machine::platform::Instant;
 
 /// A search that has taken so long may have no end.
 pub(super) const HINT_FROM: Duration = Duration::from_secs(1);

@@ -24,12 +24,13 @@ use news::{News, NewsReporter};
 use pace::Pace;
 use std::fmt::{self, Debug, Formatter};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
-use std::time::Instant;
 use verdi_core::Program;
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::{Coverage, Level, LevelHook, Stats, StopReason};
 use verdi_hir::hir;
+use verdi_machine::platform::{CAN_UNWIND, Instant};
 use verdi_zones::decides;
 use worker::Worker;
 
@@ -106,17 +107,20 @@ fn run_ticks(
 
     let mut request = search.request.clone();
     request.base.level_hook = Some(Arc::<Turns>::clone(turns));
+    if !CAN_UNWIND {
+        request.base.budget.interrupt = Arc::clone(&turns.has_overtaken);
+    }
     let search = Search { request: &request, ..search };
     let mut reporter = NewsReporter { inner: reporter, search, untold: Some(&turns.news) };
     let ended =
         catch_unwind(AssertUnwindSafe(|| decide_with_ticks(search, program, requested, &mut reporter)));
     match ended {
-        Ok(result) => Some(result),
-        Err(payload) if payload.is::<Overtaken>() => {
+        Ok(result) if !turns.has_overtaken.load(Ordering::Relaxed) => Some(result),
+        Err(payload) if !payload.is::<Overtaken>() => resume_unwind(payload),
+        Ok(_) | Err(_) => {
             reporter.done();
             None
         }
-        Err(payload) => resume_unwind(payload),
     }
 }
 
@@ -189,6 +193,9 @@ struct Turns {
     may_win: bool,
     /// The most memory of zones while ticks run.
     bytes_max: u64,
+    /// Whether zones have won while ticks ran. Where ticks cannot be unwound, this interrupts them. No user
+    /// can do that there: the host ends the whole module instead.
+    has_overtaken: Arc<AtomicBool>,
     news: OnceLock<News>,
     state: Mutex<State>,
 }
@@ -209,6 +216,7 @@ impl Turns {
             pace,
             may_win: are_all_for_zones(program),
             bytes_max: base.memory_max.map_or(u64::MAX, |max| max / SHARE_OF_MEMORY),
+            has_overtaken: Arc::default(),
             news: OnceLock::new(),
             state: Mutex::new(State { worker: Worker::new(search.zones(program, work_max)), tick_steps: 0 }),
         }
@@ -249,7 +257,10 @@ impl Turns {
 impl LevelHook for Turns {
     fn before_level(&self, level: Level, report: &mut dyn FnMut(Stats)) {
         if self.take_turn(pace::steps_of_level(level), report) {
-            resume_unwind(Box::new(Overtaken));
+            self.has_overtaken.store(true, Ordering::Relaxed);
+            if CAN_UNWIND {
+                resume_unwind(Box::new(Overtaken));
+            }
         }
     }
 }

@@ -8,11 +8,11 @@ use crate::reporter::Reporter;
 use crate::results::Work;
 use crate::session::Session;
 use std::sync::Arc;
-use std::time::Instant;
 use verdi_core::Program;
 use verdi_explore::{Coverage, GRACE, Go, Options, Stats};
 use verdi_hir::hir;
 use verdi_machine::Machine;
+use verdi_machine::platform::Instant;
 use verdi_search::recording::{Counts, RecordingEngine};
 use verdi_search::reference_with;
 

@@ -97,7 +97,7 @@ fn trial(
     reporter: &mut dyn Reporter,
 ) -> Option<CheckReport> {
     let budget = &climb.request.base.budget;
-    if budget.is_interrupted() || budget.is_late(std::time::Instant::now()) {
+    if budget.is_interrupted() || budget.is_late(verdi_machine::platform::Instant::now()) {
         return None;
     }
 

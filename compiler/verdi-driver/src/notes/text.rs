@@ -5,6 +5,7 @@ use crate::numbers::{amount, grouped, show_size};
 use crate::options::quote;
 use std::fmt::{self, Display};
 use std::path::Path;
+#[cfg(not(target_family = "wasm"))]
 use verdi_cluster::Incident;
 use verdi_explore::{Asymmetry, Feature, StopReason, SwarmCoverage};
 
@@ -118,14 +119,17 @@ fn text(note: &Note) -> String {
             format!("the last checkpoint could not be written to {}: {error}", path(file))
         }
         Note::Resumable(file) => format!("`--resume {}` continues this search", path(file)),
-        Note::Workers(Incident::NotSaved(why)) => format!("a checkpoint could not be written: {why}"),
-        Note::Workers(Incident::WorkerReturned) => {
+#[cfg(not(target_family = "wasm"))]
+Note::Workers(incident) => match incident {
+        Incident::NotSaved(why) => format!("a checkpoint could not be written: {why}"),
+        Incident::WorkerReturned => {
             "a worker was lost, and the search continued when it was back".into()
         }
-        Note::Workers(Incident::WorkerLostRepeatedly) => {
+        Incident::WorkerLostRepeatedly => {
             "a worker was lost repeatedly: it may have too little memory".into()
         }
-        Note::Workers(Incident::WorkerUnreachable(why)) => why.clone(),
+        Incident::WorkerUnreachable(why) => why.clone(),
+},
 
         Note::RestartedWithoutSymmetry(Asymmetry::Faults) => {
             format!("whether there is a runtime error depends on the order of the nodes, {WITHOUT_SYMMETRY}")

@@ -7,8 +7,9 @@ use std::collections::BTreeSet;
 use std::io::{Read, Seek};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use verdi_logic::Condition;
+use verdi_machine::platform::Instant;
 use verdi_prove::Certify;
 
 /// How long a solver may take for one file. With quantifiers, it may never end.

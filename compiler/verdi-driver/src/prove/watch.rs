@@ -5,11 +5,12 @@ use crate::limits::budget;
 use crate::numbers::show_size;
 use crate::reporter::Reporter;
 use std::cell::{Cell, RefCell};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use verdi_core::Span;
 use verdi_explore::{Stats, StopReason};
 use verdi_hir::hir::NetworkId;
 use verdi_logic::Findings;
+use verdi_machine::platform::Instant;
 use verdi_machine::{Budget, Meter, resident_bytes};
 use verdi_prove::{Assumed, SmtSolver};
 

@@ -12,11 +12,12 @@ use crate::reporter::Reporter;
 use crate::results::{CheckReport, Row, Verdict};
 use crate::session::Session;
 use crate::trace::{Builder, Ending, fault_text};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use verdi_core::{Property, PropertyKind, TimerRole};
 use verdi_explore::{Walk, WalkEnd};
 use verdi_hir::hir;
 use verdi_interp::Interp;
+use verdi_machine::platform::Instant;
 use verdi_machine::{Exhausted, Machine, Meter, Model, World, resident_bytes};
 
 /// How often a long run reports its progress.

@@ -8,7 +8,8 @@ use crate::reporter::SilentReporter;
 use crate::session::Session;
 use crate::trace::steps_json;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
+use verdi_machine::platform::Instant;
 
 /// The longest search for one check. Someone waits for the page meanwhile.
 const CHECK_TIME: Duration = Duration::from_secs(3);

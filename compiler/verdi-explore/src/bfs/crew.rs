@@ -8,7 +8,8 @@
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::mpsc::{Receiver, Sender, TryRecvError, channel};
 use std::thread::{self, JoinHandle};
-use std::time::{Duration, Instant};
+use std::time::Duration;
+use verdi_machine::platform::Instant;
 
 /// How long a thread waits before it sleeps.
 const PATIENCE: Duration = Duration::from_millis(1);

@@ -24,7 +24,8 @@ use crate::{Coverage, FaultSite, Level, Options, Stats, StopReason};
 use link::Link;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Duration;
+use verdi_machine::platform::Instant;
 use verdi_machine::{Budget, Shape};
 
 /// Fewer worlds are not worth a thread.

@@ -2,7 +2,7 @@
 
 use crate::progress::next_stride;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::Instant;
+use verdi_machine::platform::Instant;
 
 /// After how many worlds of a chunk a worker polls, at the latest.
 const POLL_BATCH: usize = 256;

@@ -17,9 +17,10 @@ pub use level_files::{LevelFiles, SavedLevel};
 pub(crate) use state::{RestoredSearch, SearchState, load_large_counts, restore, save_large_counts};
 use std::io;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 pub(crate) use stream::{Checksum, WordReader, WordWriter};
 use verdi_core::{Program, PropertyKind};
+use verdi_machine::platform::Instant;
 
 /// The maximum share of the time that is spent on writing: one part in this number.
 const COST: u32 = 10;

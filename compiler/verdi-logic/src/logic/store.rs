@@ -85,6 +85,16 @@ pub(crate) fn catching<T>(run: impl FnOnce() -> T) -> Result<T, &'static str> {
 }
 
 /// Ends the function of [`with_store`], [`scratch`] or [`catching`], because something has no formula.
+#[cfg(not(target_family = "wasm"))]
 pub(crate) fn give_up(reason: &'static str) -> ! {
     resume_unwind(Box::new(GivenUp(reason)))
+}
+
+/// Ends the module, which cannot unwind its stack, because something has no formula.
+#[cfg(target_family = "wasm")]
+pub(crate) fn give_up(reason: &'static str) -> ! {
+    verdi_machine::platform::give_up(&format!(
+        "The prover cannot handle {reason}, and cannot continue after that in a browser. \
+         Install `verdic` to get the full report."
+    ))
 }

@@ -1,10 +1,11 @@
 //! Measures work against its budget.
 
 use super::{Budget, Exhausted};
+use crate::platform::Instant;
 use crate::resident_bytes;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// The least time between two readings of the resident size.
 const INTERVAL: Duration = Duration::from_millis(1);

@@ -3,15 +3,18 @@
 //! A search checks its limits between worlds. But one world can have a million steps, and a list that lacks some of them would prove false
 //! things, such as a deadlock. So the work is not cut short but abandoned: the stack unwinds up to the search, which keeps what it has found
 //! ([`Budget::unless_exhausted`]), or else up to [`Budget::spend`].
+//!
+//! WebAssembly cannot unwind. There, a list is finished however late it is, and one that fills the memory
+//! ends the module.
 
 use super::{Budget, Exhausted};
-use crate::resident_bytes;
+use crate::platform::{CAN_UNWIND, Instant, resident_bytes, unwind};
 use std::any::Any;
 use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// The limits are read after every so many steps of a list, but not more often than the interval allows.
 const STEPS_PER_READING: usize = 8;
@@ -83,7 +86,7 @@ impl Budget {
 
     /// Abandons the work of this thread, which must be inside [`Self::spend`], as if its time were over.
     pub fn abandon() -> ! {
-        resume_unwind(Box::new(Exhausted::Time))
+        unwind(Exhausted::Time)
     }
 
     /// Runs a part of the work that a budget is spent on.
@@ -108,7 +111,7 @@ impl Spending {
             && self.is_active.load(Ordering::Relaxed)
             && let Some(limit) = self.exhausted.get().copied().or_else(|| self.read(done))
         {
-            resume_unwind(Box::new(*self.exhausted.get_or_init(|| limit)));
+            unwind(*self.exhausted.get_or_init(|| limit));
         }
     }
 
@@ -122,7 +125,7 @@ impl Spending {
         }
         let limit = self.budget.overdue(now)?;
         reading.overdue += pause.min(PAUSE_MAX);
-        (reading.overdue > PATIENCE).then_some(limit)
+        (CAN_UNWIND && reading.overdue > PATIENCE).then_some(limit)
     }
 }
 

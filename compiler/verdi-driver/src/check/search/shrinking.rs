@@ -1,9 +1,9 @@
 //! Shortens the runs of a search that does not find shortest ones.
 
 use std::sync::Arc;
-use std::time::Instant;
 use verdi_core::{Program, PropertyId};
 use verdi_explore::{Answer, GRACE, Go, Options, Outcome};
+use verdi_machine::platform::Instant;
 use verdi_search::{EngineKind, Searcher};
 
 /// Shrinks all runs within the limits of their search. If that has used up its time or was interrupted, they get a moment more.

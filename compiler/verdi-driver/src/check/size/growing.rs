@@ -11,11 +11,11 @@ use rustc_hash::FxBuildHasher;
 use std::collections::BTreeMap;
 use std::hash::BuildHasher;
 use std::sync::Arc;
-use std::time::Instant;
 use verdi_core::{
     Context, FieldId, FieldRole, FuncId, KindId, ObserverId, ObserverKind, Program, RuleId, Rvalue, Span,
     StmtKind, VarId,
 };
+use verdi_machine::platform::Instant;
 use verdi_machine::{Budget, Choice, Fired, Machine, Model, World, hash_words};
 use verdi_search::MeteredEngine;
 

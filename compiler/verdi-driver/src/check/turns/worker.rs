@@ -1,12 +1,18 @@
-//! Makes the search with zones resumable: it has its own thread, which runs only while the caller waits.
+//! Makes the search with zones resumable.
+
+#[cfg(target_family = "wasm")]
+mod rerun;
+#[cfg(not(target_family = "wasm"))]
+mod thread;
 
 use crate::check::search::{ZoneOutcome, ZoneSearch};
-use crate::internal::STACK_BYTES;
-use std::panic::resume_unwind;
-use std::sync::mpsc::{self, Receiver, Sender};
-use std::thread::{self, JoinHandle};
-use std::time::{Duration, Instant};
+#[cfg(target_family = "wasm")]
+use rerun::Paused;
+use std::time::Duration;
+#[cfg(not(target_family = "wasm"))]
+use thread::Paused;
 use verdi_explore::{Stats, StopReason};
+use verdi_machine::platform::Instant;
 use verdi_zones::Progress;
 
 /// The most work between two pauses.
@@ -18,20 +24,12 @@ const REPORT_INTERVAL: Duration = Duration::from_millis(250);
 /// A search with zones that does as much work as it is granted.
 pub(super) struct Worker {
     search: ZoneSearch,
-    thread: Option<Thread>,
+    paused: Option<Paused>,
     outcome: Option<ZoneOutcome>,
     /// How far the search had come at its last pause.
     progress: Progress,
     created: Instant,
     last_report: Instant,
-}
-
-/// A paused search. It ends if this is dropped.
-struct Thread {
-    /// The total work at which the search pauses next, or why it has to stop.
-    grants: Sender<Result<u64, StopReason>>,
-    pauses: Receiver<Progress>,
-    handle: JoinHandle<ZoneOutcome>,
 }
 
 impl Worker {
@@ -40,7 +38,7 @@ impl Worker {
         let now = Instant::now();
         Self {
             search,
-            thread: None,
+            paused: None,
             outcome: None,
             progress: Progress::default(),
             created: now,
@@ -49,7 +47,7 @@ impl Worker {
     }
 
     pub(super) fn has_begun(&self) -> bool {
-        self.thread.is_some() || self.outcome.is_some()
+        self.paused.is_some() || self.outcome.is_some()
     }
 
     /// `None` unless the search has ended.
@@ -78,11 +76,11 @@ impl Worker {
 
     /// Runs the search up to its next pause.
     fn advance(&mut self, until: u64) {
-        match &self.thread {
-            Some(thread) => thread.grant(Ok(until)),
-            None => self.thread = Thread::spawn(self.search.clone(), until),
+        match &mut self.paused {
+            Some(paused) => paused.resume(until),
+            None => self.paused = Paused::start(self.search.clone(), until),
         }
-        match self.thread.as_ref().and_then(|thread| thread.pauses.recv().ok()) {
+        match self.paused.as_ref().and_then(Paused::next_pause) {
             Some(progress) => self.progress = progress,
             // The search has ended, or there was no room for its stack.
             None => self.outcome = Some(self.finish(StopReason::Memory)),
@@ -91,40 +89,9 @@ impl Worker {
 
     /// Takes the outcome. `reason` stops the search if it has not ended.
     pub(super) fn finish(&mut self, reason: StopReason) -> ZoneOutcome {
-        match self.thread.take() {
-            Some(thread) => thread.stop(reason),
+        match self.paused.take() {
+            Some(paused) => paused.stop(reason),
             None => self.outcome.take().unwrap_or_else(|| self.search.stopped(reason)),
         }
-    }
-}
-
-impl Thread {
-    /// Begins a search that pauses after some work.
-    fn spawn(search: ZoneSearch, until: u64) -> Option<Self> {
-        let (grants, granted) = mpsc::channel::<Result<u64, StopReason>>();
-        let (pause, pauses) = mpsc::channel();
-        let run = move || {
-            let mut grant: Result<u64, StopReason> = Ok(until);
-            search.run(&mut |progress: Progress| {
-                if progress.work >= grant? {
-                    let next = pause.send(progress).ok().and_then(|()| granted.recv().ok());
-                    grant = next.unwrap_or(Err(StopReason::Interrupted));
-                }
-                grant.map(|_| ())
-            })
-        };
-
-        let handle = thread::Builder::new().name("zones".into()).stack_size(STACK_BYTES).spawn(run).ok()?;
-        Some(Self { grants, pauses, handle })
-    }
-
-    fn grant(&self, grant: Result<u64, StopReason>) {
-        // A search that has ended needs none.
-        let _ = self.grants.send(grant);
-    }
-
-    fn stop(self, reason: StopReason) -> ZoneOutcome {
-        self.grant(Err(reason));
-        self.handle.join().unwrap_or_else(|panic| resume_unwind(panic))
     }
 }

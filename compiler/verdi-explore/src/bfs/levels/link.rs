@@ -9,8 +9,9 @@ use crate::cache::{Finding, Tally};
 use crate::storage::peers::{PeerLost, Peers, Received};
 use crate::{Asymmetry, StopReason};
 use std::sync::{Mutex, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use verdi_machine::Shape;
+use verdi_machine::platform::Instant;
 
 /// How long worlds wait at most before they are sent.
 const INTERVAL: Duration = Duration::from_millis(100);

@@ -1,6 +1,0 @@
-//! The memory that the process really uses.
-
-/// The resident size of the process in bytes, or 0 if the system does not tell. One call takes some microseconds.
-pub fn resident_bytes() -> u64 {
-    memory_stats::memory_stats().map_or(0, |stats| stats.physical_mem as u64)
-}
