@@ -9,7 +9,6 @@ use super::overflow::Overflow;
 use super::pace::LevelProgress;
 use super::search_result::SearchResult;
 use super::space::{Interruption, LevelChunk, LevelEnd, LevelWorker, RestartReason, StateSpace};
-use super::visited::VisitedSet;
 use super::work_queue::WorkQueue;
 use super::worker::SharedState;
 use crate::cache::{Finding, Tally};
@@ -526,7 +525,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     /// The next larger size of the visited set within some bytes, and within the memory that the process has left.
     pub(crate) fn homes_within(&mut self, bytes: u64) -> Option<usize> {
         let table = self.space.table();
-        let more = VisitedSet::bytes_of(table.homes_within(bytes)?) - table.bytes();
+        let more = table.peak_bytes(table.homes_within(bytes)?) - table.bytes();
         // A quarter is left for the new worlds.
         table.homes_within(bytes.min(table.bytes() + self.progress.room_for(more.div_ceil(3) * 4) / 4 * 3))
     }
@@ -540,7 +539,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         Ok(())
     }
 
-    /// The visited set grows in place, and the frontier in chunks.
+    /// The visited set asks for room before it grows, and the frontier grows in chunks.
     fn note_steady_bytes(&mut self) {
         let frontier = self.frontier_bytes + self.disk.as_ref().map_or(0, Disk::bytes);
         self.progress.set_steady_bytes(self.space.table().bytes() + frontier, self.checkpoints.has_file());

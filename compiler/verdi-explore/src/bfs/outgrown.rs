@@ -26,11 +26,14 @@ pub(super) fn into_records<'a>(
     let mut to = empty_records(memo, memory_max)?;
     let key = |key: u64| records::key_of(memo, &space.world_of(key));
     let chunk = |chunk| records::chunk_of(memo, space.worlds_of(chunk));
-    to.table_mut().reserve(space.table().keys().count() as u64)?;
-    let bytes = to.table().bytes();
+
+    let count = space.table().keys().count() as u64;
+    let bytes = to.table().peak_bytes(to.table().homes_to_reserve(count)?);
     if space.table().bytes() + bytes > memory_max || progress.room_for(bytes) < bytes {
         return None;
     }
+    to.table_mut().reserve(count)?;
+
     // A search that is out of time looks up no more worlds, so it needs the other keys only for a checkpoint.
     let is_needed =
         |at: usize| !at.is_multiple_of(KEYS_PER_CHECK) || is_saved || progress.check_time().is_none();

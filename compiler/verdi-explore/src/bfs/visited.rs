@@ -1,6 +1,7 @@
 #![expect(unsafe_code, reason = "atomic slots lie in memory that is reserved once and grows in place")]
 
 mod line;
+mod memory;
 mod slots;
 #[cfg(test)]
 mod tests;
@@ -8,23 +9,16 @@ mod tests;
 pub(crate) use slots::{Inserted, LOOKUP_BATCH, Slots};
 
 use super::crew::Crew;
+use crate::StopReason;
 use crate::storage::checkpoint::{CheckpointError, WordReader, WordWriter};
-use line::{LINE, Line};
-use memmap2::{MmapMut, MmapOptions};
+use line::LINE;
+use memory::Memory;
 use slots::take_keys;
 use std::io;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 /// The number of slots after the last home, so that probing never wraps around.
 const TAIL: usize = 1 << 12;
-
-/// A table of fewer bytes is not worth clearing a huge page.
-#[cfg(target_os = "linux")]
-const HUGE_FROM: u64 = 1 << 18;
-
-/// So many bytes at the beginning of a table may be in small pages, because it began small.
-#[cfg(target_os = "linux")]
-const SMALL_PAGES: u64 = 1 << 21;
 
 /// Fewer lines are not worth a thread when keys are moved.
 const MOVED_MIN: usize = 1 << 12;
@@ -41,9 +35,8 @@ const MOVED_MAX: usize = 1 << 19;
 /// A slot is empty if it is 0.
 #[derive(Debug)]
 pub(crate) struct VisitedSet {
-    memory: MmapMut,
+    memory: Memory,
     homes: usize,
-    slots_max: usize,
     /// Whether 0 is one of the keys.
     has_zero: AtomicBool,
 }
@@ -52,30 +45,24 @@ impl VisitedSet {
     /// An empty table of `homes` homes that may grow up to `bytes_max` bytes.
     ///
     /// # Errors
-    /// There is not enough address space.
+    /// There is not enough memory or address space.
     pub(crate) fn new(homes: usize, bytes_max: u64) -> io::Result<Self> {
         let bytes_min = (homes + TAIL) * 8;
-        let bytes = usize::try_from(bytes_max).unwrap_or(usize::MAX).max(bytes_min);
-        let (memory, bytes) = reserve(bytes, bytes_min)?;
-        let table = Self { memory, homes, slots_max: bytes / 8, has_zero: AtomicBool::new(false) };
-        table.advise();
+        let bytes_max = usize::try_from(bytes_max).unwrap_or(usize::MAX).max(bytes_min);
+        Self::in_memory(Memory::new(bytes_min, bytes_max)?, homes)
+    }
+
+    fn in_memory(memory: Memory, homes: usize) -> io::Result<Self> {
+        let mut table = Self { memory, homes: 0, has_zero: AtomicBool::new(false) };
+        table.extend_to(homes)?;
         Ok(table)
     }
 
-    fn advise(&self) {
-        // The system may ignore this advice; nothing depends on it.
-        #[cfg(target_os = "linux")]
-        {
-            if self.bytes() >= HUGE_FROM {
-                let _ = self.memory.advise(memmap2::Advice::HugePage);
-            }
-            // Otherwise each small page would take two faults: one when it is read, and one when it is written.
-            let _ = self.memory.advise_range(
-                memmap2::Advice::PopulateWrite,
-                0,
-                self.bytes().min(SMALL_PAGES) as usize,
-            );
-        }
+    /// Adds empty homes, and leaves all keys in their slots. After an error, nothing has changed.
+    fn extend_to(&mut self, homes: usize) -> io::Result<()> {
+        self.memory.extend_to((homes + TAIL) / LINE)?;
+        self.homes = homes;
+        Ok(())
     }
 
     /// The number of homes.
@@ -85,23 +72,29 @@ impl VisitedSet {
 
     /// The number of keys at which the table should grow.
     pub(crate) fn capacity(&self) -> u64 {
-        (self.homes as u64 / 16) * 12
+        capacity_of(self.homes)
     }
 
     /// The size in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        Self::bytes_of(self.homes)
+        bytes_of(self.homes)
     }
 
-    /// The size in bytes of a table with this number of homes.
-    pub(crate) fn bytes_of(homes: usize) -> u64 {
-        ((homes + TAIL) * 8) as u64
+    /// The peak size in bytes while the table grows to this number of homes.
+    pub(crate) fn peak_bytes(&self, homes: usize) -> u64 {
+        bytes_of(homes) + self.memory.copied_bytes()
     }
 
-    /// The next larger number of homes within `bytes` bytes. `None` if the gain is not worth moving all keys.
+    /// The largest number of homes whose peak size is within `bytes` and within the table's own limit.
+    fn homes_max(&self, bytes: u64) -> usize {
+        let room = bytes.min(self.memory.bytes_max() as u64).saturating_sub(self.memory.copied_bytes());
+        (room as usize / 8).saturating_sub(TAIL)
+    }
+
+    /// The next larger number of homes whose peak size is within `bytes`. `None` if the gain is not worth
+    /// moving all keys.
     pub(crate) fn homes_within(&self, bytes: u64) -> Option<usize> {
-        let slots = usize::try_from(bytes / 8).unwrap_or(usize::MAX).min(self.slots_max);
-        let next = self.next_homes().unwrap_or(usize::MAX).min(slots.saturating_sub(TAIL));
+        let next = next_homes(self.homes).min(self.homes_max(bytes));
         (next >= self.homes + self.homes / 8).then_some(next)
     }
 
@@ -110,15 +103,16 @@ impl VisitedSet {
         usize::try_from(keys.saturating_add(keys / 2)).unwrap_or(usize::MAX).max(self.homes + self.homes / 4)
     }
 
-    /// The next larger number of homes. A small table grows in large steps, because each moves all keys, and a
-    /// large one in small steps to save memory. `None` if the reserved address space is too small.
-    pub(crate) fn next_homes(&self) -> Option<usize> {
-        let homes = match self.bytes() >> 20 {
-            0..2 => self.homes * 4,
-            2..96 => self.homes * 2,
-            96.. => self.homes + self.homes / 2,
-        };
-        (homes + TAIL <= self.slots_max).then_some(homes)
+    /// The number of homes that [`Self::reserve`] chooses. `None` if the table's limit is too small.
+    pub(crate) fn homes_to_reserve(&self, keys: u64) -> Option<usize> {
+        let mut homes = self.homes;
+        while capacity_of(homes) <= keys {
+            homes = next_homes(homes);
+            if homes > self.homes_max(u64::MAX) {
+                return None;
+            }
+        }
+        Some(homes)
     }
 
     /// Writes all keys. `keys` is their number.
@@ -132,13 +126,10 @@ impl VisitedSet {
         Ok(())
     }
 
-    /// Makes room for keys in an empty table, which moves none. `None` if there is not enough address space.
+    /// Makes room for keys in an empty table, which moves none. `None` if there is not enough memory.
     pub(crate) fn reserve(&mut self, keys: u64) -> Option<()> {
-        while self.capacity() <= keys {
-            self.homes = self.next_homes()?;
-        }
-        self.advise();
-        Some(())
+        let homes = self.homes_to_reserve(keys)?;
+        self.extend_to(homes).ok()
     }
 
     /// Reads `keys` keys into an empty table.
@@ -152,21 +143,14 @@ impl VisitedSet {
         Ok(())
     }
 
-    fn words(&self) -> &[AtomicU64] {
-        let words = self.homes + TAIL;
-        debug_assert!(words * 8 <= self.memory.len());
-        // SAFETY: the mapping is page-aligned, zero-filled, at least this long and lives as long as `self`; an
-        // `AtomicU64` has the layout of a `u64`, of which every bit pattern is valid; and all access is atomic.
-        unsafe { std::slice::from_raw_parts(self.memory.as_ptr().cast::<AtomicU64>(), words) }
-    }
-
     /// The slots, for many operations in a row.
     #[inline]
     pub(crate) fn slots(&self) -> Slots<'_> {
-        let words = self.words();
-        // SAFETY: the words begin at a page, and a line is nothing but so many of them.
-        let lines = unsafe { std::slice::from_raw_parts(words.as_ptr().cast::<Line>(), words.len() / LINE) };
-        Slots { table: self, lines, words: &words[..lines.len() * LINE], homes: self.homes }
+        let lines = self.memory.lines((self.homes + TAIL) / LINE);
+        // SAFETY: a line is nothing but so many words.
+        let words =
+            unsafe { std::slice::from_raw_parts(lines.as_ptr().cast::<AtomicU64>(), lines.len() * LINE) };
+        Slots { table: self, lines, words, homes: self.homes }
     }
 
     /// Adds a key.
@@ -177,7 +161,7 @@ impl VisitedSet {
 
     /// All keys, in no particular order.
     pub(crate) fn keys(&self) -> impl Iterator<Item = u64> {
-        let slots = self.words().iter().map(|slot| slot.load(Ordering::Relaxed));
+        let slots = self.slots().words.iter().map(|slot| slot.load(Ordering::Relaxed));
         slots.filter(|key| *key != 0).chain(self.has_zero.load(Ordering::Relaxed).then_some(0))
     }
 
@@ -227,16 +211,18 @@ impl VisitedSet {
     ///
     /// # Errors
     /// Those of `poll`, which is called between portions. The table must not be used any more then.
-    pub(crate) fn grow<E>(
+    /// [`StopReason::Memory`] if the system refuses the memory, which leaves the table as it was.
+    pub(crate) fn grow(
         &mut self,
         homes: usize,
         crew: &mut Crew,
-        poll: &mut dyn FnMut() -> Result<(), E>,
-    ) -> Result<(), E> {
-        assert!(homes >= self.homes && homes + TAIL <= self.slots_max, "there is room to grow");
+        poll: &mut dyn FnMut() -> Result<(), StopReason>,
+    ) -> Result<(), StopReason> {
+        assert!(homes >= self.homes, "a table does not shrink");
         let mut end = self.slots().lines.len();
-        let before = std::mem::replace(&mut self.homes, homes);
-        self.advise();
+        let before = self.homes;
+        self.extend_to(homes).map_err(|_| StopReason::Memory)?;
+
         let (slots, mut waiting) = (self.slots(), Vec::new());
         let scaled =
             |line: usize, by: usize, over: usize| (line as u128 * by as u128 / over as u128) as usize;
@@ -260,13 +246,22 @@ impl VisitedSet {
     }
 }
 
-/// Reserves as much address space as possible, between two sizes in bytes.
-fn reserve(mut max: usize, bytes_min: usize) -> io::Result<(MmapMut, usize)> {
-    loop {
-        match MmapOptions::new().len(max).no_reserve_swap().map_anon() {
-            Ok(memory) => return Ok((memory, max)),
-            Err(error) if max == bytes_min => return Err(error),
-            Err(_) => max = (max / 2).max(bytes_min),
-        }
+/// The size in bytes of a table with this number of homes.
+fn bytes_of(homes: usize) -> u64 {
+    (homes + TAIL) as u64 * 8
+}
+
+/// The number of keys at which a table with this number of homes should grow.
+fn capacity_of(homes: usize) -> u64 {
+    (homes as u64 / 16) * 12
+}
+
+/// The next larger number of homes. A small table grows in large steps, because each moves all keys, and a
+/// large one in small steps to save memory.
+fn next_homes(homes: usize) -> usize {
+    match bytes_of(homes) >> 20 {
+        0..2 => homes * 4,
+        2..96 => homes * 2,
+        96.. => homes + homes / 2,
     }
 }

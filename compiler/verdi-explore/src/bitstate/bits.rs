@@ -1,11 +1,31 @@
 use crate::hash::splitmix64;
-use memmap2::{MmapMut, MmapOptions};
 use std::io;
+
+#[cfg(not(target_family = "wasm"))]
+type Bytes = memmap2::MmapMut;
+#[cfg(target_family = "wasm")]
+type Bytes = Vec<u8>;
+
+/// Pages without set bits take no memory.
+#[cfg(not(target_family = "wasm"))]
+fn zeroed(len: usize) -> io::Result<Bytes> {
+    memmap2::MmapOptions::new().len(len).no_reserve_swap().map_anon()
+}
+
+/// WebAssembly has no mappings, so the whole array is allocated. It is a small part of the memory limit, and
+/// it could not grow later, because it does not keep the hashes.
+#[cfg(target_family = "wasm")]
+fn zeroed(len: usize) -> io::Result<Bytes> {
+    let mut bytes = Vec::new();
+    bytes.try_reserve_exact(len)?;
+    bytes.resize(len, 0);
+    Ok(bytes)
+}
 
 /// A set of hashes as an array of bits (a Bloom filter). It may report a hash as present that is not, but
 /// never the other way round.
 pub(super) struct BitTable {
-    bytes: MmapMut,
+    bytes: Bytes,
     /// Shifts a 64-bit number to a position in the array.
     shift: u32,
     set: u64,
@@ -15,12 +35,12 @@ impl BitTable {
     /// The number of bits that each hash sets.
     pub(super) const EACH: u32 = 3;
 
-    /// An empty set of `bits` bits: a power of two, at least 8. Pages without set bits take no memory.
+    /// An empty set of `bits` bits: a power of two, at least 8.
     ///
     /// # Errors
-    /// There is not enough address space.
+    /// There is not enough memory or address space.
     pub(super) fn new(bits: u64) -> io::Result<Self> {
-        let bytes = MmapOptions::new().len((bits / 8) as usize).no_reserve_swap().map_anon()?;
+        let bytes = zeroed(usize::try_from(bits / 8).unwrap_or(usize::MAX))?;
         Ok(Self { bytes, shift: u64::BITS - bits.ilog2(), set: 0 })
     }
 

@@ -5,22 +5,79 @@ fn fill(table: &mut VisitedSet, numbers: impl Iterator<Item = u32>) -> usize {
     numbers.filter(|n| table.insert(mix(u64::from(*n))) == Inserted::New).count()
 }
 
+/// A table as on Windows and in the browser.
+fn on_heap(homes: usize, bytes_max: usize) -> VisitedSet {
+    VisitedSet::in_memory(Memory::Heap { lines: Vec::new(), bytes_max }, homes).unwrap()
+}
+
+fn grow(table: &mut VisitedSet, homes: usize) -> Result<(), StopReason> {
+    table.grow(homes, &mut Crew::new(3), &mut || Ok(()))
+}
+
 #[test]
 fn growing_in_place_loses_nothing() {
-    let mut table = VisitedSet::new(1 << 10, 64 << 20).unwrap();
+    assert_growing_loses_nothing(VisitedSet::new(1 << 10, 64 << 20).unwrap());
+}
+
+#[test]
+fn growing_on_the_heap_loses_nothing() {
+    assert_growing_loses_nothing(on_heap(1 << 10, 64 << 20));
+}
+
+fn assert_growing_loses_nothing(mut table: VisitedSet) {
     let mut known = 0;
     for round in 0..6 {
         let more = table.capacity() as u32;
         assert_eq!(fill(&mut table, 0..more), more as usize - known, "round {round}");
         assert_eq!(fill(&mut table, 0..more), 0, "round {round}");
         known = more as usize;
-        let homes = table.next_homes().unwrap();
-        table.grow(homes, &mut Crew::new(3), &mut || Ok::<_, ()>(())).unwrap();
+        let homes = table.homes_within(u64::MAX).unwrap();
+        grow(&mut table, homes).unwrap();
         assert_eq!(table.keys().count(), known);
     }
     let mut found: Vec<u32> = table.keys().map(|key| unmix(key) as u32).collect();
     found.sort_unstable();
     assert!(found.into_iter().eq(0..known as u32));
+}
+
+#[test]
+fn both_copies_of_a_table_on_the_heap_fit_into_the_limit() {
+    const LIMIT: u64 = 1_000_000;
+    for (own_limit, room) in [(LIMIT as usize, u64::MAX), (usize::MAX, LIMIT)] {
+        let mut table = on_heap(1 << 10, own_limit);
+        assert_eq!(fill(&mut table, 0..500), 500);
+
+        while let Some(homes) = table.homes_within(room) {
+            let before = table.bytes();
+            let peak = table.peak_bytes(homes);
+            grow(&mut table, homes).unwrap();
+            assert_eq!(before + table.bytes(), peak);
+            assert!(peak <= LIMIT, "{peak}");
+        }
+
+        assert!(table.bytes() > LIMIT / 2, "{}", table.bytes());
+        assert_eq!(fill(&mut table, 0..500), 0);
+    }
+}
+
+#[test]
+fn a_table_that_gets_no_memory_keeps_its_keys() {
+    let mut table = on_heap(1 << 10, usize::MAX);
+    assert_eq!(fill(&mut table, 0..500), 500);
+
+    // No allocation can have more than half of the address space.
+    assert_eq!(grow(&mut table, usize::MAX / 10), Err(StopReason::Memory));
+    assert_eq!(table.homes(), 1 << 10);
+    assert_eq!(fill(&mut table, 0..600), 100);
+}
+
+#[test]
+fn room_is_reserved_only_within_the_limit() {
+    for mut table in [VisitedSet::new(1 << 10, 1 << 20).unwrap(), on_heap(1 << 10, 1 << 20)] {
+        assert_eq!(table.reserve(1 << 32), None);
+        assert_eq!(table.reserve(20_000), Some(()));
+        assert_eq!(fill(&mut table, 0..20_000), 20_000);
+    }
 }
 
 #[test]
