@@ -232,7 +232,7 @@ impl<'a> Binding<'a> {
             }
             Term::Get(collection, key) | Term::GetOrZero(collection, key) => match self.whole(collection)? {
                 Value::Map(all) => self.position(key, all.iter().map(|it| &it.0))?.map(|at| &all[at].1),
-                list => list.as_list().get(self.int(key)? as usize),
+                list => usize::try_from(self.int(key)?).ok().and_then(|at| list.as_list().get(at)),
             },
             Term::Last(list) => self.whole(list)?.as_list().last(),
             _ => None,

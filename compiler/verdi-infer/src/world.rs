@@ -78,10 +78,12 @@ impl Reader<'_> {
         match &shape.form {
             Form::Bool | Form::Int | Form::Thread | Form::Other => value.clone(),
             Form::Time | Form::Duration => Value::Int(value.as_int().saturating_mul(self.shapes.unit_us)),
-            Form::Text => match self.shapes.texts.get(value.as_int() as usize) {
-                Some(text) => Value::text(text),
-                None => Value::text(&format!("\0{}", value.as_int())),
-            },
+            Form::Text => {
+                match self.shapes.texts.get(usize::try_from(value.as_int()).unwrap_or(usize::MAX)) {
+                    Some(text) => Value::text(text),
+                    None => Value::text(&format!("\0{}", value.as_int())),
+                }
+            }
             Form::Caller => Value::Caller(value.as_int() as u32),
             Form::Node(_) => self.node(value),
             Form::Data(constructors) => self.data(value, constructors),

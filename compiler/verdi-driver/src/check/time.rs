@@ -39,7 +39,7 @@ pub(super) fn shifting(program: &Program) -> impl Iterator<Item = Program> {
 pub(super) fn longest_site_memory(program: &Program) -> Option<usize> {
     let clocks = program.clocks.as_ref()?;
     let longest = clocks.memory.as_ref()?.longer.iter().map(|(_, us)| *us).max()?;
-    usize::try_from(longest / clocks.step).ok()
+    Some(usize::try_from(longest / clocks.step).unwrap_or(usize::MAX))
 }
 
 /// The number of ticks that `bound tick` allows.

@@ -75,7 +75,8 @@ pub(super) fn choice_of(machine: &Machine, world: &World, number: usize) -> Opti
 }
 
 fn offsets_per_clock(machine: &Machine) -> usize {
-    machine.program().clocks.as_ref().map_or(1, |clocks| (clocks.skew / clocks.step) as usize + 1)
+    let ticks = machine.program().clocks.as_ref().map_or(0, |clocks| clocks.skew / clocks.step);
+    usize::try_from(ticks).unwrap_or(usize::MAX).saturating_add(1)
 }
 
 fn encode_start(machine: &Machine, world: &World, start: &Choice) -> Option<usize> {
@@ -86,7 +87,7 @@ fn encode_start(machine: &Machine, world: &World, start: &Choice) -> Option<usiz
         let position = digits.borrow().len();
         let (_, value) = start.chosen(machine.program()).nth(position)?;
         let digit = match position < machine.offset_count() {
-            true => ((Micros::of(value).us / tick_us) as usize, offsets_per_clock(machine)),
+            true => (usize::try_from(Micros::of(value).us / tick_us).ok()?, offsets_per_clock(machine)),
             false => (among.iter().position(|it| it == value)?, among.len()),
         };
         digits.borrow_mut().push(digit);

@@ -12,7 +12,8 @@ impl Stack {
     pub(super) fn new(shape: &Shape, bytes: u64) -> Self {
         // The vector may reserve twice the memory that it uses.
         let (nodes, counters) = (shape.kinds.len(), shape.counters.len());
-        Self { words: Vec::new(), words_max: (bytes / 8).max(1024) as usize, nodes, counters }
+        let words_max = usize::try_from(bytes / 8).unwrap_or(usize::MAX).max(1024);
+        Self { words: Vec::new(), words_max, nodes, counters }
     }
 
     /// Pushes a world; `false` if there is no room.

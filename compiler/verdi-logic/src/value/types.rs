@@ -49,11 +49,13 @@ impl Type {
     pub(crate) fn size(&self) -> usize {
         match self {
             Self::Atom(_) => 1,
-            Self::List(element) => 1 + element.size(),
-            Self::Table(key, value) => key.shapes().saturating_mul(key.size() + value.size()),
-            Self::Data(constructors) => {
-                constructors.len() + constructors.values().flatten().map(Self::size).sum::<usize>()
-            }
+            Self::List(element) => element.size().saturating_add(1),
+            Self::Table(key, value) => key.shapes().saturating_mul(key.size().saturating_add(value.size())),
+            Self::Data(constructors) => constructors
+                .values()
+                .flatten()
+                .map(Self::size)
+                .fold(constructors.len(), usize::saturating_add),
         }
     }
 

@@ -123,7 +123,7 @@ impl Share {
             *known
         };
         let sum = self.anchors.iter().map(hash).fold(0, u64::wrapping_add);
-        ((splitmix64(sum) >> 32) as usize * self.explained.len()) >> 32
+        (((splitmix64(sum) >> 32) * self.explained.len() as u64) >> 32) as usize
     }
 
     /// Messages with the worlds that workers found for other processes.

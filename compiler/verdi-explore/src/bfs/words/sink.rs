@@ -232,8 +232,8 @@ impl ExpansionContext<'_> {
             Some(group) if self.shared.workers > 1 && sink.local.parents.is_none() => {
                 for successor in new {
                     let spread = mix(u64::from(group.reader.get(successor.word))) >> 32;
-                    let chunk =
-                        sink.open_chunk(self.shared, (spread as usize * self.shared.workers) >> 32, 0);
+                    let worker = (spread * self.shared.workers as u64) >> 32;
+                    let chunk = sink.open_chunk(self.shared, worker as usize, 0);
                     prefetch_to_write(chunk.worlds.as_ptr_range().end.wrapping_add(64));
                     prefetch_to_write(chunk.asleep.as_ptr_range().end.wrapping_add(64));
                     chunk.worlds.push(successor.word);
