@@ -1,29 +1,45 @@
 //! The questions of the page, and their answers.
 
-use crate::jobs::{Jobs, Kind};
+use crate::jobs::{self, Jobs, Kind};
 use crate::program::{Program, variant_from};
 use anyhow::{Context, bail};
 use serde_json::{Value as Json, json};
 use std::path::PathBuf;
+use std::sync::Arc;
+use verdi_driver::fs::FileSystem;
 use verdi_driver::session::Overrides;
-use verdi_driver::walk::{Opening, growth};
+use verdi_driver::walk::{ImpossibleStep, Opening, growth};
 
-/// What all requests share.
-pub(crate) struct Api {
+/// Answers the page's questions about a program.
+pub struct Api {
     program: Program,
     jobs: Jobs,
 }
 
 impl Api {
-    pub(crate) fn new(files: Vec<PathBuf>, overrides: Overrides) -> Self {
-        Self { program: Program::new(files, overrides), jobs: Jobs::default() }
+    /// The program is read from `fs` when the first question is asked.
+    pub fn new(
+        fs: impl FileSystem + Send + Sync + 'static,
+        files: Vec<PathBuf>,
+        overrides: Overrides,
+    ) -> Self {
+        Self { program: Program::new(Box::new(fs), files, overrides), jobs: Jobs::default() }
+    }
+
+    /// Runs a job on the calling thread and returns its result. The question `start` needs another thread.
+    ///
+    /// # Errors
+    /// There is no such job or check, or the check cannot run.
+    pub fn run_job(&self, kind: &str, check: usize, on_progress: &dyn Fn(Json)) -> anyhow::Result<Json> {
+        let version = self.program.version();
+        jobs::run(&version.session, Kind::named(kind)?, &version.title(check)?, Arc::default(), on_progress)
     }
 
     /// The answer to a question; `None` if there is no such question.
     ///
     /// # Errors
     /// The question cannot be answered.
-    pub(crate) fn answer(&self, name: &str, question: &str) -> anyhow::Result<Option<Json>> {
+    pub fn answer(&self, name: &str, question: &str) -> anyhow::Result<Option<Json>> {
         let question: Json = serde_json::from_str(question).context("the request is not JSON")?;
         let check = || question["check"].as_u64().context("`check` must be a number").map(|at| at as usize);
         let path = || -> anyhow::Result<Vec<usize>> {
@@ -70,4 +86,11 @@ impl Api {
             _ => return Ok(None),
         }))
     }
+}
+
+/// Why a question cannot be answered: the `message` for people, and for a path with an impossible step, the
+/// number of `possible_steps` before it.
+pub fn error_json(reason: &anyhow::Error) -> Json {
+    let possible_steps = reason.downcast_ref::<ImpossibleStep>().map(|step| step.position);
+    json!({ "message": format!("{reason:#}"), "possible_steps": possible_steps })
 }

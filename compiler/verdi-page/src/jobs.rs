@@ -62,11 +62,9 @@ impl Jobs {
         let (session, state, stop) =
             (Arc::clone(&version.session), Arc::clone(&job.state), Arc::clone(&job.stop));
         let work = move || {
-            let mut follower = Follower { about: &about, state: &state, stop: &stop, notes: Vec::new() };
-            let result = on_large_stack(|| run(&session, kind, &title, &mut follower));
-            let notes = follower.notes;
-            match result {
-                Some(Ok(result)) => set(&state, &about, "result", json!({ "found": result, "notes": notes })),
+            let on_progress = |progress| set(&state, &about, "progress", progress);
+            match on_large_stack(|| run(&session, kind, &title, stop, &on_progress)) {
+                Some(Ok(result)) => set(&state, &about, "result", result),
                 Some(Err(error)) => set(&state, &about, "error", format!("{error:#}").into()),
                 None => set(&state, &about, "error", BUG.into()),
             }
@@ -94,7 +92,28 @@ fn set(state: &Mutex<Json>, about: &Json, field: &str, value: Json) {
     *state.lock().unwrap_or_else(PoisonError::into_inner) = new;
 }
 
-fn run(session: &Arc<Session>, kind: Kind, title: &str, reporter: &mut Follower<'_>) -> anyhow::Result<Json> {
+/// Runs a job for the check with this title. The result has what was `found`, and `notes`.
+pub(crate) fn run(
+    session: &Arc<Session>,
+    kind: Kind,
+    title: &str,
+    stop: Arc<AtomicBool>,
+    on_progress: &dyn Fn(Json),
+) -> anyhow::Result<Json> {
+    if session.has_errors() {
+        bail!("the program has errors");
+    }
+    let mut follower = Follower { on_progress, stop, notes: Vec::new() };
+    let found = find(session, kind, title, &mut follower)?;
+    Ok(json!({ "found": found, "notes": follower.notes }))
+}
+
+fn find(
+    session: &Arc<Session>,
+    kind: Kind,
+    title: &str,
+    reporter: &mut Follower<'_>,
+) -> anyhow::Result<Json> {
     let options = CheckOptions {
         check: Some(title.to_owned()),
         tests: false,
@@ -139,27 +158,30 @@ fn ladder_with_runs(session: &Arc<Session>, ladder: &Ladder) -> Json {
     json
 }
 
+/// How far a search has come, as the page shows it.
+pub fn progress_json(stats: &Stats) -> Json {
+    let elapsed = stats.elapsed.as_secs_f64();
+    json!({
+        "worlds": count_json(stats.distinct),
+        "steps": count_json(stats.transitions),
+        "queue": stats.queue,
+        "depth": stats.levels.saturating_sub(1),
+        "bytes": stats.bytes,
+        "seconds": elapsed,
+        "rate": if elapsed > 0.0 { (stats.distinct as f64 / elapsed) as u64 } else { 0 },
+    })
+}
+
 /// Publishes the progress of a job.
 struct Follower<'a> {
-    about: &'a Json,
-    state: &'a Mutex<Json>,
-    stop: &'a Arc<AtomicBool>,
+    on_progress: &'a dyn Fn(Json),
+    stop: Arc<AtomicBool>,
     notes: Vec<String>,
 }
 
 impl Reporter for Follower<'_> {
     fn progress(&mut self, _: &str, stats: &Stats) {
-        let elapsed = stats.elapsed.as_secs_f64();
-        let progress = json!({
-            "worlds": count_json(stats.distinct),
-            "steps": count_json(stats.transitions),
-            "queue": stats.queue,
-            "depth": stats.levels.saturating_sub(1),
-            "bytes": stats.bytes,
-            "seconds": elapsed,
-            "rate": if elapsed > 0.0 { (stats.distinct as f64 / elapsed) as u64 } else { 0 },
-        });
-        set(self.state, self.about, "progress", progress);
+        (self.on_progress)(progress_json(stats));
     }
 
     fn advise(&mut self, text: &str) {
@@ -171,6 +193,6 @@ impl Reporter for Follower<'_> {
     }
 
     fn interrupt(&self) -> Arc<AtomicBool> {
-        Arc::clone(self.stop)
+        Arc::clone(&self.stop)
     }
 }

@@ -6,16 +6,25 @@
 //! The server keeps nothing about its clients: a request names a check and a path through its worlds. It reads the
 //! program again when its files change. It listens on the loopback interface only, and refuses the requests of pages
 //! from other origins (`guard`).
+//!
+//! The playground has no server: it calls [`Api`] in the browser.
 
 mod api;
+#[cfg(not(target_family = "wasm"))]
 mod guard;
 mod jobs;
 mod program;
+#[cfg(not(target_family = "wasm"))]
 mod routes;
 mod saved;
+#[cfg(not(target_family = "wasm"))]
 mod server;
 
+pub use api::{Api, error_json};
+pub use jobs::progress_json;
+pub use program::run_json;
 pub use saved::saved_run;
+#[cfg(not(target_family = "wasm"))]
 pub use server::{PORT, Page};
 
 const HTML: &str = include_str!("../web/src/index.html");

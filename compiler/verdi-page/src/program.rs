@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 use verdi_diagnostics::render::human;
 use verdi_driver::Session;
-use verdi_driver::fs::Disk;
+use verdi_driver::fs::FileSystem;
 use verdi_driver::session::Overrides;
 use verdi_driver::session::stamps::Stamps;
 use verdi_driver::walk::{Opening, Variant, Walkable, opening};
@@ -26,14 +26,19 @@ pub(crate) struct Version {
 
 /// The files of the page, and their last version.
 pub(crate) struct Program {
+    fs: Box<dyn FileSystem + Send + Sync>,
     files: Vec<PathBuf>,
     overrides: Overrides,
     version: Mutex<Option<Arc<Version>>>,
 }
 
 impl Program {
-    pub(crate) fn new(files: Vec<PathBuf>, overrides: Overrides) -> Self {
-        Self { files, overrides, version: Mutex::new(None) }
+    pub(crate) fn new(
+        fs: Box<dyn FileSystem + Send + Sync>,
+        files: Vec<PathBuf>,
+        overrides: Overrides,
+    ) -> Self {
+        Self { fs, files, overrides, version: Mutex::new(None) }
     }
 
     /// The program as its files are now.
@@ -42,7 +47,7 @@ impl Program {
         if let Some(version) = known.as_ref().filter(|version| version.stamps.now() == version.stamps) {
             return Arc::clone(version);
         }
-        let session = Session::load_for(&Disk, &self.files, &self.overrides);
+        let session = Session::load_for(&*self.fs, &self.files, &self.overrides);
         let version = Arc::new(Version {
             number: known.as_ref().map_or(1, |known| known.number + 1),
             stamps: Stamps::new(&session, &self.files),
@@ -136,7 +141,7 @@ pub(crate) fn variant_from(question: &Json) -> anyhow::Result<Variant> {
 }
 
 /// A run in the form in which questions name it.
-pub(crate) fn run_json(Variant { check, under, bounds, .. }: &Variant, path: &[usize]) -> Json {
+pub fn run_json(Variant { check, under, bounds, .. }: &Variant, path: &[usize]) -> Json {
     let bounds: Vec<String> = bounds.iter().map(ToString::to_string).collect();
     json!({ "check": check, "under": under, "bounds": bounds, "path": path })
 }

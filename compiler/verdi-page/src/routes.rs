@@ -1,16 +1,14 @@
 //! The response to each request.
 
-use crate::api::Api;
+use crate::api::{Api, error_json};
 use crate::{BUG, HTML, SCRIPT, STYLE, guard};
 use http_body_util::{BodyExt, Full, Limited};
 use hyper::body::{Bytes, Incoming};
 use hyper::header::{self, HeaderValue};
 use hyper::{Method, Request, Response, StatusCode};
-use serde_json::json;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use verdi_driver::internal::on_large_stack;
-use verdi_driver::walk::ImpossibleStep;
 
 /// The most bytes of a request.
 const BODY_MAX: usize = 4 << 20;
@@ -77,13 +75,8 @@ fn error(status: StatusCode, reason: impl Into<Bytes>) -> Reply {
     response
 }
 
-/// Why a question cannot be answered: the `message` for people, and for a path with an impossible step, the
-/// number of `possible_steps` before it.
 fn json_error(reason: &anyhow::Error) -> Reply {
-    let message = format!("{reason:#}");
-    let possible_steps = reason.downcast_ref::<ImpossibleStep>().map(|step| step.position);
-    let content = json!({ "message": message, "possible_steps": possible_steps });
-    let mut response = reply(JSON, content.to_string());
+    let mut response = reply(JSON, error_json(reason).to_string());
     *response.status_mut() = StatusCode::BAD_REQUEST;
     response
 }

@@ -13,6 +13,7 @@ use std::sync::Arc;
 use std::thread::JoinHandle;
 use std::time::Duration;
 use tokio::sync::oneshot;
+use verdi_driver::fs::Disk;
 use verdi_driver::session::Overrides;
 
 /// The port that is tried first, so that addresses stay the same.
@@ -50,7 +51,7 @@ impl Page {
             let _entered = runtime.enter();
             tokio::net::TcpListener::from_std(listener)?
         };
-        runtime.spawn(accept(listener, address, Arc::new(Api::new(files, overrides))));
+        runtime.spawn(accept(listener, address, Arc::new(Api::new(Disk, files, overrides))));
         let (stop, stopped) = oneshot::channel();
         let serve = move || {
             let _ = runtime.block_on(stopped);

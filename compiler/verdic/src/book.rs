@@ -16,15 +16,5 @@ pub(crate) fn plain(page: &str) -> String {
         Some((opening, _)) if line.starts_with(FENCE) => opening,
         _ => line,
     });
-    text_of(lines)
-}
-
-/// The contents of the first code block of a page.
-pub(crate) fn first_block(page: &str) -> String {
-    let is_no_fence = |line: &&str| !line.starts_with(FENCE);
-    text_of(page.lines().skip_while(is_no_fence).skip(1).take_while(is_no_fence))
-}
-
-fn text_of<'a>(lines: impl Iterator<Item = &'a str>) -> String {
     lines.flat_map(|line| [line, "\n"]).collect()
 }

@@ -1,8 +1,8 @@
 //! `verdic new`.
 
 mod examples;
+mod templates;
 
-use crate::book;
 use crate::console::Console;
 use anyhow::{Context, bail};
 use clap::builder::{PossibleValue, PossibleValuesParser};
@@ -11,51 +11,9 @@ use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::io::{ErrorKind, Write};
 use std::path::{Path, PathBuf};
+use templates::TEMPLATES;
 use verdi_driver::options::quote;
 use verdi_driver::report::Exit;
-
-/// A model to start from.
-struct Template {
-    name: &'static str,
-    about: &'static str,
-    text: fn() -> String,
-}
-
-/// The model of a recipe of the book.
-macro_rules! recipe {
-    ($name:literal, $about:literal) => {
-        Template { name: $name, about: $about, text: || book::first_block(book::page!("recipes/", $name)) }
-    };
-}
-
-const TEMPLATES: [Template; 14] = [
-    Template {
-        name: "counter",
-        about: "a lost update",
-        text: || include_str!("new/counter.verdi").to_owned(),
-    },
-    Template {
-        name: "lock",
-        about: "the lock server of the tutorial",
-        text: || book::first_block(book::page!("tutorial")),
-    },
-    Template {
-        name: "transformer",
-        about: "a system that a faulty network breaks and a transformer repairs",
-        text: || include_str!("new/transformer.verdi").to_owned(),
-    },
-    recipe!("retries", "a request that is sent twice"),
-    recipe!("database", "transactions and their isolation"),
-    recipe!("queue", "workers that take jobs, and may crash"),
-    recipe!("log", "a consumer group that reads a Kafka topic"),
-    recipe!("cache", "a cache in front of a database"),
-    recipe!("saga", "steps across services, with compensation"),
-    recipe!("lease", "a lease, and clocks that disagree"),
-    recipe!("membership", "a cluster whose members change"),
-    recipe!("disk", "writes that a crash loses"),
-    recipe!("threads", "threads in one process"),
-    recipe!("byzantine", "a node that lies"),
-];
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct NewArgs {
