@@ -138,8 +138,9 @@ impl Graph {
     #[inline(always)]
     pub(super) fn push_edge(&mut self, edge: Edge) -> usize {
         let at = self.edges.len();
-        if at == self.edges.capacity() {
-            // Edges are copied less often. Memory that is only reserved costs nothing, so it does not matter if there is not so much.
+        if cfg!(unix) && at == self.edges.capacity() {
+            // Edges are copied less often. On Unix, memory that is only reserved costs nothing, so it does
+            // not matter if there is not so much.
             let _ = self.edges.try_reserve(31 * at);
         }
         self.edges.push(edge);
