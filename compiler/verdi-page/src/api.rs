@@ -1,7 +1,7 @@
 //! The questions of the page, and their answers.
 
 use crate::jobs::{self, Jobs, Kind};
-use crate::program::{Program, variant_from};
+use crate::program::{Program, index_from, variant_from};
 use anyhow::{Context, bail};
 use serde_json::{Value as Json, json};
 use std::path::PathBuf;
@@ -41,10 +41,10 @@ impl Api {
     /// The question cannot be answered.
     pub fn answer(&self, name: &str, question: &str) -> anyhow::Result<Option<Json>> {
         let question: Json = serde_json::from_str(question).context("the request is not JSON")?;
-        let check = || question["check"].as_u64().context("`check` must be a number").map(|at| at as usize);
+        let check = || index_from(&question["check"]).context("`check` must be a number");
         let path = || -> anyhow::Result<Vec<usize>> {
             let path = question["path"].as_array().context("`path` must be a list of numbers")?;
-            let steps = path.iter().map(|step| step.as_u64().map(|step| step as usize));
+            let steps = path.iter().map(index_from);
             steps.collect::<Option<_>>().context("`path` must be a list of numbers")
         };
         let version = self.program.version();

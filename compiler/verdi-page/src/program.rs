@@ -130,9 +130,14 @@ pub(crate) fn walkable(session: &Arc<Session>, variant: &Variant) -> anyhow::Res
     }
 }
 
+/// Reads the position of a check or a step. In a browser, `usize` has only 32 bits.
+pub(crate) fn index_from(number: &Json) -> Option<usize> {
+    number.as_u64()?.try_into().ok()
+}
+
 /// Reads the fields `check`, `under` and `bounds` of a question. The last two are optional.
 pub(crate) fn variant_from(question: &Json) -> anyhow::Result<Variant> {
-    let check = question["check"].as_u64().context("`check` must be a number")? as usize;
+    let check = index_from(&question["check"]).context("`check` must be a number")?;
     let bounds = question["bounds"].as_array().into_iter().flatten().map(|bound| {
         bound.as_str().context("`bounds` must be a list of strings")?.parse().map_err(anyhow::Error::msg)
     });

@@ -9,7 +9,7 @@ use verdi_diagnostics::render::{Style, human, wrap};
 use verdi_diagnostics::{Diagnostic, Files};
 use verdi_driver::commands::check_all;
 use verdi_driver::options::CheckOptions;
-use verdi_driver::render::{check_text, report_json, summary_line, table_text, test_text};
+use verdi_driver::render::{check_text, report_json, summary_line, table_text, test_text, verdict_text};
 use verdi_driver::report::{CheckReport, Exit, Row, TestOutcome, TestReport};
 use verdi_driver::walk::run_of_row;
 use verdi_driver::{Check, CommandResult, Reporter, Session};
@@ -86,6 +86,7 @@ impl PageReporter<'_> {
             "check": report.name,
             "property": row.property,
             "verdict": row.verdict.name(),
+            "summary": verdict_text(row, report),
             "expected": row.expected,
             "run": run,
         })
@@ -125,7 +126,16 @@ impl Reporter for PageReporter<'_> {
 
     fn tested(&mut self, files: &Files, report: &TestReport) {
         let has_passed = matches!(report.outcome, TestOutcome::Passed);
-        self.send_section("test", &test_text(files, report, STYLE), has_passed, &[]);
+        let verdict = if has_passed { "passed" } else { "failed" };
+        let row = json!({
+            "check": report.name,
+            "property": "test",
+            "verdict": verdict,
+            "summary": verdict,
+            "expected": has_passed,
+            "run": null,
+        });
+        self.send_section("test", &test_text(files, report, STYLE), has_passed, &[row]);
     }
 
     fn warn(&mut self, _: &Files, diagnostic: Diagnostic) {

@@ -1,7 +1,7 @@
 //! The engine of the playground: the compiler, the search and the debugger as a WebAssembly module.
 //!
 //! A request is a JSON object. The engine responds with any number of `update` messages, and then with one
-//! `answer` or `error`. The other side is `engine/protocol.ts` in the playground's TypeScript.
+//! `answer` or `error`. The other side is in `verdi-page/web/src/playground/engine`.
 //!
 //! Every request contains the program's text, so a new instance can replace one that has trapped. Nothing
 //! here starts a thread or can be interrupted: the page stops a job by ending its Web Worker.
