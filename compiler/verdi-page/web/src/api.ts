@@ -329,23 +329,18 @@ export class ImpossibleStep extends Error {
 /** The error that a response reports. It is JSON if the question was read, and text if the request was refused. */
 async function errorOf(response: Response): Promise<Error> {
   if (!response.headers.get('Content-Type')?.startsWith('application/json'))
-    return new Error(printable(await response.text()));
-  const { message, possible_steps } = printable(await response.json()) as {
+    return new Error(await response.text());
+  const { message, possible_steps } = (await response.json()) as {
     message: string;
     possible_steps: number | null;
   };
   return possible_steps === null ? new Error(message) : new ImpossibleStep(message, possible_steps);
 }
 
-/** The questions whose answers are saved as they are, and not shown. */
-const FILES: (keyof Questions)[] = ['chart', 'itf'];
+/** Answers the questions of the page. */
+type Backend = <Q extends keyof Questions>(name: Q, question: Questions[Q][0]) => Promise<Questions[Q][1]>;
 
-/** Asks the server, or the file that the page was saved in. An error has the message that it answered. */
-export async function ask<Q extends keyof Questions>(
-  name: Q,
-  question: Questions[Q][0],
-): Promise<Questions[Q][1]> {
-  if (saved) return answerFromFile(saved, name, question);
+const askServer: Backend = async (name, question) => {
   let response: Response;
   try {
     response = await fetch(`/api/${name}`, {
@@ -357,6 +352,29 @@ export async function ask<Q extends keyof Questions>(
     throw new Error('verdic explore has stopped. Start it again and reload this page.');
   }
   if (!response.ok) throw await errorOf(response);
-  const answer = (await response.json()) as Questions[Q][1];
+  return response.json();
+};
+
+let backend = askServer;
+
+/** Sends all questions to a replacement for the server, such as the playground's workers. */
+export function setBackend(replacement: Backend) {
+  backend = replacement;
+}
+
+/** The questions whose answers are saved as they are, and not shown. */
+const FILES: (keyof Questions)[] = ['chart', 'itf'];
+
+/** Asks the backend, or the file that the page was saved in. An error has the message that it answered. */
+export async function ask<Q extends keyof Questions>(
+  name: Q,
+  question: Questions[Q][0],
+): Promise<Questions[Q][1]> {
+  if (saved) return answerFromFile(saved, name, question);
+  const answer = await backend(name, question).catch((error: Error) => {
+    throw error instanceof ImpossibleStep
+      ? new ImpossibleStep(printable(error.message), error.possibleSteps)
+      : new Error(printable(error.message));
+  });
   return FILES.includes(name) ? answer : printable(answer);
 }

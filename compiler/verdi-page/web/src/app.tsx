@@ -1,5 +1,6 @@
 // The page: connects the address and the server to the views.
 
+import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { type Navigate, useAddress } from './address.ts';
 import { type Coverage, type JobKind, type Model, type Run, type Step, ImpossibleStep, ask } from './api.ts';
@@ -17,7 +18,8 @@ import { useWalk } from './run/walk.ts';
 import { saved } from './saved/file.ts';
 import { Source } from './source/source.tsx';
 
-export function App() {
+/** `masthead` begins the header, and contains the page's heading. */
+export function App({ masthead }: { masthead: ComponentChildren }) {
   const [error, setError] = useState<Error | null>(null);
   const { program, jobs, isBusy, refresh } = useProgram(setError);
   const { address, push, replace } = useAddress();
@@ -25,7 +27,13 @@ export function App() {
   const opening = useOpening(address, program?.version, replace, setError);
   const check = address.check ?? 0;
 
-  if (!program) return error ? <p role="alert">{error.message}</p> : <p>Loading…</p>;
+  if (!program)
+    return (
+      <>
+        <header>{masthead}</header>
+        {error ? <Message text={error.message} /> : <p class="notice">Loading…</p>}
+      </>
+    );
 
   const jobProps = (kind: JobKind): JobProps => ({
     job: jobs[kind]?.check === check ? jobs[kind] : null,
@@ -88,7 +96,7 @@ export function App() {
       : `The program has changed, and step ${lost} is no longer possible. The run now ends before that step.`;
   return (
     <>
-      <Header checks={program.checks} address={address} push={push} />
+      <Header masthead={masthead} checks={program.checks} address={address} push={push} />
       {error ? <Failure error={error} push={push} /> : null}
       {notice ? (
         <p class="notice" role="status">

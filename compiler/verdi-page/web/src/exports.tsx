@@ -2,14 +2,7 @@
 
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { type Property, type Run, ask } from './api.ts';
-
-function download(name: string, text: string, type: string) {
-  const link = document.createElement('a');
-  link.href = URL.createObjectURL(new Blob([text], { type }));
-  link.download = name;
-  link.click();
-  URL.revokeObjectURL(link.href);
-}
+import { download } from './download.ts';
 
 interface ExportsProps {
   run: Run;

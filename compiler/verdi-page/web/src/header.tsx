@@ -1,5 +1,6 @@
 // The choice of a check, and the links to the views.
 
+import type { ComponentChildren } from 'preact';
 import { type Address, type Navigate, TABS, type Tab, format } from './address.ts';
 import type { Check } from './api.ts';
 import { saved } from './saved/file.ts';
@@ -15,7 +16,14 @@ const TITLES: Record<Tab, string> = {
 /** The other views need the server. */
 const SAVED_TABS: readonly Tab[] = ['explore', 'source'];
 
-export function Header({ checks, address, push }: { checks: Check[]; address: Address; push: Navigate }) {
+interface HeaderProps {
+  masthead: ComponentChildren;
+  checks: Check[];
+  address: Address;
+  push: Navigate;
+}
+
+export function Header({ masthead, checks, address, push }: HeaderProps) {
   const check = address.check ?? 0;
   const chosen = checks[check];
   // Searches and proofs are about the check as it is written.
@@ -25,9 +33,7 @@ export function Header({ checks, address, push }: { checks: Check[]; address: Ad
   if (saved?.clocks) overrides.push(`--clocks ${saved.clocks}`);
   return (
     <header>
-      <h1>
-        verdic <span>{saved?.wire ? 'drive' : saved ? 'check' : 'explore'}</span>
-      </h1>
+      {masthead}
       <p class="checks">
         {saved ? (
           <b>{chosen?.title}</b>

@@ -14,8 +14,14 @@ if (saved) {
   document.title = saved.program.checks[saved.run.check]?.title ?? document.title;
 }
 
+const masthead = (
+  <h1>
+    verdic <span>{saved?.wire ? 'drive' : saved ? 'check' : 'explore'}</span>
+  </h1>
+);
+
 const root = document.getElementById('app');
 if (root) {
   root.replaceChildren();
-  render(<App />, root);
+  render(<App masthead={masthead} />, root);
 }

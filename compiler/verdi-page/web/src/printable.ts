@@ -1,7 +1,7 @@
 // Text of the user, in a form that the browser shows and does not obey.
 
 /** The characters that act on the text around them, such as those that change its direction. Tabs and line ends are left alone. */
-const FORMATTING = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;
+export const FORMATTING = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;
 
 /** The `args` of a step are never shown, and go back to the server. */
 const OPAQUE = 'args';

@@ -32,12 +32,16 @@ export function useProgram(fail: (error: Error | null) => void) {
   useEffect(() => {
     if (saved) return;
     let timer = 0;
+    let isMounted = true;
     const poll = async () => {
       if (!document.hidden) await refresh();
-      timer = window.setTimeout(poll, running.current ? 250 : 1000);
+      if (isMounted) timer = window.setTimeout(poll, running.current ? 250 : 1000);
     };
     poll();
-    return () => clearTimeout(timer);
+    return () => {
+      isMounted = false;
+      clearTimeout(timer);
+    };
   }, [refresh]);
   return { program, jobs, isBusy: running.current, refresh };
 }

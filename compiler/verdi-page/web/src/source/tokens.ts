@@ -43,7 +43,11 @@ function kindOf(text: string, before: string, after: string): Token['kind'] {
     : 'plain';
 }
 
+/** Highlighting takes quadratic time in the length of a line, so longer lines stay plain. */
+const LINE_LENGTH_MAX = 1000;
+
 export function tokens(line: string): Token[] {
+  if (line.length > LINE_LENGTH_MAX) return [{ kind: 'plain', text: line }];
   return [...line.matchAll(TOKEN)].map(({ 0: text, index }) => ({
     kind: kindOf(text, line.slice(0, index), line.slice(index + text.length)),
     text,
