@@ -22,7 +22,7 @@ async function serveDist(route) {
 }
 
 /** Writes a program to a file, and calls `visit` with a page of 1280 by 800 pixels and that file. The page must log no errors. */
-async function withPage(browser, program, options, visit) {
+export async function withPage(browser, program, options, visit) {
   const folder = mkdtempSync(join(tmpdir(), 'verdi-'));
   const file = join(folder, 'program.verdi');
   writeFileSync(file, program);

@@ -1,5 +1,6 @@
 // What the browser tests do on the page, and read from it.
 
+import axe from 'axe-core';
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -112,4 +113,20 @@ export async function chartLabels(page, kind) {
   await panel(page, 'Run').locator('.verdict').waitFor();
   const lines = await panel(page, 'Run').locator(`.labels .${kind}`).allInnerTexts();
   return lines.map((line) => line.trim()).join(' ');
+}
+
+/** Checks the current view with axe, and that it is not too wide for a small or a large window. */
+export async function audit(page, name, shots) {
+  await page.evaluate(axe.source);
+  const { violations } = await page.evaluate(() => axe.run());
+  assert.deepEqual(
+    violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html}`)),
+    [],
+    name,
+  );
+  for (const width of [400, 1280]) {
+    await page.setViewportSize({ width, height: 800 });
+    await page.waitForFunction(() => document.documentElement.scrollWidth <= innerWidth);
+    if (shots) await page.screenshot({ path: join(shots, `${name}-${width}.png`), fullPage: true });
+  }
 }

@@ -188,3 +188,47 @@ program "a shop" for Checkout {
   }
 }
 `;
+
+/** The first check ends at once, and the second has 2^40 worlds. */
+export const SWITCHES = `system Switches(n: int) {
+  node Board {
+    input Flip(at: int)
+    state lit: set[int] = set[]
+
+    on input Flip(at) when at < n { lit.insert(at) }
+  }
+
+  invariant fits: Board.lit.len() <= n
+}
+
+check "few" Switches(2) {
+  under async
+  domain Flip.at = [at for at in 0..2]
+  holds fits
+}
+
+check "many" Switches(40) {
+  under async
+  domain Flip.at = [at for at in 0..40]
+  holds fits
+}
+`;
+
+/** Every world has a long list of its own, so the search soon fills the memory. */
+export const HOARD = `system Hoard {
+  node Store {
+    input Add
+    state items: list[int] = [n for n in 0..50000]
+
+    on input Add { items[0] := items[0] + 1 }
+  }
+
+  invariant small: Store.items[0] < 1000000
+}
+
+check "hoards" Hoard {
+  under async
+  bound input <= 1000000
+  holds small
+}
+`;

@@ -3,7 +3,6 @@
 // Usage: npm run walk [-- FOLDER]   with Chromium on the path, or in the variable CHROMIUM, and `verdic` built, or in the variable VERDIC.
 // Screenshots are written to FOLDER.
 
-import axe from 'axe-core';
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, writeFileSync } from 'node:fs';
@@ -14,6 +13,7 @@ import {
   along,
   assertFits,
   assertLegible,
+  audit,
   backAndForth,
   button,
   chartLabels,
@@ -555,22 +555,6 @@ test('large worlds and long runs can be explored', () =>
     await cursor(page, 3, 3);
   }));
 
-/** Checks the current view with axe, and that it is not too wide for a small or a large window. */
-async function audit(page, name) {
-  await page.evaluate(axe.source);
-  const { violations } = await page.evaluate(() => axe.run());
-  assert.deepEqual(
-    violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html}`)),
-    [],
-    name,
-  );
-  for (const width of [400, 1280]) {
-    await page.setViewportSize({ width, height: 800 });
-    await page.waitForFunction(() => document.documentElement.scrollWidth <= innerWidth);
-    if (shots) await page.screenshot({ path: join(shots, `${name}-${width}.png`), fullPage: true });
-  }
-}
-
 test('a run of a real program shows the wire at each step, and ends with both sides', () =>
   saved(
     browser,
@@ -595,7 +579,7 @@ test('a run of a real program shows the wire at each step, and ends with both si
       }
       for (const colorScheme of ['light', 'dark']) {
         await page.emulateMedia({ colorScheme });
-        await audit(page, `drive-${colorScheme}`);
+        await audit(page, `drive-${colorScheme}`, shots);
       }
       for (const part of [difference, panel(page, 'Wire').locator('.body')])
         assert.ok(await part.evaluate((it) => it.scrollWidth <= it.clientWidth));

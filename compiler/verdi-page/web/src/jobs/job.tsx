@@ -3,7 +3,7 @@
 import type { Job, Progress } from '../api.ts';
 import { count, size } from './numbers.ts';
 
-function Live({ progress }: { progress: Progress | null | undefined }) {
+export function Live({ progress }: { progress: Progress | null | undefined }) {
   if (!progress) return <p role="status">Starting…</p>;
   const facts: [string, string][] = [
     ['worlds', count(progress.worlds)],

@@ -1,0 +1,16 @@
+import { render } from 'preact';
+import { setBackend } from '../api.ts';
+import { fetchTemplates, startEngine } from './engine/browser.ts';
+import { Playground } from './playground.tsx';
+
+const engine = startEngine();
+setBackend((name, question) => engine.ask(name, question));
+
+// Without the templates, the page shows a message, and the drafts are still there.
+const templates = await fetchTemplates().catch(() => []);
+
+const root = document.getElementById('app');
+if (root) {
+  root.replaceChildren();
+  render(<Playground engine={engine} templates={templates} />, root);
+}
