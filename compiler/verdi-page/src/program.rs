@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 use verdi_diagnostics::render::human;
 use verdi_driver::Session;
-use verdi_driver::fs::Disk;
+use verdi_driver::fs::FileSystem;
 use verdi_driver::session::Overrides;
 use verdi_driver::session::stamps::Stamps;
 use verdi_driver::walk::{Opening, Variant, Walkable, opening};
@@ -26,14 +26,19 @@ pub(crate) struct Version {
 
 /// The files of the page, and their last version.
 pub(crate) struct Program {
+    fs: Box<dyn FileSystem + Send + Sync>,
     files: Vec<PathBuf>,
     overrides: Overrides,
     version: Mutex<Option<Arc<Version>>>,
 }
 
 impl Program {
-    pub(crate) fn new(files: Vec<PathBuf>, overrides: Overrides) -> Self {
-        Self { files, overrides, version: Mutex::new(None) }
+    pub(crate) fn new(
+        fs: Box<dyn FileSystem + Send + Sync>,
+        files: Vec<PathBuf>,
+        overrides: Overrides,
+    ) -> Self {
+        Self { fs, files, overrides, version: Mutex::new(None) }
     }
 
     /// The program as its files are now.
@@ -42,7 +47,7 @@ impl Program {
         if let Some(version) = known.as_ref().filter(|version| version.stamps.now() == version.stamps) {
             return Arc::clone(version);
         }
-        let session = Session::load_for(&Disk, &self.files, &self.overrides);
+        let session = Session::load_for(&*self.fs, &self.files, &self.overrides);
         let version = Arc::new(Version {
             number: known.as_ref().map_or(1, |known| known.number + 1),
             stamps: Stamps::new(&session, &self.files),
@@ -125,9 +130,14 @@ pub(crate) fn walkable(session: &Arc<Session>, variant: &Variant) -> anyhow::Res
     }
 }
 
+/// Reads the position of a check or a step. In a browser, `usize` has only 32 bits.
+pub(crate) fn index_from(number: &Json) -> Option<usize> {
+    number.as_u64()?.try_into().ok()
+}
+
 /// Reads the fields `check`, `under` and `bounds` of a question. The last two are optional.
 pub(crate) fn variant_from(question: &Json) -> anyhow::Result<Variant> {
-    let check = question["check"].as_u64().context("`check` must be a number")? as usize;
+    let check = index_from(&question["check"]).context("`check` must be a number")?;
     let bounds = question["bounds"].as_array().into_iter().flatten().map(|bound| {
         bound.as_str().context("`bounds` must be a list of strings")?.parse().map_err(anyhow::Error::msg)
     });
@@ -136,7 +146,7 @@ pub(crate) fn variant_from(question: &Json) -> anyhow::Result<Variant> {
 }
 
 /// A run in the form in which questions name it.
-pub(crate) fn run_json(Variant { check, under, bounds, .. }: &Variant, path: &[usize]) -> Json {
+pub fn run_json(Variant { check, under, bounds, .. }: &Variant, path: &[usize]) -> Json {
     let bounds: Vec<String> = bounds.iter().map(ToString::to_string).collect();
     json!({ "check": check, "under": under, "bounds": bounds, "path": path })
 }
