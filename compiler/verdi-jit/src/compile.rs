@@ -199,6 +199,9 @@ fn module() -> Option<JITModule> {
         ("use_colocated_libcalls", "false"),
         ("is_pic", "false"),
         ("unwind_info", "false"),
+        // Windows grows a stack one page at a time, so a larger frame has to touch its pages in order.
+        ("enable_probestack", "true"),
+        ("probestack_strategy", "inline"),
     ] {
         flags.set(name, value).ok()?;
     }
@@ -213,5 +216,19 @@ impl Drop for Compiler {
             // borrowed.
             unsafe { module.free_memory() };
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn large_frames_probe_each_page_of_the_stack() {
+        let module = module().expect("this machine has a backend");
+        let flags = module.isa().flags();
+        assert!(flags.enable_probestack());
+        assert_eq!(flags.probestack_strategy(), settings::ProbestackStrategy::Inline);
+        assert_eq!(flags.probestack_size_log2(), 12);
     }
 }
