@@ -68,13 +68,11 @@ impl DiskFolder {
             Err(error) => return Err(FolderError::Forbidden(error)),
             Ok(_) => {}
         }
-        // A lock on the folder itself leaves no file behind, however the process ends.
-        let lock = File::open(path).map_err(FolderError::Forbidden)?;
-        match lock.try_lock() {
-            Ok(()) => {}
-            Err(TryLockError::WouldBlock) => return Err(FolderError::InUse),
-            Err(TryLockError::Error(error)) => return Err(FolderError::Forbidden(error)),
-        }
+
+        let lock = lock_folder(path).map_err(|error| match error {
+            TryLockError::WouldBlock => FolderError::InUse,
+            TryLockError::Error(error) => FolderError::Forbidden(error),
+        })?;
         let folder = Self { path: path.to_owned(), files: AtomicU64::new(0), _lock: lock };
         folder.clear().map_err(FolderError::Forbidden)?;
         // A folder that cannot be written should be reported before the search, not an hour later.
@@ -101,6 +99,30 @@ impl DiskFolder {
         let file = OpenOptions::new().read(true).write(true).create_new(true).open(&path)?;
         Ok((file, TempFile(path)))
     }
+}
+
+/// A lock on the folder itself leaves no file behind, however the process ends.
+#[cfg(not(windows))]
+fn lock_folder(path: &Path) -> Result<File, TryLockError> {
+    let folder = File::open(path).map_err(TryLockError::Error)?;
+    folder.try_lock()?;
+    Ok(folder)
+}
+
+/// Windows cannot lock a folder. This file can be open only once, and disappears however the process ends.
+#[cfg(windows)]
+fn lock_folder(path: &Path) -> Result<File, TryLockError> {
+    use std::os::windows::fs::OpenOptionsExt;
+
+    const FILE_FLAG_DELETE_ON_CLOSE: u32 = 0x0400_0000;
+    const ERROR_SHARING_VIOLATION: i32 = 32;
+
+    let mut options = OpenOptions::new();
+    options.write(true).create(true).truncate(false).share_mode(0).custom_flags(FILE_FLAG_DELETE_ON_CLOSE);
+    options.open(path.join(".verdic-lock")).map_err(|error| match error.raw_os_error() {
+        Some(ERROR_SHARING_VIOLATION) => TryLockError::WouldBlock,
+        _ => TryLockError::Error(error),
+    })
 }
 
 /// The path of a file that is removed when this is dropped.
