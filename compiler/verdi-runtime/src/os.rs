@@ -35,6 +35,9 @@ pub(crate) fn open_files() -> Option<usize> {
     Some(std::fs::read_dir("/dev/fd").ok()?.count().saturating_sub(1))
 }
 
+/// Whether [`limit_file_size`] works on this system.
+pub(crate) const CAN_LIMIT_FILE_SIZE: bool = cfg!(target_os = "linux");
+
 /// Lets no file of a process grow beyond so many bytes.
 #[cfg(target_os = "linux")]
 pub(crate) fn limit_file_size(process: u32, bytes: u64) -> Result<()> {

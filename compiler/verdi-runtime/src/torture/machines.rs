@@ -146,7 +146,8 @@ impl Machine {
             1 => (Condition::Down, "nodes killed for a while"),
             2 => (Condition::Stopped, "nodes halted"),
             3 if may_leave => (Condition::Down, "nodes killed for long"),
-            _ => (Condition::Full, "disks full"),
+            _ if os::CAN_LIMIT_FILE_SIZE => (Condition::Full, "disks full"),
+            _ => return Ok(None),
         };
         match condition {
             Condition::Stopped => os::send(pid, Signal::Pause)?,

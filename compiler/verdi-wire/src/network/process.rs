@@ -1,5 +1,8 @@
 //! The processes of the user: how they start, what they print, and that none of them stays.
 
+#[cfg(unix)]
+mod tree;
+
 use std::collections::VecDeque;
 use std::io::{self, PipeWriter, Read, Write};
 use std::path::Path;
@@ -17,12 +20,22 @@ const OUTPUT_TIME: Duration = Duration::from_secs(5);
 /// What the leader of a process group runs. Its input is the id of a member. When that input ends, which is at
 /// the latest when `verdic` does, it kills the group. Before, it kills what the member has started in other groups.
 const GUARD: &str = r#"
-    end() { for child in $(cat /proc/$1/task/*/children); do end $child; done; kill -s KILL $1; }
+    end() { for child in $(children $1); do end $child; done; kill -s KILL $1; }
     read member; read nothing
-    set -- $(sed 's/.*) //' /proc/$member/stat)
-    [ "$3" = $$ ] && end $member
+    [ "$(group $member)" = $$ ] && end $member
     kill -s KILL 0
 "#;
+
+/// The functions with which the guard finds the children and the group of a process.
+const LOOKUPS: &str = if cfg!(target_os = "linux") { LOOKUPS_IN_PROC } else { LOOKUPS_WITH_PS };
+const LOOKUPS_IN_PROC: &str = "
+    children() { cat /proc/$1/task/*/children; }
+    group() { set -- $(sed 's/.*) //' /proc/$1/stat); echo $3; }
+";
+const LOOKUPS_WITH_PS: &str = "
+    children() { pgrep -P $1; }
+    group() { echo $(ps -o pgid= -p $1); }
+";
 
 /// A command of the shell, with all that it has started. They are killed when this is dropped.
 pub(super) struct Process {
@@ -42,10 +55,9 @@ struct Printed {
 impl Process {
     pub(super) fn start(command: &str, folder: &Path, environment: &[(String, String)]) -> io::Result<Self> {
         let mut guard = Command::new("sh");
-        let mut guard = family::spawn(
-            guard.args(["-c", GUARD]).stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null()),
-            None,
-        )?;
+        guard.arg("-c").arg([LOOKUPS, GUARD].concat());
+        let mut guard =
+            family::spawn(guard.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null()), None)?;
         let (mut reader, pipe) = io::pipe()?;
         let mut shell = Command::new("sh");
         shell
@@ -108,6 +120,7 @@ pub(super) use family::Orphanage;
 
 #[cfg(unix)]
 mod family {
+    use super::tree::descendants;
     use rustix::process::{
         Pid, Signal, WaitOptions, getpid, kill_process, kill_process_group, waitpgid, waitpid,
     };
@@ -131,26 +144,6 @@ mod family {
         let _ = (member.wait(), leader.wait());
         while waitpgid(group, WaitOptions::empty()).is_ok() {}
         others.iter().for_each(|pid| _ = waitpid(Some(*pid), WaitOptions::empty()));
-    }
-
-    /// The processes below one, parents first. Only Linux lists them.
-    fn descendants(root: Pid) -> Vec<Pid> {
-        let with_parent = |entry: std::fs::DirEntry| {
-            let pid = Pid::from_raw(entry.file_name().to_str()?.parse().ok()?)?;
-            // "pid (name) state parent …", where the name may contain anything.
-            let stat = std::fs::read(entry.path().join("stat")).ok()?;
-            let stat = String::from_utf8_lossy(&stat);
-            Some((pid, Pid::from_raw(stat.rsplit(')').next()?.split_whitespace().nth(1)?.parse().ok()?)?))
-        };
-        let all: Vec<(Pid, Pid)> =
-            std::fs::read_dir("/proc").into_iter().flatten().flatten().filter_map(with_parent).collect();
-        let mut found = vec![root];
-        let mut next = 0;
-        while let Some(&parent) = found.get(next).filter(|_| found.len() <= all.len()) {
-            found.extend(all.iter().filter(|(_, own)| *own == parent).map(|(pid, _)| *pid));
-            next += 1;
-        }
-        found.split_off(1)
     }
 
     /// While it exists, processes that lose their parents become children of `verdic`. It kills them at its end.
@@ -194,6 +187,36 @@ mod family {
     impl Orphanage {
         pub(in crate::network) fn open() -> Self {
             Self
+        }
+    }
+}
+
+#[cfg(test)]
+#[cfg(target_os = "linux")]
+mod tests {
+    use super::*;
+    use std::io::{BufRead, BufReader};
+
+    #[test]
+    #[ignore = "needs procps"]
+    fn the_guard_kills_a_child_that_has_left_the_group() {
+        for lookups in [LOOKUPS_IN_PROC, LOOKUPS_WITH_PS] {
+            let mut guard = Command::new("sh");
+            guard.arg("-c").arg([lookups, GUARD].concat()).stdin(Stdio::piped()).stderr(Stdio::null());
+            let mut guard = family::spawn(&mut guard, None).unwrap();
+
+            let mut member = Command::new("sh");
+            member.args(["-c", "exec 3<&0; setsid sh -c 'echo ready; read line; echo alive' <&3 & wait"]);
+            member.stdin(Stdio::piped()).stdout(Stdio::piped());
+            let mut member = family::spawn(&mut member, Some(&guard)).unwrap();
+            let mut lines = BufReader::new(member.stdout.take().unwrap()).lines();
+            assert_eq!(lines.next().unwrap().unwrap(), "ready");
+
+            // Waiting for a process closes its input.
+            writeln!(guard.stdin.as_mut().unwrap(), "{}", member.id()).unwrap();
+            guard.wait().unwrap();
+            member.wait().unwrap();
+            assert!(lines.next().is_none(), "{lookups}");
         }
     }
 }

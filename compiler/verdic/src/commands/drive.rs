@@ -60,6 +60,10 @@ pub(crate) fn run(args: &DriveArgs, console: &Console) -> anyhow::Result<Exit> {
 }
 
 fn drive_all(args: &DriveArgs, console: &Console) -> anyhow::Result<Exit> {
+    if cfg!(windows) {
+        anyhow::bail!("`verdic drive` needs Linux or macOS: on Windows, run it in WSL");
+    }
+
     let reports = &args.reports;
     check_names(
         reports.trace_files(),

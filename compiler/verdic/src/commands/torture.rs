@@ -37,6 +37,10 @@ pub(crate) struct TortureArgs {
 }
 
 pub(crate) fn run(args: &TortureArgs, console: &Console) -> anyhow::Result<Exit> {
+    if cfg!(windows) {
+        bail!("`verdic torture` needs Linux or macOS: on Windows, run it in WSL");
+    }
+
     let judge = Judge::new(&args.emitted, &console.style)?;
     let successor = args.upgrade_to.as_deref().map(build).transpose()?;
     let scratch = tempfile::tempdir().context("cannot create a temporary folder")?;

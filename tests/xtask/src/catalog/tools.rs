@@ -21,6 +21,7 @@ const TOOLS: &[Tool] = &[
     Tool { name: "node", probe: "command -v node" },
     Tool { name: "npm", probe: "command -v npm" },
     Tool { name: "postgresql", probe: "command -v initdb || ls /usr/lib/postgresql/*/bin/initdb" },
+    Tool { name: "procps", probe: "command -v ps && command -v pgrep" },
     Tool { name: "psycopg", probe: "python3 -c 'import psycopg'" },
     Tool { name: "psycopg_pool", probe: "python3 -c 'import psycopg_pool'" },
     Tool { name: "python", probe: "python3 -c 'import sys; assert sys.version_info >= (3, 10)'" },
