@@ -1,5 +1,7 @@
 //! What `--time` and `--memory` mean for every command.
 
+mod system;
+
 use crate::internal::STACK_BYTES;
 use crate::reporter::Reporter;
 use std::sync::OnceLock;
@@ -66,8 +68,7 @@ const DEFAULT: u64 = 4 << 30;
 /// The default limit on memory, in bytes: 70 % of the memory that is available on the machine or, if
 /// that is less, in the container. 4 GiB if it is unknown.
 pub fn default_limit() -> u64 {
-    let machine = std::fs::read_to_string("/proc/meminfo").ok().and_then(|text| available(&text));
-    let Some(machine) = machine else { return DEFAULT };
+    let Some(machine) = system::available_bytes() else { return DEFAULT };
     let read =
         |path: &str| std::fs::read_to_string(path).ok().and_then(|text| text.trim().parse::<u64>().ok());
     let container = read("/sys/fs/cgroup/memory.max")
@@ -81,22 +82,4 @@ fn within_address_space() -> u64 {
     let line = limits.lines().find_map(|line| line.strip_prefix("Max address space"));
     let cap = line.and_then(|line| line.split_whitespace().next()?.parse::<u64>().ok());
     cap.map_or(u64::MAX, |cap| cap.saturating_sub(STACK_BYTES as u64) / 3)
-}
-
-/// The value of `MemAvailable` in the text of `/proc/meminfo`, in bytes.
-fn available(meminfo: &str) -> Option<u64> {
-    let line = meminfo.lines().find_map(|line| line.strip_prefix("MemAvailable:"))?;
-    let kib: u64 = line.trim().strip_suffix("kB")?.trim().parse().ok()?;
-    kib.checked_mul(1024)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn meminfo_is_read() {
-        assert_eq!(available("MemTotal: 9 kB\nMemAvailable:    1024 kB\n"), Some(1 << 20));
-        assert_eq!(available(""), None);
-    }
 }

@@ -23,6 +23,7 @@ use crate::commands::worker::WorkerArgs;
 use crate::console::{CANNOT_WRITE, flushed};
 use crate::files::is_program;
 use crate::options::{EXIT_CODES, OUTPUT, OutputArgs};
+use crate::shell;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Arg, ArgAction, CommandFactory, FromArgMatches, Parser, Subcommand};
 use std::path::Path;
@@ -51,13 +52,13 @@ pub(crate) struct Args {
 impl Args {
     /// The arguments of this process. It ends if they are wrong, or ask for help.
     pub(crate) fn of_process() -> Self {
-        let matches = with_groups(Self::command()).try_get_matches();
+        let matches = with_groups(Self::command()).try_get_matches_from(shell::arguments());
         matches.and_then(|matches| Self::from_arg_matches(&matches)).unwrap_or_else(|error| {
             if !error.use_stderr() {
                 exit_with_help(&error);
             }
             let words: Vec<String> =
-                std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
+                shell::arguments().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
             with_tip(error, &words).exit()
         })
     }

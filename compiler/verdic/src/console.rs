@@ -1,8 +1,9 @@
 //! Standard output, for results, and standard error, for everything else.
 
 use crate::options::{Color, OutputArgs};
+use crate::shell::prepare_terminal;
 use anyhow::Context;
-use std::io::{self, ErrorKind, IsTerminal, Write};
+use std::io::{self, ErrorKind, Write};
 use std::path::Path;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -29,7 +30,9 @@ pub(crate) struct Console {
 
 impl Console {
     pub(crate) fn new(args: &OutputArgs) -> Self {
-        let (out, err) = (io::stdout().is_terminal(), io::stderr().is_terminal());
+        let out = prepare_terminal(&io::stdout());
+        let err = prepare_terminal(&io::stderr());
+
         let style = |is_terminal: bool, width: Option<usize>| Style {
             color: color(args.color, is_terminal),
             width: args.width.map(usize::from).or(width.filter(|_| is_terminal)).unwrap_or(100).max(20),
@@ -133,6 +136,8 @@ pub(crate) fn flushed(written: io::Result<()>) -> io::Result<()> {
 
 /// Makes a terminal remove the line of progress.
 const CLEAR_LINE: &str = "\r\x1b[2K";
+/// Removes one more line, where progress takes two on a narrow terminal.
+const CLEAR_LINE_ABOVE: &str = "\x1b[A\r\x1b[2K";
 
 /// Escapes whatever a terminal would obey, except line breaks and the sequences of verdic itself. Reports escape the
 /// text that they quote; this is for what they miss, such as the names of files. JSON keeps its meaning, because the
@@ -142,8 +147,9 @@ fn guarded(text: &str, style: &Style, has_progress: bool) -> String {
     while let Some((at, c)) = rest.char_indices().find(|&(_, c)| c != '\n' && is_formatting(c)) {
         out.push_str(&rest[..at]);
         rest = &rest[at..];
-        let clears = (has_progress && rest.starts_with(CLEAR_LINE)).then_some(CLEAR_LINE.len());
-        let own = style.color_at(rest).or(clears);
+        let clears =
+            [CLEAR_LINE, CLEAR_LINE_ABOVE].into_iter().find(|own| has_progress && rest.starts_with(*own));
+        let own = style.color_at(rest).or(clears.map(str::len));
         match own {
             Some(length) => out.push_str(&rest[..length]),
             None => out.push_str(&format!("\\u{:04x}", u32::from(c))),
@@ -183,6 +189,13 @@ fn no_unicode() -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn two_lines_of_progress_are_removed() {
+        let both = [CLEAR_LINE; 2].join("\x1b[A");
+        assert_eq!(guarded(&both, &Style::PLAIN, true), both);
+        assert_eq!(guarded("\x1b[A", &Style::PLAIN, true), "\\u001b[A");
+    }
 
     #[test]
     fn only_colours_and_progress_reach_a_terminal() {

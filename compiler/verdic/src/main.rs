@@ -8,6 +8,7 @@ mod emitted;
 mod files;
 mod options;
 mod reporter;
+mod shell;
 mod watchdog;
 
 use args::{Args, Command};

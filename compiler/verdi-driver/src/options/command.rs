@@ -120,8 +120,31 @@ pub fn flag_text(name: &str, value: &str) -> String {
     format!("--{name}{}{value}", if looks_like_flag { '=' } else { ' ' })
 }
 
-/// A word as a shell reads it.
+/// A word as the shells of this system read it.
 pub fn quote(word: &str) -> String {
+    if cfg!(windows) { quote_for_windows(word) } else { quote_for_unix(word) }
+}
+
+/// Both `cmd` and PowerShell read double quotes, but they have no escapes in common. These are PowerShell's,
+/// and none of them ends the quotes for `cmd`.
+fn quote_for_windows(word: &str) -> String {
+    let plain = |c: char| c.is_ascii_alphanumeric() || "-_./=:+".contains(c);
+    if !word.is_empty() && word.chars().all(plain) {
+        return word.to_owned();
+    }
+
+    let escaped = |c: char| match c {
+        '"' => "\"\"".to_owned(),
+        '$' | '`' | '“' | '”' | '„' => format!("`{c}"),
+        c if is_formatting(c) => format!("$([char]::ConvertFromUtf32({}))", u32::from(c)),
+        c => c.to_string(),
+    };
+    // Backslashes at the end are doubled, or the last one would escape the closing quote.
+    let backslashes = &word[word.trim_end_matches('\\').len()..];
+    format!("\"{}{backslashes}\"", word.chars().map(escaped).collect::<String>())
+}
+
+fn quote_for_unix(word: &str) -> String {
     let plain = |c: char| c.is_ascii_alphanumeric() || "-_./=:@%+,".contains(c);
     if !word.is_empty() && word.chars().all(plain) {
         word.to_owned()
@@ -174,6 +197,21 @@ mod tests {
     fn a_swarm_is_part_of_the_command() {
         let options = CheckOptions { search: SearchOrder::Swarm(9), ..CheckOptions::default() };
         assert_eq!(options.command("a.verdi", "c"), "verdic check a.verdi --check c --swarm=9 --seed 0");
+    }
+
+    #[test]
+    fn words_for_windows_have_double_quotes() {
+        for (word, quoted) in [
+            ("lock.verdi", "lock.verdi"),
+            ("", r#""""#),
+            (r"models\lock.verdi", r#""models\lock.verdi""#),
+            (r"C:\my disk\", r#""C:\my disk\\""#),
+            ("drop,crash", r#""drop,crash""#),
+            (r#"it's "$1" & more"#, r#""it's ""`$1"" & more""#),
+            ("a\x1b", r#""a$([char]::ConvertFromUtf32(27))""#),
+        ] {
+            assert_eq!(quote_for_windows(word), quoted);
+        }
     }
 
     #[test]
