@@ -24,7 +24,7 @@ fn main() -> std::io::Result<()> {
         let _ = writeln!(
             list,
             "({:?}, include_str!({:?})),",
-            name.display().to_string(),
+            name.display().to_string().replace('\\', "/"),
             file.display().to_string()
         );
     }
