@@ -16,7 +16,8 @@ fn library_folder() -> PathBuf {
 /// Whether a path is a copy of a file of the library.
 pub(crate) fn is_library(path: &Path) -> bool {
     let folder = library_folder();
-    path.starts_with(folder.canonicalize().unwrap_or(folder))
+    // On Windows, a canonical path has a prefix that an editor's paths lack.
+    path.starts_with(&folder) || folder.canonicalize().is_ok_and(|real| path.starts_with(real))
 }
 
 /// A copy of a file of the library.
