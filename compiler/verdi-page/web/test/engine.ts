@@ -151,7 +151,7 @@ for (const { name, text } of templates) {
 }
 
 engineTest('a report has warnings and tests', async (engine) => {
-  const failingTest = '\ntest "t" S { under async; expect N.x == 1 }';
+  const failingTest = '\ntest "t" for S under async { expect N.x == 1 }';
   const { sections } = await assertNativeReport(engine, modelWithHandler('let y = 1; x := 1') + failingTest);
   assert.deepEqual(
     sections.map((it) => `${it.kind} ${it.expected}`),
@@ -160,7 +160,7 @@ engineTest('a report has warnings and tests', async (engine) => {
 });
 
 engineTest('texts without a model get their native report', async (engine) => {
-  for (const source of ['', 'system {', '\0', 'use "other.verdi" { A }'])
+  for (const source of ['', 'system {', '\0', 'use "other.verdi".{A}'])
     await assertNativeReport(engine, source);
 });
 
@@ -253,10 +253,10 @@ engineTest('a search that fills the memory is inconclusive', async (engine) => {
 });
 
 engineTest('running out of memory in one step is explained', async (engine) => {
-  const copies = `let row = [i for i in 0..50000]; let rows = [row]
+  const copies = `var row = [i for i in 0..50000]; var rows = [row]
     for i in 0..10000 { row[0] := i; rows.push(row) }
     x := rows.len()`;
-  const report = await check(engine, COUNTER + modelWithHandler(copies.replaceAll('let', 'var')));
+  const report = await check(engine, COUNTER + modelWithHandler(copies));
   assert.equal(report.message, OUT_OF_MEMORY);
   assert.equal(report.sections[0]!.rows[0]!.verdict, 'violated');
   await assertStillWorks(engine);
