@@ -23,6 +23,8 @@ thread_local! {
 #[unsafe(no_mangle)]
 extern "C" fn serve(length: usize) {
     panic::set_hook(Box::new(|info| send(json!({ "panic": info.to_string() }))));
+    // Only allocated memory counts against the limit, so there is nothing to release.
+    verdi_driver::limits::own_process(|| ());
 
     let mut request = vec![0; length];
     // SAFETY: The host writes the `length` bytes that it has announced.
