@@ -6,7 +6,7 @@ use crate::numbers::amount;
 use crate::report::TestOutcome;
 use crate::session::Session;
 use crate::session::appended::Appended;
-use crate::session::fs::Disk;
+use crate::session::reload::SessionFiles;
 use crate::{SilentReporter, commands::test_all, trace::Layer};
 use anyhow::{Context, bail};
 use std::path::PathBuf;
@@ -63,7 +63,8 @@ impl Walkable {
     /// Runs the test at the end of the check's file.
     fn passes(&self, text: &str, title: &str) -> anyhow::Result<()> {
         let path = PathBuf::from(self.session.file_of(self.check().span));
-        let fs = Appended { inner: &Disk, path: path.clone(), text: format!("\n{text}") };
+        let loaded = SessionFiles { session: &self.session, changed: None };
+        let fs = Appended { inner: &loaded, path: path.clone(), text: format!("\n{text}") };
         let session = Session::load(&fs, &[path]);
         if let Some(error) = session.diagnostics.iter().find(|diagnostic| diagnostic.is_error()) {
             bail!("no test can take these steps: {}", error.message);
