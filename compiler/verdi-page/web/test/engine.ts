@@ -143,8 +143,8 @@ for (const { name, text } of templates) {
       assert.equal(row.verdict, verdict);
       const view = row.run && (await engine.ask('walk', row.run));
       assert.deepEqual(
-        view?.steps.map((step) => step.text),
-        trace?.map((step) => step.text),
+        view?.steps.map((step) => [step.rule, step.node]),
+        trace?.map((step) => [step.rule, step.node]),
       );
     }
   });

@@ -26,7 +26,7 @@ export interface Verdict {
   check: string;
   property: string;
   verdict: string;
-  /** The verdict in words, with the length of its run or the bounds that it rests on. */
+  /** The verdict in words, with the bounds that it rests on. */
   summary: string;
   expected: boolean;
   /** The counterexample or example, for the debugger. */
