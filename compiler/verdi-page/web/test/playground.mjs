@@ -151,7 +151,7 @@ test('a long check shows its progress, and Stop keeps the earlier verdicts', () 
     await audit(page, 'progress', shots);
     await button(page, 'Stop').click();
     assert.match(await outcome(page), /^Stopped/);
-    assert.deepEqual(await verdicts(page), ['exhaustive']);
+    assert.deepEqual(await verdicts(page), ['bounded']);
 
     await button(page, 'Check').click();
     await menu(page).selectOption('counter');

@@ -193,7 +193,7 @@ program "a shop" for Checkout {
 export const SWITCHES = `system Switches(n: int) {
   node Board {
     input Flip(at: int)
-    state lit: set[int] = set[]
+    state lit: Set<int> = set[]
 
     on input Flip(at) when at < n { lit.insert(at) }
   }
@@ -218,7 +218,7 @@ check "many" Switches(40) {
 export const HOARD = `system Hoard {
   node Store {
     input Add
-    state items: list[int] = [n for n in 0..50000]
+    state items: List<int> = [n for n in 0..50000]
 
     on input Add { items[0] := items[0] + 1 }
   }

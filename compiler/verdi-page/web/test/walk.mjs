@@ -6,7 +6,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { explored, launch, saved, verdic } from './explored.mjs';
 import {
@@ -597,7 +596,7 @@ test('every view is accessible and fits the window', async () => {
   const inBothSchemes = async (page, name) => {
     for (const colorScheme of ['light', 'dark']) {
       await page.emulateMedia({ colorScheme });
-      await audit(page, `${name}-${colorScheme}`);
+      await audit(page, `${name}-${colorScheme}`, shots);
     }
   };
   // The page's own policy would block axe.

@@ -20,6 +20,12 @@ export function useChecking(engine: Engine, text: string, generation: number) {
     [generation],
   );
 
+  const [isLoading, setLoading] = useState(true);
+  useLayoutEffect(() => {
+    // If the download fails, every call of the engine reports the reason.
+    Promise.allSettled([engine.ready]).then(() => setLoading(false));
+  }, []);
+
   const start = () => {
     const id = ++latestId.current;
     const show = (report: Report) => {
@@ -28,5 +34,10 @@ export function useChecking(engine: Engine, text: string, generation: number) {
     engine.setSource(text);
     engine.check(show).then(show);
   };
-  return { report: checked?.report ?? null, isStale: checked !== null && checked.text !== text, start };
+  return {
+    report: checked?.report ?? null,
+    isStale: checked !== null && checked.text !== text,
+    isLoading,
+    start,
+  };
 }

@@ -45,7 +45,14 @@ function Outcome({ report: { status, activity, summary, message, exitCode } }: {
   );
 }
 
-export function Verdicts({ report, isStale }: { report: Report | null; isStale: boolean }) {
+interface VerdictsProps {
+  report: Report | null;
+  /** Whether the text has changed since the check began. */
+  isStale: boolean;
+  isLoading: boolean;
+}
+
+export function Verdicts({ report, isStale, isLoading }: VerdictsProps) {
   const modifier = navigator.userAgent.includes('Mac') ? '⌘' : 'Ctrl';
   return (
     <section class={isStale ? 'panel verdicts stale' : 'panel verdicts'} aria-label="Verdicts">
@@ -57,7 +64,11 @@ export function Verdicts({ report, isStale }: { report: Report | null; isStale: 
       </div>
       <div role="status">
         {isStale ? <p class="notice">Out of date: you have edited the model since this check.</p> : null}
-        {report ? <Outcome report={report} /> : null}
+        {isLoading && report?.status === 'running' ? (
+          <p class="outcome running">Downloading the compiler…</p>
+        ) : (
+          report && <Outcome report={report} />
+        )}
       </div>
       <div class="body" tabIndex={0}>
         {report?.status === 'running' && report.progress ? <Live progress={report.progress} /> : null}

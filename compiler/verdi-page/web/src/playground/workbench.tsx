@@ -65,8 +65,8 @@ function FileActions({ workspace: { draft, remove } }: { workspace: Workspace })
 
 export function Workbench({ engine, templates, workspace, isVisible }: WorkbenchProps) {
   const { draft, generation } = workspace;
-  const { report, isStale, start } = useChecking(engine, draft.text, generation);
-  const isRunning = report?.status === 'running';
+  const { start, ...checking } = useChecking(engine, draft.text, generation);
+  const isRunning = checking.report?.status === 'running';
 
   // On a small screen, the verdicts are below the editor.
   const main = useRef<HTMLElement>(null);
@@ -112,7 +112,7 @@ export function Workbench({ engine, templates, workspace, isVisible }: Workbench
           <FileActions workspace={workspace} />
         </div>
         <Editor key={generation} engine={engine} text={draft.text} edit={workspace.edit} />
-        <Verdicts report={report} isStale={isStale} />
+        <Verdicts {...checking} />
       </main>
     </>
   );
