@@ -11,7 +11,7 @@ const render = (content: string, playground?: string, path = 'a.md') =>
   renderExamples({ path, content }, { playground, readFrame: (kind) => `${kind} {\n// HERE\n}\n` });
 
 const linkedPrograms = (html: string) =>
-  [...html.matchAll(/#source=([\w-]+)">/g)].map(([, text = '']) => Buffer.from(text, 'base64url').toString());
+  [...html.matchAll(/source=([\w-]+)">/g)].map(([, text = '']) => Buffer.from(text, 'base64url').toString());
 
 test('an example is highlighted, and has no link without a playground', () => {
   assert.equal(
@@ -52,7 +52,7 @@ test('an example in a list stays in its item', () => {
 
 test('links find the playground from any folder', () => {
   const target = (playground: string, path: string) =>
-    /href="(.*)#/.exec(render(block('verdi', 'a'), playground, path))?.[1];
+    /href="(.*?)#/.exec(render(block('verdi', 'a'), playground, path))?.[1];
   assert.equal(target('play', 'a.md'), 'play/index.html');
   assert.equal(target('../play/', 'recipes/a.md'), '../../play/index.html');
   assert.equal(target('/play', 'recipes/a.md'), '/play/index.html');

@@ -2,6 +2,7 @@
 // `tests/src/book.rs` checks the programs that the links open.
 
 import { posix } from 'node:path';
+import { formatLink, TOO_LARGE } from '../playground/link.ts';
 import { type Token, tokens } from '../source/tokens.ts';
 
 export interface Chapter {
@@ -43,10 +44,13 @@ function highlight(code: string): string {
 }
 
 function link(chapter: Chapter, playground: string, program: string): string {
+  const hash = formatLink(program);
+  if (hash === null) throw new Error(`${chapter.path}: ${TOO_LARGE}`);
+
   const isAbsolute = URL.canParse(playground) || playground.startsWith('/');
   const toRoot = posix.relative(posix.dirname(chapter.path), '.');
   const folder = isAbsolute ? playground : posix.join(toRoot, playground);
-  const address = `${folder.replace(/\/$/, '')}/index.html#source=${Buffer.from(program).toString('base64url')}`;
+  const address = `${folder.replace(/\/$/, '')}/index.html${hash}`;
   return `<p class="open-example"><a href="${escapeHtml(address)}">Open in the playground</a></p>`;
 }
 
