@@ -171,7 +171,7 @@ test('running out of memory gives a message, and keeps the text', () =>
   }));
 
 test('a text survives a reload, a template and a link, until it is deleted', () =>
-  visit(linkTo('// linked'), async (page) => {
+  visit(`${linkTo('// linked')}&check=0`, async (page) => {
     await append(page, ', edited');
     await page.reload();
     assert.equal(await textOf(page), '// linked, edited');
@@ -279,5 +279,11 @@ for (const colorScheme of ['light', 'dark']) {
 
       await button(page, 'Share').click();
       await look('share');
+
+      await page.keyboard.press('Escape');
+      await menu(page).selectOption('database');
+      await check(page);
+      await page.getByText('Full report').click();
+      await look('report');
     }));
 }

@@ -1,16 +1,29 @@
 // The playground shows the debugger if the address names a check, and the workbench otherwise.
 
-import { useLayoutEffect, useRef } from 'preact/hooks';
-import { useAddress } from '../address.ts';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { parse } from '../address.ts';
 import { App } from '../app.tsx';
 import type { Engine } from './engine/engine.ts';
 import type { Template } from './engine/protocol.ts';
+import { parseLink } from './link.ts';
 import { Workbench } from './workbench.tsx';
 import { useWorkspace } from './workspace.ts';
 
+const namesCheck = () => parse(location.hash).check !== null && parseLink(location.hash) === null;
+
+function useIsDebugging(): boolean {
+  const [isDebugging, setDebugging] = useState(namesCheck);
+  useLayoutEffect(() => {
+    const follow = () => setDebugging(namesCheck());
+    addEventListener('hashchange', follow);
+    return () => removeEventListener('hashchange', follow);
+  }, []);
+  return isDebugging;
+}
+
 export function Playground({ engine, templates }: { engine: Engine; templates: Template[] }) {
   const workspace = useWorkspace(templates);
-  const isDebugging = useAddress().address.check !== null;
+  const isDebugging = useIsDebugging();
   const lastFocused = useRef<HTMLElement | null>(null);
 
   useLayoutEffect(() => {

@@ -1,14 +1,33 @@
 // One part of a report: the verdicts of a check, a test, or a message.
 
 import { format } from '../address.ts';
-import type { Section } from './engine/protocol.ts';
+import type { Row } from '../api.ts';
+import { count } from '../jobs/numbers.ts';
+import type { ReportJson, Section, Verdict } from './engine/protocol.ts';
 import { Prose } from './prose.tsx';
 
-type Row = Section['rows'][number];
+const counted = (number: number, noun: string) => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;
 
-function Verdict({ row, isStale }: { row: Row; isStale: boolean }) {
-  const { property, verdict, summary, expected, run } = row;
+function describe({ verdict, summary, expected }: Verdict, details: Row | undefined): string {
+  if (verdict === 'inconclusive') return details?.reason ?? summary;
+
+  const steps = details?.length === undefined ? '' : `in ${counted(details.length, 'step')}`;
+  const claim = !expected ? 'unexpected' : verdict === 'violated' ? 'as expected' : '';
+  return [summary === verdict ? steps : summary, claim].filter(Boolean).join(', ');
+}
+
+function VerdictItem({
+  row,
+  details,
+  isStale,
+}: {
+  row: Verdict;
+  details: Row | undefined;
+  isStale: boolean;
+}) {
+  const { property, verdict, expected, run } = row;
   const [look, sign] = verdict === 'inconclusive' ? ['open', '?'] : expected ? ['good', '✓'] : ['bad', '✗'];
+  const ending = expected ? undefined : details?.ending;
   return (
     <li>
       <span class={`verdict ${look}`}>
@@ -17,7 +36,7 @@ function Verdict({ row, isStale }: { row: Row; isStale: boolean }) {
       <p>
         <code>{property}</code>{' '}
         <span class="quiet">
-          <Prose text={summary} />
+          <Prose text={describe(row, details)} />
         </span>
       </p>
       {run ? (
@@ -32,17 +51,67 @@ function Verdict({ row, isStale }: { row: Row; isStale: boolean }) {
           Debug
         </button>
       ) : null}
+      {ending ? (
+        <div class="why">
+          <p>
+            <Prose text={ending.headline} />
+          </p>
+          {ending.details.map((detail) => (
+            <div>
+              <Prose text={detail} />
+            </div>
+          ))}
+        </div>
+      ) : null}
     </li>
   );
 }
 
-export function ReportSection({
-  section: { text, rows, expected },
-  isStale,
-}: {
-  section: Section;
+interface CheckProps {
+  title: string;
+  rows: Verdict[];
+  /** It has the details of the verdicts, and arrives when all checks have ended. */
+  json: ReportJson | null;
   isStale: boolean;
-}) {
+}
+
+function Check({ title, rows, json, isStale }: CheckProps) {
+  const details = rows.map((row) => {
+    const matches = json?.checks.filter(({ name, property }) => name === title && property === row.property);
+    return matches?.length === 1 ? matches[0] : undefined;
+  });
+  const worlds = details[0]?.distinct;
+  const notes = new Set(details.flatMap((row) => row?.notes ?? []));
+  return (
+    <>
+      <h3>
+        {title} {worlds ? <small>{counted(worlds, 'world')}</small> : null}
+      </h3>
+      <ul>
+        {rows.map((row, at) => (
+          <VerdictItem row={row} details={details[at]} isStale={isStale} />
+        ))}
+      </ul>
+      {[...notes].map((note) => (
+        <p class="remark">
+          note: <Prose text={note} />
+        </p>
+      ))}
+    </>
+  );
+}
+
+export function ReportSection({
+  section: { kind, text, rows, expected },
+  ...shared
+}: { section: Section } & Pick<CheckProps, 'json' | 'isStale'>) {
+  if (kind === 'note')
+    return (
+      <article class="remark">
+        <Prose text={text} />
+      </article>
+    );
+
   const printed = <pre tabIndex={0}>{text}</pre>;
   if (rows.length === 0) return <article>{printed}</article>;
 
@@ -51,18 +120,9 @@ export function ReportSection({
   return (
     <article>
       {titles.map((title) => (
-        <>
-          <h3>{title}</h3>
-          <ul>
-            {rows
-              .filter(({ check }) => check === title)
-              .map((row) => (
-                <Verdict row={row} isStale={isStale} />
-              ))}
-          </ul>
-        </>
+        <Check title={title} rows={rows.filter(({ check }) => check === title)} {...shared} />
       ))}
-      <details open={!expected}>
+      <details open={kind === 'test' && !expected}>
         <summary>Full report</summary>
         {printed}
       </details>

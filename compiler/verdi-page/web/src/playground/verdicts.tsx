@@ -73,7 +73,9 @@ export function Verdicts({ report, isStale, isLoading }: VerdictsProps) {
       <div class="body" tabIndex={0}>
         {report?.status === 'running' && report.progress ? <Live progress={report.progress} /> : null}
         {report ? (
-          report.sections.map((section) => <ReportSection section={section} isStale={isStale} />)
+          report.sections.map((section) => (
+            <ReportSection section={section} json={report.json} isStale={isStale} />
+          ))
         ) : (
           <Introduction />
         )}

@@ -24,6 +24,7 @@ export const setup = [
   bracketMatching(),
   highlightActiveLine(),
   highlightSpecialChars({ addSpecialChars: FORMATTING }),
+  EditorView.lineWrapping,
   EditorView.contentAttributes.of({
     'aria-label': 'Source',
     'aria-describedby': 'editor-keys',

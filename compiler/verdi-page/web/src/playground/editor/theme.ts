@@ -22,6 +22,8 @@ export const theme = EditorView.theme({
   '&.cm-focused': { outline: 'none' },
   '.cm-scroller': { font: '12px/19px var(--mono)', scrollbarWidth: 'thin' },
   '.cm-content': { caretColor: 'var(--text)' },
+  // Wrapped lines are indented as in the debugger's listing.
+  '.cm-line': { paddingLeft: '9ch', textIndent: '-8ch' },
   '.cm-gutters': { ...surface, color: 'var(--quiet)', border: 'none' },
   '.cm-lineNumbers .cm-gutterElement': { minWidth: '5ch', paddingRight: '1ch' },
   '.cm-activeLine': { backgroundColor: 'transparent' },
