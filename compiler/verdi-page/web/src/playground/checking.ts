@@ -22,7 +22,6 @@ export function useChecking(engine: Engine, text: string, generation: number) {
 
   const [isLoading, setLoading] = useState(true);
   useLayoutEffect(() => {
-    // If the download fails, every call of the engine reports the reason.
     Promise.allSettled([engine.ready]).then(() => setLoading(false));
   }, []);
 

@@ -4,6 +4,8 @@ import { fetchTemplates, startEngine } from './engine/browser.ts';
 import { Playground } from './playground.tsx';
 
 const engine = startEngine();
+// If the module fails to load, every call of the engine reports the reason.
+engine.ready.catch(() => {});
 setBackend((name, question) => engine.ask(name, question));
 
 // Without the templates, the page shows a message, and the drafts are still there.

@@ -39,7 +39,7 @@ function LinkDialog({ fragment, close }: { fragment: string | null; close: () =>
             readOnly
             aria-label="Link"
             value={link}
-            onFocus={({ currentTarget }) => currentTarget.setSelectionRange(0, link.length, 'backward')}
+            onFocus={({ currentTarget }) => currentTarget.select()}
           />
         </>
       ) : (
@@ -47,7 +47,7 @@ function LinkDialog({ fragment, close }: { fragment: string | null; close: () =>
       )}
       <form method="dialog">
         {link ? (
-          <button type="button" class="main" onClick={() => copy(link)}>
+          <button type="button" class="main" autofocus onClick={() => copy(link)}>
             Copy
           </button>
         ) : null}
