@@ -152,6 +152,7 @@ fn quantities(context: &Context, vocabulary: &Vocabulary<'_>, worlds: &[(World, 
             outer: None,
         }))
     };
+
     let mut own = context.terms.clone();
     own.retain(|it| node.is_none() || it.items != 0 || matches!(*it.term, Term::Count(_) | Term::Param(_)));
     let mut all = numbers(&own);
@@ -170,6 +171,7 @@ fn quantities(context: &Context, vocabulary: &Vocabulary<'_>, worlds: &[(World, 
                 .collect(),
             _ => vec![None],
         };
+
         let outcomes = crate::threads::outcomes(message, at);
         let amounts = message.fields.iter().enumerate().filter(|it| it.1.1.uses.is_added);
         let weights = amounts
@@ -186,6 +188,7 @@ fn quantities(context: &Context, vocabulary: &Vocabulary<'_>, worlds: &[(World, 
                 }
             }
         }
+
         for field in varying_flags(message, worlds) {
             let binder = Binder::Packet(Rc::clone(message), [None; 2]);
             let flag = Rc::new(Term::Part(Rc::new(Term::Body(at)), Rc::clone(message), field));

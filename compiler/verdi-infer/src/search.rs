@@ -52,8 +52,8 @@ const WORLDS_PER_RUN: usize = 60;
 /// The most packets in counterexamples.
 const PACKETS: i64 = 3;
 
-/// The most nodes of a kind, and the most packets, in the narrow scope. A clause about two threads is unfolded
-/// for each pair of a node, a thread and a packet, so the usual scope takes more than ten times the work.
+/// The most nodes of a kind, and the most packets, in the narrow scope. A clause about two threads is
+/// unfolded for each pair of a node, a thread and a packet, so the usual scope takes over ten times the work.
 const NARROW: i64 = 2;
 
 /// A stage has so many times its share in the narrow scope. Each place of a wait adds steps and clauses.

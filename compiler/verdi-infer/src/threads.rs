@@ -98,8 +98,8 @@ pub(crate) fn single_threads(shapes: &Shapes, system: &System) -> impl Iterator<
     })
 }
 
-/// The tests that tell apart the answers of a binder, such as a grant and a refusal. With messages, these would
-/// have different constructors.
+/// The tests that tell apart the answers of a binder, such as a grant and a refusal. With messages, these
+/// would have different constructors.
 pub(crate) fn outcomes(message: &Rc<Constructor>, binder: usize) -> Vec<Rc<Term>> {
     let Some(thread) = message.thread.as_ref().filter(|it| it.stage == Stage::Answered) else {
         return Vec::new();

@@ -31,8 +31,8 @@ use verdi_logic::{Problem, around_any_machine};
 /// The numbers of nodes that are tried after the first instance. Other open parameters get random values.
 const COUNTS: [usize; 6] = [3, 1, 2, 3, 2, 4];
 
-/// The value of all open `bool` parameters in the first of these instances. By chance alone, a parameter might
-/// have the same value in every instance.
+/// The value of all open `bool` parameters in the first of these instances. By chance alone, a parameter
+/// might have the same value in every instance.
 const SWITCHES: [bool; 2] = [true, false];
 
 /// No more instances are tried after so many in which nothing new has run.

@@ -119,17 +119,15 @@ fn text(note: &Note) -> String {
             format!("the last checkpoint could not be written to {}: {error}", path(file))
         }
         Note::Resumable(file) => format!("`--resume {}` continues this search", path(file)),
-#[cfg(not(target_family = "wasm"))]
-Note::Workers(incident) => match incident {
-        Incident::NotSaved(why) => format!("a checkpoint could not be written: {why}"),
-        Incident::WorkerReturned => {
-            "a worker was lost, and the search continued when it was back".into()
-        }
-        Incident::WorkerLostRepeatedly => {
-            "a worker was lost repeatedly: it may have too little memory".into()
-        }
-        Incident::WorkerUnreachable(why) => why.clone(),
-},
+        #[cfg(not(target_family = "wasm"))]
+        Note::Workers(incident) => match incident {
+            Incident::NotSaved(why) => format!("a checkpoint could not be written: {why}"),
+            Incident::WorkerReturned => "a worker was lost, and the search continued when it was back".into(),
+            Incident::WorkerLostRepeatedly => {
+                "a worker was lost repeatedly: it may have too little memory".into()
+            }
+            Incident::WorkerUnreachable(why) => why.clone(),
+        },
 
         Note::RestartedWithoutSymmetry(Asymmetry::Faults) => {
             format!("whether there is a runtime error depends on the order of the nodes, {WITHOUT_SYMMETRY}")

@@ -87,12 +87,14 @@ impl Env for NodeEnv<'_, '_> {
     }
 
     fn var(&self, var: VarId) -> Value {
-        let vars = self.vars.as_ref().expect("ghost code runs only in handlers");
+        let Some(vars) = &self.vars else { unreachable!("ghost code runs only in handlers") };
         vars.written.as_deref().unwrap_or(vars.before)[var.as_u32() as usize].clone()
     }
 
     fn store_var(&mut self, var: VarId, value: Value) {
-        let GhostVars { before, written } = self.vars.as_mut().expect("ghost code runs only in handlers");
+        let Some(GhostVars { before, written }) = &mut self.vars else {
+            unreachable!("ghost code runs only in handlers")
+        };
         written.get_or_insert_with(|| before.to_vec())[var.as_u32() as usize] = value;
     }
 
