@@ -210,14 +210,21 @@ engineTest('a report that is stopped keeps its finished checks', async (engine) 
   await assertStillWorks(engine);
 });
 
-engineTest('questions are answered during a job, and an edit stops it', async (engine) => {
+engineTest('questions are answered during a job, and an edit discards it', async (engine) => {
   engine.setSource(hugeModel(1));
   await engine.ask('start', { kind: 'check', check: 0 });
   await jobWhen(engine, (job) => job.progress || !job.running);
   assert.deepEqual((await engine.ask('walk', { ...FIRST_CHECK, path: [] })).nodes, ['Writer']);
 
   engine.setSource(COUNTER);
-  assert.match((await jobWhen(engine, (job) => !job.running)).error!, /^Stopped/);
+  assert.equal((await engine.ask('state', {})).job, null);
+});
+
+engineTest('an edit stops a check', async (engine) => {
+  engine.setSource(hugeModel(1));
+  const report = engine.check();
+  engine.setSource(COUNTER);
+  assert.equal((await report).status, 'stopped');
 });
 
 for (const [name, nest] of Object.entries(NESTINGS)) {

@@ -23,6 +23,7 @@ after(() => browser.close());
 
 const linkTo = (text) => `${url}#source=${Buffer.from(text).toString('base64url')}`;
 const editor = (page) => page.getByRole('textbox', { name: 'Source' });
+const follow = (page, name) => page.getByRole('link', { name }).click();
 const menu = (page) => page.getByLabel('Templates and drafts');
 const drafts = (page) => menu(page).locator('[label="Your drafts"] option');
 const outcome = (page) =>
@@ -112,12 +113,47 @@ test('every template gets its native verdicts', () =>
 
 test('the debugger runs its own jobs', () =>
   visit(`${url}#template=lock`, async (page) => {
-    await page.getByRole('link', { name: 'Debugger' }).click();
+    await follow(page, 'Debugger');
     await page.getByLabel('Check', { exact: true }).selectOption('1');
     await cursor(page, 10, 10);
-    await page.getByRole('link', { name: 'Results' }).click();
+    await follow(page, 'Results');
     await button(page, /Open the run/).click();
     await cursor(page, 10, 10);
+  }));
+
+test('the debugger does not show the results of the previous model', () =>
+  visit(url, async (page) => {
+    for (const [name, property] of Object.entries({ counter: 'nothing_is_lost', lock: 'mutual_exclusion' })) {
+      await menu(page).selectOption(name);
+      await follow(page, 'Debugger');
+      await follow(page, 'Results');
+      await button(page, 'Check again').waitFor();
+      assert.equal(await page.getByRole('rowheader').first().innerText(), property);
+      await follow(page, 'Editor');
+    }
+  }));
+
+test('the fault ladder opens its runs, and the prover gives verdicts', () =>
+  visit(url, async (page) => {
+    await follow(page, 'Debugger');
+    await follow(page, 'Fault ladder');
+    await button(page, 'Run the ladder').click();
+    await button(page, /nothing_is_lost under crash/).click();
+    await cursor(page, 5, 5);
+
+    await follow(page, 'Proofs');
+    await button(page, 'Prove').click();
+    assert.equal(await page.locator('.proofs .verdict').innerText(), 'violated');
+  }));
+
+test('Copy puts the link on the clipboard', () =>
+  visit(url, async (page) => {
+    await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+    await button(page, 'Share').click();
+    await button(page, 'Copy').click();
+    await page.getByText('Copied.').waitFor();
+    const copied = await page.evaluate(() => navigator.clipboard.readText());
+    assert.equal(copied, await page.getByLabel('Link').inputValue());
   }));
 
 test('verdicts are stale after an edit, and errors are marked and fixed', () =>
@@ -203,6 +239,19 @@ test('two tabs do not overwrite each other', () =>
     assert.equal(await textOf(page), '// tab one');
     await menu(page).selectOption({ index: 1 });
     assert.equal(await textOf(page), '// tab two');
+  }));
+
+test('a text that another tab has overwritten survives the closing of its own tab', () =>
+  visit(linkTo('// mine'), async (page) => {
+    const other = await page.context().newPage();
+    await other.goto(url);
+    await replaceText(other, '// other');
+    await drafts(page).nth(1).waitFor({ state: 'attached' });
+    await page.close();
+
+    await other.reload();
+    await menu(other).selectOption({ index: 1 });
+    assert.equal(await textOf(other), '// mine');
   }));
 
 test('if the storage is full, the page warns, and keeps the drafts while it is open', () =>

@@ -43,10 +43,10 @@ export function listDrafts(): Draft[] {
 }
 
 /** Stores the new text of a draft. If another tab has changed that draft, the text becomes a new draft. */
-export function saveDraft(text: string, previous?: Draft): Draft {
+export function saveDraft(text: string, previous?: Draft, edited_ms = Date.now()): Draft {
   const canReplace = previous && load(previous.id)?.text === previous.text;
   const id = canReplace ? previous.id : PREFIX + crypto.getRandomValues(new Uint32Array(2)).join('-');
-  const draft = { id, text, edited_ms: Date.now() };
+  const draft = { id, text, edited_ms };
 
   try {
     localStorage.setItem(id, JSON.stringify(draft));
@@ -58,8 +58,8 @@ export function saveDraft(text: string, previous?: Draft): Draft {
 }
 
 /** The draft that has this text. It is created if there is none. */
-export const ensureDraft = (text: string): Draft =>
-  listDrafts().find((draft) => draft.text === text) ?? saveDraft(text);
+export const ensureDraft = (text: string, edited_ms?: number): Draft =>
+  listDrafts().find((draft) => draft.text === text) ?? saveDraft(text, undefined, edited_ms);
 
 /** Deletes a draft, unless another tab has changed it. */
 export function deleteDraft({ id, text }: Draft) {

@@ -71,13 +71,21 @@ export function useWorkspace(templates: Template[]) {
       // Otherwise a reload would open the link again, instead of the edited text.
       if (link) history.replaceState(null, '', '#');
     };
+    // When another tab overwrites the open draft, this tab's text needs a draft of its own.
+    const keep = ({ key, newValue }: StorageEvent) => {
+      const { id, text, edited_ms } = latest.current.draft;
+      if (key !== id || newValue === null) return;
+      update((state) => ({ ...state, draft: ensureDraft(text, edited_ms) }));
+    };
     const warn = (event: Event) => hasUnsaved() && event.preventDefault();
 
     follow();
     addEventListener('hashchange', follow);
+    addEventListener('storage', keep);
     addEventListener('beforeunload', warn);
     return () => {
       removeEventListener('hashchange', follow);
+      removeEventListener('storage', keep);
       removeEventListener('beforeunload', warn);
     };
   }, []);

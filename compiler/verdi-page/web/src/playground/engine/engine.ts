@@ -30,7 +30,7 @@ export class Engine {
   private readonly diagnostics: WorkerQueue;
   private readonly questions: WorkerQueue;
   private jobQueue: WorkerQueue | null = null;
-  /** The last job that the debugger has started. */
+  /** The last job that the debugger has started for the current text. */
   private job: Job | null = null;
   private source = '';
   private version = 1;
@@ -58,6 +58,7 @@ export class Engine {
     if (source === this.source) return;
     this.source = source;
     this.version += 1;
+    this.job = null;
     this.questions.expire();
     this.stop();
   }
