@@ -263,6 +263,7 @@ export interface Ladder {
 export interface Proofs {
   proofs: {
     system: string;
+    arguments?: Record<string, string>;
     network: string;
     properties: {
       name: string;

@@ -9,11 +9,9 @@ export function ProofsPanel(state: JobProps) {
     <main class="panel report">
       <h2>Proofs for any number of nodes</h2>
       <JobState {...state} what="Prove" />
-      {proofs?.map((proof) => (
-        <section key={`${proof.system} ${proof.network}`}>
-          <h3>
-            {proof.system} under {proof.network}
-          </h3>
+      {proofs?.map((proof, position) => (
+        <section key={position}>
+          <h3>{titleOf(proof)}</h3>
           {proof.refused ? <Refused {...proof.refused} /> : null}
           <ul class="proofs">
             {proof.properties.map((property) => (
@@ -67,6 +65,13 @@ export function ProofsPanel(state: JobProps) {
       ))}
     </main>
   );
+}
+
+/** A proof that has arguments holds only for these, so its title names them. */
+function titleOf(proof: Proofs['proofs'][number]): string {
+  const given = Object.entries(proof.arguments ?? {}).map(([name, value]) => `${name}: ${value}`);
+  const subject = given.length > 0 ? `${proof.system}(${given.join(', ')})` : proof.system;
+  return `${subject} under ${proof.network}`;
 }
 
 function Refused({ file, line, what }: { file: string; line: number; what: string }) {
