@@ -103,14 +103,14 @@ fn a_program_without_a_place_for_the_data_cannot_take_over() {
     let program = format!("type Color = Red | Green(shade: int)\n{}", counter("1", color));
     assert_eq!(emit(&folder, &program, "one", None).code, 0);
     for (from, to, reason) in [
-        (" | Green(shade: int)", " | Blue", "`Green` of `Color` is gone"),
+        (" | Green(shade: int)", " | Blue", "`Green` of `Color` was removed"),
         (
             "shade: int",
             "shade: int, tone: int",
             "`Green.tone` is new, and only fields of a state have initial",
         ),
         (color, "state color: int = 0", "`CounterState.color` was `Color` and is now `int`"),
-        ("input Add", "input Next", "`Add` of `Input` is gone"),
+        ("input Add", "input Next", "`Add` of `Input` was removed"),
     ] {
         let ended = emit(&folder, &program.replace(from, to), "two", Some("one"));
         let shown = ended.err.split_whitespace().collect::<Vec<_>>().join(" ");
