@@ -210,17 +210,43 @@ impl Log<'_> {
         let name = self.files.name(file);
         let path = Path::new(name);
         let below = path.strip_prefix(self.root).unwrap_or(path);
-        let below = below.strip_prefix(".").unwrap_or(below).to_string_lossy();
-        let mut out = String::new();
-        for byte in below.bytes() {
-            match byte {
-                b'\\' => out.push('/'),
-                b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'/' | b'.' | b'-' | b'_' | b'~' => {
-                    out.push(byte as char)
-                }
-                _ => out.push_str(&format!("%{byte:02X}")),
-            }
+        let below = below.strip_prefix(".").unwrap_or(below);
+        let text = below.to_string_lossy().replace('\\', "/");
+        if below.has_root() { file_uri(&text) } else { percent_encoded(&text) }
+    }
+}
+
+/// The URI of an absolute path, which may begin with a drive or a server of Windows (RFC 8089).
+fn file_uri(path: &str) -> String {
+    let path = path.replacen("//?/UNC/", "//", 1);
+    let path = path.strip_prefix("//?/").unwrap_or(&path);
+    match path.split_once(':') {
+        Some((drive, rest)) if !path.starts_with('/') => format!("file:///{drive}:{}", percent_encoded(rest)),
+        _ if cfg!(windows) && path.starts_with("//") => format!("file:{}", percent_encoded(path)),
+        _ => format!("file://{}", percent_encoded(path)),
+    }
+}
+
+fn percent_encoded(path: &str) -> String {
+    let mut encoded = String::new();
+    for byte in path.bytes() {
+        if byte.is_ascii_alphanumeric() || b"/.-_~".contains(&byte) {
+            encoded.push(byte as char);
+        } else {
+            encoded.push_str(&format!("%{byte:02X}"));
         }
-        if out.starts_with('/') { format!("file://{out}") } else { out }
+    }
+    encoded
+}
+
+#[cfg(test)]
+mod tests {
+    use super::file_uri;
+
+    #[test]
+    fn only_a_drive_keeps_its_colon() {
+        assert_eq!(file_uri("C:/my models/a.verdi"), "file:///C:/my%20models/a.verdi");
+        assert_eq!(file_uri("//?/C:/a.verdi"), "file:///C:/a.verdi");
+        assert_eq!(file_uri("/models/a:b.verdi"), "file:///models/a%3Ab.verdi");
     }
 }
