@@ -47,7 +47,7 @@ enum Command {
         /// The name of the cluster: nodes reject connections from other clusters
         #[arg(long, default_value = "local")]
         name: String,
-        /// The first port: each node uses three
+        /// The first port to assign; each node uses three ports
         #[arg(long, default_value_t = 7100)]
         port: u16,
     },
@@ -67,17 +67,17 @@ enum Command {
     },
     /// Print outputs that are not the answer to an input, as they arrive
     Listen,
-    /// Show the condition of every node
+    /// Show whether each node is active ("takes part"), the members ("relies on") and its state
     Status,
-    /// Copy the state of a cluster to a file; stopped nodes are read from their folders
+    /// Back up the cluster to a file; stopped nodes are read from their data folders
     Backup(backup::Backup),
-    /// Write the data folders of a new cluster that begins with a backup
+    /// Create the data folders of a new cluster from a backup
     Restore(backup::Restore),
-    /// Rename or discard stored fields, so that this program can open the folders of an earlier one
+    /// Rename or discard stored fields, so that this program can read the data of an earlier version
     Migrate(migrate::Migrate),
-    /// Send inputs to the cluster, and measure how fast it answers
+    /// Load-test the cluster, and report its throughput and latency
     Bench(bench::Options),
-    /// Run whole clusters in virtual time, with all kinds of failures
+    /// Test the cluster in a deterministic simulation, with network, disk, clock and node faults
     Simulate(simulate::Options),
     /// Run a cluster on this host, and kill, pause and disconnect its nodes under load
     Torture(torture::Options),

@@ -101,13 +101,13 @@ impl Standing {
     pub(crate) fn is_of_cluster(&self, backup: u64, origins: &BTreeMap<String, u64>) -> Result<(), String> {
         let differs = |(name, origin)| origins.get(name).is_some_and(|other| other != origin);
         let why = if self.folder.marks.backup != backup {
-            "only one of the two was restored from this backup"
+            "only one of the two nodes was restored from this backup"
         } else if self.origins.iter().any(differs) {
             "the backup was restored more than once"
         } else {
             return Ok(());
         };
-        Err(format!("the data folder of {} is of another cluster: {why}", self.folder.node))
+        Err(format!("the data folder of {} belongs to another cluster: {why}", self.folder.node))
     }
 }
 
@@ -443,7 +443,7 @@ impl<D: Disk> Folders<D> {
             return Ok(());
         }
         Err(format!(
-            "the data folder of {node} is not the one that it ran with last. An old copy has forgotten what others rely on"
+            "the data folder of {node} is not the one that it last used. An old copy may lack votes or writes that other nodes rely on"
         ))
     }
 
@@ -460,8 +460,8 @@ impl<D: Disk> Folders<D> {
             Ok(())
         } else if own.starts_with(theirs) {
             Err(format!(
-                "{node} runs an earlier program, and the cluster has agreed on a later one. To go back to what it does, emit it with \
-                 `--upgrade-from`, as an upgrade"
+                "{node} runs an earlier program, and the cluster has agreed on a later one. To roll back, emit the earlier \
+                 program again with `--upgrade-from`, and deploy it as an upgrade"
             ))
         } else if promised.starts_with(logic) {
             Err(format!("{node} has agreed on a later program, which the other nodes must run as well"))

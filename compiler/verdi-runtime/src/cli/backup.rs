@@ -10,7 +10,7 @@ use std::path::PathBuf;
 pub(super) struct Backup {
     /// The file to write
     file: PathBuf,
-    /// A node that is down, and is left out
+    /// Leave out this node, for example because it is down
     #[arg(long, value_name = "NODE")]
     without: Vec<String>,
 }
@@ -18,9 +18,9 @@ pub(super) struct Backup {
 /// What `restore` needs.
 #[derive(Debug, Args)]
 pub(super) struct Restore {
-    /// The backup
+    /// The file that `backup` wrote
     file: PathBuf,
-    /// A node whose folder is on this host [default: all nodes]
+    /// Create the data folder of this node on this host [default: all nodes]
     #[arg(long, value_name = "NODE")]
     node: Vec<String>,
     #[command(flatten)]

@@ -9,20 +9,21 @@ use std::time::Duration;
 /// What `bench` can be told.
 #[derive(Debug, Args)]
 pub(super) struct Options {
-    /// Inputs to choose from, such as 'put $key $value:128' or '9*get $key' (nine times as often). $key is a random key,
-    /// $next each key in turn, $value:N a text of N letters, and $int:N a number below N
+    /// The workload, such as 'put $key $value:128' or '9*get $key' (sent nine times as often). $key is a
+    /// random key, $next is each key in turn, $value:N is a string of N letters, and $int:N is a number
+    /// below N
     #[arg(required = true, value_name = "INPUT")]
     inputs: Vec<String>,
-    /// Number of keys
+    /// Number of distinct keys that $key picks from
     #[arg(long, default_value_t = 10_000)]
     keys: u64,
-    /// Number of clients, each of which waits for one output at a time
+    /// Number of concurrent clients, each with one request in flight
     #[arg(long, default_value_t = 64)]
     clients: usize,
     /// Number of connections that the clients share
     #[arg(long, default_value_t = 1)]
     connections: usize,
-    /// Send this number of inputs per second, however long the outputs take
+    /// Send this many inputs per second, however long the responses take (open loop)
     #[arg(long)]
     rate: Option<f64>,
     /// How long to measure, in seconds
@@ -31,7 +32,7 @@ pub(super) struct Options {
     /// How long to run before measuring
     #[arg(long, default_value_t = 2.0, value_name = "SECONDS")]
     warm_up: f64,
-    /// Stop after this number of inputs
+    /// Stop after this many inputs
     #[arg(long)]
     count: Option<u64>,
     /// The node to send to [default: the one that answers fastest]

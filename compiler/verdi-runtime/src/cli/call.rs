@@ -18,10 +18,10 @@ use std::time::Duration;
 /// Whom to ask, and how long.
 #[derive(Debug, Args)]
 pub(super) struct Asking {
-    /// The only node to ask [default: try one after the other]
+    /// Send the input only to this node [default: try each node in turn]
     #[arg(long)]
     node: Option<String>,
-    /// Give up after this number of seconds
+    /// Give up after this many seconds
     #[arg(long, default_value_t = 10.0, value_name = "SECONDS")]
     timeout: f64,
 }

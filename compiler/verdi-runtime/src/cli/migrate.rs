@@ -13,7 +13,7 @@ use std::io::Write;
 /// What `migrate` needs.
 #[derive(Debug, Args)]
 pub(super) struct Migrate {
-    /// A stopped node [default: all nodes whose folders are on this host]
+    /// Migrate this node, which must be stopped [default: all nodes whose data folders are on this host]
     #[arg(long, value_name = "NODE")]
     node: Vec<String>,
     #[command(flatten)]
@@ -22,10 +22,10 @@ pub(super) struct Migrate {
 
 #[derive(Debug, Args)]
 pub(super) struct FieldOptions {
-    /// Give up the stored value of a durable field, such as `Bank.fees`
+    /// Delete the stored value of a durable field, such as `Bank.fees`
     #[arg(long, value_name = "KIND.FIELD")]
     discard: Vec<String>,
-    /// Keep a durable field under a new name, as in `Bank.fees=charges`
+    /// Rename a durable field and keep its value, as in `Bank.fees=charges`
     #[arg(long, value_name = "KIND.OLD=NEW", value_parser = renaming)]
     rename: Vec<(String, String)>,
 }

@@ -24,10 +24,11 @@ const EXTREME_EVERY: usize = 50;
 /// What is asked, of whichever cluster.
 #[derive(Debug, Args)]
 pub(super) struct Inputs {
-    /// Inputs to choose from, as for `bench` [default: all inputs that consist of numbers and texts]
+    /// The workload, such as 'put $key $value:8'; see `bench --help` [default: inputs whose fields are
+    /// strings, numbers or durations]
     #[arg(value_name = "INPUT")]
     inputs: Vec<String>,
-    /// Number of keys
+    /// Number of distinct keys that $key picks from
     #[arg(long, default_value_t = 3)]
     keys: u64,
 }
@@ -55,19 +56,21 @@ impl Inputs {
 pub(super) struct Options {
     #[command(flatten)]
     inputs: Inputs,
-    /// Number of clusters to run, each for 70 seconds of virtual time
+    /// Number of runs, each with its own seed and 70 seconds of virtual time
     #[arg(long, default_value_t = 100)]
     seeds: u64,
     /// The first seed
     #[arg(long, default_value_t = 0, value_name = "SEED")]
     from: u64,
-    /// Run for this number of hours of virtual time instead
+    /// Simulate this many hours of virtual time, instead of a number of seeds
     #[arg(long, conflicts_with = "seeds")]
     hours: Option<f64>,
-    /// Kinds of failures, such as `partition,power-cut`; `all` that the system can survive; or `none`
+    /// The faults to inject: a list such as `partition,power-cut`, `none`, or `all` for every kind that the
+    /// system can survive
     #[arg(long, default_value = "all", value_name = "LIST")]
     faults: String,
-    /// Let only the failures and commands with these numbers happen, such as `3,17`; `none` for no number
+    /// Narrow down a failing run: keep only the faults and operator commands with these step numbers, such as
+    /// `3,17`, or `none`
     #[arg(long, value_name = "STEPS")]
     only: Option<String>,
     /// Number of clients
@@ -79,10 +82,10 @@ pub(super) struct Options {
     /// Also write the event log of each node, to `SEED.NODE.events.jsonl`
     #[arg(long, requires = "out")]
     events: bool,
-    /// Send messages and outputs before the data that they depend on is on disk: a bug, to test that it is found
+    /// Plant a bug for the simulation to find: send messages and outputs before their data is on disk
     #[arg(long)]
     hasty: bool,
-    /// Let nodes take part that have forgotten what others rely on, because their disk is empty or old: a bug, to test that it is found
+    /// Plant a bug for the simulation to find: let a node rejoin with an empty or outdated disk
     #[arg(long)]
     forgetful: bool,
     /// Print the result as JSON

@@ -21,10 +21,10 @@ const RECOVERY: Duration = Duration::from_secs(30);
 pub(super) struct Options {
     #[command(flatten)]
     inputs: Inputs,
-    /// How long failures occur, in minutes
+    /// How long to inject faults, in minutes
     #[arg(long, default_value_t = 1.0)]
     minutes: f64,
-    /// The seed for the choice of failures
+    /// The random seed that picks the faults
     #[arg(long, default_value_t = 0)]
     seed: u64,
     /// Number of clients
@@ -33,10 +33,10 @@ pub(super) struct Options {
     /// A new folder for the data and logs of the nodes, and for `history.jsonl`
     #[arg(long, value_name = "DIR", default_value = "torture")]
     out: PathBuf,
-    /// A program that takes over from this one, one node after the other
+    /// Test a rolling upgrade to this executable
     #[arg(long, value_name = "PROGRAM")]
     upgrade_to: Option<PathBuf>,
-    /// Also keep the event log of each node there, as `NUMBER.events.jsonl`
+    /// Also keep the event log of each node in the `--out` folder, as `NUMBER.events.jsonl`
     #[arg(long)]
     events: bool,
 }

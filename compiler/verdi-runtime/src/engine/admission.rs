@@ -83,7 +83,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         match self.changes.iter().find(|(_, known)| *known == input).map(|(change, _)| *change) {
             Some(change) if self.withdraws(change) => return Ok(self.withdraw(now)),
             Some(change) => self.permits(change)?,
-            None if self.is_full() => return Err(Refusal::NotNow("too many inputs wait".into())),
+            None if self.is_full() => return Err(Refusal::NotNow("too many inputs are waiting".into())),
             None => {}
         }
         let caller = self.requests.open(asker, bytes + OVERHEAD, now + self.settings.request_time);
@@ -124,7 +124,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         } else if self.folders.joins().is_some() || !process.relies_on(self.node.me()) {
             Some("it is not a member")
         } else if !self.is_majority_present(|node| process.relies_on(node)) {
-            Some("it does not reach a majority of the members")
+            Some("it cannot reach a majority of the members")
         } else {
             None
         }
@@ -184,7 +184,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
                 Err(Refusal::NotNow(format!("{node} is down, or does not take part")))
             }
             Change::Lead(node) if !self.may_lead(node) => {
-                Err(Refusal::NotNow(format!("{node} stands for no election; its log says why")))
+                Err(Refusal::NotNow(format!("{node} does not run for leader; `status` says why")))
             }
             _ => Ok(()),
         }

@@ -93,10 +93,10 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
 
     /// Why the node stands for no election.
     pub(crate) fn abstains(&self) -> Option<&'static str> {
-        let doubt = self.doubt.bound.map(|_| "it is not sure of the end of its log");
+        let doubt = self.doubt.bound.map(|_| "its last log entries may be missing");
         // A majority that elects nobody needs this node, whatever its clock shows.
         let is_needless = self.clocks.is_ahead && !self.is_leaderless_for(NEEDED);
-        doubt.or(is_needless.then_some("its clock is ahead of those of a majority"))
+        doubt.or(is_needless.then_some("its clock is ahead of a majority of the members"))
     }
 
     /// Whether a message asks for a vote for a log that may lack what this node has acknowledged.
@@ -142,7 +142,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         if self.doubt.bound.is_none() {
             let removed = doubt::remove(&self.doubt.disk);
             self.check(removed);
-            self.actions.push(Action::Info(format!("{} is sure of the end of its log", self.node.me())));
+            self.actions
+                .push(Action::Info(format!("{} no longer waits for missing log entries", self.node.me())));
         }
     }
 

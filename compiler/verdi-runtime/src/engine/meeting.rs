@@ -499,7 +499,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             match (&peer.welcomed, &peer.absence) {
                 (Some(Err(reason)), _) => refusals.entry(reason).or_default().push(node.name()),
                 (None, Some(reason)) if self.is_new && !self.is_spare(node) => reasons.push(format!(
-                    "{node} does not answer ({reason}). If it is to start later, write `spare = true` in its table of the cluster file"
+                    "{node} does not answer ({reason}). To start without it, set `spare = true` for it in the cluster file"
                 )),
                 _ => {}
             }

@@ -31,7 +31,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     pub(crate) fn status(&self, connected: usize) -> Status {
         let mut state = self.node.process().summary();
         state.extend(self.is_changing().then(|| (CHANGING, "true".to_owned())));
-        state.extend(self.abstains().map(|reason| ("stands for no election", format!("because {reason}"))));
+        state.extend(self.abstains().map(|reason| ("does not run for leader", format!("because {reason}"))));
         Status {
             waits_for: self.waits_for(),
             events: self.node.at(),
@@ -47,7 +47,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         let is_stuck = condition.behind.is_some_and(|(_, since)| since + LEADERLESS < *looked_at);
         let reason = self.declines_inputs(*looked_at).or(self.doubt.bound.and(self.abstains()));
         let reason = reason.or(self.is_leaderless_for(LEADERLESS).then_some("it has no leader"));
-        let reason = reason.or(is_stuck.then_some("it does not catch up with its leader"));
+        let reason = reason.or(is_stuck.then_some("it is not catching up with its leader"));
         Some(self.waits_for()).filter(|reason| !reason.is_empty()).or(reason.map(Into::into))
     }
 

@@ -203,7 +203,7 @@ fn a_member_that_does_not_catch_up_is_not_ready() {
         member.0.unready()
     };
     assert_eq!([unready_at(1, 4), unready_at(4, 5)], [None, None]);
-    assert_eq!(unready_at(7, 5).as_deref(), Some("it does not catch up with its leader"));
+    assert_eq!(unready_at(7, 5).as_deref(), Some("it is not catching up with its leader"));
     assert_eq!(unready_at(10, 9), None);
 }
 

@@ -70,7 +70,7 @@ pub(super) fn of<P: Process>(host: &Host<P>, shows_state: bool) -> prometheus::R
         ("events", "Events that the node has seen in its life.", engine.node().at() as f64),
         ("inputs_waiting", "Inputs that wait for their output.", engine.waiting() as f64),
         ("nodes_connected", "Other nodes that this one is connected with.", host.peers.connected() as f64),
-        ("abstains", "1 if the node stands for no election.", engine.abstains().is_some().into()),
+        ("abstains", "1 if the node does not run for leader.", engine.abstains().is_some().into()),
         (
             "clock_offset_seconds",
             "The greatest difference between the clocks of this host and another.",
@@ -88,7 +88,11 @@ pub(super) fn of<P: Process>(host: &Host<P>, shows_state: bool) -> prometheus::R
     }
     if let Some(open) = open_files() {
         gauges.push(("open_files", "File descriptors that the process has.", open as f64));
-        gauges.push(("open_files_limit", "The most that it may have.", allow_open_files(0) as f64));
+        gauges.push((
+            "open_files_limit",
+            "The limit on file descriptors of the process.",
+            allow_open_files(0) as f64,
+        ));
     }
     let process = Some(engine.node().process()).filter(|_| shows_state);
     let (state, sizes) = process.map(|process| (process.summary(), sizes(process))).unwrap_or_default();

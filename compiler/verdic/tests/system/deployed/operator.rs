@@ -291,7 +291,7 @@ fn a_node_that_has_lost_its_last_write_elects_nobody_who_lacks_it() {
     (0..2).for_each(|node| store.kill(node));
     store.damage_last_write(1);
     (1..3).for_each(|node| store.serve(node));
-    store.wait("not sure of the end of its log", 1);
+    store.wait("last log entries may be missing", 1);
     let (told, is_answered) = store.run(&["get", "a", "--timeout", "2"]);
     assert!(!is_answered, "{told}");
 
