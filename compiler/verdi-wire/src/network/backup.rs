@@ -36,10 +36,9 @@ pub(super) trait Backup {
     /// The original data as input for the server's own client, and the command of that client.
     fn script(&self) -> (Vec<u8>, &'static str);
 
-    /// Ends the processes of the server that may still work for closed connections.
-    fn end_backends(&mut self, _backends: &[i32]) -> Result<()> {
-        Ok(())
-    }
+    /// Ends the processes of the server that may still work for closed connections. If one may be left,
+    /// [`Self::restore`] says so.
+    fn end_backends(&mut self, _backends: &[i32]) {}
 
     /// Whether the original has a table, a schema or another object of this name.
     fn has_object(&self, _name: &str) -> bool {
@@ -52,18 +51,14 @@ pub(super) trait Backup {
     }
 
     /// Begins to watch which tables change.
-    fn begin_run(&mut self) -> Result<()> {
-        Ok(())
-    }
+    fn begin_run(&mut self) {}
 
     /// Notes which tables have changed since [`Self::begin_run`].
-    fn end_run(&mut self) -> Result<()> {
-        Ok(())
-    }
+    fn end_run(&mut self) {}
 
-    /// What has changed in all runs.
-    fn changes(&mut self) -> Result<Changes> {
-        Ok(Changes::default())
+    /// What has changed in all runs, and whether an error may have hidden a change.
+    fn changes(&mut self) -> Changes {
+        Changes::default()
     }
 }
 

@@ -272,7 +272,7 @@ impl Network<'_, '_> {
             && let Some(backup) = &mut self.saved[at].backup
         {
             // What the reset has changed is no write of the run.
-            let _ = backup.begin_run();
+            backup.begin_run();
         }
 
         self.hub.databases.insert(server, Target::Known(database.clone()));

@@ -90,8 +90,7 @@ impl Network<'_, '_> {
         self.hub.history.runs += 1;
         self.hub.history.is_in_run = true;
         for backup in self.saved.iter_mut().filter_map(|saved| saved.backup.as_mut()) {
-            // A run that cannot be watched only adds nothing to the warnings.
-            let _ = backup.begin_run();
+            backup.begin_run();
         }
     }
 
@@ -100,7 +99,7 @@ impl Network<'_, '_> {
         self.follow_scripts();
         if std::mem::take(&mut self.hub.history.is_in_run) {
             for backup in self.saved.iter_mut().filter_map(|saved| saved.backup.as_mut()) {
-                let _ = backup.end_run();
+                backup.end_run();
             }
         }
     }
@@ -130,7 +129,8 @@ impl Network<'_, '_> {
         if self.hub.history.runs == 0 {
             let with_reset = self.saved.iter_mut().filter(|saved| !saved.rewinds && !saved.is_spare);
             for backup in with_reset.filter_map(|saved| saved.backup.as_mut()) {
-                // With a `reset`, the start is only the fallback after a migration.
+                // With a `reset`, the start is only the fallback after a migration. If it is missing, the
+                // original rows come back, and `close` warns of the altered schema.
                 let _ = backup.mark_start();
             }
         }
@@ -177,7 +177,7 @@ impl Network<'_, '_> {
         }
 
         let backups = self.saved.iter_mut().filter_map(|saved| saved.backup.as_mut());
-        let changes: Vec<_> = backups.filter_map(|backup| backup.changes().ok()).collect();
+        let changes: Vec<_> = backups.map(|backup| backup.changes()).collect();
         let once = history.unmapped.iter().find_map(|((process, _), first)| {
             let Unmapped { run, protocol, line } = first.as_ref()?;
             let has_written = is_write(*protocol, line) || changes.iter().any(|it| it.may_come_from(line));
@@ -202,9 +202,9 @@ impl Network<'_, '_> {
 
         for Saved { server, database, backup, .. } in std::mem::take(&mut self.saved) {
             let Some(mut backup) = backup else { continue };
-            let changes = backup.changes().unwrap_or_default();
+            let name = self.hub.rules.name(server);
+            let changes = backup.changes();
             if let Some(problem) = backup.restore(true).unwrap_or_else(|error| Some(format!("{error:#}"))) {
-                let name = self.hub.rules.name(server);
                 let (script, client) = backup.script();
                 let rescue = match write_rescue_file(&script) {
                     Ok(path) => format!("is in {}, as input for `{client}`", path.display()),
@@ -218,6 +218,12 @@ impl Network<'_, '_> {
 
             let history = &mut self.hub.history;
             history.warnings.extend(history.statements.warnings(&changes));
+            if let Some(error) = changes.error {
+                history.warnings.push(format!(
+                    "`drive` may have missed writes of triggers, cascades and functions, because it could \
+                     not watch the database `{database}` of `{name}` in every run: {error}"
+                ));
+            }
         }
     }
 
@@ -233,8 +239,7 @@ impl Network<'_, '_> {
             let own = backends.iter().filter(|(address, _)| *address == addresses[saved.server]);
             let own: Vec<i32> = own.map(|(_, backend)| *backend).collect();
             if let Some(backup) = &mut saved.backup {
-                // Without the right to end them, restoring waits for their locks.
-                let _ = backup.end_backends(&own);
+                backup.end_backends(&own);
             }
         }
     }

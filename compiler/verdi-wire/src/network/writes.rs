@@ -10,6 +10,8 @@ pub(super) struct Changes {
     /// Each changed table, with the names through which a statement can write to it.
     pub(super) tables: BTreeMap<String, Vec<String>>,
     pub(super) functions: Functions,
+    /// The first error that may have hidden a change.
+    pub(super) error: Option<String>,
 }
 
 /// The bodies of the functions that may write, by their names in lower case.
@@ -160,6 +162,7 @@ mod tests {
         let changes = Changes {
             tables: BTreeMap::from([("s.part".to_owned(), vec!["part".to_owned(), "Items".to_owned()])]),
             functions: Functions::new(functions.map(|function| function.map(str::to_owned)).to_vec()),
+            error: None,
         };
         let mut statements = Statements::default();
         statements.add(sql, is_mapped);

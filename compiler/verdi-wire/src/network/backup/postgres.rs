@@ -11,7 +11,7 @@ pub(super) use client::ServerError;
 
 use super::{Backup, Source};
 use crate::network::writes::{Changes, Functions, names};
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use catalog::{Catalog, Schema, Stamps, stamps};
 use client::Client;
 use snapshot::{Removal, Snapshot};
@@ -41,6 +41,10 @@ pub(super) struct PostgresBackup {
     before_run: Option<Stamps>,
     runs: u64,
     changed: BTreeSet<String>,
+    /// The first error while watching which tables change.
+    watch_error: Option<String>,
+    /// Why a statement may still commit after the data is restored.
+    backend_error: Option<anyhow::Error>,
 }
 
 struct Connection {
@@ -94,6 +98,8 @@ impl PostgresBackup {
             original,
             runs: 0,
             changed: BTreeSet::new(),
+            watch_error: None,
+            backend_error: None,
         })
     }
 
@@ -104,11 +110,19 @@ impl PostgresBackup {
         })
     }
 
-    fn read_stamps(&mut self) -> Result<Stamps> {
-        self.connection.with(|client| {
+    fn read_stamps(&mut self) -> Option<Stamps> {
+        let read = self.connection.with(|client| {
             self.catalog.refresh(client)?;
             stamps(client, &self.catalog.relations)
-        })
+        });
+        self.note_watch_error(read)
+    }
+
+    fn note_watch_error<T>(&mut self, result: Result<T>) -> Option<T> {
+        if let Err(error) = &result {
+            self.watch_error.get_or_insert_with(|| format!("{error:#}"));
+        }
+        result.ok()
     }
 
     fn read_schema(&mut self) -> Result<Schema> {
@@ -193,25 +207,35 @@ impl Backup for PostgresBackup {
         } else {
             "rows were restored in the tables whose columns did not change"
         };
-        Ok(self.differences()?.map(|differences| format!("{differences}; {rest}")))
+        let mut problems = Vec::from_iter(self.differences()?.map(|it| format!("{it}; {rest}")));
+        if let Some(error) = &self.backend_error {
+            problems.push(format!("a statement of the program may still change it ({error:#})"));
+        }
+        Ok((!problems.is_empty()).then(|| problems.join("; ")))
     }
 
     fn script(&self) -> (Vec<u8>, &'static str) {
         (self.original.script(), "psql")
     }
 
-    fn end_backends(&mut self, backends: &[i32]) -> Result<()> {
-        let sql = format!(
-            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity
-             WHERE pid = ANY (ARRAY{backends:?}::int[]) AND datname = current_database()"
+    fn end_backends(&mut self, backends: &[i32]) {
+        let rows = format!(
+            "pg_stat_activity WHERE pid = ANY (ARRAY{backends:?}::int[]) AND datname = current_database()"
         );
+        // The server may refuse this for those of another user. They then end after their statements.
+        let terminate = format!("SELECT pg_terminate_backend(pid) FROM {rows}");
+        let _ = self.connection.with(|client| client.run(&terminate));
+
+        // Restoring would not wait for their locks: it skips a table whose changes are not committed yet.
         let deadline = Instant::now() + self.connection.source.answer_time();
-        self.connection.with(|client| {
-            while !client.column(&sql)?.is_empty() && Instant::now() < deadline {
+        let ended = self.connection.with(|client| {
+            while let Some(pid) = client.column(&format!("SELECT pid FROM {rows}"))?.pop() {
+                ensure!(Instant::now() < deadline, "the server's process {pid} has not ended");
                 std::thread::sleep(Duration::from_millis(2));
             }
             Ok(())
-        })
+        });
+        self.backend_error = ended.err();
     }
 
     fn has_object(&self, name: &str) -> bool {
@@ -222,26 +246,26 @@ impl Backup for PostgresBackup {
         Some(&self.functions)
     }
 
-    fn begin_run(&mut self) -> Result<()> {
+    fn begin_run(&mut self) {
         self.before_run = None;
         self.runs += 1;
         if self.start.size <= WATCHED_SIZE_MAX || self.runs <= WATCHED_RUNS_MIN {
-            self.before_run = Some(self.read_stamps()?);
+            self.before_run = self.read_stamps();
         }
-        Ok(())
     }
 
-    fn end_run(&mut self) -> Result<()> {
-        let Some(before) = self.before_run.take() else { return Ok(()) };
-        for (name, stamp) in self.read_stamps()? {
+    fn end_run(&mut self) {
+        let Some(before) = self.before_run.take() else { return };
+        for (name, stamp) in self.read_stamps().unwrap_or_default() {
             if before.get(&name).is_some_and(|old| *old != stamp) {
                 self.changed.insert(name);
             }
         }
-        Ok(())
     }
 
-    fn changes(&mut self) -> Result<Changes> {
-        self.connection.with(|client| catalog::changes(client, &self.changed))
+    fn changes(&mut self) -> Changes {
+        let read = self.connection.with(|client| catalog::changes(client, &self.changed));
+        let changes = self.note_watch_error(read).unwrap_or_default();
+        Changes { error: self.watch_error.clone(), ..changes }
     }
 }

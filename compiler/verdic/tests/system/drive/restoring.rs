@@ -245,3 +245,37 @@ fn changed_tables_show_the_writes_of_functions_and_triggers() {
     ];
     assert_ends(start(&stage, POSTGRES, &[("IN_RUN", "SELECT leave()")]), 0, &warnings);
 }
+
+#[test]
+#[ignore = "needs python, postgresql"]
+fn a_run_that_cannot_be_watched_has_a_warning() {
+    let stage = with_postgres();
+    sql(&stage, "CREATE TABLE log (n int)");
+
+    let lock = [("ONCE", "BEGIN | LOCK log | PREPARE TRANSACTION 'left'")];
+    assert_ends(start(&stage, POSTGRES, &lock), 0, &["may have missed writes", "lock timeout"]);
+}
+
+#[test]
+#[ignore = "needs python, postgresql"]
+fn restoring_waits_for_a_statement_that_it_may_not_end() {
+    let mut stage = with_postgres();
+    stage.administer("CREATE ROLE keeper LOGIN");
+    stage.administer("GRANT SET ON PARAMETER session_replication_role TO keeper");
+    stage.administer("GRANT keeper TO app");
+    sql(&stage, "GRANT CREATE ON SCHEMA public TO keeper; ALTER TABLE counter OWNER TO keeper");
+
+    let url = format!("postgres://keeper@127.0.0.1:{}/app", stage.postgres_port());
+    let slow_write = "UPDATE counter SET n = 0; SELECT pg_sleep(3)";
+    let child = start(&stage, POSTGRES, &[("PG", url.as_str()), ("IN_RUN", slow_write)]);
+    let began = Instant::now();
+    while sql(&stage, "SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'").is_empty() {
+        assert!(began.elapsed() < PATIENCE, "the statement has not begun");
+        std::thread::sleep(Duration::from_millis(50));
+    }
+    kill_process(Pid::from_child(&child), Signal::INT).expect("nobody has waited for it");
+    assert_ends(child, 3, &["was interrupted"]);
+
+    // This query waits for a write that is still under way.
+    assert_eq!(sql(&stage, "SELECT n FROM counter FOR UPDATE"), "7");
+}

@@ -38,8 +38,9 @@ impl Postgres {
         Self::launch(None)
     }
 
-    /// Starts a server that also listens on loopback. There it admits only `app`, who owns the database of
+    /// Starts a server that also listens on loopback. There it admits `app`, who owns the database of
     /// that name and is no superuser, but has the right that `drive` needs to restore data.
+    /// A test that needs a second user may create `keeper`.
     pub(crate) fn on_loopback(password: Option<&str>) -> Self {
         let mut postgres = Self::launch(Some(if password.is_some() { "scram-sha-256" } else { "trust" }));
         let password = password.map_or_else(|| "NULL".to_owned(), |password| format!("'{password}'"));
@@ -70,7 +71,7 @@ impl Postgres {
         assert!(created.status.success(), "{}", String::from_utf8_lossy(&created.stderr));
 
         if let Some(login) = login {
-            let rules = format!("local all all trust\nhost all app 127.0.0.1/32 {login}\n");
+            let rules = format!("local all all trust\nhost all app,keeper 127.0.0.1/32 {login}\n");
             std::fs::write(folder.path().join("data/pg_hba.conf"), rules).expect("initdb has made it");
         }
 

@@ -126,7 +126,7 @@ pub(super) fn functions(client: &mut Client) -> Result<Functions> {
 
 /// Describes the tables among some relations that have changed.
 pub(super) fn changes(client: &mut Client, changed: &BTreeSet<String>) -> Result<Changes> {
-    let mut changes = Changes { tables: BTreeMap::new(), functions: functions(client)? };
+    let mut changes = Changes { tables: BTreeMap::new(), functions: functions(client)?, error: None };
     for [table, alias] in client.rows::<2>(ALIASES)? {
         if changed.contains(&table) {
             changes.tables.entry(table).or_default().push(alias);
