@@ -237,6 +237,8 @@ export interface Row {
   expected: boolean;
   reason: string | null;
   limits: string[];
+  /** What the check assumes about time. */
+  assumptions?: string[];
   notes: string[];
   distinct: number;
   elapsed_ms: number;

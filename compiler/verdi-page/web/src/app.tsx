@@ -18,8 +18,8 @@ import { useWalk } from './run/walk.ts';
 import { saved } from './saved/file.ts';
 import { Source } from './source/source.tsx';
 
-/** `masthead` begins the header, and contains the page's heading. */
-export function App({ masthead }: { masthead: ComponentChildren }) {
+/** `masthead` begins the header, and contains the page's heading. `warning` is shown above every view. */
+export function App({ masthead, warning }: { masthead: ComponentChildren; warning?: string | null }) {
   const [error, setError] = useState<Error | null>(null);
   const { program, jobs, isBusy, refresh } = useProgram(setError);
   const { address, push, replace } = useAddress();
@@ -97,6 +97,11 @@ export function App({ masthead }: { masthead: ComponentChildren }) {
   return (
     <>
       <Header masthead={masthead} checks={program.checks} address={address} push={push} />
+      {warning ? (
+        <p class="notice" role="status">
+          {warning}
+        </p>
+      ) : null}
       {error ? <Failure error={error} push={push} /> : null}
       {notice ? (
         <p class="notice" role="status">

@@ -4,10 +4,19 @@ import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
 import { type Job, type JobKind, type Program, ask } from './api.ts';
 import { saved } from './saved/file.ts';
 
+type Jobs = Partial<Record<JobKind, Job>>;
+
+/** Only one job runs at a time, so the latest one has ended any other that was still running. */
+function withLatest(jobs: Jobs, latest: Job): Jobs {
+  if (JSON.stringify(jobs[latest.kind]) === JSON.stringify(latest)) return jobs;
+  const finished = Object.entries(jobs).filter(([, job]) => !job.running);
+  return { ...Object.fromEntries(finished), [latest.kind]: latest };
+}
+
 /** The program, the last job of each kind, whether one is running, and a function that asks for these now. */
 export function useProgram(fail: (error: Error | null) => void) {
   const [program, setProgram] = useState<Program | null>(saved?.program ?? null);
-  const [jobs, setJobs] = useState<Partial<Record<JobKind, Job>>>({});
+  const [jobs, setJobs] = useState<Jobs>({});
   const version = useRef(0);
   const running = useRef(false);
   const refresh = useCallback(async () => {
@@ -21,10 +30,7 @@ export function useProgram(fail: (error: Error | null) => void) {
       }
       const { job } = state;
       running.current = job?.running ?? false;
-      if (job)
-        setJobs((jobs) =>
-          JSON.stringify(jobs[job.kind]) === JSON.stringify(job) ? jobs : { ...jobs, [job.kind]: job },
-        );
+      if (job) setJobs((jobs) => withLatest(jobs, job));
     } catch (error) {
       fail(error as Error);
     }

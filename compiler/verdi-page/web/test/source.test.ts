@@ -32,6 +32,13 @@ test('a soft keyword that is used as a name has no colour', () => {
   assert.deepEqual(coloured('state := max(from, to)'), []);
 });
 
+test('`at` has a colour only before a node', () => {
+  for (const line of ['input Go(1) at Sender[0]', 'on output o at n {', 'timeout t at _'])
+    assert.ok(coloured(line).includes('keyword at'), line);
+  for (const line of ['[at for at in 0..2]', 'last := at', 'if n < at { at * 2 }', 'send Go to at // why'])
+    assert.ok(!coloured(line).includes('keyword at'), line);
+});
+
 test('`settled` has a colour as the condition of a claim', () => {
   assert.deepEqual(coloured('invariant a: settled ==> n.settled'), ['keyword invariant', 'keyword settled']);
   assert.deepEqual(coloured('settled := f(settled)'), []);

@@ -3,8 +3,7 @@
 import type { Job, Progress } from '../api.ts';
 import { count, size } from './numbers.ts';
 
-export function Live({ progress }: { progress: Progress | null | undefined }) {
-  if (!progress) return <p role="status">Starting…</p>;
+export function Live({ progress }: { progress: Progress }) {
   const facts: [string, string][] = [
     ['worlds', count(progress.worlds)],
     ['worlds per second', count(progress.rate)],
@@ -23,6 +22,12 @@ export function Live({ progress }: { progress: Progress | null | undefined }) {
       ))}
     </dl>
   );
+}
+
+function Running({ job: { kind, progress } }: { job: Job }) {
+  // The prover reports no progress.
+  if (kind === 'prove') return <p role="status">Proving… This can take a few minutes.</p>;
+  return progress ? <Live progress={progress} /> : <p role="status">Starting…</p>;
 }
 
 export interface JobProps {
@@ -53,7 +58,7 @@ export function JobState({ job, version, start, stop, what }: JobProps & { what:
           The program has changed since this job started.
         </p>
       ) : null}
-      {job?.running ? <Live progress={job.progress} /> : null}
+      {job?.running ? <Running job={job} /> : null}
       {job?.error ? (
         <pre class="bad" role="alert">
           {job.error}

@@ -13,6 +13,8 @@ const SOFT = new Set(keywords.soft);
 const TOKEN = /\/\/.*|"(?:[^"\\]|\\.)*"?|\w+|[^\w"/]+|\//g;
 /** After a soft keyword, these show that it is used as a name. */
 const USED_AS_NAME = /^(?:[.,()[\]:]|\s*(?:[:=!<>+-]=|[=<>+-]\s))/;
+/** A node follows the keyword `at`. A sign or one of these words follows a variable of that name. */
+const BEGINS_WITH_NODE = /^\s+(?!(?:in|is|not|for|if|when|to|from|at|after|within)\b)[\w(]/;
 /** These words of a `program` are common names, so they are keywords only between such texts. */
 const OF_PROGRAMS = new Map([
   ['program', { before: /(?:^|;)\s*$/, after: /^\s*"(?:[^"\\]|\\.)*"\s*for\b/ }],
@@ -32,6 +34,7 @@ function kindOf(text: string, before: string, after: string): Token['kind'] {
   if (/^[A-Z]/.test(text)) return 'type';
   if (HARD.has(text)) return 'keyword';
   if (text === 'settled' && isCondition(before, after)) return 'keyword';
+  if (text === 'at' && !BEGINS_WITH_NODE.test(after)) return 'plain';
   // An arm of a `match` may be a jump, and end with a comma.
   if (/^(?:break|continue)$/.test(text) && /=> *$/.test(before)) return 'keyword';
   // `start = "…"` is a rule of a `program`, like `reset = "…"`. Elsewhere, `start` is a usual soft keyword.
