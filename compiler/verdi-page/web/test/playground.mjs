@@ -146,6 +146,67 @@ test('the fault ladder opens its runs, and the prover gives verdicts', () =>
     assert.equal(await page.locator('.proofs .verdict').innerText(), 'violated');
   }));
 
+test('a job that another has ended can be started again', () =>
+  visit(linkTo(SWITCHES), async (page) => {
+    await follow(page, 'Debugger');
+    await follow(page, 'Fault ladder');
+    // Without their script, the workers of jobs never finish.
+    await page.route('**/worker.js', (route) => route.fulfill({ contentType: 'text/javascript', body: '' }));
+    await button(page, 'Run the ladder').click();
+    await page.getByText('Starting…').waitFor();
+
+    await follow(page, 'Proofs');
+    await button(page, 'Prove').click();
+    await button(page, 'Stop').waitFor();
+    const status = await page.getByRole('main').getByRole('status').innerText();
+
+    await follow(page, 'Fault ladder');
+    await button(page, 'Run the ladder').waitFor();
+    assert.match(status, /^Proving/);
+  }));
+
+test('an address of the debugger warns in a new tab that it has no model', () =>
+  visit(`${url}#template=lock`, async (page) => {
+    const warning = (page) => page.getByText('does not contain a model');
+    await follow(page, 'Debugger');
+    await page.reload();
+    await follow(page, 'Source');
+    assert.equal(await warning(page).count(), 0);
+
+    const other = await page.context().newPage();
+    await other.goto(page.url());
+    await warning(other).waitFor();
+    await follow(other, 'Editor');
+    await follow(other, 'Debugger');
+    await follow(other, 'Source');
+    assert.equal(await warning(other).count(), 0);
+  }));
+
+test('going back from the dialog of Share leaves the debugger usable', () =>
+  visit(url, async (page) => {
+    await follow(page, 'Debugger');
+    await follow(page, 'Editor');
+    await button(page, 'Share').click();
+    await page.goBack();
+    await follow(page, 'Source');
+    assert.match(page.url(), /tab=source/);
+  }));
+
+test('verdicts come with their assumptions about time, and flags are explained once', () =>
+  visit(`${url}#template=lease`, async (page) => {
+    const remarks = (hasText) => page.locator('.remark', { hasText }).count();
+    await check(page);
+    assert.ok((await remarks(/^time: /)) > 0);
+
+    await menu(page).selectOption('log');
+    await check(page);
+    assert.equal(await remarks('for the command line'), 1);
+
+    await menu(page).selectOption('lock');
+    await check(page);
+    assert.equal(await remarks(/^time: |for the command line/), 0);
+  }));
+
 test('Copy puts the link on the clipboard', () =>
   visit(url, async (page) => {
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
@@ -188,6 +249,7 @@ test('a long check shows its progress, and Stop keeps the earlier verdicts', () 
     await button(page, 'Stop').click();
     assert.match(await outcome(page), /^Stopped/);
     assert.deepEqual(await verdicts(page), ['bounded']);
+    assert.ok(await page.getByText('to repeat:').isVisible());
 
     await button(page, 'Check').click();
     await menu(page).selectOption('counter');

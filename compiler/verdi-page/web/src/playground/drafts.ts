@@ -77,6 +77,9 @@ export function rememberCurrent(draft: Draft) {
   });
 }
 
+/** Whether this tab has not yet shown a model. */
+export const isNewTab = (): boolean => attempt(() => sessionStorage.getItem(CURRENT)) === null;
+
 /** What this tab showed before it was reloaded. A new tab gets the newest draft. */
 export function restoreCurrent(): Draft | undefined {
   const current = attempt(() => parse(sessionStorage.getItem(CURRENT)));

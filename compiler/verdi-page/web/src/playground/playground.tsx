@@ -3,11 +3,16 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { parse } from '../address.ts';
 import { App } from '../app.tsx';
+import { isNewTab } from './drafts.ts';
 import type { Engine } from './engine/engine.ts';
 import type { Template } from './engine/protocol.ts';
 import { parseLink } from './link.ts';
 import { Workbench } from './workbench.tsx';
 import { useWorkspace } from './workspace.ts';
+
+const NO_MODEL =
+  'This address does not contain a model, so the debugger shows the one in your editor, which may be ' +
+  'a different one. For a link to a model, press Share in the editor.';
 
 const namesCheck = () => parse(location.hash).check !== null && parseLink(location.hash) === null;
 
@@ -24,6 +29,8 @@ function useIsDebugging(): boolean {
 export function Playground({ engine, templates }: { engine: Engine; templates: Template[] }) {
   const workspace = useWorkspace(templates);
   const isDebugging = useIsDebugging();
+  // An address of the debugger that was bookmarked or sent to someone may be about another model.
+  const [isModelGuessed, setModelGuessed] = useState(isNewTab);
   const lastFocused = useRef<HTMLElement | null>(null);
 
   useLayoutEffect(() => {
@@ -31,6 +38,7 @@ export function Playground({ engine, templates }: { engine: Engine; templates: T
       engine.setSource(workspace.draft.text);
       scrollTo(0, 0);
     } else {
+      setModelGuessed(false);
       lastFocused.current?.focus();
     }
   }, [isDebugging]);
@@ -55,7 +63,7 @@ export function Playground({ engine, templates }: { engine: Engine; templates: T
       >
         <Workbench engine={engine} templates={templates} workspace={workspace} isVisible={!isDebugging} />
       </div>
-      {isDebugging ? <App masthead={masthead} /> : null}
+      {isDebugging ? <App masthead={masthead} warning={isModelGuessed ? NO_MODEL : null} /> : null}
     </>
   );
 }

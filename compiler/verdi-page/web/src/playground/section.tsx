@@ -13,7 +13,7 @@ function describe({ verdict, summary, expected }: Verdict, details: Row | undefi
 
   const steps = details?.length === undefined ? '' : `in ${counted(details.length, 'step')}`;
   const claim = !expected ? 'unexpected' : verdict === 'violated' ? 'as expected' : '';
-  return [summary === verdict ? steps : summary, claim].filter(Boolean).join(', ');
+  return [summary === verdict ? steps : summary, claim, details?.reason].filter(Boolean).join(', ');
 }
 
 function VerdictItem({
@@ -81,6 +81,7 @@ function Check({ title, rows, json, isStale }: CheckProps) {
     return matches?.length === 1 ? matches[0] : undefined;
   });
   const worlds = details[0]?.distinct;
+  const searched = details.find((row) => row && !['inconclusive', 'proved'].includes(row.verdict));
   const notes = new Set(details.flatMap((row) => row?.notes ?? []));
   return (
     <>
@@ -92,6 +93,11 @@ function Check({ title, rows, json, isStale }: CheckProps) {
           <VerdictItem row={row} details={details[at]} isStale={isStale} />
         ))}
       </ul>
+      {searched?.assumptions ? (
+        <p class="remark">
+          time: <Prose text={searched.assumptions.join(', ')} />
+        </p>
+      ) : null}
       {[...notes].map((note) => (
         <p class="remark">
           note: <Prose text={note} />
@@ -101,10 +107,17 @@ function Check({ title, rows, json, isStale }: CheckProps) {
   );
 }
 
+interface SectionProps extends Pick<CheckProps, 'json' | 'isStale'> {
+  section: Section;
+  /** A report that was cut short gets no `json`, so only its text has the reasons, assumptions and notes. */
+  isCutShort: boolean;
+}
+
 export function ReportSection({
   section: { kind, text, rows, expected },
+  isCutShort,
   ...shared
-}: { section: Section } & Pick<CheckProps, 'json' | 'isStale'>) {
+}: SectionProps) {
   if (kind === 'note')
     return (
       <article class="remark">
@@ -122,7 +135,7 @@ export function ReportSection({
       {titles.map((title) => (
         <Check title={title} rows={rows.filter(({ check }) => check === title)} {...shared} />
       ))}
-      <details open={kind === 'test' && !expected}>
+      <details open={kind === 'test' ? !expected : isCutShort}>
         <summary>Full report</summary>
         {printed}
       </details>

@@ -18,7 +18,12 @@ export function Share({ text }: { text: string }) {
 function LinkDialog({ fragment, close }: { fragment: string | null; close: () => void }) {
   const [status, setStatus] = useState('');
   const dialog = useRef<HTMLDialogElement>(null);
-  useLayoutEffect(() => dialog.current?.showModal(), []);
+  useLayoutEffect(() => {
+    dialog.current?.showModal();
+    // The browser's Back button can hide the workbench. Its dialog would then invisibly block the debugger.
+    addEventListener('hashchange', close);
+    return () => removeEventListener('hashchange', close);
+  }, []);
 
   const link = fragment && new URL(fragment, location.href).href;
   const copy = async (link: string) => {

@@ -45,6 +45,28 @@ function Outcome({ report: { status, activity, summary, message, exitCode } }: {
   );
 }
 
+const FLAG = /`--[a-z]/;
+
+function Sections({ report: { sections, status, json }, isStale }: { report: Report; isStale: boolean }) {
+  const isCutShort = status === 'stopped' || status === 'failed';
+  return (
+    <>
+      {sections.map((section) => (
+        <ReportSection section={section} json={json} isStale={isStale} isCutShort={isCutShort} />
+      ))}
+      {sections.some(({ text }) => FLAG.test(text)) ? (
+        <article class="remark">
+          The flags in this report are for the command line. To use them, download the model and{' '}
+          <a href="../install.html">
+            install <code>verdic</code>
+          </a>
+          .
+        </article>
+      ) : null}
+    </>
+  );
+}
+
 interface VerdictsProps {
   report: Report | null;
   /** Whether the text has changed since the check began. */
@@ -72,13 +94,7 @@ export function Verdicts({ report, isStale, isLoading }: VerdictsProps) {
       </div>
       <div class="body" tabIndex={0}>
         {report?.status === 'running' && report.progress ? <Live progress={report.progress} /> : null}
-        {report ? (
-          report.sections.map((section) => (
-            <ReportSection section={section} json={report.json} isStale={isStale} />
-          ))
-        ) : (
-          <Introduction />
-        )}
+        {report ? <Sections report={report} isStale={isStale} /> : <Introduction />}
       </div>
     </section>
   );
