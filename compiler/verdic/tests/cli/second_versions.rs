@@ -205,6 +205,38 @@ fn a_member_with_extern_code_finds_its_runtime() {
 }
 
 #[test]
+fn a_crate_that_the_workspace_excludes_is_no_member() {
+    let folder = Folder::new();
+    folder.file(
+        "Cargo.toml",
+        r#"
+        [package]
+        exclude = ["crates/matched"]
+
+        [workspace]
+        members = ["crates/*", "emitted/listed"]
+        exclude = ["crates/excluded", "./emitted/"]
+
+        [dependencies]
+        used = { path = "emitted/used" }
+        "#,
+    );
+
+    for member in ["crates/matched", "emitted/listed"] {
+        emit_till(&folder, member, &[]);
+        let manifest = folder.read(&format!("{member}/Cargo.toml"));
+        assert!(!manifest.contains("[workspace]"), "{manifest}");
+    }
+
+    // A dependent crate finds the runtime by its usual name.
+    for excluded in ["crates/excluded", "emitted/used"] {
+        emit_till(&folder, excluded, &[]);
+        let manifest = folder.read(&format!("{excluded}/Cargo.toml"));
+        assert!(manifest.contains("[profile.release]") && !manifest.contains("package = "), "{manifest}");
+    }
+}
+
+#[test]
 fn the_lock_file_follows_the_runtime_and_keeps_the_rest() {
     let folder = Folder::new();
     emit_till(&folder, "one", &[]);

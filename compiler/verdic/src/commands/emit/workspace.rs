@@ -1,7 +1,7 @@
 //! Finds the Cargo workspace around an emitted crate.
 //!
 //! Cargo cannot be asked: it may be missing, and it fails while a member has not been emitted yet. So this
-//! reads the usual forms of `members` and of dependencies with a `path`.
+//! reads the usual forms of `members`, of `exclude` and of dependencies with a `path`.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -38,24 +38,36 @@ pub(super) fn manifest(folder: &Path) -> String {
     plain.replace('\'', "\"")
 }
 
-/// The folders of the listed members, and of their dependencies below the root.
+/// The folders of the listed members, and of their dependencies below the root, unless they are excluded.
 fn members(root: &Path) -> BTreeSet<PathBuf> {
     let text = manifest(root);
-    let list = text.split_once("\nmembers=[").and_then(|(_, rest)| rest.split(']').next());
-    let patterns = list.unwrap_or_default().split('"').skip(1).step_by(2);
-    let mut pending: Vec<PathBuf> = patterns.flat_map(|pattern| expand(root, pattern)).collect();
+    let listed = workspace_list(&text, "members");
+    let excluded = workspace_list(&text, "exclude");
+
+    // As in Cargo, a member that is listed without a wildcard overrides `exclude`.
+    let is_below = |folder: &Path, paths: &[&str]| paths.iter().any(|it| folder.starts_with(root.join(it)));
+    let is_excluded = |folder: &Path| is_below(folder, &excluded) && !is_below(folder, &listed);
+
+    let mut pending: Vec<PathBuf> = listed.iter().flat_map(|pattern| expand(root, pattern)).collect();
     pending.push(root.to_owned());
 
     let mut found = BTreeSet::new();
     while let Some(folder) = pending.pop() {
         let Ok(folder) = folder.canonicalize() else { continue };
-        if folder.starts_with(root) && found.insert(folder.clone()) {
+        if folder.starts_with(root) && !is_excluded(&folder) && found.insert(folder.clone()) {
             let text = manifest(&folder);
             let paths = text.split("path=\"").skip(1).filter_map(|rest| rest.split('"').next());
             pending.extend(paths.map(|path| folder.join(path)));
         }
     }
     found
+}
+
+/// The strings of a list in the table `[workspace]` of a [`manifest`].
+fn workspace_list<'a>(text: &'a str, key: &str) -> Vec<&'a str> {
+    let table = text.split("\n[").find(|table| table.starts_with("workspace]")).unwrap_or_default();
+    let list = table.split_once(&format!("\n{key}=[")).and_then(|(_, rest)| rest.split(']').next());
+    list.unwrap_or_default().split('"').skip(1).step_by(2).collect()
 }
 
 /// The paths that match a pattern, each of whose components may have one `*`.
