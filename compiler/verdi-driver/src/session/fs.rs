@@ -31,8 +31,18 @@ impl FileSystem for Disk {
     }
 
     fn canonical(&self, path: &Path) -> PathBuf {
-        std::fs::canonicalize(path).unwrap_or_else(|_| lexical(path))
+        std::fs::canonicalize(path).unwrap_or_else(|_| canonical_of_missing(path))
     }
+}
+
+/// The canonical path that an absolute path will have once its file exists. An editor's document must keep
+/// its identity when it is saved, even behind a link or on Windows, whose canonical paths have a prefix.
+fn canonical_of_missing(path: &Path) -> PathBuf {
+    let path = lexical(path);
+    let folders = Vec::from_iter(path.ancestors().skip(1));
+    let resolve = |folder: &Path| Some(folder.canonicalize().ok()?.join(path.strip_prefix(folder).ok()?));
+    let resolved = folders.into_iter().rev().map_while(resolve).last();
+    resolved.unwrap_or(path)
 }
 
 /// Reads a program or script. A pipe or a device may have no end, so this stops once the text is too large.
@@ -94,5 +104,20 @@ mod tests {
         assert_eq!(files.read(Path::new("./a/../a/b.verdi")).unwrap(), b"x");
         assert!(files.read(Path::new("../a/b.verdi")).is_err());
         assert_eq!(lexical(Path::new("../../x")), Path::new("../../x"));
+    }
+
+    #[test]
+    #[cfg(unix)]
+    fn a_file_has_one_canonical_path_before_and_after_it_is_created() {
+        let root = tempfile::tempdir().unwrap();
+        let path = |name: &str| root.path().join(name);
+        std::fs::create_dir(path("real")).unwrap();
+        std::os::unix::fs::symlink(path("real"), path("link")).unwrap();
+        let before = Disk.canonical(&path("link/new/a.verdi"));
+
+        std::fs::create_dir(path("real/new")).unwrap();
+        std::fs::write(path("real/new/a.verdi"), "").unwrap();
+        assert_eq!(Disk.canonical(&path("link/new/a.verdi")), before);
+        assert_eq!(Disk.canonical(Path::new("untitled:a")), Path::new("untitled:a"));
     }
 }
