@@ -37,9 +37,9 @@ pub(super) fn with_certificates<T>(
     let mut certificates = Certificates::new(options, name)?;
     let proof = match &mut certificates {
         None => prove(None),
-        Some(certificates) => prove(Some(&mut |invariant: &str, conditions| {
-            (0..).zip(conditions).for_each(|(at, it)| certificates.add(invariant, at, it))
-        })),
+        Some(certificates) => {
+            prove(Some(&mut |invariant: &str, conditions| certificates.add(invariant, conditions)))
+        }
     };
     if watch.stopped().is_some() {
         return Ok((proof, None));
@@ -59,6 +59,8 @@ struct Certificates {
     /// Removes the folder, if nobody asked for it.
     temporary: Option<tempfile::TempDir>,
     solver: Option<String>,
+    /// The first parts of the files' names, in lower case.
+    stems: BTreeSet<String>,
     files: BTreeSet<String>,
     error: Option<std::io::Error>,
 }
@@ -75,16 +77,36 @@ impl Certificates {
         let folder = folder.unwrap_or_default().join(name);
         std::fs::create_dir_all(&folder).with_context(|| format!("cannot create `{}`", folder.display()))?;
         let solver = options.check_with.clone();
-        Ok(Some(Self { folder, temporary, solver, files: BTreeSet::new(), error: None }))
+        Ok(Some(Self {
+            folder,
+            temporary,
+            solver,
+            stems: BTreeSet::new(),
+            files: BTreeSet::new(),
+            error: None,
+        }))
     }
 
-    fn add(&mut self, invariant: &str, number: usize, Condition { title, script }: &Condition) {
-        let name = format!("{invariant}.{number:02}.smt2");
-        let text = format!("; `{invariant}` holds {title}\n; The expected answer is `unsat`.\n{script}");
-        match std::fs::write(self.folder.join(&name), text) {
-            Ok(()) => drop(self.files.insert(name)),
-            Err(error) => self.error = Some(error),
+    fn add(&mut self, invariant: &str, conditions: &[Condition]) {
+        let stem = self.reserve_stem(invariant);
+        for (number, Condition { title, script }) in conditions.iter().enumerate() {
+            let name = format!("{stem}.{number:02}.smt2");
+            let text = format!("; `{invariant}` holds {title}\n; The expected answer is `unsat`.\n{script}");
+            match std::fs::write(self.folder.join(&name), text) {
+                Ok(()) => drop(self.files.insert(name)),
+                Err(error) => self.error = Some(error),
+            }
         }
+    }
+
+    /// A name for an invariant's files that overwrites no others. An invariant that was found may have the
+    /// name of a declared one, and the file systems of macOS and Windows ignore case.
+    fn reserve_stem(&mut self, invariant: &str) -> String {
+        let mut stem = invariant.to_owned();
+        while is_device(&stem) || !self.stems.insert(stem.to_lowercase()) {
+            stem.push('_');
+        }
+        stem
     }
 
     /// Lets the solver check all files. `None` if nothing was proved, or if it is stopped.
@@ -112,6 +134,13 @@ impl Certificates {
         let files = self.files.len();
         Ok((files > 0).then_some(Certified { files, solver: self.solver }))
     }
+}
+
+/// Whether Windows opens a device for a file whose name has this part before its first dot.
+fn is_device(stem: &str) -> bool {
+    let stem = stem.to_lowercase();
+    let is_port = matches!(stem.strip_suffix(|c: char| c.is_ascii_digit()), Some("com" | "lpt"));
+    cfg!(windows) && (is_port || matches!(stem.as_str(), "aux" | "con" | "nul" | "prn"))
 }
 
 /// What a solver prints for a file, or `timeout`. `None` if the proof is stopped first.

@@ -474,3 +474,32 @@ fn a_check_names_the_branches_that_the_validation_of_its_proof_has_missed() {
         ended.err
     );
 }
+
+/// The prover has to find that `step` is not negative.
+const SUMS: &str = "system Sums {
+  node N {
+    input Go
+    state sum: int = 0
+    state step: int = 0
+    on input Go {
+      sum := sum + step
+      step := step + 1
+    }
+  }
+  invariant found_1: N.sum >= 0
+  invariant notLow: N.sum >= -1
+  invariant notlow: N.sum >= -2
+}
+check \"sums\" Sums { under async; bound input <= 3 }
+";
+
+#[test]
+fn no_certificate_replaces_another() {
+    let folder = Folder::new();
+    let ended = verdic(&["prove", &folder.file("sums.verdi", SUMS), "--certificates", &folder.path("out")]);
+    assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
+
+    let read = |stem: &str| folder.read(&format!("out/Sums.async/{stem}.00.smt2"));
+    assert_ne!(read("found_1"), read("found_1_"));
+    assert_ne!(read("notLow"), read("notlow_"));
+}
