@@ -67,18 +67,21 @@ impl SystemText {
         let is_taken = |start: &str| text.contains(start) || claims().any(|name| name.starts_with(start));
         let prefix = prefix.into_iter().find(|prefix| !is_taken(&format!("{prefix}_"))).unwrap_or_default();
 
-        let mut result = before.trim_end().to_owned();
-        result.push_str("\n\n");
+        let mut lines = "\n\n".to_owned();
         if let Some(ProofBlock { system, has_uses, .. }) = &self.proof {
             let names = Vec::from_iter((1..=added.len()).map(|number| format!("{prefix}_{number}")));
             let uses = (*has_uses && !names.is_empty()).then(|| format!(" uses {}", names.join(", ")));
-            result.push_str(&format!("proof {system}{} {{\n", uses.unwrap_or_default()));
+            lines.push_str(&format!("proof {system}{} {{\n", uses.unwrap_or_default()));
         }
         for (position, invariant) in added.iter().enumerate() {
-            result.push_str(&format!("  invariant {prefix}_{}: {invariant}\n", position + 1));
+            lines.push_str(&format!("  invariant {prefix}_{}: {invariant}\n", position + 1));
         }
-        result.push_str(if self.proof.is_some() { "}\n" } else { after });
-        result
+        if self.proof.is_some() {
+            lines.push_str("}\n");
+        }
+
+        let line_end = if text.contains("\r\n") { "\r\n" } else { "\n" };
+        format!("{}{}{after}", before.trim_end(), lines.replace('\n', line_end))
     }
 
     /// The program with more invariants at the end of the system. `None` unless each text is just one invariant: a line of a cache could

@@ -503,3 +503,14 @@ fn no_certificate_replaces_another() {
     assert_ne!(read("found_1"), read("found_1_"));
     assert_ne!(read("notLow"), read("notlow_"));
 }
+
+#[test]
+fn written_invariants_have_the_line_ends_of_their_file() {
+    let folder = Folder::new();
+    let file = folder.file("sums.verdi", SUMS.replace('\n', "\r\n"));
+    assert_eq!(verdic(&["prove", &file, "--write"]).code, 0);
+
+    let written = folder.read("sums.verdi");
+    assert!(written.contains("invariant found1_1"), "{written}");
+    assert!(!written.replace("\r\n", "").contains('\n'), "{written:?}");
+}
