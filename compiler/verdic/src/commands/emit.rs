@@ -213,5 +213,7 @@ fn rustfmt(text: &str) -> Option<String> {
 /// The absolute path of the runtime: a relative one would not be found from the folder of the crate.
 fn absolute(path: &str) -> anyhow::Result<String> {
     let full = fs::canonicalize(path).with_context(|| format!("cannot find verdi-runtime in `{path}`"))?;
+    // On Windows, a canonical path begins with `\\?\`, which many build tools cannot read.
+    let full = if cfg!(windows) { std::path::absolute(path)? } else { full };
     Ok(full.display().to_string())
 }

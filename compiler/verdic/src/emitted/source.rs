@@ -2,7 +2,7 @@
 
 use anyhow::{Context, ensure};
 use std::fs;
-use std::path::{Component, Path, PathBuf};
+use std::path::{Component, MAIN_SEPARATOR, Path, PathBuf};
 
 /// The name of the record within the crate. Its path is relative to the crate, so both can move together.
 const NAME: &str = ".verdic-source";
@@ -15,10 +15,11 @@ pub(crate) fn record(folder: &Path, source: &Path) -> anyhow::Result<()> {
     let common = from.components().zip(to.components()).take_while(|(one, other)| one == other).count();
     let upwards = from.components().skip(common).map(|_| Component::ParentDir);
     let relative: PathBuf = upwards.chain(to.components().skip(common)).collect();
+    // A crate that was emitted on Windows may be tested on Linux.
+    let relative = relative.to_string_lossy().replace(MAIN_SEPARATOR, "/");
 
     let path = folder.join(NAME);
-    fs::write(&path, format!("{}\n", relative.display()))
-        .with_context(|| format!("cannot write `{}`", path.display()))
+    fs::write(&path, format!("{relative}\n")).with_context(|| format!("cannot write `{}`", path.display()))
 }
 
 /// The source of the crate in a folder.

@@ -4,6 +4,7 @@ use super::{Attempt, line_of};
 use crate::prove::{ProofReport, ProofRow, ProofVerdict, ProveOptions, Prover};
 use anyhow::bail;
 use std::collections::BTreeMap;
+use std::path::MAIN_SEPARATOR;
 use verdi_core::Span;
 use verdi_hir::hir::Code;
 use verdi_logic::check_alone;
@@ -33,8 +34,9 @@ impl Attempt<'_, '_> {
     pub(super) fn check_alone(&self, claim: &str, arguments: &[Option<Code>]) -> anyhow::Result<ProofReport> {
         let Prover { session, watch, .. } = self.prover;
         let is_called = |span: Span, name: &str| {
-            let before =
-                |place: String| place.strip_suffix(name).map(|it| it.is_empty() || it.ends_with([':', '/']));
+            let before = |place: String| {
+                place.strip_suffix(name).map(|it| it.is_empty() || it.ends_with([':', '/', MAIN_SEPARATOR]))
+            };
             self.name_of(span) == name || before(line_of(session, span)) == Some(true)
         };
         let names = Vec::from_iter(claim.split(',').map(str::trim));
