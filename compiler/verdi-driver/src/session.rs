@@ -373,7 +373,8 @@ fn too_many() -> std::io::Error {
 /// The message of the operating system, in lower case like all messages.
 fn reason(error: &std::io::Error) -> String {
     match error.kind() {
-        ErrorKind::NotFound => "there is no such file".to_owned(),
+        // Windows calls a pattern that matches no file an invalid name.
+        ErrorKind::NotFound | ErrorKind::InvalidFilename => "there is no such file".to_owned(),
         ErrorKind::PermissionDenied => "permission denied".to_owned(),
         ErrorKind::IsADirectory => "it is a directory".to_owned(),
         _ => error.to_string(),
