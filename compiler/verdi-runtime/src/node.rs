@@ -221,7 +221,8 @@ impl<P: Process> Node<P> {
     /// has no effects. It is not written to the disk, because it would fault again after each restart.
     pub fn handle(&mut self, event: Event<P>, now: Duration) -> Handled {
         let before = self.records.len();
-        let is_reboot = matches!(event, Event::Start | Event::Reboot);
+        let is_start = matches!(event, Event::Start);
+        let is_reboot = is_start || matches!(event, Event::Reboot);
         let asked = if let Event::Input { caller, .. } = event { caller } else { Caller::ANYBODY };
         let mut fx = Effects::new();
         if is_reboot {
@@ -253,7 +254,9 @@ impl<P: Process> Node<P> {
 
         self.at += 1;
         let reserves = P::READS_CLOCK && self.clock.reserve();
-        if self.process.take_changed() || reserves || tickets::block(&mut self.process) != block {
+        // Even a node without durable fields must remember its start, or a crash would make it start again.
+        let has_changed = self.process.take_changed() || (P::DURABLE && is_start);
+        if has_changed || reserves || tickets::block(&mut self.process) != block {
             self.changed_at = self.at;
         }
         self.timers.follow(&fx, now);

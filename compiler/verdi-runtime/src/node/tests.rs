@@ -1,6 +1,6 @@
 use super::{Event, Node};
-use crate::Caller;
 use crate::testing::{Add, FORBIDDEN, Message, Numbers, Resend, Server};
+use crate::{Caller, Process};
 use std::time::Duration;
 
 fn node() -> Node<Numbers> {
@@ -30,6 +30,20 @@ fn effects_wait_for_what_they_rest_on() {
     assert_eq!(node.release().map(|released| released.sends.len()), Some(2));
     assert_eq!(node.release().map(|released| released.sends.len()), Some(2));
     assert_eq!(node.release(), None);
+}
+
+#[test]
+fn effects_wait_for_the_start_even_without_durable_changes() {
+    let mut process: Numbers = Process::new(Server(1)).unwrap();
+    process.take_changed();
+    let mut node = Node::restored(Server(1), process, 0, 1);
+    node.handle(Event::Start, Duration::ZERO).unwrap();
+    add(&mut node);
+
+    assert_eq!(node.release(), None);
+    assert!(node.needs_disk() && node.take_batch().unwrap().sync);
+    node.stored(1);
+    assert_eq!(node.release().map(|released| released.outputs.len()), Some(1));
 }
 
 #[test]
