@@ -6,7 +6,7 @@
 use crate::servers::postgres::Postgres;
 use crate::services::programs::{Script, all_overlaps, overlaps, random_runs, run_script};
 use crate::services::replay::{assert_agrees, assert_rejects, find_difference};
-use crate::services::schedules::{Failure, Run, Scheduler, Setup, assert_has_step};
+use crate::services::schedules::{Failure, Run, Scheduler, Setup, Step, assert_has_step};
 use crate::services::statement::Answer;
 use crate::services::statement::IfLocked::{NoWait, SkipLocked, Wait};
 use crate::services::statement::Isolation::{ReadCommitted, RepeatableRead, Serializable};
@@ -125,6 +125,9 @@ const SCRIPTS: &[Script] = &[
     &[(0, Insert(5, 1000)), (1, Read(5)), (1, Replace(1, 100, 101))],
     // A deletion meets a new child and a new grandchild.
     &[(0, Insert(6, 2000)), (1, Insert(5, 4000)), (2, Delete(2))],
+    // A single statement waits while it holds a row. With a snapshot it fails, and may lose that row.
+    &[(0, Replace(4, 2000, 0)), (1, Remove(2)), (2, Delete(2)), (0, Commit)],
+    &[(0, Replace(1, 100, 0)), (1, PutIfAbsent(5, 1000)), (2, Insert(5, 0)), (0, Commit)],
 ];
 
 /// The runs that every shard has.
@@ -189,6 +192,28 @@ fn wrong_answers_waits_and_rows_are_rejected() {
     let mut no_wait = run;
     no_wait.steps[deletion].blocked.clear();
     assert_eq!(find_difference(setup, &[no_wait]).as_deref(), Some("it cannot reach the end"));
+}
+
+/// This run was recorded on PostgreSQL, where the retry can also win the race for row 2.
+#[test]
+fn a_single_statement_frees_its_locks_before_it_is_retried() {
+    let steps = [
+        (0, Begin, Answer::Done, vec![]),
+        (2, Begin, Answer::Done, vec![]),
+        (0, Replace(4, 2000, 0), Answer::Value(Some(0)), vec![]),
+        (1, Remove(2), Answer::Changed(false), vec![1]),
+        (2, Delete(2), Answer::Changed(true), vec![1, 2]),
+        (0, Commit, Answer::Done, vec![1]),
+        (2, Commit, Answer::Done, vec![]),
+    ];
+    let steps = steps.map(|(session, statement, answer, blocked)| Step {
+        blocked,
+        ..Step::new(session, statement, answer)
+    });
+    let run = Run { steps: steps.into(), raced: true };
+
+    assert_rejects(Setup::new(ReadCommitted, Orphaning), &run);
+    assert_agrees(Setup::new(RepeatableRead, Orphaning), &[run]);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use crate::services::schedules::{Failure, Run, Setup, Step};
 use crate::services::statement::Answer;
 use crate::services::statement::IfLocked::{NoWait, SkipLocked};
-use crate::services::statement::Isolation::ReadCommitted;
+use crate::services::statement::Isolation::{ReadCommitted, Serializable};
 use crate::services::statement::LockMode::ForKeyShare;
 use crate::services::statement::Statement::{self, *};
 
@@ -11,9 +11,12 @@ pub(crate) fn is_known_to_differ(setup: Setup, run: &Run) -> bool {
     // PostgreSQL may also abort a transaction that only queues for a lock of the cycle.
     let has_extra_victim = run.failures(Failure::Deadlock) > 1;
     let by_modes = may_find_deadlock_late(run) || run.steps.iter().any(waits_unasked);
-    let by_snapshots =
-        may_find_two_rows(run) || may_wait_for_stale_row(run) || run.steps.iter().any(may_miss_parent);
-    has_extra_victim || (setup.has_modes && by_modes) || (setup.isolation != ReadCommitted && by_snapshots)
+    let by_snapshots = may_find_two_rows(run) || may_wait_for_stale_row(run);
+    let by_retry = setup.isolation == Serializable && run.steps.iter().any(may_miss_parent);
+    has_extra_victim
+        || by_retry
+        || (setup.has_modes && by_modes)
+        || (setup.isolation != ReadCommitted && by_snapshots)
 }
 
 /// PostgreSQL waits in any case for the later versions of a row that it locks with `FOR KEY SHARE`.
@@ -22,6 +25,7 @@ fn waits_unasked(step: &Step) -> bool {
 }
 
 /// The snapshot of a single statement lacks a parent that is committed while the statement waits.
+/// The model can also retry the statement without need, and then finds the parent.
 fn may_miss_parent(step: &Step) -> bool {
     step.statement.is_single()
         && step.statement.parent().is_some()
