@@ -4,7 +4,7 @@ use crate::services::schedules::{Failure, Run, Setup, Step};
 use crate::services::statement::Answer;
 use crate::services::statement::IfLocked::{NoWait, SkipLocked};
 use crate::services::statement::Isolation::{ReadCommitted, Serializable};
-use crate::services::statement::LockMode::ForKeyShare;
+use crate::services::statement::LockMode::{ForKeyShare, ForShare};
 use crate::services::statement::Statement::{self, *};
 
 pub(crate) fn is_known_to_differ(setup: Setup, run: &Run) -> bool {
@@ -36,9 +36,6 @@ fn may_miss_parent(step: &Step) -> bool {
 /// Whether one session shares a key, a second one commits, and a third one waits and fails. If its row has
 /// changed since its snapshot, the model aborts it without that wait.
 fn may_wait_for_stale_row(run: &Run) -> bool {
-    let shares_key = |it: Statement| {
-        it.parent().is_some() || matches!(it, ReadLocked(_, ForKeyShare) | LockWhere(.., ForKeyShare, _))
-    };
     let mut steps = run.steps.iter();
     steps.any(|step| shares_key(step.statement))
         && steps.any(|step| step.statement == Commit || step.statement.is_single())
@@ -77,15 +74,29 @@ fn is_query(statement: Statement) -> bool {
     )
 }
 
-/// Whether a deadlock was found only after a third transaction had ended. PostgreSQL waits for the holders
-/// of a shared lock one at a time, and the model for all at once.
+/// Whether a deadlock was found only after a third transaction had ended, or had joined the cycle while it
+/// held a shared lock. PostgreSQL waits for the holders of such a lock one at a time, and the model for all
+/// at once.
 fn may_find_deadlock_late(run: &Run) -> bool {
     run.steps.iter().enumerate().any(|(at, victim)| {
         let waited = run.steps[at..].iter().take_while(|step| step.blocked.contains(&victim.session)).count();
-        victim.failure == Some(Failure::Deadlock)
-            && waited > 0
-            && run.steps[at + waited - 1].blocked.len() > 1
-            && (matches!(run.steps[at + waited].statement, Commit | Rollback)
-                || run.steps[at + waited].failure.is_some())
+        if victim.failure != Some(Failure::Deadlock) || waited == 0 {
+            return false;
+        }
+
+        let earlier = &run.steps[..at + waited];
+        let third = &run.steps[at + waited];
+        let has_ended = matches!(third.statement, Commit | Rollback) || third.failure.is_some();
+        let shares = earlier.iter().any(|step| step.session == third.session && shares_lock(step.statement));
+        earlier.last().is_some_and(|step| step.blocked.len() > 1) && (has_ended || shares)
     })
+}
+
+fn shares_lock(statement: Statement) -> bool {
+    shares_key(statement) || matches!(statement, ReadLocked(_, ForShare) | LockWhere(.., ForShare, _))
+}
+
+fn shares_key(statement: Statement) -> bool {
+    statement.parent().is_some()
+        || matches!(statement, ReadLocked(_, ForKeyShare) | LockWhere(.., ForKeyShare, _))
 }
