@@ -3,16 +3,18 @@
 //! It shares only the engine that runs Core functions with the explorer. Worlds are plain values in an ordered set, without
 //! interning, fingerprints or reductions. The effects of rules are implemented here a second time.
 
+mod blocked;
 mod order;
 pub(crate) mod picks;
 mod releases;
 mod watch;
 
+use std::cell::RefCell;
 use std::collections::{BTreeSet, VecDeque};
 
 use verdi_core::{
-    ActsOn, Durability, Field, FieldId, FieldRole, Fire, FuncId, Kind, KindId, NodeId, Operand, PacketStore,
-    Program, PropertyKind, Rule, RuleAction, RuleId, Stmt, StmtKind, TyId, VarId,
+    ActsOn, Durability, Field, FieldId, Fire, FuncId, Kind, KindId, NodeId, Operand, PacketStore, Program,
+    PropertyKind, Rule, RuleAction, RuleId, Stmt, StmtKind, TyId, VarId,
 };
 use verdi_machine::{Effect, Engine, Env, Fault};
 use verdi_values::Value;
@@ -73,7 +75,7 @@ pub fn count(engine: &dyn Engine, worlds_max: u64) -> Result<Option<Counts>, Fau
         }
         let expanded = may_be_expanded(engine, &world);
         let (nexts, stuck) = successors(engine, &world, &|_, _| false);
-        let stuck = stuck || waits(program, &world) > 0 && waits_in_vain(engine, &world, 0);
+        let stuck = stuck || blocked::waits_in_vain(engine, &world);
         for (id, property) in &program.properties {
             // The parts after one that faults are not evaluated.
             let parts = property.parts.iter().map(|part| truth(engine, &world, part.func));
@@ -184,8 +186,7 @@ fn successors(
             for (mut scene, has_ended) in runs(engine, world, id, &args) {
                 let taken = has_ended && scene.spend(id, &args);
                 let after = &scene.world;
-                let same = (&after.nodes, &after.packets, &after.vars)
-                    == (&world.nodes, &world.packets, &world.vars);
+                let same = is_unchanged(world, after);
                 let is_input = program.fires(id, |fire| matches!(fire, Fire::Input { .. }));
                 stuck = stuck
                     && (taken && !scene.answers && same
@@ -203,62 +204,8 @@ fn successors(
     (found, stuck)
 }
 
-fn waits(program: &Program, world: &World) -> usize {
-    let fields = program
-        .nodes
-        .values()
-        .zip(&world.nodes)
-        .flat_map(|(node, (fields, _))| program.kinds[node.kind].fields.values().zip(fields));
-    fields.filter(|(field, _)| field.role == FieldRole::Waits).map(|(_, value)| value.as_map().len()).sum()
-}
-
-/// The most handlers that an input and its requests start in a deadlock. They may call each other forever.
-const STARTED_MAX: usize = 5;
-
-/// How many more inputs are tried, for rules that count packets.
-const INPUTS_MAX: usize = 2;
-
-/// Whether only inputs change a world, and each at most starts a handler that cannot go on either. After
-/// an input, others do not count, but its requests may start such handlers.
-fn waits_in_vain(engine: &dyn Engine, world: &World, started: usize) -> bool {
-    let program = engine.program();
-    let is_in_vain = |is_input: bool, after: &World| match (is_input, started) {
-        (true, 0) => {
-            declared(program, after) == declared(program, world)
-                && waits_in_vain(engine, after, 1)
-                && piles_up_in_vain(engine, after, INPUTS_MAX)
-        }
-        (true, _) => true,
-        (false, 0 | STARTED_MAX) => false,
-        (false, _) => only_adds_wait(program, world, after) && waits_in_vain(engine, after, started + 1),
-    };
-    successors(engine, world, &is_in_vain).1
-}
-
-/// Whether the packets of so many more inputs enable no step that does more than start a handler.
-fn piles_up_in_vain(engine: &dyn Engine, world: &World, inputs: usize) -> bool {
-    let is_in_vain = |is_input: bool, after: &World| match is_input {
-        true => inputs == 0 || after.packets == world.packets || piles_up_in_vain(engine, after, inputs - 1),
-        false => only_adds_wait(engine.program(), world, after),
-    };
-    successors(engine, world, &is_in_vain).1
-}
-
-fn only_adds_wait(program: &Program, world: &World, after: &World) -> bool {
-    waits(program, after) > waits(program, world) && declared(program, after) == declared(program, world)
-}
-
-/// A world without its packets, its bounds, and all that belongs to waits.
-fn declared(program: &Program, world: &World) -> World {
-    let nodes = program.nodes.values().zip(world.nodes.clone()).map(|(node, (fields, mut timers))| {
-        let fields = program.kinds[node.kind].fields.values().zip(fields);
-        let fields = fields
-            .filter(|(it, _)| !matches!(it.role, FieldRole::Waits | FieldRole::Replies | FieldRole::Tickets));
-        timers.retain(|timer| !program.timers[*timer as usize].ends_waits());
-        (fields.map(|(_, value)| value).collect(), timers)
-    });
-    let (packets, remaining, trace, watch) = Default::default();
-    World { nodes: nodes.collect(), vars: world.vars.clone(), packets, remaining, trace, watch }
+fn is_unchanged(before: &World, after: &World) -> bool {
+    (&before.nodes, &before.packets, &before.vars) == (&after.nodes, &after.packets, &after.vars)
 }
 
 /// Whether a world can be a deadlock although a bound prevents this rule: it only loses or copies packets, which handlers may refuse to take.
@@ -331,6 +278,8 @@ struct Scene<'a> {
     sent: Vec<(u32, Value)>,
     /// The releases of the step so far.
     releases: Vec<Release>,
+    /// The packets that the rule has read after a release, each with the number of releases by then.
+    packets_read: RefCell<Vec<(Value, usize)>>,
     picks: Picks,
     /// Whether the running rule delivers a packet.
     delivers: bool,
@@ -348,6 +297,7 @@ impl<'a> Scene<'a> {
             answers: false,
             sent: Vec::new(),
             releases: Vec::new(),
+            packets_read: RefCell::default(),
             picks: Picks::default(),
             delivers: false,
             is_disabled: false,
@@ -517,18 +467,18 @@ impl Env for Scene<'_> {
         self.world.vars[var.as_u32() as usize] = value;
     }
     fn packets(&self) -> Value {
-        Value::list(self.world.packets.clone())
+        self.read_packets(self.world.packets.clone())
     }
     fn distinct_packets(&self) -> Value {
         let mut packets = self.world.packets.clone();
         packets.sort();
         packets.dedup();
-        Value::list(packets)
+        self.read_packets(packets)
     }
     fn heads(&self) -> Value {
         let mut heads = self.world.packets.clone();
         heads.dedup_by_key(|packet| pair(packet));
-        Value::list(heads)
+        self.read_packets(heads)
     }
     fn trace(&self) -> Value {
         Value::list(self.world.trace.clone())

@@ -11,6 +11,9 @@ use super::methods::method;
 use super::value::{ConstructorType, Outcome, Value, fault, unsupported};
 use super::world::heads;
 
+/// The book's limit on the elements of a collection.
+const ELEMENTS_MAX: usize = 4_194_304;
+
 impl<'a> Evaluator<'a> {
     pub(super) fn value(&mut self, e: &'a Expr) -> Outcome {
         self.value_as(e, &[])
@@ -388,10 +391,8 @@ pub(super) fn operate(op: BinaryOp, a: Value, b: Value) -> Outcome {
         (BinaryOp::Mul, Value::Int(a), Value::Int(b)) => int(a.checked_mul(b)),
         (BinaryOp::Div, Value::Int(a), Value::Int(b)) => int(a.checked_div(b)),
         (BinaryOp::Rem, Value::Int(a), Value::Int(b)) => Ok(Value::Int(a.wrapping_rem(b))),
-        (BinaryOp::Range, Value::Int(a), Value::Int(b)) => Ok(Value::List((a..b).map(Value::Int).collect())),
-        (BinaryOp::RangeInclusive, Value::Int(a), Value::Int(b)) => {
-            Ok(Value::List((a..=b).map(Value::Int).collect()))
-        }
+        (BinaryOp::Range, Value::Int(a), Value::Int(b)) => range(a..b),
+        (BinaryOp::RangeInclusive, Value::Int(a), Value::Int(b)) => range(a..=b),
         (BinaryOp::Concat, Value::List(a), Value::List(b)) => Ok(Value::List([a, b].concat())),
         (BinaryOp::Concat, Value::Str(a), Value::Str(b)) => Ok(Value::Str(format!("{a}{b}").into())),
         (BinaryOp::Union, Value::Set(a), Value::Set(b)) => Ok(Value::Set(&a | &b)),
@@ -399,4 +400,11 @@ pub(super) fn operate(op: BinaryOp, a: Value, b: Value) -> Outcome {
         (BinaryOp::Sub, Value::Set(a), Value::Set(b)) => Ok(Value::Set(&a - &b)),
         (op, a, b) => unsupported(format!("{a:?} {} {b:?}", op.symbol())),
     }
+}
+
+fn range(ints: impl Iterator<Item = i64> + Clone) -> Outcome {
+    if ints.clone().nth(ELEMENTS_MAX).is_some() {
+        return fault("a range with too many elements");
+    }
+    Ok(Value::List(ints.map(Value::Int).collect()))
 }

@@ -39,9 +39,24 @@ impl Scene<'_> {
         Ok(())
     }
 
-    /// What the releases of the step have made of a packet that the rule drew before them.
+    /// Hands packets to the rule. A new request may equal one that was drawn before a release, so each packet
+    /// gets an allocation of its own, whose address tells when it was read.
+    pub(super) fn read_packets(&self, mut packets: Vec<Value>) -> Value {
+        if !self.releases.is_empty() {
+            for packet in &mut packets {
+                *packet = Value::tuple(packet.fields().to_vec());
+                self.packets_read.borrow_mut().push((packet.clone(), self.releases.len()));
+            }
+        }
+        Value::list(packets)
+    }
+
+    /// What the releases of the step have made of a packet since the rule drew or read it.
     pub(super) fn current(&self, packet: Value) -> Option<Value> {
-        self.releases.iter().try_fold(packet, |packet, release| self.survivor(release, packet))
+        let packets_read = self.packets_read.borrow();
+        let read = packets_read.iter().find(|(read, _)| std::ptr::eq(read.fields(), packet.fields()));
+        let applied = read.map_or(0, |(_, releases)| *releases);
+        self.releases[applied..].iter().try_fold(packet, |packet, release| self.survivor(release, packet))
     }
 
     /// A released answer is gone, and a released request has no ticket.
