@@ -92,6 +92,16 @@ fn a_pass_mentions_a_row_that_the_map_of_an_update_lacks() {
 }
 
 #[test]
+fn a_failed_comparison_is_not_a_missing_entry_of_a_map() {
+    let instance = "Database<int, int>(ReadCommitted, initial: map[1: 2], valid: fn(_, row) { row >= 0 })";
+    for (call, is_skipped) in [("CompareAndSet(1, 0, 1)", false), ("Modify(1, map[0: 1])", true)] {
+        let text =
+            program("use std.services.{Database, Isolation}", instance, &format!("await Service.{call}"));
+        assert_eq!(has_note(&text, "its map has no entry"), is_skipped, "{call}");
+    }
+}
+
+#[test]
 fn only_an_unchanged_copy_of_watched_has_its_log_compacted() {
     let ends = |source: &str| {
         let client = "while runs == 0 { await Service.Put(1, 1, Always) }";
