@@ -87,7 +87,8 @@ fn may_find_deadlock_late(run: &Run) -> bool {
         let earlier = &run.steps[..at + waited];
         let third = &run.steps[at + waited];
         let has_ended = matches!(third.statement, Commit | Rollback) || third.failure.is_some();
-        let shares = earlier.iter().any(|step| step.session == third.session && shares_lock(step.statement));
+        let shares = !third.statement.is_single()
+            && earlier.iter().any(|step| step.session == third.session && shares_lock(step.statement));
         earlier.last().is_some_and(|step| step.blocked.len() > 1) && (has_ended || shares)
     })
 }
