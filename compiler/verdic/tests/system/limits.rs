@@ -150,10 +150,10 @@ fn every_search_keeps_to_much_memory() {
     }
 }
 
-fn search_on_disk(peak_max_mib: Option<u64>) {
+fn search_on_disk(memory: &str, peak_max_mib: Option<u64>) {
     let folder = Folder::new();
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/suite/peers/two_phase.verdi");
-    let limits = ["--memory", "48M", "--max-worlds", "1500000", "--disk", &folder.path(".")];
+    let limits = ["--memory", memory, "--max-worlds", "1500000", "--disk", &folder.path(".")];
     let mut command =
         Capped::start(&[&["check", file, "--check", "2pc(10)", "--workers", "2"][..], &limits].concat());
     let ended = command.end_within(HANG_TIMEOUT);
@@ -163,13 +163,14 @@ fn search_on_disk(peak_max_mib: Option<u64>) {
 
 #[test]
 fn a_search_goes_on_on_disk_when_its_memory_is_full() {
-    search_on_disk(None);
+    // The build with assertions takes 40 MiB before it searches.
+    search_on_disk("60M", None);
 }
 
 #[test]
 #[ignore = "long"]
 fn a_search_on_disk_goes_on_within_its_memory() {
-    search_on_disk(Some(60));
+    search_on_disk("48M", Some(60));
 }
 
 fn run_out_of_time(delay_max: Duration) {
