@@ -1,7 +1,8 @@
 //! A naive search, whose counts of worlds the other searches must match.
 //!
-//! It shares only the engine that runs Core functions with the explorer. Worlds are plain values in an ordered set, without
-//! interning, fingerprints or reductions. The effects of rules are implemented here a second time.
+//! It shares two things with the explorer: the engine that runs Core functions and, for deadlocks, the
+//! analysis of which functions read packets. Worlds are plain values in an ordered set, without interning,
+//! fingerprints or reductions. The effects of rules are implemented here a second time.
 
 mod blocked;
 mod order;
