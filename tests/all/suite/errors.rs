@@ -52,10 +52,10 @@ const TESTED_ELSEWHERE: &[(Code, &str)] = &[
     // Emission.
     (codes::V0760, "compiler/verdic/tests/cli/codes.rs"),
     (codes::V0761, "compiler/verdic/tests/cli/extern_machines.rs"),
-    (codes::V0762, "compiler/verdic/tests/cli/upgrades.rs"),
+    (codes::V0762, "compiler/verdic/tests/system/emit/upgrades.rs"),
     (codes::V0764, "compiler/verdic/tests/cli/overrides.rs"),
-    (codes::V0765, "compiler/verdic/tests/cli/raft_copies.rs"),
-    (codes::V0766, "compiler/verdic/tests/cli/extern_kinds.rs"),
+    (codes::V0765, "compiler/verdic/tests/system/emit/raft_copies.rs"),
+    (codes::V0766, "compiler/verdic/tests/system/emit/extern_kinds.rs"),
     (codes::V0763, "compiler/verdic/tests/cli/emit.rs"),
 ];
 

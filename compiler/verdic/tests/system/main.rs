@@ -11,6 +11,7 @@ mod common;
 mod deployed;
 #[cfg(unix)]
 mod drive;
+mod emit;
 #[cfg(target_os = "linux")]
 mod history_limits;
 #[cfg(target_os = "linux")]

@@ -2,7 +2,7 @@
 
 use crate::{Folder, verdic};
 
-const RAFT: &str = include_str!("../../../../stdlib/transformers/raft.verdi");
+const RAFT: &str = include_str!("../../../../../stdlib/transformers/raft.verdi");
 
 const MACHINE: &str = "
 system Echo {
