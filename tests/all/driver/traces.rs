@@ -123,6 +123,12 @@ fn chart_at_every_width() {
 }
 
 #[test]
+fn a_run_without_nodes_has_no_chart() {
+    let trace = Trace { nodes: Vec::new(), steps: vec![step("start", Event::Start)], ..lock_server() };
+    assert_eq!(chart(&trace, &Style::PLAIN), "");
+}
+
+#[test]
 fn ascii_is_ascii() {
     let trace = lock_server();
     let style = Style { ascii: true, width: 80, ..Style::PLAIN };

@@ -48,6 +48,10 @@ struct Layout {
 
 /// The whole chart, with a legend. If the lanes do not fit, a message that says so.
 pub fn chart(trace: &Trace, style: &Style) -> String {
+    if trace.nodes.is_empty() {
+        return String::new();
+    }
+
     let trace = &trace.condensed(style.all_steps);
     let all: Vec<usize> = (0..trace.nodes.len()).collect();
     let rows = trace.rows();
