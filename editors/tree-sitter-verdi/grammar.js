@@ -125,7 +125,8 @@ module.exports = grammar({
     _variant_with_fields: ($) => seq(field('name', $._constructor), field('fields', $.fields)),
 
     fields: ($) => seq('(', commaSep($.field), ')'),
-    field: ($) => seq(field('name', $._any_name), ':', field('type', $._type)),
+    field: ($) =>
+      seq(field('name', $._any_name), ':', field('type', $._type), optional(seq('=', field('default', $._expression)))),
 
     type_parameters: ($) => seq('<', commaSep1($.type_identifier), '>'),
 

@@ -141,6 +141,7 @@ fn up_to_waits(mut checker: Checker<'_>) -> Checker<'_> {
     checker.instance_signatures();
     checker.index_constructors();
     checker.constants();
+    checker.check_field_defaults();
     checker.networks();
     checker.proof_state();
     checker.bodies();

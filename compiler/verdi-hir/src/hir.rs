@@ -87,6 +87,8 @@ pub struct Program {
     pub library_files: Vec<verdi_diagnostics::FileId>,
     /// For each transformed system whose machine has no time: the statements and arms of its transformer that it lacks for this reason.
     pub left_out: FxHashMap<SystemId, Vec<Span>>,
+    /// The defaults of fields, by the [span](Variant::span) of their constructor and their label.
+    pub field_defaults: FxHashMap<(Span, SmolStr), verdi_core::Value>,
     /// What its properties read of waiting threads.
     pub thread_views: Vec<ThreadView>,
 }

@@ -2,8 +2,8 @@
 
 use smol_str::SmolStr;
 use verdi_syntax::ast::{
-    Arg, ExprKind, FieldDecl, NodeHead, NodeItem, Pattern, PatternKind, SystemItem, Type, TypeBody, TypeKind,
-    VariantDecl,
+    Arg, Expr, ExprKind, FieldDecl, NodeHead, NodeItem, Pattern, PatternKind, SystemItem, Type, TypeBody,
+    TypeKind, VariantDecl,
 };
 
 use super::evaluator::{Access, Callee, Evaluator, Frame, Namespace};
@@ -194,14 +194,26 @@ impl<'a> Evaluator<'a> {
         let declared: Vec<_> = found.fields.iter().map(|field| (&field.name.text, Some(&field.ty))).collect();
         let given = self.given(self.frame, &declared, &args[usize::from(spread.is_some())..])?;
         let mut fields = Vec::new();
-        for ((label, _), value) in declared.into_iter().zip(given) {
-            let Some(value) = value.or_else(|| spread.as_ref()?.field(label).cloned()) else {
-                return unsupported(format!("{name} without its {label}"));
+        for (field, value) in found.fields.iter().zip(given) {
+            let label = &field.name.text;
+            let value = match (value.or_else(|| spread.as_ref()?.field(label).cloned()), &field.default) {
+                (Some(value), _) => value,
+                (None, Some(default)) => self.default_value(default, &field.ty)?,
+                (None, None) => return unsupported(format!("{name} without its {label}")),
             };
             fields.push((label.clone(), value));
         }
         let (ty, rank) = (found.ty.clone(), found.rank);
         Ok(Value::Data(Box::new(Data { ty, rank, name: name.into(), fields })))
+    }
+
+    /// The default of a field, whose constants no variable can hide.
+    fn default_value(&mut self, default: &'a Expr, ty: &Type) -> Outcome {
+        let types = self.constructor_types(ty);
+        let locals = std::mem::take(&mut self.locals);
+        let value = self.value_as(default, &types);
+        self.locals = locals;
+        value
     }
 
     /// The arguments of a call, in the order of the parameters.

@@ -118,8 +118,16 @@ a result, an `if` without `else`, or a block that ends in a statement. Or a valu
 allowed."#;
     V0324 "empty timer range" r#"The range of a timer ends before it begins. Write the shorter duration first:
 `timer patience after 150ms..300ms`."#;
-    V0325 "default value not allowed" r#"Only parameters of systems and transformers can have default values.
-A call of a function or proc always gives all arguments."#;
+    V0325 "default value not allowed" r#"The parameters of systems, transformers and networks can have
+default values. Those of functions, procs and calls cannot: the caller always gives all arguments.
+
+A field of a constructor, message, input or output can have a default too. Data that was stored before the
+field existed gets this value, so it must be a literal: a number, a string, a duration, a constructor or a
+collection of these, or a constant that is one. Numbers may be added, subtracted and multiplied.
+
+```verdi
+type User(name: string, tags: Set<string> = set[], quota: int = 10 * 1024)
+```"#;
     V0326 "invalid start of a timer" r#"`start t` arms a timer with the duration in its declaration, so the declaration must have a duration. `start t after e` restarts
 it with any duration, unless it is periodic:
 

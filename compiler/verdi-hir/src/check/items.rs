@@ -6,6 +6,7 @@ mod clocks;
 pub(super) mod constants;
 mod domains;
 mod enumerable;
+pub(crate) mod field_defaults;
 mod forwarding;
 mod given;
 mod halting;

@@ -1,6 +1,6 @@
 //! Types, as declared and as written.
 
-use super::{Doc, Name};
+use super::{Doc, Expr, Name};
 use verdi_diagnostics::Span;
 
 /// `type Name<A, B> = …` / `type Name<A>(field: T)`.
@@ -43,13 +43,15 @@ pub struct VariantDecl {
     pub fields: Vec<FieldDecl>,
 }
 
-/// `name: T`. Fields always have a name.
+/// `name: T`, or `name: T = default`. Fields always have a name.
 #[derive(Clone, Debug)]
 pub struct FieldDecl {
     /// The field's name.
     pub name: Name,
     /// Its type.
     pub ty: Type,
+    /// Its value where none is given. The checker rejects the default of a call's parameter.
+    pub default: Option<Expr>,
 }
 
 /// A type as written.

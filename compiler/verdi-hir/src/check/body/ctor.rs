@@ -1,5 +1,6 @@
 //! Constructors, messages, inputs and outputs. Names may be ambiguous; the expected type decides.
 
+use super::args::MatchedArgs;
 use super::build::{error, make};
 use super::infer::subst;
 use super::{BodyChecker, Context};
@@ -331,7 +332,7 @@ impl BodyChecker<'_, '_> {
         }
     }
 
-    /// A constructor applied to arguments. Without parentheses (`None`) it must have no fields.
+    /// A constructor applied to arguments. Without parentheses (`None`), all its fields must have defaults.
     pub(crate) fn construct(
         &mut self,
         span: Span,
@@ -365,7 +366,8 @@ impl BodyChecker<'_, '_> {
             return error(span);
         }
         self.call_span = span;
-        self.callee = self.checker.variant(self.env.owner, ctor).map_or(Span::default(), |v| v.span);
+        let declaration = self.checker.variant(self.env.owner, ctor).map_or(Span::default(), |v| v.span);
+        self.callee = declaration;
         let matched = self.match_args(&what, &instance.fields, rest);
         let mut values: Vec<(u32, Expr)> = Vec::new();
         for (i, slot) in matched.slots.iter().enumerate() {
@@ -383,12 +385,10 @@ impl BodyChecker<'_, '_> {
         let kind = match spread {
             Some(spread) => self.copy(span, ctor, &instance, spread, values),
             None => {
-                self.missing_args(
-                    &what,
-                    if args.is_empty() { name_span } else { span },
-                    &instance.fields,
-                    &matched,
-                );
+                let required = self.fill_defaults(span, declaration, &instance, &mut values);
+                let slots = vec![None; required.len()];
+                let at = if args.is_empty() { name_span } else { span };
+                self.missing_args(&what, at, &required, &MatchedArgs { slots, ..matched });
                 let complete = values.len() == instance.fields.len();
                 if complete {
                     ExprKind::Make(ctor, values.into_iter().map(|(_, e)| e).collect())
@@ -400,6 +400,26 @@ impl BodyChecker<'_, '_> {
         self.infer.harden(&instance.vars);
         let ty = self.infer.resolve(&instance.ty);
         make(span, ty, kind)
+    }
+
+    /// Adds the defaults of the fields that have no value. Returns the fields that are still missing.
+    fn fill_defaults(
+        &mut self,
+        span: Span,
+        declaration: Span,
+        instance: &CtorInstance,
+        values: &mut Vec<(u32, Expr)>,
+    ) -> Vec<(SmolStr, Ty)> {
+        let mut given = std::mem::take(values).into_iter().peekable();
+        let mut missing = Vec::new();
+        for (at, (label, ty)) in (0..).zip(&instance.fields) {
+            let value = given.next_if(|(position, _)| *position == at).map(|(_, value)| value);
+            match value.or_else(|| self.default_argument(span, &(declaration, label.clone()), ty)) {
+                Some(value) => values.push((at, value)),
+                None => missing.push((label.clone(), ty.clone())),
+            }
+        }
+        missing
     }
 
     fn field_hints(&self, instance: &CtorInstance, hint: Option<&Ty>) -> Vec<Ty> {

@@ -1,6 +1,7 @@
 //! Patterns.
 
 use super::{BodyChecker, Context};
+use crate::build::wildcard;
 use crate::check::resolve::scope::CtorOrKind;
 use crate::check::resolve::suggest::did_you_mean;
 use crate::hir::{CtorRef, LocalId, Pattern, PatternKind, Ty};
@@ -297,7 +298,12 @@ impl BodyChecker<'_, '_> {
                 None => {}
             }
         }
-        // A pattern with labels may leave out fields.
+        for (slot, (label, ty)) in slots.iter_mut().zip(&instance.fields) {
+            if slot.is_none() && self.checker.has_default(declaration, label) {
+                *slot = Some(wildcard(span, ty.clone()));
+            }
+        }
+        // A pattern with labels may leave out any field.
         let rest = rest || given.iter().any(|arg| arg.label.is_some());
         self.pattern_arity(span, name, &instance.fields, &slots, (args.is_some(), position, rest, failed));
         let fields = slots.into_iter().zip(&instance.fields).map(|(slot, (_, ty))| {

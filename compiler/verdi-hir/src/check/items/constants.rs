@@ -26,20 +26,32 @@ impl<'a> Checker<'a> {
         self.program.fns.push(FnDef { doc: doc.to_owned(), ..constant_def(name.text.clone(), name.span) })
     }
 
-    /// Checks each constant after those that its text names, since its type may depend on theirs.
     pub(crate) fn constants(&mut self) {
-        let mut open: Vec<FnId> = self.declared.constants.keys().rev().copied().collect();
+        self.define_constants(self.declared.constants.keys().rev().copied().collect());
+    }
+
+    /// The constants and functions whose names are in the text of an expression.
+    pub(crate) fn constants_named_in(&self, module: usize, expr: &ast::Expr) -> Vec<FnId> {
+        let text = &self.sources[module].text[expr.span.start as usize..expr.span.end as usize];
+        verdi_syntax::names(text).filter_map(|name| self.modules[module].fns.get(name).copied()).collect()
+    }
+
+    /// Checks each of the `open` constants after those that its text names, since its type may depend on theirs.
+    /// It skips a constant that is being checked: the default of a field may lead back to it.
+    pub(crate) fn define_constants(&mut self, mut open: Vec<FnId>) {
         let mut begun = FxHashSet::default();
         while let Some(id) = open.pop() {
             let Some(&(module, decl)) = self.declared.constants.get(&id) else { continue };
             if begun.insert(id) {
                 open.push(id);
-                let text =
-                    &self.sources[module].text[decl.value.span.start as usize..decl.value.span.end as usize];
-                let named = verdi_syntax::names(text).filter_map(|name| self.modules[module].fns.get(name));
-                open.extend(named.filter(|other| !begun.contains(*other)));
+                let named = self.constants_named_in(module, &decl.value);
+                open.extend(named.into_iter().filter(|other| !begun.contains(other)));
                 continue;
             }
+            if !self.declared.checked_constants.insert(id) {
+                continue;
+            }
+
             let env = Env::new(module, Owner::Module, Context::Const);
             let ty = decl.ty.as_ref().map(|ty| self.resolve_type(&env.types(), ty));
             self.define_constant(id, env, ty, &decl.value);

@@ -2,6 +2,7 @@
 
 use super::owner::Owner;
 use super::scope::{Alias, ModuleScope, OwnerScope, TypeName};
+use crate::check::items::field_defaults::{DeclaredDefault, FieldKey};
 use crate::check::{Checker, Role};
 use crate::hir::{
     self, Code, FnDef, FnId, FnRole, KindId, Members, Network, NetworkId, System, SystemId, Transformer,
@@ -9,6 +10,7 @@ use crate::hir::{
 };
 use cranelift_entity::PrimaryMap;
 use indexmap::IndexMap;
+use rustc_hash::FxHashSet;
 use smol_str::SmolStr;
 use verdi_core::{DataRole, PacketStore};
 use verdi_diagnostics::{Diagnostic, Span, codes};
@@ -21,6 +23,10 @@ pub(crate) struct Declarations<'a> {
     pub(crate) fns: Vec<DeclaredFn<'a>>,
     /// Those that have not been checked yet.
     pub(crate) constants: IndexMap<FnId, (usize, &'a ast::ConstantDecl)>,
+    /// The constants whose check has begun.
+    pub(crate) checked_constants: FxHashSet<FnId>,
+    /// The defaults that are not in the program yet.
+    pub(crate) field_defaults: IndexMap<FieldKey, DeclaredDefault<'a>>,
     pub(crate) systems: Vec<DeclaredSystem<'a>>,
     pub(crate) networks: Vec<DeclaredNetwork<'a>>,
     pub(crate) transformers: Vec<DeclaredTransformer<'a>>,

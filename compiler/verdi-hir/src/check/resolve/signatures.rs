@@ -5,6 +5,7 @@ use super::index::List;
 use super::owner::Owner;
 use super::types::TypeScope;
 use crate::check::Checker;
+use crate::check::items::field_defaults::DeclaredDefault;
 use crate::check::items::recursion::cycles;
 use crate::hir::{
     Code, Delay, Durability, Field, FieldId, KindId, Local, Members, Param, Proc, ProcRole, Timer, Ty,
@@ -86,9 +87,7 @@ impl<'a> Checker<'a> {
             let scope = TypeScope { module: item.module, owner: item.owner, params: item.params.clone() };
             let ctors = match &item.decl.body {
                 TypeBody::Alias(_) => Vec::new(),
-                TypeBody::Record(fields) => {
-                    vec![self.fielded(&scope, &item.decl.name, fields, Self::resolve_type)]
-                }
+                TypeBody::Record(fields) => vec![self.constructor_decl(&scope, &item.decl.name, fields)],
                 TypeBody::Variants(variants) => self.variant_decls(&scope, variants),
             };
             self.program.types[item.id].ctors = ctors;
@@ -96,7 +95,7 @@ impl<'a> Checker<'a> {
         self.declared.types = types;
     }
 
-    fn variant_decls(&mut self, scope: &TypeScope, variants: &[ast::VariantDecl]) -> Vec<Variant> {
+    fn variant_decls(&mut self, scope: &TypeScope, variants: &'a [ast::VariantDecl]) -> Vec<Variant> {
         let mut known: IndexMap<SmolStr, Span> = IndexMap::new();
         let mut ctors = Vec::new();
         for decl in variants {
@@ -108,8 +107,26 @@ impl<'a> Checker<'a> {
         ctors
     }
 
-    fn variant_decl(&mut self, scope: &TypeScope, decl: &ast::VariantDecl) -> Variant {
-        self.fielded(scope, &decl.name, &decl.fields, Self::resolve_type)
+    fn variant_decl(&mut self, scope: &TypeScope, decl: &'a ast::VariantDecl) -> Variant {
+        self.constructor_decl(scope, &decl.name, &decl.fields)
+    }
+
+    /// A constructor, message, input or output. Its fields may have defaults.
+    fn constructor_decl(
+        &mut self,
+        scope: &TypeScope,
+        name: &ast::Name,
+        fields: &'a [ast::FieldDecl],
+    ) -> Variant {
+        let variant = self.fielded(scope, name, fields, Self::resolve_type);
+        for (label, ty) in &variant.fields {
+            let field = fields.iter().find(|field| field.name.text == *label);
+            if let Some(written) = field.and_then(|field| field.default.as_ref()) {
+                let default = DeclaredDefault::Unchecked { scope: scope.clone(), ty: ty.clone(), written };
+                self.declared.field_defaults.insert((name.span, label.clone()), default);
+            }
+        }
+        variant
     }
 
     fn fielded(
@@ -246,6 +263,13 @@ impl<'a> Checker<'a> {
                 "the nodes of a transformer cannot have calls",
             ));
         }
+        for default in call.fields.iter().filter_map(|field| field.default.as_ref()) {
+            self.report(Diagnostic::error(
+                codes::V0325,
+                default.span,
+                "a parameter of a call cannot have a default",
+            ));
+        }
         let request = self.fielded(scope, &call.name, &call.fields, Self::resolve_param_type);
         let result =
             result.as_ref().map(|ty| self.resolve_type(scope, ty)).filter(|ty| *ty != Ty::Tuple(Vec::new()));
@@ -311,7 +335,9 @@ impl<'a> Checker<'a> {
             for field in &decl.fields {
                 self.refer_to_label(field.name.span, known.span, &field.name.text);
             }
-            if known.fields != variant.fields {
+            if known.fields != variant.fields
+                || self.written_defaults(&known) != self.written_defaults(&variant)
+            {
                 let message = format!(
                     "another kind declares the {} `{}` with different fields",
                     direction.noun(),
@@ -320,10 +346,19 @@ impl<'a> Checker<'a> {
                 self.report(
                     Diagnostic::error(codes::V0205, variant.span, message)
                         .also(known.span, "declared here")
-                        .note("kinds can share an input or output only if its fields are the same"),
+                        .note("kinds can share an input or output only if its fields and their defaults are the same"),
                 );
             }
         }
+    }
+
+    /// The text of the default of each field of a constructor.
+    fn written_defaults(&self, variant: &Variant) -> Vec<Option<String>> {
+        let text = |label: &SmolStr| match self.declared.field_defaults.get(&(variant.span, label.clone()))? {
+            DeclaredDefault::Unchecked { written, .. } => Some(self.source_of(written.span).to_owned()),
+            DeclaredDefault::BeingChecked | DeclaredDefault::Wrong => None,
+        };
+        variant.fields.iter().map(|(label, _)| text(label)).collect()
     }
 
     fn field_signature(&mut self, scope: &TypeScope, kind: KindId, state: &'a ast::StateDecl) {
