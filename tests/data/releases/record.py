@@ -24,7 +24,11 @@ FIRST_RELEASE = {
     "watched": 3,
     "persistent_cache": 4,
     "corrected": 4,
+    "functions": 5,
 }
+
+# The last release that can run a program, if a later one has made it an error.
+LAST_RELEASE = {"corrected": 4}
 
 # Pairs of a node and an input. A snapshot has the first number, and the log after it has the second.
 INPUTS = [["0", {"Save": {"n": 40}}], ["0", {"Save": {"n": 2}}]]
@@ -103,7 +107,8 @@ def main() -> None:
     parser.add_argument("release", type=int, help="number of the release, from 1")
     parser.add_argument("verdic", type=Path, help="path of the release's verdic")
     arguments = parser.parse_args()
-    names = [name for name, first in FIRST_RELEASE.items() if first <= arguments.release]
+    release = arguments.release
+    names = [name for name, first in FIRST_RELEASE.items() if first <= release <= LAST_RELEASE.get(name, release)]
 
     with tempfile.TemporaryDirectory() as folder:
         work = Path(folder)

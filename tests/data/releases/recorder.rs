@@ -17,6 +17,12 @@ pub fn record<P: Process>(folder: &str) {
     if let Some(head) = backup_head::<P>() {
         cluster.write_backup(folder, &head);
     }
+
+    // Earlier releases write nothing when they stop.
+    #[cfg(not(any(release = "1", release = "2", release = "3", release = "4")))]
+    for host in &mut cluster::run::<P>(folder, "stopped", open::<P>, |_| None).hosts {
+        host.journal.close_with(crate::journal::Snapshot::of(&host.node)).unwrap();
+    }
 }
 
 fn open<P: Process>(parent: &Path, me: P::Node) -> Opened<P, Folder> {
