@@ -15,7 +15,9 @@ use crate::session::{Session, stdlib};
 use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_emit::Source;
-pub use verdi_emit::{Compatibility, Earlier, LOCK, Layout, Package, Runtime, Workspace, crate_name};
+pub use verdi_emit::{
+    Changes, Compatibility, Earlier, LOCK, Layout, Package, Runtime, Workspace, crate_name,
+};
 pub use verdi_hir::hir::Check;
 use verdi_hir::{hir, lower};
 

@@ -34,10 +34,17 @@ impl Emitter<'_> {
         let faults = |(id, signature): (&FnId, &Signature)| {
             signature.faults && self.program.fns[*id].machine_op == Some((MachineOp::Apply, machine))
         };
-        self.machine.is_some()
-            || self.upgrade.is_some()
-            || self.succession.is_some()
-            || self.functions.signatures.iter().any(faults)
+        self.machine.is_some() || self.takeover.is_some() || self.functions.signatures.iter().any(faults)
+    }
+
+    /// Whether a function applies inputs to the innermost machine, and an input that it does not take has no
+    /// effect. Nothing is known of the user's transformers.
+    pub(crate) fn reports_unhandled(&self, def: &FnDef) -> bool {
+        let mut layer = self.applied.system;
+        while let Some((_, subject)) = self.library_transformer(layer) {
+            layer = subject;
+        }
+        self.program.systems[layer].transformed.is_none() && def.machine_op == Some((MachineOp::Apply, layer))
     }
 
     /// The signature and the text of the function around `apply`.

@@ -27,6 +27,9 @@ use uses::{ReadSet, VariableUses};
 use verdi_diagnostics::Span;
 use verdi_hir::hir::{Code, Expr, ExprKind, Kind, Label, LocalId, PlaceRoot};
 
+/// The statement that tells the runtime that no handler has taken an input. It is not part of any fingerprint.
+pub(crate) const UNHANDLED: &str = "verdi_runtime::machine::unhandled();\n";
+
 /// The declaration that contains the code.
 #[derive(Clone, Copy)]
 pub(crate) enum Site<'a> {
@@ -76,6 +79,8 @@ pub(crate) struct Body<'e, 'a> {
     overwritten: Option<PlaceRoot>,
     /// The current expression or statement.
     span: Span,
+    /// The result of code that tries handlers, which it reaches if none takes the input.
+    unhandled_result: Option<&'a Expr>,
     /// Whether any emitted expression can fault.
     pub(crate) faults: bool,
     /// Parameters that some code clones because it needs to own them.
@@ -110,6 +115,7 @@ impl<'e, 'a> Body<'e, 'a> {
             borrowed_by_patterns: Vec::new(),
             overwritten: None,
             span: code.body.span,
+            unhandled_result: None,
             faults: false,
             cloned_params: BTreeSet::new(),
         }
@@ -170,6 +176,13 @@ impl<'e, 'a> Body<'e, 'a> {
     /// The code of a function, handler or proc.
     pub(crate) fn function_body(&mut self) -> String {
         self.tail(&self.code.body)
+    }
+
+    /// Makes code that tries the handlers of inputs report if none takes the input.
+    pub(crate) fn report_unhandled(&mut self) {
+        if let ExprKind::Block(_, result) = &self.code.body.kind {
+            self.unhandled_result = result.as_deref();
+        }
     }
 
     /// The initial value of a field.

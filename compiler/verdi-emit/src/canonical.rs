@@ -4,9 +4,11 @@
 //! comments, imports or hidden aliases. Local variables are numbered, and so are the constructors and fields
 //! of waits, which are named after places and variables. All other names stay.
 
+use crate::data::serde_value;
 use crate::tokens::{has_word, tokens};
 use proc_macro2::{Ident, Span, TokenStream};
 use std::collections::BTreeMap;
+use std::slice;
 use syn::parse::ParseStream;
 use syn::visit_mut::{self, VisitMut};
 use syn::{Attribute, Expr, Fields, ImplItem, Item, Member, Meta, Path};
@@ -29,14 +31,18 @@ pub(crate) fn canonical(code: &str, waits: &[String]) -> String {
     format!("{} {:?}", tokens(&prettyplease::unparse(&file)), renamer.still_named)
 }
 
-/// The structs and enums `roots` in a file of Rust and the types of their fields, transitively, without
-/// comments. `None` if a root is missing.
-pub(crate) fn reachable_types(code: &str, roots: &[&str]) -> Option<String> {
-    let mut file = parse(code);
-    Renamer::default().visit_file_mut(&mut file);
+/// Some structs and enums.
+pub(crate) struct ReachedTypes {
+    pub(crate) names: Vec<String>,
+    /// Their declarations, without comments.
+    pub(crate) text: String,
+}
 
+/// The structs and enums `roots` among some items, and the types of their fields, transitively. `None` if a root
+/// is missing.
+pub(crate) fn reachable_types(items: Vec<Item>, roots: &[&str]) -> Option<ReachedTypes> {
     let mut types = BTreeMap::new();
-    for item in std::mem::take(&mut file.items) {
+    for item in items {
         let name = match &item {
             Item::Enum(item) => item.ident.to_string(),
             Item::Struct(item) => item.ident.to_string(),
@@ -56,9 +62,10 @@ pub(crate) fn reachable_types(code: &str, roots: &[&str]) -> Option<String> {
         reached.insert(name, item);
     }
 
-    file.attrs.clear();
-    file.items = reached.into_values().collect();
-    Some(prettyplease::unparse(&file))
+    let names = reached.keys().cloned().collect();
+    let mut file = file_of(reached.into_values().collect());
+    Renamer::default().visit_file_mut(&mut file);
+    Some(ReachedTypes { names, text: prettyplease::unparse(&file) })
 }
 
 /// Collects the names of the types that code refers to.
@@ -74,6 +81,10 @@ impl VisitMut for TypeNames {
 fn parse(code: &str) -> syn::File {
     syn::parse_file(code)
         .unwrap_or_else(|error| panic!("the emitted code is not valid Rust: {error}\n{code}"))
+}
+
+pub(crate) fn file_of(items: Vec<Item>) -> syn::File {
+    syn::File { items, ..parse("") }
 }
 
 fn is_significant(item: &Item) -> bool {
@@ -169,7 +180,11 @@ impl Renamer {
 
 impl VisitMut for Renamer {
     fn visit_attributes_mut(&mut self, attributes: &mut Vec<Attribute>) {
-        attributes.retain(|attribute| attribute.path().is_ident("serde"));
+        // Defaults and limits on depth do not change how a value is encoded.
+        let is_neutral = |it: &Attribute| {
+            ["default", "with"].iter().any(|key| serde_value(slice::from_ref(it), key).is_some())
+        };
+        attributes.retain(|attribute| attribute.path().is_ident("serde") && !is_neutral(attribute));
     }
 
     fn visit_item_impl_mut(&mut self, block: &mut syn::ItemImpl) {

@@ -1,14 +1,18 @@
 //! Types, and the module that declares those of a system.
 
 use crate::Emitter;
+use crate::defaults::{Declared, Defaults};
 use crate::external::ExternMachine;
 use crate::names::{self, bare, camel};
 use crate::package::ALLOWED_IN_TYPES;
+use crate::recursion::NESTED;
 use rustc_hash::FxHashMap;
 use std::cell::Cell;
 use std::fmt::Write;
-use verdi_core::CtorRole;
 use verdi_hir::hir::{CtorRef, Ty, TypeId, Variant};
+
+/// The variant of `Input` and `Output` for a value of the earlier program. No name of the source becomes this one.
+pub(crate) const CARRIER: &str = "Earlier_";
 
 /// The data types that emitted code uses.
 pub(crate) struct DataTypes {
@@ -113,12 +117,12 @@ impl<'a> Emitter<'a> {
             Ty::Data(id, _) if self.type_on_nodes(*id).is_some() => false,
             Ty::Data(id, args) => {
                 args.iter().all(|arg| self.is_copy(arg))
-                    && self.has_copy_fields(&self.program.types[*id].ctors)
+                    && self.has_copy_fields(CtorRef::Data(*id, 0), &self.program.types[*id].ctors)
             }
             Ty::Param(param) => self.ty_args.get(param).is_some_and(|ty| self.is_copy(ty)),
-            Ty::Message => self.is_copy_union(&self.system.members.messages),
-            Ty::Input => self.is_copy_union(&self.system.members.inputs),
-            Ty::Output => self.is_copy_union(&self.system.members.outputs),
+            Ty::Message => self.is_copy_union(CtorRef::Message(0), &self.system.members.messages),
+            Ty::Input => self.is_copy_union(CtorRef::Input(0), &self.system.members.inputs),
+            Ty::Output => self.is_copy_union(CtorRef::Output(0), &self.system.members.outputs),
             Ty::Str
             | Ty::List(_)
             | Ty::Set(_)
@@ -134,13 +138,13 @@ impl<'a> Emitter<'a> {
         }
     }
 
-    /// Whether the messages, inputs or outputs are `Copy`.
-    fn is_copy_union(&self, variants: &[Variant]) -> bool {
+    /// Whether the messages, inputs or outputs are `Copy`. `ctor` is any of their constructors.
+    fn is_copy_union(&self, ctor: CtorRef, variants: &[Variant]) -> bool {
         // A field that refers to the union again is in a box or collection.
         if self.data.in_union.replace(true) {
             return false;
         }
-        let copy = !variants.is_empty() && self.has_copy_fields(variants);
+        let copy = !variants.is_empty() && !self.has_carrier(ctor) && self.has_copy_fields(ctor, variants);
         self.data.in_union.set(false);
         copy
     }
@@ -160,7 +164,9 @@ impl<'a> Emitter<'a> {
             Ty::Data(id, _) if self.program.builtin.option == Some(*id) => true,
             Ty::Data(id, _) if self.is_external(*id) || self.type_on_nodes(*id).is_some() => true,
             Ty::Data(id, _) => match self.program.types[*id].ctors.as_slice() {
-                [only] => only.fields.iter().all(|(_, ty)| self.has_default(ty)),
+                [only] => only.fields.iter().all(|(_, ty)| {
+                    !self.recursion.is_boxed(CtorRef::Data(*id, 0), ty) && self.has_default(ty)
+                }),
                 _ => false,
             },
             Ty::Param(param) => self.ty_args.get(param).is_some_and(|ty| self.has_default(ty)),
@@ -184,13 +190,18 @@ impl<'a> Emitter<'a> {
     }
 
     /// Whether all fields are `Copy`, or of a type parameter: `derive` makes the type `Copy` only if its arguments are.
-    fn has_copy_fields(&self, ctors: &[Variant]) -> bool {
-        if ctors.iter().any(|ctor| ctor.fields.iter().any(|(_, ty)| is_captured_message(ctor, ty))) {
+    fn has_copy_fields(&self, ctor: CtorRef, ctors: &[Variant]) -> bool {
+        if ctors.iter().flat_map(|it| &it.fields).any(|(_, ty)| self.recursion.is_boxed(ctor, ty)) {
             return false;
         }
         ctors.iter().flat_map(|ctor| &ctor.fields).all(|(_, ty)| {
             matches!(ty, Ty::Param(param) if !self.ty_args.contains_key(param)) || self.is_copy(ty)
         })
+    }
+
+    /// Whether the type of a constructor has a [`CARRIER`].
+    pub(crate) fn has_carrier(&self, ctor: CtorRef) -> bool {
+        self.has_carriers && matches!(ctor, CtorRef::Input(_) | CtorRef::Output(_))
     }
 
     /// How a constructor is written in expressions and patterns.
@@ -224,6 +235,7 @@ impl<'a> Emitter<'a> {
     pub(crate) fn types_module(&mut self) -> String {
         let members = &self.system.members;
         let mut types = String::new();
+        self.defaults = Defaults::default();
         self.union(
             &mut types,
             "The messages between nodes.",
@@ -238,6 +250,7 @@ impl<'a> Emitter<'a> {
             self.in_machine(self.is_succeeding(id), |emitter| emitter.data_type(&mut types, id));
             next += 1;
         }
+        types += &self.defaults.functions;
         self.module(
             "types",
             "The messages, inputs and outputs, and the other types of the system.",
@@ -258,13 +271,21 @@ impl<'a> Emitter<'a> {
 
     fn union(&mut self, text: &mut String, doc: &str, name: &str, variants: &'a [Variant], ctor: CtorRef) {
         let _ = writeln!(text, "/// {doc}");
-        self.derive(text, self.is_copy_union(variants));
+        self.derive(text, self.is_copy_union(ctor, variants));
         if matches!(ctor, CtorRef::Input(_)) {
             // Otherwise, a misspelt optional field counts as `None`.
             text.push_str("#[serde(deny_unknown_fields)]\n");
         }
         let _ = writeln!(text, "pub enum {name} {{");
-        self.variants(text, variants, ctor);
+        self.variants(text, name, variants, ctor);
+        if let Some(succession) = self.succession().filter(|_| self.has_carrier(ctor)) {
+            let _ = writeln!(
+                text,
+                "/// A value of the earlier program that has no exact counterpart.\n#[allow(non_camel_case_types)]\n\
+                 #[serde(rename = \"#earlier\")]\n{CARRIER} {{ value: Box<super::{}::types::{name}> }},",
+                succession.before
+            );
+        }
         text.push_str("}\n\n");
     }
 
@@ -282,7 +303,7 @@ impl<'a> Emitter<'a> {
         if self.has_default(&Ty::Data(id, Vec::new())) && !self.is_external(id) {
             text.push_str("#[derive(Default)]\n");
         }
-        self.derive(text, self.has_copy_fields(&def.ctors));
+        self.derive(text, self.has_copy_fields(CtorRef::Data(id, 0), &def.ctors));
         let bounded = |bound: &str| -> String {
             let params = def.params.iter().map(|param| format!("{}: {bound}", self.names.generics[param]));
             params.collect::<Vec<String>>().join(", ")
@@ -297,15 +318,18 @@ impl<'a> Emitter<'a> {
         match def.ctors.as_slice() {
             [only] => {
                 // The schema needs the name of the constructor, in case the type gets a second one.
-                if !is_made && !verdi_core::is_hidden(&def.name) {
-                    text.push_str(&renamed(&only.name, &name));
-                }
+                let label =
+                    if is_made || verdi_core::is_hidden(&def.name) { &name } else { only.name.as_str() };
+                text.push_str(&renamed(label, &name));
                 let _ = write!(text, "pub struct {name}{params} {{");
-                self.fields(text, only, "pub ", CtorRef::Data(id, 0));
+                self.fields(text, Declared { rust_type: &name, label }, only, "pub ", CtorRef::Data(id, 0));
             }
             ctors => {
+                if self.is_reordered(&name, ctors) {
+                    text.push_str("#[repr(u32)]\n");
+                }
                 let _ = writeln!(text, "pub enum {name}{params} {{");
-                self.variants(text, ctors, CtorRef::Data(id, 0));
+                self.variants(text, &name, ctors, CtorRef::Data(id, 0));
             }
         }
         text.push_str("}\n\n");
@@ -319,44 +343,82 @@ impl<'a> Emitter<'a> {
         );
     }
 
-    fn variants(&mut self, text: &mut String, variants: &'a [Variant], ctor: CtorRef) {
-        for (variant, name) in variants.iter().zip(names::variants(variants)) {
+    /// The positions in the source of the variants of an enum, in the order of their declaration in Rust.
+    fn declaration_order(&self, rust_type: &str, variants: &[Variant]) -> Vec<usize> {
+        let Some(functions) = self.sent_functions.types.get(rust_type) else {
+            return (0..variants.len()).collect();
+        };
+        let names = names::variants(variants);
+        functions
+            .iter()
+            .filter_map(|function| names.iter().position(|name| *name == function.variant))
+            .collect()
+    }
+
+    /// Whether an enum of functions is encoded in another order than that of the source. Then its discriminants
+    /// keep the order of the source, by which its values are compared.
+    fn is_reordered(&self, rust_type: &str, variants: &[Variant]) -> bool {
+        !self.declaration_order(rust_type, variants).is_sorted()
+    }
+
+    fn variants(&mut self, text: &mut String, rust_type: &str, variants: &'a [Variant], ctor: CtorRef) {
+        let names = names::variants(variants);
+        let is_reordered = self.is_reordered(rust_type, variants);
+        for position in self.declaration_order(rust_type, variants) {
+            let variant = &variants[position];
             text.push_str(&self.doc(variant.span, ""));
+
             // The identifier of a place keeps its line: it is public, and Rust has no aliases for variants.
-            let stored = variant.role.place_names().map_or(&variant.name, |names| &names.stored);
-            text.push_str(&renamed(stored, &name));
-            text.push_str(&name);
+            let label = variant.role.place_names().map_or(&variant.name, |names| &names.stored);
+            text.push_str(&renamed(label, &names[position]));
+            text.push_str(&names[position]);
             if !variant.fields.is_empty() {
                 text.push('{');
-                self.fields(text, variant, "", ctor);
+                self.fields(text, Declared { rust_type, label }, variant, "", ctor);
                 text.push('}');
+            }
+            if is_reordered {
+                let _ = write!(text, " = {position}");
             }
             text.push_str(",\n");
         }
     }
 
     /// The fields of a constructor. `ctor` is any constructor of the same type.
-    fn fields(&mut self, text: &mut String, variant: &'a Variant, visibility: &str, ctor: CtorRef) {
-        for ((label, ty), name) in variant.fields.iter().zip(names::labels(&variant.fields)) {
-            let boxed = is_boxed(ctor, variant, ty);
-            let ty = self.ty(ty);
-            let ty = if boxed { format!("Box<{ty}>") } else { ty };
-            let _ = writeln!(text, "{}{visibility}{name}: {ty},", renamed(label, bare(&name)));
+    fn fields(
+        &mut self,
+        text: &mut String,
+        declared: Declared<'_>,
+        variant: &'a Variant,
+        visibility: &str,
+        ctor: CtorRef,
+    ) {
+        for (field, name) in variant.fields.iter().zip(names::labels(&variant.fields)) {
+            let (label, ty) = field;
+            let mut rust_type = self.ty(ty);
+            let is_boxed = self.recursion.is_boxed(ctor, ty);
+            if is_boxed {
+                rust_type = format!("Box<{rust_type}>");
+            }
+
+            text.push_str(&renamed(label, bare(&name)));
+            text.push_str(&self.field_default(declared, variant, field, is_boxed));
+            if self.recursion.is_nested(ctor, ty) {
+                let _ = writeln!(text, "#[serde(with = {NESTED:?})]");
+            }
+            let _ = writeln!(text, "{visibility}{name}: {rust_type},");
         }
     }
 }
 
-/// Whether a field is in a box. This is necessary if an input contains another input, an output another
-/// output, or the function in a request another message.
-pub(crate) fn is_boxed(ctor: CtorRef, variant: &Variant, ty: &Ty) -> bool {
-    matches!((ctor, ty), (CtorRef::Input(_), Ty::Input) | (CtorRef::Output(_), Ty::Output))
-        || is_captured_message(variant, ty)
-}
-
-/// Whether a field is a capture of a function, with `Message` in its type.
-fn is_captured_message(variant: &Variant, ty: &Ty) -> bool {
-    matches!(variant.role, CtorRole::Function(_))
-        && (*ty == Ty::Message || ty.parts().any(|part| is_captured_message(variant, part)))
+/// The string in an attribute `#[serde(key = "…")]`.
+pub(crate) fn serde_value(attributes: &[syn::Attribute], key: &str) -> Option<String> {
+    let mut pairs =
+        attributes.iter().filter(|it| it.path().is_ident("serde")).filter_map(|it| it.parse_args().ok());
+    match pairs.find(|pair: &syn::MetaNameValue| pair.path.is_ident(key))?.value {
+        syn::Expr::Lit(syn::ExprLit { lit: syn::Lit::Str(text), .. }) => Some(text.value()),
+        _ => None,
+    }
 }
 
 /// The attribute that serializes a field or variant under its name in the source.

@@ -5,13 +5,13 @@ mod eligibility;
 
 use crate::external::fill;
 use crate::names::{NameScope, Names, bare, file_name, labels, snake};
-use crate::{Earlier, Emitter, Layout};
+use crate::{Emitter, Layout};
 use std::collections::BTreeSet;
 use std::fmt::Write;
 use verdi_diagnostics::Diagnostic;
 use verdi_hir::hir::{Call, CtorRef, Kind, KindId, System};
 
-/// The first line of the module with the traits. The module is recognized by it in an earlier crate.
+/// The first line of the module with the traits.
 const ABOUT: &str = "The traits of the extern nodes. Your code implements them in the submodules.";
 
 /// The kinds whose calls the user's code answers.
@@ -19,7 +19,7 @@ const ABOUT: &str = "The traits of the extern nodes. Your code implements them i
 pub(crate) struct ExternKinds {
     ids: BTreeSet<KindId>,
     /// The module with the traits.
-    module: String,
+    pub(crate) module: String,
 }
 
 impl ExternKinds {
@@ -178,21 +178,13 @@ impl Emitter<'_> {
     }
 }
 
-impl Earlier {
-    /// Removes the references to the user's code of extern nodes. Reading stored data never runs that code.
-    #[must_use]
-    pub fn without_extern_code(mut self) -> Self {
-        for (_, text) in &mut self.modules {
-            if text.strip_prefix("//! ").is_some_and(|doc| doc.starts_with(ABOUT)) {
-                *text = format!(
-                    "use super::system::{{Member, Node}};\n\n\
-                     pub fn implementation(_: Node) -> {LOOKUP_RESULT} {{ None }}\n"
-                );
-            }
-        }
-        self
-    }
-}
+/// What a later crate has in place of the module with the traits.
+pub(crate) const WITHOUT_USERS_CODE: &str = "//! The traits of the extern nodes. They are left out here.
+
+use super::system::{Member, Node};
+
+pub fn implementation(_: Node) -> Option<verdi_runtime::external::Implementation<Member>> { None }
+";
 
 const IMPORTS: &str = "use verdi_runtime::external::Result;\n";
 

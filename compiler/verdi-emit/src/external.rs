@@ -112,13 +112,13 @@ impl<'a> Emitter<'a> {
     /// The type that replaces a type on nodes: the user's, or one that can also be that of an earlier program.
     pub(crate) fn type_on_nodes(&self, id: TypeId) -> Option<&str> {
         let user = self.machine.as_ref().filter(|machine| !machine.in_model && machine.external.state == id);
-        let successor = self.succession.as_ref().and_then(|succession| succession.type_on_nodes(id));
+        let successor = self.succession().and_then(|succession| succession.type_on_nodes(id));
         user.map(|machine| machine.state.as_str()).or(successor)
     }
 
     /// The function that replaces a function on nodes, like [`Self::type_on_nodes`].
     pub(crate) fn function_on_nodes(&self, id: FnId) -> Option<Signature> {
-        if let Some(succession) = &self.succession {
+        if let Some(succession) = self.succession() {
             return succession.function_on_nodes(id);
         }
         let machine = self.machine.as_ref()?;
@@ -133,7 +133,7 @@ impl<'a> Emitter<'a> {
 
     /// The path of the module with the type that replaces the state of a machine, and its name.
     pub(crate) fn machine_place(&self) -> Option<(String, Vec<String>)> {
-        if let Some(succession) = &self.succession {
+        if let Some(succession) = self.succession() {
             return Some(succession.place());
         }
         let machine = self.machine.as_ref()?;

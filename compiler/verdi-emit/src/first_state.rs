@@ -8,25 +8,27 @@ use crate::fingerprint::{canonical_fingerprint, code_of_items, reachable};
 use verdi_hir::Replicated;
 
 /// The entry of `FIRST_STATES` for a program whose fingerprint is unknown, or that adds no initial values.
-pub(crate) const UNKNOWN: u64 = 0;
+const UNKNOWN: u64 = 0;
 
 impl Emitter<'_> {
-    /// The constant `FIRST_STATES`, if the system has a machine.
-    pub(crate) fn first_states(&self, parameters: &str) -> String {
+    /// The entries of `FIRST_STATES`. There are none if the system has no machine.
+    pub(crate) fn first_states(&self, parameters: &str) -> Vec<u64> {
         let Some(machine) = Replicated::outermost(self.program, self.applied.system) else {
-            return String::new();
+            return Vec::new();
         };
-        let own = self.first_state(&machine, parameters).unwrap_or(UNKNOWN);
-        let all = self.earlier_first_states.iter().copied().chain([own]);
-        let all: Vec<String> = all.map(|number| format!("{number:#x}")).collect();
-        format!("const FIRST_STATES: &'static [u64] = &[{}];\n", all.join(", "))
+
+        let (logic, known) = self.earlier.map(|earlier| earlier.manifest.generations()).unwrap_or_default();
+        let mut all = known.to_vec();
+        all.resize(logic.len(), UNKNOWN);
+        all.push(self.first_state(&machine, parameters).unwrap_or(UNKNOWN));
+        all
     }
 
     /// A number for what a machine does without inputs: its initial values, `on start` and timers. `None` if
     /// that code belongs to the earlier program or to the user.
     fn first_state(&self, machine: &Replicated, parameters: &str) -> Option<u64> {
         let signatures = &self.functions.signatures;
-        if self.upgrade.is_some() || !signatures.contains_key(&machine.init) {
+        if self.upgrade().is_some() || !signatures.contains_key(&machine.init) {
             return None;
         }
 

@@ -1,7 +1,7 @@
 //! Pure functions. Only functions that emitted code calls are emitted.
 
 use crate::Emitter;
-use crate::body::{Body, ReturnForm, Site};
+use crate::body::{Body, ReturnForm, Site, UNHANDLED};
 use crate::names::{NameScope, snake};
 use crate::package::imported;
 use crate::signature::Signature;
@@ -12,8 +12,8 @@ use verdi_hir::hir::{FnId, Ty};
 pub(crate) struct Functions {
     pub(crate) signatures: BTreeMap<FnId, Signature>,
     texts: BTreeMap<FnId, String>,
-    /// What is emitted in place of some of these texts. It differs only at a fault, or keeps an earlier
-    /// first state, so it is not part of the fingerprint.
+    /// What is emitted in place of some of these texts. It differs only at a fault, keeps an earlier first
+    /// state, or has a shortcut, so it is not part of the fingerprint.
     guarded: BTreeMap<FnId, String>,
     /// The signatures and texts of the functions that nodes call in place of `S.apply`.
     pub(crate) on_nodes: BTreeMap<FnId, (Signature, String)>,
@@ -55,7 +55,13 @@ impl Emitter<'_> {
             let (text, found) = self.attempt(id, &signature);
             if found == signature {
                 let text = if is_upgraded { self.upgraded(def, &found, &text) } else { text };
-                let guarded = self.firing(def, &found, &text).or_else(|| self.kept_init(def, &found));
+                let (text, guarded) = match self.shortcuts.plain_copies.get(&id) {
+                    Some(&plain) => (self.attempt(plain, &found).0, Some(text)),
+                    None => {
+                        let guarded = self.firing(def, &found, &text).or_else(|| self.kept_init(def, &found));
+                        (text, guarded)
+                    }
+                };
                 self.functions.guarded.extend(guarded.map(|text| (id, text)));
                 self.functions.texts.insert(id, text);
                 self.functions.signatures.insert(id, found.clone());
@@ -78,7 +84,11 @@ impl Emitter<'_> {
     /// Emits a function with an assumed signature. Returns the code, and the signature that it requires.
     fn attempt(&mut self, id: FnId, signature: &Signature) -> (String, Signature) {
         let def = &self.program.fns[id];
+        let reports_unhandled = self.reports_unhandled(def);
         let mut body = Body::new(self, &def.code, Site::Function);
+        if reports_unhandled {
+            body.report_unhandled();
+        }
         body.returns = ReturnForm { has_value: true, in_result: signature.faults };
         let params: Vec<String> = def
             .code
@@ -116,9 +126,9 @@ impl Emitter<'_> {
         Some(self.code_module(&self.names.functions.clone(), doc, &text))
     }
 
-    /// The text of all functions of the source.
+    /// The text of all functions of the source, for fingerprints.
     pub(crate) fn functions_text(&self) -> String {
-        self.functions.texts.values().map(String::as_str).collect()
+        self.functions.texts.values().map(|text| text.replace(UNHANDLED, "")).collect()
     }
 
     /// The names of the emitted functions.

@@ -6,6 +6,7 @@
 //! because it alone decides whether a journal is replayed.
 
 use crate::Emitter;
+use crate::body::UNHANDLED;
 use crate::fingerprint::{canonical_fingerprint, code_of_items, hash};
 use crate::tokens::has_word;
 use std::collections::BTreeSet;
@@ -94,7 +95,7 @@ impl Emitter<'_> {
         code.push_str(declarations);
         code.push_str(&self.functions_text());
         for kind in self.names.kinds.values() {
-            code.extend(self.marked.get(&kind.module).map(String::as_str));
+            code.extend(self.marked.get(&kind.module).map(|text| text.replace(UNHANDLED, "")));
         }
 
         // A parameter may serve only properties, and a comment may mention it.
@@ -115,8 +116,9 @@ impl Emitter<'_> {
     pub(crate) fn handlers(&self) -> Option<u64> {
         let machine = Replicated::outermost(self.program, self.applied.system)?.machine;
         let handlers = Handlers::of(self.program, self.system);
-        let left_out = self.program.left_out.get(&self.applied.system).map_or(&[][..], Vec::as_slice);
-        let mut text = handlers.text(self.source.files, left_out) + &handlers.names;
+        let mut left_out = self.shortcuts.spans.clone();
+        left_out.extend(self.program.left_out.get(&self.applied.system).into_iter().flatten());
+        let mut text = handlers.text(self.source.files, &left_out) + &handlers.names;
         // The timers of a machine decide its states.
         for timer in &self.program.systems[machine].members.timers {
             let _ = write!(text, "{} {}", timer.name, timer.every);

@@ -8,7 +8,7 @@ use crate::names::{NameScope, bare};
 use crate::procs::Procs;
 use std::fmt::Write;
 use verdi_core::Durability;
-use verdi_hir::hir::{EventClass, Field, Kind, KindId, ProcId};
+use verdi_hir::hir::{EventClass, Field, Kind, KindId, ProcId, ProcRole};
 
 /// The methods that every kind has.
 const METHODS: &[&str] = &["new", "crash", "take_changed", "start", "input", "message", "timeout", "reboot"];
@@ -159,7 +159,12 @@ impl<'a> Emitter<'a> {
         let proc = &kind.procs[id];
         let name = self.procs.called(id);
         let result = proc.result.as_ref().map_or_else(|| "()".to_owned(), |ty| self.ty(ty));
+        let is_innermost =
+            proc.role == ProcRole::Handlers(EventClass::Input) && proc.depth as usize == self.transformers();
         let mut body = Body::new(self, &proc.code, Site::Node(kind));
+        if is_innermost {
+            body.report_unhandled();
+        }
         body.returns = ReturnForm { has_value: proc.result.is_some(), in_result: true };
         let params: Vec<String> = proc.code.params.iter().map(|param| body.param(*param, false)).collect();
         let code = body.function_body();

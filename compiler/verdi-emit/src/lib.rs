@@ -7,9 +7,8 @@ mod advice;
 mod applying;
 mod body;
 mod canonical;
-mod compatibility;
 mod data;
-mod earlier;
+mod defaults;
 mod extern_kinds;
 mod external;
 mod fingerprint;
@@ -22,38 +21,41 @@ mod kinds;
 mod leadership;
 mod lines;
 mod literal;
+mod meanings;
 mod members;
 mod names;
 mod package;
-mod predecessor;
 mod procs;
+mod recovery;
+mod recursion;
 mod replicated_log;
 mod reserved;
 mod service;
+mod shortcuts;
 mod signature;
 mod simplify;
 mod source;
-mod succession;
 mod system;
+mod takeover;
 mod tokens;
-mod upgrade;
 
-pub use compatibility::Compatibility;
-pub use earlier::Earlier;
 pub use names::crate_name;
 pub use package::{LOCK, Package, Runtime, Workspace};
 pub use source::Source;
+pub use takeover::{Changes, Compatibility, Earlier};
 
 use data::DataTypes;
+use defaults::Defaults;
 use extern_kinds::ExternKinds;
 use external::ExternMachine;
 use functions::Functions;
+use meanings::SentFunctions;
 use names::{NameScope, Names, constant, snake};
-use predecessor::Predecessor;
 use procs::Procs;
+use recursion::Recursion;
 use rustc_hash::FxHashMap;
-use succession::Succession;
-use upgrade::Upgrade;
+use shortcuts::Shortcuts;
+use takeover::{MANIFEST_FILE, Manifest, Takeover};
 use verdi_core::{KindId, Value};
 use verdi_diagnostics::render::markdown::doc_comment;
 use verdi_diagnostics::{Diagnostic, Span, codes};
@@ -76,6 +78,7 @@ pub struct Modules {
     pub stubs: Vec<(String, String)>,
     /// What changes for the data of the earlier crate, a line each.
     pub notes: Vec<String>,
+    manifest: Manifest,
 }
 
 /// Emits the modules for a system. They can take over from those of an earlier crate.
@@ -89,26 +92,38 @@ pub fn modules(
     earlier: Option<&Earlier>,
     layout: Layout,
 ) -> Result<Modules, Vec<Diagnostic>> {
-    let kinds = program.systems[applied.system].members.kinds.values().map(ghosts::without_ghosts).collect();
     let mut program = program.clone();
+    let kinds: Result<Vec<hir::Kind>, _> =
+        program.systems[applied.system].members.kinds.values().map(ghosts::without_ghosts).collect();
     let mut names = Names::new(&program, &program.systems[applied.system]);
     let extern_kinds = ExternKinds::of(&program.systems[applied.system], source.extern_kinds, &mut names)?;
     let machine = ExternMachine::of(&mut program, applied.system, &mut names)?;
+    let shortcuts = Shortcuts::extract(&mut program, &source.library);
     program.fns.values_mut().for_each(|def| simplify::simplify(&mut def.code, None));
-    let mut emitter = Emitter::new(&program, applied, source, names, machine);
-    emitter.extern_kinds = extern_kinds;
-    if let Some(earlier) = earlier {
-        emitter.take_over(earlier).map_err(|reason| vec![emitter.irreplaceable(&reason)])?;
-    }
-    let kinds: Vec<hir::Kind> = match kinds {
-        Ok(kinds) => kinds,
-        Err((span, what)) => {
-            emitter.unsupported(span, what);
-            return Err(emitter.errors);
+
+    // Only the translation from an earlier program shows whether inputs and outputs need carriers.
+    let mut has_carriers = false;
+    loop {
+        let mut emitter = Emitter::new(&program, applied, source, names.clone(), machine.clone());
+        emitter.extern_kinds.clone_from(&extern_kinds);
+        emitter.shortcuts.clone_from(&shortcuts);
+        emitter.earlier = earlier;
+        emitter.has_carriers = has_carriers;
+        emitter.take_over().map_err(|refusal| vec![emitter.irreplaceable(refusal)])?;
+
+        let modules = match &kinds {
+            Ok(kinds) => emitter.modules(kinds, layout),
+            Err((span, what)) => {
+                emitter.unsupported(*span, what);
+                None
+            }
+        };
+        match modules {
+            _ if !emitter.errors.is_empty() => return Err(emitter.errors),
+            Some(modules) => return Ok(modules),
+            None => has_carriers = true,
         }
-    };
-    let modules = emitter.modules(&kinds, layout);
-    if emitter.errors.is_empty() { Ok(modules) } else { Err(emitter.errors) }
+    }
 }
 
 /// Emits the modules for one system.
@@ -128,14 +143,15 @@ struct Emitter<'a> {
     extern_kinds: Option<ExternKinds>,
     /// The `extern` machine, if there is one.
     machine: Option<ExternMachine>,
-    /// The earlier program, if there is one whose nodes differ only in how the machine handles inputs.
-    upgrade: Option<Upgrade>,
-    /// The earlier program, if there is one with other types, or other handlers around the machine.
-    succession: Option<Succession>,
-    /// The earlier program, if there is one and the system has no machine.
-    predecessor: Option<Predecessor>,
-    /// The `FIRST_STATES` of the earlier program.
-    earlier_first_states: Vec<u64>,
+    recursion: Recursion,
+    defaults: Defaults,
+    shortcuts: Shortcuts,
+    sent_functions: SentFunctions,
+    /// The crate that this one takes over from, and how it does that.
+    earlier: Option<&'a Earlier>,
+    takeover: Option<Takeover>,
+    /// Whether `Input` and `Output` have a [variant](data::CARRIER) for the values of the earlier program.
+    has_carriers: bool,
     /// The code from the source before it is formatted, by module.
     marked: FxHashMap<String, String>,
     errors: Vec<Diagnostic>,
@@ -150,11 +166,13 @@ impl<'a> Emitter<'a> {
         machine: Option<ExternMachine>,
     ) -> Self {
         let system = &program.systems[applied.system];
+        let ty_args = applied.ty_args.iter().cloned().collect();
         let mut emitter = Self {
             program,
             applied,
             system,
-            ty_args: applied.ty_args.iter().cloned().collect(),
+            recursion: Recursion::of(program, &system.members, &ty_args),
+            ty_args,
             source,
             names,
             data: DataTypes::new(machine.as_ref()),
@@ -163,10 +181,12 @@ impl<'a> Emitter<'a> {
             reserved: reserved::names(program, applied.system, source.files),
             extern_kinds: None,
             machine,
-            upgrade: None,
-            succession: None,
-            predecessor: None,
-            earlier_first_states: Vec::new(),
+            defaults: Defaults::default(),
+            shortcuts: Shortcuts::default(),
+            sent_functions: SentFunctions::default(),
+            earlier: None,
+            takeover: None,
+            has_carriers: false,
             marked: FxHashMap::default(),
             errors: Vec::new(),
         };
@@ -181,63 +201,36 @@ impl<'a> Emitter<'a> {
         emitter
     }
 
-    /// Prepares to take over from an earlier crate.
-    fn take_over(&mut self, earlier: &Earlier) -> Result<(), String> {
-        let Some(machine) = verdi_hir::Replicated::outermost(self.program, self.applied.system) else {
-            self.predecessor = Some(Predecessor::new(&mut self.names, earlier)?);
-            return Ok(());
-        };
-        self.earlier_first_states = earlier.first_states();
-
-        let difference = if !earlier.has_protocol(&self.protocol()) || earlier.defers() != machine.defers {
-            "its types differ from those of this system"
-        } else if !self.has_handlers_of(earlier) {
-            "the code or the parameters of its transformer differ, so that this program would replay its data folders differently"
-        } else {
-            self.upgrade = Some(Upgrade::new(earlier)?);
-            return Ok(());
-        };
-        if self.machine.is_some() {
-            return Err(format!("{difference}, and its machine is `extern`"));
-        }
-        self.succession = Some(Succession::new(self.program, self.applied.system, &mut self.names, earlier)?);
-        Ok(())
-    }
-
-    /// Reports why the nodes of the earlier program cannot be replaced.
-    fn irreplaceable(&self, reason: &str) -> Diagnostic {
-        let message = format!("the earlier program cannot be replaced node by node: {reason}");
-        let machine = verdi_hir::innermost(self.program, self.applied.system);
-        Diagnostic::error(codes::V0762, self.program.systems[machine].span, message)
-    }
-
-    fn modules(&mut self, kinds: &'a [hir::Kind], layout: Layout) -> Modules {
+    /// `None` after an error, or if the modules must be emitted again with carriers.
+    fn modules(&mut self, kinds: &'a [hir::Kind], layout: Layout) -> Option<Modules> {
         let kinds: Vec<(String, String)> = kinds
             .iter()
             .zip(self.system.members.kinds.keys())
             .map(|(kind, id)| (self.names.kinds[&id].module.clone(), self.kind(id, kind)))
             .collect();
         let succeeding = self.machine_functions();
-        let mut modules = vec![("system".to_owned(), self.system_module())];
+        let (system, manifest) = self.system_module();
         let machine = self.machine_files();
         let functions = self.functions_module();
-        modules.extend(self.before_module().map(|text| (upgrade::LOGIC_BEFORE.to_owned(), text)));
-        modules.extend(self.predecessor.as_ref().map(Predecessor::module));
+        let mut modules = vec![("system".to_owned(), system)];
         modules.extend(kinds);
         modules.extend(functions.map(|text| (self.names.functions.clone(), text)));
         modules.push(("types".to_owned(), self.types_module()));
         modules.push(("service".to_owned(), self.service_module()));
 
         let mut notes = self.advice();
-        if let Some(functions) = succeeding {
-            match self.succession_modules(&functions, &modules) {
-                Ok(successors) => {
-                    modules.extend(successors.modules);
-                    notes.extend(successors.notes);
-                }
-                Err(reason) => self.errors.push(self.irreplaceable(&reason)),
+        match self.successors(succeeding.as_ref(), &modules) {
+            Ok(successors) if successors.needs_carriers && !self.has_carriers => return None,
+            Ok(successors) => {
+                modules.extend(successors.modules);
+                notes.extend(successors.notes);
+            }
+            Err(refusal) => {
+                self.errors.push(self.irreplaceable(refusal));
+                return None;
             }
         }
+
         let (mut own, mut test) = (None, None);
         if let Some(machine) = machine {
             own = Some(machine.own.0.clone());
@@ -254,14 +247,22 @@ impl<'a> Emitter<'a> {
         let lib = layout(self.lib_module(&modules));
         let own = own.map(|own| names::file_name(&own));
         modules.insert(0, ("lib".to_owned(), lib));
-        let files = modules.into_iter().map(|(name, text)| (names::file_name(&name), text)).collect();
-        Modules { files, own, test, stubs: externs.stubs, notes }
+        let mut files: Vec<_> =
+            modules.into_iter().map(|(name, text)| (names::file_name(&name), text)).collect();
+        files.push((MANIFEST_FILE.to_owned(), manifest.to_json()));
+        Some(Modules { files, own, test, stubs: externs.stubs, notes, manifest })
     }
 
     /// Reports something that cannot be emitted.
     fn unsupported(&mut self, span: Span, what: &str) {
         let error = Diagnostic::error(codes::V0760, span, format!("{what} cannot be written as Rust yet"));
         self.errors.push(error);
+    }
+
+    /// The number of transformers around the innermost system.
+    fn transformers(&self) -> usize {
+        let subject = |system: &hir::SystemId| Some(self.program.systems[*system].transformed?.1);
+        std::iter::successors(subject(&self.applied.system), subject).count()
     }
 
     /// If a transformer of the library made a system: its name and its subject.

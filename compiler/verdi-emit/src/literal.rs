@@ -1,7 +1,7 @@
 //! Values as Rust expressions.
 
 use crate::Emitter;
-use crate::data::{Shape, is_boxed};
+use crate::data::Shape;
 use crate::names::labels;
 use std::fmt::Write;
 use verdi_core::{Micros, Value};
@@ -84,7 +84,8 @@ impl Emitter<'_> {
         };
         let (mut text, boxed) = (format!("{name} {{"), self.names.prelude("std::boxed::Box"));
         for (((_, ty), label), field) in variant.fields.iter().zip(labels(&variant.fields)).zip(fields) {
-            let field = if is_boxed(ctor, variant, ty) { format!("{boxed}::new({field})") } else { field };
+            let field =
+                if self.recursion.is_boxed(ctor, ty) { format!("{boxed}::new({field})") } else { field };
             let _ =
                 if label == field { write!(text, " {label},") } else { write!(text, " {label}: {field},") };
         }

@@ -110,6 +110,7 @@ pub fn crate_name(name: &str) -> String {
 }
 
 /// The names that belong to a kind.
+#[derive(Clone)]
 pub(crate) struct KindNames {
     /// The type of its state.
     pub(crate) ty: String,
@@ -127,6 +128,7 @@ impl KindNames {
 }
 
 /// The names of a system's declarations.
+#[derive(Clone)]
 pub(crate) struct Names {
     pub(crate) kinds: BTreeMap<KindId, KindNames>,
     pub(crate) timers: Vec<String>,

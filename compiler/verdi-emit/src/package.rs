@@ -1,5 +1,6 @@
 //! Emits whole crates, and formats their modules.
 
+use crate::takeover::{MANIFEST_FILE, Manifest};
 use crate::tokens::tokens;
 use crate::{Earlier, Emitter, Layout, Source, modules};
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
@@ -52,6 +53,7 @@ pub struct Package {
     pub own: Vec<String>,
     /// What changes for the data of the earlier crate, a line each.
     pub notes: Vec<String>,
+    pub(crate) manifest: Manifest,
 }
 
 impl Package {
@@ -109,7 +111,7 @@ impl Package {
             files
                 .extend(RUNTIME.iter().map(|(name, text)| (format!("runtime/{name}"), vendored(name, text))));
         }
-        let mut package = Self { files, own, notes: modules.notes };
+        let mut package = Self { files, own, notes: modules.notes, manifest: modules.manifest };
         package.identify_runtime(name);
         Ok(package)
     }
@@ -250,7 +252,10 @@ pub(crate) const ALLOWED_IN_TYPES: &str = r#"
 impl Emitter<'_> {
     /// The root module, which declares the others.
     pub(crate) fn lib_module(&self, modules: &[(String, String)]) -> String {
-        let mut text = format!("//! The system `{}`, emitted by `verdic emit`.\n\n", self.applied.core.name);
+        let mut text = format!(
+            "//! The system `{}`, emitted by `verdic emit`.\n//!\n//! `{MANIFEST_FILE}` describes this crate to `--upgrade-from`.\n\n",
+            self.applied.core.name
+        );
         for (name, _) in modules {
             text.push_str(&format!("pub mod {name};\n"));
         }

@@ -55,8 +55,9 @@ impl Emitter<'_> {
         self.module("service", "The interface for clients.", "", &text)
     }
 
-    /// The method that finds a request of the library's `sessions` with an input that its machine does not have.
-    pub(crate) fn is_misplaced(&self) -> String {
+    /// The methods that recognize a request of the library's `sessions`, and one with an input that its machine
+    /// does not have.
+    pub(crate) fn session_requests(&self) -> String {
         let subject = |system: &SystemId| Some(self.program.systems[*system].transformed?.1);
         let mut layers = std::iter::successors(Some(self.applied.system), subject);
         let Some((_, machine)) =
@@ -71,7 +72,8 @@ impl Emitter<'_> {
             return String::new();
         };
         format!(
-            "\nfn is_misplaced(input: &Input) -> bool {{ matches!(input, Input::{} {{ input, .. }} if matches!(**input, {})) }}\n",
+            "\nfn is_misplaced(input: &Input) -> bool {{ matches!(input, Input::{0} {{ input, .. }} if matches!(**input, {1})) }}\n\
+             \nfn is_in_session(input: &Input) -> bool {{ matches!(input, Input::{0} {{ .. }}) }}\n",
             names[request],
             input_patterns(inputs)[own..].join(" | ")
         )

@@ -1,7 +1,9 @@
 //! The signatures of emitted functions.
 
+use serde::{Deserialize, Serialize};
+
 /// How to call a function.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Signature {
     pub(crate) name: String,
     /// For each parameter, whether it is borrowed.

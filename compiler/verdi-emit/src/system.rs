@@ -1,37 +1,36 @@
 //! The module for the system as a whole: its parameters, nodes and timers, and the interface to the runtime.
 
 use crate::Emitter;
-use crate::canonical::reachable_types;
 use crate::data::renamed;
 use crate::fingerprint::hash;
 use crate::members::{field_names, fields};
 use crate::names::input_patterns;
-use crate::predecessor::Predecessor;
+use crate::takeover::Manifest;
 use std::fmt::Write;
 use verdi_core::{Durability, FieldRole, TimerRole};
 use verdi_hir::hir::{Kind, Ty};
 use verdi_hir::known;
 
 impl Emitter<'_> {
-    pub(crate) fn system_module(&mut self) -> String {
+    /// The text of the module, and the manifest of the crate.
+    pub(crate) fn system_module(&mut self) -> (String, Manifest) {
         let parameters = self.parameters();
-        let mut text = parameters.clone();
         let declarations = self.identity() + &self.timer_type();
-        text.push_str(&declarations);
+        let mut text = parameters.clone() + &declarations;
 
-        let methods = self.replicated_log().unwrap_or_default() + &self.leadership() + &self.source_of();
-        let methods = methods + &self.wire(&declarations).unwrap_or_default();
+        let mut methods = self.replicated_log().unwrap_or_default() + &self.leadership() + &self.source_of();
+        self.identify_functions(&parameters, &declarations);
+        if let Some(wire) = self.sent_functions.wire {
+            let _ = write!(methods, "\nconst WIRE: u64 = {wire:#x};\n");
+        }
+
         let declarations = declarations + &self.recorded();
         let handlers =
             self.handlers().unwrap_or_else(|| self.handlers_without_machine(&parameters, &declarations));
         text.push_str(&self.member(&parameters, handlers, &methods));
 
-        self.module(
-            "system",
-            "The parameters, nodes and timers of the system, and the interface to `verdi-runtime`.",
-            "",
-            &text,
-        )
+        let about = "The parameters, nodes and timers of the system, and the interface to `verdi-runtime`.";
+        (self.module("system", about, "", &text), self.manifest(handlers))
     }
 
     pub(crate) fn parameters(&mut self) -> String {
@@ -158,27 +157,18 @@ impl Emitter<'_> {
                 false => writeln!(makes, "if node.{}() {{ return {make}; }}", kind.is()),
             };
         }
-        // A clock must not go back, so it is durable too.
-        let has_durable = self.reads_clock()
-            || self
-                .system
-                .members
-                .kinds
-                .values()
-                .any(|kind| kind.fields.values().any(|field| field.durability == Durability::Durable));
+        let has_durable = self.is_durable();
         format!(
             "/// A node of any kind.\n#[allow(clippy::large_enum_variant, reason = \"there are few nodes, and they are not moved\")]\n#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]\npub enum Member {{ {variants} }}\n\n/// The effects of a handler.\npub type Effects = verdi_runtime::Effects<Member>;\n\nimpl verdi_runtime::Process for Member {{\ntype Node = Node;\ntype Message = Message;\ntype Input = Input;\ntype Output = Output;\ntype Timer = Timer;\n\nconst SYSTEM: &'static str = {:?};\nconst PROTOCOL: u64 = {};\nconst LOGIC: &'static [u64] = {};\nconst HANDLERS: u64 = {handlers:#x};\n{}{}{}const DURABLE: bool = {has_durable};\n\nfn new(node: Node) -> Result<Self, Fault> {{ {makes} }}\n\nfn timers(&self) -> &'static [Timer] {{ match self {{ {} }} }}\n\nfn start(&mut self, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn input(&mut self, input: Input, caller: Caller, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn message(&mut self, message: Message, source: Node, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn timeout(&mut self, timer: Timer, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn reboot(&mut self, fx: &mut Effects) -> Handled {{ match self {{ {} }} }}\n\nfn crash(&mut self) -> Result<(), Fault> {{ match self {{ {} }} }}\n\nfn take_changed(&mut self) -> bool {{ match self {{ {} }} }}\n{}}}\n",
             self.applied.core.name,
             self.protocol(),
-            self.logic(parameters),
-            self.first_states(parameters),
-            self.predecessor.as_ref().map(Predecessor::constant).unwrap_or_default(),
-            match self.succession {
-                Some(_) => {
-                    "const BEFORE: Option<verdi_runtime::succession::Translation> = Some(verdi_runtime::succession::Translation::of::<Self>());\n"
-                }
-                None => "",
+            numbers(&self.logic(parameters)),
+            match &self.first_states(parameters)[..] {
+                [] => String::new(),
+                all => format!("const FIRST_STATES: &'static [u64] = {};\n", numbers(all)),
             },
+            self.stored_values(),
+            self.takeover_items(),
             kinds.iter().map(|kind| format!("Self::{kind}(_) => {kind}::TIMERS,\n")).collect::<String>(),
             each("node.start(fx)"),
             each("node.input(input, caller, fx)"),
@@ -191,11 +181,25 @@ impl Emitter<'_> {
                 + &self.implementation_method()
                 + &self.ticket_counter_method()
                 + &self.may_answer()
-                + &self.is_misplaced()
+                + &self.session_requests()
+                + &self.keeps_state()
+                + &self.recover_from()
                 + &self.summary()
                 + &self.relies_on()
                 + methods,
         )
+    }
+
+    /// Whether nodes keep anything on their disks. A clock must not go back, so it is durable too.
+    pub(crate) fn is_durable(&self) -> bool {
+        let mut fields = self.system.members.kinds.values().flat_map(|kind| kind.fields.values());
+        self.reads_clock() || fields.any(|field| field.durability == Durability::Durable)
+    }
+
+    /// The constants with which the runtime reads the values that other programs have stored.
+    fn stored_values(&self) -> String {
+        let transformers = format!("const TRANSFORMERS: Option<usize> = Some({});\n", self.transformers());
+        transformers + &self.defaults.constant() + &self.sent_functions.constant()
     }
 
     /// What the runtime has to record besides events: choices, and the time.
@@ -314,23 +318,8 @@ impl Emitter<'_> {
         )
     }
 
-    /// The constant `WIRE`, which identifies the nodes and the types that travel. `declarations` is the code
-    /// for nodes and timers. `None` in a system with a machine, whose replicas must agree on all types.
-    fn wire(&mut self, declarations: &str) -> Option<String> {
-        if verdi_hir::Replicated::outermost(self.program, self.applied.system).is_some() {
-            return None;
-        }
-
-        let types = self.types_module() + declarations;
-        let mut text = reachable_types(&types, &["Message", "Input", "Output"])?;
-        for node in self.applied.core.nodes.values() {
-            let _ = write!(text, "{};", node.name);
-        }
-        Some(format!("\nconst WIRE: u64 = {:#x};\n", hash(&text)))
-    }
-
     /// An expression for a number that identifies the protocol, so that incompatible nodes reject each other. It is the FNV-1a hash of the
-    /// names of all nodes and of all types.
+    /// names of all nodes and of all types, with the meanings of functions.
     pub(crate) fn protocol(&self) -> String {
         let core = &self.applied.core;
         let types = core.types.all_data().flat_map(|(_, data)| {
@@ -345,13 +334,19 @@ impl Emitter<'_> {
         let mut text: String = core.nodes.values().map(|node| node.name.to_string()).chain(types).collect();
         // Its snapshots have the time after the state.
         text.extend(self.reads_clock().then_some("#now"));
-        let number = hash(&text);
-        match (&self.machine, &self.succession) {
+        let number = hash(&text) ^ self.sent_functions.salt;
+        match (&self.machine, self.succession()) {
             (Some(machine), _) => format!("{number:#x} ^ {}", machine.version()),
             (None, Some(succession)) => format!("{number:#x} ^ {}", succession.protocol()),
             (None, None) => format!("{number:#x}"),
         }
     }
+}
+
+/// A slice of fingerprints.
+fn numbers(all: &[u64]) -> String {
+    let all: Vec<String> = all.iter().map(|number| format!("{number:#x}")).collect();
+    format!("&[{}]", all.join(", "))
 }
 
 pub(crate) fn is_node(ty: &Ty) -> bool {

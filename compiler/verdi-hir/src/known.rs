@@ -24,6 +24,16 @@ pub const SESSIONS: &str = "sessions";
 /// The transformers that pass each input to their subject, and output only what the subject does.
 pub const TRANSPARENT: [&str; 3] = [SEQ_NUM, RELIABLE, RELIABLE_DURABLE];
 
+/// The function with which the [`TRANSPARENT`] transformers add a number to those that have arrived.
+pub const WITH_NUMBER: &str = "with";
+/// The position of the statement in [`WITH_NUMBER`] that only saves time.
+pub const SHORTCUT_POSITION: usize = 1;
+
+/// The durable fields of [`RELIABLE_DURABLE`]: the next numbers, the packets that are kept, and what has arrived.
+pub const CHANNEL_FIELDS: [&str; 3] = ["next", "unacked", "had"];
+/// The durable fields of [`PRIMARY_BACKUP_DURABLE`]: the machine, its number of inputs, and the queue.
+pub const REPLICA_FIELDS: [&str; 3] = ["machine", "applied", "waiting"];
+
 /// The inputs and outputs of the transformer `sessions`.
 pub mod sessions {
     /// The input that opens a session.

@@ -31,9 +31,14 @@ impl Replicated {
 
     /// The machine that contains all others, such as `sessions(KV)` in `raft(sessions(KV))`.
     pub fn outermost(program: &Program, system: SystemId) -> Option<Self> {
+        Self::all(program, system).next()
+    }
+
+    /// The machines in a system, from the outermost one.
+    pub fn all(program: &Program, system: SystemId) -> impl Iterator<Item = Self> {
         let subject = |of: SystemId| program.systems[of].transformed.map(|(_, subject)| subject);
-        std::iter::successors(subject(system), |of| subject(*of))
-            .find_map(|machine| Self::find(program, system, machine))
+        std::iter::successors(subject(system), move |of| subject(*of))
+            .filter_map(move |machine| Self::find(program, system, machine))
     }
 
     fn find(program: &Program, system: SystemId, machine: SystemId) -> Option<Self> {

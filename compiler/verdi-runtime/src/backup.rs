@@ -19,6 +19,8 @@ mod tests;
 #[cfg(feature = "net")]
 pub use copying::backup;
 #[cfg(feature = "net")]
+pub(crate) use copying::survivors;
+#[cfg(feature = "net")]
 pub use restoring::restore;
 #[cfg(feature = "net")]
 pub(crate) use restoring::restore_folders;

@@ -5,6 +5,7 @@ mod bench;
 mod call;
 mod listen;
 mod migrate;
+mod replace;
 mod replay;
 mod simulate;
 mod status;
@@ -73,8 +74,10 @@ enum Command {
     Backup(backup::Backup),
     /// Create the data folders of a new cluster from a backup
     Restore(backup::Restore),
-    /// Rename or discard stored fields, so that this program can read the data of an earlier version
+    /// Rename or discard stored values, so that this program can read the data of an earlier version
     Migrate(migrate::Migrate),
+    /// Create a data folder for a node that has lost its own, and say what is lost
+    Replace(replace::Replace),
     /// Load-test the cluster, and report its throughput and latency
     Bench(bench::Options),
     /// Test the cluster in a deterministic simulation, with network, disk, clock and node faults
@@ -126,6 +129,7 @@ fn run<S: Service>() -> Result<()> {
             "status" => status::status::<S>(&cluster),
             "backup" => backup::backup::<S>(&cluster, &backup::Backup::from_arg_matches(fields)?),
             "migrate" => migrate::migrate::<S>(&cluster, &migrate::Migrate::from_arg_matches(fields)?),
+            "replace" => replace::replace::<S>(&cluster, &replace::Replace::from_arg_matches(fields)?),
             _ => backup::restore::<S>(&cluster, &backup::Restore::from_arg_matches(fields)?),
         };
     }
@@ -147,6 +151,7 @@ fn run<S: Service>() -> Result<()> {
         Command::Backup(options) => backup::backup::<S>(&read::<S>(&path)?, &options),
         Command::Restore(options) => backup::restore::<S>(&read::<S>(&path)?, &options),
         Command::Migrate(options) => migrate::migrate::<S>(&read::<S>(&path)?, &options),
+        Command::Replace(options) => replace::replace::<S>(&read::<S>(&path)?, &options),
         Command::Simulate(options) => simulate::simulate::<S>(&options),
         Command::Torture(options) => torture::torture::<S>(&options),
         Command::Bench(options) => bench::bench::<S>(&read::<S>(&path)?, &options),

@@ -7,6 +7,7 @@ pub(crate) mod bytes;
 mod int;
 mod list;
 mod map;
+pub mod nested;
 mod set;
 #[cfg(feature = "net")]
 pub(crate) mod sizes;

@@ -17,7 +17,7 @@ mod status;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use admission::{Refusal, Taken};
+pub(crate) use admission::Refusal;
 pub(crate) use counters::Counters;
 pub(crate) use external::Call;
 pub(crate) use meeting::{Visit, Welcome};
@@ -39,6 +39,7 @@ use links::Link;
 use meeting::Peer;
 use requests::Requests;
 use serde::{Deserialize, Serialize};
+use std::collections::VecDeque;
 use std::io::Write;
 use std::rc::Rc;
 use std::time::Duration;
@@ -81,7 +82,8 @@ pub enum Answer<O> {
     Declined,
     /// There was no output in time. Whether it took effect is unknown.
     TimedOut,
-    /// A handler accepted the input, which never has an output. Clients that speak the binary protocol do not get this answer.
+    /// A handler accepted the input, which never has an output, and its changes of durable state are on the disk.
+    /// Clients that speak the binary protocol do not get this answer.
     Accepted,
     /// A handler faulted at the input, as the text says. This attempt had no effect.
     Failed(String),
@@ -137,6 +139,8 @@ pub(crate) struct Engine<P: Process, D: Disk, A> {
     clocks: Clocks,
     settings: Settings,
     requests: Requests<A>,
+    /// The inputs without an output that wait for the disk, each with the event that must be there first.
+    unstored: VecDeque<(Position, Caller)>,
     /// By index. The entry of the node itself is not used.
     peers: Vec<Peer>,
     links: Vec<Link<PacketOf<P>>>,
@@ -192,6 +196,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
 
         let mut engine = Self {
             requests: Requests::new(me, settings.started_us),
+            unstored: VecDeque::new(),
             stored: node.at(),
             joined_at: None,
             needed_since: None,
@@ -367,6 +372,12 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
                 self.actions.push(Action::Warn(format!("an input failed, and had no effect: {text}")));
                 self.actions.push(Action::Answer(asker, Answer::Failed(text)));
             }
+            if input.is_unhandled
+                && let Some((asker, answer)) = self.requests.decline(input.caller)
+            {
+                self.counters.inputs_declined.add(1);
+                self.actions.push(Action::Answer(asker, answer));
+            }
         }
         self.raise_generation(latest);
     }
@@ -432,6 +443,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             let reach = self.begin_writing();
             self.actions.push(Action::Write(batch, reach));
         }
+        self.acknowledge_stored();
         while let Some(released) = self.node.release() {
             self.leave(released, now);
         }

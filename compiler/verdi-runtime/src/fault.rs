@@ -23,7 +23,8 @@ pub enum FaultKind {
     MissingKey,
     /// The greatest or least element of an empty collection.
     Empty,
-    /// A range of ints or the subsets of a set that would not fit into memory.
+    /// A range of ints or the subsets of a set that would not fit into memory, or a value that is
+    /// [nested](crate::data::nested) too deeply.
     TooLarge,
     /// An `assert` failed. The text is its reason, or its source.
     Assert(&'static str),

@@ -8,6 +8,7 @@
 //! the node neither starts with a program that lacks them, nor talks to one.
 
 pub(crate) mod first_states;
+mod objection;
 #[cfg(test)]
 mod tests;
 
@@ -15,6 +16,7 @@ use crate::disk::Disk;
 use crate::journal::JournalError;
 use crate::record;
 use first_states::FirstStates;
+use objection::Objection;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -97,6 +99,11 @@ impl Standing {
         self.seen.get(node).is_some_and(|seen| seen.start > marks.starts && !marks.last.contains(&seen.mark))
     }
 
+    /// The number of starts that this node counts for another, if that one has lost a folder before.
+    pub(crate) fn starts_after_loss(&self, node: &str) -> Option<u64> {
+        self.seen.get(node).map(|seen| seen.start).filter(|start| *start >= REPLACED)
+    }
+
     /// Checks that a node which has run is of the cluster that a backup and some [origins](Contents::origins) belong to.
     pub(crate) fn is_of_cluster(&self, backup: u64, origins: &BTreeMap<String, u64>) -> Result<(), String> {
         let differs = |(name, origin)| origins.get(name).is_some_and(|other| other != origin);
@@ -138,6 +145,10 @@ struct Contents {
     /// The first states of the program that last ran here. They bind only for the promised logics.
     #[serde(default)]
     first_states: FirstStates,
+    /// The nodes that a program has removed, and whose values it has discarded. Their folders are out of date.
+    /// Each comes with the number of its starts.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    retired: BTreeMap<String, u64>,
 }
 
 impl Contents {
@@ -152,6 +163,11 @@ pub(crate) fn check_program<D: Disk>(disk: &D, logic: &[u64]) -> Result<(), Jour
         true => Ok(()),
         false => Err(JournalError::OtherLogic { folder: disk.to_string() }),
     }
+}
+
+/// The number of logics that the node of a folder has promised.
+pub(crate) fn promised_in<D: Disk>(disk: &D) -> Result<usize, JournalError> {
+    Ok(Contents::read(disk)?.promised.len())
 }
 
 /// Checks that the machine of a program begins as the machine in a folder did. It changes nothing.
@@ -226,6 +242,38 @@ impl<D: Disk> Folders<D> {
         Ok(folders)
     }
 
+    /// Writes the file for a node that replaces a lost one in the cluster of `others`. They accept it, because
+    /// it counts its starts from far beyond those that they have seen. `random` must differ each time.
+    pub(crate) fn replace(
+        disk: D,
+        me: &str,
+        others: &[&Standing],
+        random: u64,
+    ) -> Result<Self, JournalError> {
+        let mut contents = Contents { epoch: Some(epoch(random)), ..Contents::default() };
+        for other in others {
+            let Meeting { node, marks, logic, .. } = &other.folder;
+            let mark = marks.last.last().copied().unwrap_or_default();
+            contents.others.insert(node.clone(), Seen { start: marks.starts, mark, ..Seen::default() });
+            contents.marks.starts =
+                contents.marks.starts.max(other.seen.get(me).map_or(0, |seen| seen.start));
+            contents.marks.backup = marks.backup;
+            contents.origins.extend(other.origins.clone());
+            contents.epoch = Some(other.epoch);
+
+            contents.generation = contents.generation.max(other.generation);
+            if other.promised > contents.promised.len() {
+                contents.promised = logic.iter().copied().take(other.promised).collect();
+            }
+        }
+        contents.marks.starts += REPLACED;
+        contents.marks.last.push(random);
+
+        let folders = Self { disk, contents };
+        folders.write()?;
+        Ok(folders)
+    }
+
     /// Checks that a program with these logics may run in the folder. A folder that has promised nothing gets the logic that all other
     /// `members` were seen with, which is the one that earlier versions used.
     pub(crate) fn admit_program<'n>(
@@ -257,6 +305,21 @@ impl<D: Disk> Folders<D> {
         self.change(|contents| contents.others.retain(|name, _| nodes.contains(&name.as_str())))
     }
 
+    /// Refuses the present folders of some nodes, should a later program have these nodes again.
+    pub(crate) fn retire(&mut self, nodes: Vec<String>) -> Result<(), JournalError> {
+        self.change(|contents| {
+            for node in nodes {
+                let starts = contents.others.get(&node).map_or(0, |seen| seen.start);
+                contents.retired.insert(node, starts);
+            }
+        })
+    }
+
+    /// Lets a new folder count its starts as the other nodes do.
+    pub(crate) fn count_starts_from(&mut self, starts: u64) -> Result<(), JournalError> {
+        self.change(|contents| contents.marks.starts = contents.marks.starts.max(starts))
+    }
+
     /// Makes a new folder one of a cluster that was restored from a backup.
     pub(crate) fn adopt_backup(&mut self, backup: u64) -> Result<(), JournalError> {
         self.change(|contents| contents.marks.backup = backup)
@@ -271,10 +334,18 @@ impl<D: Disk> Folders<D> {
             generation: self.generation(),
             epoch: self.epoch(),
             is_joining: self.joins().is_some(),
-            seen: self.contents.others.clone(),
+            seen: self.seen_and_retired(),
             origins: self.contents.origins.clone(),
             ..Standing::default()
         }
+    }
+
+    fn seen_and_retired(&self) -> BTreeMap<String, Seen> {
+        let mut all = self.contents.others.clone();
+        for (node, start) in &self.contents.retired {
+            all.entry(node.clone()).or_insert(Seen { start: *start, ..Seen::default() });
+        }
+        all
     }
 
     /// Whether a node that has run is of the cluster of this one.
@@ -385,7 +456,7 @@ impl<D: Disk> Folders<D> {
         is_new: bool,
         relies_on: bool,
         logic: &[u64],
-    ) -> Result<Result<(), String>, JournalError> {
+    ) -> Result<Result<(), Objection>, JournalError> {
         let Meeting { node, marks, .. } = &other.folder;
         let mut seen = self.contents.others.get(node).copied();
         // A new node cannot tell what happened to those that have run. It does know that one which it has seen may have run since.
@@ -396,9 +467,13 @@ impl<D: Disk> Folders<D> {
             }
             _ => self.judge_folder(other, seen, relies_on),
         };
-        if let Err(reason) = judged.and_then(|()| self.judge_program(other, logic)) {
-            return Ok(Err(reason));
+        if let Err(objection) =
+            judged.and_then(|()| self.judge_program(other, logic).map_err(Objection::Other))
+        {
+            return Ok(Err(objection));
         }
+        self.contents.retired.remove(node);
+
         let is_empty = other.folder.is_new || other.is_joining;
         let start = match seen {
             Some(seen) if is_empty && !marks.last.contains(&seen.mark) => seen.start + REPLACED,
@@ -422,11 +497,13 @@ impl<D: Disk> Folders<D> {
         Ok(Ok(()))
     }
 
-    fn judge_folder(&self, other: &Standing, seen: Option<Seen>, relies_on: bool) -> Result<(), String> {
+    fn judge_folder(&self, other: &Standing, seen: Option<Seen>, relies_on: bool) -> Result<(), Objection> {
         let Meeting { node, is_new, marks, .. } = &other.folder;
         let is_same = seen.is_some_and(|seen| marks.last.contains(&seen.mark));
         if !is_new {
-            other.is_of_cluster(self.contents.marks.backup, &self.contents.origins)?;
+            other
+                .is_of_cluster(self.contents.marks.backup, &self.contents.origins)
+                .map_err(Objection::Other)?;
         }
         if *is_new || other.is_joining {
             let is_founder = *is_new && seen.is_none_or(|seen| is_same && !seen.replaces);
@@ -434,17 +511,18 @@ impl<D: Disk> Folders<D> {
             if !relies_on || is_founder || is_replacement {
                 return Ok(());
             }
-            return Err(format!(
-                "{node} has run before, but its data folder is new. If its disk was lost, remove it from the members first"
-            ));
+            return Err(Objection::NewFolder);
+        }
+        let is_retired =
+            self.contents.retired.get(node).is_some_and(|starts| marks.starts < starts + REPLACED);
+        if seen.is_none() && is_retired {
+            return Err(Objection::Retired);
         }
         let is_out_of_sight = |seen: Seen| marks.starts >= seen.start + MARKS as u64;
         if is_same || seen.is_none_or(is_out_of_sight) {
             return Ok(());
         }
-        Err(format!(
-            "the data folder of {node} is not the one that it last used. An old copy may lack votes or writes that other nodes rely on"
-        ))
+        Err(Objection::OldCopy)
     }
 
     /// Checks that each of two programs has what the node of the other has promised.

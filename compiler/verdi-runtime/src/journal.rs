@@ -9,7 +9,8 @@
 //! - `snapshot-N`: the state after the event at position N;
 //! - `successor.new`: the state with which a program took over from one with other types, until there is a snapshot;
 //! - `doubt`, while the node may have lost entries of a replicated log;
-//! - `restoring`, while a backup is being restored, and `restored-N.new` from then until the node starts.
+//! - `restoring`, while a backup is being restored, and `restored-N.new` from then until the node starts;
+//! - `before-migration-N`: a folder with copies of the files that a migration has replaced. Nothing reads it.
 //!
 //! A file is written under a temporary name, synced, and renamed. Only then are the files that it replaces removed.
 //!
@@ -32,7 +33,7 @@ mod migration;
 mod recovery;
 pub(crate) mod restoring;
 mod snapshot;
-#[cfg(feature = "net")]
+#[cfg_attr(not(feature = "net"), allow(dead_code, reason = "only commands read stopped nodes"))]
 pub(crate) mod stopped;
 mod successor;
 #[cfg(test)]
@@ -40,12 +41,10 @@ mod tests;
 
 pub use crate::journal_error::JournalError;
 pub use crate::predecessor::Predecessor;
-#[cfg(feature = "net")]
-pub(crate) use migration::Migration;
-pub(crate) use migration::migrate;
+pub(crate) use migration::{Migration, Plan};
 pub use snapshot::{Snapshot, Written};
 pub(crate) use snapshot::{migrated_state_in, schema_in, state_in};
-pub(crate) use successor::take_over;
+pub(crate) use successor::{hand_back, take_over};
 
 use crate::disk::{Disk, File};
 use crate::journal_error::Doing;
@@ -89,6 +88,8 @@ pub struct Journal<D: Disk> {
     next_snapshot: Option<Written>,
     snapshot_asked: bool,
     failed: bool,
+    /// Whether it writes nothing; see [`Self::open_extern`].
+    is_detached: bool,
 }
 
 /// The result of [`Journal::open`].
@@ -148,7 +149,7 @@ impl<D: Disk> Journal<D> {
         // A process that was killed may have renamed a file without a sync. What this one builds on that must not outlast it.
         disk.sync().doing("sync", &disk, String::new)?;
         restoring::check(&disk)?;
-        migrate::<P, D>(&disk, cluster, me, sizes)?;
+        migration::migrate::<P, D>(&disk, cluster, me, sizes)?;
         let identity = identity::take::<P, D>(&disk, cluster, me)?;
         let fresh = !identity.begun;
         let mut journal = Self::new(disk, sizes, identity);
@@ -163,6 +164,27 @@ impl<D: Disk> Journal<D> {
         };
         journal.is_replica = P::replicated_log(node.process()).is_some();
         Ok(Opened { node, journal, fresh })
+    }
+
+    /// Opens the folder of an extern node. Its state is only that of a model, so once the node has run, its journal
+    /// is neither read nor written, whatever program it belongs to.
+    #[cfg(feature = "net")]
+    pub(crate) fn open_extern<P: Process>(
+        disk: D,
+        cluster: &str,
+        me: P::Node,
+        seed: u64,
+    ) -> Result<Opened<P, D>, JournalError> {
+        restoring::check(&disk)?;
+        let wanted = Identity::new::<P>(cluster, me);
+        match identity::read(&disk)?.filter(|found| found.is_same_node(&wanted)) {
+            Some(found) if found.begun => {
+                let journal = Self { is_detached: true, ..Self::new(disk, Sizes::default(), found) };
+                Ok(Opened { node: Node::new(me, seed).map_err(JournalError::Fault)?, journal, fresh: false })
+            }
+            Some(_) => identity::write(&disk, &wanted).and_then(|()| Self::open(disk, cluster, me, seed)),
+            None => Self::open(disk, cluster, me, seed),
+        }
     }
 
     fn new(disk: D, sizes: Sizes, identity: Identity) -> Self {
@@ -182,6 +204,7 @@ impl<D: Disk> Journal<D> {
             next_snapshot: None,
             snapshot_asked: false,
             failed: false,
+            is_detached: false,
         }
     }
 
@@ -330,7 +353,8 @@ impl<D: Disk> Journal<D> {
     /// Those of the disk. Then the folder is as after a crash.
     pub fn close_with<P: Process>(&mut self, last: Snapshot<P>) -> Result<(), JournalError> {
         self.close()?;
-        let has_events = self.segment.is_some() && self.len > 0;
+        let is_covered = self.snapshot.as_ref().is_some_and(|snapshot| snapshot.at == self.at);
+        let has_events = self.segment.is_some() && (self.len > 0 || !is_covered);
         if !has_events || last.at != self.at || Schema::for_migration::<P>().is_none() {
             return Ok(());
         }
@@ -355,7 +379,7 @@ impl<D: Disk> Journal<D> {
         if self.failed {
             return Err(JournalError::Stopped);
         }
-        let done = act(self);
+        let done = if self.is_detached { Ok(()) } else { act(self) };
         self.failed = done.is_err();
         done
     }
@@ -480,6 +504,9 @@ impl<D: Disk> Journal<D> {
 }
 
 const LOG: &str = "log-";
+
+/// The name of a copy within a data folder, before its number.
+pub(crate) const COPY: &str = "before-migration-";
 
 /// The name of a segment. Names sort by position.
 fn log_name(first: Option<Position>) -> String {

@@ -7,7 +7,8 @@ use std::io;
 
 /// What to do about a folder that has lost data.
 const REPLACE: &str = "start the node with an empty folder, and run `remove-server` and `add-server` for it. \
-                       If the system lacks these commands, `restore` a backup. Never put a copy of the folder back";
+                       If the system lacks these commands, move the folder away and run `replace` for the node, \
+                       or `restore` a backup. Never put a copy of the folder back";
 
 /// `ENFILE` and `EMFILE`, which have no [`io::ErrorKind`].
 const TOO_MANY_FILES: [i32; 2] = [23, 24];
@@ -86,7 +87,7 @@ fn is_misfit(error: &io::Error) -> bool {
 
 impl JournalError {
     /// The error for stored fields that do not fit. A variant of its own would break the users' matches.
-    pub(crate) fn misfit<D: Disk>(disk: &D, advice: String) -> Self {
+    pub(crate) fn misfit(disk: &impl fmt::Display, advice: String) -> Self {
         let source = io::Error::new(io::ErrorKind::InvalidData, Misfit(advice));
         Self::Disk { action: "migrate", file: disk.to_string(), source }
     }
@@ -124,16 +125,21 @@ impl fmt::Display for JournalError {
             Self::Foreign { folder, found, wanted } => write!(
                 f,
                 "`{folder}` belongs to {found}, and not to {wanted}: each node needs a folder of its own. If this \
-                 program replaces that one, emit it with `--upgrade-from` and the earlier crate"
+                 program replaces that one, emit it with `--upgrade-from` and the earlier crate. If you are going \
+                 back from that program, let it run `migrate --back` first"
             ),
             Self::OtherHandlers { folder } => write!(
                 f,
                 "`{folder}` was written by a program with other handlers, so this one would replay its log differently: \
                  emit this program with `--upgrade-from` and the earlier crate. If the earlier program has the \
-                 command `migrate` and no state machine, you can instead start it once and stop it with SIGTERM"
+                 command `migrate` and no state machine, you can instead start it once and stop it with SIGTERM, \
+                 or let it run `migrate --back`"
             ),
             Self::PartlyRestored { folder } => {
-                write!(f, "the restore of a backup into `{folder}` was interrupted: run `restore` again")
+                write!(
+                    f,
+                    "the restore of a backup into `{folder}` was interrupted: run `restore` again. If `replace` was interrupted, run that again"
+                )
             }
             Self::OtherLogic { folder } => write!(
                 f,

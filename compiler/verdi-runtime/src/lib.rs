@@ -5,6 +5,7 @@
 //! - [`machine`]: machines whose code is the user's own.
 //! - [`external`]: nodes whose calls the user's code answers.
 //! - [`succession`]: programs that take over from an earlier one whose types differ.
+//! - [`stored`]: what a program says about its stored values.
 //! - [`node`]: a single node, without clock, disk and network. Events go in, effects come out.
 //! - [`journal`]: the log and the snapshots of a node on a [`disk`], and its recovery from them.
 //! - [`sim`]: a simulation of a whole cluster in virtual time, with all kinds of failures.
@@ -49,6 +50,11 @@ pub mod json;
 #[cfg(feature = "fuzz")]
 pub mod laws;
 pub mod machine;
+#[cfg_attr(
+    not(feature = "net"),
+    allow(dead_code, unused_imports, reason = "only the command line uses all of it")
+)]
+mod maintenance;
 mod members;
 #[cfg(feature = "net")]
 mod net;
@@ -67,6 +73,7 @@ pub mod service;
 pub mod sim;
 #[cfg_attr(not(feature = "net"), allow(dead_code, reason = "only nodes on real hosts use all of it"))]
 mod status;
+pub mod stored;
 pub mod succession;
 #[cfg(any(test, feature = "fuzz"))]
 mod testing;

@@ -7,8 +7,8 @@ mod drawn;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use applied::{Applied, record};
-pub use applied::{applying, attempting, firing, postpone};
+pub(crate) use applied::{Applied, record, take_unhandled};
+pub use applied::{applying, attempting, firing, postpone, unhandled};
 
 use crate::process::{Caller, Process, Wire};
 use crate::{Fault, List, Random};

@@ -7,14 +7,14 @@
 mod put_off;
 #[cfg(test)]
 mod tests;
-mod tickets;
+pub(crate) mod tickets;
 #[cfg(test)]
 mod time_tests;
 mod timers;
 
 use crate::choices::{Choices, replaying};
 use crate::clock::{self, Clock};
-use crate::machine::{Applied, record};
+use crate::machine::{Applied, record, take_unhandled};
 use crate::process::{Caller, Effects, Handled, Process, Purpose, Timer, Wire};
 use crate::{Fault, FaultKind, Random, Set, Time};
 use put_off::PutOff;
@@ -50,7 +50,8 @@ pub enum Event<P: Process> {
     /// In a journal: an event, and the positions of the elements that its handler chose.
     ///
     /// Without positions, it marks a reboot that skips the reserved tickets. The reboots in the journals of
-    /// earlier releases skip none, and these releases never wrote an empty list.
+    /// earlier releases skip none, and these releases never wrote an empty list. If such a reboot has a
+    /// time, the node has lost its folder, and the time determines its next ticket.
     Choosing(#[serde(deserialize_with = "crate::data::bounded::nested")] Box<Event<P>>, Vec<u32>),
     /// In the journal of a system that reads the clock: the time of an event.
     At(Time, #[serde(deserialize_with = "crate::data::bounded::nested")] Box<Event<P>>),
@@ -117,10 +118,14 @@ pub struct Node<P: Process> {
     chosen: Option<Vec<u32>>,
     /// The ticket counter before the last handler, if its event was a start or reboot.
     initial_tickets: Option<i64>,
+    /// When the node came back without its data folder, until its first reboot.
+    returned_at: Option<Time>,
     /// The wait that the current event ends by a timeout: its timer and its ticket.
     ended_wait: Option<(P::Timer, i64)>,
     /// Whether the last event that faulted was rolled back.
     has_rolled_back: bool,
+    /// Whether the last event was an input that a transformer took only to find no handler for it.
+    has_ignored_input: bool,
     condition_faults: Vec<Fault>,
     put_off: PutOff<Event<P>>,
     random: Random,
@@ -164,8 +169,10 @@ impl<P: Process> Node<P> {
             applied: Vec::new(),
             chosen: Some(Vec::new()),
             initial_tickets: None,
+            returned_at: None,
             ended_wait: None,
             has_rolled_back: false,
+            has_ignored_input: false,
             condition_faults: Vec::new(),
             put_off: PutOff::new(),
             random: Random::new(!seed),
@@ -221,8 +228,7 @@ impl<P: Process> Node<P> {
     /// has no effects. It is not written to the disk, because it would fault again after each restart.
     pub fn handle(&mut self, event: Event<P>, now: Duration) -> Handled {
         let before = self.records.len();
-        let is_start = matches!(event, Event::Start);
-        let is_reboot = is_start || matches!(event, Event::Reboot);
+        let is_reboot = matches!(event, Event::Start | Event::Reboot);
         let asked = if let Event::Input { caller, .. } = event { caller } else { Caller::ANYBODY };
         let mut fx = Effects::new();
         if is_reboot {
@@ -232,18 +238,19 @@ impl<P: Process> Node<P> {
             self.clock.read(now);
         }
 
-        // A replicated machine rolls back by itself, and a fault of the code around it is a bug.
-        let is_replica = crate::process::has_machine::<P>() || self.process.replicated_log().is_some();
-        let saved = (!is_replica).then(|| self.process.clone());
+        let saved = self.undoes_faults().then(|| self.process.clone());
         let may_be_lost = matches!(event, Event::Input { .. } | Event::Message { .. });
         let block = tickets::block(&mut self.process);
         let event = self.with_ticket_skip(event, block);
+        take_unhandled();
         let handled = if P::CHOOSES {
             self.run_choosing(event, &mut fx, now)
         } else {
             self.write(&event);
             self.run(event, &mut fx)
         };
+        self.has_ignored_input =
+            take_unhandled() && fx == Effects::new() && saved.as_ref() == Some(&self.process);
         let taken = handled.inspect_err(|_| {
             self.records.truncate(before);
             self.roll_back(saved, may_be_lost, now);
@@ -255,7 +262,7 @@ impl<P: Process> Node<P> {
         self.at += 1;
         let reserves = P::READS_CLOCK && self.clock.reserve();
         // Even a node without durable fields must remember its start, or a crash would make it start again.
-        let has_changed = self.process.take_changed() || (P::DURABLE && is_start);
+        let has_changed = self.process.take_changed() || (P::DURABLE && self.at == 1);
         if has_changed || reserves || tickets::block(&mut self.process) != block {
             self.changed_at = self.at;
         }
@@ -268,17 +275,28 @@ impl<P: Process> Node<P> {
         Ok(taken)
     }
 
-    /// Restores the state from before a fault, if the model has a run in which the event does not happen now:
-    /// an input or a message is lost, or a wait ends later.
+    /// Whether a fault leaves the state from before its event. A replicated machine rolls back by itself, and a
+    /// fault of the code around it is a bug.
+    pub(crate) fn undoes_faults(&self) -> bool {
+        !crate::process::has_machine::<P>() && self.process.replicated_log().is_none()
+    }
+
+    /// Restores the state from before a fault. The node can go on if the model has a run in which the event
+    /// does not happen now: an input or a message is lost, or a wait ends later.
     fn roll_back(&mut self, saved: Option<P>, may_be_lost: bool, now: Duration) {
-        let saved = saved.filter(|_| may_be_lost || self.ended_wait.is_some());
-        self.has_rolled_back = saved.is_some();
+        self.has_rolled_back = saved.is_some() && (may_be_lost || self.ended_wait.is_some());
         let Some(saved) = saved else { return };
 
         self.process = saved;
         if let Some((timer, ticket)) = self.ended_wait {
             self.timers.postpone_wait(timer, ticket, now);
         }
+    }
+
+    /// Whether the last event was an input that had no effect, since the subject of the system's transformer has
+    /// no handler for it.
+    pub(crate) fn has_ignored_input(&self) -> bool {
+        self.has_ignored_input
     }
 
     /// After [`Self::handle`] has returned a fault: whether the state is as before, so the node can go on.
@@ -293,6 +311,11 @@ impl<P: Process> Node<P> {
 
     /// Makes a reboot skip the rest of the current block of tickets, and notes the counter for the event log.
     fn with_ticket_skip(&mut self, event: Event<P>, block: Option<i64>) -> Event<P> {
+        if let Some(time) = self.returned_at.take_if(|_| matches!(event, Event::Reboot) && block.is_some()) {
+            self.initial_tickets = Some(tickets::at_time(time));
+            return Event::Choosing(Box::new(Event::At(time, Box::new(event))), Vec::new());
+        }
+
         self.initial_tickets = match event {
             Event::Start => block.and(Some(0)),
             Event::Reboot => block.map(tickets::after_block),
@@ -302,6 +325,16 @@ impl<P: Process> Node<P> {
             Event::Reboot if block.is_some() => Event::Choosing(Box::new(Event::Reboot), Vec::new()),
             event => event,
         }
+    }
+
+    /// Notes that the node has run before, in another folder. Its next event must be [`Event::Reboot`].
+    pub(crate) fn note_return(&mut self, time: Time) {
+        self.returned_at = Some(time);
+    }
+
+    /// Drops the messages of a node that were put off.
+    pub(crate) fn forget_messages_of(&mut self, node: P::Node) {
+        self.put_off.retain(|event| !matches!(event, Event::Message { source, .. } if *source == node));
     }
 
     /// The ticket counter with which the last event began, if that was a start or reboot.
@@ -432,11 +465,20 @@ impl<P: Process> Node<P> {
 
     /// The next effects that may happen, in order.
     pub fn release(&mut self) -> Option<Released<P>> {
-        let next = self.pending.front()?;
-        if P::DURABLE && next.needed > self.on_disk {
+        if !self.is_stored(self.pending.front()?.needed) {
             return None;
         }
         self.pending.pop_front().map(|pending| pending.effects)
+    }
+
+    /// The last event that must be on the disk before anybody learns of the current state.
+    pub(crate) fn changed_at(&self) -> Position {
+        self.changed_at
+    }
+
+    /// Whether nothing has to wait for the event at a position any more.
+    pub(crate) fn is_stored(&self, at: Position) -> bool {
+        !P::DURABLE || at <= self.on_disk
     }
 
     /// When [`Self::due`] has to be called next: a timer fires, or something that was put off is tried again.
@@ -488,8 +530,12 @@ impl<P: Process> Event<P> {
                 process.crash()?;
                 process.reboot(fx)
             }
-            Self::Choosing(event, positions) if positions.is_empty() && matches!(*event, Self::Reboot) => {
-                tickets::skip_block(process);
+            Self::Choosing(event, positions) if positions.is_empty() => {
+                match *event {
+                    Self::Reboot => tickets::skip_block(process),
+                    Self::At(time, _) => tickets::skip_to_time(process, time),
+                    _ => {}
+                }
                 event.happen(me, process, fx)
             }
             Self::Choosing(event, positions) => {

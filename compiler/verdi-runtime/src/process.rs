@@ -7,6 +7,7 @@ use crate::data::Data;
 use crate::external::Implementation;
 use crate::predecessor::Predecessor;
 use crate::status::{field, some_node};
+use crate::stored::{FieldDefault, Function};
 use crate::translation::Translation;
 use crate::{Fault, FaultKind};
 use serde::de::{DeserializeOwned, Error};
@@ -213,6 +214,25 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
     /// In a system without a machine: the earlier program whose folders and backups this one can open.
     const PREDECESSOR: Option<Predecessor> = None;
 
+    /// The options `--rename` with which it was emitted from its [predecessor](Self::PREDECESSOR): each old
+    /// name with the new one.
+    const RENAMED: &'static [(&'static str, &'static str)] = &[];
+
+    /// The options `--discard` with which it was emitted from its predecessor.
+    const DISCARDED: &'static [&'static str] = &[];
+
+    /// The fields that have defaults.
+    const DEFAULTS: &'static [FieldDefault] = &[];
+
+    /// The functions that its messages can carry.
+    const FUNCTIONS: &'static [Function] = &[];
+
+    /// The number of transformers around the innermost system. `None` in the crates of earlier releases.
+    const TRANSFORMERS: Option<usize> = None;
+
+    /// The durable fields of transformers that [`Self::recover_from`] makes consistent with the other nodes.
+    const RECOVERED: &'static [&'static str] = &[];
+
     /// Whether any node has durable state. If not, nothing has to be stored on a disk.
     const DURABLE: bool;
 
@@ -301,6 +321,16 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
         false
     }
 
+    /// An output as the clients of this program get it. It differs if the program before this one has made it.
+    fn current_output(output: Self::Output) -> Self::Output {
+        output
+    }
+
+    /// Whether an input is a numbered request of a session.
+    fn is_in_session(_input: &Self::Input) -> bool {
+        false
+    }
+
     /// The fields of the state with short values, for operators: numbers, nodes, and constructors without fields.
     fn summary(&self) -> Vec<(&'static str, String)> {
         Vec::new()
@@ -330,6 +360,17 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
 
     /// Whether this node relies on what another one has stored or promised. If no node does, the other may come back without its data.
     fn relies_on(&self, _node: Self::Node) -> bool {
+        true
+    }
+
+    /// Whether a node has durable fields of its own. Any other node may come back with an empty data folder.
+    fn keeps_state(_node: Self::Node) -> bool {
+        true
+    }
+
+    /// Lets a node that has lost its data learn the [recovered](Self::RECOVERED) fields from another node. Returns
+    /// false if the other node has noticed that messages of the lost one are missing.
+    fn recover_from(&mut self, _other: &Self) -> bool {
         true
     }
 
@@ -383,6 +424,11 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
 /// Whether a system is known to apply inputs to a state machine. An `extern` one may have no logic.
 pub(crate) fn has_machine<P: Process>() -> bool {
     !P::LOGIC.is_empty() || !P::FIRST_STATES.is_empty()
+}
+
+/// Whether the user's code answers the calls of a node. Then its handlers and fields are only a model.
+pub(crate) fn is_extern<P: Process>(node: P::Node) -> bool {
+    P::implementation(node).is_some()
 }
 
 /// What a node knows about who leads.

@@ -4,15 +4,26 @@
 //! - `reflection` derives the types from `Deserialize`, so they cannot differ from the encoding.
 //! - `decoding` reads a value by the types that wrote it, and `encoding` writes it for other types.
 //! - `migration` uses both for the durable fields of a node.
+//! - `changes` has the names that the operator has renamed or discarded, and `misfits` those that need this.
+//! - `origin` identifies the program that has stored a state.
 
+mod changes;
 mod decoding;
 mod encoding;
 mod migration;
+mod misfits;
+mod origin;
 mod reflection;
 
-pub(crate) use migration::{FieldChanges, MigrationError, Misfits, migrate};
+#[cfg_attr(not(feature = "net"), allow(unused_imports, reason = "only the command line has the option"))]
+pub(crate) use changes::parse_renaming;
+pub(crate) use changes::{Changes, History};
+pub(crate) use migration::{Lineage, Migrated, MigrationError, Reading, StoredState, migrate};
+pub(crate) use misfits::{Misfit, Misfits, Remedy, counted};
 
 use crate::process::{Identity, Process};
+use crate::stored::FieldDefault;
+use origin::Origin;
 use serde::{Deserialize, Serialize};
 use std::any::TypeId;
 use std::collections::BTreeMap;
@@ -23,7 +34,7 @@ const SELF: &str = "self";
 const DURABLE: &str = "durable state";
 
 /// How a program encodes its snapshots and events.
-#[derive(Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Schema {
     pub(crate) nodes: Vec<String>,
     /// An enum with a record for each kind of node.
@@ -32,6 +43,14 @@ pub(crate) struct Schema {
     has_clock: bool,
     /// A hash of the types of messages, inputs and timers.
     events: u64,
+    /// It is stored after the other fields, where earlier releases have nothing and read nothing.
+    #[serde(skip)]
+    origin: Option<Origin>,
+    /// Only a program's own schema has this field and the next.
+    #[serde(skip)]
+    defaults: &'static [FieldDefault],
+    #[serde(skip)]
+    declared_transformers: usize,
 }
 
 /// A type, with the types that it consists of.
@@ -42,6 +61,9 @@ struct Type {
     form: Form,
     #[serde(deserialize_with = "crate::data::bounded::nested")]
     parts: Vec<Type>,
+    /// In a program's own schema: the name in Rust of an enum or a struct, or of the enum of a variant.
+    #[serde(skip)]
+    rust_type: &'static str,
 }
 
 /// The kinds of types. Their order is part of the format of snapshots.
@@ -110,7 +132,33 @@ impl Schema {
 
         let events = reflection::type_of::<(Option<P::Message>, Option<P::Input>, Option<P::Timer>)>()?;
         let nodes = P::Node::NAMES.iter().map(ToString::to_string).collect();
-        Some(Self { nodes, state, has_clock: P::READS_CLOCK, events: hash(&events) })
+        Some(Self {
+            nodes,
+            state,
+            has_clock: P::READS_CLOCK,
+            events: hash(&events),
+            origin: Some(Origin::of::<P>()),
+            defaults: P::DEFAULTS,
+            declared_transformers: P::TRANSFORMERS.unwrap_or(0),
+        })
+    }
+
+    /// The part of a snapshot that has the schema.
+    pub(crate) fn to_bytes(&self) -> postcard::Result<Vec<u8>> {
+        postcard::to_allocvec(&(self, &self.origin))
+    }
+
+    pub(crate) fn from_bytes(bytes: &[u8]) -> postcard::Result<Self> {
+        let (schema, rest) = postcard::take_from_bytes(bytes)?;
+        let origin = if rest.is_empty() { None } else { postcard::from_bytes(rest)? };
+        Ok(Self { origin, ..schema })
+    }
+
+    /// The function that encodes the default of a field of a constructor.
+    fn default_of(&self, constructor: &Type, field: &Type) -> Option<fn() -> Vec<u8>> {
+        let wanted = (constructor.rust_type, constructor.constructor_name(), field.label.as_str());
+        let found = self.defaults.iter().find(|it| (it.rust_type, it.constructor, it.field) == wanted);
+        found.map(|default| default.bytes)
     }
 
     /// A number that differs between programs that encode their state or their events differently.
@@ -119,7 +167,7 @@ impl Schema {
     }
 }
 
-/// The FNV-1a hash of the encoding of a schema or a type.
+/// The FNV-1a hash of the encoding of a value.
 fn hash(value: &impl Serialize) -> u64 {
     let bytes = postcard::to_allocvec(value).unwrap_or_default();
     let mix = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
@@ -130,6 +178,35 @@ impl Type {
     /// The field or variant with a name.
     fn part(&self, label: &str) -> Option<&Self> {
         self.parts.iter().find(|part| part.label == label)
+    }
+
+    /// The name of a struct or a variant.
+    fn constructor_name(&self) -> &str {
+        if let Form::Record(name) = &self.form { name } else { &self.label }
+    }
+
+    /// The variants of an enum. A struct is its own only constructor.
+    fn constructors(&self) -> &[Self] {
+        if self.form == Form::Enum { &self.parts } else { std::slice::from_ref(self) }
+    }
+
+    /// Whether a name is that of one of its [constructors](Self::constructors).
+    fn declares(&self, name: &str) -> bool {
+        self.constructors().iter().any(|it| it.constructor_name() == name)
+    }
+
+    /// Whether a constructor with this name occurs anywhere in the type.
+    fn has_constructor(&self, name: &str) -> bool {
+        matches!(&self.form, Form::Record(own) if own == name)
+            || self.parts.iter().any(|it| it.has_constructor(name))
+    }
+
+    /// Whether two types consist of the same scalars and collections, whatever constructors they have.
+    fn is_similar(&self, other: &Self) -> bool {
+        let is_data = |ty: &Self| matches!(ty.form, Form::Record(_) | Form::Enum | Form::Ancestor(_));
+        let has_similar_parts =
+            || self.parts.iter().zip(&other.parts).all(|(own, other)| own.is_similar(other));
+        is_data(self) && is_data(other) || self.form == other.form && has_similar_parts()
     }
 }
 

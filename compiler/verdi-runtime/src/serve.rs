@@ -5,6 +5,7 @@
 
 mod blocking;
 mod clients;
+mod contacts;
 mod copy;
 mod descriptors;
 mod expiry;
@@ -22,17 +23,18 @@ mod tasks;
 
 use crate::cluster::{Cluster, Place, Transport};
 use crate::disk::Folder;
-use crate::engine::{self, Action, Counters, Engine, PacketOf, Refusal, Stop, Taken};
+use crate::engine::{self, Action, Counters, Engine, PacketOf, Refusal, Stop};
 use crate::events::{EventLog, Rotated};
 use crate::journal::{Journal, JournalError, Opened};
 use crate::net::handshake::{Introduction, Party, UNKNOWN};
 use crate::net::operators::Operators;
 use crate::net::trust::Trust;
 use crate::os::{StopRequests, ignore_hangups};
-use crate::process::{Identity, Process};
+use crate::process::{self, Identity, Process};
 use crate::succession::prepare_folder;
-use crate::{Time, clock};
+use crate::{Fault, Time, clock};
 use anyhow::{Context, Result};
+use contacts::Contact;
 use external::CallPool;
 use futures_util::FutureExt;
 use log::Log;
@@ -85,6 +87,8 @@ struct Host<P: Process> {
     introduction: Introduction,
     /// By node: the connection for visits.
     lines: Vec<Cell<Option<meeting::Line>>>,
+    /// By node: how the last attempt to reach it has ended.
+    contacts: RefCell<Vec<Contact>>,
     /// The clients that want unrequested outputs.
     listeners: RefCell<Vec<Weak<Connection>>>,
     /// Held while the state is written for a request.
@@ -174,10 +178,7 @@ async fn run<P: Process>(
     };
 
     let folder = data_folder(&place)?;
-    if clock::during(machine_time(), || prepare_folder::<P>(&folder, &cluster.name, me)).0? {
-        tracing::info!("took over the data of the program before this one");
-    }
-    let Opened { node, journal, fresh } = Journal::open::<P>(folder.clone(), &cluster.name, me, seed()?)?;
+    let Opened { node, journal, fresh } = open_journal::<P>(&folder, &cluster.name, me)?;
     if place.spare && !fresh {
         tracing::warn!(
             "{me} has run: remove its `spare = true` from the cluster files, or emptied nodes may form another cluster without it"
@@ -229,6 +230,7 @@ async fn run<P: Process>(
         wake,
         introduction: introduction.clone(),
         lines: P::Node::NAMES.iter().map(|_| Cell::default()).collect(),
+        contacts: RefCell::new(vec![Contact::Untried; P::Node::NAMES.len()]),
         listeners: RefCell::default(),
         shows_state: tokio::sync::Mutex::default(),
         turned: Notify::new(),
@@ -247,16 +249,24 @@ async fn run<P: Process>(
     tracing::info!("{me} of {} {}", P::SYSTEM, if fresh { "starts" } else { "comes back" });
     host.tasks.clone().spawn(expiry::watch(introduction.trust.clone()));
     peers::start(&host, listener, &introduction);
-    host.run(&mut log, stop).await?;
-    tracing::info!("{me} stops");
-    host.run(&mut log, tokio::time::timeout(FAREWELL, host.hand_over()).map(drop)).await?;
-    // After the timeout, clients without an answer do not know whether their inputs took effect.
-    let finished = tokio::time::timeout(FAREWELL, host.finish(&mut log)).await;
-    // After a fault, the state may be that of half an event.
-    if !matches!(finished, Ok(Err(_))) {
-        log.close(&mut host.engine.borrow_mut());
+    let ended = host.run_and_finish(&mut log, stop).await;
+
+    let mut engine = host.engine.borrow_mut();
+    if ended.as_ref().err().is_none_or(|error| error.is::<Fault>() && engine.node().undoes_faults()) {
+        log.close(&mut engine);
     }
-    Ok(())
+    ended
+}
+
+fn open_journal<P: Process>(folder: &Folder, cluster: &str, me: P::Node) -> Result<Opened<P, Folder>> {
+    if process::is_extern::<P>(me) {
+        return Ok(Journal::open_extern(folder.clone(), cluster, me, seed()?)?);
+    }
+
+    if let Some(details) = clock::during(machine_time(), || prepare_folder::<P>(folder, cluster, me)).0? {
+        tracing::info!("took over the data of the program before this one{details}");
+    }
+    Ok(Journal::open(folder.clone(), cluster, me, seed()?)?)
 }
 
 /// What the clock of this host shows.
@@ -310,10 +320,8 @@ impl<P: Process> Host<P> {
         if let Err(Refusal::Harmful(reason)) = &taken {
             tracing::warn!("refused a command: {reason}");
         }
-        Ok(match taken? {
-            Taken::Done => Some(Answer::Accepted),
-            Taken::Waits => answer.await.ok(),
-        })
+        taken?;
+        Ok(answer.await.ok())
     }
 
     /// Lets the other tasks run if a timer is late: it may have to fire, or be disarmed by what has arrived. Without this, a leader that reads
@@ -322,6 +330,16 @@ impl<P: Process> Host<P> {
         if self.engine.borrow().is_late(self.now()) {
             tokio::task::yield_now().await;
         }
+    }
+
+    /// Takes turns until the node is told to stop, and then sends its last effects.
+    async fn run_and_finish(self: &Rc<Self>, log: &mut Log, stop: impl Future<Output = ()>) -> Result<()> {
+        self.run(log, stop).await?;
+        tracing::info!("{} stops", self.me);
+        self.run(log, tokio::time::timeout(FAREWELL, self.hand_over()).map(drop)).await?;
+
+        // After the timeout, clients without an answer do not know whether their inputs took effect.
+        tokio::time::timeout(FAREWELL, self.finish(log)).await.unwrap_or(Ok(()))
     }
 
     /// Takes turns.
@@ -370,6 +388,9 @@ impl<P: Process> Host<P> {
         for action in actions.drain(..) {
             match action {
                 Action::Send(to, packet) => self.send(to, &packet),
+                Action::Answer(asker, Answer::Output(output)) if !asker.is_earlier() => {
+                    asker.answer(Answer::Output(P::current_output(output)));
+                }
                 Action::Answer(asker, answer) => asker.answer(answer),
                 Action::Announce(output) => self.announce(&output),
                 Action::Write(batch, reach) => log.append(batch, reach),
@@ -413,8 +434,10 @@ impl<P: Process> Host<P> {
     }
 
     fn announce(&self, output: &P::Output) {
+        let current = P::current_output(output.clone());
         for listener in self.listeners.borrow().iter().filter_map(Weak::upgrade) {
             if listener.outbox.len() < self.cluster.limits.queue_bytes {
+                let output = if listener.before.is_some() { output } else { &current };
                 listener.answer(0, &Answer::Output(output));
             }
         }

@@ -6,7 +6,7 @@
 
 #![cfg_attr(
     not(feature = "net"),
-    expect(dead_code, reason = "only nodes on real hosts talk to other programs")
+    allow(dead_code, reason = "only nodes on real hosts talk to other programs")
 )]
 
 mod versioned;
@@ -17,6 +17,7 @@ pub use versioned::{Continues, Versioned};
 use crate::disk::Folder;
 use crate::folders::{self, first_states::FirstStates};
 use crate::journal::{self, JournalError, Sizes};
+use crate::maintenance;
 use crate::process::{Caller, Identity, Process, Wire};
 use crate::translation::Unreadable;
 use serde::ser::SerializeTuple;
@@ -32,6 +33,14 @@ pub trait Successor: Process {
     /// # Errors
     /// The fault of an initial value.
     fn state(before: &Self::Before) -> Result<Option<Self>, crate::Fault>;
+
+    /// A node of the earlier program with the durable state of this one.
+    ///
+    /// # Errors
+    /// The fault of an initial value.
+    fn state_before(&self) -> Result<Option<Self::Before>, crate::Fault> {
+        Ok(None)
+    }
 
     /// A message of the earlier program.
     fn message_now(before: &<Self::Before as Process>::Message) -> Option<Self::Message>;
@@ -65,6 +74,7 @@ impl Translation {
             output: |bytes| translate(bytes, S::output_now),
             output_before: |bytes| translate(bytes, S::output_before),
             take_over: take_over::<S>,
+            hand_back: hand_back::<S>,
             knows: knows::<S::Before>,
             state: |protocol, snapshot| {
                 let state = S::state(&read_state(protocol, snapshot)?).map_err(Unreadable::Fault)?;
@@ -84,19 +94,30 @@ impl Translation {
     }
 }
 
-/// Makes the folder of a node ready for [`journal::Journal::open`], or refuses it unchanged. Returns whether it
-/// was the folder of an earlier program. The initial values of new fields read [`crate::Time::now`].
+/// Makes the folder of a node ready for [`journal::Journal::open`], or refuses it unchanged. If it was the
+/// folder of an earlier program, returns what to add to the log's line about that. The initial values of new
+/// fields read [`crate::Time::now`].
 pub(crate) fn prepare_folder<P: Process>(
     folder: &Folder,
     cluster: &str,
     me: P::Node,
-) -> Result<bool, JournalError> {
+) -> Result<Option<String>, JournalError> {
     folders::check_program(folder, P::LOGIC)?;
     folders::check_first_states(folder, &FirstStates::of::<P>())?;
     match P::BEFORE {
-        Some(before) => (before.take_over)(folder, cluster, me.index()),
-        None => journal::migrate::<P, Folder>(folder, cluster, me, Sizes::default()),
+        Some(before) => Ok((before.take_over)(folder, cluster, me.index())?.then(String::new)),
+        None => maintenance::migrate_at_start::<P>(folder, cluster, me),
     }
+}
+
+/// Checks that the node of a folder has not promised to stay with this program.
+pub(crate) fn check_unpromised<P: Process>(folder: &Folder) -> anyhow::Result<()> {
+    anyhow::ensure!(
+        folders::promised_in(folder)? < P::LOGIC.len(),
+        "all members have run this program, and it has taken over the machine in `{folder}`. To undo the change, \
+         emit the earlier source with `--upgrade-from` and this crate, and deploy that as an upgrade"
+    );
+    Ok(())
 }
 
 /// Whether a protocol is that of a program, or of one that it takes over from, directly or through others.
@@ -129,6 +150,15 @@ fn take_over<S: Successor>(folder: &Folder, cluster: &str, me: usize) -> Result<
         (earlier.take_over)(folder, cluster, me)?;
     }
     journal::take_over::<S, Folder>(folder, cluster, before, now, Sizes::default())
+}
+
+fn hand_back<S: Successor>(folder: &Folder, cluster: &str, me: usize) -> anyhow::Result<bool> {
+    let (Some(before), Some(now)) = (<S::Before as Process>::Node::from_index(me), S::Node::from_index(me))
+    else {
+        return Ok(false);
+    };
+    check_unpromised::<S>(folder)?;
+    journal::hand_back::<S, Folder>(folder, cluster, before, now, Sizes::default())
 }
 
 /// A value that is in postcard's format already.

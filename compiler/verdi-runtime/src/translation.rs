@@ -39,6 +39,8 @@ pub struct Translation {
     pub(crate) output_before: Translate,
     /// Takes over the data folder of the node with this index. Returns whether it was one of an earlier program.
     pub(crate) take_over: fn(&Folder, &str, usize) -> Result<bool, JournalError>,
+    /// Gives such a folder back to the earlier program. Returns whether it was one of the new program.
+    pub(crate) hand_back: fn(&Folder, &str, usize) -> anyhow::Result<bool>,
     /// Whether a protocol is that of the earlier program, or of one before it.
     pub(crate) knows: fn(u64) -> bool,
     /// Reads a snapshot of one of these programs as a state of the new one.

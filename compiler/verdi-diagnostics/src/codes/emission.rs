@@ -16,10 +16,13 @@ the machine as it was checked, remove `extern`."#;
     V0762 "the earlier program cannot be replaced node by node" r#"With `--upgrade-from DIR`, the nodes of a
 running cluster can be replaced one by one, although the new program handles inputs differently. Until all nodes
 run it, it applies inputs as the program in `DIR` does. For this, the program in `DIR` must contain a machine that a
-transformer such as `raft` replicates, and the new one must have a place for all its data: the machine can have more
-inputs, outputs and state, types can have more constructors, and there can be more nodes. Nothing can be removed, and
-no field can change its type. A state machine that uses no clock or timers cannot start using them. If the machine is `extern`, only its
-code can change.
+transformer such as `raft` replicates, and the new one must have a place for all its data:
+
+- A new field of a constructor, an input or an output needs a default, as in `age: int = 0`.
+- A renamed field or constructor needs an option, such as `--rename Table.users=accounts` or `--rename Open=Pending`.
+- A removed field or constructor needs one too, such as `--discard Table.users`. Its stored values are then deleted.
+- No field can change its type, and no node or transformer can be removed.
+- A state machine that uses no clock or timers cannot start using them. If it is `extern`, only its code can change.
 
 Without `--upgrade-from`, the new program is for a new cluster.
 

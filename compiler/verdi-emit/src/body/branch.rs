@@ -1,9 +1,9 @@
 //! Conditions, `if`, `match` and blocks.
 
-use super::Body;
 use super::pattern::{ScrutineeKind, binds_whole, needs_tests};
 use super::rust_expr::{Ownership, Precedence, RustExpr};
 use super::uses::ReadSet;
+use super::{Body, UNHANDLED};
 use crate::forms::{Form, bound_variables, is_empty};
 use proc_macro2::{Delimiter, TokenTree};
 use std::fmt::Write;
@@ -224,7 +224,9 @@ impl<'a> Body<'_, 'a> {
         }
 
         // After `await until`, a single arm takes apart a value that is known to match.
-        let is_partial = arms.len() == 1 && self.is_refutable(&arms[0].pattern);
+        // No code sees the carriers of inputs and outputs.
+        let is_partial = arms.len() == 1 && self.is_refutable(&arms[0].pattern)
+            || self.emitter.has_carriers && has_interface(&value.ty);
         let rest = is_partial.then(|| "_ => unreachable!(\"the pattern is known to match\"),".to_owned());
         let arms: Vec<String> = all
             .into_iter()
@@ -310,7 +312,8 @@ impl<'a> Body<'_, 'a> {
             }
             (_, Some(result)) => {
                 let before = self.stmts(stmts);
-                before + &self.tail(result)
+                let is_unhandled = self.unhandled_result.is_some_and(|it| std::ptr::eq(it, result));
+                before + if is_unhandled { UNHANDLED } else { "" } + &self.tail(result)
             }
             (Some((Stmt { kind: StmtKind::Return(value), .. }, before)), None) => {
                 let before = self.stmts(before);
@@ -380,6 +383,10 @@ impl<'a> Body<'_, 'a> {
 }
 
 /// Whether an expression is a block whose last statement returns.
+fn has_interface(ty: &Ty) -> bool {
+    matches!(ty, Ty::Input | Ty::Output) || ty.parts().any(has_interface)
+}
+
 fn ends_with_return(e: &Expr) -> bool {
     matches!(Form::of(e), Form::Block([.., last], None) if returns(last))
 }

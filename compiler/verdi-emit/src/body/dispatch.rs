@@ -193,7 +193,8 @@ impl<'a> Emitter<'a> {
         covered.dedup();
         let members = &self.system.members;
         let variants = if class == EventClass::Input { members.inputs.len() } else { members.messages.len() };
-        if !all && covered.len() < variants {
+        let has_carrier = class == EventClass::Input && self.has_carriers;
+        if !all && (covered.len() < variants || has_carrier) {
             text.push_str("_ => return Ok(false),\n");
         }
         text + "}\nOk(true)"

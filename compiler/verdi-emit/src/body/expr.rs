@@ -284,6 +284,11 @@ impl<'a> Body<'_, 'a> {
         let has_fields = !fields.is_empty();
         let text = self.emitter.make(ctor, fields);
         match self.emitter.shape(ctor) {
+            Shape::Struct(_, variant) | Shape::Variant(_, variant)
+                if variant.fields.iter().any(|(_, ty)| self.emitter.recursion.is_nested(ctor, ty)) =>
+            {
+                self.checked(&format!("{}::check", crate::recursion::NESTED), &text)
+            }
             Shape::Struct(..) | Shape::Variant(..) if has_fields => RustExpr::literal(text),
             Shape::Struct(..) | Shape::Variant(..) | Shape::Option => RustExpr::atom(text),
             Shape::Foreign => self.unsupported(e.span, "a value of a network or property"),

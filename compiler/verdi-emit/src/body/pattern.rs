@@ -3,7 +3,7 @@
 //! A Rust pattern cannot look into a `Text` or a `List`. There the Rust pattern binds a variable, and further conditions test it.
 
 use super::Body;
-use crate::data::{Shape, is_boxed};
+use crate::data::Shape;
 use crate::names::labels;
 use verdi_hir::hir::{LocalId, Pattern, PatternKind};
 use verdi_hir::visit::{self, TreeNode};
@@ -69,7 +69,7 @@ impl<'a> Body<'_, 'a> {
                     fields.iter().zip(&variant.fields).zip(labels(&variant.fields))
                 {
                     let inner = self.pattern(field, inside(scrutinee));
-                    if is_boxed(*ctor, variant, ty) {
+                    if self.emitter.recursion.is_boxed(*ctor, ty) {
                         self.open_box(field);
                     }
                     if inner.text != "_" {
@@ -120,8 +120,10 @@ impl<'a> Body<'_, 'a> {
             | PatternKind::Tuple(_)
             | PatternKind::List(..)
             | PatternKind::Or(_) => {
-                self.emitter
-                    .unsupported(pattern.span, "a pattern inside an input that another input carries");
+                self.emitter.unsupported(
+                    pattern.span,
+                    "a pattern inside an input, output or message that another one carries",
+                );
             }
         }
     }

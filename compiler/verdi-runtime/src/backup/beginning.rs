@@ -8,7 +8,7 @@ use crate::folders::first_states::{DIFFERENCE, FirstStates};
 use crate::journal::{Journal, Sizes, restoring};
 use crate::node::Position;
 use crate::process::{Effects, Identity, Process};
-use crate::schema::{FieldChanges, Misfits};
+use crate::schema::{Changes, Misfits};
 use anyhow::{Context, Result, bail, ensure};
 use std::collections::BTreeMap;
 use std::io::BufRead;
@@ -26,6 +26,8 @@ pub(crate) struct Beginning<P: Process> {
     pub(crate) missing: Vec<P::Node>,
     /// Whether the members that were left out could commit entries of a replicated log without the others.
     pub(crate) is_of_minority: bool,
+    /// The number of values for each name that is discarded.
+    pub(crate) discarded: BTreeMap<String, u64>,
 }
 
 impl<P: Process> Beginning<P> {
@@ -39,7 +41,7 @@ impl<P: Process> Beginning<P> {
         name: &str,
         wanted: &[P::Node],
         logic: &[u64],
-        changes: &FieldChanges,
+        changes: &Changes,
     ) -> Result<Self> {
         let head: Head = format::read_line(file).with_context(|| format!("`{name}` is not a backup"))?;
         check::<P>(&head, name, logic)?;
@@ -48,6 +50,7 @@ impl<P: Process> Beginning<P> {
             name,
             changes,
             misfits: Misfits::default(),
+            discarded: BTreeMap::new(),
             shared_nodes: P::Node::NAMES.to_vec(),
         };
         let mut states = BTreeMap::new();
@@ -66,7 +69,7 @@ impl<P: Process> Beginning<P> {
                 latest = Some((section.at, state));
             }
         }
-        if !sections.misfits.0.is_empty() {
+        if !sections.misfits.is_empty() {
             let advice = sections.misfits.advice(&command::<P>(name, wanted), changes);
             bail!("`{name}` is a backup of another program, and {advice}");
         }
@@ -82,10 +85,10 @@ impl<P: Process> Beginning<P> {
                 members.partition(|node| head.nodes.iter().any(|name| name == node.name()));
             is_of_minority = left_out.len() > copied.len();
         }
-        let shared_nodes = sections.shared_nodes;
+        let Sections { shared_nodes, discarded, .. } = sections;
         let is_missing = |node: &P::Node| !states.contains_key(node) && shared_nodes.contains(&node.name());
         let missing = wanted.iter().copied().filter(is_missing).collect();
-        Ok(Self { head, logic: logic.to_vec(), states, shared_nodes, missing, is_of_minority })
+        Ok(Self { head, logic: logic.to_vec(), states, shared_nodes, missing, is_of_minority, discarded })
     }
 
     /// Writes the folder of each node that has a state. `open` provides it, and `random` tells this restore from any other. If this is interrupted, it can be done again.

@@ -1,6 +1,9 @@
 //! Fetches the states of running nodes over the network, and those of stopped nodes from their folders.
 
 mod stopped;
+mod survivors;
+
+pub(crate) use survivors::survivors;
 
 use super::format::{Head, Section, write_line};
 use crate::client;
@@ -236,26 +239,13 @@ async fn write<P: Process>(
     let cannot = || format!("cannot write `{}`", unfinished.display());
     let mut file = BufWriter::new(create_private(&unfinished).with_context(cannot)?);
     write_line(&mut file, head).with_context(cannot)?;
-    for (node, Copy { at, bytes, from }) in nodes.iter().zip(copies) {
-        let section = Section { node: node.name().to_owned(), at, bytes };
+    for (node, copy) in nodes.iter().zip(copies) {
+        let section = Section { node: node.name().to_owned(), at: copy.at, bytes: copy.bytes };
         write_line(&mut file, &section).with_context(cannot)?;
-        match from {
-            Source::Memory(state) => file.write_all(&state).with_context(cannot)?,
-            Source::Connection(mut from) => {
-                from.frames.accept(CHUNK);
-                let mut left = bytes;
-                while left > 0 {
-                    while let Some(chunk) = from.frames.next()? {
-                        file.write_all(chunk).with_context(cannot)?;
-                        left = left.saturating_sub(chunk.len() as u64);
-                    }
-                    if left > 0 {
-                        from.frames.more().await.with_context(|| format!("{node} broke off"))?;
-                    }
-                }
-            }
-        }
-        report(node.name(), bytes);
+        write_state(copy, &mut file)
+            .await
+            .with_context(|| format!("{} with the state of {node}", cannot()))?;
+        report(node.name(), section.bytes);
     }
 
     let file = file.into_inner().map_err(|error| error.into_error()).with_context(cannot)?;
@@ -264,4 +254,24 @@ async fn write<P: Process>(
     std::fs::rename(&unfinished, path).with_context(cannot)?;
     let folder = path.parent().filter(|it| !it.as_os_str().is_empty()).unwrap_or(Path::new("."));
     sync_folder(folder).with_context(cannot)
+}
+
+async fn write_state(copy: Copy, sink: &mut impl Write) -> Result<()> {
+    let mut from = match copy.from {
+        Source::Memory(state) => return Ok(sink.write_all(&state)?),
+        Source::Connection(from) => from,
+    };
+
+    from.frames.accept(CHUNK);
+    let mut left = copy.bytes;
+    while left > 0 {
+        while let Some(chunk) = from.frames.next()? {
+            sink.write_all(chunk)?;
+            left = left.saturating_sub(chunk.len() as u64);
+        }
+        if left > 0 {
+            from.frames.more().await.context("the node broke off")?;
+        }
+    }
+    Ok(())
 }

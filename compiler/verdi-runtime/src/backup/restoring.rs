@@ -5,7 +5,7 @@ use crate::cluster::Cluster;
 use crate::engine::all;
 use crate::journal::Sizes;
 use crate::process::{Identity, Process};
-use crate::schema::FieldChanges;
+use crate::schema::Changes;
 use anyhow::{Context, Result};
 use std::fs::File;
 use std::io::BufReader;
@@ -17,7 +17,7 @@ use std::path::Path;
 /// # Errors
 /// If the file is no backup of this program or of one that it takes over from, or a folder has other data.
 pub fn restore<P: Process>(cluster: &Cluster, path: &Path, nodes: &[P::Node]) -> Result<Vec<&'static str>> {
-    Ok(restore_folders::<P>(cluster, path, nodes, &FieldChanges::default())?
+    Ok(restore_folders::<P>(cluster, path, nodes, &Changes::default())?
         .missing
         .into_iter()
         .map(P::Node::name)
@@ -29,7 +29,7 @@ pub(crate) fn restore_folders<P: Process>(
     cluster: &Cluster,
     path: &Path,
     nodes: &[P::Node],
-    changes: &FieldChanges,
+    changes: &Changes,
 ) -> Result<Beginning<P>> {
     let name = path.display().to_string();
     let file = File::open(path).with_context(|| format!("cannot read `{name}`"))?;

@@ -3,12 +3,12 @@
 use super::format::Head;
 use crate::journal::{migrated_state_in, schema_in, state_in};
 use crate::process::{self, Process};
-use crate::schema::{FieldChanges, MigrationError, Misfits, Schema};
+use crate::schema::{Changes, History, MigrationError, Misfit, Misfits, Reading, Remedy, Schema};
 use crate::succession;
 use crate::translation::Unreadable;
 use anyhow::{Context, Result, bail, ensure};
+use std::collections::BTreeMap;
 use std::io::Cursor;
-use std::sync::Arc;
 
 pub(super) const USE_UPGRADE: &str =
     "restore it with the program that made it, or with one that was emitted with `--upgrade-from` that one";
@@ -17,9 +17,11 @@ pub(super) struct Sections<'a> {
     pub(super) head: &'a Head,
     /// The name of the file in messages.
     pub(super) name: &'a str,
-    pub(super) changes: &'a FieldChanges,
+    pub(super) changes: &'a Changes,
     /// What does not fit in the sections so far. One error lists all of it.
     pub(super) misfits: Misfits,
+    /// The number of values for each name that was discarded in the sections so far.
+    pub(super) discarded: BTreeMap<String, u64>,
     /// The nodes that this program shares with the one of the backup.
     pub(super) shared_nodes: Vec<&'static str>,
 }
@@ -31,19 +33,33 @@ impl Sections<'_> {
 
     /// The state in the snapshot of a node. `None` if it is discarded or does not fit.
     pub(super) fn state<P: Process>(&mut self, node: &str, bytes: Vec<u8>) -> Result<Option<P>> {
-        let stored = schema_in(Cursor::new(&bytes)).ok().with_context(|| self.damaged())?.map(Arc::new);
-        let stored = stored.or_else(|| (P::PREDECESSOR?.find(0, self.head.protocol)?.schema)());
-        let is_own = stored.is_some() && stored == Schema::of::<P>();
-        let has_changes = !self.changes.discarded.is_empty() || !self.changes.renamed.is_empty();
+        let stored = schema_in(Cursor::new(&bytes)).ok().with_context(|| self.damaged())?;
+        if let Some(me) = process::named(node).ok().filter(|me| process::is_extern::<P>(*me)) {
+            return Ok(Some(P::new(me)?));
+        }
+        let of_predecessor =
+            || Some(Schema::clone(&*(P::PREDECESSOR?.find(0, self.head.protocol)?.schema)()?));
 
-        if is_own && !has_changes {
-            return state_in(bytes).map(Some).with_context(|| self.other_types());
+        if let Some(mut from) = stored.or_else(of_predecessor) {
+            let history = from.trace_history::<P>(self.changes);
+            if history.is_empty() && Schema::of::<P>().is_some_and(|own| own.is_equivalent(&from)) {
+                return state_in(bytes).map(Some).with_context(|| self.other_types());
+            }
+            if let Some(to) = Schema::for_migration::<P>() {
+                self.shared_nodes.retain(|name| from.nodes.iter().any(|node| node == name));
+                return self.by_name(
+                    node,
+                    bytes,
+                    &Reading { from: &from, to: &to, history, added: BTreeMap::new() },
+                );
+            }
         }
-        if let (Some(from), Some(to)) = (stored, Schema::for_migration::<P>()) {
-            self.shared_nodes.retain(|name| from.nodes.iter().any(|node| node == name));
-            return self.by_name(node, bytes, (&from, &to));
-        }
-        ensure!(!has_changes, "`--discard` and `--rename` do not apply to `{}`: {USE_UPGRADE}", self.name);
+
+        let name = self.name;
+        ensure!(
+            self.changes.is_empty(),
+            "`--discard` and `--rename` do not apply to `{name}`: {USE_UPGRADE}"
+        );
         self.by_protocol(node, bytes).map(Some)
     }
 
@@ -51,23 +67,37 @@ impl Sections<'_> {
         &mut self,
         node: &str,
         bytes: Vec<u8>,
-        schemas: (&Schema, &Schema),
+        reading: &Reading<'_>,
     ) -> Result<Option<P>> {
         let Ok(me) = process::named(node) else {
-            if !self.changes.discarded.iter().any(|discarded| discarded == node) {
-                self.misfits.0.insert(node.to_owned(), "this program has no such node".into());
-            }
+            self.leave_out(node, &reading.history);
             return Ok(None);
         };
 
-        match migrated_state_in(bytes, schemas, me, self.changes) {
-            Ok((state, _)) => Ok(Some(state)),
+        match migrated_state_in(bytes, reading, me) {
+            Ok(migrated) => {
+                for (name, values) in migrated.discarded {
+                    *self.discarded.entry(name).or_default() += values;
+                }
+                Ok(Some(migrated.process))
+            }
             Err(MigrationError::Misfits(misfits)) => {
-                self.misfits.0.extend(misfits.0);
+                self.misfits.extend(misfits);
                 Ok(None)
             }
             Err(MigrationError::Damaged) => bail!(self.other_types()),
             Err(MigrationError::Fault(fault)) => bail!("{}: {fault}", self.cannot_take_over(node)),
+        }
+    }
+
+    /// Notes the state of a node that this program lacks. It counts as one value.
+    fn leave_out(&mut self, node: &str, history: &History) {
+        if history.discards(node) {
+            *self.discarded.entry(node.to_owned()).or_default() += 1;
+        } else {
+            let reason = "this program has no such node".to_owned();
+            self.misfits
+                .add(node.to_owned(), Misfit { reason, values: 1, new_name: None, remedy: Remedy::Discard });
         }
     }
 

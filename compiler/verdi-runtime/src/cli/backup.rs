@@ -1,4 +1,5 @@
 use crate::cluster::Cluster;
+use crate::schema::counted;
 use crate::{Process, backup};
 use anyhow::Result;
 use clap::Args;
@@ -24,7 +25,7 @@ pub(super) struct Restore {
     #[arg(long, value_name = "NODE")]
     node: Vec<String>,
     #[command(flatten)]
-    fields: super::migrate::FieldOptions,
+    changes: super::migrate::ChangeOptions,
 }
 
 pub(super) fn backup<P: Process>(cluster: &Cluster, options: &Backup) -> Result<()> {
@@ -40,14 +41,22 @@ pub(super) fn backup<P: Process>(cluster: &Cluster, options: &Backup) -> Result<
 
 pub(super) fn restore<P: Process>(cluster: &Cluster, options: &Restore) -> Result<()> {
     let nodes = options.node.iter().map(|name| super::find::<P>(name)).collect::<Result<Vec<_>>>()?;
-    let beginning = backup::restore_folders::<P>(cluster, &options.file, &nodes, &options.fields.changes())?;
+    let beginning = backup::restore_folders::<P>(cluster, &options.file, &nodes, &options.changes.changes())?;
     let mut out = std::io::stdout();
+    for (name, values) in &beginning.discarded {
+        writeln!(out, "Discarded {} of `{name}`.", counted(*values))?;
+    }
     writeln!(out, "The new cluster can be started.")?;
     if beginning.is_of_minority {
         writeln!(out, "The backup is of a minority of the members, so it may lack the latest writes.")?;
     }
     for node in beginning.missing {
-        writeln!(out, "{node} is not in the backup: treat it as a node that has lost its disk.")?;
+        let advice = match () {
+            () if P::HAS_MEMBERS => "treat it as a node that has lost its disk".to_owned(),
+            () if P::keeps_state(node) => format!("it has lost its disk, so run `replace '{node}'`"),
+            () => "it stores nothing, and starts with an empty folder".to_owned(),
+        };
+        writeln!(out, "{node} is not in the backup: {advice}.")?;
     }
     Ok(())
 }

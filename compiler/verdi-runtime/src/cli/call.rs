@@ -8,6 +8,7 @@ use crate::net::request::Request;
 use crate::process::{Identity, Process};
 use crate::serve::operator::{self, conditions};
 use crate::service::{Constructor, JSON, Kind, Number, Service};
+use crate::stored::FieldDefault;
 use anyhow::{Context, Result, anyhow, bail};
 use clap::{Arg, ArgMatches, Args, Command, CommandFactory};
 use serde::Serialize;
@@ -40,7 +41,7 @@ impl Asking {
 }
 
 /// Commands that give their names to inputs. Then they have new names, with this prefix.
-const YIELDING: [&str; 4] = ["backup", "migrate", "restore", "status"];
+const YIELDING: [&str; 5] = ["backup", "migrate", "replace", "restore", "status"];
 pub(super) const RENAMED: &str = "cluster-";
 
 /// The prefix of an input's command whose name is taken.
@@ -74,19 +75,28 @@ fn field_id(name: &str) -> String {
 
 /// Adds a command for each input that clients can send.
 pub(super) fn add_verbs<S: Service>(program: Command) -> Command {
-    add_inputs(program, S::COMMANDS)
+    add_inputs(program, S::COMMANDS, S::DEFAULTS)
 }
 
-fn add_inputs(program: Command, inputs: &[Constructor]) -> Command {
+/// The number of fields of an input that a command line must have. Those after them have defaults.
+fn required_fields(input: &Constructor, defaults: &[FieldDefault]) -> usize {
+    let has_default = |field: &str| {
+        defaults.iter().any(|it| (it.rust_type, it.constructor, it.field) == ("Input", input.name, field))
+    };
+    input.fields.iter().rposition(|(field, _)| !has_default(field)).map_or(0, |last| last + 1)
+}
+
+fn add_inputs(program: Command, inputs: &[Constructor], defaults: &[FieldDefault]) -> Command {
     inputs.iter().zip(verbs(inputs)).fold(program, |mut program, (constructor, verb)| {
         if program.find_subcommand(&verb).is_some() {
             program = program.mut_subcommand(&verb, |command| command.name(format!("{RENAMED}{verb}")));
         }
 
-        let fields = constructor.fields.iter().map(|(name, kind)| {
+        let required = required_fields(constructor, defaults);
+        let fields = constructor.fields.iter().enumerate().map(|(position, (name, kind))| {
             let kind = *kind;
             Arg::new(field_id(name))
-                .required(true)
+                .required(position < required)
                 .value_name(name.to_uppercase())
                 .help(match kind {
                     Kind::Json => format!("JSON: {JSON}"),
@@ -299,7 +309,7 @@ mod tests {
     #[test]
     fn fields_may_have_the_names_of_options() {
         let words = "program lease 1 2 3 4 --timeout 9 --cluster file".split(' ');
-        let matches = add_inputs(Cli::command(), &[input("Lease")]).try_get_matches_from(words).unwrap();
+        let matches = add_inputs(Cli::command(), &[input("Lease")], &[]).try_get_matches_from(words).unwrap();
         let fields = matches.subcommand_matches("lease").unwrap();
         assert_eq!(fields.get_one::<Value>(&field_id("timeout")), Some(&Value::from(1)));
         assert_eq!(fields.get_one::<f64>("timeout"), Some(&9.0));
@@ -310,6 +320,6 @@ mod tests {
         let inputs = ["Up", "InputUp", "Help", "Migrate", "ClusterStatus", "Status", "AB", "A_b"].map(input);
         let expected = "input-input-up input-up input-help migrate input-cluster-status status a-b input-a-b";
         assert_eq!(verbs(&inputs).join(" "), expected);
-        add_inputs(Cli::command(), &inputs).debug_assert();
+        add_inputs(Cli::command(), &inputs, &[]).debug_assert();
     }
 }

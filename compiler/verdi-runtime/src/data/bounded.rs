@@ -7,24 +7,16 @@ use std::cell::Cell;
 use std::fmt;
 use std::marker::PhantomData;
 
-/// How deeply the fields that use [`nested`] may be nested in each other.
+/// How deeply the runtime's own types may be nested: events, and the types in a schema.
 pub(crate) const NESTING_MAX: usize = 128;
 
 thread_local! {
     static NESTING: Cell<usize> = const { Cell::new(0) };
 }
 
-/// Reads a field of a recursive type. Without a limit, a file could overflow the stack.
+/// Reads a recursive field of such a type. Its depth does not count against that of the values inside it.
 pub(crate) fn nested<'de, T: Deserialize<'de>, D: Deserializer<'de>>(from: D) -> Result<T, D::Error> {
-    let depth = NESTING.get();
-    if depth == NESTING_MAX {
-        return Err(D::Error::custom("the value is nested too deeply"));
-    }
-
-    NESTING.set(depth + 1);
-    let value = T::deserialize(from);
-    NESTING.set(depth);
-    value
+    super::nested::deserialize_within(&NESTING, NESTING_MAX, from)
 }
 
 /// The elements of a list or a set.

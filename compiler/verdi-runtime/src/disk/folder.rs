@@ -71,6 +71,23 @@ impl Folder {
         Self { in_background: true, ..self.clone() }
     }
 
+    /// Copies all files into a new folder inside this one, and returns its path. Its name is a prefix and a number.
+    pub(crate) fn copy_into_subfolder(&self, prefix: &str) -> Result<PathBuf> {
+        let names = self.list()?;
+        let last = names.iter().filter_map(|name| name.strip_prefix(prefix)?.parse::<u32>().ok()).max();
+        let copy = self.path.join(format!("{prefix}{}", u64::from(last.unwrap_or(0)) + 1));
+        fs::create_dir(&copy)?;
+
+        for name in names.iter().filter(|name| self.path.join(name).is_file()) {
+            let mut file = create_private(&copy.join(name))?;
+            std::io::copy(&mut fs::File::open(self.path.join(name))?, &mut file)?;
+            file.sync_all()?;
+        }
+        sync_folder(&copy)?;
+        self.sync()?;
+        Ok(copy)
+    }
+
     /// The bytes that its disk has left, if the system says.
     pub fn free_bytes(&self) -> Option<u64> {
         #[cfg(unix)]

@@ -1,6 +1,6 @@
 //! Which inputs a node takes.
 
-use super::{Action, Engine, all};
+use super::{Action, Answer, Engine, all};
 use crate::disk::Disk;
 use crate::members::Change;
 use crate::node::Event;
@@ -38,17 +38,9 @@ impl fmt::Display for Refusal {
     }
 }
 
-/// What comes of an input that a node has taken.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Taken {
-    /// An [`Action::Answer`] follows, unless the node stops.
-    Waits,
-    /// It never has an output.
-    Done,
-}
-
 impl<P: Process, D: Disk, A> Engine<P, D, A> {
-    /// Handles an input of about this many bytes. If `always_waits`, the client also waits for an input that never has an output.
+    /// Handles an input of about this many bytes. Unless it is refused, an [`Action::Answer`] follows, or the
+    /// node stops. If `always_waits`, an input that never has an output is not acknowledged.
     pub(crate) fn input(
         &mut self,
         input: P::Input,
@@ -56,7 +48,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         asker: A,
         always_waits: bool,
         now: Duration,
-    ) -> Result<Taken, Refusal> {
+    ) -> Result<(), Refusal> {
         self.counters.inputs.add(1);
         let taken = self.take(input, bytes, asker, always_waits, now);
         taken.inspect_err(|_| self.counters.inputs_declined.add(1))
@@ -69,7 +61,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         asker: A,
         always_waits: bool,
         now: Duration,
-    ) -> Result<Taken, Refusal> {
+    ) -> Result<(), Refusal> {
         if P::is_misplaced(&input) {
             return Err(Refusal::Misplaced);
         }
@@ -81,20 +73,39 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         }
         let has_answer = P::may_answer(&input);
         match self.changes.iter().find(|(_, known)| *known == input).map(|(change, _)| *change) {
-            Some(change) if self.withdraws(change) => return Ok(self.withdraw(now)),
+            Some(change) if self.withdraws(change) => {
+                self.withdraw(now);
+                self.actions.extend((!always_waits).then(|| Action::Answer(asker, Answer::Accepted)));
+                return Ok(());
+            }
             Some(change) => self.permits(change)?,
             None if self.is_full() => return Err(Refusal::NotNow("too many inputs are waiting".into())),
             None => {}
         }
-        let caller = self.requests.open(asker, bytes + OVERHEAD, now + self.settings.request_time);
+
+        let until = now + self.settings.request_time;
+        let caller = self.requests.open(asker, bytes + OVERHEAD, until, P::is_in_session(&input));
         let caller = caller.with_generation(self.folders.generation());
-        let taken = match self.happen(Event::Input { caller, input }, now) {
-            Some(false) => Err(Refusal::Unhandled),
-            Some(true) if !has_answer && !always_waits => Ok(Taken::Done),
-            _ => return Ok(Taken::Waits),
-        };
-        self.requests.close(caller);
-        taken
+        match self.happen(Event::Input { caller, input }, now) {
+            Some(is_taken) if !is_taken || self.node.has_ignored_input() => {
+                self.requests.close(caller);
+                return Err(Refusal::Unhandled);
+            }
+            Some(_) if !has_answer && !always_waits => {
+                self.unstored.push_back((self.node.changed_at(), caller))
+            }
+            Some(_) | None => {}
+        }
+        Ok(())
+    }
+
+    /// Answers the inputs without an output whose changes have reached the disk.
+    pub(super) fn acknowledge_stored(&mut self) {
+        while let Some((_, caller)) = self.unstored.pop_front_if(|(needed, _)| self.node.is_stored(*needed)) {
+            if let Some(asker) = self.requests.close(caller) {
+                self.actions.push(Action::Answer(asker, Answer::Accepted));
+            }
+        }
     }
 
     /// Why the node takes no inputs at all. It could not answer them, and they would pile up.
@@ -211,9 +222,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     }
 
     /// A leader gives up an addition only with its role. So it reboots, which every checked system survives.
-    fn withdraw(&mut self, now: Duration) -> Taken {
+    fn withdraw(&mut self, now: Duration) {
         self.actions.push(Action::Info("steps down, to give up adding a node".into()));
         self.happen(Event::Reboot, now);
-        Taken::Done
     }
 }

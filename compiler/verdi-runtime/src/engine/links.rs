@@ -4,6 +4,7 @@
 
 use super::{Action, Counters, Engine, PacketOf};
 use crate::disk::Disk;
+use crate::node::Position;
 use crate::process::{Identity, Process};
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -76,6 +77,20 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         } else {
             self.counters.messages_dropped.add(1);
         }
+    }
+
+    /// Drops the packets of a node that is lost, so that none of them takes effect after this. Returns the last
+    /// event that must be on the disk for the state to be certain, or why the node is not lost.
+    pub(crate) fn forget(&mut self, lost: P::Node) -> Result<Position, String> {
+        if self.is_present(lost) {
+            return Err(format!(
+                "{} still talks to {lost}, which must be stopped on all hosts",
+                self.node.me()
+            ));
+        }
+        self.links[lost.index()].incoming.0.clear();
+        self.node.forget_messages_of(lost);
+        Ok(self.node.changed_at())
     }
 
     /// Passes on the packets whose links have come up.

@@ -297,13 +297,16 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         if self.folders.is_witness() {
             return Err("it has entries that the others have lost".into());
         }
-        let relies_on = self.node.process().relies_on(node) || self.catching_up() == Some(node);
+        let relies_on =
+            P::keeps_state(node) && self.node.process().relies_on(node) || self.catching_up() == Some(node);
         let judged = match self.settings.forgetful {
             true => Ok(Ok(())),
             false => self.folders.judge(&other, self.is_new, relies_on, &self.settings.logic),
         };
-        let judged =
-            self.check(judged).unwrap_or_else(|| Err("the disk of the other node has failed".into()));
+        let judged = match self.check(judged) {
+            Some(verdict) => verdict.map_err(|objection| objection.explain(node.name(), self.has_members())),
+            None => Err("the disk of the other node has failed".into()),
+        };
         let peer = &mut self.peers[node.index()];
         (peer.standing, peer.absence) = (Some(other), None);
         if peer.accepted.replace(judged.clone()).as_ref() != Some(&judged)
@@ -445,7 +448,22 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             }
         }
         self.is_new = false;
-        self.happen(Event::Start, now);
+        self.run_first_event(now);
+    }
+
+    /// A node that stores nothing and comes back with a new folder has merely rebooted, as far as the model goes.
+    fn run_first_event(&mut self, now: Duration) {
+        let me = self.node.me();
+        let starts = self.accepted().filter_map(|other| other.starts_after_loss(me.name())).max();
+        let Some(starts) = starts.filter(|_| !P::keeps_state(me)) else {
+            self.happen(Event::Start, now);
+            return;
+        };
+
+        let written = self.folders.count_starts_from(starts);
+        self.check(written);
+        self.node.note_return(self.settings.date);
+        self.happen(Event::Reboot, now);
     }
 
     /// A node has joined when it has committed the entry that makes it a member. Until then, it may fall back on the first members of its program,

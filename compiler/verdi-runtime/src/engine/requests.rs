@@ -1,3 +1,4 @@
+use super::{Answer, Refusal};
 use crate::process::{Caller, Identity};
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -20,6 +21,7 @@ struct Request<A> {
     until: Duration,
     /// The size of the input, until it is applied.
     bytes: usize,
+    is_in_session: bool,
 }
 
 impl<A> Requests<A> {
@@ -29,9 +31,9 @@ impl<A> Requests<A> {
     }
 
     /// Adds an input, and returns the caller that stands for it.
-    pub(super) fn open(&mut self, asker: A, bytes: usize, until: Duration) -> Caller {
+    pub(super) fn open(&mut self, asker: A, bytes: usize, until: Duration, is_in_session: bool) -> Caller {
         let number = self.first + self.waiting.len() as u64;
-        self.waiting.push_back(Some(Request { asker, until, bytes }));
+        self.waiting.push_back(Some(Request { asker, until, bytes, is_in_session }));
         self.pending += bytes;
         Caller(number * self.nodes + self.me)
     }
@@ -61,6 +63,14 @@ impl<A> Requests<A> {
         self.pending -= request.bytes;
         self.skip();
         Some(request.asker)
+    }
+
+    /// Removes an input that no handler of the machine has taken, and returns its answer with the recipient.
+    pub(super) fn decline<O>(&mut self, caller: Caller) -> Option<(A, Answer<O>)> {
+        // The session has used up the request's number, so no other node would take it either.
+        let is_final = self.place(caller)?.as_ref()?.is_in_session;
+        let answer = if is_final { Answer::Failed(Refusal::Unhandled.to_string()) } else { Answer::Declined };
+        Some((self.close(caller)?, answer))
     }
 
     /// Removes an input whose time is up. `is_kept` is whether the handlers keep it until it is applied.

@@ -103,7 +103,7 @@ fn two_restores_of_a_backup_stay_apart_though_their_nodes_have_never_met() {
     assert_ne!(restored("a", 30).epoch(), unused.epoch(), "each folder has its own");
     accepts(&mut b, "a", &restored("a", 10)).unwrap();
     accepts(&mut c, "a", &restored("a", 20)).unwrap();
-    assert!(accepts(&mut b, "c", &c).unwrap_err().contains("restored more than once"));
+    assert!(accepts(&mut b, "c", &c).unwrap_err().explain("c", true).contains("restored more than once"));
     accepts(&mut b, "c", &unused).unwrap();
 }
 

@@ -3,7 +3,7 @@ use crate::disk::Disk;
 use crate::journal_error::Doing;
 use crate::process::Process;
 use crate::record;
-use crate::schema::Schema;
+use crate::schema::{Lineage, Schema};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -28,6 +28,9 @@ pub(super) struct Identity {
     /// The position of the state with which this program took over from an earlier one, until there is another snapshot.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) taken_over: Option<Position>,
+    /// How the folder was migrated from the program before this one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) lineage: Option<Lineage>,
 }
 
 /// A segment of the log.
@@ -60,6 +63,7 @@ impl Identity {
             begun: false,
             newest: None,
             taken_over: None,
+            lineage: None,
         }
     }
 
@@ -124,7 +128,8 @@ pub(super) fn take<P: Process, D: Disk>(
     if found.has_other_handlers::<P>() {
         return Err(JournalError::OtherHandlers { folder: disk.to_string() });
     }
-    Ok(Identity { begun: found.begun, newest: found.newest, taken_over: found.taken_over, ..wanted })
+    let Identity { begun, newest, taken_over, lineage, .. } = found;
+    Ok(Identity { begun, newest, taken_over, lineage, ..wanted })
 }
 
 pub(super) fn read<D: Disk>(disk: &D) -> Result<Option<Identity>, JournalError> {

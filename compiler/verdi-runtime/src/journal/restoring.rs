@@ -18,7 +18,7 @@ fn own_files<D: Disk>(disk: &D) -> Result<Vec<String>, JournalError> {
         .list()
         .doing("list", disk, String::new)?
         .into_iter()
-        .filter(|name| name != "lost+found")
+        .filter(|name| name != "lost+found" && !name.starts_with(super::COPY))
         .collect())
 }
 
@@ -45,9 +45,14 @@ pub(crate) fn finish<D: Disk>(disk: &D, backup: u64) -> Result<(), JournalError>
     disk.remove(UNFINISHED).and_then(|()| disk.sync()).doing("remove", disk, || UNFINISHED.into())
 }
 
+/// Whether a restore or a replacement has begun in a folder without finishing.
+pub(crate) fn is_unfinished<D: Disk>(disk: &D) -> Result<bool, JournalError> {
+    Ok(disk.list().doing("list", disk, String::new)?.iter().any(|name| name == UNFINISHED))
+}
+
 /// Checks that no restore has begun in a folder without finishing.
 pub(super) fn check<D: Disk>(disk: &D) -> Result<(), JournalError> {
-    if disk.list().doing("list", disk, String::new)?.iter().any(|name| name == UNFINISHED) {
+    if is_unfinished(disk)? {
         return Err(JournalError::PartlyRestored { folder: disk.to_string() });
     }
     Ok(())

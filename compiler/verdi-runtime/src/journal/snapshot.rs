@@ -6,7 +6,7 @@ use crate::disk::{Disk, File};
 use crate::journal_error::{Doing, path};
 use crate::node::Node;
 use crate::process::Process;
-use crate::schema::{self, FieldChanges, MigrationError, Schema};
+use crate::schema::{self, Migrated, MigrationError, Reading, Schema, StoredState};
 use std::cell::RefCell;
 use std::io::{self, BufWriter, Error, Read, Seek, SeekFrom, Write};
 use std::rc::Rc;
@@ -102,7 +102,7 @@ impl<P: Process> Snapshot<P> {
         let rest_at = parts.at;
         parts.write_part(&rest)?;
         if let Some(schema) = Schema::of::<P>() {
-            parts.write_part(&postcard::to_allocvec(&*schema).map_err(Error::other)?)?;
+            parts.write_part(&schema.to_bytes().map_err(Error::other)?)?;
         }
         parts.file.write_all(&rest_at.to_le_bytes())?;
         parts.file.flush()?;
@@ -149,22 +149,21 @@ pub(crate) fn schema_in(file: impl Read + Seek) -> io::Result<Option<Schema>> {
 
     parts.seek(rest_at)?;
     parts.read_part(&mut part)?;
-    let schema = parts.read_schema()?.map(|bytes| postcard::from_bytes(&bytes));
+    let schema = parts.read_schema()?.map(|bytes| Schema::from_bytes(&bytes));
     schema.transpose().map_err(|error| Error::new(io::ErrorKind::InvalidData, error))
 }
 
 /// Reads the snapshot of another program by name; see [`schema::migrate`].
 pub(crate) fn migrated_state_in<P: Process>(
     bytes: Vec<u8>,
-    schemas: (&Schema, &Schema),
+    reading: &Reading<'_>,
     me: P::Node,
-    changes: &FieldChanges,
-) -> Result<(P, Time), MigrationError> {
+) -> Result<Migrated<P>, MigrationError> {
     let mut parts = PartsFile { file: io::Cursor::new(bytes), at: 0 };
     let mut rest = Vec::new();
     let read = parts.seek_rest().and_then(|_| parts.read_part(&mut rest)).and_then(|()| parts.seek(0));
     read.map_err(|_| MigrationError::Damaged)?;
-    schema::migrate((&rest, Box::new(Rc::new(RefCell::new(parts)))), schemas, me, changes)
+    schema::migrate(StoredState { bytes: &rest, parts: Box::new(Rc::new(RefCell::new(parts))) }, reading, me)
 }
 
 /// Returns the state in a snapshot, its time and the size of its parts, or an error and its offset.

@@ -3,13 +3,23 @@
 use super::{JournalError, Snapshot, doubt, identity, recovery, restoring};
 use crate::disk::Disk;
 use crate::node::Node;
-use crate::process::Process;
+use crate::process::{self, Process};
 
 /// The state with which a node would start.
 pub(crate) struct LastState<P: Process> {
     pub(crate) snapshot: Snapshot<P>,
     /// Whether the node may have acknowledged writes that the state lacks.
     pub(crate) is_in_doubt: bool,
+}
+
+/// Whether a node has run in a folder.
+pub(crate) fn has_run<D: Disk>(disk: &D) -> Result<bool, JournalError> {
+    Ok(identity::read(disk)?.is_some_and(|found| found.begun))
+}
+
+/// Whether the handlers of a program have written the journal in a folder.
+pub(crate) fn is_written_by<P: Process, D: Disk>(disk: &D) -> Result<bool, JournalError> {
+    Ok(identity::read(disk)?.is_some_and(|found| found.begun && found.handlers == P::HANDLERS))
 }
 
 /// Replays the journal of a node. `None` if the node has never run.
@@ -22,15 +32,22 @@ pub(crate) fn read<P: Process, D: Disk>(
     me: P::Node,
 ) -> Result<Option<LastState<P>>, JournalError> {
     restoring::check(disk)?;
-    if identity::read(disk)?.is_none_or(|found| !found.begun) {
+    if !has_run(disk)? {
         return Ok(None);
+    }
+
+    let initial = || {
+        let node = Node::<P>::new(me, 0).map_err(JournalError::Fault)?;
+        Ok(Some(LastState { snapshot: Snapshot::of(&node), is_in_doubt: false }))
+    };
+    if process::is_extern::<P>(me) {
+        return initial();
     }
 
     // The folder has an identity, so none is written.
     let mut identity = identity::take::<P, D>(disk, cluster, me)?;
     if !P::DURABLE {
-        let node = Node::<P>::new(me, 0).map_err(JournalError::Fault)?;
-        return Ok(Some(LastState { snapshot: Snapshot::of(&node), is_in_doubt: false }));
+        return initial();
     }
 
     let mut is_in_doubt = doubt::read(disk)?.is_some();

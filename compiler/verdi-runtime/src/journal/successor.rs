@@ -1,11 +1,13 @@
 use super::identity::{self, Identity};
+use super::migration::is_interrupted;
 use super::snapshot::{self, Snapshot};
 use super::{Journal, JournalError, LOG, Opened, Sizes};
 use crate::disk::{Disk, File};
 use crate::journal_error::Doing;
 use crate::process::Process;
 use crate::succession::Successor;
-use crate::{Time, clock, record};
+use crate::{Fault, Time, clock, record};
+use anyhow::Context;
 
 /// The first snapshot of a program that takes over from an earlier one. It has this name until there is another, because a file that is
 /// being renamed could be lost. If a crash comes before the new program owns the folder, the earlier one removes a file with this ending.
@@ -26,7 +28,7 @@ pub(crate) fn take_over<S: Successor, D: Disk>(
     sizes: Sizes,
 ) -> Result<bool, JournalError> {
     let Some(found) = identity::read(disk)? else { return Ok(false) };
-    if found.protocol == S::PROTOCOL && found.newest.is_none() && found.taken_over.is_some() {
+    if found.protocol == S::PROTOCOL && is_interrupted(&found) {
         return start_log(disk, found, sizes).map(|()| true);
     }
     if found.protocol != S::Before::PROTOCOL {
@@ -55,6 +57,48 @@ pub(crate) fn take_over<S: Successor, D: Disk>(
         wanted: identity.to_string(),
     })?;
     replace_journal(disk, identity, &Snapshot { at: node.at(), process, clock }, sizes).map(|()| true)
+}
+
+/// Turns the journal of this program into one of the program before it. Returns whether there was one.
+///
+/// # Errors
+/// As [`Journal::open`], and if the earlier program cannot hold the state.
+pub(crate) fn hand_back<S: Successor, D: Disk>(
+    disk: &D,
+    cluster: &str,
+    before: <S::Before as Process>::Node,
+    me: S::Node,
+    sizes: Sizes,
+) -> anyhow::Result<bool> {
+    let Some(found) = identity::read(disk)? else { return Ok(false) };
+    if found.protocol == S::Before::PROTOCOL && found.protocol != S::PROTOCOL {
+        if is_interrupted(&found) {
+            start_log(disk, found, sizes)?;
+        }
+        return Ok(false);
+    }
+
+    let Opened { node, fresh, .. } = Journal::open_sized::<S>(disk.clone(), cluster, me, 0, sizes)?;
+    let identity = Identity::new::<S::Before>(cluster, before);
+    if fresh {
+        identity::write(disk, &identity)?;
+        return Ok(true);
+    }
+
+    let clock = node.clock().unwrap_or_default();
+    let process = clock::during(clock, || lossless_state_before(node.process())).0?;
+    let process =
+        process.with_context(|| format!("the earlier program cannot hold the state in `{disk}`"))?;
+    replace_journal(disk, identity, &Snapshot { at: node.at(), process, clock }, sizes)?;
+    Ok(true)
+}
+
+/// The state of a node in the earlier program, if upgrading it again gives the same durable state.
+fn lossless_state_before<S: Successor>(state: &S) -> Result<Option<S::Before>, Fault> {
+    let Some(before) = state.state_before()? else { return Ok(None) };
+    let mut durable = state.clone();
+    durable.crash()?;
+    Ok((S::state(&before)? == Some(durable)).then_some(before))
 }
 
 /// Gives a folder to the program of `identity`, with a first state. The folder belongs to the earlier program

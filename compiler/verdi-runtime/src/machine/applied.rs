@@ -1,7 +1,7 @@
 //! Emitted handlers apply inputs to their machine through these functions, so that the runtime learns what came of each.
 
 use crate::{Caller, Fault, FaultKind, List, Time, data::Data};
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 /// A timer whose handler has faulted fires again after this time.
@@ -13,11 +13,25 @@ pub(crate) struct Applied {
     pub(crate) caller: Caller,
     /// The fault of the machine. Then the input had no effect.
     pub(crate) fault: Option<Fault>,
+    /// Whether no handler of the machine took the input.
+    pub(crate) is_unhandled: bool,
 }
 
 thread_local! {
     /// The inputs that the current event has applied. `None` outside of [`record`].
     static APPLIED: RefCell<Option<Vec<Applied>>> = const { RefCell::new(None) };
+    /// Whether [`unhandled`] was called since [`take_unhandled`].
+    static IS_UNHANDLED: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Reports that the system inside a transformer has no handler for the input that it was given.
+pub fn unhandled() {
+    IS_UNHANDLED.set(true);
+}
+
+/// Whether an input was [`unhandled`] since the last call.
+pub(crate) fn take_unhandled() -> bool {
+    IS_UNHANDLED.take()
 }
 
 /// Runs a handler, and replaces the contents of `applied` with the inputs that it applies.
@@ -30,15 +44,16 @@ pub(crate) fn record<T>(applied: &mut Vec<Applied>, handler: impl FnOnce() -> T)
 }
 
 fn note(caller: Caller, fault: Option<Fault>) {
-    APPLIED.with_borrow_mut(|all| {
-        all.iter_mut().for_each(|all| all.push(Applied { caller, fault: fault.clone() }))
-    });
+    let applied = Applied { caller, fault, is_unhandled: take_unhandled() };
+    APPLIED.with_borrow_mut(|all| all.as_mut().map(|all| all.push(applied)));
 }
 
 /// Applies an input to a machine that cannot fault. Returns the result of `apply`.
 pub fn applying<T>(caller: Caller, apply: impl FnOnce() -> T) -> T {
+    take_unhandled();
+    let result = apply();
     note(caller, None);
-    apply()
+    result
 }
 
 /// Applies an input to a machine that may fault or panic. Then the state stays as it was, there are no outputs, and the caller is told.
@@ -50,6 +65,7 @@ pub fn attempting<S: Clone, O: Data>(
     apply: impl FnOnce(S) -> Result<(S, List<O>), Fault>,
 ) -> (S, List<O>) {
     let panicked = FaultKind::Assert("the code of the machine does not panic").here();
+    take_unhandled();
     let result = catch_unwind(AssertUnwindSafe(|| apply(state.clone()))).unwrap_or(Err(panicked));
     note(caller, result.as_ref().err().cloned());
     result.unwrap_or((state, List::new()))

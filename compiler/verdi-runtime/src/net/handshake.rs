@@ -128,6 +128,23 @@ impl fmt::Display for OtherProgram {
 
 impl std::error::Error for OtherProgram {}
 
+/// One end does not accept the other for another reason, such as its cluster or its secret.
+#[derive(Debug)]
+struct Rejection(String);
+
+impl fmt::Display for Rejection {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl std::error::Error for Rejection {}
+
+/// Whether a handshake has failed although the other end is there, because the two do not accept each other.
+pub(crate) fn is_rejection(error: &anyhow::Error) -> bool {
+    error.is::<OtherProgram>() || error.is::<Rejection>()
+}
+
 impl Introduction {
     /// Connects to an address, and performs the handshake. The other end must be one that `expected` accepts.
     ///
@@ -227,9 +244,12 @@ impl Introduction {
         send(&mut writer, &answer).await?;
         let theirs = judged?;
         let answer: Answer = frames.read().await.context("it closed the connection after the greetings")?;
-        let proof = answer.map_err(|reason| anyhow::anyhow!("it refused: {reason}"))?;
+        let proof = answer.map_err(|reason| Rejection(format!("it refused: {reason}")))?;
         if let Some(key) = &self.trust.secret {
-            ensure!(proves(key, &their_bytes, &mine_bytes, &proof), "it does not know the cluster's secret");
+            ensure!(
+                proves(key, &their_bytes, &mine_bytes, &proof),
+                Rejection("it does not know the cluster's secret".into())
+            );
         }
         let backup = u64::from_le_bytes(theirs.backup);
         let evidence = Evidence { certificate: None, own: mine_bytes, other: their_bytes };
@@ -240,7 +260,10 @@ impl Introduction {
     fn judge(&self, greeting: &[u8], protocol: u64, expected: impl Fn(Party) -> bool) -> Result<Hello> {
         let hello = hello(greeting)?;
         let cluster = &self.cluster;
-        ensure!(hello.cluster == *cluster, "the cluster `{}` meets the cluster `{cluster}`", hello.cluster);
+        ensure!(
+            hello.cluster == *cluster,
+            Rejection(format!("the cluster `{}` meets the cluster `{cluster}`", hello.cluster))
+        );
         let has_same_wire = self.wire != 0 && hello.wire == self.wire.to_le_bytes();
         ensure!(
             hello.protocol == protocol || has_same_wire,
@@ -248,7 +271,7 @@ impl Introduction {
         );
         ensure!(
             hello.secret == self.trust.secret.is_some(),
-            "one end has a secret in its cluster file, the other has none"
+            Rejection("one end has a secret in its cluster file, the other has none".into())
         );
         let Hello { party, .. } = hello;
         ensure!(

@@ -69,6 +69,11 @@ impl<M: Clone + PartialEq> PutOff<M> {
         }
     }
 
+    pub(super) fn retain(&mut self, is_kept: impl Fn(&M) -> bool) {
+        self.tried.retain(|entry| is_kept(&entry.message));
+        self.untried.retain(|entry| is_kept(&entry.message));
+    }
+
     /// Lets all messages be tried again, because an event has happened or time has passed.
     pub(super) fn wake(&mut self) {
         self.retried = None;

@@ -4,10 +4,12 @@
 //! event that takes the counter into another block waits for the disk. So the counter on the disk is in the
 //! block of the last ticket that has left the node, or in a later block. A reboot skips to the next block.
 
-use crate::Process;
+use crate::{Process, Time};
 
 /// The number of tickets that one sync reserves.
 const BLOCK: i64 = 1_000_000;
+
+const TICKETS_PER_US: i64 = 16;
 
 /// The block that the counter is in. `None` if the node reserves no tickets.
 pub(super) fn block(process: &mut impl Process) -> Option<i64> {
@@ -17,6 +19,18 @@ pub(super) fn block(process: &mut impl Process) -> Option<i64> {
 /// The value of the counter at the beginning of the next block.
 pub(super) fn after_block(block: i64) -> i64 {
     (block + 1).saturating_mul(BLOCK)
+}
+
+/// The first ticket of a node that has lost its counter at a time. No node uses tickets this fast.
+pub(super) fn at_time(time: Time) -> i64 {
+    time.as_micros().saturating_mul(TICKETS_PER_US)
+}
+
+/// Skips the tickets that the node may have used before it lost its data folder.
+pub(crate) fn skip_to_time(process: &mut impl Process, time: Time) {
+    if let Some(counter) = process.ticket_counter() {
+        *counter = at_time(time);
+    }
 }
 
 /// Skips the tickets that the node may have used before a crash.

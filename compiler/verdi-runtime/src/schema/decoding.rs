@@ -1,7 +1,7 @@
 //! Reads values by a stored [`Type`]. Neither the type nor the bytes are trusted: `None` means that they are
 //! damaged.
 
-use super::encoding::Encoder;
+use super::encoding::bytes_of;
 use super::{Content, Form, Schema, Type, Value};
 use crate::data::COLLECTION_MAX;
 use crate::data::apart::{self, Apart, PartsRead};
@@ -9,8 +9,8 @@ use serde::Deserialize;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-/// Deeper values might overflow the stack.
-const DEPTH_MAX: usize = 400;
+/// Deeper values might overflow the stack. Each level of a recursive type takes a few levels here.
+const DEPTH_MAX: usize = 6 * crate::data::nested::DEPTH_MAX;
 
 pub(super) struct Decoder<'a> {
     schema: &'a Schema,
@@ -58,9 +58,7 @@ impl<'a> Decoder<'a> {
             Form::Text => Content::Text(take::<&str>(bytes)?.into()),
             Form::Option | Form::Set => Content::Parts(self.elements(ty.parts.first()?, bytes)?.into()),
             Form::List | Form::Map => Content::Parts(self.collection(ty, bytes)?),
-            Form::Tuple | Form::Record(_) => {
-                Content::Parts(ty.parts.iter().map(|field| self.value(field, bytes)).collect::<Option<_>>()?)
-            }
+            Form::Tuple | Form::Record(_) => Content::Parts(self.fields(ty, bytes)?.into()),
             Form::Enum => {
                 let variant = ty.parts.get(take::<usize>(bytes)?)?;
                 Content::Parts([self.value(variant, bytes)?].into())
@@ -74,9 +72,21 @@ impl<'a> Decoder<'a> {
         Some(Value { ty, content })
     }
 
+    fn fields(&mut self, ty: &'a Type, bytes: &mut &[u8]) -> Option<Vec<Value<'a>>> {
+        let mut fields = Vec::with_capacity(ty.parts.len());
+        for field in &ty.parts {
+            fields.push(self.value(field, bytes)?);
+        }
+        Some(fields)
+    }
+
     /// Reads a count and that many values.
     fn elements(&mut self, ty: &'a Type, bytes: &mut &[u8]) -> Option<Vec<Value<'a>>> {
-        (0..take::<u64>(bytes)?).map(|_| self.value(ty, bytes)).collect()
+        let mut elements = Vec::new();
+        for _ in 0..take::<u64>(bytes)? {
+            elements.push(self.value(ty, bytes)?);
+        }
+        Some(elements)
     }
 
     fn collection(&mut self, ty: &'a Type, bytes: &mut &[u8]) -> Option<Rc<[Value<'a>]>> {
@@ -109,7 +119,7 @@ impl<'a> Decoder<'a> {
         let removed = self.elements_in_parts(entry.parts.first()?, apart.removed)?;
         let mut entries = self.elements_in_parts(entry, apart.added)?;
 
-        let bytes = |key: &Value<'_>| Encoder::encode(self.schema, key, key.ty).ok();
+        let bytes = |key: &Value<'_>| bytes_of(self.schema, key);
         let keys = removed.iter().chain(entries.iter().filter_map(|entry| entry.parts().first()));
         let replaced: BTreeSet<Vec<u8>> = keys.map(bytes).collect::<Option<_>>()?;
         for entry in earlier {

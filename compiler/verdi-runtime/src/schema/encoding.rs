@@ -1,102 +1,365 @@
-//! Writes a stored [`Value`] for the types of this program. Fields, constructors and nodes are matched by name.
+//! Writes a stored [`Value`] for the types of this program. Fields, constructors and nodes are matched by name,
+//! and functions by meaning.
+//!
+//! A value that holds a discarded constructor or node is dropped, up to the innermost entry of a collection or
+//! `Option` around it. A value that does not fit is noted and then treated alike, so one pass finds all misfits.
 
-use super::{Content, Form, Schema, Type, Value};
+use super::changes::{Fate, History};
+use super::misfits::{ANY_NAME, Misfit, Misfits, Remedy};
+use super::{Content, Form, Schema, Type, Value, hash};
 use serde::Serialize;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
-/// Why a value does not fit a type.
-type Reason = String;
+/// Why a value was not written.
+#[derive(Debug)]
+pub(super) enum Stop {
+    /// It holds a constructor or a node that is discarded or does not fit. This has been noted.
+    Dropped,
+    /// Its type differs, for this reason. The field around it has to note that.
+    OtherType(String),
+}
+
+/// The two programs of a migration, and what is known about their differences.
+#[derive(Clone, Copy)]
+pub(super) struct Conversion<'a> {
+    pub(super) from: &'a Schema,
+    pub(super) to: &'a Schema,
+    pub(super) history: &'a History,
+    /// See [`Lineage::added`](super::Lineage::added). Empty unless a program is taken back.
+    pub(super) added: &'a BTreeMap<String, u64>,
+}
+
+/// The values that a migration has not kept.
+#[derive(Debug, Default)]
+pub(crate) struct Losses {
+    /// The number of values for each name that was discarded.
+    pub(crate) discarded: BTreeMap<String, u64>,
+    pub(crate) misfits: Misfits,
+}
 
 pub(super) struct Encoder<'a> {
-    schema: &'a Schema,
+    conversion: Conversion<'a>,
     /// The types in the schema from the outermost one down to the one that is being written.
     path: Vec<&'a Type>,
     bytes: Vec<u8>,
+    /// What to advise about a constructor that does not fit in the current field of the node.
+    remedy: Remedy,
+    pub(super) losses: Losses,
+}
+
+/// The bytes of a value for its own type, which is one of `schema`.
+pub(super) fn bytes_of(schema: &Schema, value: &Value<'_>) -> Option<Vec<u8>> {
+    let conversion =
+        Conversion { from: schema, to: schema, history: &History::default(), added: &BTreeMap::new() };
+    Encoder::new(conversion).encode(value, value.ty, Remedy::Discard).ok()
+}
+
+impl Conversion<'_> {
+    /// Whether the later program has added a field and never changed it. Then going back loses nothing.
+    pub(super) fn is_untouched(&self, name: &str, value: &Value<'_>) -> bool {
+        self.added
+            .get(name)
+            .is_some_and(|first| bytes_of(self.from, value).is_some_and(|it| hash(&it) == *first))
+    }
 }
 
 impl<'a> Encoder<'a> {
-    /// The bytes of a value as one of a type of `schema`.
-    pub(super) fn encode(schema: &'a Schema, value: &Value<'_>, ty: &'a Type) -> Result<Vec<u8>, Reason> {
-        let mut encoder = Self { schema, path: Vec::new(), bytes: Vec::new() };
-        encoder.value(value, ty)?;
-        Ok(encoder.bytes)
+    pub(super) fn new(conversion: Conversion<'a>) -> Self {
+        Self {
+            conversion,
+            path: Vec::new(),
+            bytes: Vec::new(),
+            remedy: Remedy::Discard,
+            losses: Losses::default(),
+        }
     }
 
-    fn put(&mut self, scalar: impl Serialize) -> Result<(), Reason> {
-        postcard::to_io(&scalar, &mut self.bytes).map(drop).map_err(|error| error.to_string())
+    /// The bytes of a value for a type of this program.
+    pub(super) fn encode(
+        &mut self,
+        value: &Value<'_>,
+        ty: &'a Type,
+        remedy: Remedy,
+    ) -> Result<Vec<u8>, Stop> {
+        self.remedy = remedy;
+        self.bytes.clear();
+        self.value(value, ty)?;
+        Ok(std::mem::take(&mut self.bytes))
     }
 
-    fn value(&mut self, value: &Value<'_>, ty: &'a Type) -> Result<(), Reason> {
+    pub(super) fn note_discarded(&mut self, name: String, values: u64) {
+        *self.losses.discarded.entry(name).or_default() += values;
+    }
+
+    fn put(&mut self, scalar: impl Serialize) -> Result<(), Stop> {
+        let written = postcard::to_io(&scalar, &mut self.bytes);
+        written.map(drop).map_err(|error| Stop::OtherType(error.to_string()))
+    }
+
+    fn value(&mut self, value: &Value<'_>, ty: &'a Type) -> Result<(), Stop> {
         self.path.push(ty);
         let written = self.convert(value, ty);
         self.path.pop();
         written
     }
 
-    fn convert(&mut self, value: &Value<'_>, ty: &'a Type) -> Result<(), Reason> {
+    fn convert(&mut self, value: &Value<'_>, ty: &'a Type) -> Result<(), Stop> {
         match (&value.ty.form, &ty.form, value.parts()) {
             (Form::Ancestor(_), _, [inner]) => self.convert(inner, ty),
-            (_, Form::Ancestor(levels), _) => {
-                let at =
-                    (self.path.len() - 1).checked_sub(*levels).filter(|at| self.path[*at].form == Form::Enum);
-                let below = self.path.split_off(at.ok_or("its type is damaged")?);
-                let written = self.value(value, below[0]);
-                self.path.extend(below);
-                written
-            }
+            (_, Form::Ancestor(levels), _) => self.ancestor(value, *levels),
             (Form::Record(_), Form::Record(_), _) => self.record(value, ty),
-            (Form::Record(name), Form::Enum, _) => self.variant(name, value, ty),
-            (Form::Enum, Form::Enum, [variant]) => self.variant(&variant.ty.label, variant, ty),
-            (Form::Enum, Form::Record(name), [variant]) if variant.ty.label == *name => {
-                self.record(variant, ty)
-            }
+            (Form::Record(_), Form::Enum, _) => self.constructor(value, value.ty, ty),
+            (Form::Enum, Form::Enum | Form::Record(_), [variant]) => self.constructor(variant, value.ty, ty),
             (stored, wanted, _) if stored == wanted => self.content(&value.content, ty),
-            (stored, wanted, _) => {
-                Err(format!("it holds {} where this program has {}", described(stored), described(wanted)))
-            }
+            (stored, wanted, _) => Err(other_form(stored, wanted)),
         }
+    }
+
+    /// Writes a value for the enum that is some levels above.
+    fn ancestor(&mut self, value: &Value<'_>, levels: usize) -> Result<(), Stop> {
+        let at = (self.path.len() - 1).checked_sub(levels).filter(|at| self.path[*at].form == Form::Enum);
+        let below = self.path.split_off(at.ok_or_else(|| Stop::OtherType("its type is damaged".into()))?);
+        let written = self.value(value, below[0]);
+        self.path.extend(below);
+        written
     }
 
     /// Writes a scalar, a tuple or a collection for a type of the same form.
-    fn content(&mut self, content: &Content<'_>, ty: &'a Type) -> Result<(), Reason> {
+    fn content(&mut self, content: &Content<'_>, ty: &'a Type) -> Result<(), Stop> {
         match content {
             Content::Number(number) => self.put(number),
-            Content::Text(name) if ty.form == Form::Node => {
-                let index = self.schema.nodes.iter().position(|node| node == name);
-                self.put(
-                    index.ok_or_else(|| format!("it holds the node `{name}`, which this program lacks"))?,
-                )
-            }
+            Content::Text(name) if ty.form == Form::Node => self.node(name),
             Content::Text(text) => self.put(text),
-            Content::Parts(parts) if ty.form == Form::Tuple && parts.len() != ty.parts.len() => {
-                Err("it holds a tuple of another length".into())
-            }
-            Content::Parts(parts) => {
-                if ty.form != Form::Tuple {
-                    self.put(parts.len())?;
-                }
-                parts.iter().zip(ty.parts.iter().cycle()).try_for_each(|(part, ty)| self.value(part, ty))
-            }
+            Content::Parts(parts) if ty.form == Form::Tuple => self.in_order(parts, ty),
+            Content::Parts(parts) => self.collection(parts, ty),
         }
     }
 
-    fn variant(&mut self, name: &str, fields: &Value<'_>, ty: &'a Type) -> Result<(), Reason> {
-        let index = ty.parts.iter().position(|variant| variant.label == name);
-        let index = index.ok_or_else(|| format!("it holds a `{name}`, which its type no longer has"))?;
+    /// Writes the parts of a tuple, or what a function has captured.
+    fn in_order(&mut self, parts: &[Value<'_>], ty: &'a Type) -> Result<(), Stop> {
+        if parts.len() != ty.parts.len() {
+            return Err(Stop::OtherType("it holds a tuple of another length".into()));
+        }
+        for (part, ty) in parts.iter().zip(&ty.parts) {
+            self.value(part, ty)?;
+        }
+        Ok(())
+    }
+
+    fn node(&mut self, name: &str) -> Result<(), Stop> {
+        if let Some(index) = self.conversion.to.nodes.iter().position(|node| node == name) {
+            return self.put(index);
+        }
+
+        let fate = self.conversion.history.fate(&[String::new()], name);
+        let reason = "this program has no such node".to_owned();
+        Err(self.drop_value(
+            name,
+            fate,
+            Misfit { reason, values: 1, new_name: None, remedy: Remedy::Discard },
+        ))
+    }
+
+    /// Notes a constructor or a node that this program lacks.
+    fn drop_value(&mut self, name: &str, fate: Fate, misfit: Misfit) -> Stop {
+        match fate {
+            Fate::Discarded(name) => self.note_discarded(name, 1),
+            Fate::Kept | Fate::Renamed(_) => self.losses.misfits.add(name.to_owned(), misfit),
+        }
+        Stop::Dropped
+    }
+
+    /// Writes a list, a set, a map or an `Option`, without the elements that are dropped.
+    fn collection(&mut self, elements: &[Value<'_>], ty: &'a Type) -> Result<(), Stop> {
+        let start = self.bytes.len();
+        let mut keys = Vec::new();
+        let mut count = 0_usize;
+        for (element, element_ty) in elements.iter().zip(ty.parts.iter().cycle()) {
+            let before = self.bytes.len();
+            let written = match ty.form {
+                Form::Map => self.entry(element, element_ty).map(|key| keys.push(key)),
+                _ => self.value(element, element_ty),
+            };
+            match written {
+                Ok(()) => count += 1,
+                Err(Stop::Dropped) => self.bytes.truncate(before),
+                Err(other) => return Err(other),
+            }
+        }
+
+        // After a misfit, keys may lack the fields that tell them apart.
+        let distinct: BTreeSet<&[u8]> = keys.iter().map(|key| &self.bytes[key.clone()]).collect();
+        if distinct.len() < keys.len() && self.losses.misfits.is_empty() {
+            return Err(Stop::OtherType("it holds a map in which different keys would become equal".into()));
+        }
+
+        let end = self.bytes.len();
+        self.put(count)?;
+        self.bytes[start..].rotate_left(end - start);
+        Ok(())
+    }
+
+    /// Writes an entry of a map, and returns where its key is.
+    fn entry(&mut self, entry: &Value<'_>, ty: &'a Type) -> Result<Range<usize>, Stop> {
+        let ([key, value], [key_ty, value_ty]) = (entry.parts(), &ty.parts[..]) else {
+            return Err(other_form(&entry.ty.form, &ty.form));
+        };
+
+        self.path.push(ty);
+        let start = self.bytes.len();
+        let key = self.value(key, key_ty).map(|()| start..self.bytes.len());
+        let written = key.and_then(|key| self.value(value, value_ty).map(|()| key));
+        self.path.pop();
+        written
+    }
+
+    /// Writes the `fields` of a constructor of the type `stored`. One of the two types is an enum.
+    fn constructor(&mut self, fields: &Value<'_>, stored: &Type, ty: &'a Type) -> Result<(), Stop> {
+        let name = fields.ty.constructor_name();
+        let fate = self.conversion.history.fate(&[String::new(), format!("{}.", ty.rust_type)], name);
+        if self.conversion.to.has_functions_in(ty) {
+            return self.function(fields, fate, ty);
+        }
+
+        let all = ty.constructors();
+        let position = |name: &str| all.iter().position(|it| it.constructor_name() == name);
+        let renamed = if let Fate::Renamed(new) = &fate { position(new) } else { None };
+        let Some(index) = renamed.or_else(|| position(name)) else {
+            let mut added = all.iter().filter(|it| !stored.declares(it.constructor_name()));
+            let new_name = match (added.next(), added.next()) {
+                (Some(only), None) => only.constructor_name(),
+                _ => ANY_NAME,
+            };
+            let reason = "its type no longer has this constructor".to_owned();
+            let misfit =
+                Misfit { reason, values: 1, new_name: Some(new_name.to_owned()), remedy: self.remedy };
+            return Err(self.drop_value(name, fate, misfit));
+        };
+
+        if ty.form != Form::Enum {
+            return self.record(fields, ty);
+        }
         self.put(index)?;
-        self.value(fields, &ty.parts[index])
+        self.value(fields, &all[index])
     }
 
-    fn record(&mut self, value: &Value<'_>, ty: &'a Type) -> Result<(), Reason> {
-        let record = || described(&value.ty.form);
-        if let Some(gone) = value.ty.parts.iter().find(|field| ty.part(&field.label).is_none()) {
-            return Err(format!("it holds {} with the field `{}`, which is gone", record(), gone.label));
+    /// Writes a function with what it has captured. Its name counts only if the operator has renamed it.
+    fn function(&mut self, captures: &Value<'_>, fate: Fate, ty: &'a Type) -> Result<(), Stop> {
+        let Conversion { from, to, .. } = self.conversion;
+        let name = captures.ty.constructor_name();
+        let meaning = from.meaning(ty.rust_type, name);
+        let index = ty.parts.iter().position(|function| match &fate {
+            Fate::Renamed(new) => function.label == *new,
+            Fate::Kept | Fate::Discarded(_) => {
+                meaning.is_some() && to.meaning(ty.rust_type, &function.label) == meaning
+            }
+        });
+
+        let Some(index) = index else {
+            let (reason, remedy) = match meaning {
+                Some(_) => ("this program has no function with the same code", self.remedy),
+                None => ("it is a function whose code was not recorded", Remedy::Upgrade),
+            };
+            return Err(self.drop_value(
+                name,
+                fate,
+                Misfit { reason: reason.into(), values: 1, new_name: None, remedy },
+            ));
+        };
+
+        self.put(index)?;
+        self.path.push(&ty.parts[index]);
+        let written = self.in_order(captures.parts(), &ty.parts[index]);
+        self.path.pop();
+        written
+    }
+
+    fn record(&mut self, value: &Value<'_>, ty: &'a Type) -> Result<(), Stop> {
+        let owner = value.ty.constructor_name();
+        let prefixes = [owner, ty.constructor_name(), ty.rust_type].map(|owner| format!("{owner}."));
+
+        // Find the stored field for each field of this program.
+        let mut sources: BTreeMap<&str, &Value<'_>> = BTreeMap::new();
+        let mut is_complete = true;
+        for stored in value.parts() {
+            let label = &stored.ty.label;
+            let fate = self.conversion.history.fate(&prefixes, label);
+            let renamed = if let Fate::Renamed(new) = &fate { ty.part(new) } else { None };
+            match (fate, renamed.or_else(|| ty.part(label))) {
+                (Fate::Discarded(name), _) => self.note_discarded(name, 1),
+                (_, Some(field)) if sources.insert(&field.label, stored).is_some() => {
+                    return Err(Stop::OtherType(format!(
+                        "two fields of `{owner}` would become `{}`",
+                        field.label
+                    )));
+                }
+                (_, Some(_)) => {}
+                (_, None) if self.conversion.is_untouched(&format!("{owner}.{label}"), stored) => {}
+                (_, None) => {
+                    self.note_missing_field(value.ty, stored.ty, ty);
+                    is_complete = false;
+                }
+            }
         }
 
-        ty.parts.iter().try_for_each(|field| match value.field(&field.label) {
-            Some(stored) => self.value(stored, field),
-            None => Err(format!("it holds {} without the new field `{}`", record(), field.label)),
-        })
+        for field in &ty.parts {
+            match (sources.get(field.label.as_str()), self.conversion.to.default_of(ty, field)) {
+                (Some(stored), default) => self.field(owner, stored, field, default)?,
+                (None, Some(default)) => self.bytes.extend(default()),
+                // The misfit that was noted may be this field's earlier name.
+                (None, None) if !is_complete => {}
+                (None, None) => {
+                    let label = &field.label;
+                    let reason =
+                        format!("it holds a `{owner}` without the new field `{label}`, which has no default");
+                    return Err(Stop::OtherType(reason));
+                }
+            }
+        }
+        Ok(())
     }
+
+    /// Writes a field of a constructor. If it has a default, only the field is lost when its type differs.
+    fn field(
+        &mut self,
+        owner: &str,
+        stored: &Value<'_>,
+        ty: &'a Type,
+        default: Option<fn() -> Vec<u8>>,
+    ) -> Result<(), Stop> {
+        match self.value(stored, ty) {
+            Err(Stop::OtherType(reason)) if default.is_some() => {
+                let misfit = Misfit { reason, values: 1, new_name: None, remedy: Remedy::Discard };
+                self.losses.misfits.add(format!("{owner}.{}", stored.ty.label), misfit);
+                Ok(())
+            }
+            written => written,
+        }
+    }
+
+    /// Notes that the constructor `wanted` lacks a field of the constructor `stored`.
+    fn note_missing_field(&mut self, stored: &Type, field: &Type, wanted: &Type) {
+        let added = wanted.parts.iter().filter(|it| stored.part(&it.label).is_none());
+        let misfit = Misfit {
+            reason: "this program has no such field".into(),
+            values: 1,
+            new_name: guess_name(field, added).map(str::to_owned),
+            remedy: Remedy::Discard,
+        };
+        self.losses.misfits.add(format!("{}.{}", stored.constructor_name(), field.label), misfit);
+    }
+}
+
+/// The name that a stored field may have among the `added` ones. `None` if no type is similar.
+pub(super) fn guess_name<'t>(stored: &Type, added: impl Iterator<Item = &'t Type>) -> Option<&'t str> {
+    let mut similar = added.filter(|it| it.is_similar(stored));
+    let first = similar.next()?;
+    Some(if similar.next().is_none() { &first.label } else { ANY_NAME })
+}
+
+fn other_form(stored: &Form, wanted: &Form) -> Stop {
+    Stop::OtherType(format!("it holds {} where this program has {}", described(stored), described(wanted)))
 }
 
 fn described(form: &Form) -> String {

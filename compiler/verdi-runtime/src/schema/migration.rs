@@ -1,26 +1,53 @@
 //! Gives a node the durable fields that another program has stored for it.
 
+use super::changes::{Changes, Fate, History};
 use super::decoding::{Decoder, take};
-use super::encoding::Encoder;
-use super::{DURABLE, Schema, Value};
+use super::encoding::{Conversion, Encoder, Losses, Stop, bytes_of, guess_name};
+use super::misfits::{Misfit, Misfits, Remedy};
+use super::{DURABLE, Form, Schema, Type, Value, hash};
 use crate::data::apart::PartsRead;
 use crate::process::Process;
 use crate::{Fault, Time, clock};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::fmt::Write;
 
-/// What the operator has decided about stored fields. Each is named with its kind, as in `Bank.fees`.
-#[derive(Debug, Default)]
-pub(crate) struct FieldChanges {
-    /// The fields whose values are given up. For a backup, these can also be whole nodes.
-    pub(crate) discarded: Vec<String>,
-    /// The new names of fields, which lack the kind.
-    pub(crate) renamed: BTreeMap<String, String>,
+/// A transformer puts this before the name of each field of its subject.
+pub(super) const INNER: &str = "inner.";
+
+/// The snapshot of another program.
+pub(crate) struct StoredState<'a> {
+    pub(crate) bytes: &'a [u8],
+    pub(crate) parts: Box<dyn PartsRead>,
 }
 
-/// The stored fields that a program cannot keep, each with the reason.
-#[derive(Debug, Default)]
-pub(crate) struct Misfits(pub(crate) BTreeMap<String, String>);
+/// How to read the snapshot of another program.
+pub(crate) struct Reading<'a> {
+    pub(crate) from: &'a Schema,
+    pub(crate) to: &'a Schema,
+    pub(crate) history: History,
+    /// See [`Lineage::added`]. Empty unless a program is taken back.
+    pub(crate) added: BTreeMap<String, u64>,
+}
+
+/// What a migration has done to a folder. With this, the earlier program can take the folder back.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Lineage {
+    /// The [`HANDLERS`](Process::HANDLERS) of the earlier program.
+    pub(crate) handlers: u64,
+    /// The steps that restore the earlier names.
+    pub(crate) undoing: Vec<Changes>,
+    /// For each field that the earlier program may lack, a hash of its initial value or its default.
+    pub(crate) added: BTreeMap<String, u64>,
+}
+
+/// The state of a node in this program.
+pub(crate) struct Migrated<P> {
+    pub(crate) process: P,
+    pub(crate) time: Time,
+    /// The number of values for each name that was discarded.
+    pub(crate) discarded: BTreeMap<String, u64>,
+    pub(crate) lineage: Lineage,
+}
 
 #[derive(Debug)]
 pub(crate) enum MigrationError {
@@ -31,14 +58,14 @@ pub(crate) enum MigrationError {
     Fault(Fault),
 }
 
-/// Reads a snapshot with the schema `from` as the state of a node with the schema `to`. All fields but the
-/// stored durable ones get their initial values, which read [`Time::now`]. Also returns the node's time.
+/// Reads a snapshot as the state of a node. All fields but the stored durable ones get their initial values,
+/// which read [`Time::now`].
 pub(crate) fn migrate<P: Process>(
-    (mut bytes, parts): (&[u8], Box<dyn PartsRead>),
-    (from, to): (&Schema, &Schema),
+    StoredState { mut bytes, parts }: StoredState<'_>,
+    reading: &Reading<'_>,
     me: P::Node,
-    changes: &FieldChanges,
-) -> Result<(P, Time), MigrationError> {
+) -> Result<Migrated<P>, MigrationError> {
+    let Reading { from, to, history, added } = reading;
     let stored =
         Decoder::new(from, Some(parts)).value(&from.state, &mut bytes).ok_or(MigrationError::Damaged)?;
     let time = if from.has_clock { take(&mut bytes) } else { Some(Time::default()) };
@@ -46,89 +73,187 @@ pub(crate) fn migrate<P: Process>(
 
     let initial = clock::during(time, || P::new(me)).0.map_err(MigrationError::Fault)?;
     let initial = postcard::to_allocvec(&initial).map_err(|_| MigrationError::Damaged)?;
-    let merged = merge(&stored, &initial, to, changes).ok_or(MigrationError::Damaged)?;
+    let conversion = Conversion { from, to, history, added };
+    let Merged { bytes, losses, added } =
+        merge(&stored, &initial, conversion).ok_or(MigrationError::Damaged)?;
     drop(stored);
+    if !losses.misfits.is_empty() {
+        return Err(MigrationError::Misfits(losses.misfits));
+    }
 
-    let state = postcard::from_bytes(&merged.map_err(MigrationError::Misfits)?);
-    Ok((state.map_err(|_| MigrationError::Damaged)?, time))
+    Ok(Migrated {
+        process: postcard::from_bytes(&bytes).map_err(|_| MigrationError::Damaged)?,
+        time,
+        discarded: losses.discarded,
+        lineage: Lineage { handlers: from.handlers(), undoing: history.inverse(from), added },
+    })
+}
+
+struct Merged {
+    /// The new state, which is incomplete if there are misfits.
+    bytes: Vec<u8>,
+    losses: Losses,
+    added: BTreeMap<String, u64>,
 }
 
 /// Replaces the durable fields in the bytes of an initial state. `None` if `stored` is not a node's state.
-fn merge(
-    stored: &Value<'_>,
-    initial: &[u8],
-    to: &Schema,
-    changes: &FieldChanges,
-) -> Option<Result<Vec<u8>, Misfits>> {
+fn merge(stored: &Value<'_>, initial: &[u8], conversion: Conversion<'_>) -> Option<Merged> {
+    let to = conversion.to;
     let kind: u32 = take(&mut &*initial)?;
     let initial = Decoder::new(to, None).value(&to.state, &mut &*initial)?;
     let node = initial.parts().first()?;
-    let mut kept = match kept_fields(stored.parts().first()?, node, to, changes) {
-        Ok(kept) => kept,
-        Err(misfits) => return Some(Err(misfits)),
-    };
+    let stored = stored.parts().first()?;
+
+    let mut fields = DurableFields::new(conversion, stored.ty, node.ty);
+    for field in stored.field(DURABLE).into_iter().flat_map(Value::parts) {
+        fields.take(field);
+    }
+
+    let mut added = BTreeMap::new();
+    for default in to.defaults {
+        added.insert(format!("{}.{}", default.constructor, default.field), hash(&(default.bytes)()));
+    }
 
     let mut bytes = postcard::to_allocvec(&kind).ok()?;
-    let unchanged = |field: &Value<'_>| Encoder::encode(to, field, field.ty).ok();
     for field in node.parts() {
         if field.ty.label != DURABLE {
-            bytes.extend(unchanged(field)?);
+            bytes.extend(bytes_of(to, field)?);
             continue;
         }
         for durable in field.parts() {
-            bytes.extend(kept.remove(&durable.ty.label).or_else(|| unchanged(durable))?);
+            let first = bytes_of(to, durable)?;
+            added.insert(format!("{}.{}", node.ty.label, durable.ty.label), hash(&first));
+            bytes.extend(fields.kept.remove(&durable.ty.label).unwrap_or(first));
         }
     }
-    Some(Ok(bytes))
+    Some(Merged { bytes, losses: fields.encoder.losses, added })
 }
 
-/// The bytes of the durable fields of a `stored` node, by their names in the `new` one.
-fn kept_fields(
-    stored: &Value<'_>,
-    new: &Value<'_>,
-    to: &Schema,
-    changes: &FieldChanges,
-) -> Result<BTreeMap<String, Vec<u8>>, Misfits> {
-    let mut kept = BTreeMap::new();
-    let mut misfits = Misfits::default();
-    for field in stored.field(DURABLE).into_iter().flat_map(Value::parts) {
-        let qualified = format!("{}.{}", stored.ty.label, field.ty.label);
-        let name = changes.renamed.get(&qualified).unwrap_or(&field.ty.label);
-        let bytes = match new.ty.part(DURABLE).and_then(|durable| durable.part(name)) {
-            _ if changes.discarded.contains(&qualified) => continue,
-            // The compiler adds such fields only to the nodes that need them.
-            None if field.ty.label.contains('#') => continue,
-            None => Err(format!("this program has no durable field `{name}`")),
-            Some(_) if kept.contains_key(name) => Err(format!("another stored field becomes `{name}` too")),
-            Some(ty) => Encoder::encode(to, field, ty),
+/// Converts the durable fields of one node.
+struct DurableFields<'a> {
+    conversion: Conversion<'a>,
+    encoder: Encoder<'a>,
+    /// The kind of the node, and a dot.
+    prefix: String,
+    stored: &'a [Type],
+    wanted: &'a [Type],
+    /// What the labels of the innermost system's fields begin with, in each program.
+    stored_inner: String,
+    wanted_inner: String,
+    /// The bytes of the converted fields, by their labels in this program.
+    kept: BTreeMap<String, Vec<u8>>,
+}
+
+impl<'a> DurableFields<'a> {
+    fn new(conversion: Conversion<'a>, stored: &'a Type, wanted: &'a Type) -> Self {
+        let durable = |kind: &'a Type| kind.part(DURABLE).map_or(&[][..], |fields| &fields.parts);
+        Self {
+            conversion,
+            encoder: Encoder::new(conversion),
+            prefix: format!("{}.", stored.label),
+            stored: durable(stored),
+            wanted: durable(wanted),
+            stored_inner: INNER.repeat(conversion.from.transformers_beside(conversion.to)),
+            wanted_inner: INNER.repeat(conversion.to.transformers()),
+            kept: BTreeMap::new(),
+        }
+    }
+
+    /// Converts a stored field, or notes why it is lost.
+    fn take(&mut self, field: &Value<'_>) {
+        let label = &field.ty.label;
+        let own_name = label.strip_prefix(&self.stored_inner);
+        let name = format!("{}{}", self.prefix, own_name.unwrap_or(label));
+        let values = field.count();
+        let remedy =
+            |of_transformer: Remedy| if own_name.is_some() { Remedy::Discard } else { of_transformer };
+
+        let fate = self.fate(label);
+        let target = match &fate {
+            Fate::Kept | Fate::Discarded(_) => self.target(label),
+            Fate::Renamed(new) => {
+                self.wanted_field(&format!("{}{new}", self.wanted_inner)).or(self.wanted_field(new))
+            }
         };
 
-        match bytes {
-            Ok(bytes) => drop(kept.insert(name.clone(), bytes)),
-            Err(reason) => drop(misfits.0.insert(qualified, reason)),
+        let misfit = |reason: String, remedy: Remedy| Misfit { reason, values, new_name: None, remedy };
+        let misfit = match (fate, target) {
+            (Fate::Discarded(_), Some(_)) if own_name.is_none() => misfit(
+                "it cannot be discarded, because a transformer needs it".into(),
+                Remedy::KeepTransformer,
+            ),
+            (Fate::Discarded(name), _) => return self.encoder.note_discarded(name, values),
+            // The compiler adds such fields only to the nodes that need them.
+            (_, None) if label.contains('#') => return,
+            (_, None) if self.conversion.is_untouched(&format!("{}{label}", self.prefix), field) => return,
+            (fate, None) => {
+                let sought = if let Fate::Renamed(new) = &fate { new } else { own_name.unwrap_or(label) };
+                let reason = format!("this program has no durable field `{sought}`");
+                let new_name = own_name.and_then(|_| self.guess_name(field.ty));
+                Misfit { new_name, ..misfit(reason, remedy(Remedy::KeepTransformer)) }
+            }
+            (_, Some(ty)) if self.kept.contains_key(&ty.label) => misfit(
+                format!("another stored field becomes `{}` too", ty.label),
+                remedy(Remedy::KeepTransformer),
+            ),
+            (_, Some(ty)) => match self.encoder.encode(field, ty, remedy(Remedy::Deliver)) {
+                Ok(bytes) => return drop(self.kept.insert(ty.label.clone(), bytes)),
+                Err(Stop::Dropped) => return,
+                Err(Stop::OtherType(reason)) => misfit(reason, remedy(Remedy::Deliver)),
+            },
+        };
+        self.encoder.losses.misfits.add(name, misfit);
+    }
+
+    /// Options name a field of the innermost system as the source does, or with its whole label.
+    fn fate(&self, label: &str) -> Fate {
+        let fate = |name: &str| self.conversion.history.fate(std::slice::from_ref(&self.prefix), name);
+        let is_shadowed =
+            self.stored.iter().any(|other| other.label == format!("{}{label}", self.stored_inner));
+        match label.strip_prefix(&self.stored_inner).map(fate) {
+            Some(Fate::Kept) => fate(label),
+            Some(named) => named,
+            None if is_shadowed => Fate::Kept,
+            None => fate(label),
         }
     }
-    if misfits.0.is_empty() { Ok(kept) } else { Err(misfits) }
+
+    /// The field of this program with the name of a stored one. The programs may have different transformers.
+    fn target(&self, label: &str) -> Option<&'a Type> {
+        let of_subject =
+            label.strip_prefix(&self.stored_inner).map(|name| format!("{}{name}", self.wanted_inner));
+        match of_subject {
+            Some(wanted) if label.contains('#') => self.wanted_field(&wanted).or(self.wanted_field(label)),
+            Some(wanted) => self.wanted_field(&wanted),
+            None => self
+                .wanted_field(label)
+                .filter(|_| label.contains('#') || !label.starts_with(&self.wanted_inner)),
+        }
+    }
+
+    fn wanted_field(&self, label: &str) -> Option<&'a Type> {
+        self.wanted.iter().find(|field| field.label == label)
+    }
+
+    fn guess_name(&self, missing: &Type) -> Option<String> {
+        let is_added = |field: &&Type| {
+            let is_stored =
+                |stored: &Type| self.target(&stored.label).is_some_and(|it| it.label == field.label);
+            field.label.starts_with(&self.wanted_inner)
+                && !field.label.contains('#')
+                && !self.stored.iter().any(is_stored)
+        };
+        let label = guess_name(missing, self.wanted.iter().filter(is_added))?;
+        Some(label.strip_prefix(&self.wanted_inner).unwrap_or(label).to_owned())
+    }
 }
 
-impl Misfits {
-    /// Lists the fields, and says how to go on. `command` has failed with the options for `changes`.
-    pub(crate) fn advice(&self, command: &str, changes: &FieldChanges) -> String {
-        let mut command = command.to_owned();
-        for (old, new) in changes.renamed.iter().filter(|(old, _)| !self.0.contains_key(*old)) {
-            let _ = write!(command, " --rename '{old}={new}'");
+impl Value<'_> {
+    /// The number of values that an operator would say a field has.
+    fn count(&self) -> u64 {
+        match self.ty.form {
+            Form::List | Form::Set | Form::Map | Form::Option => self.parts().len() as u64,
+            _ => 1,
         }
-        for name in changes.discarded.iter().chain(self.0.keys()) {
-            let _ = write!(command, " --discard '{name}'");
-        }
-
-        let reasons: Vec<String> =
-            self.0.iter().map(|(name, reason)| format!("`{name}` does not fit: {reason}")).collect();
-        let mut advice =
-            format!("{}. Nothing was changed. To give up these values, run `{command}`", reasons.join("; "));
-        if self.0.keys().any(|name| name.contains('.')) {
-            advice += ". To keep a field under another name, use `--rename KIND.OLD=NEW` instead of its `--discard`";
-        }
-        advice
     }
 }

@@ -34,6 +34,12 @@ fn prune(ty: &mut Type) {
     ty.parts.iter_mut().for_each(prune);
 }
 
+/// The name of a struct or an enum, without its module and its arguments.
+fn short_name<T>() -> &'static str {
+    let path = std::any::type_name::<T>().split('<').next().unwrap_or_default();
+    path.rsplit("::").next().unwrap_or_default()
+}
+
 fn is_complete(ty: &Type) -> bool {
     ty.form != Form::Unknown && ty.parts.iter().all(is_complete)
 }
@@ -233,6 +239,7 @@ impl<'de> de::Deserializer<'de> for Tracer<'_> {
         fields: &[&str],
         visitor: V,
     ) -> Result<V::Value, Stop> {
+        self.ty.rust_type = short_name::<V::Value>();
         visitor.visit_seq(self.fields(Form::Record(name.into()), fields)?)
     }
 
@@ -242,6 +249,7 @@ impl<'de> de::Deserializer<'de> for Tracer<'_> {
         variants: &[&str],
         visitor: V,
     ) -> Result<V::Value, Stop> {
+        self.ty.rust_type = short_name::<V::Value>();
         visitor.visit_enum(self.variant(std::any::type_name::<V::Value>(), variants)?)
     }
 }
@@ -291,6 +299,7 @@ impl<'de> de::VariantAccess<'de> for Tracer<'_> {
     }
 
     fn struct_variant<V: Visitor<'de>>(self, fields: &[&str], visitor: V) -> Result<V::Value, Stop> {
+        self.ty.rust_type = short_name::<V::Value>();
         let form = Form::Record(self.ty.label.clone());
         visitor.visit_seq(self.fields(form, fields)?)
     }

@@ -1,5 +1,5 @@
-use super::Host;
 use super::metrics;
+use super::{Host, contacts};
 use crate::engine::{Answer, Refusal};
 use crate::net::operators::NoOperator;
 use crate::net::trust::{Trust, is_same};
@@ -225,7 +225,7 @@ fn metrics<P: Process>(host: &Host<P>, is_allowed: bool) -> Reply {
 fn ready<P: Process>(host: &Host<P>) -> Reply {
     let expired = host.introduction.trust.validity().filter(|validity| validity.has_expired());
     let reason = expired.map(|_| "its certificate has expired".to_owned());
-    match reason.or_else(|| host.engine.borrow().unready()) {
+    match reason.or_else(|| contacts::refusal(host)).or_else(|| host.engine.borrow().unready()) {
         None => text(StatusCode::OK, "ready\n".into()),
         Some(reason) => {
             text(StatusCode::SERVICE_UNAVAILABLE, format!("the node does not take part: {reason}\n"))

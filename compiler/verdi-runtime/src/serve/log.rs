@@ -64,7 +64,7 @@ impl Log {
         let _ = self.jobs.send(Job::Append(batch, reach));
     }
 
-    /// Ends the log of a node that stops cleanly, and waits for the disk.
+    /// Ends the log of a node with its last state, and waits for the disk.
     pub(super) fn close<P: Process, A>(self, engine: &mut Engine<P, Folder, A>) {
         if let Some(batch) = engine.take_last_batch() {
             self.append(batch, None);

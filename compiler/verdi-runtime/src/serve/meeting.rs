@@ -1,6 +1,7 @@
 //! Carries the visits of the [engine](crate::engine) to other nodes, at their ports for clients.
 
 use super::Host;
+use super::contacts::Contact;
 use super::operator::first_states;
 use crate::engine::{Visit, Welcome};
 use crate::folders::first_states::{DIFFERENCE, FirstStates};
@@ -35,14 +36,26 @@ enum Manner {
 
 /// Shows a node the standing of this one, and tells the engine how it answers.
 pub(super) async fn visit<P: Process>(host: Rc<Host<P>>, node: P::Node, standing: Standing) {
-    let visit = match tokio::time::timeout(PATIENCE, exchange(&host, node, standing)).await {
+    let exchanged = tokio::time::timeout(PATIENCE, exchange(&host, node, standing)).await;
+    host.contacts.borrow_mut()[node.index()] = match &exchanged {
+        Ok(Ok(_)) => Contact::Made,
+        Ok(Err(error)) if is_unaware(error) => Contact::Made,
+        Ok(Err(error)) => Contact::of_error(error),
+        Err(_) => Contact::Absent,
+    };
+
+    let visit = match exchanged {
         Ok(Ok(visit)) => visit,
-        // Version 0.1.0 only knows nodes and clients. Any other error may be over in a moment.
-        Ok(Err(error)) if format!("{error:#}").contains(NO_MESSAGE) => Visit::Unaware,
+        Ok(Err(error)) if is_unaware(&error) => Visit::Unaware,
         Ok(Err(error)) => Visit::Absent(format!("{error:#}")),
         Err(_) => Visit::Absent(format!("not within {} s", PATIENCE.as_secs())),
     };
     host.change(|engine, now| engine.visited(node, visit, now));
+}
+
+/// Version 0.1.0 only knows nodes and clients. Any other error may be over in a moment.
+fn is_unaware(error: &anyhow::Error) -> bool {
+    format!("{error:#}").contains(NO_MESSAGE)
 }
 
 async fn exchange<P: Process>(host: &Host<P>, node: P::Node, standing: Standing) -> Result<Visit> {

@@ -3,13 +3,13 @@
 use super::{Host, copy, meeting};
 use crate::cluster::Cluster;
 use crate::engine::{Answer, Engine, Refusal};
-use crate::folders::Meeting;
 use crate::folders::first_states::FirstStates;
+use crate::folders::{Meeting, Standing};
 use crate::net::frame::decode;
 use crate::net::handshake::{Greeted, Introduction, send};
 use crate::net::operators::NoOperator;
 use crate::net::request::{CHUNK, Copied, EarlierWelcome, Request};
-use crate::process::{Identity, Process};
+use crate::process::{Identity, Process, named};
 use crate::status::Status;
 use crate::translation::Translation;
 use anyhow::Result;
@@ -86,6 +86,11 @@ pub(super) async fn serve<P: Process>(host: &Rc<Host<P>>, greeted: Greeted) -> i
                 log_refusal("a backup");
                 send(&mut writer, &Copied::Err(NoOperator.to_string())).await?;
             }
+            Request::Forget(_) if !is_operator => {
+                log_refusal("a replacement");
+                send(&mut writer, &Err::<Standing, _>(NoOperator.to_string())).await?;
+            }
+            Request::Forget(lost) => send(&mut writer, &forget(host, &lost).await).await?,
             Request::Standing => {
                 let standing = host.engine.borrow().standing();
                 send(&mut writer, &standing).await?;
@@ -125,6 +130,15 @@ pub(super) fn log_refusal(what: &str) {
     tracing::warn!("refused {what}: {NoOperator}");
 }
 
+async fn forget<P: Process>(host: &Host<P>, lost: &str) -> Result<Standing, String> {
+    let lost = named(lost).map_err(|error| error.to_string())?;
+    let needed = host.change(|engine, _| engine.forget(lost))?;
+    while !host.engine.borrow().node().is_stored(needed) {
+        host.turned.notified().await;
+    }
+    Ok(host.engine.borrow().standing())
+}
+
 fn meet_earlier<P: Process>(host: &Host<P>, other: Meeting) -> EarlierWelcome {
     // Whom it relies on shows when this node visits it.
     let other = meeting::of_earlier(other, P::Node::NAMES.iter().map(|name| (*name).to_owned()).collect());
@@ -150,7 +164,11 @@ async fn input<P: Process>(
     }
     match host.call(input, bytes.len()).await {
         Ok(Some(Answer::Failed(fault))) => Ok(Err(Refusal::Harmful(fault))),
-        Ok(answer) => answer.map(|_| Ok(())).ok_or_else(|| io::Error::other("the node stops")),
+        Ok(Some(Answer::Declined)) => Ok(Err(Refusal::Unhandled)),
+        Ok(Some(Answer::Accepted | Answer::Output(_))) => Ok(Ok(())),
+        Ok(Some(Answer::TimedOut) | None) => {
+            Err(io::Error::other("it is unknown whether the input took effect"))
+        }
         Err(refusal) => Ok(Err(refusal)),
     }
 }

@@ -71,6 +71,11 @@ impl Peers {
         }
     }
 
+    /// Whether there is a connection with a node.
+    pub(super) fn is_linked(&self, node: usize) -> bool {
+        matches!(self, Self::Links(links, _) if links[node].is_up.get())
+    }
+
     /// The number of connected nodes.
     pub(super) fn connected(&self) -> usize {
         match self {
@@ -96,6 +101,9 @@ pub(super) fn start<P: Process>(
 ) {
     for node in all::<P>() {
         host.engine.borrow_mut().set_link_open(node, false);
+        if !P::DURABLE && node != host.me {
+            host.tasks.clone().spawn(super::contacts::probe(host.clone(), node));
+        }
     }
 
     if let Some(listener) = listener {

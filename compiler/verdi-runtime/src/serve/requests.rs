@@ -54,6 +54,11 @@ pub(crate) enum Asker<O> {
 }
 
 impl<O: Serialize> Asker<O> {
+    /// Whether the client was made for the program before this one.
+    pub(crate) fn is_earlier(&self) -> bool {
+        matches!(self, Self::Connection(connection, ..) if connection.before.is_some())
+    }
+
     pub(crate) fn answer(self, answer: Answer<O>) {
         let (Self::Connection(.., stopwatch) | Self::Http(_, stopwatch)) = &self;
         stopwatch.stop(&answer);

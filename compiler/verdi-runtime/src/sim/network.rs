@@ -63,9 +63,6 @@ impl<P: Process> World<P> {
 
     /// Sends an answer to a client.
     pub(super) fn answer(&mut self, asker: Asker, answer: Answer<P::Output>) {
-        if let (Some(call), Answer::Failed(_)) = (asker.call, &answer) {
-            self.referee.failed(call);
-        }
         let after = self.between(self.settings.network.from, self.settings.network.to);
         self.arrange(after, Next::Answer { asker, answer });
     }

@@ -289,7 +289,14 @@ impl<P: Process> Server<P> {
         for action in actions {
             match action {
                 Action::Send(to, packet) => world.send(self.me, to, packet),
-                Action::Answer(asker, answer) => world.answer(asker, answer),
+                // Only the operator gets this answer, and looks at the members instead.
+                Action::Answer(_, Answer::Accepted) => {}
+                Action::Answer(asker, answer) => {
+                    if let (Some(call), Answer::Failed(_) | Answer::Declined) = (asker.call, &answer) {
+                        world.referee.failed(call);
+                    }
+                    world.answer(asker, answer);
+                }
                 Action::Write(batch, reach) => {
                     if world.settings.hasty {
                         running.engine.hasten(batch.up_to);

@@ -18,8 +18,8 @@ use std::process::{Command, Stdio};
 use verdi_driver::Error;
 use verdi_driver::Session;
 use verdi_driver::emission::{
-    Check, Earlier, LOCK, PackageOptions, Regression, Runtime, broken_variant, check_with_faults, crate_name,
-    emit, regressions, unchecked_faults, unrecognized_raft,
+    Changes, Check, Earlier, LOCK, PackageOptions, Regression, Runtime, broken_variant, check_with_faults,
+    crate_name, emit, regressions, unchecked_faults, unrecognized_raft,
 };
 use verdi_driver::fs::Disk;
 use verdi_driver::report::Exit;
@@ -48,6 +48,17 @@ pub(crate) struct EmitArgs {
     /// backups of that crate, but you may have to replace all nodes at once.
     #[arg(long, value_name = "DIR")]
     upgrade_from: Option<PathBuf>,
+    /// Keep the stored values of a renamed field or constructor
+    ///
+    /// Name a field with its kind or its constructor, as in `Table.users=accounts`, and a constructor alone, as
+    /// in `Open=Pending`. This flag can be given several times.
+    #[arg(long, value_name = "OLD=NEW", requires = "upgrade_from")]
+    rename: Vec<String>,
+    /// Delete the stored values of a field, or those that hold a removed constructor or node
+    ///
+    /// Nothing is deleted unless you name it, as in `Table.users`. This flag can be given several times.
+    #[arg(long, value_name = "NAME", requires = "upgrade_from")]
+    discard: Vec<String>,
     /// Answer the calls of this kind of node with your own code
     ///
     /// The calls become a Rust trait, which you implement in `src/externs/`. Simulations and tests still run
@@ -76,7 +87,9 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
         "vendored" => Runtime::Vendored,
         path => Runtime::Path(absolute(path)?),
     };
+    let changes = Changes::parse(&args.rename, &args.discard).map_err(anyhow::Error::msg)?;
     let earlier = args.upgrade_from.as_deref().map(earlier).transpose()?;
+    let earlier = earlier.map(|earlier| earlier.with_changes(changes));
     let layout = |text: String| rustfmt(&text).unwrap_or(text);
     let formatted = |(path, text): (String, String)| match path.ends_with(".rs") {
         true => (path, layout(text)),
@@ -145,32 +158,14 @@ fn warn(args: &EmitArgs, session: &Session, check: &Check, console: &Console) {
     }
 }
 
-/// The modules of a crate that the new one takes over from.
+/// The crate in a folder, which the new one takes over from.
 fn earlier(folder: &Path) -> anyhow::Result<Earlier> {
-    let source = folder.join("src");
     let read = |name: &str| {
-        let path = source.join(name);
-        fs::read_to_string(&path).with_context(|| {
-            format!(
-                "`{}` is not a crate that `verdic emit` wrote: cannot read `{}`",
-                folder.display(),
-                path.display()
-            )
-        })
+        let path = folder.join("src").join(name);
+        fs::read_to_string(&path).map_err(|error| format!("cannot read `{}`: {error}", path.display()))
     };
-    let library = read("lib.rs")?;
-    let names = library.lines().filter_map(|line| line.strip_prefix("pub mod ")?.strip_suffix(';'));
-    // The interface for clients is that of the new program.
-    let names = names.filter(|name| *name != "service");
-    let modules = names.map(|name| {
-        let text = read(&module_file(name))?;
-        Ok((name.to_owned(), text))
-    });
-    Ok(Earlier { modules: modules.collect::<anyhow::Result<_>>()? }.without_extern_code())
-}
-
-fn module_file(module: &str) -> String {
-    format!("{}.rs", module.trim_start_matches("r#"))
+    let earlier = Earlier::read(read).map_err(anyhow::Error::msg);
+    earlier.with_context(|| format!("`{}` is not a crate that `verdic emit` wrote", folder.display()))
 }
 
 /// Names of files, with their text.

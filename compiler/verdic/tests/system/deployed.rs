@@ -1,5 +1,9 @@
 //! The store of the examples, as an operator runs it.
 
+#[cfg(unix)]
+mod changes;
+#[cfg(unix)]
+mod cluster;
 mod examples;
 #[cfg(unix)]
 mod extern_kinds;
@@ -55,7 +59,7 @@ fn event_logs_of_the_releases_are_explained() {
 
 #[test]
 fn an_operator_changes_restores_and_overloads_a_store() {
-    passes_as("kv", "examples/kv_raft.verdi", SYSTEM, TESTS, 25);
+    passes_as("kv", "examples/kv_raft.verdi", SYSTEM, TESTS, 26);
 }
 
 #[test]
@@ -115,7 +119,7 @@ fn virtual_time_passes_while_a_node_spins() {
 #[test]
 fn a_transformer_does_not_see_a_request_until_it_is_served() {
     let file = format!("{RELEASE_FILES}/guards.verdi");
-    passes_as("turnstile", &file, "reliable_durable(Turnstile)", include_str!("deployed/guards.rs"), 3);
+    passes_as("turnstile", &file, "reliable_durable(Turnstile)", include_str!("deployed/guards.rs"), 4);
 }
 
 #[test]

@@ -126,13 +126,13 @@ fn a_field_that_is_gone_needs_a_decision() {
     let error = refusal::<Renamed>(&stopped_first());
     assert!(error.contains("`migrate --node 'Bank' --discard 'Bank.fees'`"), "{error}");
 
-    let discard = FieldChanges { discarded: vec!["Bank.fees".into()], ..FieldChanges::default() };
-    let rename =
-        FieldChanges { renamed: [("Bank.fees".into(), "charges".into())].into(), ..FieldChanges::default() };
+    let discard = Changes { discarded: vec!["Bank.fees".into()], ..Changes::default() };
+    let rename = Changes { renamed: [("Bank.fees".into(), "charges".into())].into(), ..Changes::default() };
     for (changes, charges) in [(discard, 0), (rename, 3)] {
         let disk = stopped_first();
-        let migration = Migration::<Member<Renamed>>::plan(&disk, "test", Node(0), &changes).unwrap();
-        migration.unwrap().apply(&disk, SIZES).unwrap();
+        let plan = Plan::<Member<Renamed>>::new(&disk, "test", Node(0), &changes).unwrap();
+        let Plan::Migration(migration) = plan else { panic!("{changes:?} is not enough") };
+        migration.apply(&disk, SIZES).unwrap();
         assert_eq!(fields::<Renamed>(&disk), Renamed { balance: 297, charges });
     }
 }
@@ -147,18 +147,73 @@ fn constructors_and_their_fields_are_matched_by_name() {
 #[test]
 fn a_value_of_another_type_is_refused_by_name() {
     for (error, reason) in [
-        (refusal::<One<LaterOrder, 5>>(&storing(Order::Lost)), "a `Lost`"),
         (refusal::<One<Time, 5>>(&storing(7_i64)), "an `int` where this program has a `Time`"),
         (refusal::<One<Time, 5>>(&storing(Duration::default())), "a `Duration`"),
         (refusal::<One<Set<i64>, 5>>(&storing(List::from_iter([1_i64, 1]))), "a list"),
-        (refusal::<One<Renamed, 5>>(&storing(First::default())), "a `First` with the field `fees`"),
         (
             refusal::<One<Second<false>, 5>>(&storing(First::default())),
             "a `First` without the new field `note`",
         ),
     ] {
-        assert!(error.contains(&format!("`Bank.value` does not fit: it holds {reason}")), "{error}");
+        assert!(error.contains(&format!("does not fit: it holds {reason}")), "{error}");
+        assert!(error.contains("--discard 'Bank.value'"), "{error}");
     }
+}
+
+/// The value after a migration with the options `--rename` and `--discard`, and what was discarded.
+fn migrated<T: Wire + Default>(
+    disk: &Simulated,
+    renamed: &[(&str, &str)],
+    discarded: &[&str],
+) -> Result<(T, Vec<(String, u64)>), String> {
+    let changes = Changes::new(renamed, discarded);
+    match Plan::<Member<One<T, 5>>>::new(disk, "test", Node(0), &changes).unwrap() {
+        Plan::Unchanged => panic!("the programs differ"),
+        Plan::Misfits(misfits) => Err(misfits.advice("migrate", &changes)),
+        Plan::Migration(migration) => {
+            let discarded = Vec::from_iter(migration.discarded.clone());
+            migration.apply(disk, SIZES).unwrap();
+            Ok((fields::<One<T, 5>>(disk).value, discarded))
+        }
+    }
+}
+
+#[test]
+fn a_removed_constructor_costs_only_the_entries_that_hold_it() {
+    type Orders<T> = (Map<i64, T>, Option<T>);
+    let stored =
+        || storing::<Orders<Order>>(([(1, Order::Lost), (2, Order::Open)].into(), Some(Order::Lost)));
+
+    let advice = migrated::<Orders<LaterOrder>>(&stored(), &[], &[]).unwrap_err();
+    assert!(advice.contains("run `migrate --rename 'Lost=Sent'`"), "{advice}");
+    assert!(advice.contains("To give up 2 values, run `migrate --discard 'Lost'`"), "{advice}");
+
+    let rest: Orders<LaterOrder> = ([(2, LaterOrder::Open)].into(), None);
+    assert_eq!(migrated(&stored(), &[], &["Lost"]), Ok((rest, vec![("Lost".into(), 2)])));
+
+    let all: Orders<LaterOrder> =
+        ([(1, LaterOrder::Sent), (2, LaterOrder::Open)].into(), Some(LaterOrder::Sent));
+    assert_eq!(migrated(&stored(), &[("LaterOrder.Lost", "Sent")], &[]), Ok((all, Vec::new())));
+}
+
+#[test]
+fn keys_of_a_map_are_never_merged() {
+    let disk = storing::<Map<Order, i64>>([(Order::Open, 1), (Order::Lost, 2)].into());
+    let advice = migrated::<Map<LaterOrder, i64>>(&disk, &[("Lost", "Open")], &[]).unwrap_err();
+    assert!(advice.contains("different keys would become equal"), "{advice}");
+}
+
+#[test]
+fn a_field_of_a_record_is_renamed_and_going_back_undoes_that() {
+    let first = First { balance: 1, fees: 2 };
+    let disk = storing(first.clone());
+    let advice = migrated::<Renamed>(&disk, &[], &[]).unwrap_err();
+    assert!(advice.contains("run `migrate --rename 'First.fees=charges'`"), "{advice}");
+
+    let (renamed, _) = migrated::<Renamed>(&disk, &[("First.fees", "charges")], &[]).unwrap();
+    assert_eq!(renamed, Renamed { balance: 1, charges: 2 });
+    stop(open::<One<Renamed, 5>>(&disk).unwrap()).unwrap();
+    assert_eq!(fields::<One<First, 4>>(&disk).value, first);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! What `emit` does for the data of a crate that it overwrites.
 
-use super::{earlier, module_file, write};
+use super::{earlier, write};
 use std::path::{Path, PathBuf};
 use verdi_driver::emission::{Compatibility, Earlier, Package};
 
@@ -17,7 +17,7 @@ impl Replaced {
     /// The crate in `out`, unless there is none or the new crate takes over from it.
     pub(super) fn find(out: &Path, new: &Package, upgraded: Option<&Earlier>) -> Option<Self> {
         let code = earlier(out).ok()?;
-        let is_upgraded = upgraded.is_some_and(|upgraded| upgraded.modules == code.modules);
+        let is_upgraded = upgraded.is_some_and(|upgraded| upgraded.is_same_crate(&code));
         let compatibility = new.compatibility(&code);
         (!is_upgraded).then_some(Self { code, compatibility })
     }
@@ -48,12 +48,9 @@ impl Replaced {
         let last = entries.filter_map(|entry| entry.file_name().to_str()?.parse::<u32>().ok()).max();
         let folder = parent.join((u64::from(last.unwrap_or(0)) + 1).to_string());
 
-        let mut library = String::new();
-        for (name, text) in &self.code.modules {
-            write(&folder.join("src").join(module_file(name)), text)?;
-            library.push_str(&format!("pub mod {name};\n"));
+        for (name, text) in self.code.files() {
+            write(&folder.join("src").join(name), &text)?;
         }
-        write(&folder.join("src/lib.rs"), &library)?;
         Ok(folder)
     }
 }

@@ -494,3 +494,12 @@ fn folders_and_backups_of_the_third_release_open() {
     store.restore(release_files("release-3/backup").to_str().unwrap());
     assert_eq!(store.eventually(&["get", "a"]), "Found(value: \"1\")\n");
 }
+
+#[test]
+fn a_deeply_nested_request_is_no_input() {
+    let request = Input::Request { client: 1, number: 1, done: 1, input: Box::new(Input::Register) };
+    let mut buffer = [0; 16];
+    let (inner, wrapper) = postcard::to_slice(&request, &mut buffer).unwrap().split_last().unwrap();
+    let nested = |depth: usize| postcard::from_bytes::<Input>(&[wrapper.repeat(depth), vec![*inner]].concat());
+    assert!(nested(100).is_ok() && nested(200_000).is_err());
+}

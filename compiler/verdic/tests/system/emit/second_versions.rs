@@ -107,7 +107,8 @@ fn an_overwritten_crate_of_a_release_is_kept_for_an_upgrade() {
     assert!(!emit(&folder, TILL, "Till", "till", None).contains("the new program"));
     assert!(emit(&folder, &edited, "Till", "till", None).contains("stop its nodes cleanly"));
 
-    let system = "till/src/system.rs";
+    let [library, system] = ["till/src/lib.rs", "till/src/system.rs"];
+    folder.file(library, folder.read(library).replace("manifest.json", ""));
     folder.file(system, folder.read(system).replace("const HANDLERS", "const OTHER"));
     assert!(emit(&folder, TILL, "Till", "till", None).contains("--upgrade-from"));
 

@@ -82,11 +82,7 @@ fn a_program_with_more_types_takes_over() {
         counter("1", "state more: int = 7").replace("    input Add\n", "    input Add | Ask(n: int)\n");
     let ended = emit(&folder, &program, "two", Some("one"));
     assert_eq!(ended.code, 0, "{}", ended.err);
-    assert!(
-        ended.out.contains("  `more` of `CounterState` begins with its initial value\n"),
-        "{}",
-        ended.out
-    );
+    assert!(ended.out.contains("  `Store.more` begins with its initial value\n"), "{}", ended.out);
     assert!(ended.out.contains("  new inputs: `Ask`. "), "{}", ended.out);
     let (one, two) = (logic(&folder, "one"), logic(&folder, "two"));
     assert!(two.len() == 2 && two[0] == one[0], "{two:?}");
@@ -103,14 +99,12 @@ fn a_program_without_a_place_for_the_data_cannot_take_over() {
     let program = format!("type Color = Red | Green(shade: int)\n{}", counter("1", color));
     assert_eq!(emit(&folder, &program, "one", None).code, 0);
     for (from, to, reason) in [
-        (" | Green(shade: int)", " | Blue", "`Green` of `Color` was removed"),
-        (
-            "shade: int",
-            "shade: int, tone: int",
-            "`Green.tone` is new, and only fields of a state have initial",
-        ),
-        (color, "state color: int = 0", "`CounterState.color` was `Color` and is now `int`"),
-        ("input Add", "input Next", "`Add` of `Input` was removed"),
+        (" | Green(shade: int)", " | Blue", "add `--rename 'Green=Blue'`"),
+        ("shade: int", "shade: int, tone: int", "`Green.tone` is new, and stored values lack it"),
+        (color, "state color: int = 0", "`Store.color` was `Color` and is now `int`"),
+        ("sum", "total", "add `--rename 'Store.sum=total'`"),
+        (color, "", "add `--discard 'Store.color'`"),
+        ("shade", "tone", "add `--rename 'Green.shade=tone'`"),
     ] {
         let ended = emit(&folder, &program.replace(from, to), "two", Some("one"));
         let shown = ended.err.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -130,6 +124,59 @@ fn a_program_without_a_place_for_the_data_cannot_take_over() {
 }
 
 #[test]
+fn options_must_name_what_has_changed() {
+    let folder = Folder::new();
+    let program = counter("1", "durable state spare: int = 0");
+    let renamed = folder.file("renamed.verdi", program.replace("spare", "extra"));
+
+    for system in ["raft(Counter)", "reliable_durable(Counter)"] {
+        assert_eq!(emit_as(&folder, &program, system, "one", None).code, 0);
+        for (option, value, code, phrase) in [
+            ("--rename", "Store.spare=extra", 0, "wrote"),
+            ("--discard", "Store.spare", 0, "wrote"),
+            ("--rename", "Store.sparse=extra", 2, "an option names `Store.sparse`"),
+            ("--rename", "Store.spare=exrta", 2, "has no `exrta`"),
+            ("--rename", "Store.spare", 2, "needs two names"),
+        ] {
+            let paths = ["--out", &folder.path("two"), "--upgrade-from", &folder.path("one")];
+            let ended =
+                verdic(&[&["emit", &renamed, "--system", system, option, value], &paths[..]].concat());
+            let shown =
+                Vec::from_iter(ended.out.split_whitespace().chain(ended.err.split_whitespace())).join(" ");
+            assert!(ended.code == code && shown.contains(phrase), "{system} {option} {value}: {shown}");
+        }
+    }
+}
+
+#[test]
+fn no_option_is_advised_for_the_fields_of_a_transformer() {
+    let folder = Folder::new();
+    let program = counter("1", "");
+    assert_eq!(emit_as(&folder, &program, "raft(sessions(Counter))", "one", None).code, 0);
+
+    let ended = emit(&folder, &program, "two", Some("one"));
+    assert!(
+        ended.code == 2 && ended.err.contains("V0762") && !ended.err.contains("--discard"),
+        "{}",
+        ended.err
+    );
+}
+
+#[test]
+fn the_manifest_counts_only_if_the_crate_names_it() {
+    let folder = Folder::new();
+    assert_eq!(emit(&folder, &counter("1", ""), "one", None).code, 0);
+    folder.file("one/src/manifest.json", "{");
+    let ended = emit(&folder, &counter("2", ""), "two", Some("one"));
+    assert!(ended.code == 2 && ended.err.contains("`manifest.json` is damaged"), "{}", ended.err);
+
+    // An earlier release has overwritten the crate.
+    folder.file("one/src/lib.rs", folder.read("one/src/lib.rs").replace("manifest.json", ""));
+    assert_eq!(emit(&folder, &counter("2", ""), "two", Some("one")).code, 0);
+    assert_eq!(logic(&folder, "two")[0], logic(&folder, "one")[0]);
+}
+
+#[test]
 #[ignore = "long"]
 fn other_parameters_of_raft_leave_old_folders_to_the_earlier_program() {
     let (folder, program) = (Folder::new(), counter("1", ""));
@@ -141,6 +188,7 @@ fn other_parameters_of_raft_leave_old_folders_to_the_earlier_program() {
     assert_eq!(emit_as(&folder, &program, "raft(sessions(Counter))", "one", None).code, 0);
     for has_fingerprint in [true, false] {
         if !has_fingerprint {
+            folder.file("one/src/lib.rs", folder.read("one/src/lib.rs").replace("manifest.json", ""));
             let system = folder.read("one/src/system.rs");
             folder.file("one/src/system.rs", system.replace("const HANDLERS", "const OTHER"));
         }

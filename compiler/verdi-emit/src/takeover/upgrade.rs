@@ -4,19 +4,19 @@
 //! applies each input as the program did that took it, which the caller of the input says. When all nodes run the new program, they
 //! begin to take inputs as new ones.
 
+use super::manifest::{Machine, MachineCode};
+use super::{Earlier, NO_MACHINE, Refusal};
 use crate::Emitter;
-use crate::earlier::{Earlier, NO_MACHINE, constant_in, signature};
 use crate::fingerprint::{code_of_items, fingerprint, items};
 use crate::handlers::Handlers;
 use crate::names::{APPLY, INIT, Names};
 use crate::package::{ALLOWED_IN_CODE, format};
 use crate::signature::Signature;
-use crate::succession::Succession;
 use std::fmt::Write;
 use verdi_hir::hir::{FnDef, MachineOp};
 
 /// The module with the functions of an earlier program.
-pub(crate) const LOGIC_BEFORE: &str = "logic_before";
+const LOGIC_BEFORE: &str = "logic_before";
 
 /// What a new crate needs to know of an earlier one.
 pub(crate) struct Upgrade {
@@ -24,22 +24,16 @@ pub(crate) struct Upgrade {
     signature: Signature,
     /// How to call its [`INIT`].
     init: Option<Signature>,
-    /// The fingerprints of its logic and of those before it.
-    logic: Vec<u64>,
+    /// The number of logics that it has.
+    generations: usize,
     /// The text of `logic_before.rs`.
     module: String,
 }
 
 impl Upgrade {
-    /// Reads the modules of an earlier crate.
-    ///
-    /// # Errors
-    /// Why its data cannot be taken over.
-    pub(crate) fn new(earlier: &Earlier) -> Result<Self, String> {
-        let (_, functions) = earlier.functions().ok_or(NO_MACHINE)?;
-        let init = signature(functions, INIT).map(|(init, _)| init);
-        let (signature, _) = signature(functions, APPLY).ok_or(NO_MACHINE)?;
-        let logic = earlier.logic()?;
+    pub(super) fn new(earlier: &Earlier, machine: &Machine) -> Result<Self, Refusal> {
+        let MachineCode { module, init, apply, .. } = machine.code.clone().ok_or(NO_MACHINE)?;
+        let functions = earlier.module(&module).ok_or(NO_MACHINE)?;
         let constants: String = code_of_items(earlier.system()).into_values().collect();
         let mut module = format!(
             "{ALLOWED_IN_CODE}\npub use super::types;\n\npub mod system {{\n#![allow(unused_imports, reason = \"the constants may need only some of these\")]\npub use super::super::system::Node;\nuse super::types::*;\nuse verdi_runtime::{{List, Map, Set, Text}};\n{constants}\n}}\n\npub mod functions {{\n{functions}\n}}\n"
@@ -47,16 +41,16 @@ impl Upgrade {
         if let Some(before) = earlier.module(LOGIC_BEFORE) {
             let _ = writeln!(module, "\npub mod logic_before {{\n{before}\n}}");
         }
-        Ok(Self { signature, init, logic, module })
+        Ok(Self { signature: apply, init, generations: machine.logic.len(), module })
     }
 }
 
 impl Emitter<'_> {
     /// Whether nodes handle events as those of an earlier crate do, apart from the machine. If that has no fingerprint of its handlers, the
     /// parameters that both have decide.
-    pub(crate) fn has_handlers_of(&self, earlier: &Earlier) -> bool {
-        if let Some(known) = constant_in(earlier.system(), "HANDLERS") {
-            return self.handlers().is_some_and(|own| known == format!("{own:#x}"));
+    pub(super) fn has_handlers_of(&self, earlier: &Earlier) -> bool {
+        if earlier.manifest.handlers.is_some() {
+            return self.handlers() == earlier.manifest.handlers;
         }
         // Emitting a value names its types, and the order of that must not depend on the earlier crate.
         let mut other = Emitter::new(
@@ -75,13 +69,13 @@ impl Emitter<'_> {
 
     /// Whether a function is the one that applies inputs as the program that took them.
     pub(crate) fn is_upgraded(&self, def: &FnDef, name: &str) -> bool {
-        self.upgrade.is_some() && name == APPLY && matches!(def.machine_op, Some((MachineOp::Apply, _)))
+        self.upgrade().is_some() && name == APPLY && matches!(def.machine_op, Some((MachineOp::Apply, _)))
     }
 
     /// The function that applies inputs, which leaves those of the earlier program to its function. `text` is the function for new ones.
     pub(crate) fn upgraded(&mut self, def: &FnDef, signature: &Signature, text: &str) -> String {
-        let Some(upgrade) = &self.upgrade else { return text.to_owned() };
-        let (earlier, generation) = (upgrade.signature.clone(), upgrade.logic.len());
+        let Some(upgrade) = self.upgrade() else { return text.to_owned() };
+        let (earlier, generation) = (upgrade.signature.clone(), upgrade.generations);
         let names = ["state", "input", "caller"];
         let mut params = Vec::new();
         for (at, (param, name)) in def.code.params.iter().zip(names).enumerate() {
@@ -106,7 +100,7 @@ impl Emitter<'_> {
     /// If a function makes the first state of the machine: the earlier program's function, which replaces it.
     pub(crate) fn init_before(&self, def: &FnDef, name: &str) -> Option<Signature> {
         let is_init = name == INIT && matches!(def.machine_op, Some((MachineOp::Init, _)));
-        self.upgrade.as_ref().filter(|_| is_init)?.init.clone()
+        self.upgrade().filter(|_| is_init)?.init.clone()
     }
 
     /// If a function makes the first state of the machine: a text for it that keeps the earlier first state.
@@ -121,44 +115,22 @@ impl Emitter<'_> {
         ))
     }
 
-    /// `logic_before.rs`, if the program takes over from an earlier one.
-    pub(crate) fn before_module(&self) -> Option<String> {
-        let upgrade = self.upgrade.as_ref()?;
+    /// The name and the text of the module with the earlier functions.
+    pub(super) fn before_module(&self, upgrade: &Upgrade) -> (String, String) {
         let doc = "//! How the program that this one takes over from applied inputs.";
         // The earlier functions call the code of an `extern` machine, too.
         let machine = self.machine_place().map(|(path, _)| format!("pub use {path};")).unwrap_or_default();
-        Some(format(&format!("{doc}\n{}\n{machine}", upgrade.module)))
+        (LOGIC_BEFORE.to_owned(), format(&format!("{doc}\n{}\n{machine}", upgrade.module)))
     }
 
-    /// The fingerprints of the logic of this program and of those before it, as a list.
-    pub(crate) fn logic(&self, parameters: &str) -> String {
-        let upgrade = self.upgrade.as_ref().map(|upgrade| upgrade.logic.as_slice());
-        let earlier =
-            upgrade.or(self.succession.as_ref().map(Succession::logic)).unwrap_or_default().iter().copied();
+    /// The fingerprints of the logics of the programs before this one, and of its own.
+    pub(crate) fn logic(&self, parameters: &str) -> Vec<u64> {
+        let mut all =
+            self.earlier.map(|earlier| earlier.manifest.generations().0.to_vec()).unwrap_or_default();
+
         // Inputs need not reach the code of timers, which is part of the handlers.
-        let timers = self.succession.as_ref().filter(|it| it.is_timed()).and_then(|_| self.handlers());
-        let own = fingerprint(&self.functions_text(), parameters).map(|own| own ^ timers.unwrap_or(0));
-        let all: Vec<String> = earlier.chain(own).map(|number| format!("{number:#x}")).collect();
-        format!("&[{}]", all.join(", "))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const SYSTEM: &str = "/// A limit.\npub const MAX: i64 = 3;\npub const OTHER: i64 = 4;\nimpl P for M {\n  const PROTOCOL: u64 = 0x1f;\n  const LOGIC: &'static [u64] = &[0xa, 0xb]; }";
-
-    #[test]
-    fn an_earlier_crate_is_read() {
-        let functions =
-            "pub fn s_apply(state: S, input: &I, _caller: Caller) -> Result<S, Fault> { Ok(state) }";
-        let modules = [("system", SYSTEM), ("functions", functions)];
-        let earlier = Earlier { modules: modules.map(|(name, text)| (name.into(), text.into())).into() };
-        let upgrade = Upgrade::new(&earlier).unwrap();
-        assert_eq!(upgrade.logic, [10, 11]);
-        assert_eq!((upgrade.signature.borrows, upgrade.signature.faults), (vec![false, true, false], true));
-        assert!(upgrade.module.contains("pub const MAX : i64 = 3 ;"), "{}", upgrade.module);
-        assert!(earlier.has_protocol("0x1f") && !earlier.has_protocol("0x20"));
+        let timers = self.succession().filter(|it| it.is_timed()).and_then(|_| self.handlers());
+        all.extend(fingerprint(&self.functions_text(), parameters).map(|own| own ^ timers.unwrap_or(0)));
+        all
     }
 }

@@ -4,20 +4,25 @@
 //! nodes. The state of the machine that the nodes replicate stays that of the earlier program until the first input that was taken when all
 //! nodes ran the new one.
 
+mod losses;
+mod pairing;
+mod states;
 mod time;
 mod translation;
-mod types;
 
+use super::manifest::{Machine, MachineCode};
+use super::types::{Side, Type};
+use super::{Earlier, NO_MACHINE, Refusal, Successors, Takeover};
 use crate::Emitter;
-use crate::earlier::{Earlier, NO_MACHINE, signature};
+use crate::data::CARRIER;
 use crate::external::fill;
-use crate::names::{APPLY, INIT, Names};
+use crate::names::Names;
 use crate::package::{ALLOWED_IN_CODE, format};
 use crate::signature::Signature;
+use states::{Continuation, Owner};
 use translation::{Translator, Way};
-use types::{Side, Type};
 use verdi_hir::Replicated;
-use verdi_hir::hir::{FnId, Program, SystemId, TypeId};
+use verdi_hir::hir::{FnId, TypeId};
 
 /// How a new crate takes over from an earlier one with other types.
 pub(crate) struct Succession {
@@ -26,21 +31,11 @@ pub(crate) struct Succession {
     state: String,
     /// The module with this type and all translations, and the module with the earlier program.
     module: String,
-    before: String,
-    earlier: Earlier,
-    /// The fingerprints of the logic of the earlier programs.
-    logic: Vec<u64>,
+    pub(crate) before: String,
+    /// The machine of the earlier program.
+    code_before: MachineCode,
     /// Whether the machine itself is being emitted, so that its state is its own.
     in_machine: bool,
-}
-
-/// What a crate needs in order to take over from an earlier one.
-#[derive(Default)]
-pub(crate) struct Successors {
-    /// Names and texts.
-    pub(crate) modules: Vec<(String, String)>,
-    /// What changes for the data, a line each.
-    pub(crate) notes: Vec<String>,
 }
 
 /// The functions of the machine, which replace those of the earlier program.
@@ -51,40 +46,47 @@ pub(crate) struct MachineFunctions {
     due: Option<Signature>,
 }
 
-/// The machine of the earlier program.
-struct MachineBefore {
-    /// The type of its state on nodes.
-    state: String,
-    /// An expression for its first state.
-    init: String,
-    /// The module with its functions, and the one that applies inputs.
-    module: String,
-    apply: Signature,
-}
-
 impl Succession {
-    /// # Errors
-    /// Why the earlier crate cannot be taken over.
-    pub(crate) fn new(
-        program: &Program,
-        system: SystemId,
-        names: &mut Names,
-        earlier: &Earlier,
-    ) -> Result<Self, String> {
-        let machine = Replicated::outermost(program, system).ok_or(NO_MACHINE)?;
+    pub(super) fn new(machine: Replicated, names: &mut Names, before: &Machine) -> Result<Self, Refusal> {
         Ok(Self {
             machine,
             state: names.types.unique("Machine".to_owned()),
             module: names.modules.unique("succession".to_owned()),
             before: names.modules.unique("before".to_owned()),
-            earlier: earlier.clone(),
-            logic: earlier.logic()?,
+            code_before: before.code.clone().ok_or(NO_MACHINE)?,
             in_machine: false,
         })
     }
 
-    pub(crate) fn logic(&self) -> &[u64] {
-        &self.logic
+    /// How the nodes of this program run their machine.
+    pub(super) fn code(&self) -> MachineCode {
+        let function = |name: &str, borrows: &[bool], faults: bool| Signature {
+            name: name.to_owned(),
+            borrows: borrows.to_vec(),
+            faults,
+        };
+        MachineCode {
+            module: self.module.clone(),
+            state: self.state.clone(),
+            init: None,
+            apply: function("apply", &[false, true, false], true),
+            advance: self.machine.advance.map(|_| function("advance", &[false, false], true)),
+            due: self.machine.due.map(|_| function("due", &[true], false)),
+            defers: self.machine.defers,
+        }
+    }
+
+    /// The items of `Process` for the earlier program.
+    pub(super) fn items(&self, has_carriers: bool) -> String {
+        let ty = "verdi_runtime::succession::Translation";
+        let mut text = format!("const BEFORE: Option<{ty}> = Some({ty}::of::<Self>());\n");
+        if has_carriers {
+            text += &format!(
+                "\nfn current_output(output: Output) -> Output {{ super::{}::current_output(output) }}\n\n",
+                self.module
+            );
+        }
+        text
     }
 
     pub(crate) fn is_timed(&self) -> bool {
@@ -105,13 +107,15 @@ impl Succession {
             let name = format!("{}::default", self.state);
             return Some(Signature { name, borrows: Vec::new(), faults: false });
         }
-        let (name, borrows, faults) = match Some(id) {
-            it if it == self.machine.advance => ("advance", vec![false, false], true),
-            it if it == self.machine.due => ("due", vec![true], false),
-            _ if id == self.machine.apply => ("apply", vec![false, true, false], true),
+
+        let code = self.code();
+        let function = match Some(id) {
+            it if it == self.machine.advance => code.advance?,
+            it if it == self.machine.due => code.due?,
+            _ if id == self.machine.apply => code.apply,
             _ => return None,
         };
-        Some(Signature { name: format!("super::{}::{name}", self.module), borrows, faults })
+        Some(Signature { name: format!("super::{}::{}", self.module, function.name), ..function })
     }
 
     /// See [`Emitter::machine_place`].
@@ -125,42 +129,28 @@ impl Succession {
         format!("<super::{before}::system::Member as verdi_runtime::Process>::PROTOCOL.rotate_left(1)")
     }
 
-    fn machine_before(&self) -> Result<MachineBefore, String> {
-        let before = &self.before;
-        if let Some((module, state)) = self.earlier.machine_on_nodes() {
-            return Ok(MachineBefore {
-                init: format!("{before}::{module}::{state}::default()"),
-                state,
-                module,
-                apply: Signature {
-                    name: "apply".to_owned(),
-                    borrows: vec![false, true, false],
-                    faults: true,
-                },
-            });
+    /// The path of a function of the earlier machine.
+    fn path_before(&self, function: &Signature) -> String {
+        format!("{}::{}::{}", self.before, self.code_before.module, function.name)
+    }
+
+    /// An expression for the first state of the earlier machine.
+    fn init_before(&self) -> String {
+        match &self.code_before.init {
+            Some(init) => format!("{}(){}", self.path_before(init), init.question_mark()),
+            None => {
+                format!("{}::{}::{}::default()", self.before, self.code_before.module, self.code_before.state)
+            }
         }
-        let (module, functions) = self.earlier.functions().ok_or(NO_MACHINE)?;
-        let (signature, init) = (signature(functions, APPLY), signature(functions, INIT));
-        let (Some((signature, Some(state))), Some((init, _))) = (signature, init) else {
-            return Err(NO_MACHINE.to_owned());
-        };
-        Ok(MachineBefore {
-            state,
-            init: format!("{before}::{module}::{INIT}(){}", init.question_mark()),
-            module: module.to_owned(),
-            apply: signature,
-        })
     }
 }
 
 impl Emitter<'_> {
     /// Emits something that belongs to the machine itself, and not to the nodes that replicate it.
     pub(crate) fn in_machine<T>(&mut self, is_in_machine: bool, emit: impl FnOnce(&mut Self) -> T) -> T {
-        let set = |emitter: &mut Self, to: bool| {
-            emitter
-                .succession
-                .as_mut()
-                .is_some_and(|succession| std::mem::replace(&mut succession.in_machine, to))
+        let set = |emitter: &mut Self, to: bool| match &mut emitter.takeover {
+            Some(Takeover::NewTypes(succession)) => std::mem::replace(&mut succession.in_machine, to),
+            _ => false,
         };
         let before = set(self, is_in_machine);
         let emitted = emit(self);
@@ -170,12 +160,12 @@ impl Emitter<'_> {
 
     /// Whether a type is the state of the machine that takes over from an earlier one.
     pub(crate) fn is_succeeding(&self, id: TypeId) -> bool {
-        self.succession.as_ref().is_some_and(|succession| succession.machine.state == id)
+        self.succession().is_some_and(|succession| succession.machine.state == id)
     }
 
     /// `None` if this program takes over from none.
     pub(crate) fn machine_functions(&mut self) -> Option<MachineFunctions> {
-        let machine = self.succession.as_ref()?.machine.clone();
+        let machine = self.succession()?.machine.clone();
         self.in_machine(true, |emitter| {
             Some(MachineFunctions {
                 apply: emitter.function(machine.apply),
@@ -190,72 +180,116 @@ impl Emitter<'_> {
     ///
     /// # Errors
     /// What cannot be translated.
-    pub(crate) fn succession_modules(
+    pub(super) fn succession_modules(
         &self,
+        succession: &Succession,
+        earlier: &Earlier,
         machine: &MachineFunctions,
         modules: &[(String, String)],
-    ) -> Result<Successors, String> {
-        let Some(succession) = &self.succession else { return Ok(Successors::default()) };
-        let (Succession { state, before, earlier, .. }, MachineFunctions { apply, init, .. }) =
-            (succession, machine);
-        let machine_before = succession.machine_before()?;
-        let old = Side::new(before, earlier.modules(), &machine_before.state);
-        let texts = modules.iter().map(|(name, text)| (name.as_str(), text.as_str()));
-        let new = Side::new("super", texts, state);
-        let mut translator = Translator::new(&old, &new)?;
+    ) -> Result<Successors, Refusal> {
+        let Succession { state, before, code_before, .. } = succession;
+        let mut old = Side::new(before, earlier.modules(), &code_before.state, &earlier.manifest.nodes);
+        let mut new = self.side(modules, state);
+        old.label_functions(&earlier.manifest.functions.types);
+        new.label_functions(&self.sent_functions.types);
+
+        // The state comes first, because it may hold inputs and outputs that only an option can give up.
+        let mut translator = Translator::new(&old, &new, &earlier.changes, self.has_carriers)?;
+        let own = self.data_name_of(succession.machine.state);
+        let continued = self.continued(&mut translator, earlier, &own)?;
         let members = translator.members()?;
         let unions = translator.unions()?;
-        let own = self.data_name_of(succession.machine.state);
-        // The state of the earlier program may itself have gone on from another one.
-        let (state_before, now) = match old.current() {
-            Some(current) => (current, "let it = &it.clone().now()?;"),
-            None => (Type::named(&machine_before.state), ""),
-        };
-        let continued = translator.state(&state_before, &Type::named(&own), "it", "new")?;
-        let functions = &self.names.functions;
+        translator.pairing.check()?;
+
+        let [input, output] = ["Input", "Output"].map(Type::named);
+        let input_before = translator.function(Way::Back, &input, &input)?;
+        let kept_output = translator.function(Way::Keep, &output, &output)?;
+        let input_now = translator.function(Way::Forward, &input, &input)?;
+        let output_now = translator.function(Way::Forward, &output, &output)?;
+
         let call = |signature: &Signature, path: &str, state: &str, is_reference: bool| {
             let args = [(state, false), ("input", is_reference), ("caller", false)];
             signature.call(path, args) + signature.question_mark()
         };
-        let (time, started) = self.time_functions(succession, &machine_before, machine)?;
-        let path = format!("{before}::{}::{}", machine_before.module, machine_before.apply.name);
-        let apply_before = call(&machine_before.apply, &path, "before", false);
-        let apply = call(apply, &format!("super::{functions}::{}", apply.name), "machine", true);
-        let init = format!("super::{functions}::{}(){}", init.name, init.question_mark());
-        let input_before = translator.function(Way::Back, &Type::named("Input"), &Type::named("Input"))?;
-        let output = translator.function(Way::Forward, &Type::named("Output"), &Type::named("Output"))?;
-        let (output_type, outputs) = outputs(earlier.defers(), succession.machine.defers);
+        let path = |function: &Signature| format!("super::{}::{}", self.names.functions, function.name);
+        let (time, started) = self.time_functions(succession, machine)?;
+        let (output_type, outputs) = outputs(code_before.defers, succession.machine.defers);
+        let with_carriers = |text: &'static str| if self.has_carriers { text } else { "" };
         let values = [
             ("time", time.as_str()),
+            ("unpack", with_carriers(UNPACK)),
+            ("current_output", with_carriers(CURRENT_OUTPUT)),
+            ("Carrier", CARRIER),
             ("started", &started),
             ("Output", output_type),
             ("outputs", outputs),
             ("before", before.as_str()),
             ("Machine", state),
             ("Own", &new.path(&own)),
-            ("Before", &old.path(&machine_before.state)),
-            ("generation", &succession.logic.len().to_string()),
+            ("Before", &old.path(&code_before.state)),
+            ("generation", &earlier.manifest.generations().0.len().to_string()),
             ("nodes", &new.nodes.len().to_string()),
             ("nodes_before", &old.nodes.len().to_string()),
             ("input_before", &input_before),
-            ("output", &output),
-            ("init_before", &machine_before.init),
-            ("apply_before", &apply_before),
-            ("init", &init),
-            ("apply", &apply),
-            ("now", now),
+            ("input_now", &input_now),
+            ("output_now", &output_now),
+            ("output", &kept_output),
+            ("init_before", &succession.init_before()),
+            (
+                "apply_before",
+                &call(&code_before.apply, &succession.path_before(&code_before.apply), "before", false),
+            ),
+            ("init", &format!("{}(){}", path(&machine.init), machine.init.question_mark())),
+            ("apply", &call(&machine.apply, &path(&machine.apply), "machine", true)),
+            ("now", if old.current().is_some() { "let it = &it.clone().now()?;" } else { "" }),
             ("continued", &continued),
             ("members", &members),
             ("unions", &unions),
             ("translations", &translator.text),
         ];
+
         let about =
             "//! How this program takes over from the one before it, whose data it cannot use as it is.";
         let own_module = format(&format!("{about}\n{ALLOWED_IN_CODE}\n{}", fill(TEXT, &values)));
         Ok(Successors {
             modules: vec![(before.clone(), earlier.as_module()), (succession.module.clone(), own_module)],
             notes: translator.notes.into_iter().collect(),
+            needs_carriers: translator.is_lossy,
         })
+    }
+
+    /// An expression for the state of the type `own` that goes on from the earlier state `it`.
+    fn continued(
+        &self,
+        translator: &mut Translator<'_>,
+        earlier: &Earlier,
+        own: &str,
+    ) -> Result<String, Refusal> {
+        let layers = self.layers();
+        let layers_before = earlier.manifest.machine.as_ref().map_or(&[][..], |machine| &machine.layers);
+        if layers.len() != layers_before.len() {
+            return Err(Refusal {
+                reason: "its machine has other transformers, so its state has no place in this one"
+                    .to_owned(),
+                advice: vec![
+                    "a transformer such as `sessions` can only be added or removed in a new cluster"
+                        .to_owned(),
+                ],
+            });
+        }
+
+        // The state of the earlier program may itself have gone on from another one.
+        let from = translator.before.current().unwrap_or_else(|| Type::named(&translator.before.machine));
+        let state = Continuation {
+            from: &from,
+            to: &Type::named(own),
+            place: "it".to_owned(),
+            initial: "new".to_owned(),
+        };
+        translator.is_in_state = true;
+        let continued = translator.state(Way::Forward, &state, Owner::Layers(layers_before, &layers));
+        translator.is_in_state = false;
+        continued
     }
 }
 
@@ -305,11 +339,14 @@ pub fn apply(
         return Ok((Versioned::before(after), outputs.ok_or_else(unknown)?));
     }
     let machine = machine.now()?;
+    <unpack>
     let (after, outputs) = <apply>;
     Ok((Versioned::Now(after), outputs))
 }
 
 <time>
+
+<current_output>
 
 impl Continues<<Before>> for <Own> {
     fn initial() -> Result<Self, Fault> {
@@ -320,8 +357,7 @@ impl Continues<<Before>> for <Own> {
         <now>
         let new = <init>;
         <started>
-        let state = || Some(<continued>);
-        state().ok_or_else(unknown)
+        Ok(<continued>)
     }
 }
 
@@ -338,4 +374,26 @@ fn unknown() -> Fault {
 }
 
 <translations>
+"#;
+
+/// What the new machine does with an input in a carrier.
+const UNPACK: &str = r#"
+let unpacked = match input {
+    super::types::Input::<Carrier> { value } => <input_now>(value),
+    _ => Some(input.clone()),
+};
+let Some(input) = &unpacked else {
+    verdi_runtime::machine::unhandled();
+    return Ok((Versioned::Now(machine), List::new()));
+};
+"#;
+
+const CURRENT_OUTPUT: &str = r#"
+/// Takes an output of the earlier program out of its carrier, if this program has its constructor.
+pub fn current_output(output: super::types::Output) -> super::types::Output {
+    match &output {
+        super::types::Output::<Carrier> { value } => <output_now>(value).unwrap_or(output),
+        _ => output,
+    }
+}
 "#;

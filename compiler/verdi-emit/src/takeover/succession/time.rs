@@ -1,9 +1,8 @@
 //! How a timed machine takes over. A time in the log does not say which program it is for, so timers fire as in the program that has the
 //! state.
 
-use super::{MachineBefore, MachineFunctions, Succession};
+use super::{MachineFunctions, Succession};
 use crate::Emitter;
-use crate::earlier::{function_of, signature};
 use crate::external::fill;
 use crate::signature::Signature;
 
@@ -16,24 +15,19 @@ impl Emitter<'_> {
     pub(super) fn time_functions(
         &self,
         succession: &Succession,
-        before: &MachineBefore,
         own: &MachineFunctions,
     ) -> Result<(String, String), String> {
         let (Some(advance), Some((clock, _))) = (&own.advance, self.time_fields(succession.machine.state))
         else {
             return Ok(Default::default());
         };
-        let text = succession.earlier.module(&before.module).unwrap_or_default();
-        let earlier = |name: &str| match succession.earlier.machine_on_nodes() {
-            Some(_) => signature(text, name).map(|(signature, _)| signature),
-            None => function_of(text, &format!("s_{name}"), &before.state),
-        };
-        let advance_before = earlier("advance").ok_or(
+        let before = &succession.code_before;
+        let advance_before = before.advance.as_ref().ok_or(
             "its machine has no clock or timers and this one has, so its nodes could not read the times in the log",
         )?;
-        let old = |it: &Signature| format!("{}::{}::{}", succession.before, before.module, it.name);
+        let old = |it: &Signature| succession.path_before(it);
         let new = |it: &Signature| format!("super::{}::{}", self.names.functions, it.name);
-        let attempt = advance_before.call(&old(&advance_before), [("before", false), ("time", false)]);
+        let attempt = advance_before.call(&old(advance_before), [("before", false), ("time", false)]);
         let attempt = if advance_before.faults { attempt } else { format!("Ok::<_, Fault>({attempt})") };
         let advanced = |machine: &str, time: &str| {
             advance.call(&new(advance), [(machine, false), (time, false)]) + advance.question_mark()
@@ -41,7 +35,7 @@ impl Emitter<'_> {
         let mut text = fill(ADVANCE, &[("attempt", &attempt), ("advanced", &advanced("machine", "time"))]);
         if let Some(due) = &own.due {
             let due_before =
-                earlier("due").map_or("None".to_owned(), |it| it.call(&old(&it), [("before", true)]));
+                before.due.as_ref().map_or("None".to_owned(), |it| it.call(&old(it), [("before", true)]));
             text += &fill(
                 DUE,
                 &[("due_before", &due_before), ("due", &due.call(&new(due), [("machine", true)]))],

@@ -1,0 +1,96 @@
+//! Programs without a machine that take over from an earlier one.
+//!
+//! The new crate contains the modules of the earlier one. The runtime replays old journals and reads old
+//! backups with them, and then copies the durable fields by name. No translation is emitted.
+
+use super::changes::Fate;
+use super::types::Side;
+use super::{Changes, Earlier, Refusal, Successors};
+use crate::names::Names;
+use std::collections::BTreeSet;
+use std::fmt::Write;
+
+/// The earlier program of a system without a machine.
+pub(crate) struct Predecessor {
+    /// The name of the module that contains it.
+    module: String,
+}
+
+impl Predecessor {
+    pub(super) fn new(names: &mut Names, earlier: &Earlier) -> Result<Self, Refusal> {
+        if earlier.manifest.machine.is_some() {
+            return Err("it replicates a machine, and this system does not".into());
+        }
+        Ok(Self { module: names.modules.unique("before".to_owned()) })
+    }
+
+    /// The constants through which the runtime finds the earlier program and the options.
+    pub(super) fn constants(&self, earlier: &Earlier) -> String {
+        let ty = "verdi_runtime::journal::Predecessor";
+        let module = &self.module;
+        let mut text = format!(
+            "const PREDECESSOR: Option<{ty}> = Some({ty}::of::<super::{module}::system::Member>());\n"
+        );
+
+        let Changes { renamed, discarded } = &earlier.changes;
+        if !renamed.is_empty() {
+            let pairs = Vec::from_iter(renamed);
+            let _ = writeln!(text, "const RENAMED: &'static [(&'static str, &'static str)] = &{pairs:?};");
+        }
+        if !discarded.is_empty() {
+            let _ = writeln!(
+                text,
+                "const DISCARDED: &'static [&'static str] = &{:?};",
+                Vec::from_iter(discarded)
+            );
+        }
+        text
+    }
+
+    /// The module with the earlier program. `new` has the types of this program.
+    pub(super) fn successors(&self, earlier: &Earlier, new: &Side) -> Result<Successors, Refusal> {
+        let old = Side::new(&self.module, earlier.modules(), "", &earlier.manifest.nodes);
+        check_names(&earlier.changes, &old, new)?;
+
+        Ok(Successors {
+            modules: vec![(self.module.clone(), earlier.as_module())],
+            notes: unnamed_fields(&earlier.changes, &old, new),
+            needs_carriers: false,
+        })
+    }
+}
+
+/// Checks that the options name things that the two programs have. Only a node would notice a misspelt one.
+fn check_names(changes: &Changes, old: &Side, new: &Side) -> Result<(), Refusal> {
+    let old_names = old.stored_names();
+    if let Some(unknown) = changes.old_names().find(|name| !old_names.contains(*name)) {
+        return Err(Refusal::unknown_name(unknown));
+    }
+
+    let new_names = new.stored_names();
+    let unqualified: BTreeSet<&str> =
+        new_names.iter().map(|it| it.split_once('.').map_or(&**it, |(_, name)| name)).collect();
+    match changes.renamed.iter().find(|(_, name)| !unqualified.contains(name.as_str())) {
+        Some((old, name)) => Err(Refusal::unknown_new_name(old, name)),
+        None => Ok(()),
+    }
+}
+
+/// A note for each durable field of the innermost system that is gone, and that no option names.
+fn unnamed_fields(changes: &Changes, old: &Side, new: &Side) -> Vec<String> {
+    let kept = new.durable_fields();
+    let mut notes = Vec::new();
+    for field in old.durable_fields().iter().filter(|field| field.is_users) {
+        let is_kept = kept.iter().any(|it| it.kind == field.kind && it.name == field.name);
+        let is_named =
+            [&field.name, &field.label].iter().any(|name| changes.fate(&[&field.kind], name).0 != Fate::Kept);
+        if !is_kept && !is_named {
+            let name = format!("{}.{}", field.kind, field.name);
+            notes.push(format!(
+                "`{name}` is gone, so nodes that have stored it will not start. Emit again with \
+                 `--rename '{name}=NAME'` or `--discard '{name}'`, or run `migrate` on each host"
+            ));
+        }
+    }
+    notes
+}

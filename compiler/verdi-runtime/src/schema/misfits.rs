@@ -1,0 +1,115 @@
+//! The stored values that a program cannot keep, and the advice about them.
+
+use super::changes::Changes;
+use std::collections::BTreeMap;
+use std::fmt::Write;
+
+/// The values that do not fit, by the name that an option would give them.
+#[derive(Debug, Default)]
+pub(crate) struct Misfits(BTreeMap<String, Misfit>);
+
+#[derive(Debug)]
+pub(crate) struct Misfit {
+    pub(crate) reason: String,
+    /// The number of values that discarding the name would lose.
+    pub(crate) values: u64,
+    /// A guess at the new name, or a placeholder if there are several candidates.
+    pub(crate) new_name: Option<String>,
+    pub(crate) remedy: Remedy,
+}
+
+/// What to do about values that were not renamed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Remedy {
+    Discard,
+    /// They are requests that a transformer has promised to deliver.
+    Deliver,
+    /// They are functions, and their meanings are only in the earlier crate.
+    Upgrade,
+    /// They are the fields of a transformer that the program lacks or has changed.
+    KeepTransformer,
+}
+
+/// Stands for a new name that cannot be guessed.
+pub(super) const ANY_NAME: &str = "NAME";
+
+impl Misfits {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub(crate) fn add(&mut self, name: String, misfit: Misfit) {
+        match self.0.get_mut(&name) {
+            Some(known) => {
+                known.values += misfit.values;
+                known.remedy = known.remedy.max(misfit.remedy);
+            }
+            None => drop(self.0.insert(name, misfit)),
+        }
+    }
+
+    pub(crate) fn extend(&mut self, other: Self) {
+        for (name, misfit) in other.0 {
+            self.add(name, misfit);
+        }
+    }
+
+    /// Lists the misfits, and says how to go on. `command` has failed with the options `given`.
+    pub(crate) fn advice(&self, command: &str, given: &Changes) -> String {
+        let mut command = command.to_owned();
+        for (old, new) in given.renamed.iter().filter(|(old, _)| !self.0.contains_key(*old)) {
+            let _ = write!(command, " --rename '{old}={new}'");
+        }
+        for name in given.discarded.iter().filter(|name| !self.0.contains_key(*name)) {
+            let _ = write!(command, " --discard '{name}'");
+        }
+
+        let mut reasons = Vec::new();
+        let mut renaming = String::new();
+        let mut discarding = String::new();
+        let mut lost = 0;
+        for (name, misfit) in &self.0 {
+            reasons.push(format!("`{name}` ({}) does not fit: {}", counted(misfit.values), misfit.reason));
+            if let Some(new) = &misfit.new_name {
+                let _ = write!(renaming, " --rename '{name}={new}'");
+            }
+            if misfit.remedy == Remedy::Discard {
+                let _ = write!(discarding, " --discard '{name}'");
+                lost += misfit.values;
+            }
+        }
+
+        let mut advice = format!("{}. Nothing was changed", reasons.join("; "));
+        if renaming.contains(&format!("={ANY_NAME}'")) {
+            let _ = write!(advice, ". To keep the values under another name, use `{command}{renaming}`");
+        } else if !renaming.is_empty() {
+            let _ = write!(advice, ". If you have renamed this, run `{command}{renaming}`");
+        }
+        for (remedy, sentence) in REMEDIES {
+            if self.0.values().any(|misfit| misfit.remedy == remedy) {
+                let _ = write!(advice, ". {sentence}");
+            }
+        }
+        if !discarding.is_empty() {
+            let _ = write!(advice, ". To give up {}, run `{command}{discarding}`", counted(lost));
+        }
+        advice
+    }
+}
+
+const REMEDIES: [(Remedy, &str); 3] = [
+    (Remedy::Deliver, "To lose no request, run the earlier program until its requests are delivered"),
+    (
+        Remedy::Upgrade,
+        "To keep the stored functions, emit this program with `--upgrade-from` and the earlier crate",
+    ),
+    (
+        Remedy::KeepTransformer,
+        "The guarantees of a transformer depend on its fields, so keep the transformer",
+    ),
+];
+
+/// `1 value` or `3 values`.
+pub(crate) fn counted(values: u64) -> String {
+    format!("{values} value{}", if values == 1 { "" } else { "s" })
+}

@@ -1,0 +1,153 @@
+//! What a schema says about its program besides the types, and how that program relates to this one.
+
+use super::changes::{Changes, History};
+use super::migration::INNER;
+use super::{DURABLE, Schema, Type};
+use crate::predecessor::Predecessor;
+use crate::process::Process;
+use serde::{Deserialize, Serialize};
+
+/// The program that has written a snapshot.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(super) struct Origin {
+    handlers: u64,
+    functions: Vec<Meaning>,
+}
+
+/// A [`Function`](crate::stored::Function) of that program.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+struct Meaning {
+    rust_type: String,
+    constructor: String,
+    meaning: u64,
+}
+
+pub(crate) struct DurableField {
+    pub(crate) label: String,
+    /// `None` if the field belongs to a transformer.
+    pub(crate) name_in_source: Option<String>,
+}
+
+impl Origin {
+    pub(super) fn of<P: Process>() -> Self {
+        let mut functions = Vec::new();
+        for function in P::FUNCTIONS {
+            functions.push(Meaning {
+                rust_type: function.rust_type.to_owned(),
+                constructor: function.constructor.to_owned(),
+                meaning: function.meaning,
+            });
+        }
+        Self { handlers: P::HANDLERS, functions }
+    }
+}
+
+impl Schema {
+    /// The [`HANDLERS`](Process::HANDLERS) of the program; 0 if they are unknown.
+    pub(super) fn handlers(&self) -> u64 {
+        self.origin.as_ref().map_or(0, |origin| origin.handlers)
+    }
+
+    /// Notes the handlers of the program, if the snapshot has not named them.
+    pub(crate) fn attribute_to(&mut self, handlers: u64) {
+        self.origin.get_or_insert(Origin { handlers, functions: Vec::new() });
+    }
+
+    fn functions(&self) -> &[Meaning] {
+        self.origin.as_ref().map_or(&[], |origin| &origin.functions)
+    }
+
+    /// Whether the constructors of a type of this program stand for functions.
+    pub(super) fn has_functions_in(&self, ty: &Type) -> bool {
+        self.functions().iter().any(|function| function.rust_type == ty.rust_type)
+    }
+
+    /// The meaning of a function. Its type counts only if several functions have its name.
+    pub(super) fn meaning(&self, rust_type: &str, constructor: &str) -> Option<u64> {
+        let named = || self.functions().iter().filter(|function| function.constructor == constructor);
+        let first = named().next()?.meaning;
+        if named().all(|function| function.meaning == first) {
+            return Some(first);
+        }
+        named().find(|function| function.rust_type == rust_type).map(|function| function.meaning)
+    }
+
+    /// Whether the bytes of a state mean the same to both programs.
+    pub(crate) fn is_equivalent(&self, other: &Self) -> bool {
+        self.fingerprint() == other.fingerprint() && self.functions() == other.functions()
+    }
+
+    /// The changes that `P` and its predecessors were emitted with since the program of this schema. If the
+    /// snapshot has not named that program, the schema learns it from the predecessors.
+    pub(crate) fn trace_history<P: Process>(&mut self, given: &Changes) -> History {
+        let mut history = History { given: given.clone(), steps: Vec::new() };
+        let earlier: Vec<Predecessor> =
+            P::PREDECESSOR.into_iter().flat_map(Predecessor::and_earlier).collect();
+        let Some(writer) = self.find_writer::<P>(&earlier) else { return history };
+
+        if self.origin.is_none() {
+            self.origin = (earlier[writer].schema)().and_then(|schema| schema.origin.clone());
+        }
+        history.steps.extend(earlier[..writer].iter().rev().map(|it| Changes::new(it.renamed, it.discarded)));
+        history.steps.push(Changes::new(P::RENAMED, P::DISCARDED));
+        history
+    }
+
+    /// The position of the predecessor that has written a snapshot with this schema, or that has the same names.
+    fn find_writer<P: Process>(&self, earlier: &[Predecessor]) -> Option<usize> {
+        let is_alike = |other: Option<std::sync::Arc<Self>>| {
+            other.is_some_and(|it| it.fingerprint() == self.fingerprint())
+        };
+        if self.handlers() == 0 {
+            return earlier
+                .iter()
+                .position(|program| program.is_of_earlier_release && is_alike((program.schema)()));
+        }
+        if self.handlers() == P::HANDLERS {
+            return None;
+        }
+
+        // If names were swapped, the types do not tell an earlier program from a later one.
+        let by_types = || earlier.iter().position(|program| is_alike((program.schema)()));
+        let by_handlers = earlier.iter().position(|program| program.handlers == self.handlers());
+        by_handlers.or_else(|| by_types().filter(|_| !is_alike(Self::of::<P>())))
+    }
+
+    /// The number of transformers around the system.
+    pub(super) fn transformers(&self) -> usize {
+        let shown = self.field_labels().map(|label| label.matches(INNER).count());
+        shown.max().unwrap_or(0).max(self.declared_transformers)
+    }
+
+    /// The number of transformers of a stored schema. Its labels do not show it if the subject has no fields, so
+    /// then it is the number of the program that reads it.
+    pub(super) fn transformers_beside(&self, reader: &Self) -> usize {
+        let has_same_fields = || self.field_labels().all(|label| reader.field_labels().any(|it| it == label));
+        match self.transformers() {
+            0 if has_same_fields() => reader.transformers(),
+            shown => shown,
+        }
+    }
+
+    /// The durable fields of a node, without those that the compiler adds.
+    pub(crate) fn durable_fields(&self, node: &str) -> Vec<DurableField> {
+        let kind = self.state.part(node.split('[').next().unwrap_or(node));
+        let inner = INNER.repeat(self.transformers());
+        let mut fields = Vec::new();
+        for field in kind.and_then(|kind| kind.part(DURABLE)).into_iter().flat_map(|durable| &durable.parts) {
+            if !field.label.contains('#') {
+                let name_in_source = field.label.strip_prefix(&inner).map(str::to_owned);
+                fields.push(DurableField { label: field.label.clone(), name_in_source });
+            }
+        }
+        fields
+    }
+
+    /// The labels of the fields of all kinds, durable or not.
+    fn field_labels(&self) -> impl Iterator<Item = &str> {
+        let fields = self.state.parts.iter().flat_map(|kind| &kind.parts);
+        let unfolded =
+            fields.flat_map(|it| if it.label == DURABLE { &it.parts } else { std::slice::from_ref(it) });
+        unfolded.map(|field| field.label.as_str())
+    }
+}

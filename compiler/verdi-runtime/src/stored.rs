@@ -1,0 +1,44 @@
+//! What an emitted program says about its stored values, so that it can read those of other programs.
+
+use serde::Serialize;
+
+/// The default of a field. Values that were stored before the field existed get it.
+#[derive(Clone, Copy, Debug)]
+pub struct FieldDefault {
+    pub(crate) rust_type: &'static str,
+    pub(crate) constructor: &'static str,
+    pub(crate) field: &'static str,
+    pub(crate) bytes: fn() -> Vec<u8>,
+}
+
+impl FieldDefault {
+    /// The constructor and the field are named as in the source. `bytes` returns the [`encoded`] default.
+    pub const fn new(
+        rust_type: &'static str,
+        constructor: &'static str,
+        field: &'static str,
+        bytes: fn() -> Vec<u8>,
+    ) -> Self {
+        Self { rust_type, constructor, field, bytes }
+    }
+}
+
+/// A function that requests carry, as a constructor of an enum.
+#[derive(Clone, Copy, Debug)]
+pub struct Function {
+    pub(crate) rust_type: &'static str,
+    pub(crate) constructor: &'static str,
+    pub(crate) meaning: u64,
+}
+
+impl Function {
+    /// `meaning` is a fingerprint of the function's code. It identifies the function in other programs.
+    pub const fn new(rust_type: &'static str, constructor: &'static str, meaning: u64) -> Self {
+        Self { rust_type, constructor, meaning }
+    }
+}
+
+/// A value in the format in which it is stored.
+pub fn encoded(value: &impl Serialize) -> Vec<u8> {
+    postcard::to_allocvec(value).unwrap_or_default()
+}
