@@ -5,6 +5,7 @@
 mod edits;
 mod judge;
 mod releases;
+mod rollouts;
 mod stored;
 
 use serde_json::json;
@@ -307,9 +308,8 @@ impl Batch {
 
 /// What `--upgrade-from` reads of an emitted system.
 fn as_earlier(files: Modules) -> Earlier {
-    let modules =
-        files.into_iter().filter_map(|(name, text)| Some((name.strip_suffix(".rs")?.to_owned(), text)));
-    Earlier { modules: modules.filter(|(name, _)| name != "lib" && name != "service").collect() }
+    let read = |wanted: &str| files.iter().find(|(name, _)| name == wanted).map(|(_, text)| text.clone());
+    Earlier::read(|name| read(name).ok_or_else(|| format!("there is no `{name}`"))).unwrap()
 }
 
 /// A replicated counter, which has more state and more inputs with each version.

@@ -1,7 +1,7 @@
 //! An edited program keeps the durable state that the program before the edit has stored, or refuses it for
 //! a right reason.
 
-mod generator;
+pub(super) mod generator;
 mod subjects;
 
 use super::judge::{MayRefuse, Reader, Source, Verdict};

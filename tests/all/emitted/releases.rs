@@ -2,17 +2,19 @@
 
 use super::as_earlier;
 use super::judge::{MayRefuse, Reader, Source, Verdict};
-use super::stored::{Programs, emit, files_in, output_of};
-use serde_json::json;
+use super::stored::{Programs, copy, emit, files_in, output_of};
+use serde_json::{Value, json};
 use std::fs;
 use std::ops::RangeInclusive;
 use std::path::Path;
 use std::process::Command;
+use tempfile::TempDir;
 use verdi_driver::emission::Earlier;
 use verdi_tests::{root, shard_by};
 
-const LATEST: u32 = 4;
+const LATEST: u32 = 5;
 const FIRST_WITH_BACKUPS: u32 = 2;
+const FIRST_WITH_CLEAN_STOPS: u32 = 5;
 
 /// The system that each program declares.
 const SYSTEM: &str = "Stored";
@@ -25,18 +27,25 @@ fn read_crate(folder: &Path) -> Earlier {
     as_earlier(files.map(|(name, bytes)| (name, String::from_utf8(bytes).unwrap())).collect())
 }
 
-fn open_stored_data(cases: &[Case]) {
-    let archives = root().join("tests/data/releases");
+fn source_of(name: &str) -> String {
+    fs::read_to_string(root().join(format!("tests/data/releases/{name}.verdi"))).unwrap()
+}
+
+fn unpack_archives() -> TempDir {
     let unpacked = tempfile::tempdir().unwrap();
     for release in 1..=LATEST {
-        let archive = archives.join(format!("release-{release}.tar.gz"));
+        let archive = root().join(format!("tests/data/releases/release-{release}.tar.gz"));
         output_of(Command::new("tar").arg("-xzf").arg(archive).current_dir(unpacked.path())).unwrap();
     }
+    unpacked
+}
 
+fn open_stored_data(cases: &[Case]) {
+    let unpacked = unpack_archives();
     let mut programs = Programs::new();
     let mut readers = Vec::new();
     for (name, releases) in cases {
-        let text = fs::read_to_string(archives.join(format!("{name}.verdi"))).unwrap();
+        let text = source_of(name);
         let plain = programs.add(emit(&text, SYSTEM, None).unwrap(), "resume");
 
         for release in releases.clone() {
@@ -45,8 +54,9 @@ fn open_stored_data(cases: &[Case]) {
             let upgrade = upgrade.unwrap_or_else(|error| panic!("{name} of release {release}: {error}"));
             let upgraded = programs.add(upgrade, "resume");
 
-            // The library has changed since the earlier releases.
-            let directly = if release == LATEST { MayRefuse::Never } else { MayRefuse::UntilUpgraded };
+            // The library has changed since the earlier releases, and none has recorded what its functions mean.
+            let is_known = release >= 4 && *name != "functions";
+            let directly = if is_known { MayRefuse::Never } else { MayRefuse::UntilUpgraded };
             for (mode, program, may_refuse) in
                 [("plain", plain, directly), ("upgraded", upgraded, MayRefuse::Never)]
             {
@@ -60,7 +70,8 @@ fn open_stored_data(cases: &[Case]) {
     let mut faults = Vec::new();
     for (name, release, data, reader) in readers {
         let backup = (release >= FIRST_WITH_BACKUPS).then_some(Source::Backup);
-        for source in [Source::Log, Source::Snapshot].into_iter().chain(backup) {
+        let stopped = (release >= FIRST_WITH_CLEAN_STOPS).then_some(Source::Stopped);
+        for source in [Source::Log, Source::Snapshot].into_iter().chain(backup).chain(stopped) {
             match reader.judge(&executable, &data, source) {
                 Ok(Verdict::Kept(outputs)) if outputs != [json!({ "Loaded": { "sum": 42 } })] => {
                     faults.push(format!("{name}, {source:?}: the outputs are {outputs:?}"));
@@ -82,7 +93,7 @@ fn durable_state_and_changed_services_of_releases_are_kept() {
 #[test]
 #[ignore = "long"]
 fn all_services_and_machines_of_releases_are_kept() {
-    let cases: [Case; 8] = [
+    let cases: [Case; 9] = [
         ("machine", 1..=LATEST),
         ("broker", 3..=LATEST),
         ("cache", 3..=LATEST),
@@ -91,6 +102,38 @@ fn all_services_and_machines_of_releases_are_kept() {
         ("watched", 3..=LATEST),
         ("persistent_cache", 4..=LATEST),
         ("corrected", 4..=4),
+        ("functions", 5..=LATEST),
     ];
     open_stored_data(&shard_by(cases, |case| case.0));
+}
+
+#[test]
+#[ignore = "long"]
+fn functions_that_a_release_has_stored_keep_their_meanings_in_swapped_branches() {
+    let [large, small] = ["b + n }", "b + n * n / 2 }"];
+    let swapped =
+        source_of("functions").replace("n > 10", "n <= 10").replace(large, "LARGE").replace(small, large);
+    let swapped = swapped.replace("LARGE", small);
+
+    let unpacked = unpack_archives();
+    let data = unpacked.path().join("release-5/functions");
+    let mut programs = Programs::new();
+    let plain = programs.add(emit(&swapped, SYSTEM, None).unwrap(), "resume");
+    let upgraded =
+        programs.add(emit(&swapped, SYSTEM, Some(&read_crate(&data.join("src")))).unwrap(), "resume");
+    let executable = programs.build();
+
+    for source in ["log", "snapshot", "stopped", "backup"] {
+        let report = |program| {
+            let scratch = tempfile::tempdir().unwrap();
+            let folder = scratch.path().join("data");
+            copy(&data.join(source), &folder);
+            fs::write(folder.join("inputs.json"), json!([["0", "Load"]]).to_string()).unwrap();
+            executable.run(program, &folder).unwrap().parse::<Value>().unwrap()
+        };
+
+        assert_eq!(report(upgraded)["outputs"], json!([{ "Loaded": { "sum": 42 } }]), "{source}");
+        let refusal = report(plain)["outcomes"][0]["Refused"]["message"].to_string();
+        assert!(refusal.contains("--upgrade-from"), "{source}: {refusal}");
+    }
 }

@@ -7,13 +7,23 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use verdi_driver::Session;
-use verdi_driver::emission::{Earlier, modules};
+use verdi_driver::emission::{Changes, Earlier, modules};
 use verdi_driver::fs::Memory;
 use verdi_driver::session::Overrides;
 use verdi_tests::root;
 
 /// Emits a system of a program, as `verdic emit --system` does.
 pub(super) fn emit(text: &str, system: &str, earlier: Option<&Earlier>) -> Result<Modules, String> {
+    emit_with(text, system, earlier, &[])
+}
+
+/// Emits a system with options, such as `--rename` and its value.
+pub(super) fn emit_with(
+    text: &str,
+    system: &str,
+    earlier: Option<&Earlier>,
+    options: &[String],
+) -> Result<Modules, String> {
     let files = Memory::new().with("program.verdi", text);
     let overrides = Overrides::deployed(Some(system));
     let session = Session::load_for(&files, &[PathBuf::from("program.verdi")], &overrides);
@@ -21,12 +31,17 @@ pub(super) fn emit(text: &str, system: &str, earlier: Option<&Earlier>) -> Resul
         return Err(format!("{system}: {:?}", session.diagnostics));
     }
 
+    let values =
+        |flag: &str| Vec::from_iter(options.chunks(2).filter(|it| it[0] == flag).map(|it| it[1].clone()));
+    let changes = Changes::parse(&values("--rename"), &values("--discard"))?;
+    let earlier = earlier.map(|earlier| earlier.clone().with_changes(changes));
+
     let check = session.main_check().unwrap();
-    modules(&session, &check.subject, &check.subject_text, earlier)
+    modules(&session, &check.subject, &check.subject_text, earlier.as_ref())
         .map_err(|errors| format!("{system}: {errors:?}"))
 }
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, serde::Serialize)]
 pub(super) struct ProgramId(usize);
 
 /// Programs that are compiled together.
@@ -42,16 +57,28 @@ impl Programs {
 
     /// Adds a program. `action` names the function of the harness that it runs.
     pub(super) fn add(&mut self, modules: Modules, action: &str) -> ProgramId {
+        self.add_with(modules, |number| format!("offer({number}, harness::{action}::<s{number}::Member>)"))
+    }
+
+    /// Adds a program that the nodes of a live cluster can run.
+    pub(super) fn add_live(&mut self, modules: Modules) -> ProgramId {
+        self.add_with(modules, |number| format!("live::register::<s{number}::Member>({number})"))
+    }
+
+    /// Adds a program. `call` makes the call of the harness from the program's number.
+    fn add_with(&mut self, modules: Modules, call: impl Fn(usize) -> String) -> ProgramId {
         let number = self.count;
         self.count += 1;
 
         let part = self.batch.add_modules(number, modules);
-        let cases = &mut self.batch.parts[part].cases;
-        writeln!(cases, "    harness::offer({number}, harness::{action}::<s{number}::Member>);").unwrap();
+        writeln!(self.batch.parts[part].cases, "    harness::{};", call(number)).unwrap();
         ProgramId(number)
     }
 
-    pub(super) fn build(self) -> Executable {
+    pub(super) fn build(mut self) -> Executable {
+        // The last part runs when all programs are known.
+        self.batch.parts.last_mut().unwrap().cases.push_str("    harness::live::serve();\n");
+
         let runtime = self.batch.folder.join("runtime");
         write_runtime(&runtime);
 
@@ -76,7 +103,11 @@ pub(super) struct Executable {
 impl Executable {
     /// Runs a program on a folder. Each run is a process, so that an abort is reported like any failure.
     pub(super) fn run(&self, program: ProgramId, folder: &Path) -> Result<String, String> {
-        output_of(Command::new(&self.path).arg(program.0.to_string()).arg(folder))
+        output_of(self.command().arg(program.0.to_string()).arg(folder))
+    }
+
+    pub(super) fn command(&self) -> Command {
+        Command::new(&self.path)
     }
 }
 

@@ -1,10 +1,10 @@
 //! Edits of the text of a program. Some results do not compile, or change another system of the file.
 
 /// The name of what an edit adds or renames.
-pub(super) const NEW_NAME: &str = "novel";
+pub(crate) const NEW_NAME: &str = "novel";
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) enum Edit {
+pub(crate) enum Edit {
     Constant,
     InitialValue,
     Add(Item),
@@ -15,14 +15,14 @@ pub(super) enum Edit {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) enum Item {
+pub(crate) enum Item {
     Field,
     Timer,
     Variable,
 }
 
 impl Edit {
-    pub(super) fn all() -> Vec<Self> {
+    pub(crate) fn all() -> Vec<Self> {
         let mut all = vec![Self::Constant, Self::InitialValue, Self::Ghost, Self::Comment];
         for item in [Item::Field, Item::Timer, Item::Variable] {
             all.extend([Self::Add(item), Self::Move(item), Self::Rename(item)]);
@@ -31,7 +31,7 @@ impl Edit {
     }
 
     /// The results of this edit at each line of a node where it applies, with the number of the line.
-    pub(super) fn candidates(self, text: &str, is_machine: bool) -> Vec<(usize, String)> {
+    pub(crate) fn candidates(self, text: &str, is_machine: bool) -> Vec<(usize, String)> {
         let lines: Vec<&str> = text.lines().collect();
         let mut candidates = Vec::new();
         let mut node_end = None;
@@ -98,7 +98,7 @@ impl Edit {
 
 impl Item {
     /// The name that a line declares, if it declares such an item.
-    fn declared_in(self, line: &str) -> Option<&str> {
+    pub(crate) fn declared_in(self, line: &str) -> Option<&str> {
         let keyword = match self {
             Self::Field => "state ",
             Self::Timer => "timer ",
@@ -121,7 +121,7 @@ fn opens(line: &str, keyword: &str) -> bool {
 }
 
 /// Splits a line into words, strings and single characters.
-fn tokens(mut line: &str) -> Vec<&str> {
+pub(crate) fn tokens(mut line: &str) -> Vec<&str> {
     let is_in_word = |letter: char| letter.is_alphanumeric() || letter == '_';
     let mut tokens = Vec::new();
     while let Some(first) = line.chars().next() {

@@ -4,6 +4,7 @@
 //! upgrades only together with the network, which takes much longer to compile for each program.
 
 mod cluster;
+pub mod live;
 
 use crate::backup::beginning::Beginning;
 use crate::backup::format::Head;

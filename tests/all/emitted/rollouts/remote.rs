@@ -1,0 +1,44 @@
+//! The connection with a cluster of `harness/live.rs`.
+
+use crate::emitted::stored::Executable;
+use serde_json::Value;
+use std::io::{BufRead, BufReader, Write};
+use std::path::PathBuf;
+use std::process::{Child, ChildStdout, Stdio};
+use tempfile::TempDir;
+
+pub(super) struct Remote {
+    process: Child,
+    replies: BufReader<ChildStdout>,
+    root: TempDir,
+}
+
+impl Remote {
+    pub(super) fn new(executable: &Executable, seed: u64) -> Self {
+        let root = tempfile::tempdir().unwrap();
+        let mut command = executable.command();
+        command.arg("live").arg(root.path()).arg(seed.to_string());
+
+        let mut process = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+        let replies = BufReader::new(process.stdout.take().unwrap());
+        Self { process, replies, root }
+    }
+
+    pub(super) fn order(&mut self, order: &Value) -> Result<Value, String> {
+        let mut reply = String::new();
+        let sent = writeln!(self.process.stdin.as_mut().unwrap(), "{order}");
+        sent.and_then(|()| self.replies.read_line(&mut reply)).map_err(|error| error.to_string())?;
+        serde_json::from_str(&reply).map_err(|_| format!("the cluster has panicked at {order}"))?
+    }
+
+    pub(super) fn folder(&self, node: &str) -> PathBuf {
+        self.root.path().join(node)
+    }
+}
+
+impl Drop for Remote {
+    fn drop(&mut self) {
+        drop(self.process.stdin.take());
+        self.process.wait().unwrap();
+    }
+}
