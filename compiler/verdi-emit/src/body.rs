@@ -27,7 +27,8 @@ use uses::{ReadSet, VariableUses};
 use verdi_diagnostics::Span;
 use verdi_hir::hir::{Code, Expr, ExprKind, Kind, Label, LocalId, PlaceRoot};
 
-/// The statement that tells the runtime that no handler has taken an input. It is not part of any fingerprint.
+/// The statement that tells the runtime that no handler has taken an input. It is not part of any
+/// fingerprint.
 pub(crate) const UNHANDLED: &str = "verdi_runtime::machine::unhandled();\n";
 
 /// The declaration that contains the code.

@@ -38,8 +38,8 @@ pub(crate) struct ReachedTypes {
     pub(crate) text: String,
 }
 
-/// The structs and enums `roots` among some items, and the types of their fields, transitively. `None` if a root
-/// is missing.
+/// The structs and enums `roots` among some items, and the types of their fields, transitively. `None` if a
+/// root is missing.
 pub(crate) fn reachable_types(items: Vec<Item>, roots: &[&str]) -> Option<ReachedTypes> {
     let mut types = BTreeMap::new();
     for item in items {

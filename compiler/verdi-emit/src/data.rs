@@ -11,7 +11,8 @@ use std::cell::Cell;
 use std::fmt::Write;
 use verdi_hir::hir::{CtorRef, Ty, TypeId, Variant};
 
-/// The variant of `Input` and `Output` for a value of the earlier program. No name of the source becomes this one.
+/// The variant of `Input` and `Output` for a value of the earlier program. No name of the source becomes this
+/// one.
 pub(crate) const CARRIER: &str = "Earlier_";
 
 /// The data types that emitted code uses.
@@ -355,8 +356,8 @@ impl<'a> Emitter<'a> {
             .collect()
     }
 
-    /// Whether an enum of functions is encoded in another order than that of the source. Then its discriminants
-    /// keep the order of the source, by which its values are compared.
+    /// Whether an enum of functions is encoded in another order than that of the source. Then its
+    /// discriminants keep the order of the source, by which its values are compared.
     fn is_reordered(&self, rust_type: &str, variants: &[Variant]) -> bool {
         !self.declaration_order(rust_type, variants).is_sorted()
     }

@@ -1,5 +1,5 @@
-//! The defaults of fields. Each is a function, which serde calls for JSON that lacks the field, and the runtime
-//! for a value that was stored without it.
+//! The defaults of fields. Each is a function, which serde calls for JSON that lacks the field, and the
+//! runtime for a value that was stored without it.
 
 use crate::Emitter;
 use crate::names::{NameScope, bare, snake};

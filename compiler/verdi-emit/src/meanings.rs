@@ -73,7 +73,8 @@ impl SentFunctions {
 }
 
 impl Emitter<'_> {
-    /// Decides how functions are encoded. All handlers have been emitted. `declarations` is the code for nodes and timers.
+    /// Decides how functions are encoded. All handlers have been emitted. `declarations` is the code for
+    /// nodes and timers.
     pub(crate) fn identify_functions(&mut self, parameters: &str, declarations: &str) {
         let types_text = self.types_module();
         let is_function = |role: &CtorRole| matches!(role, CtorRole::Function(_));
@@ -109,8 +110,8 @@ impl Emitter<'_> {
     }
 }
 
-/// A fingerprint of the nodes, and of the types that travel, which `modules` declare. Functions count with their
-/// meanings, and not with their names or positions.
+/// A fingerprint of the nodes, and of the types that travel, which `modules` declare. Functions count with
+/// their meanings, and not with their names or positions.
 pub(crate) fn wire_shape(modules: &[&str], nodes: &[String], functions: &FunctionTypes) -> Option<u64> {
     let mut items: Vec<Item> = modules.iter().flat_map(|module| parse(module)).collect();
     for item in &mut items {
@@ -196,8 +197,8 @@ struct Code {
     parameters: BTreeMap<String, String>,
 }
 
-/// If a function applies the values of an enum of functions, or converts them to another such enum: the name of
-/// the enum, and an arm for each variant.
+/// If a function applies the values of an enum of functions, or converts them to another such enum: the name
+/// of the enum, and an arm for each variant.
 fn dispatch(function: &ItemFn) -> Option<(String, &[syn::Arm])> {
     let name = function.sig.ident.to_string();
     let syn::FnArg::Typed(first) = function.sig.inputs.first()? else { return None };

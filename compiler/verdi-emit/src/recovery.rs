@@ -57,8 +57,8 @@ impl Emitter<'_> {
         )
     }
 
-    /// A node goes on after the last number that the other node has had. It has had all numbers that the other
-    /// node has given and no longer keeps.
+    /// A node goes on after the last number that the other node has had. It has had all numbers that the
+    /// other node has given and no longer keeps.
     fn recover_channels(&self, prefix: &str) -> String {
         let [next, unacked, had] = known::CHANNEL_FIELDS;
         let theirs = self.durable_parts("other", "&", prefix, &[next, unacked, had]);

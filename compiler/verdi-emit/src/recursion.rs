@@ -1,7 +1,8 @@
 //! The fields through which a value can contain another of its own type, such as an input in an input.
 //!
-//! Declared types are not recursive, so each such cycle passes through inputs, outputs, messages or functions.
-//! The runtime limits the depth of these fields. Rust needs a box for one that is not in a collection.
+//! Declared types are not recursive, so each such cycle passes through inputs, outputs, messages or
+//! functions. The runtime limits the depth of these fields. Rust needs a box for one that is not in a
+//! collection.
 
 use crate::canonical::reachable_types;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -99,7 +100,8 @@ impl TypeGraph<'_> {
         unions.into_iter().find(|(union, _)| union == ty).map_or(&[], |(_, variants)| variants)
     }
 
-    /// Whether a value of one type can contain a value of another. If `is_inline`, collections and boxes do not count.
+    /// Whether a value of one type can contain a value of another. If `is_inline`, collections and boxes do
+    /// not count.
     fn reaches(&self, from: &Ty, to: &Ty, is_inline: bool) -> bool {
         let mut seen = FxHashSet::default();
         let mut pending = vec![substitute(from, self.ty_args)];

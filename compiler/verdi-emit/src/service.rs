@@ -55,8 +55,8 @@ impl Emitter<'_> {
         self.module("service", "The interface for clients.", "", &text)
     }
 
-    /// The methods that recognize a request of the library's `sessions`, and one with an input that its machine
-    /// does not have.
+    /// The methods that recognize a request of the library's `sessions`, and one with an input that its
+    /// machine does not have.
     pub(crate) fn session_requests(&self) -> String {
         let subject = |system: &SystemId| Some(self.program.systems[*system].transformed?.1);
         let mut layers = std::iter::successors(Some(self.applied.system), subject);

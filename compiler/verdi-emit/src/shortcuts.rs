@@ -1,5 +1,5 @@
-//! Statements of the library that only save time. They are not part of any fingerprint, so a program opens the
-//! journals that it wrote before they were added.
+//! Statements of the library that only save time. They are not part of any fingerprint, so a program opens
+//! the journals that it wrote before they were added.
 
 use rustc_hash::FxHashMap;
 use verdi_diagnostics::{FileId, Span};

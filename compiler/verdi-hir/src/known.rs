@@ -29,7 +29,8 @@ pub const WITH_NUMBER: &str = "with";
 /// The position of the statement in [`WITH_NUMBER`] that only saves time.
 pub const SHORTCUT_POSITION: usize = 1;
 
-/// The durable fields of [`RELIABLE_DURABLE`]: the next numbers, the packets that are kept, and what has arrived.
+/// The durable fields of [`RELIABLE_DURABLE`]: the next numbers, the packets that are kept, and what has
+/// arrived.
 pub const CHANNEL_FIELDS: [&str; 3] = ["next", "unacked", "had"];
 /// The durable fields of [`PRIMARY_BACKUP_DURABLE`]: the machine, its number of inputs, and the queue.
 pub const REPLICA_FIELDS: [&str; 3] = ["machine", "applied", "waiting"];

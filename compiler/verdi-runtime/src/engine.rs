@@ -82,8 +82,8 @@ pub enum Answer<O> {
     Declined,
     /// There was no output in time. Whether it took effect is unknown.
     TimedOut,
-    /// A handler accepted the input, which never has an output, and its changes of durable state are on the disk.
-    /// Clients that speak the binary protocol do not get this answer.
+    /// A handler accepted the input, which never has an output, and its changes of durable state are on the
+    /// disk. Clients that speak the binary protocol do not get this answer.
     Accepted,
     /// A handler faulted at the input, as the text says. This attempt had no effect.
     Failed(String),

@@ -145,8 +145,8 @@ struct Contents {
     /// The first states of the program that last ran here. They bind only for the promised logics.
     #[serde(default)]
     first_states: FirstStates,
-    /// The nodes that a program has removed, and whose values it has discarded. Their folders are out of date.
-    /// Each comes with the number of its starts.
+    /// The nodes that a program has removed, and whose values it has discarded. Their folders are out of
+    /// date. Each comes with the number of its starts.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     retired: BTreeMap<String, u64>,
 }
@@ -242,8 +242,9 @@ impl<D: Disk> Folders<D> {
         Ok(folders)
     }
 
-    /// Writes the file for a node that replaces a lost one in the cluster of `others`. They accept it, because
-    /// it counts its starts from far beyond those that they have seen. `random` must differ each time.
+    /// Writes the file for a node that replaces a lost one in the cluster of `others`. They accept it,
+    /// because it counts its starts from far beyond those that they have seen. `random` must differ each
+    /// time.
     pub(crate) fn replace(
         disk: D,
         me: &str,

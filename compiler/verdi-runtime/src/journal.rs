@@ -166,8 +166,8 @@ impl<D: Disk> Journal<D> {
         Ok(Opened { node, journal, fresh })
     }
 
-    /// Opens the folder of an extern node. Its state is only that of a model, so once the node has run, its journal
-    /// is neither read nor written, whatever program it belongs to.
+    /// Opens the folder of an extern node. Its state is only that of a model, so once the node has run, its
+    /// journal is neither read nor written, whatever program it belongs to.
     #[cfg(feature = "net")]
     pub(crate) fn open_extern<P: Process>(
         disk: D,

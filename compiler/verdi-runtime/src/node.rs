@@ -275,8 +275,8 @@ impl<P: Process> Node<P> {
         Ok(taken)
     }
 
-    /// Whether a fault leaves the state from before its event. A replicated machine rolls back by itself, and a
-    /// fault of the code around it is a bug.
+    /// Whether a fault leaves the state from before its event. A replicated machine rolls back by itself, and
+    /// a fault of the code around it is a bug.
     pub(crate) fn undoes_faults(&self) -> bool {
         !crate::process::has_machine::<P>() && self.process.replicated_log().is_none()
     }
@@ -293,8 +293,8 @@ impl<P: Process> Node<P> {
         }
     }
 
-    /// Whether the last event was an input that had no effect, since the subject of the system's transformer has
-    /// no handler for it.
+    /// Whether the last event was an input that had no effect, since the subject of the system's transformer
+    /// has no handler for it.
     pub(crate) fn has_ignored_input(&self) -> bool {
         self.has_ignored_input
     }

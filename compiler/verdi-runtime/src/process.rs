@@ -321,7 +321,8 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
         false
     }
 
-    /// An output as the clients of this program get it. It differs if the program before this one has made it.
+    /// An output as the clients of this program get it. It differs if the program before this one has made
+    /// it.
     fn current_output(output: Self::Output) -> Self::Output {
         output
     }
@@ -368,8 +369,8 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
         true
     }
 
-    /// Lets a node that has lost its data learn the [recovered](Self::RECOVERED) fields from another node. Returns
-    /// false if the other node has noticed that messages of the lost one are missing.
+    /// Lets a node that has lost its data learn the [recovered](Self::RECOVERED) fields from another node.
+    /// Returns false if the other node has noticed that messages of the lost one are missing.
     fn recover_from(&mut self, _other: &Self) -> bool {
         true
     }

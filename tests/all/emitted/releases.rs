@@ -54,7 +54,8 @@ fn open_stored_data(cases: &[Case]) {
             let upgrade = upgrade.unwrap_or_else(|error| panic!("{name} of release {release}: {error}"));
             let upgraded = programs.add(upgrade, "resume");
 
-            // The library has changed since the earlier releases, and none has recorded what its functions mean.
+            // The library has changed since the earlier releases, and none has recorded what its functions
+            // mean.
             let is_known = release >= 4 && *name != "functions";
             let directly = if is_known { MayRefuse::Never } else { MayRefuse::UntilUpgraded };
             for (mode, program, may_refuse) in

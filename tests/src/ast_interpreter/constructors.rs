@@ -172,6 +172,7 @@ impl<'a> Evaluator<'a> {
             (Some("Event"), ..) => return unsupported("a constructed event"),
             _ => {}
         }
+
         let all = self.constructors(name);
         let is_expected = |one: &&Constructor<'a>| match qualifier {
             Some("Message") => matches!(one.ty, ConstructorType::Message(_)),
@@ -187,6 +188,7 @@ impl<'a> Evaluator<'a> {
         let Some(found) = expected.or(all.first()) else {
             return unsupported(format!("the constructor {name}"));
         };
+
         let spread = match args.first() {
             Some(arg) if arg.spread => Some(self.value(&arg.value)?),
             _ => None,

@@ -92,7 +92,8 @@ impl Type {
         vec!["_"; self.args.len()].join(", ")
     }
 
-    /// Whether two types consist of the same scalars and collections, whatever their declared types are called.
+    /// Whether two types consist of the same scalars and collections, whatever their declared types are
+    /// called.
     pub(super) fn is_similar(&self, other: &Self) -> bool {
         const BUILT_IN: [&str; 12] = [
             "bool", "i64", "Text", "Time", "Duration", "Node", "Caller", "Option", "List", "Set", "Map", "()",

@@ -24,7 +24,8 @@ pub(super) struct Migrate {
 
 #[derive(Debug, Args)]
 pub(super) struct ChangeOptions {
-    /// Delete the stored values of a field such as `Bank.fees`, or those that hold a removed constructor or node
+    /// Delete the stored values of a field such as `Bank.fees`, or those that hold a removed constructor or
+    /// node
     #[arg(long, value_name = "NAME")]
     discard: Vec<String>,
     /// Keep the values of a renamed field or constructor, as in `Bank.fees=charges` or `Open=Pending`

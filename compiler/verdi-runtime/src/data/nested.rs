@@ -1,5 +1,5 @@
-//! Limits the depth of recursive values, such as an input that carries an input. Reading, copying and dropping
-//! a value all recurse, so a deep one would overflow the stack.
+//! Limits the depth of recursive values, such as an input that carries an input. Reading, copying and
+//! dropping a value all recurse, so a deep one would overflow the stack.
 //!
 //! An emitted crate reads and writes each field that can contain its own type through this module, and passes
 //! each value that it makes with such a field to [`check`]. So a node can read all that it has written.

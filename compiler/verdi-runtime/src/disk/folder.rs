@@ -71,7 +71,8 @@ impl Folder {
         Self { in_background: true, ..self.clone() }
     }
 
-    /// Copies all files into a new folder inside this one, and returns its path. Its name is a prefix and a number.
+    /// Copies all files into a new folder inside this one, and returns its path. Its name is a prefix and a
+    /// number.
     pub(crate) fn copy_into_subfolder(&self, prefix: &str) -> Result<PathBuf> {
         let names = self.list()?;
         let last = names.iter().filter_map(|name| name.strip_prefix(prefix)?.parse::<u32>().ok()).max();

@@ -79,8 +79,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         }
     }
 
-    /// Drops the packets of a node that is lost, so that none of them takes effect after this. Returns the last
-    /// event that must be on the disk for the state to be certain, or why the node is not lost.
+    /// Drops the packets of a node that is lost, so that none of them takes effect after this. Returns the
+    /// last event that must be on the disk for the state to be certain, or why the node is not lost.
     pub(crate) fn forget(&mut self, lost: P::Node) -> Result<Position, String> {
         if self.is_present(lost) {
             return Err(format!(

@@ -451,7 +451,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         self.run_first_event(now);
     }
 
-    /// A node that stores nothing and comes back with a new folder has merely rebooted, as far as the model goes.
+    /// A node that stores nothing and comes back with a new folder has merely rebooted, as far as the model
+    /// goes.
     fn run_first_event(&mut self, now: Duration) {
         let me = self.node.me();
         let starts = self.accepted().filter_map(|other| other.starts_after_loss(me.name())).max();

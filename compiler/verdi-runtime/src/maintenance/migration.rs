@@ -53,7 +53,8 @@ pub(crate) fn migrate<P: Process>(
     Ok(lines)
 }
 
-/// Migrates the folder of a node that starts, if it needs that. Returns what to add to the log's line about it.
+/// Migrates the folder of a node that starts, if it needs that. Returns what to add to the log's line about
+/// it.
 pub(crate) fn migrate_at_start<P: Process>(
     folder: &Folder,
     cluster: &str,
@@ -68,7 +69,8 @@ pub(crate) fn migrate_at_start<P: Process>(
     }
 }
 
-/// Copies the folder and then changes it. Returns a clause that says what was discarded, and where the copy is.
+/// Copies the folder and then changes it. Returns a clause that says what was discarded, and where the copy
+/// is.
 fn apply_with_copy<P: Process>(migration: Migration<P>, folder: &Folder) -> Result<String, JournalError> {
     let mut report = String::new();
     for (name, values) in &migration.discarded {

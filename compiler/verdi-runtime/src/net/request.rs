@@ -34,8 +34,8 @@ pub(crate) enum Request {
     /// The answer is the [`FirstStates`](crate::folders::first_states::FirstStates) of the node's program.
     /// Earlier versions do not know this.
     FirstStates,
-    /// The node with this name is lost, and its packets are to be dropped. The answer is a [`Standing`] once all
-    /// that these packets have changed is on the disk, or a refusal. Earlier versions do not know this.
+    /// The node with this name is lost, and its packets are to be dropped. The answer is a [`Standing`] once
+    /// all that these packets have changed is on the disk, or a refusal. Earlier versions do not know this.
     Forget(String),
 }
 

@@ -59,7 +59,8 @@ impl Changes {
         Fate::Kept
     }
 
-    /// The renamings that undo these changes. Constructors that were merged into one of `earlier` stay merged.
+    /// The renamings that undo these changes. Constructors that were merged into one of `earlier` stay
+    /// merged.
     fn inverse(&self, earlier: &Schema) -> Self {
         let mut renamed = BTreeMap::new();
         for (qualified, new) in &self.renamed {

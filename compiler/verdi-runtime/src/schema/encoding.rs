@@ -1,8 +1,9 @@
-//! Writes a stored [`Value`] for the types of this program. Fields, constructors and nodes are matched by name,
-//! and functions by meaning.
+//! Writes a stored [`Value`] for the types of this program. Fields, constructors and nodes are matched by
+//! name, and functions by meaning.
 //!
-//! A value that holds a discarded constructor or node is dropped, up to the innermost entry of a collection or
-//! `Option` around it. A value that does not fit is noted and then treated alike, so one pass finds all misfits.
+//! A value that holds a discarded constructor or node is dropped, up to the innermost entry of a collection
+//! or `Option` around it. A value that does not fit is noted and then treated alike, so one pass finds all
+//! misfits.
 
 use super::changes::{Fate, History};
 use super::misfits::{ANY_NAME, Misfit, Misfits, Remedy};

@@ -93,7 +93,8 @@ impl Schema {
         history
     }
 
-    /// The position of the predecessor that has written a snapshot with this schema, or that has the same names.
+    /// The position of the predecessor that has written a snapshot with this schema, or that has the same
+    /// names.
     fn find_writer<P: Process>(&self, earlier: &[Predecessor]) -> Option<usize> {
         let is_alike = |other: Option<std::sync::Arc<Self>>| {
             other.is_some_and(|it| it.fingerprint() == self.fingerprint())
@@ -119,8 +120,8 @@ impl Schema {
         shown.max().unwrap_or(0).max(self.declared_transformers)
     }
 
-    /// The number of transformers of a stored schema. Its labels do not show it if the subject has no fields, so
-    /// then it is the number of the program that reads it.
+    /// The number of transformers of a stored schema. Its labels do not show it if the subject has no fields,
+    /// so then it is the number of the program that reads it.
     pub(super) fn transformers_beside(&self, reader: &Self) -> usize {
         let has_same_fields = || self.field_labels().all(|label| reader.field_labels().any(|it| it == label));
         match self.transformers() {

@@ -30,7 +30,8 @@ impl Contact {
     }
 }
 
-/// Greets a node whenever there is no link with it. Nodes with durable state need no probes: they visit each other.
+/// Greets a node whenever there is no link with it. Nodes with durable state need no probes: they visit each
+/// other.
 pub(super) async fn probe<P: Process>(host: Rc<Host<P>>, node: P::Node) {
     let introduction = Introduction { party: Party::Operator, ..host.introduction.clone() };
     loop {
@@ -48,8 +49,8 @@ pub(super) async fn probe<P: Process>(host: Rc<Host<P>>, node: P::Node) {
     }
 }
 
-/// Why the node is not ready, if at least half of the running nodes refuse it. So one node with another program
-/// does not take the others out of service.
+/// Why the node is not ready, if at least half of the running nodes refuse it. So one node with another
+/// program does not take the others out of service.
 pub(super) fn refusal<P: Process>(host: &Host<P>) -> Option<String> {
     let contacts = host.contacts.borrow();
     let mut accepting = 1;

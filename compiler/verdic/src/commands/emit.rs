@@ -50,8 +50,8 @@ pub(crate) struct EmitArgs {
     upgrade_from: Option<PathBuf>,
     /// Keep the stored values of a renamed field or constructor
     ///
-    /// Name a field with its kind or its constructor, as in `Table.users=accounts`, and a constructor alone, as
-    /// in `Open=Pending`. This flag can be given several times.
+    /// Name a field with its kind or its constructor, as in `Table.users=accounts`, and a constructor alone,
+    /// as in `Open=Pending`. This flag can be given several times.
     #[arg(long, value_name = "OLD=NEW", requires = "upgrade_from")]
     rename: Vec<String>,
     /// Delete the stored values of a field, or those that hold a removed constructor or node

@@ -1,4 +1,5 @@
-//! Translates states. Unlike other values, a state can gain fields without defaults: they have initial values.
+//! Translates states. Unlike other values, a state can gain fields without defaults: they have initial
+//! values.
 
 use super::pairing::Counterpart;
 use super::translation::{Translator, Way};
@@ -172,7 +173,8 @@ impl Owner<'_> {
         }
     }
 
-    /// Whether a field of an earlier state is ghost state, or keeps the time for a machine that no longer needs it.
+    /// Whether a field of an earlier state is ghost state, or keeps the time for a machine that no longer
+    /// needs it.
     fn is_without_data(self, old: &Constructor, at: usize) -> bool {
         let is_hidden = old.fields[at].label.contains('#');
         let Self::Layers(olds, _) = self else { return is_hidden };
@@ -206,8 +208,8 @@ fn check_hidden_names(ty: &Type, old: &Constructor, new: &Constructor) -> Result
     Ok(())
 }
 
-/// If this is the state of a timed machine: the position of its clock. The next field says whether the machine
-/// has started, and the others when its timers are due. Their names depend on the declared fields.
+/// If this is the state of a timed machine: the position of its clock. The next field says whether the
+/// machine has started, and the others when its timers are due. Their names depend on the declared fields.
 fn clock_position(state: &Constructor) -> Option<usize> {
     let started = state.fields.iter().rposition(|field| !field.name.contains("_due"))?;
     let clock = started.checked_sub(1)?;

@@ -25,7 +25,8 @@ pub(super) enum Way {
     Reply,
 }
 
-/// Types of `verdi-runtime` and Rust whose values are the same in both programs, if those of their arguments are.
+/// Types of `verdi-runtime` and Rust whose values are the same in both programs, if those of their arguments
+/// are.
 const SAME: &[&str] = &["bool", "i64", "Text", "Option", "List", "Set", "Map", "Box", "()"];
 
 /// The names of the functions that the module has besides the translations.
@@ -43,7 +44,8 @@ pub(super) struct Translator<'s> {
     pub(super) at: String,
     /// Whether that is part of the machine's state.
     pub(super) is_in_state: bool,
-    /// The number of places so far that give different values the same translation, and the functions that do.
+    /// The number of places so far that give different values the same translation, and the functions that
+    /// do.
     merges: usize,
     merging: BTreeSet<String>,
     /// Whether some values have no exact counterpart in the new program.
@@ -126,7 +128,8 @@ impl<'s> Translator<'s> {
             && ty.args.iter().all(|arg| self.is_same(arg))
     }
 
-    /// An expression for the translated value of a place. It may return `None` from the function that it is in.
+    /// An expression for the translated value of a place. It may return `None` from the function that it is
+    /// in.
     pub(super) fn value(&mut self, way: Way, from: &Type, to: &Type, place: &str) -> Result<String, Refusal> {
         if from == to && self.is_same(from) {
             return Ok(format!("{place}.clone()"));

@@ -345,6 +345,7 @@ impl BodyChecker<'_, '_> {
         if rest || slots.iter().all(Option::is_some) {
             return;
         }
+
         let missing =
             fields.iter().zip(slots).filter(|(_, slot)| slot.is_none()).map(|((field, _), _)| field.as_str());
         let left_out = match missing.clone().next() {

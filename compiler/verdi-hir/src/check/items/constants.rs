@@ -36,8 +36,8 @@ impl<'a> Checker<'a> {
         verdi_syntax::names(text).filter_map(|name| self.modules[module].fns.get(name).copied()).collect()
     }
 
-    /// Checks each of the `open` constants after those that its text names, since its type may depend on theirs.
-    /// It skips a constant that is being checked: the default of a field may lead back to it.
+    /// Checks each of the `open` constants after those that its text names, since its type may depend on
+    /// theirs. It skips a constant that is being checked: the default of a field may lead back to it.
     pub(crate) fn define_constants(&mut self, mut open: Vec<FnId>) {
         let mut begun = FxHashSet::default();
         while let Some(id) = open.pop() {

@@ -331,6 +331,7 @@ impl<'a> Checker<'a> {
                 continue;
             }
             own.push(at as u32);
+
             self.refer(variant.span, known.span);
             for field in &decl.fields {
                 self.refer_to_label(field.name.span, known.span, &field.name.text);

@@ -1,5 +1,5 @@
-//! Fetches the states from which a lost node is replaced. Only their relations with that node count, and these
-//! no longer change, so the nodes need not stand still together.
+//! Fetches the states from which a lost node is replaced. Only their relations with that node count, and
+//! these no longer change, so the nodes need not stand still together.
 
 use super::stopped::Stopped;
 use super::{copy_at_once, write_state};

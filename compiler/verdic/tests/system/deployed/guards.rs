@@ -69,7 +69,8 @@ fn the_journals_of_earlier_programs_reach_the_same_states() {
     assert_eq!(passed(&gate), [0, 2]);
 }
 
-/// Looking for the next missing number would overflow here, and elsewhere take time for each number in `beyond`.
+/// Looking for the next missing number would overflow here, and elsewhere take time for each number in
+/// `beyond`.
 #[test]
 fn a_packet_that_overtakes_a_waiting_one_is_only_added() {
     let had = turnstile::types::Had { below: i64::MAX - 1, beyond: [1, 2].into() };
