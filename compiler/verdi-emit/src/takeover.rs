@@ -35,7 +35,7 @@ pub(crate) enum Takeover {
     /// Only the way in which the machine handles inputs has changed.
     NewLogic(Upgrade),
     /// The types or the handlers around the machine have changed.
-    NewTypes(Succession),
+    NewTypes(Box<Succession>),
     /// The system has no machine, so the runtime copies its fields by name.
     WithoutMachine(Predecessor),
 }
@@ -105,7 +105,8 @@ impl Emitter<'_> {
             return Err(format!("{difference}, and its machine is `extern`").into());
         }
 
-        self.takeover = Some(Takeover::NewTypes(Succession::new(machine, &mut self.names, before)?));
+        self.takeover =
+            Some(Takeover::NewTypes(Box::new(Succession::new(machine, &mut self.names, before)?)));
         Ok(())
     }
 
