@@ -7,6 +7,7 @@ mod judge;
 mod releases;
 mod rollouts;
 mod stored;
+mod translations;
 
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -35,12 +36,16 @@ const PARTS: usize = 2;
 /// The length of code at which a crate is full. For one of 25 MB, rustc needs more than 8 GB.
 const PART_BYTES: usize = 4 << 20;
 
+/// Only the root of a crate may have this attribute.
+const RECURSION_LIMIT: &str = "#![recursion_limit = \"2048\"]\n";
+
 /// The names and texts of the files of an emitted system.
 type Modules = Vec<(String, String)>;
 
 /// A crate with some of the systems.
 #[derive(Default)]
 struct Part {
+    attributes: &'static str,
     modules: String,
     cases: String,
     /// The length of all modules.
@@ -137,7 +142,10 @@ impl Batch {
         std::fs::create_dir_all(&folder).expect("a folder for a system");
         for (name, text) in modules {
             part.size += text.len();
-            std::fs::write(folder.join(name), text).expect("a module");
+            if text.contains(RECURSION_LIMIT) {
+                part.attributes = RECURSION_LIMIT;
+            }
+            std::fs::write(folder.join(name), text.replace(RECURSION_LIMIT, "")).expect("a module");
         }
         let _ = writeln!(part.modules, "#[path = \"s{number}/lib.rs\"]\npub mod s{number};");
         place
@@ -260,7 +268,8 @@ impl Batch {
         );
         let (mut parts, mut calls) = (String::new(), String::new());
         for (number, part) in self.parts.iter().enumerate() {
-            let text = format!("{prelude}\npub fn all() {{\n{}}}\n\n{}", part.cases, part.modules);
+            let Part { attributes, cases, modules, .. } = part;
+            let text = format!("{attributes}{prelude}\npub fn all() {{\n{cases}}}\n\n{modules}");
             self.package(&format!("part{number}"), &libraries, "lib.rs", &text);
             let _ = writeln!(parts, "part{number} = {{ path = \"part{number}\" }}");
             let _ = writeln!(calls, "    part{number}::all();");

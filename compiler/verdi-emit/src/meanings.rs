@@ -25,6 +25,9 @@ pub(crate) struct Function {
     /// The name of its variant in Rust, and in stored data.
     pub(crate) variant: String,
     pub(crate) label: String,
+    /// Its name in snapshots, in a crate of version 0.3.0 and in those that have taken over from one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) stored_name: Option<String>,
     /// 0 for the first variant, which no value has.
     pub(crate) meaning: u64,
 }
@@ -47,14 +50,35 @@ impl SentFunctions {
         let ty = "verdi_runtime::stored::Function";
         let mut entries = String::new();
         for (name, functions) in &self.types {
-            for Function { label, meaning, .. } in functions {
-                let _ = write!(entries, "{ty}::new({name:?}, {label:?}, {meaning:#x}),");
+            for Function { label, meaning, stored_name, .. } in functions {
+                let stored_name = stored_name.as_ref().filter(|stored| *stored != label);
+                let stored_as =
+                    stored_name.map(|stored| format!(".stored_as({stored:?})")).unwrap_or_default();
+                let _ = write!(entries, "{ty}::new({name:?}, {label:?}, {meaning:#x}){stored_as},");
             }
         }
         if entries.is_empty() {
             entries
         } else {
             format!("const FUNCTIONS: &'static [{ty}] = &[{entries}];\n")
+        }
+    }
+
+    /// A program of version 0.3.0 knows functions only by their names. So that it can take its data back,
+    /// each function is stored under the name that it had there, or under one that no such program has.
+    fn keep_stored_names(&mut self, earlier: &Self) {
+        if earlier.types.values().flatten().all(|function| function.stored_name.is_none()) {
+            return;
+        }
+
+        for (name, functions) in &mut self.types {
+            let mut rest = Vec::from_iter(earlier.types.get(name).into_iter().flatten());
+            for function in functions {
+                let same = rest.iter().position(|it| it.meaning == function.meaning);
+                let kept = same.and_then(|at| rest.remove(at).stored_name.clone());
+                function.stored_name =
+                    kept.or_else(|| Some(format!("{}#{:x}", function.label, function.meaning >> 32)));
+            }
         }
     }
 
@@ -102,9 +126,11 @@ impl Emitter<'_> {
         if let Some(earlier) = self.earlier.map(|earlier| &earlier.manifest.functions)
             && !sent.types.is_empty()
             && sent.shape.is_some()
-            && sent.shape == earlier.shape
         {
-            sent.adopt(earlier);
+            sent.keep_stored_names(earlier);
+            if sent.shape == earlier.shape {
+                sent.adopt(earlier);
+            }
         }
         self.sent_functions = sent;
     }
@@ -169,14 +195,14 @@ pub(crate) fn find(types: &str, functions: &str, system: &str) -> FunctionTypes 
             let meaning = if position == 0 { 0 } else { code.meaning(&name, &variant_name) };
             let label =
                 crate::data::serde_value(&variant.attrs, "rename").unwrap_or_else(|| variant_name.clone());
-            Function { variant: variant_name, label, meaning }
+            Function { variant: variant_name, label, stored_name: None, meaning }
         });
         found.insert(name.clone(), functions.collect());
     }
     found
 }
 
-fn parse(module: &str) -> Vec<Item> {
+pub(crate) fn parse(module: &str) -> Vec<Item> {
     syn::parse_file(module).map(|file| file.items).unwrap_or_default()
 }
 
@@ -189,6 +215,19 @@ pub(crate) fn type_name(ty: &syn::Type) -> String {
         }
         _ => String::new(),
     }
+}
+
+/// The name of the type that a function returns, unless it faults.
+pub(crate) fn result_name(signature: &syn::Signature) -> String {
+    let syn::ReturnType::Type(_, ty) = &signature.output else { return String::new() };
+    if let syn::Type::Path(syn::TypePath { path, .. }) = &**ty
+        && let Some(last) = path.segments.last().filter(|last| last.ident == "Result")
+        && let syn::PathArguments::AngleBracketed(arguments) = &last.arguments
+        && let Some(syn::GenericArgument::Type(value)) = arguments.args.first()
+    {
+        return type_name(value);
+    }
+    type_name(ty)
 }
 
 /// The pure code of a crate.
@@ -205,9 +244,14 @@ fn dispatch(function: &ItemFn) -> Option<(String, &[syn::Arm])> {
     let [Stmt::Expr(Expr::Match(cases), None)] = &function.block.stmts[..] else { return None };
     let (_, unused) = constructor(&cases.arms.first()?.pat)?;
 
-    let is_generated =
-        (name.starts_with("apply_") || name.starts_with("to_")) && unused.starts_with("Unused");
-    is_generated.then(|| (type_name(&first.ty), &cases.arms[..]))
+    // The compiler names such a function after a type, and its parameter `function`.
+    let letters = |text: &str| text.replace(|c: char| !c.is_alphabetic(), "").to_lowercase();
+    let ty = type_name(&first.ty);
+    let names = [format!("apply{ty}"), format!("to{}", result_name(&function.sig))];
+    let is_generated = names.iter().any(|generated| letters(generated) == letters(&name))
+        && matches!(&*first.pat, Pat::Ident(param) if letters(&param.ident.to_string()) == "function")
+        && unused.starts_with("Unused");
+    is_generated.then_some((ty, &cases.arms[..]))
 }
 
 /// The enum and the variant of a pattern.
@@ -302,7 +346,8 @@ fn callee(call: &mut syn::ExprCall) -> Option<&mut Ident> {
     (path.segments.len() == 1).then(|| &mut path.segments[0].ident)
 }
 
-/// Numbers functions in the order of their first calls, and undoes the braces of formatters.
+/// Numbers functions in the order of their first calls, hides the names of the enums of functions, and
+/// undoes the braces of formatters.
 struct Normalizer<'c> {
     code: &'c Code,
     reached: Vec<String>,
@@ -324,6 +369,13 @@ impl VisitMut for Normalizer<'_> {
             }
         }
         visit_mut::visit_expr_call_mut(self, call);
+    }
+
+    fn visit_type_path_mut(&mut self, ty: &mut syn::TypePath) {
+        if ty.path.get_ident().is_some_and(|name| self.code.dispatchers(&name.to_string()).next().is_some()) {
+            *ty = syn::parse_quote!(__Function);
+        }
+        visit_mut::visit_type_path_mut(self, ty);
     }
 
     fn visit_expr_mut(&mut self, e: &mut Expr) {

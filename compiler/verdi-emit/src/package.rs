@@ -256,6 +256,10 @@ impl Emitter<'_> {
             "//! The system `{}`, emitted by `verdic emit`.\n//!\n//! `{MANIFEST_FILE}` describes this crate to `--upgrade-from`.\n\n",
             self.applied.core.name
         );
+        // Inputs and outputs may then contain those of all earlier programs.
+        if self.has_carriers {
+            text.push_str("#![recursion_limit = \"2048\"]\n\n");
+        }
         for (name, _) in modules {
             text.push_str(&format!("pub mod {name};\n"));
         }

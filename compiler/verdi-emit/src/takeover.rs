@@ -2,7 +2,7 @@
 //!
 //! - `manifest` is what a crate says about itself, and `inference` recovers it from a crate that has none.
 //! - `earlier` reads a crate, and `types` its types.
-//! - `changes` has the options `--rename` and `--discard`.
+//! - `changes` has the options `--rename` and `--discard`, and `stored_names` what they can name.
 //! - `upgrade`, `succession` and `predecessor` emit the three kinds of [`Takeover`].
 //! - `compatibility` compares a crate with one that it overwrites.
 
@@ -12,6 +12,7 @@ mod earlier;
 mod inference;
 mod manifest;
 mod predecessor;
+mod stored_names;
 mod succession;
 mod types;
 mod upgrade;

@@ -143,7 +143,8 @@ fn run<S: Service>() -> Result<()> {
         }
         Command::Up => up::up::<S>(&read::<S>(&path)?, &path),
         Command::Call { input, asking } => {
-            let input = serde_json::from_str(&input).context("this is not an input of the system")?;
+            let input = crate::json::read_input::<S>(input.as_bytes())
+                .context("this is not an input of the system")?;
             call::input::<S>(&read::<S>(&path)?, input, &asking)
         }
         Command::Listen => listen::listen::<S>(&read::<S>(&path)?),

@@ -5,28 +5,30 @@
 //! - `decoding` reads a value by the types that wrote it, and `encoding` writes it for other types.
 //! - `migration` uses both for the durable fields of a node.
 //! - `changes` has the names that the operator has renamed or discarded, and `misfits` those that need this.
-//! - `origin` identifies the program that has stored a state.
+//! - `origin` identifies the program that has stored a state, and `history` has the changes since then.
 
 mod changes;
 mod decoding;
 mod encoding;
+mod history;
 mod migration;
 mod misfits;
 mod origin;
 mod reflection;
 
+pub(crate) use changes::Changes;
 #[cfg_attr(not(feature = "net"), allow(unused_imports, reason = "only the command line has the option"))]
 pub(crate) use changes::parse_renaming;
-pub(crate) use changes::{Changes, History};
-pub(crate) use migration::{Lineage, Migrated, MigrationError, Reading, StoredState, migrate};
+pub(crate) use history::{History, Step};
+pub(crate) use migration::{Migrated, MigrationError, Reading, StoredState, migrate};
 pub(crate) use misfits::{Misfit, Misfits, Remedy, counted};
 
 use crate::process::{Identity, Process};
-use crate::stored::FieldDefault;
+use crate::stored::{FieldDefault, Function};
 use origin::Origin;
 use serde::{Deserialize, Serialize};
 use std::any::TypeId;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// The names under which the emitted type of a node has its identity and its durable fields.
@@ -125,10 +127,12 @@ impl Schema {
     }
 
     fn derive<P: Process>() -> Option<Self> {
-        let state = reflection::type_of::<P>()?;
+        let mut state = reflection::type_of::<P>()?;
         if state.form != Form::Enum || state.parts.iter().any(|kind| kind.part(SELF).is_none()) {
             return None;
         }
+
+        state.rename_functions(P::FUNCTIONS);
 
         let events = reflection::type_of::<(Option<P::Message>, Option<P::Input>, Option<P::Timer>)>()?;
         let nodes = P::Node::NAMES.iter().map(ToString::to_string).collect();
@@ -159,6 +163,33 @@ impl Schema {
         let wanted = (constructor.rust_type, constructor.constructor_name(), field.label.as_str());
         let found = self.defaults.iter().find(|it| (it.rust_type, it.constructor, it.field) == wanted);
         found.map(|default| default.bytes)
+    }
+
+    /// The constructors, and the fields with their constructors, that several types of durable fields have.
+    fn shared_names(&self) -> BTreeSet<String> {
+        let durable = self.state.parts.iter().filter_map(|kind| kind.part(DURABLE));
+        let mut pending = Vec::from_iter(durable.flat_map(|fields| &fields.parts));
+
+        // A stored schema has no names of types, so their constructors and fields tell them apart.
+        let mut types: BTreeSet<Vec<String>> = BTreeSet::new();
+        while let Some(ty) = pending.pop() {
+            if !matches!(ty.form, Form::Enum | Form::Record(_)) {
+                pending.extend(&ty.parts);
+                continue;
+            }
+
+            let mut names = Vec::new();
+            for constructor in ty.constructors() {
+                let name = constructor.constructor_name();
+                names.push(name.to_owned());
+                names.extend(constructor.parts.iter().map(|field| format!("{name}.{}", field.label)));
+                pending.extend(&constructor.parts);
+            }
+            types.insert(names);
+        }
+
+        let mut seen = BTreeSet::new();
+        types.into_iter().flatten().filter(|name| !seen.insert(name.clone())).collect()
     }
 
     /// A number that differs between programs that encode their state or their events differently.
@@ -195,10 +226,22 @@ impl Type {
         self.constructors().iter().any(|it| it.constructor_name() == name)
     }
 
-    /// Whether a constructor with this name occurs anywhere in the type.
-    fn has_constructor(&self, name: &str) -> bool {
-        matches!(&self.form, Form::Record(own) if own == name)
-            || self.parts.iter().any(|it| it.has_constructor(name))
+    fn labels(&self) -> impl Iterator<Item = &str> {
+        self.parts.iter().map(|part| part.label.as_str())
+    }
+
+    /// Gives the functions in this type the names under which they are stored.
+    fn rename_functions(&mut self, functions: &[Function]) {
+        for part in &mut self.parts {
+            let is_it = |it: &&Function| (it.rust_type, it.constructor) == (self.rust_type, &*part.label);
+            if let Some(function) = functions.iter().find(is_it).filter(|_| self.form == Form::Enum) {
+                function.stored_name.clone_into(&mut part.label);
+                if let Form::Record(name) = &mut part.form {
+                    function.stored_name.clone_into(name);
+                }
+            }
+            part.rename_functions(functions);
+        }
     }
 
     /// Whether two types consist of the same scalars and collections, whatever constructors they have.

@@ -28,13 +28,20 @@ impl FieldDefault {
 pub struct Function {
     pub(crate) rust_type: &'static str,
     pub(crate) constructor: &'static str,
+    pub(crate) stored_name: &'static str,
     pub(crate) meaning: u64,
 }
 
 impl Function {
     /// `meaning` is a fingerprint of the function's code. It identifies the function in other programs.
     pub const fn new(rust_type: &'static str, constructor: &'static str, meaning: u64) -> Self {
-        Self { rust_type, constructor, meaning }
+        Self { rust_type, constructor, stored_name: constructor, meaning }
+    }
+
+    /// Gives the function another name in snapshots. Programs of version 0.3.0 know functions only by name.
+    #[must_use]
+    pub const fn stored_as(self, stored_name: &'static str) -> Self {
+        Self { stored_name, ..self }
     }
 }
 

@@ -108,14 +108,36 @@ fn all_services_and_machines_of_releases_are_kept() {
     open_stored_data(&shard_by(cases, |case| case.0));
 }
 
-#[test]
-#[ignore = "long"]
-fn functions_that_a_release_has_stored_keep_their_meanings_in_swapped_branches() {
+/// The program `functions`, with the same meaning and the branches of its `if` in the other order.
+fn swapped_functions() -> String {
     let [large, small] = ["b + n }", "b + n * n / 2 }"];
     let swapped =
         source_of("functions").replace("n > 10", "n <= 10").replace(large, "LARGE").replace(small, large);
-    let swapped = swapped.replace("LARGE", small);
+    swapped.replace("LARGE", small)
+}
 
+#[test]
+fn functions_are_stored_under_the_names_that_a_release_knows_them_by() {
+    let unpacked = unpack_archives();
+    let earlier = read_crate(&unpacked.path().join("release-5/functions/src"));
+    let stored_names = |text: &str| {
+        let modules = emit(text, SYSTEM, Some(&earlier)).unwrap();
+        let (_, system) = modules.into_iter().find(|(name, _)| name == "system.rs").unwrap();
+        let names = system.split(".stored_as(\"").skip(1).filter_map(|rest| rest.split(['"', '#']).next());
+        Vec::from_iter(names.map(str::to_owned))
+    };
+
+    assert!(stored_names(&source_of("functions")).is_empty());
+    let mut swapped = stored_names(&swapped_functions());
+    swapped.sort();
+    assert_eq!(swapped, ["AppSaveChange", "AppSaveChange2"]);
+    assert_eq!(stored_names(&source_of("functions").replace("b + n }", "b - n }")), ["AppSaveChange"]);
+}
+
+#[test]
+#[ignore = "long"]
+fn functions_that_a_release_has_stored_keep_their_meanings_in_swapped_branches() {
+    let swapped = swapped_functions();
     let unpacked = unpack_archives();
     let data = unpacked.path().join("release-5/functions");
     let mut programs = Programs::new();

@@ -66,7 +66,7 @@ impl Programs {
     }
 
     /// Adds a program. `call` makes the call of the harness from the program's number.
-    fn add_with(&mut self, modules: Modules, call: impl Fn(usize) -> String) -> ProgramId {
+    pub(super) fn add_with(&mut self, modules: Modules, call: impl Fn(usize) -> String) -> ProgramId {
         let number = self.count;
         self.count += 1;
 

@@ -2,11 +2,13 @@
 //! longer changes.
 
 use super::manifest::{Layer, Machine, MachineCode, Manifest};
+use crate::canonical::reachable_types;
 use crate::fingerprint::fingerprint;
 use crate::meanings::{self, SentFunctions};
 use crate::names::{APPLY, INIT};
 use crate::signature::Signature;
-use std::collections::BTreeMap;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// How the module with the traits of extern nodes begins.
 const EXTERN_MODULE: &str = "//! The traits of the extern nodes.";
@@ -20,7 +22,11 @@ pub(super) fn manifest(modules: &[(String, String)]) -> Manifest {
 
     let functions =
         find(&|name, text| name.starts_with("functions") && text.contains("//! The functions that"));
-    let types = meanings::find(text("types"), functions.map_or("", |(_, text)| text), system);
+    let mut types = meanings::find(text("types"), functions.map_or("", |(_, text)| text), system);
+    for function in types.values_mut().flatten() {
+        function.stored_name = Some(function.label.clone());
+    }
+
     let wire = constant_in(system, "WIRE").and_then(|wire| number(&wire));
     let shape = wire.and_then(|_| meanings::wire_shape(&[text("types"), system], &nodes, &types));
 
@@ -52,7 +58,8 @@ fn machine(modules: &[(String, String)], system: &str, types: &str) -> Option<Ma
     }
 
     let code = functions.and_then(|(name, text)| code(modules, name, text));
-    Some(Machine { logic, first_states: numbers_in(system, "FIRST_STATES"), layers: layers(types), code })
+    let layers = layers(types, functions.map_or("", |(_, text)| text));
+    Some(Machine { logic, first_states: numbers_in(system, "FIRST_STATES"), layers, code })
 }
 
 /// `module` is the name of the module with the functions, and `text` its code.
@@ -79,10 +86,9 @@ fn code(modules: &[(String, String)], module: &str, text: &str) -> Option<Machin
     let (apply, state) = functions.get(APPLY)?.clone();
     // Each layer of the machine has such a function, with a number after its name.
     let of_state = |name: &str| {
-        let is_it = |found: &str| {
-            found.strip_prefix(name).is_some_and(|rest| rest.chars().all(|c| c == '_' || c.is_ascii_digit()))
-        };
-        functions.values().find(|(it, first)| is_it(&it.name) && *first == state).map(|(it, _)| it.clone())
+        let found =
+            functions.values().find(|(it, first)| without_number(&it.name) == name && *first == state);
+        found.map(|(signature, _)| signature.clone())
     };
     Some(MachineCode {
         module: module.to_owned(),
@@ -95,11 +101,31 @@ fn code(modules: &[(String, String)], module: &str, text: &str) -> Option<Machin
     })
 }
 
-/// The types of states are documented as `` `KV.State`. ``, and each precedes those inside it.
-fn layers(types: &str) -> Vec<Layer> {
-    let states = types.split(".State`.\n").skip(1);
-    let names = states.filter_map(|rest| rest.split_once("pub struct ")?.1.split([' ', '<', '{']).next());
-    names.map(|name| Layer { state: name.to_owned(), ..Layer::default() }).collect()
+/// Each layer has a function such as `s_init_2` for its first state, which contains those of the layers
+/// inside it.
+fn layers(types: &str, functions: &str) -> Vec<Layer> {
+    let mut states = BTreeSet::new();
+    for item in meanings::parse(functions) {
+        let syn::Item::Fn(syn::ItemFn { sig, .. }) = item else { continue };
+        let name = sig.ident.to_string();
+        let is_init = without_number(&name).ends_with("_init") && sig.inputs.is_empty();
+        let state = meanings::result_name(&sig);
+        if is_init && without_number(&state).ends_with("State") {
+            states.insert(state);
+        }
+    }
+
+    let types = meanings::parse(types);
+    let mut layers = Vec::from_iter(states.into_iter().map(|state| Layer { state, ..Layer::default() }));
+    layers.sort_by_cached_key(|layer| {
+        Reverse(reachable_types(types.clone(), &[&layer.state]).map(|reached| reached.names.len()))
+    });
+    layers
+}
+
+/// A name without the number that makes it unique.
+fn without_number(name: &str) -> &str {
+    name.trim_end_matches(|c: char| c == '_' || c.is_ascii_digit())
 }
 
 /// The names of nodes, which the module `system` gives to a macro.
@@ -130,7 +156,7 @@ fn constant_in(text: &str, name: &str) -> Option<String> {
 /// For each function of a module: how to call it, and the name of its first parameter's type.
 fn signatures(module: &str) -> BTreeMap<String, (Signature, String)> {
     let mut all = BTreeMap::new();
-    for item in syn::parse_file(module).map(|file| file.items).unwrap_or_default() {
+    for item in meanings::parse(module) {
         let syn::Item::Fn(syn::ItemFn { sig, .. }) = item else { continue };
         let mut types = Vec::new();
         for param in &sig.inputs {

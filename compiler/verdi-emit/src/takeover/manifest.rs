@@ -76,6 +76,11 @@ impl Manifest {
         serde_json::to_string_pretty(self).unwrap_or_default() + "\n"
     }
 
+    /// The layers of the machine, or none.
+    pub(super) fn layers(&self) -> &[Layer] {
+        self.machine.as_ref().map_or(&[], |machine| &machine.layers)
+    }
+
     /// The fingerprints of the logics and first states, or none.
     pub(crate) fn generations(&self) -> (&[u64], &[u64]) {
         self.machine.as_ref().map_or((&[], &[]), |machine| (&machine.logic, &machine.first_states))

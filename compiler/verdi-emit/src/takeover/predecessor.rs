@@ -4,7 +4,8 @@
 //! backups with them, and then copies the durable fields by name. No translation is emitted.
 
 use super::changes::Fate;
-use super::types::Side;
+use super::stored_names::StoredNames;
+use super::types::{DurableField, Side};
 use super::{Changes, Earlier, Refusal, Successors};
 use crate::names::Names;
 use std::collections::BTreeSet;
@@ -62,18 +63,34 @@ impl Predecessor {
 
 /// Checks that the options name things that the two programs have. Only a node would notice a misspelt one.
 fn check_names(changes: &Changes, old: &Side, new: &Side) -> Result<(), Refusal> {
-    let old_names = old.stored_names();
-    if let Some(unknown) = changes.old_names().find(|name| !old_names.contains(*name)) {
+    let old_names = names_in_durable_fields(old);
+    old_names.check_options(changes)?;
+
+    let mut others = BTreeSet::from_iter(old.nodes.iter().cloned());
+    for DurableField { kind, label, name, .. } in old.durable_fields() {
+        others.extend([format!("{kind}.{label}"), format!("{kind}.{name}")]);
+    }
+    if let Some(unknown) = changes.old_names().find(|name| !old_names.has(name) && !others.contains(*name)) {
         return Err(Refusal::unknown_name(unknown));
     }
 
-    let new_names = new.stored_names();
-    let unqualified: BTreeSet<&str> =
-        new_names.iter().map(|it| it.split_once('.').map_or(&**it, |(_, name)| name)).collect();
-    match changes.renamed.iter().find(|(_, name)| !unqualified.contains(name.as_str())) {
-        Some((old, name)) => Err(Refusal::unknown_new_name(old, name)),
-        None => Ok(()),
+    let new_names = names_in_durable_fields(new);
+    let new_fields = new.durable_fields();
+    for (old, name) in &changes.renamed {
+        let is_field = new_fields.iter().any(|field| field.name == *name || field.label == *name);
+        if !is_field && !new_names.has_unqualified(name) {
+            return Err(Refusal::unknown_new_name(old, name));
+        }
     }
+    Ok(())
+}
+
+fn names_in_durable_fields(side: &Side) -> StoredNames {
+    let mut roots = Vec::new();
+    for durable in side.kinds().iter().filter_map(|kind| side.record(kind.durable.as_ref()?)) {
+        roots.extend(durable.fields.iter().flat_map(|field| field.ty.names()));
+    }
+    StoredNames::reached_from(side, roots)
 }
 
 /// A note for each durable field of the innermost system that is gone, and that no option names.

@@ -1,8 +1,8 @@
 //! Programs that take over from an earlier one whose types differ, or whose handlers around the machine do.
 //!
-//! The new crate contains the modules of the earlier one. It translates messages, inputs and outputs between the two, and the state of
-//! nodes. The state of the machine that the nodes replicate stays that of the earlier program until the first input that was taken when all
-//! nodes ran the new one.
+//! The new crate contains the modules of the earlier one. It translates messages, inputs and outputs between
+//! the two, and the state of nodes. The state of the machine that the nodes replicate stays that of the
+//! earlier program until the first input that was taken when all nodes ran the new one.
 
 mod losses;
 mod pairing;
@@ -11,6 +11,7 @@ mod time;
 mod translation;
 
 use super::manifest::{Machine, MachineCode};
+use super::stored_names::StoredNames;
 use super::types::{Side, Type};
 use super::{Earlier, NO_MACHINE, Refusal, Successors, Takeover};
 use crate::Emitter;
@@ -19,6 +20,7 @@ use crate::external::fill;
 use crate::names::Names;
 use crate::package::{ALLOWED_IN_CODE, format};
 use crate::signature::Signature;
+use pairing::Pairing;
 use states::{Continuation, Owner};
 use translation::{Translator, Way};
 use verdi_hir::Replicated;
@@ -123,7 +125,8 @@ impl Succession {
         (format!("super::{}", self.module), vec![self.state.clone()])
     }
 
-    /// An expression that tells the protocol from that of a program which does not take over from the earlier one.
+    /// An expression that tells the protocol from that of a program which does not take over from the earlier
+    /// one.
     pub(crate) fn protocol(&self) -> String {
         let before = &self.before;
         format!("<super::{before}::system::Member as verdi_runtime::Process>::PROTOCOL.rotate_left(1)")
@@ -194,11 +197,20 @@ impl Emitter<'_> {
         new.label_functions(&self.sent_functions.types);
 
         // The state comes first, because it may hold inputs and outputs that only an option can give up.
-        let mut translator = Translator::new(&old, &new, &earlier.changes, self.has_carriers)?;
+        let pairing = Pairing::new(&earlier.changes, users_names(earlier, &old))?;
+        let mut translator = Translator::new(&old, &new, pairing, self.has_carriers)?;
         let own = self.data_name_of(succession.machine.state);
         let continued = self.continued(&mut translator, earlier, &own)?;
         let members = translator.members()?;
         let unions = translator.unions()?;
+
+        let loses_time = code_before.advance.is_some() && !succession.is_timed();
+        if loses_time && translator.pairing.lacks_part_of_transformer() {
+            return Err(Refusal {
+                reason: "its machine has a clock or timers and this one has none, so the new nodes could not keep the times in the log".to_owned(),
+                advice: vec!["keep one timer, even if it is never started".to_owned()],
+            });
+        }
         translator.pairing.check()?;
 
         let [input, output] = ["Input", "Output"].map(Type::named);
@@ -266,7 +278,7 @@ impl Emitter<'_> {
         own: &str,
     ) -> Result<String, Refusal> {
         let layers = self.layers();
-        let layers_before = earlier.manifest.machine.as_ref().map_or(&[][..], |machine| &machine.layers);
+        let layers_before = earlier.manifest.layers();
         if layers.len() != layers_before.len() {
             return Err(Refusal {
                 reason: "its machine has other transformers, so its state has no place in this one"
@@ -293,8 +305,14 @@ impl Emitter<'_> {
     }
 }
 
-/// The type of the outputs that the function for inputs returns, and a template for the steps that translate those of the earlier program.
-/// A machine that defers returns each with the caller that it names.
+/// The names in the state, the inputs and the outputs of the innermost machine of the earlier program.
+fn users_names(earlier: &Earlier, old: &Side) -> StoredNames {
+    let state = earlier.manifest.layers().last().map(|layer| layer.state.clone());
+    StoredNames::reached_from(old, state.into_iter().chain(["Input", "Output"].map(str::to_owned)))
+}
+
+/// The type of the outputs that the function for inputs returns, and a template for the steps that translate
+/// those of the earlier program. A machine that defers returns each with the caller that it names.
 fn outputs(deferred_before: bool, defers: bool) -> (&'static str, &'static str) {
     let ty = if defers { "(Option<Caller>, super::types::Output)" } else { "super::types::Output" };
     let steps = match (deferred_before, defers) {

@@ -4,7 +4,7 @@ use crate::Emitter;
 use crate::data::{CARRIER, serde_value};
 use crate::meanings::FunctionTypes;
 use crate::names::bare;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fmt;
 use syn::{Fields, GenericArgument, Item, PathArguments};
 
@@ -85,6 +85,13 @@ impl Type {
     /// Whether it is `Input` or `Output`.
     pub(super) fn is_interface(&self) -> bool {
         self.name == "Input" || self.name == "Output"
+    }
+
+    /// Its name, and the names in its arguments.
+    pub(super) fn names(&self) -> Vec<String> {
+        let mut names = vec![self.name.clone()];
+        names.extend(self.args.iter().flat_map(Self::names));
+        names
     }
 
     /// Arguments that Rust infers, such as `_, _`.
@@ -260,6 +267,11 @@ impl Side {
         if args.is_empty() { name } else { format!("{name}<{}>", args.join(", ")) }
     }
 
+    /// The constructors of the type with a name, whose fields may have its parameters as their types.
+    pub(super) fn declared_constructors(&self, name: &str) -> &[Constructor] {
+        self.types.get(name).map_or(&[], |definition| &definition.constructors)
+    }
+
     /// The constructors of a type that is declared in the program.
     pub(super) fn constructors(&self, ty: &Type) -> Option<Vec<Constructor>> {
         let definition = self.types.get(&ty.name)?;
@@ -307,24 +319,6 @@ impl Side {
             }
         }
         fields
-    }
-
-    /// All names that `--rename` and `--discard` can have in a system without a machine.
-    pub(super) fn stored_names(&self) -> BTreeSet<String> {
-        let mut names = BTreeSet::from_iter(self.nodes.iter().cloned());
-        for DurableField { kind, label, name, .. } in self.durable_fields() {
-            names.extend([format!("{kind}.{label}"), format!("{kind}.{name}")]);
-        }
-
-        for (ty, definition) in self.types.iter().filter(|(_, definition)| definition.module == "types") {
-            for Constructor { label: constructor, fields, .. } in &definition.constructors {
-                names.extend([constructor.clone(), format!("{ty}.{constructor}")]);
-                for Field { label, .. } in fields {
-                    names.extend([format!("{constructor}.{label}"), format!("{ty}.{label}")]);
-                }
-            }
-        }
-        names
     }
 }
 

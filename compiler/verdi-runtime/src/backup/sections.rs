@@ -41,17 +41,13 @@ impl Sections<'_> {
             || Some(Schema::clone(&*(P::PREDECESSOR?.find(0, self.head.protocol)?.schema)()?));
 
         if let Some(mut from) = stored.or_else(of_predecessor) {
-            let history = from.trace_history::<P>(self.changes);
+            let history = from.trace_history::<P>(self.changes, &[]);
             if history.is_empty() && Schema::of::<P>().is_some_and(|own| own.is_equivalent(&from)) {
                 return state_in(bytes).map(Some).with_context(|| self.other_types());
             }
             if let Some(to) = Schema::for_migration::<P>() {
                 self.shared_nodes.retain(|name| from.nodes.iter().any(|node| node == name));
-                return self.by_name(
-                    node,
-                    bytes,
-                    &Reading { from: &from, to: &to, history, added: BTreeMap::new() },
-                );
+                return self.by_name(node, bytes, &Reading { from: &from, to: &to, history });
             }
         }
 

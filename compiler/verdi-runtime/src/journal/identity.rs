@@ -3,7 +3,7 @@ use crate::disk::Disk;
 use crate::journal_error::Doing;
 use crate::process::Process;
 use crate::record;
-use crate::schema::{Lineage, Schema};
+use crate::schema::{Schema, Step};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -28,9 +28,9 @@ pub(super) struct Identity {
     /// The position of the state with which this program took over from an earlier one, until there is another snapshot.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) taken_over: Option<Position>,
-    /// How the folder was migrated from the program before this one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) lineage: Option<Lineage>,
+    /// How the folder was migrated from the programs before this one, from the oldest.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) lineage: Vec<Step>,
 }
 
 /// A segment of the log.
@@ -63,7 +63,7 @@ impl Identity {
             begun: false,
             newest: None,
             taken_over: None,
-            lineage: None,
+            lineage: Vec::new(),
         }
     }
 

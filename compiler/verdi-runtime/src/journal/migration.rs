@@ -125,16 +125,8 @@ impl<P: Process> Migration<P> {
         let mut stored = stored.ok_or_else(|| JournalError::OtherHandlers { folder: disk.to_string() })?;
         stored.attribute_to(self.found.handlers);
 
-        // If this program is the one that the folder was migrated from, that migration is undone.
-        let mut history = stored.trace_history::<P>(given);
-        let mut added = BTreeMap::new();
-        let lineage = self.found.lineage.clone().filter(|lineage| lineage.handlers == P::HANDLERS);
-        if let Some(lineage) = lineage.filter(|_| history.steps.is_empty()) {
-            history.steps = lineage.undoing;
-            added = lineage.added;
-        }
-
-        let reading = Reading { from: &stored, to: schema, history, added };
+        let history = stored.trace_history::<P>(given, &self.found.lineage);
+        let reading = Reading { from: &stored, to: schema, history };
         let Migrated { process, time, discarded, lineage } =
             match snapshot::migrated_state_in(bytes, &reading, me) {
                 Ok(migrated) => migrated,
@@ -144,7 +136,7 @@ impl<P: Process> Migration<P> {
             };
 
         self.state = Some(Snapshot { at, process, clock: time });
-        self.wanted.lineage = Some(lineage);
+        self.wanted.lineage = lineage;
         self.discarded_nodes =
             stored.nodes.iter().filter(|node| discarded.contains_key(*node)).cloned().collect();
         self.discarded = discarded;

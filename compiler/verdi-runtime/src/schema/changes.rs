@@ -1,11 +1,10 @@
 //! The values of `--rename` and `--discard`, and what they mean for a stored name.
 
-use super::Schema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// What the operator has decided about stored names. A field is named with its kind or its constructor, as in
-/// `Bank.fees`. A constructor may be named with its type.
+/// `Bank.fees`. A constructor may be named with its type, and must be if several types have it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Changes {
     /// The fields, constructors and nodes whose values are given up.
@@ -23,15 +22,6 @@ pub(super) enum Fate {
     Discarded(String),
 }
 
-/// All changes between the program that stored a state and the program that reads it.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct History {
-    /// The options of the command. For the names that they mention, `steps` do not count.
-    pub(crate) given: Changes,
-    /// The changes of each program in between, from the oldest.
-    pub(crate) steps: Vec<Changes>,
-}
-
 impl Changes {
     /// The options that a program was emitted with.
     pub(crate) fn new(renamed: &[(&str, &str)], discarded: &[&str]) -> Self {
@@ -46,7 +36,7 @@ impl Changes {
     }
 
     /// The fate of a name. Options have one of the `prefixes` before it.
-    fn fate(&self, prefixes: &[String], name: &str) -> Fate {
+    pub(super) fn fate(&self, prefixes: &[String], name: &str) -> Fate {
         for prefix in prefixes {
             let qualified = format!("{prefix}{name}");
             if self.discarded.contains(&qualified) {
@@ -59,54 +49,11 @@ impl Changes {
         Fate::Kept
     }
 
-    /// The renamings that undo these changes. Constructors that were merged into one of `earlier` stay
-    /// merged.
-    fn inverse(&self, earlier: &Schema) -> Self {
-        let mut renamed = BTreeMap::new();
-        for (qualified, new) in &self.renamed {
-            let (prefix, old) = qualified.split_at(qualified.find('.').map_or(0, |dot| dot + 1));
-            let keeps_own_values = self.fate(&[prefix.to_owned(), String::new()], new) == Fate::Kept;
-            if !(keeps_own_values && earlier.state.has_constructor(new)) {
-                renamed.insert(format!("{prefix}{new}"), old.to_owned());
-            }
-        }
-        Self { discarded: Vec::new(), renamed }
-    }
-}
-
-impl History {
-    pub(crate) fn is_empty(&self) -> bool {
-        self.given.is_empty() && self.steps.iter().all(Changes::is_empty)
-    }
-
-    pub(crate) fn discards(&self, node: &str) -> bool {
-        matches!(self.fate(&[String::new()], node), Fate::Discarded(_))
-    }
-
-    /// The fate of a name. Options have one of the `prefixes` before it, such as `Bank.`.
-    pub(super) fn fate(&self, prefixes: &[String], name: &str) -> Fate {
-        let mut fate = self.given.fate(prefixes, name);
-        if fate != Fate::Kept {
-            return fate;
-        }
-
-        for step in &self.steps {
-            let current = if let Fate::Renamed(new) = &fate { new } else { name };
-            match step.fate(prefixes, current) {
-                Fate::Kept => {}
-                renamed @ Fate::Renamed(_) => fate = renamed,
-                discarded @ Fate::Discarded(_) => return discarded,
-            }
-        }
-        fate
-    }
-
-    /// The steps that lead back to the program with the schema `earlier`.
-    pub(super) fn inverse(&self, earlier: &Schema) -> Vec<Changes> {
-        let mut steps = vec![self.given.inverse(earlier)];
-        steps.extend(self.steps.iter().rev().map(|step| step.inverse(earlier)));
-        steps.retain(|step| !step.is_empty());
-        steps
+    /// Replaces what these changes say about the names that some others mention.
+    pub(super) fn overrule(&mut self, others: &Self) {
+        self.discarded.retain(|name| !others.renamed.contains_key(name));
+        self.discarded.extend(others.discarded.iter().cloned());
+        self.renamed.extend(others.renamed.clone());
     }
 }
 

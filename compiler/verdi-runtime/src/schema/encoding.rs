@@ -2,10 +2,11 @@
 //! name, and functions by meaning.
 //!
 //! A value that holds a discarded constructor or node is dropped, up to the innermost entry of a collection
-//! or `Option` around it. A value that does not fit is noted and then treated alike, so one pass finds all
-//! misfits.
+//! or `Option` around it. A key is dropped whole. A value that does not fit is noted and then treated alike,
+//! so one pass finds all misfits.
 
-use super::changes::{Fate, History};
+use super::changes::Fate;
+use super::history::History;
 use super::misfits::{ANY_NAME, Misfit, Misfits, Remedy};
 use super::{Content, Form, Schema, Type, Value, hash};
 use serde::Serialize;
@@ -15,8 +16,9 @@ use std::ops::Range;
 /// Why a value was not written.
 #[derive(Debug)]
 pub(super) enum Stop {
-    /// It holds a constructor or a node that is discarded or does not fit. This has been noted.
-    Dropped,
+    /// It holds a constructor or a node with this name, which is discarded or does not fit. One value has
+    /// been noted.
+    Dropped(String),
     /// Its type differs, for this reason. The field around it has to note that.
     OtherType(String),
 }
@@ -27,8 +29,6 @@ pub(super) struct Conversion<'a> {
     pub(super) from: &'a Schema,
     pub(super) to: &'a Schema,
     pub(super) history: &'a History,
-    /// See [`Lineage::added`](super::Lineage::added). Empty unless a program is taken back.
-    pub(super) added: &'a BTreeMap<String, u64>,
 }
 
 /// The values that a migration has not kept.
@@ -46,22 +46,31 @@ pub(super) struct Encoder<'a> {
     bytes: Vec<u8>,
     /// What to advise about a constructor that does not fit in the current field of the node.
     remedy: Remedy,
+    place: Place,
     pub(super) losses: Losses,
+}
+
+/// What the value that is being written is part of.
+#[derive(Clone, Copy, PartialEq)]
+enum Place {
+    Field,
+    /// A key of a map, or an element of a set.
+    Key,
+    /// A value in a map of a transformer. It stays for as long as its key does.
+    Request,
 }
 
 /// The bytes of a value for its own type, which is one of `schema`.
 pub(super) fn bytes_of(schema: &Schema, value: &Value<'_>) -> Option<Vec<u8>> {
-    let conversion =
-        Conversion { from: schema, to: schema, history: &History::default(), added: &BTreeMap::new() };
+    let conversion = Conversion { from: schema, to: schema, history: &History::default() };
     Encoder::new(conversion).encode(value, value.ty, Remedy::Discard).ok()
 }
 
 impl Conversion<'_> {
     /// Whether the later program has added a field and never changed it. Then going back loses nothing.
     pub(super) fn is_untouched(&self, name: &str, value: &Value<'_>) -> bool {
-        self.added
-            .get(name)
-            .is_some_and(|first| bytes_of(self.from, value).is_some_and(|it| hash(&it) == *first))
+        let first = self.history.first_value(name);
+        first.is_some_and(|first| bytes_of(self.from, value).is_some_and(|it| hash(&it) == first))
     }
 }
 
@@ -72,6 +81,7 @@ impl<'a> Encoder<'a> {
             path: Vec::new(),
             bytes: Vec::new(),
             remedy: Remedy::Discard,
+            place: Place::Field,
             losses: Losses::default(),
         }
     }
@@ -93,6 +103,14 @@ impl<'a> Encoder<'a> {
         *self.losses.discarded.entry(name).or_default() += values;
     }
 
+    /// Notes more values that are lost with a name that was [dropped](Stop::Dropped).
+    pub(super) fn note_more(&mut self, name: &str, values: u64) {
+        match self.losses.discarded.get_mut(name) {
+            Some(discarded) => *discarded += values,
+            None => self.losses.misfits.add_values(name, values),
+        }
+    }
+
     fn put(&mut self, scalar: impl Serialize) -> Result<(), Stop> {
         let written = postcard::to_io(&scalar, &mut self.bytes);
         written.map(drop).map_err(|error| Stop::OtherType(error.to_string()))
@@ -102,6 +120,17 @@ impl<'a> Encoder<'a> {
         self.path.push(ty);
         let written = self.convert(value, ty);
         self.path.pop();
+        written
+    }
+
+    /// Writes a value in a place, unless a key or a request is around it already.
+    fn value_in(&mut self, place: Place, value: &Value<'_>, ty: &'a Type) -> Result<(), Stop> {
+        let outer = self.place;
+        if outer == Place::Field {
+            self.place = place;
+        }
+        let written = self.value(value, ty);
+        self.place = outer;
         written
     }
 
@@ -153,7 +182,7 @@ impl<'a> Encoder<'a> {
             return self.put(index);
         }
 
-        let fate = self.conversion.history.fate(&[String::new()], name);
+        let fate = self.conversion.history.fate(&[String::new()], name, []);
         let reason = "this program has no such node".to_owned();
         Err(self.drop_value(
             name,
@@ -163,12 +192,16 @@ impl<'a> Encoder<'a> {
     }
 
     /// Notes a constructor or a node that this program lacks.
-    fn drop_value(&mut self, name: &str, fate: Fate, misfit: Misfit) -> Stop {
-        match fate {
-            Fate::Discarded(name) => self.note_discarded(name, 1),
-            Fate::Kept | Fate::Renamed(_) => self.losses.misfits.add(name.to_owned(), misfit),
+    fn drop_value(&mut self, name: &str, fate: Fate, mut misfit: Misfit) -> Stop {
+        if self.place == Place::Request {
+            misfit.remedy = misfit.remedy.max(Remedy::Deliver);
+        } else if let Fate::Discarded(name) = fate {
+            self.note_discarded(name.clone(), 1);
+            return Stop::Dropped(name);
         }
-        Stop::Dropped
+
+        self.losses.misfits.add(name.to_owned(), misfit);
+        Stop::Dropped(name.to_owned())
     }
 
     /// Writes a list, a set, a map or an `Option`, without the elements that are dropped.
@@ -180,11 +213,12 @@ impl<'a> Encoder<'a> {
             let before = self.bytes.len();
             let written = match ty.form {
                 Form::Map => self.entry(element, element_ty).map(|key| keys.push(key)),
+                Form::Set => self.value_in(Place::Key, element, element_ty),
                 _ => self.value(element, element_ty),
             };
             match written {
                 Ok(()) => count += 1,
-                Err(Stop::Dropped) => self.bytes.truncate(before),
+                Err(Stop::Dropped(_)) if self.place != Place::Key => self.bytes.truncate(before),
                 Err(other) => return Err(other),
             }
         }
@@ -209,8 +243,9 @@ impl<'a> Encoder<'a> {
 
         self.path.push(ty);
         let start = self.bytes.len();
-        let key = self.value(key, key_ty).map(|()| start..self.bytes.len());
-        let written = key.and_then(|key| self.value(value, value_ty).map(|()| key));
+        let place = if self.remedy == Remedy::Deliver { Place::Request } else { Place::Field };
+        let key = self.value_in(Place::Key, key, key_ty).map(|()| start..self.bytes.len());
+        let written = key.and_then(|key| self.value_in(place, value, value_ty).map(|()| key));
         self.path.pop();
         written
     }
@@ -218,12 +253,13 @@ impl<'a> Encoder<'a> {
     /// Writes the `fields` of a constructor of the type `stored`. One of the two types is an enum.
     fn constructor(&mut self, fields: &Value<'_>, stored: &Type, ty: &'a Type) -> Result<(), Stop> {
         let name = fields.ty.constructor_name();
-        let fate = self.conversion.history.fate(&[String::new(), format!("{}.", ty.rust_type)], name);
+        let all = ty.constructors();
+        let prefixes = [format!("{}.", ty.rust_type), String::new()];
+        let fate = self.conversion.history.fate(&prefixes, name, all.iter().map(Type::constructor_name));
         if self.conversion.to.has_functions_in(ty) {
             return self.function(fields, fate, ty);
         }
 
-        let all = ty.constructors();
         let position = |name: &str| all.iter().position(|it| it.constructor_name() == name);
         let renamed = if let Fate::Renamed(new) = &fate { position(new) } else { None };
         let Some(index) = renamed.or_else(|| position(name)) else {
@@ -235,7 +271,8 @@ impl<'a> Encoder<'a> {
             let reason = "its type no longer has this constructor".to_owned();
             let misfit =
                 Misfit { reason, values: 1, new_name: Some(new_name.to_owned()), remedy: self.remedy };
-            return Err(self.drop_value(name, fate, misfit));
+            let name = self.conversion.history.option_name(ty.rust_type, name);
+            return Err(self.drop_value(&name, fate, misfit));
         };
 
         if ty.form != Form::Enum {
@@ -251,7 +288,7 @@ impl<'a> Encoder<'a> {
         let name = captures.ty.constructor_name();
         let meaning = from.meaning(ty.rust_type, name);
         let index = ty.parts.iter().position(|function| match &fate {
-            Fate::Renamed(new) => function.label == *new,
+            Fate::Renamed(new) => function.label.split('#').next() == Some(new),
             Fate::Kept | Fate::Discarded(_) => {
                 meaning.is_some() && to.meaning(ty.rust_type, &function.label) == meaning
             }
@@ -262,11 +299,9 @@ impl<'a> Encoder<'a> {
                 Some(_) => ("this program has no function with the same code", self.remedy),
                 None => ("it is a function whose code was not recorded", Remedy::Upgrade),
             };
-            return Err(self.drop_value(
-                name,
-                fate,
-                Misfit { reason: reason.into(), values: 1, new_name: None, remedy },
-            ));
+            let misfit = Misfit { reason: reason.into(), values: 1, new_name: None, remedy };
+            let name = self.conversion.history.option_name(ty.rust_type, name);
+            return Err(self.drop_value(&name, fate, misfit));
         };
 
         self.put(index)?;
@@ -278,14 +313,15 @@ impl<'a> Encoder<'a> {
 
     fn record(&mut self, value: &Value<'_>, ty: &'a Type) -> Result<(), Stop> {
         let owner = value.ty.constructor_name();
-        let prefixes = [owner, ty.constructor_name(), ty.rust_type].map(|owner| format!("{owner}."));
+        let qualified = format!("{}.{owner}", ty.rust_type);
+        let prefixes = [&qualified, owner, ty.constructor_name(), ty.rust_type].map(|it| format!("{it}."));
 
         // Find the stored field for each field of this program.
         let mut sources: BTreeMap<&str, &Value<'_>> = BTreeMap::new();
         let mut is_complete = true;
         for stored in value.parts() {
             let label = &stored.ty.label;
-            let fate = self.conversion.history.fate(&prefixes, label);
+            let fate = self.conversion.history.fate(&prefixes, label, ty.labels());
             let renamed = if let Fate::Renamed(new) = &fate { ty.part(new) } else { None };
             match (fate, renamed.or_else(|| ty.part(label))) {
                 (Fate::Discarded(name), _) => self.note_discarded(name, 1),
@@ -306,7 +342,15 @@ impl<'a> Encoder<'a> {
 
         for field in &ty.parts {
             match (sources.get(field.label.as_str()), self.conversion.to.default_of(ty, field)) {
-                (Some(stored), default) => self.field(owner, stored, field, default)?,
+                (Some(stored), None) => self.value(stored, field)?,
+                // With a default, only the field is lost when its type differs.
+                (Some(stored), Some(_)) => match self.value(stored, field) {
+                    Err(Stop::OtherType(reason)) => {
+                        let misfit = Misfit { reason, values: 1, new_name: None, remedy: Remedy::Discard };
+                        self.note_field(value.ty, stored.ty, ty, misfit);
+                    }
+                    written => written?,
+                },
                 (None, Some(default)) => self.bytes.extend(default()),
                 // The misfit that was noted may be this field's earlier name.
                 (None, None) if !is_complete => {}
@@ -321,24 +365,6 @@ impl<'a> Encoder<'a> {
         Ok(())
     }
 
-    /// Writes a field of a constructor. If it has a default, only the field is lost when its type differs.
-    fn field(
-        &mut self,
-        owner: &str,
-        stored: &Value<'_>,
-        ty: &'a Type,
-        default: Option<fn() -> Vec<u8>>,
-    ) -> Result<(), Stop> {
-        match self.value(stored, ty) {
-            Err(Stop::OtherType(reason)) if default.is_some() => {
-                let misfit = Misfit { reason, values: 1, new_name: None, remedy: Remedy::Discard };
-                self.losses.misfits.add(format!("{owner}.{}", stored.ty.label), misfit);
-                Ok(())
-            }
-            written => written,
-        }
-    }
-
     /// Notes that the constructor `wanted` lacks a field of the constructor `stored`.
     fn note_missing_field(&mut self, stored: &Type, field: &Type, wanted: &Type) {
         let added = wanted.parts.iter().filter(|it| stored.part(&it.label).is_none());
@@ -348,7 +374,13 @@ impl<'a> Encoder<'a> {
             new_name: guess_name(field, added).map(str::to_owned),
             remedy: Remedy::Discard,
         };
-        self.losses.misfits.add(format!("{}.{}", stored.constructor_name(), field.label), misfit);
+        self.note_field(stored, field, wanted, misfit);
+    }
+
+    /// Notes that a field of the constructor `stored` does not fit into the constructor `wanted`.
+    fn note_field(&mut self, stored: &Type, field: &Type, wanted: &Type, misfit: Misfit) {
+        let name = format!("{}.{}", stored.constructor_name(), field.label);
+        self.losses.misfits.add(self.conversion.history.option_name(wanted.rust_type, &name), misfit);
     }
 }
 

@@ -1,15 +1,15 @@
 //! Gives a node the durable fields that another program has stored for it.
 
-use super::changes::{Changes, Fate, History};
+use super::changes::Fate;
 use super::decoding::{Decoder, take};
 use super::encoding::{Conversion, Encoder, Losses, Stop, bytes_of, guess_name};
+use super::history::{History, Step};
 use super::misfits::{Misfit, Misfits, Remedy};
 use super::{DURABLE, Form, Schema, Type, Value, hash};
 use crate::data::apart::PartsRead;
 use crate::process::Process;
 use crate::{Fault, Time, clock};
-use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A transformer puts this before the name of each field of its subject.
 pub(super) const INNER: &str = "inner.";
@@ -25,19 +25,6 @@ pub(crate) struct Reading<'a> {
     pub(crate) from: &'a Schema,
     pub(crate) to: &'a Schema,
     pub(crate) history: History,
-    /// See [`Lineage::added`]. Empty unless a program is taken back.
-    pub(crate) added: BTreeMap<String, u64>,
-}
-
-/// What a migration has done to a folder. With this, the earlier program can take the folder back.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(crate) struct Lineage {
-    /// The [`HANDLERS`](Process::HANDLERS) of the earlier program.
-    pub(crate) handlers: u64,
-    /// The steps that restore the earlier names.
-    pub(crate) undoing: Vec<Changes>,
-    /// For each field that the earlier program may lack, a hash of its initial value or its default.
-    pub(crate) added: BTreeMap<String, u64>,
 }
 
 /// The state of a node in this program.
@@ -46,7 +33,8 @@ pub(crate) struct Migrated<P> {
     pub(crate) time: Time,
     /// The number of values for each name that was discarded.
     pub(crate) discarded: BTreeMap<String, u64>,
-    pub(crate) lineage: Lineage,
+    /// The steps that the state has now gone through.
+    pub(crate) lineage: Vec<Step>,
 }
 
 #[derive(Debug)]
@@ -65,7 +53,7 @@ pub(crate) fn migrate<P: Process>(
     reading: &Reading<'_>,
     me: P::Node,
 ) -> Result<Migrated<P>, MigrationError> {
-    let Reading { from, to, history, added } = reading;
+    let Reading { from, to, history } = reading;
     let stored =
         Decoder::new(from, Some(parts)).value(&from.state, &mut bytes).ok_or(MigrationError::Damaged)?;
     let time = if from.has_clock { take(&mut bytes) } else { Some(Time::default()) };
@@ -73,10 +61,12 @@ pub(crate) fn migrate<P: Process>(
 
     let initial = clock::during(time, || P::new(me)).0.map_err(MigrationError::Fault)?;
     let initial = postcard::to_allocvec(&initial).map_err(|_| MigrationError::Damaged)?;
-    let conversion = Conversion { from, to, history, added };
-    let Merged { bytes, losses, added } =
+    let conversion = Conversion { from, to, history };
+    let Merged { bytes, mut losses, added } =
         merge(&stored, &initial, conversion).ok_or(MigrationError::Damaged)?;
     drop(stored);
+
+    losses.misfits.ambiguous.extend(history.ambiguous.iter().cloned());
     if !losses.misfits.is_empty() {
         return Err(MigrationError::Misfits(losses.misfits));
     }
@@ -85,7 +75,7 @@ pub(crate) fn migrate<P: Process>(
         process: postcard::from_bytes(&bytes).map_err(|_| MigrationError::Damaged)?,
         time,
         discarded: losses.discarded,
-        lineage: Lineage { handlers: from.handlers(), undoing: history.inverse(from), added },
+        lineage: history.lineage(from.handlers(), added),
     })
 }
 
@@ -93,6 +83,7 @@ struct Merged {
     /// The new state, which is incomplete if there are misfits.
     bytes: Vec<u8>,
     losses: Losses,
+    /// See [`Step::added`].
     added: BTreeMap<String, u64>,
 }
 
@@ -121,9 +112,13 @@ fn merge(stored: &Value<'_>, initial: &[u8], conversion: Conversion<'_>) -> Opti
             continue;
         }
         for durable in field.parts() {
+            if let Some(kept) = fields.kept.remove(&durable.ty.label) {
+                bytes.extend(kept);
+                continue;
+            }
             let first = bytes_of(to, durable)?;
             added.insert(format!("{}.{}", node.ty.label, durable.ty.label), hash(&first));
-            bytes.extend(fields.kept.remove(&durable.ty.label).unwrap_or(first));
+            bytes.extend(first);
         }
     }
     Some(Merged { bytes, losses: fields.encoder.losses, added })
@@ -198,7 +193,7 @@ impl<'a> DurableFields<'a> {
             ),
             (_, Some(ty)) => match self.encoder.encode(field, ty, remedy(Remedy::Deliver)) {
                 Ok(bytes) => return drop(self.kept.insert(ty.label.clone(), bytes)),
-                Err(Stop::Dropped) => return,
+                Err(Stop::Dropped(name)) => return self.encoder.note_more(&name, values.saturating_sub(1)),
                 Err(Stop::OtherType(reason)) => misfit(reason, remedy(Remedy::Deliver)),
             },
         };
@@ -207,7 +202,12 @@ impl<'a> DurableFields<'a> {
 
     /// Options name a field of the innermost system as the source does, or with its whole label.
     fn fate(&self, label: &str) -> Fate {
-        let fate = |name: &str| self.conversion.history.fate(std::slice::from_ref(&self.prefix), name);
+        let labels = self.wanted.iter().map(|field| field.label.as_str());
+        let names = labels.clone().filter_map(|label| label.strip_prefix(&self.wanted_inner));
+        let wanted: BTreeSet<&str> = labels.chain(names).collect();
+
+        let prefixes = std::slice::from_ref(&self.prefix);
+        let fate = |name: &str| self.conversion.history.fate(prefixes, name, wanted.iter().copied());
         let is_shadowed =
             self.stored.iter().any(|other| other.label == format!("{}{label}", self.stored_inner));
         match label.strip_prefix(&self.stored_inner).map(fate) {
@@ -253,7 +253,7 @@ impl Value<'_> {
     fn count(&self) -> u64 {
         match self.ty.form {
             Form::List | Form::Set | Form::Map | Form::Option => self.parts().len() as u64,
-            _ => 1,
+            _ => self.parts().iter().map(Self::count).sum::<u64>().max(1),
         }
     }
 }

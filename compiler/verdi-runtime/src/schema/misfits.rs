@@ -1,12 +1,16 @@
 //! The stored values that a program cannot keep, and the advice about them.
 
 use super::changes::Changes;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
-/// The values that do not fit, by the name that an option would give them.
 #[derive(Debug, Default)]
-pub(crate) struct Misfits(BTreeMap<String, Misfit>);
+pub(crate) struct Misfits {
+    /// The values that do not fit, by the name that an option would give them.
+    values: BTreeMap<String, Misfit>,
+    /// The options that may mean several types.
+    pub(super) ambiguous: BTreeSet<String>,
+}
 
 #[derive(Debug)]
 pub(crate) struct Misfit {
@@ -35,40 +39,53 @@ pub(super) const ANY_NAME: &str = "NAME";
 
 impl Misfits {
     pub(crate) fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.values.is_empty() && self.ambiguous.is_empty()
     }
 
     pub(crate) fn add(&mut self, name: String, misfit: Misfit) {
-        match self.0.get_mut(&name) {
+        match self.values.get_mut(&name) {
             Some(known) => {
                 known.values += misfit.values;
                 known.remedy = known.remedy.max(misfit.remedy);
             }
-            None => drop(self.0.insert(name, misfit)),
+            None => drop(self.values.insert(name, misfit)),
+        }
+    }
+
+    /// Counts more values for a name that is known not to fit.
+    pub(super) fn add_values(&mut self, name: &str, values: u64) {
+        if let Some(known) = self.values.get_mut(name) {
+            known.values += values;
         }
     }
 
     pub(crate) fn extend(&mut self, other: Self) {
-        for (name, misfit) in other.0 {
+        self.ambiguous.extend(other.ambiguous);
+        for (name, misfit) in other.values {
             self.add(name, misfit);
         }
     }
 
     /// Lists the misfits, and says how to go on. `command` has failed with the options `given`.
     pub(crate) fn advice(&self, command: &str, given: &Changes) -> String {
+        let is_right = |name: &String| !self.values.contains_key(name) && !self.ambiguous.contains(name);
         let mut command = command.to_owned();
-        for (old, new) in given.renamed.iter().filter(|(old, _)| !self.0.contains_key(*old)) {
+        for (old, new) in given.renamed.iter().filter(|(old, _)| is_right(old)) {
             let _ = write!(command, " --rename '{old}={new}'");
         }
-        for name in given.discarded.iter().filter(|name| !self.0.contains_key(*name)) {
+        for name in given.discarded.iter().filter(|name| is_right(name)) {
             let _ = write!(command, " --discard '{name}'");
         }
 
         let mut reasons = Vec::new();
+        for name in &self.ambiguous {
+            reasons.push(format!("several types have `{name}`, so write its type and a dot before it"));
+        }
+
         let mut renaming = String::new();
         let mut discarding = String::new();
         let mut lost = 0;
-        for (name, misfit) in &self.0 {
+        for (name, misfit) in &self.values {
             reasons.push(format!("`{name}` ({}) does not fit: {}", counted(misfit.values), misfit.reason));
             if let Some(new) = &misfit.new_name {
                 let _ = write!(renaming, " --rename '{name}={new}'");
@@ -86,7 +103,7 @@ impl Misfits {
             let _ = write!(advice, ". If you have renamed this, run `{command}{renaming}`");
         }
         for (remedy, sentence) in REMEDIES {
-            if self.0.values().any(|misfit| misfit.remedy == remedy) {
+            if self.values.values().any(|misfit| misfit.remedy == remedy) {
                 let _ = write!(advice, ". {sentence}");
             }
         }

@@ -1,11 +1,13 @@
 //! What a schema says about its program besides the types, and how that program relates to this one.
 
-use super::changes::{Changes, History};
+use super::changes::Changes;
+use super::history::{History, Step};
 use super::migration::INNER;
 use super::{DURABLE, Schema, Type};
 use crate::predecessor::Predecessor;
 use crate::process::Process;
 use serde::{Deserialize, Serialize};
+use std::sync::Arc;
 
 /// The program that has written a snapshot.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -34,7 +36,7 @@ impl Origin {
         for function in P::FUNCTIONS {
             functions.push(Meaning {
                 rust_type: function.rust_type.to_owned(),
-                constructor: function.constructor.to_owned(),
+                constructor: function.stored_name.to_owned(),
                 meaning: function.meaning,
             });
         }
@@ -77,41 +79,57 @@ impl Schema {
         self.fingerprint() == other.fingerprint() && self.functions() == other.functions()
     }
 
-    /// The changes that `P` and its predecessors were emitted with since the program of this schema. If the
-    /// snapshot has not named that program, the schema learns it from the predecessors.
-    pub(crate) fn trace_history<P: Process>(&mut self, given: &Changes) -> History {
-        let mut history = History { given: given.clone(), steps: Vec::new() };
+    /// The changes between the program of this schema and `P`. `lineage` has the steps that the state has
+    /// gone through. If the snapshot has not named its program, the schema learns it from the predecessors.
+    pub(crate) fn trace_history<P: Process>(&mut self, given: &Changes, lineage: &[Step]) -> History {
+        let mut history = History::new(given, self.shared_names());
+        history.past = lineage.to_vec();
+
         let earlier: Vec<Predecessor> =
             P::PREDECESSOR.into_iter().flat_map(Predecessor::and_earlier).collect();
-        let Some(writer) = self.find_writer::<P>(&earlier) else { return history };
+        let writer = self.find_writer::<P>(&earlier);
+        if writer.is_none()
+            && let Some(own) = lineage.iter().rposition(|step| step.from == P::HANDLERS)
+        {
+            history.steps = history.past.split_off(own);
+            history.is_going_back = true;
+            return history;
+        }
 
+        let Some(writer) = writer.or_else(|| self.find_alike::<P>(&earlier)) else { return history };
         if self.origin.is_none() {
             self.origin = (earlier[writer].schema)().and_then(|schema| schema.origin.clone());
         }
-        history.steps.extend(earlier[..writer].iter().rev().map(|it| Changes::new(it.renamed, it.discarded)));
-        history.steps.push(Changes::new(P::RENAMED, P::DISCARDED));
+
+        // Each program has the options that lead to it from the one before.
+        let mut changes = Changes::new(P::RENAMED, P::DISCARDED);
+        for program in &earlier[..=writer] {
+            history.steps.insert(0, Step { from: program.handlers, changes, ..Step::default() });
+            changes = Changes::new(program.renamed, program.discarded);
+        }
         history
     }
 
-    /// The position of the predecessor that has written a snapshot with this schema, or that has the same
-    /// names.
+    /// The position of the predecessor that has written a snapshot with this schema.
     fn find_writer<P: Process>(&self, earlier: &[Predecessor]) -> Option<usize> {
-        let is_alike = |other: Option<std::sync::Arc<Self>>| {
-            other.is_some_and(|it| it.fingerprint() == self.fingerprint())
-        };
-        if self.handlers() == 0 {
-            return earlier
-                .iter()
-                .position(|program| program.is_of_earlier_release && is_alike((program.schema)()));
+        match self.handlers() {
+            0 => earlier.iter().position(|it| it.is_of_earlier_release && self.is_alike((it.schema)())),
+            handlers if handlers == P::HANDLERS => None,
+            handlers => earlier.iter().position(|program| program.handlers == handlers),
         }
-        if self.handlers() == P::HANDLERS {
+    }
+
+    /// The position of a predecessor with the names of this schema, which an unknown program has written.
+    fn find_alike<P: Process>(&self, earlier: &[Predecessor]) -> Option<usize> {
+        // If names were swapped, the types do not tell an earlier program from a later one.
+        if self.handlers() == 0 || self.is_alike(Self::of::<P>()) {
             return None;
         }
+        earlier.iter().position(|program| self.is_alike((program.schema)()))
+    }
 
-        // If names were swapped, the types do not tell an earlier program from a later one.
-        let by_types = || earlier.iter().position(|program| is_alike((program.schema)()));
-        let by_handlers = earlier.iter().position(|program| program.handlers == self.handlers());
-        by_handlers.or_else(|| by_types().filter(|_| !is_alike(Self::of::<P>())))
+    fn is_alike(&self, other: Option<Arc<Self>>) -> bool {
+        other.is_some_and(|other| other.fingerprint() == self.fingerprint())
     }
 
     /// The number of transformers around the system.

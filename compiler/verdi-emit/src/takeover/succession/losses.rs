@@ -18,7 +18,12 @@ struct Loss {
 
 impl Losses {
     pub(super) fn add(&mut self, name: String, candidates: Vec<String>, is_users: bool) {
-        self.0.insert(name, Loss { candidates, is_users });
+        let known = self.0.entry(name).or_insert(Loss { candidates, is_users });
+        known.is_users &= is_users;
+    }
+
+    pub(super) fn has_part_of_transformer(&self) -> bool {
+        self.0.values().any(|loss| !loss.is_users)
     }
 
     /// Refuses the upgrade if there are any.

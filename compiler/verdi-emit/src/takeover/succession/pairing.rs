@@ -3,14 +3,17 @@
 use super::losses::Losses;
 use crate::takeover::Refusal;
 use crate::takeover::changes::{Changes, Fate};
+use crate::takeover::stored_names::StoredNames;
 use crate::takeover::types::{Constructor, Field, Type};
 use std::collections::BTreeSet;
 
 pub(super) struct Pairing<'c> {
     changes: &'c Changes,
+    /// The names in the earlier machine's state, inputs and outputs. All others belong to transformers.
+    users: StoredNames,
     /// The old names in the options that have had an effect.
     used: BTreeSet<String>,
-    pub(super) losses: Losses,
+    losses: Losses,
 }
 
 /// What becomes of a constructor or a field of the earlier program.
@@ -24,8 +27,19 @@ pub(super) enum Counterpart {
 }
 
 impl<'c> Pairing<'c> {
-    pub(super) fn new(changes: &'c Changes) -> Self {
-        Self { changes, used: BTreeSet::new(), losses: Losses::default() }
+    pub(super) fn new(changes: &'c Changes, users: StoredNames) -> Result<Self, Refusal> {
+        users.check_options(changes)?;
+        Ok(Self { changes, users, used: BTreeSet::new(), losses: Losses::default() })
+    }
+
+    /// The fate of a name in the earlier type `ty`, and the name in its option. If the user and a transformer
+    /// have a name, an option means the user's.
+    fn fate(&self, ty: &Type, owners: &[&str], name: &str) -> (Fate<'c>, String) {
+        let (fate, option) = self.changes.fate(owners, name);
+        if !self.users.has_type(&ty.name) && self.users.has(&option) {
+            return (Fate::Kept, String::new());
+        }
+        (fate, option)
     }
 
     /// The counterpart of a constructor. `types` are its type in the earlier program and in the new one.
@@ -35,7 +49,7 @@ impl<'c> Pairing<'c> {
         news: &[Constructor],
         types: [&Type; 2],
     ) -> Counterpart {
-        let (fate, option) = self.changes.fate(&["", &types[0].name, &types[1].name], &old.label);
+        let (fate, option) = self.fate(types[0], &[&types[0].name, &types[1].name, ""], &old.label);
         let labelled = |label: &str| news.iter().position(|new| new.label == label);
         let renamed = if let Fate::Renamed(new) = fate { labelled(new) } else { None };
 
@@ -45,7 +59,8 @@ impl<'c> Pairing<'c> {
 
         let counterpart = match renamed.or_else(|| labelled(&old.label)).or(of_struct) {
             Some(at) => Counterpart::At(at),
-            None if fate == Fate::Discarded => Counterpart::Discarded,
+            // A log must not lose entries.
+            None if fate == Fate::Discarded && self.users.has_type(&types[0].name) => Counterpart::Discarded,
             None => Counterpart::Missing,
         };
         if renamed.is_some() || counterpart == Counterpart::Discarded {
@@ -54,9 +69,11 @@ impl<'c> Pairing<'c> {
         counterpart
     }
 
-    /// The counterpart of each field of a constructor. Options name a field after one of the `owners`.
+    /// The counterpart of each field of a constructor of the earlier type `ty`. Options name a field after
+    /// one of the `owners`.
     pub(super) fn fields(
         &mut self,
+        ty: &Type,
         olds: &[Field],
         news: &[Field],
         owners: &[&str],
@@ -64,7 +81,7 @@ impl<'c> Pairing<'c> {
         let labelled = |label: &str| news.iter().position(|new| new.label == label);
         let mut counterparts = Vec::new();
         for old in olds {
-            let (fate, option) = self.changes.fate(owners, &old.label);
+            let (fate, option) = self.fate(ty, owners, &old.label);
             let counterpart = match fate {
                 Fate::Discarded => Counterpart::Discarded,
                 Fate::Renamed(new) => {
@@ -84,22 +101,16 @@ impl<'c> Pairing<'c> {
         Ok(counterparts)
     }
 
-    /// Notes a field that is missing. It may have become one of the `news` that is no field's counterpart.
-    pub(super) fn note_missing(
-        &mut self,
-        name: String,
-        old: &Field,
-        news: &[Field],
-        counterparts: &[Counterpart],
-        is_users: bool,
-    ) {
-        let mut candidates = Vec::new();
-        for (at, new) in news.iter().enumerate() {
-            if !counterparts.contains(&Counterpart::At(at)) && new.ty.is_similar(&old.ty) {
-                candidates.push(new.label.clone());
-            }
-        }
-        self.losses.add(name, candidates, is_users);
+    /// Notes that the new program lacks a constructor or a field of the earlier type `ty`. It may have
+    /// become one of the `candidates`.
+    pub(super) fn note_missing(&mut self, ty: &Type, name: &str, candidates: Vec<String>) {
+        let is_users = self.users.has_type(&ty.name);
+        self.losses.add(self.users.option_name(&ty.name, name), candidates, is_users);
+    }
+
+    /// Whether the new program lacks something of a transformer.
+    pub(super) fn lacks_part_of_transformer(&self) -> bool {
+        self.losses.has_part_of_transformer()
     }
 
     /// Checks that nothing is lost unless an option names it, and that each option has had an effect.
@@ -109,4 +120,15 @@ impl<'c> Pairing<'c> {
             None => self.losses.check(),
         }
     }
+}
+
+/// The names that a missing field may have: those of the similar `news` that are no field's counterpart.
+pub(super) fn candidates(old: &Field, news: &[Field], counterparts: &[Counterpart]) -> Vec<String> {
+    let mut candidates = Vec::new();
+    for (at, new) in news.iter().enumerate() {
+        if !counterparts.contains(&Counterpart::At(at)) && new.ty.is_similar(&old.ty) {
+            candidates.push(new.label.clone());
+        }
+    }
+    candidates
 }

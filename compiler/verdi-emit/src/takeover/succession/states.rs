@@ -1,8 +1,8 @@
 //! Translates states. Unlike other values, a state can gain fields without defaults: they have initial
 //! values.
 
-use super::pairing::Counterpart;
-use super::translation::{Translator, Way};
+use super::pairing::{Counterpart, candidates};
+use super::translation::{Case, Translator, Way};
 use crate::takeover::Refusal;
 use crate::takeover::manifest::Layer;
 use crate::takeover::types::{Constructor, Field, Type};
@@ -48,13 +48,14 @@ impl Translator<'_> {
         check_hidden_names(to, &old, &new)?;
 
         self.pairing.constructor(&old, std::slice::from_ref(&new), [from, to]);
+        let qualified = format!("{}.{}", from.name, old.label);
         let owners: Vec<&str> = match owner {
-            Owner::Layers(_, news) => vec![&old.label, &new.label, &news[0].system],
+            Owner::Layers(_, news) => vec![&old.label, &new.label, &news[0].system, &qualified],
             Owner::Kind(kind) => vec![kind],
-            Owner::Record { .. } => vec![&old.label, &new.label, &to.name],
+            Owner::Record { .. } => vec![&old.label, &new.label, &to.name, &qualified],
         };
-        let counterparts = self.pairing.fields(&old.fields, &new.fields, &owners)?;
-        self.note_lost_fields(&old, &new, &counterparts, owner, owners[0])?;
+        let counterparts = self.pairing.fields(from, &old.fields, &new.fields, &owners)?;
+        self.note_lost_fields(Case { ty: from, constructor: &old }, &new, &counterparts, owner, owners[0])?;
 
         let mut fields = String::new();
         for (at, field) in new.fields.iter().enumerate() {
@@ -83,7 +84,7 @@ impl Translator<'_> {
     /// Notes the fields of an earlier state that have no counterpart. Options name them after `prefix`.
     fn note_lost_fields(
         &mut self,
-        old: &Constructor,
+        Case { ty, constructor: old }: Case<'_>,
         new: &Constructor,
         counterparts: &[Counterpart],
         owner: Owner<'_>,
@@ -104,7 +105,7 @@ impl Translator<'_> {
                 }
                 Counterpart::Missing if owner.is_without_data(old, at) => {}
                 Counterpart::Missing => {
-                    self.pairing.note_missing(name, field, &new.fields, counterparts, owner.is_users())
+                    self.pairing.note_missing(ty, &name, candidates(field, &new.fields, counterparts));
                 }
             }
         }

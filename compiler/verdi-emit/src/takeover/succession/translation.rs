@@ -4,11 +4,11 @@
 //! keep each of its inputs and outputs exactly. One that has no exact counterpart travels in a *carrier*: an
 //! extra variant of `Input` and `Output`.
 
-use super::pairing::{Counterpart, Pairing};
+use super::pairing::{Counterpart, Pairing, candidates};
 use crate::data::CARRIER;
 use crate::names::{NameScope, snake};
+use crate::takeover::Refusal;
 use crate::takeover::types::{Constructor, Side, Type};
-use crate::takeover::{Changes, Refusal};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
@@ -17,6 +17,8 @@ use std::fmt::Write;
 pub(super) enum Way {
     /// From the earlier program to the new one, without what the options discard.
     Forward,
+    /// As `Forward`, but a value that would lose a part has no translation. Keys are translated in this way.
+    Whole,
     /// As `Forward`, but inputs and outputs lose nothing.
     Keep,
     /// From the new program to the earlier one, if nothing is lost.
@@ -57,14 +59,24 @@ pub(super) struct Translator<'s> {
 
 /// A constructor of one program, with its type.
 #[derive(Clone, Copy)]
-struct Case<'c> {
-    ty: &'c Type,
-    constructor: &'c Constructor,
+pub(super) struct Case<'c> {
+    pub(super) ty: &'c Type,
+    pub(super) constructor: &'c Constructor,
 }
 
 impl Way {
     pub(super) fn is_forward(self) -> bool {
+        matches!(self, Self::Forward | Self::Whole | Self::Keep)
+    }
+
+    /// Whether a collection or an `Option` goes on without a part that has no translation.
+    fn drops_parts(self) -> bool {
         matches!(self, Self::Forward | Self::Keep)
+    }
+
+    /// The way for the keys of a map, and for the elements of a set.
+    fn of_keys(self) -> Self {
+        if self == Self::Forward { Self::Whole } else { self }
     }
 }
 
@@ -74,7 +86,7 @@ impl<'s> Translator<'s> {
     pub(super) fn new(
         before: &'s Side,
         now: &'s Side,
-        changes: &'s Changes,
+        pairing: Pairing<'s>,
         has_carriers: bool,
     ) -> Result<Self, Refusal> {
         if !now.nodes.starts_with(&before.nodes) {
@@ -100,7 +112,7 @@ impl<'s> Translator<'s> {
         Ok(Self {
             before,
             now,
-            pairing: Pairing::new(changes),
+            pairing,
             has_carriers,
             functions: BTreeMap::new(),
             names: NameScope::from_iter(RESERVED),
@@ -153,6 +165,9 @@ impl<'s> Translator<'s> {
             ("Caller", "Caller") => {
                 Ok(format!("{place}.renumbered({}, {})?", from_side.nodes.len(), to_side.nodes.len()))
             }
+            // A field needs a box only while its type is recursive.
+            ("Box", _) => self.value(way, &from.args[0], to, &format!("(*{place}.as_ref())")),
+            (_, "Box") => Ok(format!("Box::new({})", self.value(way, from, &to.args[0], place)?)),
             (name, other) if name == other && SAME.contains(&name) && from.args.len() == to.args.len() => {
                 self.container(way, from, to, place)
             }
@@ -166,13 +181,14 @@ impl<'s> Translator<'s> {
         }
     }
 
-    /// Translates the parts of a collection, a tuple, a box or an `Option`. On the way forward, a collection
+    /// Translates the parts of a collection, a tuple or an `Option`. On the way forward, a collection
     /// loses the elements that hold a discarded constructor, and an `Option` becomes `None`.
     fn container(&mut self, way: Way, from: &Type, to: &Type, place: &str) -> Result<String, Refusal> {
         let part =
             |this: &mut Self, at: usize, place: &str| this.value(way, &from.args[at], &to.args[at], place);
+        let key = |this: &mut Self| this.value(way.of_keys(), &from.args[0], &to.args[0], "k");
         let name = from.name.as_str();
-        let collected = |pattern: &str, element: String| match way.is_forward() {
+        let collected = |pattern: &str, element: String| match way.drops_parts() {
             true => format!(
                 "{place}.iter().filter_map(|{pattern}| Some({element})).collect::<verdi_runtime::{name}<{}>>()",
                 from.holes()
@@ -184,17 +200,17 @@ impl<'s> Translator<'s> {
         };
 
         Ok(match name {
-            "Option" if way.is_forward() => {
+            "Option" if way.drops_parts() => {
                 format!("{place}.as_ref().and_then(|x| Some({}))", part(self, 0, "x")?)
             }
             "Option" => {
                 format!("match &{place} {{ Some(x) => Some({}), None => None }}", part(self, 0, "x")?)
             }
-            "Box" => format!("Box::new({})", part(self, 0, &format!("(*{place})"))?),
-            "List" | "Set" => collected("x", part(self, 0, "x")?),
+            "List" => collected("x", part(self, 0, "x")?),
+            "Set" => collected("k", key(self)?),
             "Map" => {
                 let merges = self.merges;
-                let key = part(self, 0, "k")?;
+                let key = key(self)?;
                 if self.merges > merges {
                     return Err(format!("different keys of {} would become equal", self.at).into());
                 }
@@ -228,6 +244,7 @@ impl<'s> Translator<'s> {
 
         let suffix = match way {
             Way::Forward => "",
+            Way::Whole => "_whole",
             Way::Keep => "_kept",
             Way::Back => "_before",
             Way::Reply => "_for_before",
@@ -241,7 +258,7 @@ impl<'s> Translator<'s> {
         let merges = self.merges;
         let body = match way {
             Way::Keep if from.is_interface() => self.carried(from, to)?,
-            Way::Forward | Way::Keep => self.forward(way, from, to)?,
+            Way::Forward | Way::Whole | Way::Keep => self.forward(way, from, to)?,
             Way::Back | Way::Reply => self.back(way, from, to)?,
         };
         if self.merges > merges {
@@ -296,12 +313,12 @@ impl<'s> Translator<'s> {
             } else if *counterpart == Counterpart::Discarded {
                 self.notes.insert(format!("the values that hold a `{}` are discarded", old.label));
             } else if self.is_in_state || !from.is_interface() {
-                let candidates = if added.is_empty() {
+                let new_names = if added.is_empty() {
                     news.iter().map(|new| new.label.clone()).chain([String::new()]).collect()
                 } else {
                     added.clone()
                 };
-                self.pairing.losses.add(old.label.clone(), candidates, from.name != "Message");
+                self.pairing.note_missing(from, &old.label, new_names);
             } else if from.name == "Input" {
                 self.notes.insert(format!(
                     "the input `{}` is gone. Nodes decline it once all members run this program",
@@ -323,8 +340,14 @@ impl<'s> Translator<'s> {
 
     /// Pairs the fields of two constructors.
     fn fields(&mut self, old: Case<'_>, new: Case<'_>) -> Result<Vec<Counterpart>, Refusal> {
-        let owners = [&old.constructor.label, &new.constructor.label, &new.ty.name].map(String::as_str);
-        self.pairing.fields(&old.constructor.fields, &new.constructor.fields, &owners)
+        let qualified = format!("{}.{}", old.ty.name, old.constructor.label);
+        let owners = [&old.constructor.label, &new.constructor.label, &new.ty.name, &qualified];
+        self.pairing.fields(
+            old.ty,
+            &old.constructor.fields,
+            &new.constructor.fields,
+            &owners.map(String::as_str),
+        )
     }
 
     fn forward_arm(&mut self, way: Way, old: Case<'_>, new: Case<'_>) -> Result<String, Refusal> {
@@ -338,7 +361,7 @@ impl<'s> Translator<'s> {
                     self.notes.insert(format!("the values of `{name}` are discarded"));
                 }
                 Counterpart::Missing => {
-                    self.pairing.note_missing(name, field, news, &counterparts, old.ty.name != "Message")
+                    self.pairing.note_missing(old.ty, &name, candidates(field, news, &counterparts));
                 }
             }
             self.note_merge(true);

@@ -127,7 +127,7 @@ fn a_program_without_a_place_for_the_data_cannot_take_over() {
 fn options_must_name_what_has_changed() {
     let folder = Folder::new();
     let program = counter("1", "durable state spare: int = 0");
-    let renamed = folder.file("renamed.verdi", program.replace("spare", "extra"));
+    let renamed = program.replace("spare", "extra");
 
     for system in ["raft(Counter)", "reliable_durable(Counter)"] {
         assert_eq!(emit_as(&folder, &program, system, "one", None).code, 0);
@@ -138,12 +138,8 @@ fn options_must_name_what_has_changed() {
             ("--rename", "Store.spare=exrta", 2, "has no `exrta`"),
             ("--rename", "Store.spare", 2, "needs two names"),
         ] {
-            let paths = ["--out", &folder.path("two"), "--upgrade-from", &folder.path("one")];
-            let ended =
-                verdic(&[&["emit", &renamed, "--system", system, option, value], &paths[..]].concat());
-            let shown =
-                Vec::from_iter(ended.out.split_whitespace().chain(ended.err.split_whitespace())).join(" ");
-            assert!(ended.code == code && shown.contains(phrase), "{system} {option} {value}: {shown}");
+            let (found, shown) = upgrade(&folder, &renamed, system, &[option, value]);
+            assert!(found == code && shown.contains(phrase), "{system} {option} {value}: {shown}");
         }
     }
 }
@@ -160,6 +156,104 @@ fn no_option_is_advised_for_the_fields_of_a_transformer() {
         "{}",
         ended.err
     );
+}
+
+/// Emits an upgrade of the crate `one`. Returns the exit code, and all that it prints as one line.
+fn upgrade(folder: &Folder, program: &str, system: &str, options: &[&str]) -> (i32, String) {
+    let file = folder.file("edited.verdi", program);
+    let paths = ["--out", &folder.path("two"), "--upgrade-from", &folder.path("one")];
+    let ended = verdic(&[&["emit", &file, "--system", system], &paths[..], options].concat());
+    let words = ended.out.split_whitespace().chain(ended.err.split_whitespace());
+    (ended.code, Vec::from_iter(words.filter(|word| *word != "│")).join(" "))
+}
+
+#[test]
+fn a_log_keeps_its_times() {
+    let folder = Folder::new();
+    let timed = counter("1", "timer tick every 1s\n on timeout tick { sum += 1 }");
+    assert_eq!(emit(&folder, &timed, "one", None).code, 0);
+
+    for options in [&[][..], &["--discard", "Store.tick_due", "--discard", "Clock"]] {
+        let (code, shown) = upgrade(&folder, &counter("1", ""), "raft(Counter)", options);
+        assert!(code == 2 && shown.contains("keep one timer") && !shown.contains("--discard"), "{shown}");
+    }
+
+    let idle = counter("1", "timer tick\n on timeout tick {}");
+    let (code, shown) = upgrade(&folder, &idle, "raft(Counter)", &[]);
+    assert_eq!(code, 0, "{shown}");
+}
+
+#[test]
+fn an_option_applies_to_one_type() {
+    let folder = Folder::new();
+    let fields = "durable state status: Status = Paid\n durable state door: Door = Shut";
+    let program =
+        format!("type Status = Open | Paid\ntype Door = Open | Ajar | Shut\n{}", counter("1", fields));
+    let edited = program.replace("Open | Paid", "Ajar | Paid");
+
+    for system in ["Counter", "raft(Counter)"] {
+        assert_eq!(emit_as(&folder, &program, system, "one", None).code, 0);
+        let (code, shown) = upgrade(&folder, &edited, system, &["--rename", "Open=Ajar"]);
+        assert!(code == 2 && shown.contains("write `Door.Open` or `Status.Open`"), "{shown}");
+        assert_eq!(upgrade(&folder, &edited, system, &["--rename", "Status.Open=Ajar"]).0, 0);
+    }
+
+    let (_, shown) = upgrade(&folder, &edited, "raft(Counter)", &[]);
+    assert!(shown.contains("--rename 'Status.Open=Ajar'"), "{shown}");
+}
+
+#[test]
+fn an_option_means_the_name_of_the_user_if_a_transformer_has_it_too() {
+    let folder = Folder::new();
+    let system = "raft(sessions(Counter))";
+    let program = format!("type Entry(term: int)\n{}", counter("1", "state sessions: List<Entry> = []"));
+    assert_eq!(emit_as(&folder, &program, system, "one", None).code, 0);
+
+    let edited = program.replace("term", "year").replace("sessions", "logins");
+    let options = ["--rename", "Entry.term=year", "--rename", "Store.sessions=logins"];
+    let (code, shown) = upgrade(&folder, &edited, system, &options);
+    assert_eq!(code, 0, "{shown}");
+}
+
+#[test]
+fn the_transformers_of_a_machine_are_found_without_a_manifest() {
+    let folder = Folder::new();
+    let program = format!("/// Counts.\n{}", counter("1", ""));
+    assert_eq!(emit_as(&folder, &program, "raft(sessions(Counter))", "one", None).code, 0);
+    folder.file("one/src/lib.rs", folder.read("one/src/lib.rs").replace("manifest.json", "Nothing"));
+
+    let edited = counter("1", "state more: int = 0");
+    let (code, shown) = upgrade(&folder, &edited, "raft(sessions(Counter))", &[]);
+    assert_eq!(code, 0, "{shown}");
+    assert!(upgrade(&folder, &edited, "raft(Counter)", &[]).1.contains("has other transformers"));
+}
+
+#[test]
+fn the_meaning_of_a_function_is_the_code_that_it_reaches() {
+    const BANK: &str = "
+type Pass = Unused | Used
+fn to_price(pass: Pass): int { match pass { Unused => 10, Used => 0 } }
+system Bank {
+  node Vault {
+    durable state sum: int = 0
+    on call Apply(change: fn(int): int) { sum := change(sum) }
+  }
+  node Teller {
+    input Pay(pass: Pass)
+    proc twice(f: fn(int): int) { await Vault.Apply(fn(b) { f(f(b)) }) }
+    on input Pay(pass) { await twice(fn(b) { b + to_price(pass) }) }
+  }
+}";
+    let folder = Folder::new();
+    let meanings = |program: &str| {
+        assert_eq!(emit_as(&folder, program, "Bank", "one", None).code, 0);
+        let manifest = folder.read("one/src/manifest.json");
+        let lines = manifest.lines().filter(|line| line.contains("\"meaning\""));
+        std::collections::BTreeSet::from_iter(lines.map(str::to_owned))
+    };
+
+    assert_ne!(meanings(BANK), meanings(&BANK.replace("10", "500")));
+    assert_eq!(meanings(BANK), meanings(&BANK.replace("twice", "repeat")));
 }
 
 #[test]
