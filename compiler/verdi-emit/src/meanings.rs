@@ -218,7 +218,7 @@ pub(crate) fn type_name(ty: &syn::Type) -> String {
 }
 
 /// The name of the type that a function returns, unless it faults.
-pub(crate) fn result_name(signature: &syn::Signature) -> String {
+fn result_name(signature: &syn::Signature) -> String {
     let syn::ReturnType::Type(_, ty) = &signature.output else { return String::new() };
     if let syn::Type::Path(syn::TypePath { path, .. }) = &**ty
         && let Some(last) = path.segments.last().filter(|last| last.ident == "Result")

@@ -143,7 +143,7 @@ fn run<S: Service>() -> Result<()> {
         }
         Command::Up => up::up::<S>(&read::<S>(&path)?, &path),
         Command::Call { input, asking } => {
-            let input = crate::json::read_input::<S>(input.as_bytes())
+            let input = crate::schema::read_input::<S::Input>(input.as_bytes())
                 .context("this is not an input of the system")?;
             call::input::<S>(&read::<S>(&path)?, input, &asking)
         }

@@ -2,12 +2,6 @@
 //! `None` is `"None"` and `Some(1)` is `{"Some":[1]}`, instead of `null` and `1`. A record has the name of its constructor:
 //! `{"Position":{"index":1}}`.
 
-#[cfg(feature = "net")]
-mod input;
-
-#[cfg(feature = "net")]
-pub(crate) use input::read_input;
-
 use serde::Serialize;
 use serde::ser::{self, Error as _, Impossible, Serializer};
 use serde_json::{Error, Map, Value, json};

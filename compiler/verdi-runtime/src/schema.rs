@@ -5,14 +5,19 @@
 //! - `decoding` reads a value by the types that wrote it, and `encoding` writes it for other types.
 //! - `migration` uses both for the durable fields of a node.
 //! - `changes` has the names that the operator has renamed or discarded, and `misfits` those that need this.
+//! - `names` says which of these names need their types.
+//! - `json_input` reads the inputs of clients that know fewer fields.
 //! - `origin` identifies the program that has stored a state, and `history` has the changes since then.
 
 mod changes;
 mod decoding;
 mod encoding;
 mod history;
+#[cfg(feature = "net")]
+mod json_input;
 mod migration;
 mod misfits;
+mod names;
 mod origin;
 mod reflection;
 
@@ -20,6 +25,8 @@ pub(crate) use changes::Changes;
 #[cfg_attr(not(feature = "net"), allow(unused_imports, reason = "only the command line has the option"))]
 pub(crate) use changes::parse_renaming;
 pub(crate) use history::{History, Step};
+#[cfg(feature = "net")]
+pub(crate) use json_input::read_input;
 pub(crate) use migration::{Migrated, MigrationError, Reading, StoredState, migrate};
 pub(crate) use misfits::{Misfit, Misfits, Remedy, counted};
 
@@ -28,7 +35,7 @@ use crate::stored::{FieldDefault, Function};
 use origin::Origin;
 use serde::{Deserialize, Serialize};
 use std::any::TypeId;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// The names under which the emitted type of a node has its identity and its durable fields.
@@ -63,9 +70,10 @@ struct Type {
     form: Form,
     #[serde(deserialize_with = "crate::data::bounded::nested")]
     parts: Vec<Type>,
-    /// In a program's own schema: the name in Rust of an enum or a struct, or of the enum of a variant.
+    /// The name in Rust of an enum or a struct, or of the enum of a variant. The [`Origin`] stores it, if
+    /// there is one.
     #[serde(skip)]
-    rust_type: &'static str,
+    rust_type: String,
 }
 
 /// The kinds of types. Their order is part of the format of snapshots.
@@ -135,13 +143,14 @@ impl Schema {
         state.rename_functions(P::FUNCTIONS);
 
         let events = reflection::type_of::<(Option<P::Message>, Option<P::Input>, Option<P::Timer>)>()?;
+        let origin = Origin::of::<P>(&state);
         let nodes = P::Node::NAMES.iter().map(ToString::to_string).collect();
         Some(Self {
             nodes,
             state,
             has_clock: P::READS_CLOCK,
             events: hash(&events),
-            origin: Some(Origin::of::<P>()),
+            origin: Some(origin),
             defaults: P::DEFAULTS,
             declared_transformers: P::TRANSFORMERS.unwrap_or(0),
         })
@@ -153,43 +162,18 @@ impl Schema {
     }
 
     pub(crate) fn from_bytes(bytes: &[u8]) -> postcard::Result<Self> {
-        let (schema, rest) = postcard::take_from_bytes(bytes)?;
-        let origin = if rest.is_empty() { None } else { postcard::from_bytes(rest)? };
-        Ok(Self { origin, ..schema })
+        let (mut schema, rest): (Self, &[u8]) = postcard::take_from_bytes(bytes)?;
+        if !rest.is_empty() {
+            schema.set_origin(postcard::from_bytes(rest)?);
+        }
+        Ok(schema)
     }
 
     /// The function that encodes the default of a field of a constructor.
     fn default_of(&self, constructor: &Type, field: &Type) -> Option<fn() -> Vec<u8>> {
-        let wanted = (constructor.rust_type, constructor.constructor_name(), field.label.as_str());
+        let wanted = (constructor.rust_type.as_str(), constructor.constructor_name(), field.label.as_str());
         let found = self.defaults.iter().find(|it| (it.rust_type, it.constructor, it.field) == wanted);
         found.map(|default| default.bytes)
-    }
-
-    /// The constructors, and the fields with their constructors, that several types of durable fields have.
-    fn shared_names(&self) -> BTreeSet<String> {
-        let durable = self.state.parts.iter().filter_map(|kind| kind.part(DURABLE));
-        let mut pending = Vec::from_iter(durable.flat_map(|fields| &fields.parts));
-
-        // A stored schema has no names of types, so their constructors and fields tell them apart.
-        let mut types: BTreeSet<Vec<String>> = BTreeSet::new();
-        while let Some(ty) = pending.pop() {
-            if !matches!(ty.form, Form::Enum | Form::Record(_)) {
-                pending.extend(&ty.parts);
-                continue;
-            }
-
-            let mut names = Vec::new();
-            for constructor in ty.constructors() {
-                let name = constructor.constructor_name();
-                names.push(name.to_owned());
-                names.extend(constructor.parts.iter().map(|field| format!("{name}.{}", field.label)));
-                pending.extend(&constructor.parts);
-            }
-            types.insert(names);
-        }
-
-        let mut seen = BTreeSet::new();
-        types.into_iter().flatten().filter(|name| !seen.insert(name.clone())).collect()
     }
 
     /// A number that differs between programs that encode their state or their events differently.
@@ -233,7 +217,7 @@ impl Type {
     /// Gives the functions in this type the names under which they are stored.
     fn rename_functions(&mut self, functions: &[Function]) {
         for part in &mut self.parts {
-            let is_it = |it: &&Function| (it.rust_type, it.constructor) == (self.rust_type, &*part.label);
+            let is_it = |it: &&Function| (it.rust_type, it.constructor) == (&*self.rust_type, &*part.label);
             if let Some(function) = functions.iter().find(is_it).filter(|_| self.form == Form::Enum) {
                 function.stored_name.clone_into(&mut part.label);
                 if let Form::Record(name) = &mut part.form {

@@ -83,11 +83,13 @@ fn code(modules: &[(String, String)], module: &str, text: &str) -> Option<Machin
     }
 
     let functions = signatures(text);
-    let (apply, state) = functions.get(APPLY)?.clone();
+    let (apply, parameters) = functions.get(APPLY)?.clone();
+    let state = parameters.into_iter().next()?;
     // Each layer of the machine has such a function, with a number after its name.
     let of_state = |name: &str| {
-        let found =
-            functions.values().find(|(it, first)| without_number(&it.name) == name && *first == state);
+        let found = functions
+            .values()
+            .find(|(it, types)| without_number(&it.name) == name && types.first() == Some(&state));
         found.map(|(signature, _)| signature.clone())
     };
     Some(MachineCode {
@@ -101,17 +103,17 @@ fn code(modules: &[(String, String)], module: &str, text: &str) -> Option<Machin
     })
 }
 
-/// Each layer has a function such as `s_init_2` for its first state, which contains those of the layers
-/// inside it.
+/// Each layer has a function such as `s_apply_2`, which takes its state, an input and a caller. That state
+/// contains those of the layers inside it.
 fn layers(types: &str, functions: &str) -> Vec<Layer> {
     let mut states = BTreeSet::new();
-    for item in meanings::parse(functions) {
-        let syn::Item::Fn(syn::ItemFn { sig, .. }) = item else { continue };
-        let name = sig.ident.to_string();
-        let is_init = without_number(&name).ends_with("_init") && sig.inputs.is_empty();
-        let state = meanings::result_name(&sig);
-        if is_init && without_number(&state).ends_with("State") {
-            states.insert(state);
+    for (name, (_, parameters)) in signatures(functions) {
+        if let [state, input, caller] = &parameters[..]
+            && without_number(&name).ends_with("_apply")
+            && without_number(state).ends_with("State")
+            && (input.as_str(), caller.as_str()) == ("Input", "Caller")
+        {
+            states.insert(state.clone());
         }
     }
 
@@ -153,8 +155,8 @@ fn constant_in(text: &str, name: &str) -> Option<String> {
     Some(value.split(';').next()?.split_whitespace().collect::<Vec<_>>().join(" "))
 }
 
-/// For each function of a module: how to call it, and the name of its first parameter's type.
-fn signatures(module: &str) -> BTreeMap<String, (Signature, String)> {
+/// For each function of a module: how to call it, and the names of its parameters' types.
+fn signatures(module: &str) -> BTreeMap<String, (Signature, Vec<String>)> {
     let mut all = BTreeMap::new();
     for item in meanings::parse(module) {
         let syn::Item::Fn(syn::ItemFn { sig, .. }) = item else { continue };
@@ -170,8 +172,8 @@ fn signatures(module: &str) -> BTreeMap<String, (Signature, String)> {
             borrows: types.iter().map(|ty| matches!(ty, syn::Type::Reference(_))).collect(),
             faults: matches!(&sig.output, syn::ReturnType::Type(_, ty) if meanings::type_name(ty) == "Result"),
         };
-        let first = types.first().map(|ty| meanings::type_name(ty)).unwrap_or_default();
-        all.insert(signature.name.clone(), (signature, first));
+        let parameters = types.into_iter().map(meanings::type_name).collect();
+        all.insert(signature.name.clone(), (signature, parameters));
     }
     all
 }

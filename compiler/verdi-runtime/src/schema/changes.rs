@@ -20,6 +20,8 @@ pub(super) enum Fate {
     Renamed(String),
     /// The operator has given them up under this name.
     Discarded(String),
+    /// The earlier program that takes the state back has this name for something else.
+    Unknown,
 }
 
 impl Changes {

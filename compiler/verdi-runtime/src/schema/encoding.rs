@@ -67,9 +67,25 @@ pub(super) fn bytes_of(schema: &Schema, value: &Value<'_>) -> Option<Vec<u8>> {
 }
 
 impl Conversion<'_> {
+    /// What an option may have before a field. `constructors` are its constructor in both programs.
+    fn prefixes_of_field(&self, constructors: [&Type; 2], label: &str) -> Vec<String> {
+        let mut prefixes = Vec::new();
+        if self.history.is_empty() && !self.history.is_going_back {
+            return prefixes;
+        }
+
+        for ty in constructors {
+            prefixes.extend(constructors.map(|it| format!("{}.{}.", ty.rust_type, it.constructor_name())));
+        }
+        prefixes.extend(constructors.map(|it| format!("{}.", it.constructor_name())));
+        prefixes.extend(constructors.map(|it| format!("{}.", it.rust_type)));
+        prefixes.retain(|prefix| !self.history.names.is_of_node(&format!("{prefix}{label}")));
+        prefixes
+    }
+
     /// Whether the later program has added a field and never changed it. Then going back loses nothing.
-    pub(super) fn is_untouched(&self, name: &str, value: &Value<'_>) -> bool {
-        let first = self.history.first_value(name);
+    pub(super) fn is_untouched(&self, prefixes: &[String], value: &Value<'_>) -> bool {
+        let first = self.history.first_value(prefixes, &value.ty.label);
         first.is_some_and(|first| bytes_of(self.from, value).is_some_and(|it| hash(&it) == first))
     }
 }
@@ -208,16 +224,16 @@ impl<'a> Encoder<'a> {
     fn collection(&mut self, elements: &[Value<'_>], ty: &'a Type) -> Result<(), Stop> {
         let start = self.bytes.len();
         let mut keys = Vec::new();
-        let mut count = 0_usize;
+        let mut written = Vec::new();
         for (element, element_ty) in elements.iter().zip(ty.parts.iter().cycle()) {
             let before = self.bytes.len();
-            let written = match ty.form {
+            let result = match ty.form {
                 Form::Map => self.entry(element, element_ty).map(|key| keys.push(key)),
                 Form::Set => self.value_in(Place::Key, element, element_ty),
                 _ => self.value(element, element_ty),
             };
-            match written {
-                Ok(()) => count += 1,
+            match result {
+                Ok(()) => written.push(before..self.bytes.len()),
                 Err(Stop::Dropped(_)) if self.place != Place::Key => self.bytes.truncate(before),
                 Err(other) => return Err(other),
             }
@@ -227,6 +243,14 @@ impl<'a> Encoder<'a> {
         let distinct: BTreeSet<&[u8]> = keys.iter().map(|key| &self.bytes[key.clone()]).collect();
         if distinct.len() < keys.len() && self.losses.misfits.is_empty() {
             return Err(Stop::OtherType("it holds a map in which different keys would become equal".into()));
+        }
+
+        // Equal keys must have equal bytes.
+        let mut count = written.len();
+        if self.place != Place::Field && matches!(ty.form, Form::Set | Form::Map) {
+            let sorted: BTreeSet<Vec<u8>> = written.into_iter().map(|at| self.bytes[at].to_vec()).collect();
+            count = sorted.len();
+            self.bytes.splice(start.., sorted.into_iter().flatten());
         }
 
         let end = self.bytes.len();
@@ -254,15 +278,19 @@ impl<'a> Encoder<'a> {
     fn constructor(&mut self, fields: &Value<'_>, stored: &Type, ty: &'a Type) -> Result<(), Stop> {
         let name = fields.ty.constructor_name();
         let all = ty.constructors();
-        let prefixes = [format!("{}.", ty.rust_type), String::new()];
+        let prefixes = [format!("{}.", stored.rust_type), format!("{}.", ty.rust_type), String::new()];
         let fate = self.conversion.history.fate(&prefixes, name, all.iter().map(Type::constructor_name));
         if self.conversion.to.has_functions_in(ty) {
             return self.function(fields, fate, ty);
         }
 
         let position = |name: &str| all.iter().position(|it| it.constructor_name() == name);
-        let renamed = if let Fate::Renamed(new) = &fate { position(new) } else { None };
-        let Some(index) = renamed.or_else(|| position(name)) else {
+        let index = match &fate {
+            Fate::Renamed(new) => position(new).or_else(|| position(name)),
+            Fate::Kept | Fate::Discarded(_) => position(name),
+            Fate::Unknown => None,
+        };
+        let Some(index) = index else {
             let mut added = all.iter().filter(|it| !stored.declares(it.constructor_name()));
             let new_name = match (added.next(), added.next()) {
                 (Some(only), None) => only.constructor_name(),
@@ -271,7 +299,7 @@ impl<'a> Encoder<'a> {
             let reason = "its type no longer has this constructor".to_owned();
             let misfit =
                 Misfit { reason, values: 1, new_name: Some(new_name.to_owned()), remedy: self.remedy };
-            let name = self.conversion.history.option_name(ty.rust_type, name);
+            let name = self.conversion.history.names.in_option(&ty.rust_type, name);
             return Err(self.drop_value(&name, fate, misfit));
         };
 
@@ -286,11 +314,11 @@ impl<'a> Encoder<'a> {
     fn function(&mut self, captures: &Value<'_>, fate: Fate, ty: &'a Type) -> Result<(), Stop> {
         let Conversion { from, to, .. } = self.conversion;
         let name = captures.ty.constructor_name();
-        let meaning = from.meaning(ty.rust_type, name);
+        let meaning = from.meaning(&ty.rust_type, name);
         let index = ty.parts.iter().position(|function| match &fate {
             Fate::Renamed(new) => function.label.split('#').next() == Some(new),
-            Fate::Kept | Fate::Discarded(_) => {
-                meaning.is_some() && to.meaning(ty.rust_type, &function.label) == meaning
+            Fate::Kept | Fate::Discarded(_) | Fate::Unknown => {
+                meaning.is_some() && to.meaning(&ty.rust_type, &function.label) == meaning
             }
         });
 
@@ -300,7 +328,7 @@ impl<'a> Encoder<'a> {
                 None => ("it is a function whose code was not recorded", Remedy::Upgrade),
             };
             let misfit = Misfit { reason: reason.into(), values: 1, new_name: None, remedy };
-            let name = self.conversion.history.option_name(ty.rust_type, name);
+            let name = self.conversion.history.names.in_option(&ty.rust_type, name);
             return Err(self.drop_value(&name, fate, misfit));
         };
 
@@ -313,17 +341,19 @@ impl<'a> Encoder<'a> {
 
     fn record(&mut self, value: &Value<'_>, ty: &'a Type) -> Result<(), Stop> {
         let owner = value.ty.constructor_name();
-        let qualified = format!("{}.{owner}", ty.rust_type);
-        let prefixes = [&qualified, owner, ty.constructor_name(), ty.rust_type].map(|it| format!("{it}."));
-
         // Find the stored field for each field of this program.
         let mut sources: BTreeMap<&str, &Value<'_>> = BTreeMap::new();
         let mut is_complete = true;
         for stored in value.parts() {
             let label = &stored.ty.label;
+            let prefixes = self.conversion.prefixes_of_field([value.ty, ty], label);
             let fate = self.conversion.history.fate(&prefixes, label, ty.labels());
-            let renamed = if let Fate::Renamed(new) = &fate { ty.part(new) } else { None };
-            match (fate, renamed.or_else(|| ty.part(label))) {
+            let target = match &fate {
+                Fate::Renamed(new) => ty.part(new).or_else(|| ty.part(label)),
+                Fate::Kept | Fate::Discarded(_) => ty.part(label),
+                Fate::Unknown => None,
+            };
+            match (fate, target) {
                 (Fate::Discarded(name), _) => self.note_discarded(name, 1),
                 (_, Some(field)) if sources.insert(&field.label, stored).is_some() => {
                     return Err(Stop::OtherType(format!(
@@ -332,7 +362,7 @@ impl<'a> Encoder<'a> {
                     )));
                 }
                 (_, Some(_)) => {}
-                (_, None) if self.conversion.is_untouched(&format!("{owner}.{label}"), stored) => {}
+                (_, None) if self.conversion.is_untouched(&prefixes, stored) => {}
                 (_, None) => {
                     self.note_missing_field(value.ty, stored.ty, ty);
                     is_complete = false;
@@ -380,7 +410,7 @@ impl<'a> Encoder<'a> {
     /// Notes that a field of the constructor `stored` does not fit into the constructor `wanted`.
     fn note_field(&mut self, stored: &Type, field: &Type, wanted: &Type, misfit: Misfit) {
         let name = format!("{}.{}", stored.constructor_name(), field.label);
-        self.losses.misfits.add(self.conversion.history.option_name(wanted.rust_type, &name), misfit);
+        self.losses.misfits.add(self.conversion.history.names.in_option(&wanted.rust_type, &name), misfit);
     }
 }
 

@@ -1,8 +1,10 @@
 //! The changes between the program that stored a state and the program that reads it.
 
 use super::changes::{Changes, Fate};
+use super::migration::INNER;
+use super::names::StoredNames;
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The way from one program to the next. A folder records its steps, so that earlier programs can take it
 /// back.
@@ -27,21 +29,20 @@ pub(crate) struct History {
     pub(super) is_going_back: bool,
     /// The steps of the folder that lead to the earlier program.
     pub(super) past: Vec<Step>,
-    /// The stored names that several types have.
-    shared: BTreeSet<String>,
-    /// The options of the command that have such a name. They are not among the `given` ones.
+    pub(super) names: StoredNames,
+    /// The options of the command that may mean several types. They are not among the `given` ones.
     pub(super) ambiguous: Vec<String>,
 }
 
 impl History {
-    /// A history without steps. `shared` has the stored names that several types have.
-    pub(super) fn new(options: &Changes, shared: BTreeSet<String>) -> Self {
+    /// A history without steps.
+    pub(super) fn new(options: &Changes, names: StoredNames) -> Self {
         let mut given = options.clone();
-        let names = options.renamed.keys().chain(&options.discarded);
-        let ambiguous = names.filter(|name| shared.contains(*name)).cloned().collect();
-        given.renamed.retain(|name, _| !shared.contains(name));
-        given.discarded.retain(|name| !shared.contains(name));
-        Self { given, shared, ambiguous, ..Self::default() }
+        let mentioned = options.renamed.keys().chain(&options.discarded);
+        let ambiguous = mentioned.filter(|name| names.is_ambiguous(name)).cloned().collect();
+        given.renamed.retain(|name, _| !names.is_ambiguous(name));
+        given.discarded.retain(|name| !names.is_ambiguous(name));
+        Self { given, names, ambiguous, ..Self::default() }
     }
 
     pub(crate) fn is_empty(&self) -> bool {
@@ -52,11 +53,6 @@ impl History {
 
     pub(crate) fn discards(&self, node: &str) -> bool {
         matches!(self.fate(&[String::new()], node, []), Fate::Discarded(_))
-    }
-
-    /// How an option names a constructor of a type, or a field with its constructor.
-    pub(super) fn option_name(&self, rust_type: &str, name: &str) -> String {
-        if self.shared.contains(name) { format!("{rust_type}.{name}") } else { name.to_owned() }
     }
 
     /// The fate of a stored name. Options have one of the `prefixes` before it, such as `Bank.`. The reader
@@ -80,7 +76,7 @@ impl History {
         for step in &self.steps {
             let current = if let Fate::Renamed(new) = &fate { new } else { name };
             match step.changes.fate(prefixes, current) {
-                Fate::Kept => {}
+                Fate::Kept | Fate::Unknown => {}
                 renamed @ Fate::Renamed(_) => fate = renamed,
                 discarded @ Fate::Discarded(_) => return discarded,
             }
@@ -96,27 +92,39 @@ impl History {
         wanted: impl IntoIterator<Item = &'n str>,
     ) -> Fate {
         let mut sources = Vec::new();
+        let mut is_reused = false;
         for earlier in wanted {
-            let is_source = match self.later_fate(prefixes, earlier) {
-                Fate::Kept => earlier == name,
-                Fate::Renamed(new) => new == name,
-                Fate::Discarded(_) => false,
-            };
-            if is_source {
-                sources.push(earlier);
+            match self.later_fate(prefixes, earlier) {
+                Fate::Kept if earlier == name => sources.push(earlier),
+                Fate::Renamed(new) if new == name => sources.push(earlier),
+                Fate::Renamed(_) => is_reused |= earlier == name,
+                _ => {}
             }
         }
 
         match sources[..] {
             [only] if only != name => Fate::Renamed(only.to_owned()),
+            [] if is_reused => Fate::Unknown,
             _ => Fate::Kept,
         }
     }
 
-    /// The hash of the first value of a field, if the steps that are undone have added it.
-    pub(super) fn first_value(&self, field: &str) -> Option<u64> {
-        let mut undone = self.steps.iter().rev().filter(|_| self.is_going_back);
-        undone.find_map(|step| step.added.get(field)).copied()
+    /// The hash of the first value of a field, if the steps that are undone have added it. Options and
+    /// [`Step::added`] have one of the `prefixes` before it.
+    pub(super) fn first_value(&self, prefixes: &[String], label: &str) -> Option<u64> {
+        let (inner, mut name) = label.split_at(label.len() - label.trim_start_matches(INNER).len());
+        for step in self.steps.iter().rev().filter(|_| self.is_going_back) {
+            let added = prefixes.iter().find_map(|prefix| step.added.get(&format!("{prefix}{inner}{name}")));
+            if added.is_some() {
+                return added.copied();
+            }
+
+            let mut sources = step.changes.renamed.iter().filter(|(_, new)| *new == name);
+            let old =
+                sources.find_map(|(old, _)| prefixes.iter().find_map(|it| old.strip_prefix(it.as_str())));
+            name = old.unwrap_or(name);
+        }
+        None
     }
 
     /// The steps of a folder after a migration from the program with the handlers `from`.

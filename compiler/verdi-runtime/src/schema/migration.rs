@@ -102,7 +102,10 @@ fn merge(stored: &Value<'_>, initial: &[u8], conversion: Conversion<'_>) -> Opti
 
     let mut added = BTreeMap::new();
     for default in to.defaults {
-        added.insert(format!("{}.{}", default.constructor, default.field), hash(&(default.bytes)()));
+        added.insert(
+            format!("{}.{}.{}", default.rust_type, default.constructor, default.field),
+            hash(&(default.bytes)()),
+        );
     }
 
     let mut bytes = postcard::to_allocvec(&kind).ok()?;
@@ -166,6 +169,7 @@ impl<'a> DurableFields<'a> {
         let fate = self.fate(label);
         let target = match &fate {
             Fate::Kept | Fate::Discarded(_) => self.target(label),
+            Fate::Unknown => None,
             Fate::Renamed(new) => {
                 self.wanted_field(&format!("{}{new}", self.wanted_inner)).or(self.wanted_field(new))
             }
@@ -180,7 +184,7 @@ impl<'a> DurableFields<'a> {
             (Fate::Discarded(name), _) => return self.encoder.note_discarded(name, values),
             // The compiler adds such fields only to the nodes that need them.
             (_, None) if label.contains('#') => return,
-            (_, None) if self.conversion.is_untouched(&format!("{}{label}", self.prefix), field) => return,
+            (_, None) if self.conversion.is_untouched(std::slice::from_ref(&self.prefix), field) => return,
             (fate, None) => {
                 let sought = if let Fate::Renamed(new) = &fate { new } else { own_name.unwrap_or(label) };
                 let reason = format!("this program has no durable field `{sought}`");

@@ -3,6 +3,7 @@
 use super::changes::Changes;
 use super::history::{History, Step};
 use super::migration::INNER;
+use super::names::StoredNames;
 use super::{DURABLE, Schema, Type};
 use crate::predecessor::Predecessor;
 use crate::process::Process;
@@ -10,10 +11,14 @@ use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
 /// The program that has written a snapshot.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct Origin {
     handlers: u64,
     functions: Vec<Meaning>,
+    /// [`Type::rust_type`] of each type in its state, each before its parts.
+    rust_types: Vec<String>,
+    /// The handlers of each of its predecessors, from the oldest, with the options that lead to the next one.
+    upgrades: Vec<(u64, Changes)>,
 }
 
 /// A [`Function`](crate::stored::Function) of that program.
@@ -31,7 +36,7 @@ pub(crate) struct DurableField {
 }
 
 impl Origin {
-    pub(super) fn of<P: Process>() -> Self {
+    pub(super) fn of<P: Process>(state: &Type) -> Self {
         let mut functions = Vec::new();
         for function in P::FUNCTIONS {
             functions.push(Meaning {
@@ -40,7 +45,26 @@ impl Origin {
                 meaning: function.meaning,
             });
         }
-        Self { handlers: P::HANDLERS, functions }
+
+        let mut rust_types = Vec::new();
+        state.clone().visit(&mut |ty| rust_types.push(ty.rust_type.clone()));
+
+        // Each program has the options that lead to it from the one before.
+        let mut upgrades = Vec::new();
+        let mut changes = Changes::new(P::RENAMED, P::DISCARDED);
+        for program in P::PREDECESSOR.into_iter().flat_map(Predecessor::and_earlier) {
+            upgrades.insert(0, (program.handlers, changes));
+            changes = Changes::new(program.renamed, program.discarded);
+        }
+        Self { handlers: P::HANDLERS, functions, rust_types, upgrades }
+    }
+}
+
+impl Type {
+    /// Visits this type and then its parts.
+    fn visit(&mut self, visitor: &mut dyn FnMut(&mut Self)) {
+        visitor(self);
+        self.parts.iter_mut().for_each(|part| part.visit(visitor));
     }
 }
 
@@ -52,7 +76,19 @@ impl Schema {
 
     /// Notes the handlers of the program, if the snapshot has not named them.
     pub(crate) fn attribute_to(&mut self, handlers: u64) {
-        self.origin.get_or_insert(Origin { handlers, functions: Vec::new() });
+        self.origin.get_or_insert(Origin { handlers, ..Origin::default() });
+    }
+
+    pub(super) fn set_origin(&mut self, origin: Option<Origin>) {
+        let mut names = origin.iter().flat_map(|origin| &origin.rust_types);
+        self.state.visit(&mut |ty| ty.rust_type = names.next().cloned().unwrap_or_default());
+        self.origin = origin;
+    }
+
+    /// The steps from the predecessors of its program to that program.
+    fn upgrades(&self) -> Vec<Step> {
+        let upgrades = self.origin.iter().flat_map(|origin| origin.upgrades.iter().cloned());
+        upgrades.map(|(from, changes)| Step { from, changes, ..Step::default() }).collect()
     }
 
     fn functions(&self) -> &[Meaning] {
@@ -82,32 +118,32 @@ impl Schema {
     /// The changes between the program of this schema and `P`. `lineage` has the steps that the state has
     /// gone through. If the snapshot has not named its program, the schema learns it from the predecessors.
     pub(crate) fn trace_history<P: Process>(&mut self, given: &Changes, lineage: &[Step]) -> History {
-        let mut history = History::new(given, self.shared_names());
-        history.past = lineage.to_vec();
-
         let earlier: Vec<Predecessor> =
             P::PREDECESSOR.into_iter().flat_map(Predecessor::and_earlier).collect();
         let writer = self.find_writer::<P>(&earlier);
-        if writer.is_none()
-            && let Some(own) = lineage.iter().rposition(|step| step.from == P::HANDLERS)
-        {
-            history.steps = history.past.split_off(own);
-            history.is_going_back = true;
-            return history;
+
+        // A state that began in its program has gone through no steps, but has the names that they lead to.
+        for mut past in [lineage.to_vec(), self.upgrades()] {
+            if let (None, Some(own)) = (writer, past.iter().rposition(|step| step.from == P::HANDLERS)) {
+                let steps = past.split_off(own);
+                return History {
+                    steps,
+                    past,
+                    is_going_back: true,
+                    ..History::new(given, StoredNames::of(self))
+                };
+            }
         }
 
-        let Some(writer) = writer.or_else(|| self.find_alike::<P>(&earlier)) else { return history };
-        if self.origin.is_none() {
-            self.origin = (earlier[writer].schema)().and_then(|schema| schema.origin.clone());
+        let mut steps = Vec::new();
+        if let Some(writer) = writer.or_else(|| self.find_alike::<P>(&earlier)) {
+            if self.origin.is_none() {
+                self.set_origin((earlier[writer].schema)().and_then(|schema| schema.origin.clone()));
+            }
+            steps = Self::of::<P>().map(|own| own.upgrades()).unwrap_or_default();
+            steps.drain(..steps.len().saturating_sub(writer + 1));
         }
-
-        // Each program has the options that lead to it from the one before.
-        let mut changes = Changes::new(P::RENAMED, P::DISCARDED);
-        for program in &earlier[..=writer] {
-            history.steps.insert(0, Step { from: program.handlers, changes, ..Step::default() });
-            changes = Changes::new(program.renamed, program.discarded);
-        }
-        history
+        History { steps, past: lineage.to_vec(), ..History::new(given, StoredNames::of(self)) }
     }
 
     /// The position of the predecessor that has written a snapshot with this schema.

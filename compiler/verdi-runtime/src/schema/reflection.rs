@@ -239,7 +239,7 @@ impl<'de> de::Deserializer<'de> for Tracer<'_> {
         fields: &[&str],
         visitor: V,
     ) -> Result<V::Value, Stop> {
-        self.ty.rust_type = short_name::<V::Value>();
+        self.ty.rust_type = short_name::<V::Value>().to_owned();
         visitor.visit_seq(self.fields(Form::Record(name.into()), fields)?)
     }
 
@@ -249,7 +249,7 @@ impl<'de> de::Deserializer<'de> for Tracer<'_> {
         variants: &[&str],
         visitor: V,
     ) -> Result<V::Value, Stop> {
-        self.ty.rust_type = short_name::<V::Value>();
+        self.ty.rust_type = short_name::<V::Value>().to_owned();
         visitor.visit_enum(self.variant(std::any::type_name::<V::Value>(), variants)?)
     }
 }
@@ -299,7 +299,7 @@ impl<'de> de::VariantAccess<'de> for Tracer<'_> {
     }
 
     fn struct_variant<V: Visitor<'de>>(self, fields: &[&str], visitor: V) -> Result<V::Value, Stop> {
-        self.ty.rust_type = short_name::<V::Value>();
+        self.ty.rust_type = short_name::<V::Value>().to_owned();
         let form = Form::Record(self.ty.label.clone());
         visitor.visit_seq(self.fields(form, fields)?)
     }

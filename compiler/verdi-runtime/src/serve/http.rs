@@ -274,7 +274,7 @@ async fn input<P: Process>(host: &Host<P>, request: Request<Incoming>, is_operat
             return text(StatusCode::REQUEST_TIMEOUT, reason);
         }
     };
-    let input = match crate::json::read_input::<P>(&body) {
+    let input = match crate::schema::read_input::<P::Input>(&body) {
         Ok(input) => input,
         Err(error) => {
             return text(StatusCode::BAD_REQUEST, format!("this is no input of the system: {error}\n"));

@@ -153,7 +153,7 @@ impl<'a> Operator<'a> {
 
             let previous = self.installed.get(node).copied().unwrap_or(program);
             if refusal.contains("until its requests are delivered") {
-                self.drain(node, previous)?;
+                self.drain(node, previous, intent)?;
                 continue;
             }
             let Some(mut words) = intent.choose_advice(&refusal) else {
@@ -167,13 +167,12 @@ impl<'a> Operator<'a> {
     }
 
     /// Runs all nodes with a program until they have nothing left to send, and stops one of them again.
-    fn drain(&mut self, node: &str, program: ProgramId) -> Outcome {
-        let before = self.installed.clone();
-        let mut others = before.clone();
+    fn drain(&mut self, node: &str, program: ProgramId, intent: &Intent) -> Outcome {
+        let mut others = self.installed.clone();
         others.retain(|other, installed| other != node && *installed != program);
         for other in others.keys() {
             self.cluster.order(&json!({ "Stop": other }))?;
-            self.cluster.order(&json!({ "Start": [other, program] }))?;
+            self.start(other, program, &intent.reversed())?;
         }
 
         self.cluster.order(&json!({ "Start": [node, program] }))?;
@@ -182,7 +181,7 @@ impl<'a> Operator<'a> {
 
         for (other, installed) in others {
             self.cluster.order(&json!({ "Stop": other }))?;
-            self.cluster.order(&json!({ "Start": [other, installed] }))?;
+            self.start(&other, installed, intent)?;
         }
         Ok(())
     }

@@ -32,6 +32,11 @@ impl<'c> Pairing<'c> {
         Ok(Self { changes, users, used: BTreeSet::new(), losses: Losses::default() })
     }
 
+    /// Whether the earlier machine has a type or a constructor with a name.
+    pub(super) fn is_users_name(&self, name: &str) -> bool {
+        self.users.has_type(name) || self.users.has(name)
+    }
+
     /// The fate of a name in the earlier type `ty`, and the name in its option. If the user and a transformer
     /// have a name, an option means the user's.
     fn fate(&self, ty: &Type, owners: &[&str], name: &str) -> (Fate<'c>, String) {

@@ -50,9 +50,12 @@ impl Translator<'_> {
         self.pairing.constructor(&old, std::slice::from_ref(&new), [from, to]);
         let qualified = format!("{}.{}", from.name, old.label);
         let owners: Vec<&str> = match owner {
-            Owner::Layers(_, news) => vec![&old.label, &new.label, &news[0].system, &qualified],
+            // A type may have the name of the system.
+            Owner::Layers(_, news) if !self.pairing.is_users_name(&news[0].system) => {
+                vec![&old.label, &new.label, &news[0].system, &qualified]
+            }
             Owner::Kind(kind) => vec![kind],
-            Owner::Record { .. } => vec![&old.label, &new.label, &to.name, &qualified],
+            Owner::Layers(..) | Owner::Record { .. } => vec![&old.label, &new.label, &to.name, &qualified],
         };
         let counterparts = self.pairing.fields(from, &old.fields, &new.fields, &owners)?;
         self.note_lost_fields(Case { ty: from, constructor: &old }, &new, &counterparts, owner, owners[0])?;

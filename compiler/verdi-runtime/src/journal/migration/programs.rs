@@ -2,6 +2,7 @@
 
 use crate::journal::Predecessor;
 use crate::process::{Effects, Handled, Schedule, Wire};
+use crate::stored::FieldDefault;
 use crate::{Caller, Durable, Fault, List, Process};
 use serde::{Deserialize, Serialize};
 
@@ -29,6 +30,8 @@ impl crate::process::Timer for Never {
 pub(super) trait Fields: Wire + Default {
     const HANDLERS: u64;
     const PREDECESSOR: Option<Predecessor> = None;
+    const RENAMED: &'static [(&'static str, &'static str)] = &[];
+    const DEFAULTS: &'static [FieldDefault] = &[];
 
     fn deposit(&mut self, _amount: i64) {}
 }
@@ -69,6 +72,8 @@ impl<F: Fields> Process for Member<F> {
     const PROTOCOL: u64 = 1;
     const HANDLERS: u64 = F::HANDLERS;
     const PREDECESSOR: Option<Predecessor> = F::PREDECESSOR;
+    const RENAMED: &'static [(&'static str, &'static str)] = F::RENAMED;
+    const DEFAULTS: &'static [FieldDefault] = F::DEFAULTS;
     const DURABLE: bool = true;
 
     fn new(_: Node) -> Result<Self, Fault> {

@@ -14,6 +14,8 @@ macro_rules! data {
     };
 }
 
+mod options;
+
 data! {
     struct First { balance: i64, fees: i64 }
     struct Second<const UPGRADES: bool> { fees: i64, note: Text, balance: i64 }
@@ -214,80 +216,6 @@ fn a_field_of_a_record_is_renamed_and_going_back_undoes_that() {
     assert_eq!(renamed, Renamed { balance: 1, charges: 2 });
     stop(open::<One<Renamed, 5>>(&disk).unwrap()).unwrap();
     assert_eq!(fields::<One<First, 4>>(&disk).value, first);
-}
-
-#[test]
-fn a_key_is_dropped_whole() {
-    type Keyed<T> = (Map<Option<T>, i64>, Set<List<T>>);
-    let lists = Set::from_iter([List::from([Order::Open, Order::Lost])]);
-    let disk = storing::<Keyed<Order>>(([(None, 5), (Some(Order::Lost), 7)].into(), lists));
-
-    let rest: Keyed<LaterOrder> = ([(None, 5)].into(), Set::new());
-    assert_eq!(migrated(&disk, &[], &["Lost"]), Ok((rest, vec![("Lost".into(), 2)])));
-}
-
-#[test]
-fn all_values_of_a_field_that_is_reset_are_counted() {
-    let disk = storing((Order::Lost, List::from([1_i64, 2, 3])));
-    let advice = migrated::<(LaterOrder, List<i64>)>(&disk, &[], &[]).unwrap_err();
-    assert!(advice.contains("To give up 4 values"), "{advice}");
-}
-
-#[test]
-fn an_option_applies_to_one_type() {
-    data! { enum Key { #[default] Lost, Sent, Found } }
-    let stored = (Order::Lost, Key::Lost, Key::Sent);
-    let disk = storing(stored.clone());
-    type Later = (LaterOrder, Key, Key);
-
-    let advice = migrated::<Later>(&disk, &[("Lost", "Sent")], &[]).unwrap_err();
-    assert!(advice.contains("several types have `Lost`"), "{advice}");
-    assert!(advice.contains("run `migrate --rename 'LaterOrder.Lost=Sent'`"), "{advice}");
-
-    let (later, _) = migrated::<Later>(&disk, &[("LaterOrder.Lost", "Sent")], &[]).unwrap();
-    assert_eq!(later, (LaterOrder::Sent, Key::Lost, Key::Sent));
-}
-
-#[test]
-fn a_request_for_a_node_that_stays_is_never_dropped() {
-    data! {
-        struct Sender<T, const HANDLERS: u64> { unacked: T, #[serde(rename = "inner.n")] n: i64 }
-    }
-    impl<T: Wire + Default, const HANDLERS: u64> Fields for Sender<T, HANDLERS> {
-        const HANDLERS: u64 = HANDLERS;
-    }
-
-    let disk = Simulated::new(0);
-    let sender = Sender::<Map<i64, Order>, 4> { unacked: [(0, Order::Lost)].into(), n: 1 };
-    Journal::begin_with(disk.clone(), "test", Node(0), 1, Member::with(sender), SIZES).unwrap();
-
-    let changes = Changes::new(&[], &["Lost"]);
-    let plan =
-        Plan::<Member<Sender<Map<i64, LaterOrder>, 5>>>::new(&disk, "test", Node(0), &changes).unwrap();
-    let Plan::Misfits(misfits) = plan else { panic!("the request is lost") };
-    let advice = misfits.advice("migrate", &changes);
-    assert!(advice.contains("until its requests are delivered") && !advice.contains("--discard"), "{advice}");
-}
-
-#[test]
-fn going_back_undoes_all_later_migrations() {
-    data! { struct Version<const NUMBER: u64> { balance: i64, fees: i64 } }
-    impl<const NUMBER: u64> Fields for Version<NUMBER> {
-        const HANDLERS: u64 = NUMBER;
-    }
-
-    let disk = stopped_first();
-    let swap = Changes::new(&[("Bank.balance", "fees"), ("Bank.fees", "balance")], &[]);
-    let plan = Plan::<Member<Version<7>>>::new(&disk, "test", Node(0), &swap).unwrap();
-    let Plan::Migration(migration) = plan else { panic!("the fields fit") };
-    migration.apply(&disk, SIZES).unwrap();
-    stop(open::<Version<8>>(&disk).unwrap()).unwrap();
-
-    let first = First { balance: 297, fees: 3 };
-    assert_eq!(fields::<First>(&disk.fork()), first);
-    assert_eq!(fields::<Version<7>>(&disk), Version { balance: 3, fees: 297 });
-    stop(open::<Version<7>>(&disk).unwrap()).unwrap();
-    assert_eq!(fields::<First>(&disk), first);
 }
 
 #[test]

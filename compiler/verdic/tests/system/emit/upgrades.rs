@@ -216,13 +216,27 @@ fn an_option_means_the_name_of_the_user_if_a_transformer_has_it_too() {
 }
 
 #[test]
-fn the_transformers_of_a_machine_are_found_without_a_manifest() {
+fn an_option_means_the_type_if_the_system_has_its_name() {
     let folder = Folder::new();
-    let program = format!("/// Counts.\n{}", counter("1", ""));
+    let program =
+        format!("type Counter(id: int, sum: int)\n{}", counter("1", "state all: List<Counter> = []"));
+    assert_eq!(emit(&folder, &program, "one", None).code, 0);
+
+    let edited = program.replace(", sum: int)", ")");
+    let (code, shown) = upgrade(&folder, &edited, "raft(Counter)", &["--discard", "Counter.sum"]);
+    assert!(code == 0 && !shown.contains("Store.sum"), "{shown}");
+}
+
+#[test]
+fn the_transformers_of_a_machine_are_found_without_a_manifest() {
+    const ORDERS: &str = "type OrderState(n: int)\nfn order_init(): OrderState { OrderState(0) }\n";
+    const FIELD: &str = "state order: OrderState = order_init()\n";
+    let folder = Folder::new();
+    let program = format!("{ORDERS}/// Counts.\n{}", counter("1", FIELD));
     assert_eq!(emit_as(&folder, &program, "raft(sessions(Counter))", "one", None).code, 0);
     folder.file("one/src/lib.rs", folder.read("one/src/lib.rs").replace("manifest.json", "Nothing"));
 
-    let edited = counter("1", "state more: int = 0");
+    let edited = program.replace(FIELD, &format!("{FIELD} state more: int = 0"));
     let (code, shown) = upgrade(&folder, &edited, "raft(sessions(Counter))", &[]);
     assert_eq!(code, 0, "{shown}");
     assert!(upgrade(&folder, &edited, "raft(Counter)", &[]).1.contains("has other transformers"));
