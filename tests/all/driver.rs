@@ -2,6 +2,7 @@
 
 mod charts;
 mod coverage;
+mod plan;
 mod reads;
 mod runs;
 mod sessions;

@@ -27,15 +27,15 @@ struct Result {
 fn result(outcome: &Outcome, counts: bool) -> Result {
     let stats = &outcome.stats;
     let answer = |answer: &Answer| match answer {
-        Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_) => None,
+        Answer::NotFound | Answer::Untraced | Answer::Lasso(_) | Answer::Unknown(_) => None,
         Answer::Found(run) => Some((run.choices.len(), run.fault.is_some())),
     };
     Result {
         coverage: outcome.coverage.clone(),
         counts: counts.then_some((stats.distinct, stats.transitions, stats.levels)),
         answers: outcome.answers.iter().map(answer).collect(),
-        undecided: outcome.undecided.len(),
-        untraced: outcome.untraced.len(),
+        undecided: outcome.answers.iter().filter(|it| **it == Answer::FAULTS).count(),
+        untraced: outcome.answers.iter().filter(|it| **it == Answer::Untraced).count(),
         faults: outcome.fault.is_some(),
     }
 }
@@ -163,10 +163,7 @@ pub fn assert_same(place: &str, outcome: &Outcome, reference: &Outcome) {
 /// # Panics
 /// If a step is impossible, or the fault is another one.
 pub fn assert_runs_replay(place: &str, machine: &Machine, outcome: &Outcome) {
-    let found = outcome.answers.iter().filter_map(|answer| match answer {
-        Answer::Found(run) => Some(run),
-        Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_) => None,
-    });
+    let found = outcome.answers.iter().filter_map(Answer::run);
     for run in found {
         let (steps, faulting) = match (&run.fault, run.choices.split_last()) {
             (Some((_, FaultSite::Step)), None) => continue,

@@ -2,7 +2,7 @@
 
 use verdi_diagnostics::{Diagnostic, Files};
 use verdi_driver::commands::{check_all, replay_trace};
-use verdi_driver::notes::Note;
+use verdi_driver::notes::{GapNote, Note, RestartNote, TimeNote};
 use verdi_driver::options::CheckOptions;
 use verdi_driver::report::{CheckReport, Row, Verdict};
 use verdi_driver::{Reporter, Session, SilentReporter, replay};
@@ -110,11 +110,14 @@ fn facts(check: &CheckReport) -> Vec<String> {
     });
     let limits = check.limits.iter().map(|limit| format!("steps were prevented by {limit}"));
     let notes = check.notes.iter().filter_map(|note| match note {
-        Note::NeverHappened { .. } | Note::Vacuous { .. } => Some(format!("{note:?}")),
-        // A search that notices a wrong reduction begins again, and then has the right verdicts.
-        Note::RestartedWithoutReductions | Note::RestartedWithoutSymmetry(Asymmetry::Distinguished) => {
-            Some(note.to_string())
+        Note::Gap(GapNote::NeverHappened { .. }) | Note::Time(TimeNote::Vacuous { .. }) => {
+            Some(format!("{note:?}"))
         }
+        // A search that notices a wrong reduction begins again, and then has the right verdicts.
+        Note::Restart(
+            RestartNote::RestartedWithoutReductions
+            | RestartNote::RestartedWithoutSymmetry(Asymmetry::Distinguished),
+        ) => Some(note.to_string()),
         _ => None,
     });
     rows.chain(limits).chain(notes).collect()

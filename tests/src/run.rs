@@ -8,7 +8,7 @@ use verdi_driver::commands::check_all;
 use verdi_driver::coverage::CoverageReport;
 use verdi_driver::fs::{Disk, FileSystem, Memory};
 use verdi_driver::internal::on_large_stack;
-use verdi_driver::notes::Note;
+use verdi_driver::notes::{Note, RestartNote};
 use verdi_driver::options::CheckOptions;
 use verdi_driver::render::{coverage_json, coverage_text, lcov};
 use verdi_driver::report::{Exit, Report, TestOutcome};
@@ -45,7 +45,11 @@ impl Checked {
         let is_bug = |note: &&Note| {
             matches!(
                 note,
-                Note::RestartedWithoutReductions | Note::RestartedWithoutSymmetry(Asymmetry::Distinguished)
+                Note::Restart(
+                    RestartNote::RestartedWithoutReductions
+                        | RestartNote::ZonesMissedWorld
+                        | RestartNote::RestartedWithoutSymmetry(Asymmetry::Distinguished)
+                )
             )
         };
         let bugs =

@@ -277,6 +277,16 @@ impl NodeAction {
 }
 
 impl RuleAction {
+    /// The packet that it adds, removes or delivers.
+    pub fn packet(&self) -> Option<Operand> {
+        match self {
+            Self::AddPacket(packet) | Self::RemovePacket(packet) | Self::Fire(Fire::Deliver(packet)) => {
+                Some(*packet)
+            }
+            Self::StoreVar(..) | Self::Fire(_) => None,
+        }
+    }
+
     /// The operands that it reads, in order.
     pub fn operands(&self) -> Vec<Operand> {
         match self {

@@ -3,17 +3,16 @@
 //! `prepare` lowers a check to a closed program, and `request` says what the flags ask of its search. `decide` makes one `attempt` after the
 //! other: `plan` and `reductions` say what it may leave out, `search` runs it, and `second_opinion` and `time` say whether it has to begin again.
 //! With clocks, `turns` runs zones beside these attempts.
-//! `verdict` turns the outcome into verdicts; `evidence` and `lasso` explain counterexamples, and `size` says why a search is large.
-//! `never`, `unclaimed` and `follow_ups` say what a pass does not cover.
+//! `verdict` turns the outcome into verdicts; `evidence` and `lasso` explain counterexamples. `advice` adds
+//! all that no verdict depends on.
 
+pub(crate) mod advice;
 mod attempt;
 mod beginning;
 pub(crate) mod decide;
 pub(crate) mod evidence;
-pub(crate) mod follow_ups;
 pub mod generic;
 pub(crate) mod lasso;
-pub(crate) mod never;
 mod plan;
 pub mod prepare;
 pub(crate) mod reductions;
@@ -24,11 +23,8 @@ pub(crate) mod rules;
 pub(crate) mod search;
 mod second_opinion;
 pub(crate) mod settled;
-pub(crate) mod size;
 pub(crate) mod time;
 mod turns;
-mod unbounded;
-pub(crate) mod unclaimed;
 pub(crate) mod verdict;
 
 use crate::Error;
@@ -39,6 +35,8 @@ use crate::reporter::Reporter;
 use crate::results::{CheckReport, Row, Verdict, Work};
 use crate::session::Session;
 use crate::trace::Layer;
+use advice::never;
+use advice::unbounded::{self, endless_rules};
 use decide::decide_properties;
 use evidence::trace_for;
 use lasso::trace_of_lasso;
@@ -47,7 +45,6 @@ use reductions::Reductions;
 use request::Request;
 use search::{Search, SearchResult, implicit_no_fault};
 use std::sync::Arc;
-use unbounded::endless_rules;
 use verdi_core::reduce::{PacketUse, packet_uses};
 use verdi_core::{Expect, Program, PropertyId, RuleId, Span};
 use verdi_diagnostics::{Diagnostic, codes};
@@ -198,7 +195,9 @@ fn add_results(
     report.limits = limits(program, &outcome.coverage);
     report.work = Work::of(&outcome.stats).without_start(program);
     report.notes.extend(notes.iter().cloned());
-    if let (Coverage::Stopped(reason), false) = (&outcome.coverage, outcome.untraced.is_empty()) {
+    if let (Coverage::Stopped(reason), true) =
+        (&outcome.coverage, outcome.answers.contains(&Answer::Untraced))
+    {
         report.again = report.options.without(*reason).command(&report.file, &report.name);
     }
     let mut shows_standstill = false;
@@ -251,7 +250,7 @@ pub(crate) fn row(session: &Session, result: &SearchResult, id: PropertyId, laye
             let searched = result.graph.looping.as_ref().or(result.forgetful.as_ref()).unwrap_or(machine);
             Some(trace_of_lasso(searched, &session.files, id, lasso, layer))
         }
-        Answer::NotFound | Answer::Unknown(_) => None,
+        Answer::NotFound | Answer::Untraced | Answer::Unknown(_) => None,
     };
     Row { reason, trace, ..Row::new(property, verdict, expected) }
 }

@@ -1,10 +1,10 @@
 //! The commands: one function for each thing that `verdic check` and `verdic run --tests` do with a session.
 
-use crate::check::follow_ups::FollowUp;
+use crate::check::advice::follow_ups::FollowUp;
 use crate::check::prepare::{COMPILING, abandoned, bound_options, lowering_options, prepare};
 use crate::check::replay::{TracedCheck, find_traced_check, replay};
 use crate::check::request::Request;
-use crate::check::{self, Checked, search, unclaimed};
+use crate::check::{self, Checked, advice::unclaimed, search};
 use crate::coverage::{Witnesses, check_warnings, record_checks, warnings};
 use crate::options::CheckOptions;
 use crate::prove::prove_claims;

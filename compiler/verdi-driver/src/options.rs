@@ -364,6 +364,8 @@ impl CheckOptions {
             StopReason::Interrupted
             | StopReason::Endless
             | StopReason::NeedsTicks
+            | StopReason::Uncovered
+            | StopReason::Overtaken
             | StopReason::PeerLost
             | StopReason::Disk(_)
             | StopReason::Asymmetry(_) => {}

@@ -4,6 +4,7 @@ pub mod appended;
 pub mod constants;
 pub mod formatting;
 pub mod fs;
+pub(crate) mod networks;
 mod overrides;
 pub(crate) mod reload;
 mod select;

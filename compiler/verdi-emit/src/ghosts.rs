@@ -154,25 +154,19 @@ impl GhostRemover {
         }
     }
 
+    /// Whether the value of an expression depends on ghost state. The statements of a block add nothing to
+    /// its value, and lose their ghost state like any others.
     fn is_ghost(&self, e: &Expr) -> bool {
-        // The block of a `let … else` adds nothing to the value, and loses its ghost state like any other.
-        if let Form::If(Condition::Let(_, value), then, Some(otherwise)) = Form::of(e)
-            && verdi_hir::diverges(otherwise)
-        {
-            return self.is_ghost(value) || self.is_ghost(then);
-        }
-
-        let mut ghost = false;
-        visit::preorder(e, |node| {
-            if let TreeNode::Expr(e) = node {
-                ghost |= match Form::of(e) {
-                    Form::Field(field) => self.procs.is_ghost(field),
-                    Form::Local(local) => self.locals.contains(&local),
-                    Form::Proc(..) | Form::If(..) | Form::Match(..) | Form::Block(..) | Form::Value => false,
-                };
+        match Form::of(e) {
+            Form::Field(field) => self.procs.is_ghost(field),
+            Form::Local(local) => self.locals.contains(&local),
+            Form::Block(_, result) => result.is_some_and(|result| self.is_ghost(result)),
+            Form::Proc(..) | Form::If(..) | Form::Match(..) | Form::Value => {
+                let mut reader = GhostReader { remover: self, has_read: false };
+                reader.walk_expr(e);
+                reader.has_read
             }
-        });
-        ghost
+        }
     }
 
     fn is_ghost_place(&self, root: &PlaceRoot) -> bool {
@@ -300,6 +294,18 @@ impl VisitorMut for GhostRemover {
         {
             *otherwise = None;
         }
+    }
+}
+
+/// Finds out whether an expression that is directly inside another one is [ghost](GhostRemover::is_ghost).
+struct GhostReader<'a> {
+    remover: &'a GhostRemover,
+    has_read: bool,
+}
+
+impl Visitor for GhostReader<'_> {
+    fn visit_expr(&mut self, e: &Expr) {
+        self.has_read = self.has_read || self.remover.is_ghost(e);
     }
 }
 

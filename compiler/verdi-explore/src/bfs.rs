@@ -51,24 +51,23 @@ pub(crate) use prefetch::prefetch;
 pub(crate) use records::{Delta, Deltas, ListedWorlds, NONE, RecordLayout, WorldSteps};
 
 use crate::cache::Tally;
-use crate::endless::Contender;
 use crate::plan::{Feature, Plan};
 use crate::progress::{Go, Progress};
 use crate::reduce::symmetry::FACTORIAL_MAX;
 use crate::storage::checkpoint::{CheckpointError, Checkpoints, SavedSearch};
 use crate::symbolic::Race;
 use crate::tuning::SYMMETRIC_STEP;
-use crate::{Coverage, Options, Outcome, Stats, StopReason};
+use crate::turns::{Lead, Level, Rival, followed_by, take_turns};
+use crate::{Answer, Coverage, Options, Outcome, Stats, StopReason};
 use counterexamples::rebuild;
 use encodings::try_encodings;
-use levels::Settings;
+use levels::{GiveTurns, NO_RIVALS, Settings};
 pub use records::expected_collisions;
 use retrace::retrace;
 use search_result::SearchResult;
 pub use setups::renaming_count;
 use setups::{Storage, plan};
 use std::cell::{Cell, RefCell};
-use verdi_core::PropertyId;
 use verdi_machine::{BadSave, IndexedModel};
 
 /// Searches the model that `make` returns, breadth-first. `make` is called again if a second search has to rebuild the
@@ -106,63 +105,70 @@ pub fn explore_with_checkpoints<'m, M: IndexedModel + 'm>(
         None => (Box::new(make()), None),
         Some((saved, ids)) => (Box::new(load(&ids).map_err(|_| CheckpointError::Damaged)?), Some(saved)),
     };
-    explore_from(model, saved, &|| Box::new(make()), None, options, checkpoints, progress)
+    explore_from(model, saved, &|| Box::new(make()), &mut [], options, checkpoints, progress)
 }
 
-/// Searches a model until it is decided or a rival ends the search, which then counts as decided too.
-pub(crate) fn explore_with_rival<'m>(
+/// The search of [`explore_indexed`], which takes turns with some rivals.
+pub fn explore_with_rivals<'m>(
     make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
-    rival: &mut dyn Contender,
+    rivals: &mut [&mut dyn Rival],
     options: &Options,
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> Outcome {
     let callback = RefCell::new(progress);
     let mut callbacks = [|stats: &Stats| callback.borrow_mut()(stats); 2];
     let progress = callbacks.each_mut().map(|callback| Progress::new(options, callback));
-    explore_from(make(), None, make, Some(rival), options, &mut Checkpoints::new(Vec::new()), progress)
+    explore_from(make(), None, make, rivals, options, &mut Checkpoints::new(Vec::new()), progress)
         .unwrap_or_else(|error| unreachable!("no checkpoint was given: {error}"))
 }
 
-/// Begins with a saved search, if there is one. `make` returns the same model without ids. The symbolic search has a clock of its own.
+/// Begins with a saved search, if there is one. `make` returns the same model without ids. The rivals have a
+/// clock of their own.
 fn explore_from<'m>(
     model: Box<dyn IndexedModel + 'm>,
     saved: Option<SavedSearch>,
     make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
-    rival: Option<&mut dyn Contender>,
+    rivals: &mut [&mut dyn Rival],
     options: &Options,
     checkpoints: &mut Checkpoints,
-    [mut progress, of_race]: [Progress<'_>; 2],
+    [mut progress, of_rivals]: [Progress<'_>; 2],
 ) -> Result<Outcome, CheckpointError> {
     let storage = if checkpoints.has_file() || saved.is_some() { Storage::Saved } else { Storage::Memory };
     let plan = plan(model.shape(), options, storage);
     // A second search has to take the same steps.
     let options = &Options { skips_futile: plan.uses(Feature::FutileSteps), ..options.clone() };
-    let others = RefCell::new((plan.uses(Feature::Symbolic).then(|| race(make, options)), rival, of_race));
-    let counted = Cell::new(0);
-    let done = |tally: &Tally| {
-        let (race, rival, progress) = &mut *others.borrow_mut();
-        let mut take_turn = |steps: u64, found: &Tally, progress: &mut Progress<'_>| {
-            rival.as_mut().is_some_and(|rival| rival.take_turn(steps, found, progress))
+    let mut race = plan.uses(Feature::Symbolic).then(|| race(make, options));
+    let of_rivals = RefCell::new(of_rivals);
+
+    let result = {
+        let all = RefCell::new(followed_by(race.as_mut().map(|race| race as &mut dyn Rival), rivals));
+        let counted = Cell::new(0);
+        let give_turns = |found: &Tally, next_level: Option<Level>| {
+            let gain = if found.omitted > 0 { symmetry_gain(options) } else { 1 };
+            let steps = found.transitions.saturating_sub(counted.replace(found.transitions));
+            let steps = u64::try_from(steps.div_ceil(gain.into())).unwrap_or(u64::MAX);
+            take_turns(&mut all.borrow_mut(), Lead { found, steps, next_level }, &mut of_rivals.borrow_mut())
         };
 
-        let gain = if tally.omitted > 0 { symmetry_gain(options) } else { 1 };
-        let steps =
-            tally.transitions.saturating_sub(counted.replace(tally.transitions)).div_ceil(gain.into());
-        race.as_mut().is_some_and(|race| race.is_won(tally.transitions, &mut take_turn, progress))
-            || options.is_done(model.shape(), tally)
-            || take_turn(u64::try_from(steps).unwrap_or(u64::MAX), tally, progress)
+        let done = |tally: &Tally| options.is_done(model.shape(), tally);
+        let settings = Settings { give_turns: &give_turns, ..settings_of(&*model, options, &done) };
+        try_encodings(&*model, &settings, &mut progress, checkpoints, saved)?
     };
 
-    let result =
-        try_encodings(&*model, &settings_of(&*model, options, &done), &mut progress, checkpoints, saved)?;
-    let (Some(race), ..) = others.into_inner() else {
-        return finish(model, result, make, (&plan, options), progress);
+    // The search that finds the runs again takes no new steps.
+    let rivals = RefCell::new(rivals);
+    let give_turns = |found: &Tally, next_level: Option<Level>| {
+        let lead = Lead { found, steps: 0, next_level };
+        take_turns(&mut rivals.borrow_mut(), lead, &mut of_rivals.borrow_mut())
+    };
+    let Some(race) = race else {
+        return finish(model, result, make, (&plan, options), &give_turns, progress);
     };
     match race.into_outcome(&result.coverage, &result.tally) {
         Some(outcome) => {
             Ok(Outcome { stats: Stats { elapsed: progress.elapsed(), ..outcome.stats }, ..outcome })
         }
-        None => with_runs(model, result, make, options, progress),
+        None => with_runs(model, result, make, options, &give_turns, progress),
     }
 }
 
@@ -185,7 +191,14 @@ pub(crate) fn settings_of<'a>(
 ) -> Settings<'a> {
     // A limit on worlds requires that they are visited in a fixed order.
     let workers = if options.worlds_max.is_some() { 1 } else { options.workers.max(1) };
-    Settings { shape: model.shape(), options, workers, parents_max: options.parents_max, done }
+    Settings {
+        shape: model.shape(),
+        options,
+        workers,
+        parents_max: options.parents_max,
+        done,
+        give_turns: NO_RIVALS,
+    }
 }
 
 /// The outcome of a search that the symbolic one could not take over from. It has the runs of that one if that would have won, so that they do
@@ -195,18 +208,21 @@ pub(crate) fn finish<'m>(
     result: SearchResult,
     make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
     (plan, options): (&Plan, &Options),
+    give_turns: GiveTurns<'_>,
     mut progress: Progress<'_>,
 ) -> Result<Outcome, CheckpointError> {
     let mut race = race(make, options);
     if plan.uses(Feature::SymbolicRuns)
         && result.tally.has_findings()
         && !matches!(result.coverage, Coverage::Stopped(_))
-        && race.is_won(result.tally.transitions, &mut |_, _, _| false, &mut progress)
-        && let Some(outcome) = race.into_outcome(&result.coverage, &result.tally)
     {
-        return Ok(Outcome { stats: result.stats, ..outcome });
+        let lead = Lead { found: &result.tally, steps: 0, next_level: None };
+        take_turns(&mut [&mut race], lead, &mut progress);
+        if let Some(outcome) = race.into_outcome(&result.coverage, &result.tally) {
+            return Ok(Outcome { stats: result.stats, ..outcome });
+        }
     }
-    with_runs(model, result, make, options, progress)
+    with_runs(model, result, make, options, give_turns, progress)
 }
 
 /// The outcome of a search. If it recorded no parents, another one rebuilds the runs to its findings.
@@ -215,18 +231,18 @@ fn with_runs<'m>(
     mut result: SearchResult,
     make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
     options: &Options,
+    give_turns: GiveTurns<'_>,
     mut progress: Progress<'_>,
 ) -> Result<Outcome, CheckpointError> {
     let is_asymmetric =
         |result: &SearchResult| matches!(result.coverage, Coverage::Stopped(StopReason::Asymmetry(_)));
-    let is_answered = |tally: &Tally, property: usize| tally.answers[property].is_some();
     let traced = result.traced.take().filter(|(found, _)| found.covers(&result.tally));
     let (mut findings, stopped) = match (&result.parents, traced) {
         (None, Some((_, findings))) => (findings, None),
         (None, None) if result.tally.has_findings() && !is_asymmetric(&result) => {
             // The second search needs its memory.
             drop(model);
-            let (fresh, again) = retrace(&result, make, options, &mut progress)?;
+            let (fresh, again) = retrace(&result, make, options, give_turns, &mut progress)?;
             if !again.tally.covers(&result.tally) || is_asymmetric(&again) {
                 result.coverage = again.coverage;
             }
@@ -237,11 +253,13 @@ fn with_runs<'m>(
     if let Some(reason) = stopped {
         result.coverage = Coverage::Stopped(reason);
     }
-    let is_untraced = |(property, run): (usize, &Option<_>)| {
-        let property_id = PropertyId::from_u32(property as u32);
-        (run.is_none() && is_answered(&result.tally, property)).then_some(property_id)
-    };
-    let untraced = findings.answers.iter().enumerate().filter_map(is_untraced).collect();
+
     findings.undecided = result.tally.undecided;
-    Ok(Outcome { untraced, ..findings.into_outcome(result.coverage, result.stats) })
+    let mut outcome = findings.into_outcome(result.coverage, result.stats);
+    for (answer, found) in outcome.answers.iter_mut().zip(&result.tally.answers) {
+        if found.is_some() && answer.run().is_none() {
+            *answer = Answer::Untraced;
+        }
+    }
+    Ok(outcome)
 }

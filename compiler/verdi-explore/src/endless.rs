@@ -12,12 +12,14 @@
 //! | `search`, `store`, `steps` | one of these searches |
 //! | `abstraction`, `piles`, `serials`, `symmetry` | from a world to its abstract worlds |
 //! | `runs` | from a path of abstract worlds to a run |
+//! | `guard` | tests a pass against real runs |
 //! | `time` | whether time goes on in all worlds that an abstract one stands for |
 //! | `alone` | the abstract search without the fast one, for tests |
 
 mod abstraction;
 mod alone;
 mod growth;
+mod guard;
 pub(crate) mod piles;
 mod rival;
 mod rounds;
@@ -29,23 +31,25 @@ mod store;
 mod symmetry;
 mod time;
 
-use crate::bfs::explore_with_rival;
+use crate::bfs::explore_with_rivals;
 use crate::progress::{Go, Progress};
 use crate::reduce::symmetry_guard::SymmetryGuard;
+use crate::turns::{Rival, followed_by};
 use crate::{Coverage, Options, Outcome, Stats, StopReason};
 pub use alone::explore_abstract;
-pub(crate) use rival::Contender;
-use rival::Rival;
+use rival::AbstractRival;
 use std::cell::{LazyCell, OnceCell};
 use verdi_core::Program;
 use verdi_core::reduce::{PacketUses, Serial, Serials, packet_uses, serials};
-use verdi_machine::IndexedModel;
+use verdi_machine::{IndexedModel, Machine};
 
 /// What a search needs in case it turns out to be endless.
 #[derive(Clone, Copy)]
 pub struct IfEndless<'a> {
     /// A program with the same runs, choice by choice.
     pub program: &'a Program,
+    /// Makes its reference machine.
+    pub reference: &'a dyn Fn() -> Machine,
     /// Whether a rule without a bound adds packets.
     pub is_likely: bool,
     /// Whether the real models have passed every milestone that the abstract search has.
@@ -89,6 +93,7 @@ pub fn explore_to_end<'m, M: IndexedModel + 'm>(
     make_real: impl Fn() -> M,
     make_scratch: impl Fn() -> M,
     question: IfEndless<'_>,
+    rivals: &mut [&mut dyn Rival],
     options: &Options,
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> (Outcome, Option<Forgotten>) {
@@ -97,6 +102,7 @@ pub fn explore_to_end<'m, M: IndexedModel + 'm>(
         &|| Box::new(make_real()),
         &|| Box::new(make_scratch()),
         question,
+        rivals,
         options,
         progress,
     )
@@ -107,6 +113,7 @@ fn explore_boxed<'m>(
     make_real: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
     make_scratch: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
     question: IfEndless<'_>,
+    rivals: &mut [&mut dyn Rival],
     options: &Options,
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> (Outcome, Option<Forgotten>) {
@@ -125,8 +132,8 @@ fn explore_boxed<'m>(
         groups,
     };
 
-    let mut rival = Rival::new(context);
-    let fast = explore_with_rival(make, &mut rival, options, progress);
+    let mut rival = AbstractRival::new(context);
+    let fast = explore_with_rivals(make, &mut followed_by(Some(&mut rival), rivals), options, progress);
     let (mut outcome, forgotten) = rival.into_outcome(fast, &mut Progress::new(options, progress));
     if let Some(asymmetry) = guard.get().and_then(SymmetryGuard::asymmetry).filter(|_| forgotten.is_some()) {
         outcome.coverage = Coverage::Stopped(StopReason::Asymmetry(asymmetry));

@@ -1,7 +1,7 @@
 //! What a search found, as runs.
 
 use crate::{Answer, Coverage, FaultSite, Outcome, Run, Stats};
-use verdi_core::{PropertyId, PropertyKind};
+use verdi_core::PropertyKind;
 use verdi_machine::Fault;
 
 /// The runs that a search found so far.
@@ -46,20 +46,16 @@ impl Findings {
     }
 
     pub(crate) fn into_outcome(self, coverage: Coverage, stats: Stats) -> Outcome {
-        let faulted = self.undecided.iter().zip(&self.answers).enumerate();
-        let undecided = faulted.filter(|(_, (faulted, answer))| **faulted && answer.is_none());
-        let answers_faults = self.kinds.contains(&PropertyKind::NoFault);
-        Outcome {
-            undecided: undecided.map(|(property, _)| PropertyId::from_u32(property as u32)).collect(),
-            untraced: Vec::new(),
-            fault: self.fault.filter(|_| !answers_faults),
-            answers: self
-                .answers
-                .into_iter()
-                .map(|run| run.map_or(Answer::NotFound, Answer::Found))
-                .collect(),
-            coverage,
-            stats,
+        let mut answers = Vec::new();
+        for (run, has_faulted) in self.answers.into_iter().zip(self.undecided) {
+            answers.push(match run {
+                Some(run) => Answer::Found(run),
+                None if has_faulted => Answer::FAULTS,
+                None => Answer::NotFound,
+            });
         }
+
+        let answers_faults = self.kinds.contains(&PropertyKind::NoFault);
+        Outcome { answers, fault: self.fault.filter(|_| !answers_faults), coverage, stats }
     }
 }

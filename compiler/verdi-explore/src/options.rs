@@ -1,7 +1,7 @@
+use crate::DiskFolder;
 use crate::cache::Tally;
 use crate::progress::REPORT_INTERVAL;
 use crate::tuning::{FEW_RENAMINGS, LARGE_FROM, PARENTS_MAX};
-use crate::{DiskFolder, LevelHook};
 use std::sync::Arc;
 use std::time::Duration;
 use verdi_core::PropertyId;
@@ -109,8 +109,6 @@ pub struct Options {
     pub ends_at_fault: bool,
     /// Where a breadth-first search of an indexed model continues when memory is full.
     pub disk: Option<Arc<DiskFolder>>,
-    /// What runs between the levels of the fast search.
-    pub level_hook: Option<Arc<dyn LevelHook>>,
 }
 
 impl Default for Options {
@@ -140,7 +138,6 @@ impl Default for Options {
             background: Vec::new(),
             ends_at_fault: false,
             disk: None,
-            level_hook: None,
         }
     }
 }

@@ -1,5 +1,6 @@
 //! What goes with what. A caller lists the [`Feature`]s of a model and those that are wanted of its search, and [`Plan::new`] says which of
-//! them are used. Every exclusion is a row of [`EXCLUSIONS`]: a new reduction, or a new construct that one cannot handle, adds a row there.
+//! them are used. Every exclusion is a row of [`EXCLUSIONS`]: a new search or reduction, or a new construct
+//! that one cannot handle, adds a row there.
 
 use Feature::*;
 
@@ -20,6 +21,12 @@ pub enum Feature {
     Clocks,
     /// It does so without a bound, so instants are forgotten.
     EndlessTime,
+    /// A liveness property or one of settled worlds has a bound on ticks as its horizon.
+    TimeHorizon,
+    /// The clocks of nodes may differ.
+    Skew,
+    /// Runs have a bound on their length.
+    DepthBound,
     /// The first world is the last of a test.
     Beginning,
     /// Some messages keep their order.
@@ -39,7 +46,17 @@ pub enum Feature {
     RandomRuns,
     /// Bitstate searches.
     Swarm,
+    /// Zones take turns with the fast search.
+    Zones,
+    /// Only zones search.
+    ZonesOnly,
+    /// The abstract search takes over if the fast one is endless.
+    Abstract,
 
+    /// Every world is to be visited and counted.
+    AllWorlds,
+    /// The search measures which code it runs.
+    Coverage,
     /// The search continues on a disk when the memory is full.
     Disk,
     /// It is saved, or resumed.
@@ -64,8 +81,11 @@ pub enum Feature {
     /// A large search visits one of these worlds, and counts all.
     AutomaticSymmetry,
     /// Symmetry extends to nodes of which the program names some, and to properties that have to be made strict.
-    /// It also extends to numbers that only name nodes.
     WiderSymmetry,
+    /// It extends to numbers that only name nodes.
+    Ids,
+    /// It extends to the values of a domain.
+    DomainValues,
     /// Such worlds are recognized without trying all renamings.
     Columns,
     /// The symbolic search takes over where it is faster.
@@ -108,7 +128,7 @@ const fn leave_out(
 
 /// The searches besides the fast one.
 const OTHER_SEARCHES: &[Feature] = &[Interpreter, DepthFirst, RandomRuns, Swarm];
-const ALL_SYMMETRY: &[Feature] = &[Symmetry, AutomaticSymmetry];
+const ALL_SYMMETRY: &[Feature] = &[Symmetry, AutomaticSymmetry, Ids, DomainValues];
 const FEWER_PACKETS: &[Feature] = &[DeadPacketsIfWorthwhile, FutileSteps];
 const ALL_SYMBOLIC: &[Feature] = &[Symbolic, SymbolicRuns];
 
@@ -119,10 +139,21 @@ const NOT_SHARED: &str = "hosts that share a search keep all packets in flight";
 const ONE_RESULT: &str = "it assumes that an event has one result, and leaves other packets alone";
 const ALL_AGE: &str = "a tick changes every node and packet, and any packet may keep time from passing";
 const FROM_START: &str = "it assumes that runs begin in the initial world";
+const IN_MEMORY: &str = "it keeps its worlds in the memory of one process";
+const NO_COUNTS: &str = "zones do not count how often code runs";
 const EACH_STEP: &str = "a refinement has to match every step";
 
 /// The rows apply in order: a feature that one has taken away is no obstacle in later ones.
 const EXCLUSIONS: &[Exclusion] = &[
+    refuse(&[ZonesOnly], &[RandomRuns, Swarm], "zones cover all worlds"),
+    refuse(&[ZonesOnly], &[Disk, Checkpoint, Hosts], IN_MEMORY),
+    leave_out(&[Zones, Abstract], OTHER_SEARCHES, ONLY_FAST),
+    leave_out(&[Zones, Abstract], &[Disk, Checkpoint, Hosts], IN_MEMORY),
+    leave_out(&[Zones, Abstract], &[AllWorlds], "it does not visit single worlds"),
+    refuse(&[ZonesOnly], &[Coverage], NO_COUNTS),
+    leave_out(&[Zones], &[Coverage], NO_COUNTS),
+    leave_out(&[Abstract], &[DepthBound], "an abstract world has no depth"),
+    leave_out(&[Zones, Abstract, Ids, DomainValues], &[Refinement], EACH_STEP),
     refuse(&[DeadPackets, Checkpoint, Disk, Hosts], OTHER_SEARCHES, ONLY_FAST),
     refuse(&[DeadPackets], &[Checkpoint], NOT_SAVED),
     refuse(&[DeadPackets], &[Hosts], NOT_SHARED),
@@ -138,7 +169,7 @@ const EXCLUSIONS: &[Exclusion] = &[
     leave_out(&[Collapse, CollapseIfSound], &[Refinement], EACH_STEP),
     leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps, ReducedWaits], &[Refinement], EACH_STEP),
     leave_out(
-        &[Symmetry, AutomaticSymmetry, DeadPacketsIfWorthwhile, FutileSteps, ReducedWaits],
+        &[Symmetry, AutomaticSymmetry, Ids, DomainValues, DeadPacketsIfWorthwhile, FutileSteps, ReducedWaits],
         OTHER_SEARCHES,
         ONLY_FAST,
     ),
@@ -154,7 +185,17 @@ const EXCLUSIONS: &[Exclusion] = &[
     ),
     leave_out(FEWER_PACKETS, &[Checkpoint], NOT_SAVED),
     leave_out(FEWER_PACKETS, &[Hosts], NOT_SHARED),
-    leave_out(&[WiderSymmetry, Columns], &[Checkpoint], "checkpoints keep the format of earlier releases"),
+    leave_out(
+        &[WiderSymmetry, Ids, DomainValues, Columns],
+        &[Checkpoint],
+        "checkpoints keep the format of earlier releases",
+    ),
+    leave_out(&[Ids, DomainValues], &[TimeHorizon], "reports replay loops on the program that was searched"),
+    leave_out(
+        &[DomainValues],
+        &[Liveness, Skew],
+        "the nodes that stand for values have no fairness and no clocks",
+    ),
     leave_out(&[SecondTry], OTHER_SEARCHES, ONLY_FAST),
     leave_out(&[SecondTry], &[Checkpoint, Disk, Hosts], "an option specifies where the search continues"),
     leave_out(
@@ -205,6 +246,22 @@ impl Plan {
             used.retain(|feature| !features.contains(feature));
         }
         Self { used, left_out }
+    }
+
+    /// Every pair of a feature and an obstacle to it, in the order of the table.
+    pub fn exclusions() -> Vec<LeftOut> {
+        let mut pairs = Vec::new();
+        for &Exclusion { features, obstacles, is_error, reason } in EXCLUSIONS {
+            for &feature in features {
+                pairs.extend(obstacles.iter().map(|&obstacle| LeftOut {
+                    feature,
+                    obstacle,
+                    is_error,
+                    reason,
+                }));
+            }
+        }
+        pairs
     }
 
     /// Whether a feature is there, or is wanted and used.

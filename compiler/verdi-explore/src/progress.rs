@@ -37,7 +37,7 @@ pub(crate) fn next_stride(units: u32, took: Duration, max: u32) -> u32 {
 }
 
 /// Counts units of work, and reads the clock now and then.
-pub(crate) struct Progress<'a> {
+pub struct Progress<'a> {
     callback: &'a mut dyn FnMut(&Stats) -> Go,
     started: Instant,
     /// The time that earlier parts of a resumed search took.
@@ -165,6 +165,11 @@ impl<'a> Progress<'a> {
         let now = Instant::now();
         self.ticks_per_read = next_stride(self.ticks_per_read, now - self.last_read, TICKS_MAX);
         (self.ticks_left, self.last_read) = (self.ticks_per_read - 1, now);
+    }
+
+    /// Shows the progress of a search that watches its own limits, if a report is due.
+    pub fn report(&mut self, stats: Stats) {
+        self.check(|| stats);
     }
 
     /// Reads the clock. Returns why the search has to stop, if it has to; reports progress if a report is

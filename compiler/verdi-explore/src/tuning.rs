@@ -1,5 +1,6 @@
 //! Every threshold that selects a search or a reduction. None of them changes a count with `--no-reduce`.
-//! Only those for endless searches can leave a property undecided, or change the length of a run.
+//! Only those for endless searches can leave a property undecided, or change the length of a run. The share
+//! of zones depends on the durations in a program, and is in the driver's `check/turns/pace.rs`.
 //!
 //! To measure what a mechanism gains, switch it off, and compare the two builds with `verdi-bench slow --against`.
 
@@ -69,10 +70,11 @@ pub(crate) const ENDS_MAX: u32 = 12;
 /// It begins when the fast search has taken so many steps.
 pub(crate) const SYMBOLIC_FROM: u64 = 60_000;
 
-/// It is given this much work at first, because the first sets are small. It gets one more unit for so many steps of the fast one, up to a limit.
-pub(crate) const GIVEN_MIN: u64 = 12_000;
-pub(crate) const STEPS_PER_WORK: u64 = 256;
-pub(crate) const GIVEN_MAX: u64 = 4_000_000;
+/// The work that it is given when the fast search has taken so many steps. The first sets are small, so it
+/// gets some at once.
+pub(crate) fn symbolic_work(steps: u64) -> u64 {
+    (12_000 + steps / 256).min(4_000_000)
+}
 
 /// What it earns with a world. The fast search would need about twice as much.
 pub(crate) const WORK_PER_WORLD: u64 = 3;

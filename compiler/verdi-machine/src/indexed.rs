@@ -49,6 +49,7 @@ mod worlds;
 
 pub use census::Component;
 pub use dead_packets::what_sees_dead_packets;
+pub use filters::is_plain_filter;
 pub use firings::Script;
 pub use footprint::{Footprint, NodeRef, StatePart};
 pub use fusion::Fusion;

@@ -45,7 +45,7 @@ pub use indexed::{
     IndexedModel, IndexedWorld, Inspection, Mentions, Mover, Needs, NodeRef, NumberedWait, Numbers, Outcome,
     PacketOp, Predicate, Promise, Promises, Quiet, Release, Renaming, Renumberer, RuleSet, Script, Shape,
     StatePart, States, Storage, Threads, Ticket, Tickets, Update, WaitingThread, WorldMoves, WorldPart,
-    WorldRuleBounds, renamed, what_prevents_lazy_steps, what_sees_dead_packets,
+    WorldRuleBounds, is_plain_filter, renamed, what_prevents_lazy_steps, what_sees_dead_packets,
 };
 pub use machine::{Machine, TimedSubject, TooManyFirstWorlds, WorldParts};
 pub use milestones::{Milestone, Milestones, PartPremises, PremiseStatus, StmtId};

@@ -16,10 +16,11 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use verdi_core::{Program, PropertyId};
 use verdi_explore::{
     Among, CachedModel, CheckpointError, Checkpoints, Forgotten, Go, Hang, HangQuestion, HangsUnknown,
-    IfEndless, LevelFiles, LivenessOutcome, LivenessQuestion, Options, Outcome, Peers, RefinementModel, Run,
-    SamplingOptions, Stats, StopReason, SwarmCoverage, SwarmOptions, explore, explore_if_small,
+    IfEndless, LevelFiles, LivenessOutcome, LivenessQuestion, Options, Outcome, Peers, RefinementModel,
+    Rival, Run, SamplingOptions, Stats, StopReason, SwarmCoverage, SwarmOptions, explore, explore_if_small,
     explore_indexed, explore_liveness, explore_to_end, explore_with_checkpoints, explore_with_peers,
-    find_hang, find_standstill, nearest_worlds, sample_indexed, shrink_within, swarm_indexed,
+    explore_with_rivals, find_hang, find_standstill, nearest_worlds, sample_indexed, shrink_within,
+    swarm_indexed,
 };
 use verdi_interp::Interp;
 use verdi_machine::{Component, IndexedMachine, IndexedRefinement, Machine, Milestones, RefinementMachine};
@@ -85,6 +86,18 @@ impl<'p> Searcher<'p> {
         explore_indexed(self.models(), options, progress)
     }
 
+    /// The fast search, which takes turns with some rivals.
+    #[must_use]
+    pub fn fast_with_rivals(
+        &self,
+        rivals: &mut [&mut dyn Rival],
+        options: &Options,
+        progress: Progress<'_>,
+    ) -> Outcome {
+        let make = self.models();
+        explore_with_rivals(&|| Box::new(make()), rivals, options, progress)
+    }
+
     /// The fast search, or an abstract one if it is endless. That one records the milestones of `scratch`. If
     /// its program is another one with the same runs, the real runs of that program record those of
     /// `rewritten`.
@@ -92,6 +105,7 @@ impl<'p> Searcher<'p> {
     pub fn fast_to_end<'s>(
         &self,
         question: IfEndless<'_>,
+        rivals: &mut [&mut dyn Rival],
         rewritten: Option<&Arc<Milestones>>,
         scratch: &dyn Fn() -> &'s Arc<Milestones>,
         options: &Options,
@@ -101,7 +115,7 @@ impl<'p> Searcher<'p> {
         let rewritten = rewritten.map(Searcher::recording);
         let make = self.models();
         let make_real = || rewritten.as_ref().map_or_else(&make, Searcher::compiled);
-        explore_to_end(&make, make_real, || scratch.compiled(), question, options, progress)
+        explore_to_end(&make, make_real, || scratch.compiled(), question, rivals, options, progress)
     }
 
     /// The fast search, with checkpoints.

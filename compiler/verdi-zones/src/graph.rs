@@ -5,7 +5,6 @@ mod claims;
 mod rules;
 mod starts;
 mod time;
-mod twins;
 mod urgency;
 
 pub(crate) use starts::Start;

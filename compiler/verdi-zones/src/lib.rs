@@ -7,6 +7,7 @@
 //!
 //! | module | job |
 //! | --- | --- |
+//! | `obstacle`, `network` | what zones leave to ticks |
 //! | `zone` | zones and their operations |
 //! | `code` | runs the program on variables, once for each answer to its comparisons |
 //! | `shape` | takes the instants out of worlds, and swaps interchangeable nodes |
@@ -15,10 +16,13 @@
 //! | `strategy` | which searches decide a graph |
 //! | `skew` | which graphs cover all offsets of the clocks |
 //! | `replay` | turns a path into a run of the machine, and checks it there |
+//! | `guard` | tests a pass against random runs of the machine |
 
 mod code;
 mod finding;
 mod graph;
+mod guard;
+mod network;
 mod obstacle;
 mod replay;
 mod report;
@@ -52,6 +56,8 @@ pub struct Request {
     pub strategy: Strategy,
     /// Whether the search goes on after all properties are answered, and fills [`Report::worlds`].
     pub visits_all: bool,
+    /// Whether a pass is tested against real runs. That work is small, and is not counted.
+    pub tests_passes: bool,
 }
 
 /// When zones are joined and clocks are loose. No verdict depends on this.
@@ -76,6 +82,7 @@ impl Request {
             groups: Vec::new(),
             strategy: Strategy::Auto,
             visits_all: false,
+            tests_passes: true,
         }
     }
 }

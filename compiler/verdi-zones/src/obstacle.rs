@@ -1,5 +1,6 @@
 //! What keeps zones from deciding a check.
 
+use crate::network::unusual_rule;
 use std::fmt::{self, Display, Formatter};
 use verdi_core::{PacketStore, Program, Span};
 
@@ -27,8 +28,8 @@ pub enum Reason {
     FixedInstant,
     /// The machine itself compares or orders values with instants.
     HiddenComparison,
-    /// A rule selects among packets that differ only in their times.
-    SimilarPackets,
+    /// Packets have times, and a rule handles them in a way that the library's networks do not.
+    UnusualRule,
     /// The check has `bound depth`.
     Depth,
     /// The check's `constraint` depends on time.
@@ -47,6 +48,8 @@ pub enum Reason {
     Standstill,
     /// The machine has refused a run.
     NoRun,
+    /// A run of the machine has a world that no zone covers.
+    Uncovered,
 }
 
 /// A clause that can follow "because".
@@ -59,7 +62,7 @@ impl Display for Reason {
             Self::Size => "`take_bytes` measures values with instants",
             Self::FixedInstant => "a machine gets its time from a transformer",
             Self::HiddenComparison => "packets or answers with instants are compared or ordered",
-            Self::SimilarPackets => "a rule selects among packets that differ only in their times",
+            Self::UnusualRule => "a rule does more with packets than deliver, drop, duplicate or filter them",
             Self::Depth => "`bound depth` counts ticks",
             Self::Constraint => "the `constraint` depends on time",
             Self::FailedStart => "an initial world has a runtime error",
@@ -69,6 +72,7 @@ impl Display for Reason {
             Self::Unsettled => "instants are compared at ever greater distances",
             Self::Standstill => "steps that are due at once may follow each other forever",
             Self::NoRun => "a run found with zones could not be replayed",
+            Self::Uncovered => "a random run has a world that no zone covers",
         })
     }
 }
@@ -87,5 +91,11 @@ pub fn obstacle_in(program: &Program) -> Option<Obstacle> {
     if store == PacketStore::Set && sends_times && program.keeps_instants() {
         return Some(Obstacle { span: clocks.span, reason: Reason::HiddenComparison });
     }
+    if (sends_times || program.has_packet_ages())
+        && let Some(rule) = unusual_rule(program)
+    {
+        return Some(Obstacle { span: rule.span, reason: Reason::UnusualRule });
+    }
+
     program.depth_max.map(|_| Obstacle { span: clocks.span, reason: Reason::Depth })
 }

@@ -83,7 +83,7 @@ fn plan(graph: &mut Graph<'_, '_>, route: &Route) -> Result<(Vec<Planned>, Vec<A
 }
 
 /// Keeps track of the real node that each node of the current shape stands for.
-fn follow_renaming(real_nodes: &mut [u32], renaming: Option<&Renaming>) {
+pub(crate) fn follow_renaming(real_nodes: &mut [u32], renaming: Option<&Renaming>) {
     let before = real_nodes.to_vec();
     for (real, new) in before.into_iter().zip(renaming.into_iter().flat_map(|it| it.iter())) {
         real_nodes[*new as usize] = real;

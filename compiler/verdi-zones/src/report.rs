@@ -1,7 +1,8 @@
 //! Collects the findings of all searches of a request, and turns them into an outcome.
 
 use crate::finding::Finding;
-use crate::graph::Graph;
+use crate::graph::{Graph, Start};
+use crate::guard::Guard;
 use crate::replay::run_of;
 use crate::search::{Route, Search};
 use crate::work::Halt;
@@ -36,6 +37,8 @@ pub(crate) struct Results<'a> {
     wanted: Vec<PropertyId>,
     zones: usize,
     worlds: Vec<World>,
+    /// It is made when the first search is complete.
+    guard: Option<Guard>,
     began: Instant,
 }
 
@@ -56,6 +59,7 @@ impl<'a> Results<'a> {
             wanted,
             zones: 0,
             worlds: Vec::new(),
+            guard: None,
             began: Instant::now(),
         }
     }
@@ -82,6 +86,24 @@ impl<'a> Results<'a> {
             self.worlds
                 .extend(search.shapes().map(|it| graph.machine.assemble(graph.shapes.instance(it).world)));
         }
+    }
+
+    /// Tests a complete search from some starts against real runs.
+    pub(crate) fn test_pass(
+        &mut self,
+        graph: &mut Graph<'_, '_>,
+        search: &mut Search,
+        starts: &[Start],
+    ) -> Result<(), Halt> {
+        if !self.request.tests_passes || self.is_decided() {
+            return Ok(());
+        }
+        self.guard.get_or_insert_with(|| Guard::new(graph.program)).test(graph, search, starts)
+    }
+
+    /// Whether some real run begins where no search has.
+    pub(crate) fn has_untested_runs(&self) -> bool {
+        self.guard.as_ref().is_some_and(Guard::has_runs)
     }
 
     pub(crate) fn is_decided(&self) -> bool {
@@ -142,16 +164,13 @@ impl<'a> Results<'a> {
         let properties = &self.request.milestones.program().properties;
         let answers = properties.iter().map(|(id, property)| match self.run_for(id) {
             Some(run) => Answer::Found(run.clone()),
+            None if self.real.contains(&Finding::ClaimError(id)) => Answer::FAULTS,
             None if decides(property.kind) => Answer::NotFound,
             None => Answer::Unknown(Unknown::Leaves),
         });
-        let is_undecided =
-            |id: &PropertyId| self.real.contains(&Finding::ClaimError(*id)) && self.run_for(*id).is_none();
         let has_no_fault = properties.values().any(|property| property.kind == PropertyKind::NoFault);
         let outcome = Outcome {
             answers: answers.collect(),
-            undecided: properties.keys().filter(is_undecided).collect(),
-            untraced: Vec::new(),
             fault: self.error_run().filter(|_| !has_no_fault).cloned(),
             coverage,
             stats,

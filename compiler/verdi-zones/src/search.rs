@@ -145,6 +145,15 @@ impl Search {
         Ok(false)
     }
 
+    /// Whether a stored zone covers a zone of a shape.
+    pub(crate) fn covers(&mut self, graph: &Graph<'_, '_>, shape: ShapeId, zone: &Zone) -> bool {
+        let tests = self.lessons.tests(shape, graph.shapes.sites(shape));
+        let mut splits = usize::MAX;
+        let mut stored =
+            self.round.by_shape[shape].iter().filter_map(|at| self.round.stored[*at].zone.as_deref());
+        stored.any(|other| zone.is_covered_by(other, &tests.limits, &tests.diagonals, &mut splits))
+    }
+
     /// The findings that are not known to be real.
     pub(crate) fn doubtful(&self, graph: &Graph<'_, '_>) -> impl Iterator<Item = Finding> {
         self.found.keys().copied().filter(|finding| !graph.known.contains(finding))

@@ -197,7 +197,7 @@ impl Shapes {
     }
 }
 
-fn state_to_value(kind: &Kind, state: &NodeState) -> Value {
+pub(crate) fn state_to_value(kind: &Kind, state: &NodeState) -> Value {
     let fields = kind.fields.keys().map(|field| state.field(field).clone());
     let armed = Value::list(state.armed().iter().map(|timer| Value::Int(i64::from(*timer))).collect());
     Value::tuple(fields.chain([armed]).collect())
@@ -208,7 +208,7 @@ fn state_from_value(value: &Value) -> Arc<NodeState> {
     Arc::new(NodeState::new(fields.to_vec(), armed.as_list().iter().map(|it| it.as_int() as u32).collect()))
 }
 
-fn records_to_value(world: &WorldParts) -> Value {
+pub(crate) fn records_to_value(world: &WorldParts) -> Value {
     let observers = world.observers.iter().map(|state| state.clone().map_or(Value::none(), Value::some));
     let vars = Value::tuple(world.vars.clone());
     Value::tuple(vec![vars, Value::list(world.trace.clone()), Value::tuple(observers.collect())])

@@ -9,7 +9,7 @@ use crate::report::Results;
 use crate::strategy::{decide, rule_out_more};
 use crate::work::{Halt, Work};
 use crate::zone::Ticks;
-use crate::{Request, Strategy};
+use crate::{Reason, Request, Strategy};
 use std::collections::BTreeSet;
 
 /// A search with loose clocks may take so many times the work of the extreme offsets, and so much more.
@@ -52,8 +52,7 @@ pub(crate) fn search_all_offsets(
             let mut loose = Graph::new(request, &ranges, work);
             loose.known.clone_from(&graph.known);
             let starts = loose.starts(&vec![0; node_count])?;
-            if let Some(milestones) = rule_out_more(&mut loose, &starts, request.strategy, work_max)? {
-                results.possible.extend(milestones);
+            if rule_out_more(&mut loose, &starts, results, work_max)? {
                 continue;
             }
             compared = loose.code.compared_clocks();
@@ -73,6 +72,10 @@ pub(crate) fn search_all_offsets(
         if let Some(node) = to_halve.or_else(|| widest(&ranges, |_| 1)) {
             boxes.extend(halves(&ranges, node));
         }
+    }
+
+    if results.has_untested_runs() {
+        return Err(graph.code.obstacle(Reason::Uncovered).into());
     }
     Ok(())
 }

@@ -7,7 +7,6 @@ use crate::graph::{Graph, Start};
 use crate::report::Results;
 use crate::search::{Mode, Search};
 use crate::work::Halt;
-use std::collections::BTreeSet;
 
 /// The exact search is crowded if it has expanded so many zones, and has so many for each shape.
 const CROWDED_VISITS: usize = 1_000;
@@ -107,7 +106,7 @@ pub(crate) fn decide(
         }
         if results.is_decided() || completed? == Some(Mode::Exact) {
             results.count(graph, &turns.exact);
-            return Ok(());
+            return results.test_pass(graph, &mut turns.exact, starts);
         }
 
         // The joined search goes on after a finding, because its zones guide the way back.
@@ -125,21 +124,21 @@ pub(crate) fn decide(
             turns.confirm(graph, results, false)?;
             results.possible.extend(turns.joined.doubtful(graph));
             results.count(graph, &turns.joined);
-            return Ok(());
+            return results.test_pass(graph, &mut turns.joined, starts);
         }
     }
 }
 
-/// Tries to show within some work that loose clocks find nothing new that affects a verdict. If so, returns
-/// the new milestones.
+/// Tries to show within some work that loose clocks find nothing new that affects a verdict. Returns whether
+/// it has, and then adds the new milestones.
 pub(crate) fn rule_out_more(
     graph: &mut Graph<'_, '_>,
     starts: &[Start],
-    strategy: Strategy,
+    results: &mut Results<'_>,
     work_max: u64,
-) -> Result<Option<BTreeSet<Finding>>, Halt> {
+) -> Result<bool, Halt> {
     let end = graph.work.done() + work_max;
-    let mut turns = Turns::new(starts, strategy);
+    let mut turns = Turns::new(starts, results.request.strategy);
     while graph.work.done() < end {
         let completed = match turns.advance(graph) {
             Err(Halt::Obstacle(_)) => break,
@@ -149,12 +148,18 @@ pub(crate) fn rule_out_more(
             break;
         }
 
-        match completed {
-            Some(Mode::Exact) => return Ok(Some(turns.exact.found.into_keys().collect())),
-            _ if turns.joined.has_doubts(graph) => turns.joined_share = 0,
-            Some(Mode::Joined) => return Ok(Some(turns.joined.found.into_keys().collect())),
-            None => {}
-        }
+        let complete = match completed {
+            Some(Mode::Exact) => &mut turns.exact,
+            _ if turns.joined.has_doubts(graph) => {
+                turns.joined_share = 0;
+                continue;
+            }
+            Some(Mode::Joined) => &mut turns.joined,
+            None => continue,
+        };
+        results.possible.extend(complete.found.keys());
+        results.test_pass(graph, complete, starts)?;
+        return Ok(true);
     }
-    Ok(None)
+    Ok(false)
 }

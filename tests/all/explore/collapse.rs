@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 use verdi_driver::commands::{check_all, replay_trace};
 use verdi_driver::fs::{Disk, FileSystem, Memory};
-use verdi_driver::notes::Note;
+use verdi_driver::notes::{Note, ReductionNote};
 use verdi_driver::options::{CheckOptions, CollapseUse, SearchOrder};
 use verdi_driver::report::{CheckReport, Report, Row, Verdict};
 use verdi_driver::{Session, SilentReporter, replay};
@@ -39,7 +39,13 @@ fn checks(session: &Session, options: &CheckOptions) -> Option<Vec<CheckReport>>
 
 /// Whether the search left out steps.
 fn is_collapsed(check: &CheckReport) -> bool {
-    check.notes.iter().any(|note| matches!(note, Note::DropsLeftOut { .. } | Note::DuplicatesLeftOut { .. }))
+    check.notes.iter().any(|note| {
+        matches!(
+            note,
+            Note::Reduction(ReductionNote::DropsLeftOut { .. })
+                | Note::Reduction(ReductionNote::DuplicatesLeftOut { .. })
+        )
+    })
 }
 
 fn reached_limit(check: &CheckReport) -> bool {
@@ -296,7 +302,7 @@ fn packets_without_effect_are_taken_out_of_flight() {
         let reduced = with(reduce, collapse);
         assert!(reduced.work.distinct < few, "{:?}", reduced.work);
         assert!(
-            reduced.notes.iter().any(|note| matches!(note, Note::DeadPackets(1..))),
+            reduced.notes.iter().any(|note| matches!(note, Note::Reduction(ReductionNote::DeadPackets(1..)))),
             "{:?}",
             reduced.notes
         );

@@ -34,6 +34,6 @@ fn counting_all(options: Options) -> Options {
 fn found(answer: &Answer) -> Option<&Run> {
     match answer {
         Answer::Found(run) => Some(run),
-        Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_) => None,
+        Answer::NotFound | Answer::Untraced | Answer::Lasso(_) | Answer::Unknown(_) => None,
     }
 }

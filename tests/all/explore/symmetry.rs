@@ -103,7 +103,7 @@ fn classes(machine: &Machine, groups: &[Vec<u32>]) -> usize {
 
 fn lengths(outcome: &Outcome) -> Vec<Option<usize>> {
     let length = |answer: &Answer| match answer {
-        Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_) => None,
+        Answer::NotFound | Answer::Untraced | Answer::Lasso(_) | Answer::Unknown(_) => None,
         Answer::Found(run) => Some(run.choices.len()),
     };
     outcome.answers.iter().map(length).collect()

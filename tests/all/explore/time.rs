@@ -107,7 +107,7 @@ fn compare_with_absolute_times(seed: u64, text: &str, program: Program) -> End {
     for (property, answer) in program.properties.values().zip(&absolute.answers) {
         let expected = match answer {
             Answer::Found(run) => Some(run.choices.len() - uncounted),
-            Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_) => None,
+            Answer::NotFound | Answer::Untraced | Answer::Lasso(_) | Answer::Unknown(_) => None,
         };
         let row = rows.iter().find(|row| row.property == property.name).expect("each property has a row");
         let trace = row.trace.as_ref().filter(|_| !row.time_stops);

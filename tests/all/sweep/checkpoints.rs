@@ -40,7 +40,7 @@ fn explore_with(machine: &Machine, options: &Options, saves: &mut Checkpoints) -
 /// The results that are the same in every run of a search.
 fn timeless(outcome: &Outcome) -> String {
     let Stats { distinct, transitions, levels, .. } = outcome.stats;
-    let found = (&outcome.answers, &outcome.undecided, &outcome.fault, &outcome.coverage);
+    let found = (&outcome.answers, &outcome.fault, &outcome.coverage);
     format!("{distinct} {transitions} {levels} {found:?}")
 }
 

@@ -38,7 +38,7 @@ fn search_on_disk(machine: &Machine, options: &Options, memory: u64, path: &Path
 /// The results that are the same in every run of a search.
 fn timeless(outcome: &Outcome) -> String {
     let Stats { distinct, transitions, levels, queue, .. } = outcome.stats;
-    let found = (&outcome.answers, &outcome.undecided, &outcome.untraced, &outcome.fault, &outcome.coverage);
+    let found = (&outcome.answers, &outcome.fault, &outcome.coverage);
     format!("{distinct} {transitions} {levels} {queue} {found:?}")
 }
 

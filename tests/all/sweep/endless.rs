@@ -5,7 +5,7 @@ mod conditions;
 use super::{Tally, reductions};
 use verdi_core::{Memory, Program, PropertyId, PropertyKind};
 use verdi_explore::{
-    Answer, Coverage, Forgotten, Go, Options, Outcome, explore_abstract, explore_indexed, replay,
+    Answer, Coverage, Forgotten, Go, Options, Outcome, StopReason, explore_abstract, explore_indexed, replay,
 };
 use verdi_interp::Interp;
 use verdi_machine::{IndexedMachine, Machine, Model};
@@ -25,7 +25,10 @@ const RUNS: &str = "properties with a run";
 fn search(place: &str, program: &Program, work_max: u64) -> Option<(Outcome, Forgotten)> {
     let machine = Machine::new(Interp::new(program.clone()));
     let options = Options { count_all: true, symmetric: reductions::groups(program), ..Options::default() };
-    let (outcome, forgotten) = explore_abstract(&IndexedMachine::new(&machine), program, &options, work_max)?;
+    let reference = || Machine::without_keys(Interp::new(program.clone()));
+    let (outcome, forgotten) =
+        explore_abstract(&IndexedMachine::new(&machine), &reference, &options, work_max)?;
+    assert_ne!(outcome.coverage, Coverage::Stopped(StopReason::Uncovered), "{place}");
     assert_runs_answer(place, &machine, &outcome);
     Some((outcome, forgotten))
 }
@@ -49,14 +52,13 @@ fn assert_runs_answer(place: &str, machine: &Machine, outcome: &Outcome) {
 }
 
 fn has_run(outcome: &Outcome, id: PropertyId) -> bool {
-    matches!(outcome.answers[id.as_u32() as usize], Answer::Found(_)) || outcome.untraced.contains(&id)
+    outcome.answers[id.as_u32() as usize].is_found()
 }
 
 /// Whether a search has shown that no run answers a property.
 fn excludes_run(outcome: &Outcome, id: PropertyId) -> bool {
     matches!(outcome.coverage, Coverage::Complete(_))
         && outcome.answers[id.as_u32() as usize] == Answer::NotFound
-        && !outcome.undecided.contains(&id)
 }
 
 /// Compares an abstract search with an exact one that has about as much work.

@@ -4,7 +4,7 @@
 use super::{Subject, Tally};
 use std::path::Path;
 use verdi_diagnostics::FileId;
-use verdi_driver::notes::Note;
+use verdi_driver::notes::{Note, ProofNote};
 use verdi_driver::options::{CheckOptions, CollapseUse, EngineKind, SearchOrder, SymmetryUse};
 use verdi_interp::Interp;
 use verdi_syntax::ast::{Clause, ClauseKind, Item};
@@ -161,8 +161,11 @@ fn refinements(path: &Path, title: &str, engine: EngineKind, workers: usize) -> 
     for check in check_with(path, &options).report.checks {
         for row in check.rows.iter().filter(|row| row.property.starts_with("refines ")) {
             let steps = row.trace.as_ref().map(|trace| trace.steps.len());
-            let notes: Vec<_> =
-                check.notes.iter().filter(|note| matches!(note, Note::Refines { .. })).collect();
+            let notes: Vec<_> = check
+                .notes
+                .iter()
+                .filter(|note| matches!(note, Note::Proof(ProofNote::Refines { .. })))
+                .collect();
             results.push(format!("{} {} {steps:?} {notes:?}", row.property, row.verdict.name()));
         }
     }

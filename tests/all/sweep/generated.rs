@@ -61,7 +61,7 @@ const WAITS: [&str; 21] = [
 fn count_answers(subject: &Subject, tally: &mut Tally) {
     for (property, answer) in subject.program().properties.values().zip(&subject.reference.answers) {
         let found = match answer {
-            Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_) => "not found",
+            Answer::NotFound | Answer::Untraced | Answer::Lasso(_) | Answer::Unknown(_) => "not found",
             Answer::Found(run) if run.choices.is_empty() => "found at once",
             Answer::Found(_) => "found",
         };

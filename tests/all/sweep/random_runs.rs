@@ -95,9 +95,9 @@ pub(super) fn compare(subject: &Subject, tally: &mut Tally) {
     let strategy = STRATEGIES[reference.stats.visited() as usize % STRATEGIES.len()];
     let sampling = SamplingOptions { strategy, runs: 40, steps: 40 };
     let [alone, together] = [1, 2].map(|workers| {
-        let Outcome { answers, coverage, stats, undecided, untraced, fault } =
+        let Outcome { answers, coverage, stats, fault } =
             sample(&machine, &sampling, &Options { seed: 3, workers, ..Options::default() });
-        (answers, coverage, undecided, untraced, fault, stats.runs, stats.transitions, stats.levels)
+        (answers, coverage, fault, stats.runs, stats.transitions, stats.levels)
     });
     assert_eq!(alone, together, "{place}: {strategy:?}");
 }

@@ -1,8 +1,8 @@
 //! Every reduction that is shown to be sound, alone and together with others, gives the answers of the reference search.
 
 use super::{Subject, Tally};
+use verdi_core::Program;
 use verdi_core::reduce::{self, Collapse, collapse};
-use verdi_core::{Program, PropertyId};
 use verdi_explore::{Answer, Coverage, DeadPacketUse, Go, Limits, Options, Outcome, explore_indexed};
 use verdi_interp::Interp;
 use verdi_machine::{IndexedMachine, Machine, what_sees_dead_packets};
@@ -59,14 +59,15 @@ fn combinations(reductions: &[(&'static str, Options)]) -> Vec<(Vec<&'static str
 }
 
 /// The answered and the undecided properties, and whether there is a fault.
-fn results(outcome: &Outcome) -> (Vec<bool>, &[PropertyId], bool) {
+fn results(outcome: &Outcome) -> (Vec<bool>, Vec<bool>, bool) {
     let found = outcome.answers.iter().map(|answer| matches!(answer, Answer::Found(_))).collect();
-    (found, &outcome.undecided, outcome.fault.is_some())
+    let undecided = outcome.answers.iter().map(|answer| *answer == Answer::FAULTS).collect();
+    (found, undecided, outcome.fault.is_some())
 }
 
 fn lengths(outcome: &Outcome) -> Vec<Option<usize>> {
     let length = |answer: &Answer| match answer {
-        Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_) => None,
+        Answer::NotFound | Answer::Untraced | Answer::Lasso(_) | Answer::Unknown(_) => None,
         Answer::Found(run) => Some(run.choices.len()),
     };
     outcome.answers.iter().map(length).collect()

@@ -30,7 +30,8 @@ fn swarm(machine: &Machine, rounds: u64, options: &Options) -> (Outcome, SwarmCo
 /// Which properties are answered, how many are undecided, and whether anything faulted.
 fn found(outcome: &Outcome) -> (Vec<bool>, usize, bool) {
     let answers = outcome.answers.iter().map(|answer| matches!(answer, Answer::Found(_)));
-    (answers.collect(), outcome.undecided.len(), outcome.fault.is_some())
+    let undecided = outcome.answers.iter().filter(|answer| **answer == Answer::FAULTS).count();
+    (answers.collect(), undecided, outcome.fault.is_some())
 }
 
 /// Replays the run to each answer, and shrinks it. Both runs must lead to a world that answers the property.
@@ -87,15 +88,8 @@ pub(super) fn compare(subject: &Subject, tally: &mut Tally) {
 
 /// The results that must not depend on the number of workers.
 fn comparable(outcome: (Outcome, SwarmCoverage)) -> impl PartialEq + std::fmt::Debug {
-    let (Outcome { answers, undecided, fault, coverage, stats, .. }, coverage_estimate) = outcome;
-    (
-        answers,
-        undecided,
-        fault,
-        coverage,
-        (stats.distinct, stats.transitions, stats.levels),
-        coverage_estimate,
-    )
+    let (Outcome { answers, fault, coverage, stats }, coverage_estimate) = outcome;
+    (answers, fault, coverage, (stats.distinct, stats.transitions, stats.levels), coverage_estimate)
 }
 
 #[test]

@@ -87,6 +87,9 @@ fn compare_variant(program: &Program, ticks: &Ticks, variant: Variant, work_max:
     if report.obstacle.is_some_and(|it| it.reason == Reason::NoRun) {
         differences.push("the machine has refused a run".to_owned());
     }
+    if report.obstacle.is_some_and(|it| it.reason == Reason::Uncovered) {
+        differences.push("a real run has left the zones".to_owned());
+    }
     if ticks.is_complete {
         differences.extend(surplus("zones", &facts, &ticks.facts));
         differences.extend(views.as_ref().and_then(|views| surplus("zones", views, &ticks.views)));
@@ -120,12 +123,12 @@ fn surplus<T: Ord + Debug>(finder: &str, own: &BTreeSet<T>, other: &BTreeSet<T>)
 fn facts_of(program: &Program, outcome: &Outcome) -> BTreeSet<Fact> {
     let mut facts = BTreeSet::new();
     facts.extend(outcome.has_fault(program).then_some(Fact::Fault));
-    for ((id, property), answer) in program.properties.iter().zip(&outcome.answers) {
+    for (property, answer) in program.properties.values().zip(&outcome.answers) {
         let is_answered = property.kind != PropertyKind::NoFault && matches!(answer, Answer::Found(_));
         if is_answered {
             facts.insert(Fact::Answered(property.name.to_string()));
         }
-        if is_answered || outcome.undecided.contains(&id) {
+        if is_answered || *answer == Answer::FAULTS {
             facts.insert(Fact::AnsweredOrFaulty(property.name.to_string()));
         }
     }

@@ -1,7 +1,7 @@
 //! `from "a test"`: finds the firings of the test, with which the program of a check begins.
 
 use super::evidence::observers::{Overlap, overlap_in_prefix};
-use crate::notes::Note;
+use crate::notes::{Note, SetupNote};
 use crate::player::play;
 use crate::results::TestOutcome;
 use crate::session::Session;
@@ -62,7 +62,7 @@ pub(super) fn begin(
             .note("`linearizable` needs a separate caller for each operation: write `input … from 1`");
         return Err(vec![error]);
     }
-    Ok(Note::BeganAfterTest { title: from.title.to_string(), is_quiet: from.is_quiet })
+    Ok(Note::Setup(SetupNote::BeganAfterTest { title: from.title.to_string(), is_quiet: from.is_quiet }))
 }
 
 /// What each step is and does.

@@ -9,12 +9,12 @@ use super::time::standstill::Standstill;
 use super::time::{self, Schedule};
 use super::turns;
 use crate::Error;
-use crate::notes::Note;
+use crate::notes::{Note, RestartNote};
 use crate::reporter::Reporter;
 use std::sync::Arc;
 use verdi_core::{Program, Span};
 use verdi_diagnostics::Diagnostic;
-use verdi_explore::{Answer, Coverage, FaultSite, Outcome, Run};
+use verdi_explore::{Coverage, FaultSite, Outcome, Rival, StopReason};
 use verdi_interp::Interp;
 use verdi_machine::Machine;
 
@@ -38,10 +38,11 @@ pub(crate) fn decide_properties(
     if turns::has_zones(program, search.check, search.request) {
         return turns::decide(search, program, requested, reporter);
     }
-    decide_with_ticks(search, program, requested, reporter)
+    decide_with_ticks(search, program, requested, &mut [], reporter)
 }
 
-/// Decides the properties of a program by a search of its worlds, in which time passes tick by tick.
+/// Decides the properties of a program by a search of its worlds, in which time passes tick by tick. The
+/// result means nothing if one of the `rivals` has won.
 ///
 /// # Errors
 /// See [`decide_properties`].
@@ -49,6 +50,7 @@ pub(super) fn decide_with_ticks(
     search: Search<'_>,
     program: &Arc<Program>,
     requested: &Reductions,
+    rivals: &mut [&mut dyn Rival],
     reporter: &mut dyn Reporter,
 ) -> Result<SearchResult, Error> {
     let span = search.check.span;
@@ -62,7 +64,12 @@ pub(super) fn decide_with_ticks(
         request.storage.resume_from.take_if(|_| !attempt.may_resume());
         let requested = schedule.is_none().then_some(requested);
         let reductions = reductions_of(attempt, &searched, &request, requested, span)?;
-        let result = Search { request: &request, ..search }.run_attempt(&searched, &reductions, reporter)?;
+        let result =
+            Search { request: &request, ..search }.run_attempt(&searched, &reductions, rivals, reporter)?;
+        if result.outcome.coverage == Coverage::Stopped(StopReason::Overtaken) {
+            return Ok(result);
+        }
+
         if let Some(restart) =
             second_opinion::restart(&searched, &reductions, &request, span, &result.outcome)
         {
@@ -127,27 +134,37 @@ impl Abandoned {
         let Self { attempt, restart, result: mut earlier } = self;
         let (why, how_to_resume) = match (restart, &later.outcome.coverage) {
             (Restart::StrictPropertyFaulted, _) => {
-                let is_own = |run: &Run| !matches!(run.fault, Some((_, FaultSite::Property(_))));
-                keep_findings(&mut later.outcome, &earlier.outcome, is_own);
+                if later.outcome.is_stopped() {
+                    later.outcome.absorb(&without_faults_of_properties(&earlier.outcome));
+                }
                 return later;
             }
             (Restart::OutOfMemory, Coverage::Stopped(reason)) => {
-                keep_findings(&mut earlier.outcome, &later.outcome, |_| true);
+                earlier.outcome.absorb(&later.outcome);
                 earlier.notes.retain(|note| !note.advises_reduce());
-                earlier.notes.push(Note::ReduceDidNotEnd(*reason));
+                earlier.notes.push(Note::Restart(RestartNote::ReduceDidNotEnd(*reason)));
                 return earlier;
             }
-            (Restart::OutOfMemory, _) => (Note::RestartedWithReduce, None),
+            (Restart::OutOfMemory, _) => (Note::Restart(RestartNote::RestartedWithReduce), None),
             (Restart::Endless, _) => {
-                keep_findings(&mut later.outcome, &earlier.outcome, |_| true);
-                (Note::ReducedBecauseEndless, None)
+                later.outcome.absorb(&earlier.outcome);
+                (Note::Restart(RestartNote::ReducedBecauseEndless), None)
             }
             (Restart::Asymmetry(asymmetry), _) => {
                 let had_reduce = attempt.wanted(request.reductions).symmetry == Groups::Worthwhile;
-                (Note::RestartedWithoutSymmetry(asymmetry), Some(Note::ResumeWithoutSymmetry { had_reduce }))
+                (
+                    Note::Restart(RestartNote::RestartedWithoutSymmetry(asymmetry)),
+                    Some(Note::Restart(RestartNote::ResumeWithoutSymmetry { had_reduce })),
+                )
             }
             (Restart::MissedByRandomRun, _) => {
-                (Note::RestartedWithoutReductions, Some(Note::ResumeWithoutReductions))
+                // Its runs are real, but its passes must not count.
+                earlier.outcome.coverage = Coverage::Stopped(StopReason::Uncovered);
+                later.outcome.absorb(&earlier.outcome);
+                (
+                    Note::Restart(RestartNote::RestartedWithoutReductions),
+                    Some(Note::Restart(RestartNote::ResumeWithoutReductions)),
+                )
             }
         };
         later.notes.insert(0, why);
@@ -158,18 +175,15 @@ impl Abandoned {
     }
 }
 
-/// Adds the runs of another search to one that was stopped before it answered their properties.
-fn keep_findings(outcome: &mut Outcome, other: &Outcome, is_kept: impl Fn(&Run) -> bool) {
-    if !outcome.is_stopped() {
-        return;
-    }
-    for ((answer, other), property) in outcome.answers.iter_mut().zip(&other.answers).zip(0..) {
-        if *answer == Answer::NotFound && matches!(other, Answer::Found(run) if is_kept(run)) {
-            answer.clone_from(other);
-            outcome.untraced.retain(|it| it.as_u32() != property);
-            outcome.undecided.retain(|it| it.as_u32() != property);
+/// The runs of a search with strict properties that are also findings about the program itself.
+fn without_faults_of_properties(strict: &Outcome) -> Outcome {
+    let mut kept = Outcome::stopped(strict.answers.len(), StopReason::Interrupted, strict.stats);
+    for (kept, answer) in kept.answers.iter_mut().zip(&strict.answers) {
+        if answer.run().is_some_and(|run| !matches!(run.fault, Some((_, FaultSite::Property(_))))) {
+            kept.clone_from(answer);
         }
     }
+    kept
 }
 
 /// Turns the result for a program that forgets instants into one for the same program that does not.
@@ -192,7 +206,7 @@ mod tests {
     use crate::options::CheckOptions;
     use crate::reporter::SilentReporter;
     use crate::session::Session;
-    use verdi_explore::Asymmetry;
+    use verdi_explore::{Answer, Asymmetry};
     use verdi_hir::lower;
 
     /// Searches the first check of a text with the reductions that `--reduce` chooses for the second one.
@@ -229,7 +243,10 @@ mod tests {
              check \"alike\" Lamps(odd: false) { under async; holds dim }",
         );
         assert_eq!(steps_to_violation(&result), 1);
-        assert_eq!(result.notes[0], Note::RestartedWithoutSymmetry(Asymmetry::Distinguished));
+        assert_eq!(
+            result.notes[0],
+            Note::Restart(RestartNote::RestartedWithoutSymmetry(Asymmetry::Distinguished))
+        );
     }
 
     #[test]
@@ -251,6 +268,6 @@ mod tests {
              check \"does not\" Pings { under flaky; holds few }",
         );
         assert_eq!(steps_to_violation(&result), 1);
-        assert_eq!(result.notes[0], Note::RestartedWithoutReductions);
+        assert_eq!(result.notes[0], Note::Restart(RestartNote::RestartedWithoutReductions));
     }
 }

@@ -2,10 +2,10 @@
 
 use crate::internal::assert_verified;
 use crate::limits::stopped_by;
-use crate::notes::Note;
+use crate::notes::{Note, SetupNote};
 use crate::options::{BoundFlag, CheckOptions};
 use crate::results::{CheckReport, Row, Verdict};
-use crate::session::{Session, constants::evaluate};
+use crate::session::{Session, constants::evaluate, networks::find_network};
 use verdi_diagnostics::Diagnostic;
 use verdi_hir::{hir, lower};
 use verdi_machine::{Budget, Exhausted};
@@ -33,7 +33,8 @@ pub fn prepare(
     let network = options.network.map(|network| network_for(session, check, network));
     let options = lower::Options { network, poll: Some(Budget::poll_spending), ..options.clone() };
     let mut lowered = lower::lower_check(&session.program, check, &options, &evaluate)?;
-    let mut notes: Vec<Note> = lowered.notes.drain(..).map(Note::Lowering).collect();
+    let mut notes: Vec<Note> =
+        lowered.notes.drain(..).map(|it| Note::Setup(SetupNote::Lowering(it))).collect();
     if let Some(from) = &check.from {
         notes.push(super::beginning::begin(session, from, &options, &mut lowered.program)?);
     }
@@ -104,25 +105,6 @@ pub(crate) fn bound_options(options: &CheckOptions) -> lower::Options {
         }
     }
     lowering
-}
-
-/// The network of a name.
-pub(crate) fn find_network(session: &Session, name: &str) -> Result<hir::NetworkId, String> {
-    let name = name.split_whitespace().collect::<Vec<_>>().join(" ");
-    let name = name.strip_suffix("()").unwrap_or(&name);
-    let networks = &session.program.networks;
-    let usable = || networks.iter().filter(|(_, network)| !network.needs_arguments);
-    let found = usable().find(|(_, network)| network.name == name).map(|(id, _)| id);
-    found.ok_or_else(|| {
-        let names: Vec<_> = usable().map(|(_, network)| network.name.as_str()).collect();
-        if networks.values().any(|network| network.name == name) {
-            return format!(
-                "a network with arguments must be written as in a check; the networks are {}",
-                names.join(", ")
-            );
-        }
-        format!("there is no network `{name}`; the networks are {}", names.join(", "))
-    })
 }
 
 /// The network of the same name that a check's own file declares or imports, if there is one.

@@ -6,7 +6,7 @@ mod symmetry;
 
 use super::plan;
 use super::request::{Request, Wanted};
-use crate::notes::Note;
+use crate::notes::{Note, ReductionNote, SetupNote};
 use crate::options::CollapseUse;
 use collapse::CollapseReduction;
 use std::sync::Arc;
@@ -24,8 +24,7 @@ use verdi_explore::{
 #[derive(Clone)]
 pub(crate) struct Reductions {
     wanted: Wanted,
-    /// Whether a search that fills the memory may begin again with more of them.
-    pub(super) allows_second_try: bool,
+    pub(super) plan: Plan,
     waits: WaitReduction,
     collapse: CollapseReduction,
     symmetry: SymmetryReduction,
@@ -62,18 +61,17 @@ impl Reductions {
             Feature::Symmetry => wanted.asks_for_symmetry(),
             Feature::WiderSymmetry => wanted.asks_for_symmetry() && could_be_wider(),
             Feature::DeadPacketsIfWorthwhile | Feature::FutileSteps => collapse.may_leave_out_packets,
-            Feature::SecondTry | Feature::ReducedWaits => false,
+            // Nobody has to ask for these.
+            Feature::SecondTry
+            | Feature::ReducedWaits
+            | Feature::Zones
+            | Feature::Abstract
+            | Feature::Ids
+            | Feature::DomainValues => false,
             _ => true,
         });
         let waits = if plan.uses(Feature::ReducedWaits) { wanted.waits } else { WaitReduction::Never };
-        Ok(Self {
-            wanted,
-            waits,
-            allows_second_try: plan.uses(Feature::SecondTry),
-            collapse,
-            symmetry,
-            left_out,
-        })
+        Ok(Self { wanted, waits, plan, collapse, symmetry, left_out })
     }
 
     /// Those of `--reduce`, if the flags leave the choice open and it would add any.
@@ -166,19 +164,19 @@ impl Reductions {
     pub(crate) fn notes(&self, program: &Arc<Program>, stats: &Stats) -> Vec<Note> {
         let mut notes = self.symmetry.notes(self.searched(program), stats);
         notes.extend(self.collapse.notes(program, stats));
-        notes.extend(stats.reduced_waits.map(|_| Note::ReducedWaits));
+        notes.extend(stats.reduced_waits.map(|_| Note::Reduction(ReductionNote::ReducedWaits)));
         // Lazy steps do what `--collapse auto` cannot for a system that waits.
         let is_made_up_for = |note: &Note| {
             stats.reduced_waits.is_some()
                 && self.wanted.collapse == CollapseUse::Auto
-                && matches!(note, Note::LeftOut { obstacle: Feature::Waits, .. })
+                && matches!(note, Note::Setup(SetupNote::LeftOut { obstacle: Feature::Waits, .. }))
         };
         notes.extend(self.left_out.iter().filter(|note| !is_made_up_for(note)).cloned());
         notes.extend(collisions(stats));
         if stats.sets > 0 {
-            notes.push(Note::Symbolic { sets: stats.sets });
+            notes.push(Note::Reduction(ReductionNote::Symbolic { sets: stats.sets }));
         } else if self.wanted.symbolic == SymbolicUse::Always {
-            notes.push(Note::SymbolicNotApplied);
+            notes.push(Note::Reduction(ReductionNote::SymbolicNotApplied));
         }
         notes
     }
@@ -198,5 +196,6 @@ const COLLISIONS_FROM: u64 = 150_000;
 fn collisions(stats: &Stats) -> Option<Note> {
     let visited = stats.visited();
     let expected = expected_collisions(visited);
-    (stats.fingerprints && visited > COLLISIONS_FROM).then_some(Note::Collisions { expected })
+    (stats.fingerprints && visited > COLLISIONS_FROM)
+        .then_some(Note::Reduction(ReductionNote::Collisions { expected }))
 }

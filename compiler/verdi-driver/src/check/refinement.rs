@@ -14,7 +14,7 @@ use super::reductions::worthwhile;
 use super::request::Request;
 use super::verdict::{PropertyVerdict, limits, verdict_of};
 use crate::internal::assert_verified;
-use crate::notes::{Note, stop_reason};
+use crate::notes::{Note, ProofNote, stop_reason};
 use crate::reporter::Reporter;
 use crate::results::{CheckReport, Limit, Row, Verdict, Work};
 use crate::trace::{Layer, trace_of};
@@ -80,7 +80,7 @@ pub(super) fn decide(
             trace.ending = ending("the last step", &machine, &refining, run, refinement);
             Some(trace)
         }
-        Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_) => None,
+        Answer::NotFound | Answer::Untraced | Answer::Lasso(_) | Answer::Unknown(_) => None,
     };
     let row = Row { reason, trace, ..Row::new(&program.properties[refines], verdict, expected) };
     let limits = limits(&program, &outcome.coverage);
@@ -293,12 +293,12 @@ pub(crate) fn claim_name(subject: &str, network: &str) -> SmolStr {
 
 /// What follows from a claim that holds.
 fn theorem(refinement: &Refinement, program: &Program, steps: u128) -> Note {
-    Note::Refines {
+    Note::Proof(ProofNote::Refines {
         steps,
         steps_max: STEPS_MAX,
         system: program.name.to_string(),
         subject: refinement.subject.name.to_string(),
         network: refinement.network.to_string(),
         is_machine: refinement.lift.machine,
-    }
+    })
 }

@@ -12,7 +12,7 @@ use super::prepare::{Prepared, lowering_options, prepare};
 use super::refinement;
 use super::verdict::bound_text;
 use crate::Error;
-use crate::notes::Note;
+use crate::notes::{Note, SetupNote};
 use crate::options::CheckOptions;
 use crate::reporter::Reporter;
 use crate::results::{CheckReport, Row, Work};
@@ -194,7 +194,7 @@ pub fn replay(
         assumptions: super::time::assumptions(machine.program()),
         rows,
         work: Work { transitions: run.choices.len() as u128, ..Work::default() },
-        notes: vec![Note::Replayed { steps: file.steps.len() }],
+        notes: vec![Note::Setup(SetupNote::Replayed { steps: file.steps.len() })],
         ..CheckReport::new(check, session.file_of(check.span), &network, options)
     })
 }

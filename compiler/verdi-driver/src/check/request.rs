@@ -2,7 +2,7 @@
 
 use crate::coverage::Points;
 use crate::limits::{budget, default_limit};
-use crate::notes::Note;
+use crate::notes::{Note, SetupNote};
 use crate::options::{
     BoundFlag, CheckOptions, CollapseUse, EngineKind, Layer, PorUse, SearchOrder, SymbolicChoice,
     SymmetryUse, ZoneUse,
@@ -23,8 +23,8 @@ pub(crate) struct Request {
     pub(crate) method: Method,
     pub(crate) engine: EngineKind,
     pub(crate) reductions: Wanted,
-    /// `Off` also if another flag needs single worlds.
     pub(crate) zones: ZoneUse,
+    pub(crate) measures_coverage: bool,
     pub(crate) storage: Storage,
     /// The order, the seed, the threads and the limits, without any reduction.
     pub(crate) base: Options,
@@ -162,15 +162,13 @@ impl Request {
         };
         let storage =
             Storage { disk, hosts, save_to: checkpoint, save_every: checkpoint_every, resume_from: resume };
-        let needs_worlds =
-            !matches!(method, Method::Fast) || !storage.is_in_memory() || no_reduce || count_all || coverage;
-        let zones = if zones == ZoneUse::Auto && needs_worlds { ZoneUse::Off } else { zones };
-        let notes = Vec::from_iter((por != PorUse::Off).then_some(Note::PorHasNoEffect));
+        let notes = Vec::from_iter((por != PorUse::Off).then_some(Note::Setup(SetupNote::PorHasNoEffect)));
         Self {
             method,
             engine,
             reductions,
             zones,
+            measures_coverage: coverage,
             storage,
             base,
             layer,
@@ -189,7 +187,7 @@ impl Request {
             self.reductions = self.reductions.with_reduce();
         } else if check.reduce && !self.reductions.are_final && self.reductions.symmetry != Groups::Worthwhile
         {
-            self.notes.push(Note::ClauseReduceOverridden);
+            self.notes.push(Note::Setup(SetupNote::ClauseReduceOverridden));
         }
         self
     }

@@ -16,21 +16,22 @@ pub(crate) use liveness::{GraphFindings, is_disconnect};
 pub(crate) use recording::Recording;
 pub(super) use zones::{ZoneOutcome, ZoneSearch};
 
+use super::advice::size::{Adviser, Subject};
 use super::reductions::Reductions;
 use super::request::{Method, Request};
 use super::rules::bound_name;
-use super::size::{Adviser, Subject};
 use super::time::standstill::Standstill;
 use super::{plan, time};
-use crate::notes::Note;
+use crate::notes::{Note, SetupNote, StorageNote, TimeNote};
 use crate::reporter::Reporter;
 use order::answer_calls_early;
 use shrinking::shrink_runs;
-use std::cell::Cell;
 use std::sync::Arc;
 use verdi_core::{Expect, Fire, Program, Property, PropertyId, PropertyKind};
 use verdi_diagnostics::Files;
-use verdi_explore::{Answer, Checkpoints, Go, Options, Order, Outcome, Phase, Stats};
+use verdi_explore::{
+    Answer, Checkpoints, Coverage, Feature, Go, Options, Order, Outcome, Phase, Rival, Stats, StopReason,
+};
 use verdi_hir::hir;
 use verdi_interp::Interp;
 use verdi_machine::Machine;
@@ -47,6 +48,16 @@ pub(crate) struct Search<'a> {
     /// The title for progress reports.
     pub(crate) title: &'a str,
     pub(crate) network: &'a str,
+}
+
+/// What the jobs of one attempt share.
+#[derive(Clone, Copy)]
+struct Setup<'a> {
+    /// The program without reductions.
+    program: &'a Arc<Program>,
+    reductions: &'a Reductions,
+    options: &'a Options,
+    recording: Option<&'a Recording>,
 }
 
 /// The result of a search.
@@ -68,13 +79,28 @@ pub(crate) struct SearchResult {
     pub(crate) recording: Option<Recording>,
 }
 
+impl SearchResult {
+    /// A result that has nothing but an outcome.
+    fn new(program: &Arc<Program>, outcome: Outcome) -> Self {
+        Self {
+            machine: Machine::new(Interp::new(Arc::clone(program))),
+            forgetful: None,
+            graph: GraphFindings::default(),
+            lacks_initial_world: false,
+            standstill: None,
+            outcome,
+            notes: Vec::new(),
+            recording: None,
+        }
+    }
+}
+
 /// Checks that a request can be carried out for a number of checks.
 ///
 /// # Errors
 /// Its parts do not go together, or a file that it names cannot be used.
 pub(crate) fn validate(request: &Request, checks: usize) -> anyhow::Result<()> {
     plan::validate(request)?;
-    zones::validate(request)?;
     checkpoint::validate(&request.storage, checks)?;
     disk::validate(request)?;
     hosts::validate(&request.storage)
@@ -89,94 +115,133 @@ impl Search<'_> {
         self,
         program: &Arc<Program>,
         reductions: &Reductions,
+        rivals: &mut [&mut dyn Rival],
         reporter: &mut dyn Reporter,
     ) -> anyhow::Result<SearchResult> {
         let request = self.request;
-        let options = self.options(program, reductions)?;
+        let options = &self.options(program, reductions)?;
         let reduced = reductions.searched(program);
         let mut checkpoints =
-            checkpoint::open(request, &options, self.title, self.network, reduced, self.files)?;
+            checkpoint::open(request, options, self.title, self.network, reduced, self.files)?;
+        let recording = Recording::of(reduced, request, options);
+        let setup = Setup { program, reductions, options, recording: recording.as_ref() };
+
         let mut adviser =
             Adviser::new(Subject { program, reductions, request, files: self.files, span: self.check.span });
-        let started = Instant::now();
-        let reported = Cell::new(Stats::default());
         let mut progress = |stats: &Stats| {
-            if stats.counts_zones {
-                reporter.progress(self.title, stats);
-                return Go::On;
-            }
-            reported.set(*stats);
             reporter.progress(&phase_title(self.title, reduced, stats.phase), stats);
-            if reporter.takes_advice() {
+            if reporter.takes_advice() && !stats.counts_zones {
                 adviser.while_running(stats).iter().for_each(|note| reporter.advise(&note.to_string()));
             }
             Go::On
         };
-        let recording = Recording::of(reduced, request, &options);
-        let mut run = || match &recording {
-            Some(recording) if !options.visits_all && endless::is_allowed(program, request) => {
-                Ok(self.run_to_end(program, reductions, recording, &options, &mut progress))
-            }
-            _ => self.run_method(reduced, recording.as_ref(), &options, &mut checkpoints, &mut progress),
-        };
-        // Other hosts would wait for one that abandons its part, and a checkpoint needs all steps of a world or none.
-        let may_be_abandoned = request.storage.hosts.is_none() && request.storage.save_to.is_none();
-        let searched = if may_be_abandoned { options.budget.spend(run) } else { Ok(run()) };
-        let (mut outcome, method_notes) = searched.unwrap_or_else(|limit| {
-            let stats = Stats { elapsed: started.elapsed(), ..reported.get() };
-            Ok((Outcome::stopped(program.properties.len(), limit.into(), stats), Vec::new()))
-        })?;
-        reductions.restore_numbers(outcome.answers.iter_mut(), outcome.fault.as_mut());
 
-        let machine = Machine::new(Interp::new(Arc::clone(program)));
-        let (mut live, mut standstill) = (GraphFindings::default(), None);
-        if time::undecided(&machine, &outcome).is_none() {
-            live = liveness::decide(
-                reduced,
-                reductions,
-                request,
-                &options,
-                &mut outcome,
-                &method_notes,
-                &mut progress,
-            );
-            standstill = Standstill::find(program, &outcome, request.engine, &options, &mut progress);
+        let (outcome, method_notes) = self.explore(setup, rivals, &mut checkpoints, &mut progress)?;
+        let mut result = SearchResult::new(program, outcome);
+        if result.outcome.coverage == Coverage::Stopped(StopReason::Overtaken) {
+            reporter.done();
+            return Ok(result);
         }
+
+        self.decide_infinite_runs(setup, &mut result, &method_notes, &mut progress);
         reporter.done();
-        let finds_shortest = request.is_exhaustive() && options.search == Order::BreadthFirst;
-        if reductions.restore_runs(&mut outcome) || !finds_shortest {
-            shrink_runs(program, request.engine, &mut outcome, &options);
-        } else {
-            let has_rival = recording.as_ref().is_some_and(|it| it.of_abstract_worlds.get().is_some());
-            if outcome.stats.is_abstract || has_rival && outcome.is_stopped() {
-                shrink_runs(program, request.engine, &mut outcome, &options);
-            }
-            answer_calls_early(&machine, &mut outcome);
-        }
-        let mut notes = reductions.notes(program, &outcome.stats);
-        notes.extend(idle_bounds(program, request));
-        notes.extend(time::standstill::notes(program, &outcome.coverage));
-        notes.extend(hidden_deadlocks(program, &outcome));
-        notes.extend(method_notes);
-        notes.extend(live.notes.drain(..).filter(|_| standstill.is_none()));
+        self.make_runs_readable(setup, &mut result);
+
+        self.add_notes(setup, &mut result, method_notes);
+        let SearchResult { outcome, notes, machine, .. } = &mut result;
         if request.wants_advice {
-            notes.extend(adviser.notes(&outcome));
+            notes.extend(adviser.notes(outcome));
         }
-        notes.extend((outcome.stats.on_disk > 0).then_some(Note::OnDisk { worlds: outcome.stats.on_disk }));
+        notes.extend(
+            (outcome.stats.on_disk > 0)
+                .then_some(Note::Storage(StorageNote::OnDisk { worlds: outcome.stats.on_disk })),
+        );
         notes.extend(checkpoint::note(&request.storage, &checkpoints, outcome.is_stopped()));
 
         let has_error = || machine.initial_worlds().any(|world| world.is_err());
         let lacks_initial_world = outcome.has_fault(program) && !outcome.is_stopped() && has_error();
-        Ok(SearchResult {
-            machine,
-            forgetful: None,
-            graph: live,
-            lacks_initial_world,
-            standstill,
-            outcome,
-            notes,
-            recording,
-        })
+        Ok(SearchResult { lacks_initial_world, recording, ..result })
+    }
+
+    /// Explores the worlds within the budget. Some methods also return notes.
+    fn explore(
+        self,
+        setup: Setup<'_>,
+        rivals: &mut [&mut dyn Rival],
+        checkpoints: &mut Checkpoints,
+        progress: &mut dyn FnMut(&Stats) -> Go,
+    ) -> anyhow::Result<(Outcome, Vec<Note>)> {
+        let started = Instant::now();
+        let mut reported = Stats::default();
+        let mut progress = |stats: &Stats| {
+            if !stats.counts_zones {
+                reported = *stats;
+            }
+            progress(stats)
+        };
+
+        // Other hosts would wait for one that abandons its part, and a checkpoint needs all steps of a world
+        // or none.
+        let storage = &self.request.storage;
+        let may_be_abandoned = storage.hosts.is_none() && storage.save_to.is_none();
+        let mut run = || self.run_method(setup, rivals, checkpoints, &mut progress);
+        let searched = if may_be_abandoned { setup.options.budget.spend(run) } else { Ok(run()) };
+
+        let (mut outcome, notes) = searched.unwrap_or_else(|limit| {
+            let stats = Stats { elapsed: started.elapsed(), ..reported };
+            Ok((Outcome::stopped(setup.program.properties.len(), limit.into(), stats), Vec::new()))
+        })?;
+        setup.reductions.restore_numbers(outcome.answers.iter_mut(), outcome.fault.as_mut());
+        Ok((outcome, notes))
+    }
+
+    /// Decides liveness, and whether time can stop, unless the search has needed a forgotten instant.
+    fn decide_infinite_runs(
+        self,
+        Setup { program, reductions, options, .. }: Setup<'_>,
+        result: &mut SearchResult,
+        method_notes: &[Note],
+        progress: &mut dyn FnMut(&Stats) -> Go,
+    ) {
+        let request = self.request;
+        let outcome = &mut result.outcome;
+        if time::undecided(&result.machine, outcome).is_some() {
+            return;
+        }
+
+        let reduced = reductions.searched(program);
+        result.graph =
+            liveness::decide(reduced, reductions, request, options, outcome, method_notes, progress);
+        result.standstill = Standstill::find(program, outcome, request.engine, options, progress);
+    }
+
+    /// Turns the runs into runs of the program itself, and shortens those that may have detours.
+    fn make_runs_readable(self, setup: Setup<'_>, result: &mut SearchResult) {
+        let Setup { program, reductions, options, recording } = setup;
+        let engine = self.request.engine;
+        let outcome = &mut result.outcome;
+        let has_new_steps = reductions.restore_runs(outcome);
+        if has_new_steps || !self.request.is_exhaustive() || options.search != Order::BreadthFirst {
+            return shrink_runs(program, engine, outcome, options);
+        }
+
+        let has_rival = recording.is_some_and(|it| it.of_abstract_worlds.get().is_some());
+        if outcome.stats.is_abstract || has_rival && outcome.is_stopped() {
+            shrink_runs(program, engine, outcome, options);
+        }
+        answer_calls_early(&result.machine, outcome);
+    }
+
+    /// Adds the notes on what the verdicts mean.
+    fn add_notes(self, setup: Setup<'_>, result: &mut SearchResult, method_notes: Vec<Note>) {
+        let SearchResult { outcome, notes, graph, standstill, .. } = result;
+        let program = setup.program;
+        notes.extend(setup.reductions.notes(program, &outcome.stats));
+        notes.extend(idle_bounds(program, self.request));
+        notes.extend(time::standstill::notes(program, &outcome.coverage));
+        notes.extend(hidden_deadlocks(program, outcome));
+        notes.extend(method_notes);
+        notes.extend(graph.notes.drain(..).filter(|_| standstill.is_none()));
     }
 
     fn options(self, program: &Program, reductions: &Reductions) -> anyhow::Result<Options> {
@@ -199,16 +264,21 @@ impl Search<'_> {
         }))
     }
 
-    /// Explores the worlds. Some methods also return notes.
+    /// Runs the search that was requested. Only the fast search in memory has rivals.
     fn run_method(
         self,
-        program: &Arc<Program>,
-        recording: Option<&Recording>,
-        options: &Options,
+        setup: Setup<'_>,
+        rivals: &mut [&mut dyn Rival],
         checkpoints: &mut Checkpoints,
         progress: &mut dyn FnMut(&Stats) -> Go,
     ) -> anyhow::Result<(Outcome, Vec<Note>)> {
+        let Setup { reductions, options, recording, .. } = setup;
+        if let Some(recording) = recording.filter(|_| reductions.plan.uses(Feature::Abstract)) {
+            return Ok(self.run_to_end(setup.program, reductions, recording, rivals, options, progress));
+        }
+
         let Request { method, engine, ref storage, .. } = *self.request;
+        let program = reductions.searched(setup.program);
         let searcher = || match recording {
             Some(recording) => Searcher::recording(&recording.milestones),
             None => Searcher::new(program),
@@ -216,6 +286,9 @@ impl Search<'_> {
         let outcome = match (method, &storage.hosts) {
             (Method::Fast, Some(file)) => {
                 return hosts::share(file, storage, self.title, program, options, progress);
+            }
+            (Method::Fast, None) if storage.is_in_memory() => {
+                searcher().fast_with_rivals(rivals, options, progress)
             }
             (Method::Fast, None) => searcher()
                 .fast_with_checkpoints(options, checkpoints, progress)
@@ -244,7 +317,7 @@ fn idle_bounds(program: &Program, request: &Request) -> Vec<Note> {
         true => program.bounds.iter().all(|own| bound_name(program, own) != bound.rule),
         false => bound.is_on_rule() && bound.limit > 0 && !is_rule(&bound.rule),
     });
-    idle.map(|bound| Note::IdleBound { rule: bound.rule.to_string() }).collect()
+    idle.map(|bound| Note::Setup(SetupNote::IdleBound { rule: bound.rule.to_string() })).collect()
 }
 
 /// The note for a search that has found no deadlock, if crashes would hide one.
@@ -253,7 +326,8 @@ fn hidden_deadlocks(program: &Program, outcome: &Outcome) -> Option<Note> {
     let passes = !outcome.is_stopped()
         && properties.any(|(it, answer)| it.kind == PropertyKind::NoDeadlock && *answer == Answer::NotFound);
     let crashes = |rule| program.fires(rule, |fire| matches!(fire, Fire::Crash(_)));
-    (passes && program.network.rules.keys().any(crashes)).then_some(Note::CrashesHideDeadlocks)
+    (passes && program.network.rules.keys().any(crashes))
+        .then_some(Note::Time(TimeNote::CrashesHideDeadlocks))
 }
 
 /// The title for progress reports: that of the check, and what the search does at the moment.

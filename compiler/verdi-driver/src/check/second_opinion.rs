@@ -9,7 +9,7 @@ use super::request::Request;
 use std::sync::Arc;
 use verdi_core::{Program, Span};
 use verdi_explore::{
-    Answer, Asymmetry, Coverage, Go, Options, Outcome, SamplingOptions, StopReason, Strategy,
+    Answer, Asymmetry, Coverage, Feature, Go, Options, Outcome, SamplingOptions, StopReason, Strategy,
 };
 use verdi_search::Searcher;
 
@@ -33,10 +33,11 @@ pub(super) fn restart(
         return Some(Restart::StrictPropertyFaulted);
     }
     match outcome.coverage {
-        Coverage::Stopped(StopReason::Memory) if reductions.allows_second_try => {
+        Coverage::Stopped(StopReason::Memory) if reductions.plan.uses(Feature::SecondTry) => {
             reductions.with_reduce(program, request, span).map(|_| Restart::OutOfMemory)
         }
         Coverage::Stopped(StopReason::Endless) => Some(Restart::Endless),
+        Coverage::Stopped(StopReason::Uncovered) => Some(Restart::MissedByRandomRun),
         Coverage::Stopped(StopReason::Asymmetry(asymmetry)) => Some(Restart::Asymmetry(asymmetry)),
         Coverage::Complete(_)
             if reductions.were_used(&outcome.stats) && has_missed(program, outcome, request) =>
@@ -53,7 +54,8 @@ pub(super) fn restart(
 
 /// Whether random runs of a program answer a property that a complete search has not.
 fn has_missed(program: &Arc<Program>, outcome: &Outcome, request: &Request) -> bool {
-    if !outcome.answers.contains(&Answer::NotFound) {
+    let is_excluded = |answer: &Answer| [Answer::NotFound, Answer::FAULTS].contains(answer);
+    if !outcome.answers.iter().any(is_excluded) {
         return false;
     }
     let visited = if outcome.stats.sets > 0 { outcome.stats.sets } else { outcome.stats.visited() };
@@ -66,5 +68,5 @@ fn has_missed(program: &Arc<Program>, outcome: &Outcome, request: &Request) -> b
     let options = Options { workers: 1, count_all: true, ..request.base.clone() };
     let sampled = Searcher::new(program).sample(request.engine, &sampling, &options, &mut |_| Go::On);
     let mut answers = outcome.answers.iter().zip(&sampled.answers);
-    answers.any(|answers| matches!(answers, (Answer::NotFound, Answer::Found(_))))
+    answers.any(|(own, sampled)| is_excluded(own) && sampled.is_found())
 }

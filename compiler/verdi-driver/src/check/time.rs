@@ -17,7 +17,7 @@ pub(super) use schedule::Schedule;
 use memory::Memory;
 use verdi_core::{Clocks, Micros, Program, PropertyId, PropertyKind, Span, TimerRole};
 use verdi_diagnostics::{Diagnostic, codes};
-use verdi_explore::{Answer, Outcome, Run};
+use verdi_explore::{Answer, Outcome, Run, Unknown};
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Machine, Model};
 use witness::{Undecided, is_undecided};
@@ -83,10 +83,9 @@ pub(super) fn needs_bound(program: &Program, check: Span, forgotten: Option<Span
 /// The run in which a search has needed an instant that was forgotten.
 pub(super) fn undecided(machine: &Machine, outcome: &Outcome) -> Option<Undecided> {
     machine.program().clocks.as_ref()?.memory.as_ref()?;
-    let runs = (0..).zip(&outcome.answers).filter_map(|(at, answer)| match answer {
-        Answer::Found(run) => Some((PropertyId::from_u32(at), run)),
-        Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_) => None,
-    });
+    let runs = (0..)
+        .zip(&outcome.answers)
+        .filter_map(|(at, answer)| Some((PropertyId::from_u32(at), answer.run()?)));
     let own = |run: &Run| run.fault.clone().map(|(fault, _)| fault);
     let of_monitor = |id: PropertyId, run: &Run| {
         machine.failure(verdi_explore::replay(machine, &run.choices).ok()?.last()?, id)
@@ -102,17 +101,18 @@ pub(super) fn restore_instants(forgetful: &Machine, exact: &Machine, outcome: &m
     let program = exact.program();
     // A search notes only its first fault, which may hide that something was undecided. So may a finding without its run.
     let may_hide = outcome.has_fault(program) && program.keeps_instants() && !outcome.is_stopped();
-    if outcome.is_stopped() && program.keeps_instants() {
-        // These may only have needed a forgotten instant. The limit leaves them open in any case.
-        outcome.undecided.clear();
-    }
-    let may_be_fault = |id: &PropertyId| {
-        program.properties[*id].kind == PropertyKind::NoFault || program.observer_of(*id).is_some()
-    };
-    outcome.untraced.retain(|id| !may_be_fault(id));
+    let may_have_forgotten = outcome.is_stopped() && program.keeps_instants();
     for (id, answer) in program.properties.keys().zip(&mut outcome.answers) {
+        let may_be_fault =
+            program.properties[id].kind == PropertyKind::NoFault || program.observer_of(id).is_some();
+        if *answer == Answer::Untraced && may_be_fault {
+            *answer = Answer::NotFound;
+        }
+
         match answer {
-            Answer::NotFound if may_hide && !outcome.undecided.contains(&id) => outcome.undecided.push(id),
+            // It may only have needed a forgotten instant. The limit leaves it open in any case.
+            Answer::Unknown(Unknown::Faults) if may_have_forgotten => *answer = Answer::NotFound,
+            Answer::NotFound if may_hide => *answer = Answer::FAULTS,
             Answer::Found(run) => {
                 let kind = program.properties[id].kind;
                 let shows_it = |world: &_| match kind {
@@ -124,7 +124,7 @@ pub(super) fn restore_instants(forgetful: &Machine, exact: &Machine, outcome: &m
                 run.choices = translate((forgetful, &run.choices), exact, &shows_it)
                     .unwrap_or_else(|| unreachable!("this is no run if no instant is forgotten: {run:?}"));
             }
-            Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_) => {}
+            Answer::NotFound | Answer::Untraced | Answer::Lasso(_) | Answer::Unknown(_) => {}
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Ticks and zones take turns, and the first to decide a check with clocks gives its result.
 //!
-//! Work is counted and not timed, so the same search wins on every machine. `pace` says how much of it zones
+//! Zones are a [`Rival`] of the fast search. `pace` says how much work they
 //! get, `worker` runs them piece by piece, and `merge` combines the results if neither search decides all.
 //! `news` tells the user what zones have found while ticks go on.
 
@@ -12,26 +12,25 @@ mod worker;
 pub(super) use pace::LONG_TICKS;
 
 use super::decide::decide_with_ticks;
-use super::limit_first_worlds;
 use super::reductions::Reductions;
 use super::request::Request;
 use super::search::{Search, SearchResult, ZoneOutcome, implicit_no_fault};
+use super::{limit_first_worlds, plan};
 use crate::Error;
-use crate::notes::Note;
+use crate::notes::{Note, TimeNote};
 use crate::options::ZoneUse;
 use crate::reporter::Reporter;
 use news::{News, NewsReporter};
 use pace::Pace;
-use std::fmt::{self, Debug, Formatter};
-use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::cell::OnceCell;
+use std::rc::Rc;
+use std::sync::Arc;
 use verdi_core::Program;
 use verdi_diagnostics::{Diagnostic, codes};
-use verdi_explore::{Coverage, Level, LevelHook, Stats, StopReason};
+use verdi_explore::{Coverage, Feature, Lead, Progress, Rival, Standing, Stats, StopReason};
 use verdi_hir::hir;
-use verdi_machine::platform::{CAN_UNWIND, Instant};
-use verdi_zones::decides;
+use verdi_machine::platform::Instant;
+use verdi_zones::{Reason, decides};
 use worker::Worker;
 
 /// While ticks run, zones may take up one in so many bytes of the memory.
@@ -41,12 +40,9 @@ const SHARE_OF_MEMORY: u64 = 4;
 pub(super) fn has_zones(program: &Program, check: &hir::Check, request: &Request) -> bool {
     let implicit = implicit_no_fault(program, check);
     let has_claim = program.properties.iter().any(|(id, it)| decides(it.kind) && Some(id) != implicit);
-    program.clocks.is_some()
-        && match request.zones {
-            ZoneUse::Auto => has_claim || are_all_for_zones(program),
-            ZoneUse::Only => true,
-            ZoneUse::Off => false,
-        }
+    let plan = plan::of(program, request);
+    plan.uses(Feature::ZonesOnly) && plan.uses(Feature::Clocks)
+        || plan.uses(Feature::Zones) && (has_claim || are_all_for_zones(program))
 }
 
 /// Whether nothing may list the first worlds before zones have had a turn.
@@ -69,13 +65,13 @@ pub(super) fn decide(
     reporter: &mut dyn Reporter,
 ) -> Result<SearchResult, Error> {
     let began = Instant::now();
-    let turns = Arc::new(Turns::new(search, program));
+    let mut turns = Turns::new(search, program);
     let mut result = if search.request.zones == ZoneUse::Only {
         turns.run_alone(u64::MAX, search, reporter);
         search.result_of_zones(program, turns.finish(StopReason::NeedsTicks))
     } else {
-        let ticks = run_ticks(&turns, search, program, requested, reporter);
-        conclude(&turns, ticks, search, program, reporter)?
+        let ticks = run_ticks(&mut turns, search, program, requested, reporter);
+        conclude(&mut turns, ticks, search, program, reporter)?
     };
 
     if result.outcome.stats.counts_zones {
@@ -86,7 +82,7 @@ pub(super) fn decide(
 
 /// Searches with ticks, with zones between their levels. `None` if zones have left ticks nothing to do.
 fn run_ticks(
-    turns: &Arc<Turns>,
+    turns: &mut Turns,
     search: Search<'_>,
     program: &Arc<Program>,
     requested: &Reductions,
@@ -95,9 +91,10 @@ fn run_ticks(
     let budget = &search.request.base.budget;
     if pace::has_many_offsets(program) {
         let steps = pace::steps_of_start(program);
-        let has_won = turns.take_turn(steps, &mut |stats| reporter.progress(search.title, &stats));
+        turns.run_for(steps, &mut |stats| reporter.progress(search.title, &stats));
         reporter.done();
-        if has_won || turns.has_begun() && (budget.is_interrupted() || budget.is_late(Instant::now())) {
+        if turns.has_won() || turns.has_begun() && (budget.is_interrupted() || budget.is_late(Instant::now()))
+        {
             return None;
         }
         if let Err(error) = limit_first_worlds(program, search.check, budget) {
@@ -105,28 +102,15 @@ fn run_ticks(
         }
     }
 
-    let mut request = search.request.clone();
-    request.base.level_hook = Some(Arc::<Turns>::clone(turns));
-    if !CAN_UNWIND {
-        request.base.budget.interrupt = Arc::clone(&turns.has_overtaken);
-    }
-    let search = Search { request: &request, ..search };
-    let mut reporter = NewsReporter { inner: reporter, search, untold: Some(&turns.news) };
-    let ended =
-        catch_unwind(AssertUnwindSafe(|| decide_with_ticks(search, program, requested, &mut reporter)));
-    match ended {
-        Ok(result) if !turns.has_overtaken.load(Ordering::Relaxed) => Some(result),
-        Err(payload) if !payload.is::<Overtaken>() => resume_unwind(payload),
-        Ok(_) | Err(_) => {
-            reporter.done();
-            None
-        }
-    }
+    let news = Rc::clone(&turns.news);
+    let mut reporter = NewsReporter { inner: reporter, search, untold: Some(&news) };
+    let result = decide_with_ticks(search, program, requested, &mut [&mut *turns], &mut reporter);
+    (!turns.has_won()).then_some(result)
 }
 
 /// The result of both searches. Zones go on if ticks have refused the program, or have run out of room.
 fn conclude(
-    turns: &Turns,
+    turns: &mut Turns,
     ticks: Option<Result<SearchResult, Error>>,
     search: Search<'_>,
     program: &Arc<Program>,
@@ -158,7 +142,8 @@ fn conclude(
     }
 
     let zones = turns.finish(StopReason::Interrupted);
-    if ticks.outcome.is_stopped() || turns.pace.favors_zones {
+    let has_bug = zones.obstacle.is_some_and(|obstacle| obstacle.reason == Reason::Uncovered);
+    if ticks.outcome.is_stopped() || turns.pace.favors_zones || has_bug {
         ticks.notes.extend(zones.obstacle.map(|obstacle| search.obstacle_note(obstacle)));
     }
     Ok(merge::merge(ticks, search.result_of_zones(program, zones)))
@@ -166,7 +151,7 @@ fn conclude(
 
 /// Gives zones a limited amount of work. The errors of ticks stay unless zones end or refute a claim.
 fn after_refusal(
-    turns: &Turns,
+    turns: &mut Turns,
     errors: Vec<Diagnostic>,
     search: Search<'_>,
     program: &Arc<Program>,
@@ -178,12 +163,11 @@ fn after_refusal(
         return Ok(search.result_of_zones(program, zones));
     }
 
-    let note = zones.obstacle.map_or(Note::ZonesDidNotEnd, |obstacle| search.obstacle_note(obstacle));
+    let note = zones
+        .obstacle
+        .map_or(Note::Time(TimeNote::ZonesDidNotEnd), |obstacle| search.obstacle_note(obstacle));
     Err(Error::Program(errors.into_iter().map(|error| error.note(note.to_string())).collect()))
 }
-
-/// Unwinds the search with ticks, with all its attempts and second opinions, once zones have won.
-struct Overtaken;
 
 /// The search with zones, as the one with ticks sees it.
 struct Turns {
@@ -193,14 +177,7 @@ struct Turns {
     may_win: bool,
     /// The most memory of zones while ticks run.
     bytes_max: u64,
-    /// Whether zones have won while ticks ran. Where ticks cannot be unwound, this interrupts them. No user
-    /// can do that there: the host ends the whole module instead.
-    has_overtaken: Arc<AtomicBool>,
-    news: OnceLock<News>,
-    state: Mutex<State>,
-}
-
-struct State {
+    news: Rc<OnceCell<News>>,
     worker: Worker,
     /// What ticks have cost in all their attempts.
     tick_steps: u64,
@@ -216,57 +193,46 @@ impl Turns {
             pace,
             may_win: are_all_for_zones(program),
             bytes_max: base.memory_max.map_or(u64::MAX, |max| max / SHARE_OF_MEMORY),
-            has_overtaken: Arc::default(),
-            news: OnceLock::new(),
-            state: Mutex::new(State { worker: Worker::new(search.zones(program, work_max)), tick_steps: 0 }),
+            news: Rc::default(),
+            worker: Worker::new(search.zones(program, work_max)),
+            tick_steps: 0,
         }
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     fn has_begun(&self) -> bool {
-        self.state().worker.has_begun()
+        self.worker.has_begun()
     }
 
-    /// Runs zones for their share of some steps that ticks are about to take. Returns whether they have won.
-    fn take_turn(&self, steps: u64, report: &mut dyn FnMut(Stats)) -> bool {
-        let mut state = self.state();
-        state.tick_steps = state.tick_steps.saturating_add(steps);
-        let work = self.pace.work_after(state.tick_steps);
-        state.worker.run_until(work, self.bytes_max, report);
+    fn has_won(&self) -> bool {
+        self.may_win && self.worker.outcome().is_some_and(|zones| !zones.outcome.is_stopped())
+    }
 
-        let Some(zones) = state.worker.outcome() else { return false };
-        self.news.get_or_init(|| News::of(&self.program, zones));
-        self.may_win && !zones.outcome.is_stopped()
+    /// Runs zones for their share of some steps that ticks are about to take.
+    fn run_for(&mut self, steps: u64, report: &mut dyn FnMut(Stats)) {
+        self.tick_steps = self.tick_steps.saturating_add(steps);
+        self.worker.run_until(self.pace.work_after(self.tick_steps), self.bytes_max, report);
+        if let Some(zones) = self.worker.outcome() {
+            self.news.get_or_init(|| News::of(&self.program, zones));
+        }
     }
 
     /// Runs zones until they have done some work in all.
-    fn run_alone(&self, work: u64, search: Search<'_>, reporter: &mut dyn Reporter) {
-        self.state().worker.run_until(work, u64::MAX, &mut |stats| reporter.progress(search.title, &stats));
+    fn run_alone(&mut self, work: u64, search: Search<'_>, reporter: &mut dyn Reporter) {
+        self.worker.run_until(work, u64::MAX, &mut |stats| reporter.progress(search.title, &stats));
         reporter.done();
     }
 
     /// What zones have found. `reason` stops them if they have not ended.
-    fn finish(&self, reason: StopReason) -> ZoneOutcome {
-        self.state().worker.finish(reason)
+    fn finish(&mut self, reason: StopReason) -> ZoneOutcome {
+        self.worker.finish(reason)
     }
 }
 
-impl LevelHook for Turns {
-    fn before_level(&self, level: Level, report: &mut dyn FnMut(Stats)) {
-        if self.take_turn(pace::steps_of_level(level), report) {
-            self.has_overtaken.store(true, Ordering::Relaxed);
-            if CAN_UNWIND {
-                resume_unwind(Box::new(Overtaken));
-            }
+impl Rival for Turns {
+    fn take_turn(&mut self, lead: Lead<'_>, progress: &mut Progress<'_>) -> Standing<'_> {
+        if let Some(level) = lead.next_level {
+            self.run_for(pace::steps_of_level(level), &mut |stats| progress.report(stats));
         }
-    }
-}
-
-impl Debug for Turns {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Turns").finish_non_exhaustive()
+        if self.has_won() { Standing::Won } else { Standing::Behind }
     }
 }

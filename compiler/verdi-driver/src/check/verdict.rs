@@ -21,8 +21,8 @@ pub(crate) fn verdict_of(program: &Program, outcome: &Outcome, id: PropertyId) -
     let property = &program.properties[id];
     let is_reach = property.kind.is_reach();
     let answer = outcome.answers.get(id.as_u32() as usize);
-    let found_without_run = outcome.untraced.contains(&id);
-    let found = found_without_run || matches!(answer, Some(Answer::Found(_) | Answer::Lasso(_)));
+    let found_without_run = answer == Some(&Answer::Untraced);
+    let found = answer.is_some_and(Answer::is_found);
     let undecided = |reason: String| PropertyVerdict {
         verdict: Verdict::Inconclusive,
         expected: false,
@@ -36,8 +36,6 @@ pub(crate) fn verdict_of(program: &Program, outcome: &Outcome, id: PropertyId) -
     }
     let verdict = if found {
         if is_reach { Verdict::Reached } else { Verdict::Violated }
-    } else if outcome.undecided.contains(&id) {
-        return undecided("it has a runtime error in some world: see `no_fault`".into());
     } else {
         match &outcome.coverage {
             Coverage::Stopped(reason) => return undecided(stop_reason(*reason)),
@@ -91,10 +89,7 @@ fn time_hides_deadlocks(program: &Program) -> bool {
 
 /// The most serious runtime error at which a run of the search ended.
 fn error_horizon(outcome: &Outcome) -> Option<ErrorHorizon> {
-    let found = outcome.answers.iter().filter_map(|answer| match answer {
-        Answer::Found(run) => Some(run),
-        Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_) => None,
-    });
+    let found = outcome.answers.iter().filter_map(Answer::run);
     let faults = found.chain(&outcome.fault).filter_map(|run| run.fault.as_ref());
     let shown = faults.filter_map(|(fault, site)| ErrorHorizon::of(fault, *site)).max();
     match &outcome.coverage {
@@ -112,7 +107,7 @@ fn checker_limit(error: ErrorHorizon) -> Option<&'static str> {
     }
 }
 
-/// Why a property that needs the graph of all steps is undecided.
+/// Why a property is undecided whatever the search has covered.
 fn unknown_reason(why: &Unknown, program: &Program, outcome: &Outcome) -> String {
     match why {
         Unknown::Stopped(reason) => stop_reason(*reason),
@@ -186,8 +181,6 @@ mod tests {
         let run = Run { choices: Vec::new(), fault: None };
         Outcome {
             answers: vec![if found { Answer::Found(run) } else { Answer::NotFound }],
-            undecided: Vec::new(),
-            untraced: Vec::new(),
             fault: None,
             coverage,
             stats: Stats::default(),
@@ -218,7 +211,10 @@ mod tests {
             expect: Expect::Holds,
             parts: Vec::new(),
         });
-        let outcome = Outcome { untraced: vec![id], ..outcome(false, Coverage::Stopped(StopReason::Time)) };
+        let outcome = Outcome {
+            answers: vec![Answer::Untraced],
+            ..outcome(false, Coverage::Stopped(StopReason::Time))
+        };
         let found = verdict_of(&program, &outcome, id);
         assert_eq!((found.verdict, found.expected), (Verdict::Violated, false));
         assert_eq!(

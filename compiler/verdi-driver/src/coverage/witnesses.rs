@@ -8,7 +8,7 @@ use super::points::{FunctionPoint, Points};
 use super::report::FunctionKind;
 use super::rules::{is_ruled_out, triggers};
 use super::source::CountSource;
-use crate::check::never::{Record, skipped_rows};
+use crate::check::advice::never::{Record, skipped_rows};
 use crate::check::search::SearchResult;
 use crate::results::CheckReport;
 use crate::session::Session;

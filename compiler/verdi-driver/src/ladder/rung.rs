@@ -13,7 +13,7 @@ use super::faults::{FaultBounds, Programs};
 use super::{Climb, Ladder, RUNGS, is_implicit, key};
 use crate::Error;
 use crate::check::prepare::{Prepared, lowering_options, network_for, prepare};
-use crate::notes::Note;
+use crate::notes::{Note, TimeNote};
 use crate::options::{BoundFlag, CheckOptions};
 use crate::reporter::Reporter;
 use crate::results::{CheckReport, Row, Verdict};
@@ -76,8 +76,8 @@ impl<'a> Rung<'a> {
         ladder.raised.extend(raised.iter().map(SmolStr::to_string));
         ladder.untried.extend(untried.iter().map(SmolStr::to_string));
         let needs_note = has_liveness && *limits_timeouts && rests_on_provisional;
-        if needs_note && !ladder.notes.contains(&Note::TimeoutsUnlimited) {
-            ladder.notes.push(Note::TimeoutsUnlimited);
+        if needs_note && !ladder.notes.contains(&Note::Time(TimeNote::TimeoutsUnlimited)) {
+            ladder.notes.push(Note::Time(TimeNote::TimeoutsUnlimited));
         }
         Ok(())
     }

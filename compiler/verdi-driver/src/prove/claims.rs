@@ -3,7 +3,7 @@
 use super::watch::Watch;
 use super::{ProofReport, ProofRow, ProofVerdict, prove_for_check};
 use crate::check::prepare::network_for;
-use crate::notes::Note;
+use crate::notes::{Note, ProofNote};
 use crate::reporter::Reporter;
 use crate::results::{CheckReport, Row, Verdict};
 use crate::session::Session;
@@ -60,10 +60,17 @@ pub(crate) fn prove_claims(
     }
     let Some(proof) = proof else { return Ok(()) };
     if !proof.found.is_empty() {
-        report.notes.push(Note::InvariantsFound { count: proof.found.len(), file: report.file.clone() });
+        report.notes.push(Note::Proof(ProofNote::InvariantsFound {
+            count: proof.found.len(),
+            file: report.file.clone(),
+        }));
     }
-    report.notes.extend(proof.basis().map(|basis| Note::ProofBasis { scope: proof.scope(), basis }));
-    report.notes.extend(proof.unvalidated_lines(&session.files).map(|places| Note::Unvalidated { places }));
+    report.notes.extend(
+        proof.basis().map(|basis| Note::Proof(ProofNote::ProofBasis { scope: proof.scope(), basis })),
+    );
+    report.notes.extend(
+        proof.unvalidated_lines(&session.files).map(|places| Note::Proof(ProofNote::Unvalidated { places })),
+    );
     Ok(())
 }
 

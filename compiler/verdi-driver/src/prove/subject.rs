@@ -2,8 +2,9 @@
 
 use super::clocks::name_part;
 use super::{ProofRow, ProofVerdict, ProveOptions};
-use crate::check::prepare::{find_network, network_for};
+use crate::check::prepare::network_for;
 use crate::session::Session;
+use crate::session::networks::find_network;
 use anyhow::bail;
 use smol_str::SmolStr;
 use std::collections::BTreeMap;

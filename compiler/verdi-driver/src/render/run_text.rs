@@ -2,7 +2,7 @@
 
 use super::lines::indented;
 use super::trace_text::trace_text;
-use crate::notes::Note;
+use crate::notes::{Note, SetupNote};
 use crate::report::{CheckReport, Verdict};
 use verdi_diagnostics::render::{Paint, Style, printable, wrap};
 use verdi_hir::hir::CheckOrigin;
@@ -15,7 +15,9 @@ pub fn run_text(report: &CheckReport, style: &Style) -> String {
     let borrowed = (report.origin == CheckOrigin::Replaced)
         .then(|| format!("the run uses the check \"{}\"", report.name));
     let notes = report.notes.iter().map(|note| match note {
-        Note::BeganAfterTest { title, .. } => format!("the run begins at the end of the test \"{title}\""),
+        Note::Setup(SetupNote::BeganAfterTest { title, .. }) => {
+            format!("the run begins at the end of the test \"{title}\"")
+        }
         note => note.to_string(),
     });
     let time = (!report.assumptions.is_empty())

@@ -3,7 +3,7 @@
 use super::lines::{indented, wrap_painted};
 use super::report_text::{check_text, heading, shows_trace, sign};
 use super::verdict::within;
-use crate::notes::Note;
+use crate::notes::{GapNote, Note};
 use crate::numbers::{amount, grouped};
 use crate::report::{CheckReport, Verdict};
 use indexmap::IndexSet;
@@ -23,7 +23,7 @@ pub fn table_text(rows: &[(&Check, CheckReport)], timed: bool, style: &Style) ->
 
 /// Whether a report has more to say than the table shows.
 fn says_more(report: &CheckReport) -> bool {
-    report.notes.iter().any(|note| !matches!(note, Note::NeverHappened { .. }))
+    report.notes.iter().any(|note| !matches!(note, Note::Gap(GapNote::NeverHappened { .. })))
         || report.rows.iter().any(|row| shows_trace(row) || !row.expected || row.reason.is_some())
 }
 

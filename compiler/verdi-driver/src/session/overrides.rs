@@ -7,8 +7,8 @@ mod flags;
 mod implicit;
 
 use super::fs::FileSystem;
+use super::networks::find_network;
 use super::{Session, select_checks, stdlib};
-use crate::check::prepare::find_network;
 use crate::options::CheckOptions;
 use anyhow::Context;
 use std::path::PathBuf;

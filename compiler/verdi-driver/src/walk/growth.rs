@@ -1,7 +1,7 @@
 //! What makes a search large: the parts of the world that take many values, and the rules that lead to new worlds.
 
 use super::Walkable;
-use crate::check::size::describe_field;
+use crate::check::advice::size::describe_field;
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde_json::{Value as Json, json};
 use std::collections::{BTreeMap, VecDeque};

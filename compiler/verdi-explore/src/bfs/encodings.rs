@@ -1,6 +1,6 @@
 //! Tries the setups of a plan, one after the other, until one comes to an end.
 
-use super::levels::Settings;
+use super::levels::{NO_RIVALS, Settings};
 use super::memo::Memo;
 use super::outgrown;
 use super::records::Records;
@@ -164,6 +164,7 @@ fn is_worthwhile(
         workers: 1,
         parents_max: few.parents_max,
         done: &|_| false,
+        give_turns: NO_RIVALS,
     };
     let all = try_encodings(model, &settings, progress, &mut Checkpoints::new(Vec::new()), None);
     let Ok(SearchResult { worlds: all, .. }) = all else { return false };

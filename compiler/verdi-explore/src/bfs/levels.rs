@@ -47,7 +47,13 @@ pub(crate) struct Settings<'a> {
     pub(crate) parents_max: u64,
     /// Whether the search can end.
     pub(crate) done: &'a dyn Fn(&Tally) -> bool,
+    pub(crate) give_turns: GiveTurns<'a>,
 }
+
+/// Gives the [rivals](crate::Rival) their turns before a level, or at the end. Returns whether one has won.
+pub(crate) type GiveTurns<'a> = &'a dyn Fn(&Tally, Option<Level>) -> bool;
+
+pub(crate) const NO_RIVALS: GiveTurns<'static> = &|_, _| false;
 
 /// A search between two portions of a level, which another one can continue.
 pub(crate) struct PausedSearch<S: StateSpace> {
@@ -83,6 +89,8 @@ pub(crate) struct Levels<'a, 'w, S: StateSpace> {
     traced: Option<(Tally, Findings)>,
     /// The number of visited worlds when the last level began.
     begun_with: u64,
+    /// Whether a rival has won.
+    is_overtaken: bool,
     /// Given if the search may continue on the disk.
     pub(crate) disk: Option<Disk<S>>,
     /// Given if several processes share the search.
@@ -127,6 +135,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             has_more_parents: false,
             traced: None,
             begun_with: 0,
+            is_overtaken: false,
             disk: None,
             link: None,
         }
@@ -204,39 +213,31 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
                 Err(fault) => {
                     let finding = Finding { world: 0, choice: None, fault: Some((fault, FaultSite::Step)) };
                     self.tally.fault(&self.settings.shape.properties, &finding);
-                    return Ok(self.decided());
+                    return Ok(self.early_end());
                 }
             }
             self.next_level(None)?
         };
         while !self.is_over(&level) {
-            if let Some(coverage) = self.decided() {
+            if let Some(coverage) = self.early_end() {
                 let omitted = self.space.omitted(&self.shared, &mut self.workers[0], &level);
                 self.merge(Tally { omitted, ..Tally::new(self.settings.shape) }, None)?;
                 return Ok(Some(coverage));
             }
-            self.call_hook();
             self.levels += 1;
             self.begin_level();
             self.limit_parents();
             level = self.advance(level)?;
         }
-        Ok(self.decided())
+        Ok(self.early_end())
     }
 
-    /// Gives the caller's hook its turn before the next level.
-    fn call_hook(&mut self) {
-        let Some(hook) = &self.settings.options.level_hook else { return };
+    /// The level that is about to be expanded.
+    fn estimate_level(&self) -> Level {
         let expanded = u128::from(self.visited().saturating_sub(self.queue)) + self.tally.omitted;
         // The steps to the first worlds say nothing of later ones.
         let steps_per_world = (self.tally.transitions / expanded.max(1)).clamp(1, STEPS_PER_WORLD_MAX);
-        let level = Level { depth: self.levels, steps: self.queue * steps_per_world as u64 };
-
-        // If a limit is reached, the level's own check finds that again.
-        let progress = &mut *self.progress;
-        hook.before_level(level, &mut |stats| {
-            progress.check(|| stats);
-        });
+        Level { depth: self.levels, steps: self.queue * steps_per_world as u64 }
     }
 
     /// Expands a level, and returns the next one.
@@ -285,9 +286,14 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         Ok(level)
     }
 
-    /// Lets the space learn from the level that was expanded, before the next one is.
+    /// Gives the rivals their turns, and lets the space learn from the level that was expanded.
     fn end_level(&mut self, next: &[S::Chunk]) -> Result<(), Interruption> {
-        let end = LevelEnd { visited: self.visited(), is_over: next.is_empty() || self.decided().is_some() };
+        let is_last = self.is_over(next) || self.early_end().is_some();
+        let next_level = (!is_last).then(|| self.estimate_level());
+        self.is_overtaken = (self.settings.give_turns)(&self.tally, next_level);
+
+        let end =
+            LevelEnd { visited: self.visited(), is_over: next.is_empty() || self.early_end().is_some() };
         self.worlds.push(end.visited);
         self.space.end_level(&mut self.workers, &self.tally, end, self.progress)
     }
@@ -327,8 +333,12 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         (self.frontier_bytes / in_memory.max(1)).max(16)
     }
 
-    fn decided(&self) -> Option<Coverage> {
-        (self.settings.done)(&self.tally).then_some(Coverage::Decided)
+    /// Why no further level is needed.
+    fn early_end(&self) -> Option<Coverage> {
+        if (self.settings.done)(&self.tally) {
+            return Some(Coverage::Decided);
+        }
+        self.is_overtaken.then_some(Coverage::Stopped(StopReason::Overtaken))
     }
 
     /// Collects the worlds of the next level, in the order of the workers, and the workers' counts.

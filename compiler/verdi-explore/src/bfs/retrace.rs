@@ -1,7 +1,7 @@
 //! Finds the runs to what a search found that recorded no parents.
 
 use super::encodings::try_encodings;
-use super::levels::Settings;
+use super::levels::{GiveTurns, Settings};
 use super::search_result::SearchResult;
 use crate::cache::Tally;
 use crate::progress::Progress;
@@ -16,10 +16,16 @@ pub(super) fn retrace<'m>(
     first: &SearchResult,
     make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
     options: &Options,
+    give_turns: GiveTurns<'_>,
     progress: &mut Progress<'_>,
 ) -> Result<(Box<dyn IndexedModel + 'm>, SearchResult), CheckpointError> {
     let property = first.tally.answers.iter().position(Option::is_some);
     progress.begin_phase(Phase::Retrace(property.map(|property| PropertyId::from_u32(property as u32))));
+    // Most runs are short, and are found again at once.
+    if first.coverage == Coverage::Stopped(StopReason::Time) {
+        progress.grant_grace(Some(StopReason::Time));
+    }
+
     let dead_packets = match first.stats.dead_packets {
         0 => DeadPacketUse::Keep,
         _ => DeadPacketUse::TakeOut,
@@ -29,7 +35,8 @@ pub(super) fn retrace<'m>(
     let mut search = |options: &Options| {
         let model = make();
         let shape = model.shape();
-        let sequential = Settings { shape, options, workers: 1, parents_max: u64::MAX, done: &done };
+        let sequential =
+            Settings { shape, options, workers: 1, parents_max: u64::MAX, done: &done, give_turns };
         let result = try_encodings(&*model, &sequential, progress, &mut Checkpoints::new(Vec::new()), None);
         result.map(|result| (model, result))
     };

@@ -4,22 +4,29 @@ use super::rounds::Rounds;
 use super::serials::Gaps;
 use super::{Analysis, Context, Forgotten, IfEndless};
 use crate::{Coverage, Options, Outcome, StopReason};
-use verdi_core::Program;
 use verdi_core::reduce::{packet_uses, serials};
-use verdi_machine::IndexedModel;
+use verdi_machine::{IndexedModel, Machine};
 
-/// Searches the abstract worlds of a program, with all its serials renumbered. It stops with
-/// [`StopReason::Endless`] after about `work_max` steps, or if no precision is enough. `None` if there is no
-/// initial world.
+/// Searches the abstract worlds of a model, with all its serials renumbered. `reference` makes its machine.
+/// It stops with [`StopReason::Endless`] after about `work_max` steps, or if no precision is enough. `None`
+/// if there is no initial world.
 pub fn explore_abstract(
     model: &dyn IndexedModel,
-    program: &Program,
+    reference: &dyn Fn() -> Machine,
     options: &Options,
     work_max: u64,
 ) -> Option<(Outcome, Forgotten)> {
+    let machine = reference();
+    let program = machine.program();
     let analysis = Analysis { packets: packet_uses(program), serials: serials(program) };
     let context = Context {
-        question: IfEndless { program, is_likely: true, are_witnesses_real: &|| true, may_reduce: &|| false },
+        question: IfEndless {
+            program,
+            reference,
+            is_likely: true,
+            are_witnesses_real: &|| true,
+            may_reduce: &|| false,
+        },
         options,
         analysis: &|| &analysis,
         real: &move || model,

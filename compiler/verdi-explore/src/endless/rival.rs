@@ -1,8 +1,7 @@
 //! The abstract search runs between the levels of the fast one, once that is seen to be endless.
 //!
 //! It takes over when it has ended and the fast search cannot end, or has had its time. So a search keeps its
-//! counts and its runs if it is finite, or soon finds all that it looks for. Work is counted and not timed,
-//! so the same search wins on every machine.
+//! counts and its runs if it is finite, or soon finds all that it looks for.
 
 use super::growth::{Growth, GrowthScout};
 use super::rounds::Rounds;
@@ -13,18 +12,13 @@ use crate::tuning::{
     ABSTRACT_SHARE_OF_MEMORY, ENDLESS_FROM, ENDLESS_LEVELS, LIKELY_ENDLESS_FROM, PATIENCE_FOR_END,
     PATIENCE_FOR_RUNS, REDUCE_FROM, abstract_work, scouting_steps,
 };
-use crate::{Answer, Coverage, DeadPacketUse, Outcome, StopReason};
+use crate::turns::{Lead, Rival, Standing};
+use crate::{Coverage, DeadPacketUse, Outcome, StopReason};
 use std::ops::ControlFlow::{Break, Continue};
 use verdi_core::PropertyId;
 
 /// After so much work, an abstract search estimates its memory.
 const WORK_PER_CHECK: u64 = 1 << 14;
-
-/// A search that runs between the levels of the fast one.
-pub(crate) trait Contender {
-    /// Runs for its share of a level with so many steps. Returns whether the fast search has to end.
-    fn take_turn(&mut self, steps: u64, found: &Tally, progress: &mut Progress<'_>) -> bool;
-}
 
 enum State<'a> {
     NotBegun,
@@ -35,7 +29,7 @@ enum State<'a> {
     GivenUp,
 }
 
-pub(super) struct Rival<'a> {
+pub(super) struct AbstractRival<'a> {
     context: Context<'a>,
     state: State<'a>,
     /// Of the fast search, in all its setups.
@@ -47,13 +41,19 @@ pub(super) struct Rival<'a> {
     has_intervened: bool,
 }
 
-impl Contender for Rival<'_> {
-    fn take_turn(&mut self, steps: u64, found: &Tally, progress: &mut Progress<'_>) -> bool {
+impl Rival for AbstractRival<'_> {
+    fn take_turn(&mut self, lead: Lead<'_>, progress: &mut Progress<'_>) -> Standing<'_> {
+        // Without new steps, the fast search has only just begun, or looks for its runs.
+        let Lead { found, steps, next_level } = lead;
+        if steps == 0 || next_level.is_none() {
+            return Standing::Behind;
+        }
+
         self.steps = self.steps.saturating_add(steps);
-        self.levels += u64::from(steps > 0);
+        self.levels += 1;
         let threshold = if self.context.question.is_likely { LIKELY_ENDLESS_FROM } else { ENDLESS_FROM };
         if self.effort() < threshold || self.levels < ENDLESS_LEVELS {
-            return false;
+            return Standing::Behind;
         }
 
         if !self.has_intervened {
@@ -70,11 +70,12 @@ impl Contender for Rival<'_> {
         let has_lost_runs = |rounds: &Rounds<'_>| {
             rounds.answered.iter().zip(&found.answers).any(|(is, it)| *is && it.is_none())
         };
-        self.has_intervened && !matches!(&self.state, State::Ended(rounds, _) if has_lost_runs(rounds))
+        let must_wait = matches!(&self.state, State::Ended(rounds, _) if has_lost_runs(rounds));
+        if self.has_intervened && !must_wait { Standing::Won } else { Standing::Behind }
     }
 }
 
-impl<'a> Rival<'a> {
+impl<'a> AbstractRival<'a> {
     pub(super) fn new(context: Context<'a>) -> Self {
         Self {
             context,
@@ -206,7 +207,7 @@ impl<'a> Rival<'a> {
     ) -> (Outcome, Option<Forgotten>) {
         progress.add_elapsed(fast.stats.elapsed);
         match fast.coverage {
-            Coverage::Decided if self.has_intervened => {
+            Coverage::Decided | Coverage::Stopped(StopReason::Overtaken) if self.has_intervened => {
                 fast.coverage = Coverage::Stopped(StopReason::Endless)
             }
             Coverage::Stopped(StopReason::Memory | StopReason::Worlds) => {
@@ -223,36 +224,21 @@ impl<'a> Rival<'a> {
         }
 
         match self.state {
-            State::Ended(rounds, coverage) => {
+            State::Ended(mut rounds, coverage) => {
                 if coverage != Coverage::Decided {
                     rounds.confirm_witnesses(progress);
                 }
                 let (mut outcome, forgotten) = rounds.outcome(coverage);
                 outcome.stats.elapsed = progress.elapsed();
-                (with_runs_of(outcome, fast), Some(forgotten))
+                fast.absorb(&outcome);
+                fast.coverage = outcome.coverage;
+                (fast, Some(forgotten))
             }
             State::Running(rounds) => {
-                let findings = rounds.findings.into_outcome(fast.coverage.clone(), fast.stats);
-                (with_runs_of(findings, fast), None)
+                fast.absorb(&rounds.findings.into_outcome(fast.coverage.clone(), fast.stats));
+                (fast, None)
             }
             State::NotBegun | State::Scouting(_) | State::GivenUp => (fast, None),
         }
     }
-}
-
-/// An outcome with the findings of the fast search, whose runs are the shortest.
-fn with_runs_of(mut outcome: Outcome, fast: Outcome) -> Outcome {
-    for (id, answer) in (0..).map(PropertyId::from_u32).zip(fast.answers) {
-        let own = &mut outcome.answers[id.as_u32() as usize];
-        if matches!(answer, Answer::Found(_)) {
-            *own = answer;
-        } else if fast.untraced.contains(&id) && !matches!(own, Answer::Found(_)) {
-            *own = Answer::NotFound;
-            outcome.untraced.push(id);
-        }
-    }
-
-    outcome.undecided.extend(fast.undecided);
-    outcome.undecided.retain(|id| !matches!(outcome.answers[id.as_u32() as usize], Answer::Found(_)));
-    outcome
 }

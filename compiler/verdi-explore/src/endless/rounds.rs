@@ -1,5 +1,6 @@
 //! Abstract searches with more and more precision, until every finding has a real run.
 
+use super::guard::covers_real_runs;
 use super::piles::Piles;
 use super::search::{AbstractSearch, Precision};
 use super::serials::{Families, Gaps, Obstacle};
@@ -305,7 +306,14 @@ impl<'a> Rounds<'a> {
     }
 
     /// The outcome of the last round. It has no runs for the properties that the fast search has answered.
-    pub(super) fn outcome(&self, coverage: Coverage) -> (Outcome, Forgotten) {
+    pub(super) fn outcome(&mut self, mut coverage: Coverage) -> (Outcome, Forgotten) {
+        let Context { scratch, question, .. } = self.context;
+        if matches!(coverage, Coverage::Complete(_))
+            && !covers_real_runs(&mut self.search, scratch(), &(question.reference)())
+        {
+            coverage = Coverage::Stopped(StopReason::Uncovered);
+        }
+
         let mut findings = self.findings.clone();
         findings.undecided.clone_from(&self.search.tally.undecided);
         let mut outcome = findings.into_outcome(coverage, self.search.stats());

@@ -102,6 +102,13 @@ impl<'a> Store<'a> {
         std::iter::successors(last, |id| self.entries[*id as usize].parent)
     }
 
+    /// Whether a stored world covers a world.
+    pub(super) fn has_cover_for(&mut self, world: &IndexedWorld) -> bool {
+        let class = self.class_of(world);
+        let resources = self.resources(&world.remaining, &world.packets);
+        self.classes[class].iter().any(|id| self.covers(&self.entries[*id as usize].resources, &resources))
+    }
+
     /// Adds a world, unless a known one covers it.
     pub(super) fn insert(&mut self, world: &IndexedWorld, parent: Option<u32>) {
         let class = self.class_of(world);

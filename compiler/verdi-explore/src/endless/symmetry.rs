@@ -81,6 +81,12 @@ impl<'a> Representatives<'a> {
         }
     }
 
+    /// A world under each renaming.
+    pub(super) fn all_renamings(&mut self, world: &IndexedWorld) -> Vec<IndexedWorld> {
+        let others = (1..self.inverses.len()).map(|at| self.renamed(world, at));
+        [world.clone()].into_iter().chain(others).collect()
+    }
+
     /// The state that a node has after the renaming at a position.
     fn state(&mut self, world: &IndexedWorld, at: usize, node: usize) -> u32 {
         let kind = self.images.model.shape().kinds[node];

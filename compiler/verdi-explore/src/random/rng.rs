@@ -27,6 +27,11 @@ impl RunRng {
         self.0.next_u64()
     }
 
+    /// One of some items, of which there is at least one.
+    pub(super) fn pick<'i, T>(&mut self, items: &'i [T]) -> &'i T {
+        &items[self.below(items.len())]
+    }
+
     /// A number below `n`, which is not 0, each with the same probability: numbers above the greatest multiple
     /// of `n` are drawn again.
     pub(super) fn below(&mut self, n: usize) -> usize {

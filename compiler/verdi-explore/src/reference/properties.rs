@@ -1,7 +1,6 @@
 //! Checks worlds and steps against the properties, and keeps the first run that answers each.
 
 use crate::{Answer, FaultSite, Run};
-use std::collections::BTreeSet;
 use verdi_core::{PropertyId, PropertyKind};
 use verdi_machine::{Choice, Fault, Model};
 
@@ -15,7 +14,6 @@ pub(crate) struct PropertyChecker {
     open: Vec<PropertyId>,
     /// See [`crate::Options::background`].
     background: Vec<PropertyId>,
-    undecided: BTreeSet<PropertyId>,
     fault: Option<Run>,
 }
 
@@ -24,14 +22,7 @@ impl PropertyChecker {
         let evaluated = |kind| matches!(kind, PropertyKind::Invariant | PropertyKind::Reach);
         let open = ids(&kinds).filter(|&(_, kind)| evaluated(kind)).map(|(id, _)| id).collect();
         let answers = vec![Answer::NotFound; kinds.len()];
-        Self {
-            kinds,
-            answers,
-            open,
-            background: background.to_vec(),
-            undecided: BTreeSet::new(),
-            fault: None,
-        }
+        Self { kinds, answers, open, background: background.to_vec(), fault: None }
     }
 
     /// Evaluates the properties in a new world.
@@ -43,7 +34,7 @@ impl PropertyChecker {
                 Ok(_) => self.answer(property, Run { choices: path(), fault: None }),
                 Err(fault) => {
                     if !self.is_answered(property) {
-                        self.undecided.insert(property);
+                        self.answers[property.as_u32() as usize] = Answer::FAULTS;
                     }
                     self.fault(fault, FaultSite::Property(property), &path);
                 }
@@ -98,9 +89,9 @@ impl PropertyChecker {
         kind.peek().is_some() && kind.all(|(id, _)| self.is_answered(id))
     }
 
-    /// The answers, the undecided properties, and the first fault if no property asks for faults.
-    pub(crate) fn finish(self) -> (Vec<Answer>, Vec<PropertyId>, Option<Run>) {
-        (self.answers, self.undecided.into_iter().collect(), self.fault)
+    /// The answers, and the first fault if no property asks for faults.
+    pub(crate) fn finish(self) -> (Vec<Answer>, Option<Run>) {
+        (self.answers, self.fault)
     }
 
     fn unanswered(&self, kind: PropertyKind) -> Vec<PropertyId> {
@@ -108,12 +99,11 @@ impl PropertyChecker {
     }
 
     fn is_answered(&self, property: PropertyId) -> bool {
-        self.answers[property.as_u32() as usize] != Answer::NotFound
+        self.answers[property.as_u32() as usize].is_found()
     }
 
     fn answer(&mut self, property: PropertyId, run: Run) {
         self.answers[property.as_u32() as usize] = Answer::Found(run);
-        self.undecided.remove(&property);
     }
 }
 

@@ -72,8 +72,8 @@ impl<'a, M: Model> ReferenceSearch<'a, M> {
         };
         let stats = snapshot(&self.stats, &self.visited, self.frontier.len(), self.worlds_max);
         let stats = Stats { elapsed: self.progress.elapsed(), ..stats };
-        let (answers, undecided, fault) = self.checker.finish();
-        Outcome { answers, undecided, untraced: Vec::new(), fault, coverage, stats }
+        let (answers, fault) = self.checker.finish();
+        Outcome { answers, fault, coverage, stats }
     }
 
     fn search(&mut self) -> ControlFlow<Coverage> {

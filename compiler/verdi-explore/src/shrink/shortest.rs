@@ -23,7 +23,7 @@ pub(super) fn shortest<M: Model>(
     let outcome = crate::explore(&restricted, &options, progress);
     match outcome.answers.into_iter().next() {
         Some(Answer::Found(run)) => Some(run.choices),
-        Some(Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_)) | None => None,
+        Some(Answer::NotFound | Answer::Untraced | Answer::Lasso(_) | Answer::Unknown(_)) | None => None,
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::checkpoint::{CheckpointError, Checkpoints, LevelFiles, SavedLevel, SavedSearch};
 use crate::bfs::encodings::{memory_of, try_encodings};
+use crate::bfs::levels::NO_RIVALS;
 use crate::bfs::memo::Memo;
 use crate::bfs::records::Records;
 use crate::bfs::run;
@@ -42,7 +43,9 @@ pub fn explore_if_small<'m, M: IndexedModel + 'm>(
             Err(anchors(&model, options))
         }
         result => Ok(result
-            .and_then(|result| finish(Box::new(model), result, &|| Box::new(make()), (&plan, &few), progress))
+            .and_then(|result| {
+                finish(Box::new(model), result, &|| Box::new(make()), (&plan, &few), NO_RIVALS, progress)
+            })
             .unwrap_or_else(|error| unreachable!("no checkpoint was given: {error}"))),
     }
 }
@@ -124,7 +127,7 @@ pub fn explore_with_peers<'m, M: IndexedModel + 'm>(
         let plan = plan(model.shape(), options, Storage::Shared);
         // The search for the runs is not shared, so it can use the disk.
         let alone = Options { disk: options.disk.clone(), ..within(&plan, options) };
-        finish(Box::new(model), result, &|| Box::new(make()), (&plan, &alone), progress)
+        finish(Box::new(model), result, &|| Box::new(make()), (&plan, &alone), NO_RIVALS, progress)
     });
     outcome.unwrap_or_else(|error| unreachable!("its checksum was right: {error}"))
 }

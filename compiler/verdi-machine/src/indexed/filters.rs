@@ -25,12 +25,8 @@ impl Filter {
     /// The filter that a rule is, if any. `body` is the footprint of its body.
     pub(super) fn of(program: &Program, rule: &Rule, body: &Footprint) -> Option<Self> {
         let function = &program.functions[rule.body];
-        let mut callees = function.body.walk().filter_map(Stmt::callee);
         let reads_more = body.reads_trace || !body.states.is_empty();
-        if !body.reads_packets
-            || reads_more
-            || callees.any(|callee| program.functions[callee].context != Context::Pure)
-        {
+        if !body.reads_packets || reads_more || !has_pure_callees(program, function) {
             return None;
         }
 
@@ -40,6 +36,20 @@ impl Filter {
         }
         analysis.order()
     }
+}
+
+/// Whether the body of a rule is a filter that adds, removes and delivers no packet outside its passes.
+pub fn is_plain_filter(program: &Program, rule: &Rule) -> bool {
+    let function = &program.functions[rule.body];
+    let analysis = Analysis::of(function);
+    has_pure_callees(program, function)
+        && analysis.only_filters(&function.body)
+        && !analysis.handles_other_packets(&function.body)
+}
+
+fn has_pure_callees(program: &Program, function: &Function) -> bool {
+    let mut callees = function.body.walk().filter_map(Stmt::callee);
+    callees.all(|callee| program.functions[callee].context == Context::Pure)
 }
 
 /// The body of a rule, and its packet lists.
@@ -92,6 +102,14 @@ impl<'a> Analysis<'a> {
             StmtKind::For { element, body, .. } => self.has_independent_iterations(*element, body),
             StmtKind::Assign(_, value) => keeps_all_copies(value),
             _ => false,
+        })
+    }
+
+    /// Whether a block adds, removes or delivers a packet outside all passes.
+    fn handles_other_packets(&self, block: &Block) -> bool {
+        block.stmts.iter().any(|stmt| match &stmt.kind {
+            StmtKind::Rule(action) => action.packet().is_some(),
+            _ => !self.reads_list(stmt) && stmt.blocks().any(|inner| self.handles_other_packets(inner)),
         })
     }
 

@@ -1,7 +1,7 @@
 //! Questions that are answered on values. They are slow, so a search asks them rarely or caches the answers.
 
 use super::{IndexedMachine, IndexedWorld, WorldPart};
-use crate::{Model, StepClass};
+use crate::{Model, StepClass, WorldParts};
 use verdi_core::FieldRole;
 use verdi_core::reduce::{SerialPlace, Serials};
 
@@ -34,6 +34,9 @@ pub trait Inspection {
         change: &mut dyn FnMut(SerialPlace, usize, i64) -> i64,
     ) -> u32;
 
+    /// The ids of a world of any machine for the same program.
+    fn ids_of(&self, world: WorldParts) -> IndexedWorld;
+
     /// Who causes the step of a choice.
     fn class(&self, choice: u32) -> StepClass;
 
@@ -49,6 +52,10 @@ impl Inspection for IndexedMachine<'_> {
     fn confirm_premises(&self, predicate: u32, world: &IndexedWorld) -> bool {
         let part = self.predicate_function(predicate);
         part.is_some_and(|part| self.machine.confirm_premises(part, &self.ids_to_world(world)))
+    }
+
+    fn ids_of(&self, world: WorldParts) -> IndexedWorld {
+        self.world_to_ids(&self.machine.assemble(world))
     }
 
     fn pressure(&self, world: &IndexedWorld) -> usize {

@@ -6,7 +6,6 @@ use crate::code::Path;
 use crate::finding::Finding;
 use crate::work::Halt;
 use crate::zone::{Atom, Var};
-use crate::{Obstacle, Reason};
 use verdi_core::{FaultKind, RuleId, Value};
 use verdi_explore::{ErrorHorizon, FaultSite};
 use verdi_machine::{Choice, Fault, Milestones, Step, TimedSubject, World};
@@ -31,17 +30,10 @@ impl Builder<'_, '_, '_> {
             }
 
             let attempts = self.paths(rule.span, |it| it.attempt(id))?;
-            let is_drawn = |drawn: &[Value]| attempts.iter().any(|(_, it)| it.drawn == drawn);
             for (path, attempt) in &attempts {
                 match &attempt.step {
                     Ok(None) => {}
                     Err(fault) => self.add_error(&path.guard, None, fault),
-                    Ok(Some(step)) if self.may_confuse_twins(step, &is_drawn) => {
-                        self.add_obstacle(
-                            &path.guard,
-                            Obstacle { span: rule.span, reason: Reason::SimilarPackets },
-                        );
-                    }
                     Ok(Some(step)) => {
                         // Time waits for a step even if a bound forbids it.
                         let mut subjects = Vec::new();

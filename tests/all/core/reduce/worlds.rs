@@ -68,7 +68,9 @@ pub(crate) fn verdicts(program: &Program, most: u64) -> Vec<Verdict> {
     let verdict = |(property, answer): (&verdi_core::Property, Answer)| {
         let (found, run) = match answer {
             Answer::Found(run) => (true, run.choices),
-            Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_) => (false, Vec::new()),
+            Answer::NotFound | Answer::Untraced | Answer::Lasso(_) | Answer::Unknown(_) => {
+                (false, Vec::new())
+            }
         };
         Verdict { name: property.name.to_string(), found, run }
     };

@@ -98,10 +98,13 @@ impl NameDecoder {
         binders.map(|(shape, value)| self.shapes.convert(*shape, value, Numbering::decode)).collect()
     }
 
-    /// The original type and value of a `choose`.
+    /// The original type and value of something that a step has chosen. What the machine chooses by itself,
+    /// such as the offset of a clock, has no names, and a type without names is the same in both programs.
     pub fn chosen(&self, ty: TyId, value: &Value) -> (TyId, Value) {
-        let shape = self.chosen[&ty];
-        (self.shapes.ty(shape), self.shapes.convert(shape, value, Numbering::decode))
+        match self.chosen.get(&ty) {
+            Some(&shape) => (self.shapes.ty(shape), self.shapes.convert(shape, value, Numbering::decode)),
+            None => (ty, value.clone()),
+        }
     }
 }
 

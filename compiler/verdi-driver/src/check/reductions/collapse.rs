@@ -1,7 +1,7 @@
 //! `--collapse`: leaves out rules that drop or duplicate packets if the properties cannot tell the difference.
 
 use super::unsound;
-use crate::notes::Note;
+use crate::notes::{Note, ReductionNote};
 use crate::options::{CollapseUse, flag_value};
 use std::sync::Arc;
 use verdi_core::reduce::{Collapse, Collapsed, Replay, collapse};
@@ -94,7 +94,7 @@ impl CollapseReduction {
         };
         let found = outcome.answers.iter_mut().filter_map(|answer| match answer {
             Answer::Found(run) => Some(run),
-            Answer::NotFound | Answer::Lasso(_) | Answer::Unknown(_) => None,
+            Answer::NotFound | Answer::Untraced | Answer::Lasso(_) | Answer::Unknown(_) => None,
         });
         found.chain(&mut outcome.fault).for_each(|run| copy_first(*copy, rules, run));
         true
@@ -104,20 +104,24 @@ impl CollapseReduction {
     pub(super) fn notes(&self, program: &Program, stats: &Stats) -> Vec<Note> {
         let of_rules = match (&self.collapsed, self.requested) {
             (Some(Collapsed { replay: Replay::AsItIs, vanished, .. }), _) => {
-                Some(Note::DropsLeftOut { rules: names(program, vanished) })
+                Some(Note::Reduction(ReductionNote::DropsLeftOut { rules: names(program, vanished) }))
             }
             (Some(Collapsed { vanished, .. }), _) => {
-                Some(Note::DuplicatesLeftOut { rules: names(program, vanished) })
+                Some(Note::Reduction(ReductionNote::DuplicatesLeftOut { rules: names(program, vanished) }))
             }
-            (None, CollapseUse::Drops) => Some(Note::NoRuleToLeaveOut { faults: "drops" }),
-            (None, CollapseUse::Duplicates) => Some(Note::NoRuleToLeaveOut { faults: "duplicates" }),
+            (None, CollapseUse::Drops) => {
+                Some(Note::Reduction(ReductionNote::NoRuleToLeaveOut { faults: "drops" }))
+            }
+            (None, CollapseUse::Duplicates) => {
+                Some(Note::Reduction(ReductionNote::NoRuleToLeaveOut { faults: "duplicates" }))
+            }
             (None, CollapseUse::Off | CollapseUse::Auto | CollapseUse::Dead) => None,
         };
         let notes = [
             of_rules,
-            stats.skipped_futile.then_some(Note::FutileSteps),
+            stats.skipped_futile.then_some(Note::Reduction(ReductionNote::FutileSteps)),
             (stats.dead_packets > 0 || self.requested == CollapseUse::Dead)
-                .then_some(Note::DeadPackets(stats.dead_packets)),
+                .then_some(Note::Reduction(ReductionNote::DeadPackets(stats.dead_packets))),
         ];
         notes.into_iter().flatten().collect()
     }

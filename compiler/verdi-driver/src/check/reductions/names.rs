@@ -1,6 +1,5 @@
 //! Numbers that only name nodes: the search has nodes in their place, and its runs get the numbers back.
 
-use crate::check::time;
 use crate::internal::assert_verified;
 use std::sync::Arc;
 use verdi_core::reduce::symmetry::{NameDecoder, with_nodes_for_names};
@@ -18,12 +17,6 @@ pub(super) struct Names {
 impl Names {
     /// The program with nodes for its names and for the values of some domains, if it has any.
     pub(super) fn replace(program: &Program, domains: &[usize]) -> Option<(Program, Self)> {
-        // With `bound tick`, reports replay lassos on the program that was searched.
-        let needs_graph = program.properties.values().any(|property| property.kind.needs_graph());
-        if needs_graph && time::ticks_max(program).is_some() {
-            return None;
-        }
-
         let (rewritten, decoder) = with_nodes_for_names(program, domains)?;
         assert_verified(&rewritten);
         Some((rewritten, Self { original: Arc::new(program.clone()), decoder }))
@@ -40,7 +33,7 @@ impl Names {
             match answer {
                 Answer::Found(run) => self.restore_run(run),
                 Answer::Lasso(lasso) => self.restore_choices(&mut lasso.choices),
-                Answer::NotFound | Answer::Unknown(_) => {}
+                Answer::NotFound | Answer::Untraced | Answer::Unknown(_) => {}
             }
         }
         if let Some(run) = fault {

@@ -3,7 +3,7 @@
 use super::names::Names;
 use crate::check::request::{Groups, Wanted};
 use crate::internal::assert_verified;
-use crate::notes::{Note, Swapped};
+use crate::notes::{Note, ReductionNote, Swapped};
 use std::sync::Arc;
 use verdi_core::reduce::symmetry::{may_swap_domains, swappable_domains};
 use verdi_core::reduce::{self, Group, Symmetry};
@@ -86,7 +86,7 @@ impl SymmetryReduction {
         let is_wanted = wanted.asks_for_symmetry() || !program.symmetric.is_empty();
         // Two nodes pay where worlds are not packed into words anyway.
         let has_pair = program.kinds.values().any(|kind| kind.nodes.len() > 1);
-        let swaps_values = program.calls.is_some()
+        let swaps_values = plan.uses(Feature::DomainValues)
             && (program.symmetric.is_empty() || wanted.asks_for_symmetry())
             && may_swap_domains(program);
         let pairs_pay = swaps_values || takes_out_dead || has_pair && program.calls.is_some();
@@ -126,7 +126,7 @@ impl SymmetryReduction {
             let (named, symmetry) = made_strict(&named, symmetry.clone()).unwrap_or((named, symmetry));
             Some(consider(named, symmetry, Some(Arc::new(names))))
         };
-        if tells_nodes_apart {
+        if tells_nodes_apart && plan.uses(Feature::Ids) {
             orders = consider_names(&[]).unwrap_or(orders);
         }
         if swaps_values {
@@ -167,22 +167,24 @@ impl SymmetryReduction {
         let mut notes = Vec::new();
         if stats.lost_symmetry {
             let groups = if self.used.is_empty() { &self.automatic } else { &self.used };
-            notes.push(Note::SymmetryGivenUp(describe(groups)));
+            notes.push(Note::Reduction(ReductionNote::SymmetryGivenUp(describe(groups))));
         } else if !self.used.is_empty() {
-            notes.push(Note::CountedAsOne(describe(&self.used)));
-            notes.extend(self.has_provisos().then_some(Note::FaultsTestedInSomeOrders));
+            notes.push(Note::Reduction(ReductionNote::CountedAsOne(describe(&self.used))));
+            notes.extend(
+                self.has_provisos().then_some(Note::Reduction(ReductionNote::FaultsTestedInSomeOrders)),
+            );
         } else if stats.reduced_waits.is_some_and(|reduced| reduced.swaps_nodes)
             || stats.is_abstract && !self.automatic.is_empty()
         {
-            notes.push(Note::CountedAsOne(describe(&self.automatic)));
+            notes.push(Note::Reduction(ReductionNote::CountedAsOne(describe(&self.automatic))));
         } else if !self.is_planned && !self.is_off && !program.symmetric.is_empty() {
-            notes.push(Note::SymmetricHasNoEffect);
+            notes.push(Note::Reduction(ReductionNote::SymmetricHasNoEffect));
         }
         if stats.omitted > 0 {
-            notes.push(Note::VisitedSome {
+            notes.push(Note::Reduction(ReductionNote::VisitedSome {
                 visited: stats.distinct - stats.omitted,
                 swapped: describe(&self.automatic),
-            });
+            }));
         }
         notes
     }

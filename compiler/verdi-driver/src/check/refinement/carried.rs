@@ -1,7 +1,7 @@
 //! Invariants that a refinement carries over: if one holds in every world of the subject, it holds for the lifted
 //! worlds.
 
-use crate::notes::Note;
+use crate::notes::{Note, ProofNote};
 use crate::results::Limit;
 use smol_str::SmolStr;
 use std::sync::Arc;
@@ -36,8 +36,11 @@ pub(super) fn invariants(
     let outcome = Searcher::new(&program).fast(&options, progress);
     let (of, under) = (&refinement.subject.name, &refinement.network);
     if !matches!(&outcome.coverage, Coverage::Complete(limits) if limits.none()) {
-        let note =
-            Note::SubjectTooLarge { subject: of.to_string(), network: under.to_string(), worlds: most };
+        let note = Note::Proof(ProofNote::SubjectTooLarge {
+            subject: of.to_string(),
+            network: under.to_string(),
+            worlds: most,
+        });
         return (Vec::new(), (outcome.coverage == Coverage::Stopped(StopReason::Worlds)).then_some(note));
     }
     let within = match limits {
@@ -54,7 +57,6 @@ pub(super) fn invariants(
         property.expect == Expect::Holds
             && !reads_packets(&program, *id)
             && outcome.answers[id.as_u32() as usize] == Answer::NotFound
-            && !outcome.undecided.contains(id)
     });
     (properties.map(|(_, property)| (property.name.clone(), reason.clone())).collect(), None)
 }

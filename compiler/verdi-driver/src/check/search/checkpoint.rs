@@ -1,7 +1,7 @@
 //! `--checkpoint` and `--resume`: searches that are saved to a file and resumed from it.
 
 use crate::check::request::{Request, Storage};
-use crate::notes::Note;
+use crate::notes::{Note, StorageNote};
 use anyhow::{anyhow, bail};
 use verdi_core::{Kind, Program};
 use verdi_diagnostics::Files;
@@ -113,7 +113,7 @@ pub(super) fn cannot_resume(storage: &Storage, why: &dyn std::fmt::Display) -> a
 pub(super) fn note(storage: &Storage, checkpoints: &Checkpoints, is_stopped: bool) -> Option<Note> {
     let file = storage.save_to.clone()?;
     match checkpoints.failure() {
-        Some(error) => Some(Note::CheckpointFailed { file, error: error.to_string() }),
-        None => (is_stopped && checkpoints.written()).then_some(Note::Resumable(file)),
+        Some(error) => Some(Note::Storage(StorageNote::CheckpointFailed { file, error: error.to_string() })),
+        None => (is_stopped && checkpoints.written()).then_some(Note::Storage(StorageNote::Resumable(file))),
     }
 }

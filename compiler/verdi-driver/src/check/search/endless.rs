@@ -2,17 +2,19 @@
 
 use super::Search;
 use super::recording::{Recording, milestones_of};
+use crate::check::advice::unbounded::unbounded_rules;
+use crate::check::plan;
 use crate::check::reductions::Reductions;
 use crate::check::request::Request;
-use crate::check::unbounded::unbounded_rules;
 use crate::internal::assert_verified;
-use crate::notes::{Line, Note};
+use crate::notes::{Line, Note, ReductionNote};
 use indexmap::IndexSet;
 use std::sync::Arc;
 use verdi_core::reduce::{PacketUse, packet_uses, with_compacted_logs};
-use verdi_core::{PacketStore, Program, PropertyKind, Span};
-use verdi_explore::{Coverage, Go, IfEndless, Options, Outcome, Stats, WaitReduction};
-use verdi_machine::Milestone;
+use verdi_core::{PacketStore, Program, Span};
+use verdi_explore::{Coverage, Feature, Go, IfEndless, Options, Outcome, Rival, Stats};
+use verdi_interp::Interp;
+use verdi_machine::{Machine, Milestone};
 use verdi_search::Searcher;
 
 /// After an abstract search, one of exact worlds may visit so many times as many, within limits.
@@ -20,19 +22,10 @@ const EXACT_FACTOR: u64 = 8;
 const EXACT_WORLDS_MIN: u64 = 10_000;
 const EXACT_WORLDS_MAX: u64 = 100_000;
 
-/// Whether an abstract search may take over. It keeps its worlds in the memory of one process.
-pub(super) fn is_allowed(program: &Program, request: &Request) -> bool {
-    let is_in_memory = request.storage.is_in_memory();
-    // The search reports runtime errors as answers to this property.
-    let has_no_fault = program.properties.values().any(|property| property.kind == PropertyKind::NoFault);
-    let wants_all_worlds = request.reductions.waits == WaitReduction::Never || request.base.count_all;
-    request.is_fast() && is_in_memory && has_no_fault && !wants_all_worlds && program.depth_max.is_none()
-}
-
 /// Whether all properties can be decided however many copies of packets there are.
 pub(in crate::check) fn tolerates_piles(program: &Program, request: &Request) -> bool {
     let uses = packet_uses(program);
-    is_allowed(program, request)
+    plan::of(program, request).uses(Feature::Abstract)
         && program.network.packets == PacketStore::Bag
         && request.base.worlds_max.is_none()
         && !program.properties.values().any(|property| property.kind.needs_graph())
@@ -51,6 +44,7 @@ impl Search<'_> {
         program: &Arc<Program>,
         reductions: &Reductions,
         recording: &Recording,
+        rivals: &mut [&mut dyn Rival],
         options: &Options,
         progress: &mut dyn FnMut(&Stats) -> Go,
     ) -> (Outcome, Vec<Note>) {
@@ -63,22 +57,23 @@ impl Search<'_> {
         let needs_graph = program.properties.values().any(|property| property.kind.needs_graph());
         let question = IfEndless {
             program: searched,
+            reference: &|| Machine::without_keys(Interp::new(Arc::clone(searched))),
             is_likely: !unbounded_rules(searched).is_empty(),
             are_witnesses_real: &|| recording.unconfirmed().is_empty(),
             may_reduce: &|| {
-                reductions.allows_second_try
+                reductions.plan.uses(Feature::SecondTry)
                     && !needs_graph
                     && reductions.with_reduce(program, self.request, self.check.span).is_some()
             },
         };
         let scratch = || recording.of_abstract_worlds.get_or_init(|| milestones_of(searched, self.request));
         let (outcome, forgotten) = Searcher::recording(&recording.milestones)
-            .fast_to_end(question, compacted, &scratch, options, progress);
+            .fast_to_end(question, rivals, compacted, &scratch, options, progress);
 
         let Some(forgotten) = forgotten else { return (outcome, Vec::new()) };
-        let mut notes = Vec::from_iter(forgotten.piles.then_some(Note::Piles));
+        let mut notes = Vec::from_iter(forgotten.piles.then_some(Note::Reduction(ReductionNote::Piles)));
         let serials: IndexSet<String> = forgotten.serials.into_iter().map(|serial| serial.name).collect();
-        notes.extend(serials.into_iter().map(|name| Note::Renumbered { name }));
+        notes.extend(serials.into_iter().map(|name| Note::Reduction(ReductionNote::Renumbered { name })));
         if matches!(outcome.coverage, Coverage::Complete(_)) {
             notes.extend(self.unconfirmed_note(searched, recording));
         }
@@ -95,7 +90,7 @@ impl Search<'_> {
         let mut lines =
             Vec::from_iter(spans.into_iter().map(|span| Line::of(self.files, span, self.check.span)));
         lines.dedup();
-        (!lines.is_empty()).then_some(Note::Unconfirmed { lines })
+        (!lines.is_empty()).then_some(Note::Reduction(ReductionNote::Unconfirmed { lines }))
     }
 }
 

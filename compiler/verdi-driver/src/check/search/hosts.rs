@@ -1,7 +1,7 @@
 //! `--hosts`: searches that several machines share.
 
 use crate::check::request::Storage;
-use crate::notes::Note;
+use crate::notes::{Note, StorageNote};
 use std::path::Path;
 use std::sync::Arc;
 use verdi_cluster::{Hosts, Saves, Searched};
@@ -45,6 +45,10 @@ pub(super) fn share(
     let saved = storage.resume_from.as_ref().or(storage.save_to.as_ref()).filter(|_| is_saved);
     Ok((
         outcome,
-        incidents.into_iter().map(Note::Workers).chain(saved.cloned().map(Note::Resumable)).collect(),
+        incidents
+            .into_iter()
+            .map(|it| Note::Storage(StorageNote::Workers(it)))
+            .chain(saved.cloned().map(|it| Note::Storage(StorageNote::Resumable(it))))
+            .collect(),
     ))
 }

@@ -2,12 +2,12 @@
 
 use super::endless::exact_worlds_max;
 use super::recording::milestones_of;
-use crate::check::follow_ups::restarted_timers;
+use crate::check::advice::follow_ups::restarted_timers;
 use crate::check::reductions::Reductions;
 use crate::check::request::Request;
 use crate::check::time;
 use crate::check::verdict::{bound_text, horizons};
-use crate::notes::Note;
+use crate::notes::{GapNote, Note, ReductionNote, TimeNote};
 use crate::options::EngineKind;
 use crate::trace::{is_ignored, list};
 use indexmap::IndexSet;
@@ -64,7 +64,10 @@ pub(super) fn decide(
         for id in live {
             outcome.answers[id.as_u32() as usize] = Answer::Unknown(Unknown::Stopped(reason));
         }
-        return GraphFindings { notes: vec![Note::LivenessNotBegun], ..GraphFindings::default() };
+        return GraphFindings {
+            notes: vec![Note::Time(TimeNote::LivenessNotBegun)],
+            ..GraphFindings::default()
+        };
     }
 
     let restarted = if request.watched.is_some() { restarted_timers(program) } else { BTreeSet::new() };
@@ -78,7 +81,8 @@ pub(super) fn decide(
     ];
     let ticks_max = time::ticks_max(program);
     let expected = u64::try_from(outcome.stats.distinct).unwrap_or(u64::MAX);
-    let has_only_piles = !method_notes.iter().any(|note| matches!(note, Note::Renumbered { .. }));
+    let has_only_piles =
+        !method_notes.iter().any(|note| matches!(note, Note::Reduction(ReductionNote::Renumbered { .. })));
     let endless = exact_worlds_max(&outcome.stats).map(|exact_worlds| EndlessGraph {
         program,
         exact_worlds,
@@ -130,14 +134,14 @@ pub(super) fn decide(
 
     let mut answers = live.iter().map(|id| &outcome.answers[id.as_u32() as usize]);
     if answers.any(is_stopped) && !outcome.is_stopped() {
-        notes.extend(crate::check::size::bounds_note(program));
+        notes.extend(crate::check::advice::size::bounds_note(program));
     }
     notes.extend(doubted);
     let is_open = |id: &PropertyId| {
         program.properties[*id].kind.is_settled() && outcome.answers[id.as_u32() as usize] == Answer::NotFound
     };
     if !unsettled_by.is_empty() && live.iter().any(is_open) {
-        notes.push(Note::Unsettled { limits: unsettled_by.clone() });
+        notes.push(Note::Gap(GapNote::Unsettled { limits: unsettled_by.clone() }));
     }
 
     GraphFindings {
@@ -239,10 +243,10 @@ fn doubt_note(machine: &Machine, doubted: &Doubted) -> Note {
     let program = machine.program();
     let property = program.properties[doubted.property].name.to_string();
     if doubted.doubt != INPUTS {
-        return Note::NeedsDisconnect { property };
+        return Note::Time(TimeNote::NeedsDisconnect { property });
     }
     let (network, inputs) = (program.network.name.to_string(), missing_inputs(machine, doubted));
-    Note::NeedsFairInputs { property, network, inputs }
+    Note::Time(TimeNote::NeedsFairInputs { property, network, inputs })
 }
 
 /// The inputs that are enabled in a world of a loop and that some handler would accept, but that the loop
@@ -287,6 +291,6 @@ fn merge(program: &Program, outcome: &mut Outcome, result: LivenessOutcome) -> V
     result
         .vacuous
         .into_iter()
-        .map(|id| Note::Vacuous { property: program.properties[id].name.to_string() })
+        .map(|id| Note::Time(TimeNote::Vacuous { property: program.properties[id].name.to_string() }))
         .collect()
 }

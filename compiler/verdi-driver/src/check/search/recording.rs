@@ -1,6 +1,6 @@
 //! Where a search records which code it has run.
 
-use crate::check::never::skipped_rows;
+use crate::check::advice::never::skipped_rows;
 use crate::check::request::Request;
 use crate::coverage;
 use std::collections::BTreeSet;

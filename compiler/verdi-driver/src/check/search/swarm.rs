@@ -1,6 +1,6 @@
 //! `--swarm`: several bitstate searches, and notes about how much they covered.
 
-use crate::notes::Note;
+use crate::notes::{Note, StorageNote};
 use std::sync::Arc;
 use verdi_core::Program;
 use verdi_explore::{Coverage, Go, Options, Outcome, Stats, SwarmOptions};
@@ -23,12 +23,12 @@ pub(super) fn run(
         return (outcome, Vec::new());
     }
     let hash_factor = coverage.bits as f64 / outcome.stats.distinct as f64;
-    let mut notes = vec![Note::Bitstate { coverage, hash_factor }];
+    let mut notes = vec![Note::Storage(StorageNote::Bitstate { coverage, hash_factor })];
     if coverage.overflowed > 0 {
-        notes.push(Note::BitstateOverflowed { searches: coverage.overflowed });
+        notes.push(Note::Storage(StorageNote::BitstateOverflowed { searches: coverage.overflowed }));
     }
     if outcome.coverage == Coverage::Sampled && hash_factor < HASH_FACTOR_MIN {
-        notes.push(Note::BitstateCouldCoverMore);
+        notes.push(Note::Storage(StorageNote::BitstateCouldCoverMore));
     }
     (outcome, notes)
 }

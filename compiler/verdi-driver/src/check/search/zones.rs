@@ -1,18 +1,16 @@
 //! The search of a check with zones, within the limits of its request.
 
 use super::recording::Recording;
-use super::{GraphFindings, Search, SearchResult, idle_bounds, implicit_no_fault, is_expected_run};
+use super::{Search, SearchResult, idle_bounds, implicit_no_fault, is_expected_run};
 use crate::check::request::Request;
 use crate::check::{plan, time};
-use crate::notes::{Line, Note};
-use crate::options::ZoneUse;
+use crate::notes::{Line, Note, RestartNote, TimeNote};
 use std::sync::Arc;
 use verdi_core::reduce::{self, Group};
 use verdi_core::{Program, PropertyId, PropertyKind};
-use verdi_explore::{Answer, Coverage, FaultSite, Feature, Outcome, Plan, Run, Stats, StopReason, Unknown};
-use verdi_interp::Interp;
-use verdi_machine::{Machine, Meter};
-use verdi_zones::{Obstacle, Poll, Progress, Report, decides};
+use verdi_explore::{Answer, Coverage, FaultSite, Feature, Outcome, Run, Stats, StopReason, Unknown};
+use verdi_machine::Meter;
+use verdi_zones::{Obstacle, Poll, Progress, Reason, Report, decides};
 
 /// All that a thread needs to search with zones.
 #[derive(Clone)]
@@ -22,6 +20,8 @@ pub(in crate::check) struct ZoneSearch {
     /// The `no_fault` that the check does not name.
     implicit: Option<PropertyId>,
     work_max: u64,
+    /// See [`verdi_zones::Request::tests_passes`].
+    pub(in crate::check) tests_passes: bool,
 }
 
 /// What zones have found.
@@ -29,15 +29,6 @@ pub(in crate::check) struct ZoneOutcome {
     pub(in crate::check) outcome: Outcome,
     pub(in crate::check) obstacle: Option<Obstacle>,
     recording: Option<Recording>,
-}
-
-/// Checks that no other flag asks for what `--zones only` rules out.
-pub(super) fn validate(request: &Request) -> anyhow::Result<()> {
-    anyhow::ensure!(
-        request.zones != ZoneUse::Only || request.is_exhaustive() && request.storage.is_in_memory(),
-        "`--zones only` cannot be combined with random runs, `--swarm`, `--disk`, `--hosts` or checkpoints"
-    );
-    Ok(())
 }
 
 impl ZoneSearch {
@@ -69,6 +60,7 @@ impl ZoneSearch {
         let recording = Recording::for_zones(program, &self.request);
         let request = verdi_zones::Request {
             possible: recording.of_abstract_worlds.get().cloned(),
+            tests_passes: self.tests_passes,
             background: self.implicit.into_iter().collect(),
             groups: groups.into_iter().filter(|it| it.provisos.is_empty()).map(|it| it.nodes).collect(),
             ..verdi_zones::Request::new(Arc::clone(&recording.milestones))
@@ -108,9 +100,8 @@ impl ZoneSearch {
 
     /// The groups of nodes that are interchangeable, as far as the flags allow any.
     fn groups(&self, program: &Program) -> Vec<Group> {
-        let wanted = self.request.reductions;
-        let plan = Plan::new(plan::features(&self.program, &self.request, wanted));
-        if wanted.are_final || !plan.uses(Feature::Symmetry) {
+        let plan = plan::of(&self.program, &self.request);
+        if self.request.reductions.are_final || !plan.uses(Feature::Symmetry) {
             return Vec::new();
         }
 
@@ -124,7 +115,7 @@ impl ZoneOutcome {
         let is_of_property = |answer: &Answer| {
             matches!(answer, Answer::Found(Run { fault: Some((_, FaultSite::Property(_))), .. }))
         };
-        !self.outcome.undecided.is_empty()
+        self.outcome.answers.contains(&Answer::FAULTS)
             || self.outcome.answers.iter().any(is_of_property)
             || program.constraint.is_some() && self.outcome.has_fault(program)
     }
@@ -140,11 +131,23 @@ impl Search<'_> {
     /// The search of a program with zones, which stops after some work.
     pub(in crate::check) fn zones(self, program: &Arc<Program>, work_max: u64) -> ZoneSearch {
         let implicit = implicit_no_fault(program, self.check);
-        ZoneSearch { program: Arc::clone(program), request: self.request.clone(), implicit, work_max }
+        ZoneSearch {
+            program: Arc::clone(program),
+            request: self.request.clone(),
+            implicit,
+            work_max,
+            tests_passes: true,
+        }
     }
 
     pub(in crate::check) fn obstacle_note(self, obstacle: Obstacle) -> Note {
-        Note::NoZones { line: Line::of(self.files, obstacle.span, self.check.span), reason: obstacle.reason }
+        if obstacle.reason == Reason::Uncovered {
+            return Note::Restart(RestartNote::ZonesMissedWorld);
+        }
+        Note::Time(TimeNote::NoZones {
+            line: Line::of(self.files, obstacle.span, self.check.span),
+            reason: obstacle.reason,
+        })
     }
 
     /// The result of a check of which only zones know anything.
@@ -153,7 +156,8 @@ impl Search<'_> {
         program: &Arc<Program>,
         zones: ZoneOutcome,
     ) -> SearchResult {
-        let mut notes = Vec::from_iter(zones.refutes_claim(program).then_some(Note::RunsOfZones));
+        let mut notes =
+            Vec::from_iter(zones.refutes_claim(program).then_some(Note::Time(TimeNote::RunsOfZones)));
         let ZoneOutcome { mut outcome, obstacle, recording } = zones;
         outcome.stats.counts_zones = true;
 
@@ -174,15 +178,6 @@ impl Search<'_> {
             notes.extend(self.unconfirmed_note(recording.milestones.program(), recording));
         }
 
-        SearchResult {
-            machine: Machine::new(Interp::new(Arc::clone(program))),
-            forgetful: None,
-            graph: GraphFindings::default(),
-            lacks_initial_world: false,
-            standstill: None,
-            outcome,
-            notes,
-            recording,
-        }
+        SearchResult { notes, recording, ..SearchResult::new(program, outcome) }
     }
 }

@@ -3,7 +3,7 @@
 
 use crate::check::rules::limit_that_waits_for;
 use crate::check::verdict::bound_text;
-use crate::notes::{Note, stop_reason};
+use crate::notes::{Note, TimeNote, stop_reason};
 use crate::options::EngineKind;
 use crate::trace::{Ending, Layer, Trace, list, trace_of};
 use std::sync::Arc;
@@ -88,10 +88,10 @@ impl Standstill {
 pub(in crate::check) fn notes(program: &Program, coverage: &Coverage) -> Vec<Note> {
     let Coverage::Complete(limits) = coverage else { return Vec::new() };
     let notes = limits.held_back.iter().map(|at| &program.bounds[*at]).filter_map(|bound| {
-        Some(Note::BoundStopsTime {
+        Some(Note::Time(TimeNote::BoundStopsTime {
             bound: bound_text(program, bound),
             limit: limit_that_waits_for(program, bound)?,
-        })
+        }))
     });
     notes.collect()
 }

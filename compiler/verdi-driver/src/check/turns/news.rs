@@ -1,12 +1,12 @@
 //! Tells the user of a long search with ticks how zones have ended.
 
+use crate::check::advice::size::HINT_FROM;
 use crate::check::search::{Search, ZoneOutcome};
-use crate::check::size::HINT_FROM;
 use crate::check::verdict::verdict_of;
-use crate::notes::Note;
+use crate::notes::{Note, TimeNote};
 use crate::reporter::Reporter;
 use crate::results::Verdict;
-use std::sync::OnceLock;
+use std::cell::OnceCell;
 use verdi_core::{Program, PropertyKind};
 use verdi_explore::Stats;
 use verdi_zones::{Obstacle, decides};
@@ -42,7 +42,7 @@ impl News {
 
         // With a limit on worlds, as in each search of a ladder, the report comes by itself.
         if !self.verdicts.is_empty() && search.request.base.worlds_max.is_none() {
-            notes.push(Note::DecidedByZones { verdicts: self.verdicts.clone() });
+            notes.push(Note::Time(TimeNote::DecidedByZones { verdicts: self.verdicts.clone() }));
         }
         notes
     }
@@ -53,7 +53,7 @@ pub(super) struct NewsReporter<'a> {
     pub(super) inner: &'a mut dyn Reporter,
     pub(super) search: Search<'a>,
     /// `None` once the user was told.
-    pub(super) untold: Option<&'a OnceLock<News>>,
+    pub(super) untold: Option<&'a OnceCell<News>>,
 }
 
 impl Reporter for NewsReporter<'_> {
@@ -61,7 +61,7 @@ impl Reporter for NewsReporter<'_> {
         self.inner.progress(check, stats);
         if stats.elapsed >= HINT_FROM
             && self.inner.takes_advice()
-            && let Some(news) = self.untold.and_then(OnceLock::get)
+            && let Some(news) = self.untold.and_then(OnceCell::get)
         {
             self.untold = None;
             for note in news.notes(self.search) {

@@ -16,6 +16,7 @@ impl BodyChecker<'_, '_> {
         // The position of a statement after which nothing runs.
         let mut ended: Option<usize> = None;
         let mut ghosts = Vec::new();
+        let taint = self.taint;
         for stmt in &block.stmts {
             if self.takes_for_proof(stmt, stmts.len(), &mut ghosts) {
                 continue;
@@ -31,6 +32,13 @@ impl BodyChecker<'_, '_> {
             self.annotate(stmt.span, Position::After, stmts.len() + 1, &mut ghosts);
             stmts.push(stmt);
         }
+
+        // In handlers and procs, ghost state reaches the block's value only through a ghost variable. A
+        // statement that lets it decide about a jump or about any other variable is an error there.
+        if self.is_at_node() && !self.is_in_literal() {
+            self.taint = taint;
+        }
+
         let last = block.result.as_ref().map(|result| (result.span, stmts.len()));
         last.into_iter().for_each(|(span, at)| self.annotate(span, Position::Before, at, &mut ghosts));
         // Nothing comes after the value of a block.

@@ -4,10 +4,10 @@ use super::Subject;
 use crate::check::plan;
 use crate::check::reductions::is_worthwhile;
 use crate::check::request::Groups;
-use crate::notes::{Line, Note};
+use crate::notes::{Line, Note, ReductionNote, SetupNote, SizeNote};
 use verdi_core::reduce::{self, Reason};
 use verdi_core::{KindId, Span};
-use verdi_explore::{Feature, Options, Plan, Stats};
+use verdi_explore::{Feature, Options, Stats};
 use verdi_machine::what_prevents_lazy_steps;
 
 /// Notes on the lines and clauses that cost a reduction.
@@ -20,7 +20,7 @@ fn lost_lazy_steps(subject: Subject<'_>, stats: &Stats) -> Option<Note> {
     let Reason { span, text } =
         subject.reduces_waits().then(|| what_prevents_lazy_steps(subject.searched(), was_eager))??;
     let line = (span != Span::default()).then(|| Line::of(subject.files, span, subject.span));
-    Some(Note::NotLazy { line, reason: text })
+    Some(Note::Reduction(ReductionNote::NotLazy { line, reason: text }))
 }
 
 /// A note for each kind with several nodes that the program tells apart, or one for the clause that does.
@@ -33,7 +33,7 @@ fn lost_symmetry(subject: Subject<'_>) -> Vec<Note> {
     }
     let options = reductions.applied_to(Options::default());
     let swapped = [options.symmetric, options.interchangeable, options.small_groups].concat();
-    let plan = Plan::new(plan::features(program, request, wanted));
+    let plan = plan::of(program, request);
     if !plan.uses(Feature::Symmetry) {
         // Whoever has asked for symmetry gets this note from the reductions.
         let is_news = !wanted.asks_for_symmetry()
@@ -45,10 +45,12 @@ fn lost_symmetry(subject: Subject<'_>) -> Vec<Note> {
             left_out.feature == Feature::Symmetry
                 && matches!(left_out.obstacle, Feature::Ordered | Feature::Beginning)
         });
-        return Vec::from_iter(by_clause.filter(|_| is_news).map(|left_out| Note::LeftOut {
-            features: vec![Feature::Symmetry],
-            obstacle: left_out.obstacle,
-            reason: left_out.reason,
+        return Vec::from_iter(by_clause.filter(|_| is_news).map(|left_out| {
+            Note::Setup(SetupNote::LeftOut {
+                features: vec![Feature::Symmetry],
+                obstacle: left_out.obstacle,
+                reason: left_out.reason,
+            })
         }));
     }
 
@@ -68,12 +70,12 @@ fn lost_symmetry(subject: Subject<'_>) -> Vec<Note> {
         // A line of the check's own file is one that the user can change.
         let reason =
             reasons.iter().min_by_key(|it| (it.span.file != span.file, it.span == Span::default()))?;
-        Some(Note::NotSwapped {
+        Some(Note::Size(SizeNote::NotSwapped {
             kind: program.kinds[kind].name.to_string(),
             line: Line::of(files, reason.span, span),
             reason: reason.text.clone(),
             needs_clause: swapping(subject, kind, &swapped) == Swapping::IfDeclared,
-        })
+        }))
     };
     let refused = symmetry.refused.iter().filter_map(|refused| note(refused.kind, &refused.reasons));
     // A strict property may have faulted only because this attempt remembers too few instants.

@@ -5,18 +5,19 @@
 
 use super::time::WORLDS_MAX;
 use super::{FollowUp, is_pass};
+use crate::check::plan;
 use crate::check::prepare::prepare;
 use crate::check::request::Request;
 use crate::check::search::Search;
 use crate::check::time::ticks_max;
 use crate::check::turns::{LONG_TICKS, defers_first_worlds};
 use crate::check::verdict::verdict_of;
-use crate::notes::Note;
-use crate::options::ZoneUse;
+use crate::notes::{GapNote, Note};
 use crate::results::{CheckReport, Verdict};
 use std::sync::Arc;
 use verdi_core::{Clocks, DataStyle, Expect, Micros, Program, PropertyKind, Stmt, TICK};
 use verdi_diagnostics::{Diagnostic, codes};
+use verdi_explore::Feature;
 use verdi_hir::lower;
 
 /// Zones divide the tick into at least this many parts, if it has so many microseconds.
@@ -73,7 +74,7 @@ impl FollowUp<'_> {
             Finding::Undecided => {
                 let parts = if clocks.step % 2 == 0 { 2 } else { fine_parts(clocks.step) };
                 let tick = Micros::exact(clocks.step / parts).to_string();
-                report.notes.push(Note::ShorterTickUndecided { tick });
+                report.notes.push(Note::Gap(GapNote::ShorterTickUndecided { tick }));
                 None
             }
         }
@@ -145,7 +146,8 @@ impl Subdivision<'_> {
     /// Searches with zones and a much shorter tick.
     fn search_fine(self, work_max: u64) -> Finding {
         // The steps of a test fit only its own tick.
-        if self.pass.request.zones == ZoneUse::Off
+        let plan = plan::of(self.program, self.pass.request);
+        if !(plan.uses(Feature::Zones) || plan.uses(Feature::ZonesOnly))
             || self.pass.check.from.is_some()
             || verdi_zones::obstacle_in(self.program).is_some()
         {
@@ -187,7 +189,10 @@ impl Subdivision<'_> {
             network: &self.report.network,
         };
 
-        let outcome = search.zones(&program, *work_left).run(&mut |_| Ok(())).outcome;
+        // No verdict rests on a pass of this search.
+        let mut zones = search.zones(&program, *work_left);
+        zones.tests_passes = false;
+        let outcome = zones.run(&mut |_| Ok(())).outcome;
         *work_left = work_left.saturating_sub(outcome.stats.zone_work);
 
         let passes =

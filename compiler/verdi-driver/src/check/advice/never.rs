@@ -4,13 +4,13 @@
 //! others that are worth mentioning: `live` tells it what constants switch off, and `events` what the check
 //! excludes. `skipped_rows` reports the updates of a database that had no effect.
 
-pub(super) mod events;
+pub(in crate::check) mod events;
 mod gaps;
 mod live;
 pub(crate) mod skipped_rows;
 
-use super::search::SearchResult;
-use crate::notes::{Cause, Gap, Note};
+use crate::check::search::SearchResult;
+use crate::notes::{Cause, Gap, GapNote, Note};
 use crate::results::Row;
 use crate::session::Session;
 use indexmap::{IndexMap, IndexSet};
@@ -80,7 +80,12 @@ impl<'a> Record<'a> {
 }
 
 /// A note for each cause of what never happened. `rows` are the verdicts of the search.
-pub(super) fn notes(session: &Session, check: &hir::Check, result: &SearchResult, rows: &[Row]) -> Vec<Note> {
+pub(in crate::check) fn notes(
+    session: &Session,
+    check: &hir::Check,
+    result: &SearchResult,
+    rows: &[Row],
+) -> Vec<Note> {
     let (Some(record), Coverage::Complete(limits)) = (Record::of(result), &result.outcome.coverage) else {
         return Vec::new();
     };
@@ -110,24 +115,24 @@ pub(super) fn notes(session: &Session, check: &hir::Check, result: &SearchResult
     for (gap, cause) in found {
         by_cause.entry(cause.or_else(|| general.clone())).or_default().insert(gap);
     }
-    let note = |(cause, gaps): (Option<Cause>, IndexSet<Gap>)| Note::NeverHappened {
-        gaps: gaps.into_iter().collect(),
-        cause,
+    let note = |(cause, gaps): (Option<Cause>, IndexSet<Gap>)| {
+        Note::Gap(GapNote::NeverHappened { gaps: gaps.into_iter().collect(), cause })
     };
     let is_deadlock_free = passes().any(|row| row.kind == Some(PropertyKind::NoDeadlock));
     let is_cut = is_deadlock_free && !record.has_missed(Milestone::DeadlockLimit);
 
     let mut notes = skipped_rows::notes(&record);
     notes.extend(by_cause.into_iter().map(note));
-    notes.extend(is_cut.then_some(Note::DeadlockLimit));
+    notes.extend(is_cut.then_some(Note::Gap(GapNote::DeadlockLimit)));
     notes
 }
 
 /// The note for a check that claims `linearizable` and has no clause `clients`. It needs no search.
 pub(crate) fn lone_caller(check: &hir::Check, program: &Program) -> Option<Note> {
     let is_linearizable = program.observers.values().any(|observer| observer.specification().is_some());
-    (is_linearizable && check.clients.is_none())
-        .then(|| Note::NeverHappened { gaps: vec![Gap::Overlap], cause: Some(Cause::OneCaller) })
+    (is_linearizable && check.clients.is_none()).then(|| {
+        Note::Gap(GapNote::NeverHappened { gaps: vec![Gap::Overlap], cause: Some(Cause::OneCaller) })
+    })
 }
 
 /// The number of callers that send inputs.

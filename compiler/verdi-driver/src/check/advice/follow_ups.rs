@@ -5,10 +5,10 @@ mod threads;
 mod tick;
 mod time;
 
-pub(super) use time::restarted_timers;
+pub(in crate::check) use time::restarted_timers;
 
-use super::request::Request;
-use super::search::SearchResult;
+use crate::check::request::Request;
+use crate::check::search::SearchResult;
 use crate::reporter::Reporter;
 use crate::results::{CheckReport, Row, Verdict};
 use crate::session::Session;

@@ -1,7 +1,7 @@
 //! Finds the component of worlds that multiplies them most, and names it in the user's terms.
 
 use crate::check::verdict::bound_text;
-use crate::notes::Note;
+use crate::notes::{Note, SizeNote};
 use std::sync::Arc;
 use verdi_core::{Ctor, CtorRole, Field, FieldRole, Fire, Program, RuleAction, Stmt, StmtKind, VarId};
 use verdi_explore::{Go, Options};
@@ -17,7 +17,7 @@ pub(super) fn multiplier(program: &Arc<Program>, limits: &Options) -> Option<Not
     let (component, left) = without.into_iter().min_by_key(|(_, left)| *left)?;
     let component = describe(program, component)?;
     let percent = 100 * (worlds - left) / worlds;
-    (percent >= PERCENT_MIN).then_some(Note::Multiplier { percent, worlds, component })
+    (percent >= PERCENT_MIN).then_some(Note::Size(SizeNote::Multiplier { percent, worlds, component }))
 }
 
 /// The words for a component. They have no name that the compiler has made up.

@@ -6,7 +6,7 @@
 use super::Subject;
 use super::extent::Extent;
 use super::multiplier::{describe_field, describe_packets};
-use crate::notes::{Line, Note, Quantity};
+use crate::notes::{Line, Note, Quantity, SizeNote};
 use rustc_hash::FxBuildHasher;
 use std::collections::BTreeMap;
 use std::hash::BuildHasher;
@@ -96,7 +96,7 @@ pub(super) fn growing_parts(subject: Subject<'_>, budget: &Budget) -> Vec<Note> 
         let line =
             source_of(&program, part, subject.span).map(|span| Line::of(subject.files, span, subject.span));
         named.push(name.clone());
-        notes.push(Note::KeepsGrowing { part: name, line, quantity, size, steps });
+        notes.push(Note::Size(SizeNote::KeepsGrowing { part: name, line, quantity, size, steps }));
     }
     notes.truncate(NOTES_MAX);
     notes

@@ -9,10 +9,10 @@ mod lost;
 mod multiplier;
 mod remedies;
 
-use super::reductions::Reductions;
-use super::request::Request;
 use super::unbounded::{causes_handled_event, rules_to_bound};
-use crate::notes::Note;
+use crate::check::reductions::Reductions;
+use crate::check::request::Request;
+use crate::notes::{Note, SizeNote};
 use growing::growing_parts;
 use lost::lost_reductions;
 pub(crate) use multiplier::describe_field;
@@ -27,7 +27,7 @@ use verdi_machine::Budget;
 use verdi_machine::platform::Instant;
 
 /// A search that has taken so long may have no end.
-pub(super) const HINT_FROM: Duration = Duration::from_secs(1);
+pub(in crate::check) const HINT_FROM: Duration = Duration::from_secs(1);
 
 /// Searches that take less time need no measurements, and none are made if less is left.
 const MEASURE_FROM: Duration = Duration::from_secs(5);
@@ -50,13 +50,13 @@ const WORLDS_MAX: u64 = 100_000;
 
 /// The search that advice is about.
 #[derive(Clone, Copy)]
-pub(super) struct Subject<'a> {
-    pub(super) program: &'a Arc<Program>,
-    pub(super) reductions: &'a Reductions,
-    pub(super) request: &'a Request,
-    pub(super) files: &'a Files,
+pub(in crate::check) struct Subject<'a> {
+    pub(in crate::check) program: &'a Arc<Program>,
+    pub(in crate::check) reductions: &'a Reductions,
+    pub(in crate::check) request: &'a Request,
+    pub(in crate::check) files: &'a Files,
     /// Where the check is declared.
-    pub(super) span: Span,
+    pub(in crate::check) span: Span,
 }
 
 impl<'a> Subject<'a> {
@@ -81,7 +81,7 @@ impl<'a> Subject<'a> {
 }
 
 /// Advises the user of a search that takes long, and again when it ends.
-pub(super) struct Adviser<'a> {
+pub(in crate::check) struct Adviser<'a> {
     subject: Subject<'a>,
     may_hint: bool,
     /// What was measured while the search ran.
@@ -98,12 +98,12 @@ struct Measured {
 }
 
 impl<'a> Adviser<'a> {
-    pub(super) fn new(subject: Subject<'a>) -> Self {
+    pub(in crate::check) fn new(subject: Subject<'a>) -> Self {
         Self { subject, may_hint: subject.request.is_exhaustive(), measured: None, growing: None }
     }
 
     /// What the user of a search that has come so far should know.
-    pub(super) fn while_running(&mut self, stats: &Stats) -> Vec<Note> {
+    pub(in crate::check) fn while_running(&mut self, stats: &Stats) -> Vec<Note> {
         let searched = self.subject.searched();
         if stats.elapsed >= HINT_FROM
             && matches!(stats.phase, Phase::Search | Phase::Liveness)
@@ -135,7 +135,7 @@ impl<'a> Adviser<'a> {
     }
 
     /// Notes on a search that has ended.
-    pub(super) fn notes(&mut self, outcome: &Outcome) -> Vec<Note> {
+    pub(in crate::check) fn notes(&mut self, outcome: &Outcome) -> Vec<Note> {
         let stats = &outcome.stats;
         let growing = if self.may_be_endless(outcome) { self.find_growing() } else { Vec::new() };
         let Coverage::Stopped(reason) = outcome.coverage else {
@@ -149,7 +149,7 @@ impl<'a> Adviser<'a> {
         };
         let Measured { multiplier, remedy } = again.or(self.measured.take()).unwrap_or_default();
         let mut notes: Vec<Note> = growth(stats).into_iter().chain(growing).chain(multiplier).collect();
-        if !matches!(remedy, Some(Note::ReduceWouldEnd { .. })) {
+        if !matches!(remedy, Some(Note::Size(SizeNote::ReduceWouldEnd { .. }))) {
             notes.extend(lost_reductions(self.subject, stats));
             notes.extend(bounds_note(self.subject.searched()));
         }
@@ -224,16 +224,16 @@ impl<'a> Adviser<'a> {
 }
 
 /// A note that names the rules without a bound.
-pub(super) fn bounds_note(program: &Program) -> Option<Note> {
+pub(in crate::check) fn bounds_note(program: &Program) -> Option<Note> {
     let unbounded = rules_to_bound(program);
     let rules: Vec<String> =
         unbounded.iter().map(|rule| program.network.rules[*rule].name.to_string()).collect();
     let has_partial_bound = program.bounds.iter().any(|bound| unbounded.contains(&bound.rule));
-    (!rules.is_empty()).then_some(Note::Unbounded { rules, has_partial_bound })
+    (!rules.is_empty()).then_some(Note::Size(SizeNote::Unbounded { rules, has_partial_bound }))
 }
 
 /// Whether the levels still grow, if they are large enough to tell.
 fn growth(stats: &Stats) -> Option<Note> {
     let [before, last] = stats.last_levels;
-    (before >= WORLDS_MIN).then_some(Note::Growth { before, last })
+    (before >= WORLDS_MIN).then_some(Note::Size(SizeNote::Growth { before, last }))
 }

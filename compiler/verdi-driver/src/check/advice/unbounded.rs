@@ -16,7 +16,7 @@ const STATEMENTS_MAX: u64 = 400_000;
 
 /// Rules that certainly make the number of worlds infinite: in some world, they only add packets, and nothing that counts packets can
 /// stop them. Others may have been missed, above all if `stop` became true.
-pub(super) fn endless_rules(program: &Arc<Program>, stop: &dyn Fn() -> bool) -> Vec<RuleId> {
+pub(in crate::check) fn endless_rules(program: &Arc<Program>, stop: &dyn Fn() -> bool) -> Vec<RuleId> {
     let reads_packets = |func| Footprint::of(program, func).reads_packets;
     let mut candidates = unbounded_rules(program);
     candidates.retain(|id| {
@@ -28,6 +28,7 @@ pub(super) fn endless_rules(program: &Arc<Program>, stop: &dyn Fn() -> bool) -> 
     if candidates.is_empty() {
         return candidates;
     }
+
     let engine = Arc::new(MeteredEngine::new(Arc::clone(program)));
     let machine = Machine::new(Arc::clone(&engine));
     let mut worlds: IndexMap<_, World> =
@@ -75,7 +76,7 @@ fn only_adds_packets(machine: &Machine, world: &World, choice: &Choice) -> bool 
 }
 
 /// Rules without a bound that may put more packets in flight than they remove.
-pub(super) fn unbounded_rules(program: &Program) -> Vec<RuleId> {
+pub(in crate::check) fn unbounded_rules(program: &Program) -> Vec<RuleId> {
     let is_finite = program.packets_max.is_some() || program.depth_max.is_some();
     if is_finite || program.network.packets == PacketStore::Set {
         return Vec::new();
@@ -91,7 +92,7 @@ pub(super) fn unbounded_rules(program: &Program) -> Vec<RuleId> {
 /// inputs and timeouts. Rules that deliver packets are named only if there are no others, messages lead to
 /// messages, and no handler waits for one. Whether the number of worlds is infinite because of these rules
 /// depends on the states of the nodes. A rule is left out if [a bound would mislead](harm_of_bound).
-pub(super) fn rules_to_bound(program: &Program) -> Vec<RuleId> {
+pub(in crate::check) fn rules_to_bound(program: &Program) -> Vec<RuleId> {
     if program.depth_max.is_some() {
         return Vec::new();
     }
@@ -109,7 +110,7 @@ pub(super) fn rules_to_bound(program: &Program) -> Vec<RuleId> {
 }
 
 /// What a bound on a rule could do besides covering fewer runs. Such a bound is never advised.
-pub(super) fn harm_of_bound(program: &Program, rule: RuleId) -> Option<&'static str> {
+pub(in crate::check) fn harm_of_bound(program: &Program, rule: RuleId) -> Option<&'static str> {
     let times_out = program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. }));
     let is_delivery = delivers(program, rule);
 
@@ -126,7 +127,7 @@ pub(super) fn harm_of_bound(program: &Program, rule: RuleId) -> Option<&'static 
 
 /// Whether a bound on all firings of one of the [`rules_to_bound`] leaves alone what the check relies on:
 /// deliveries, the ends of waits, and the timers of nodes from a library.
-pub(super) fn may_be_bounded(program: &Program, rule: RuleId) -> bool {
+pub(in crate::check) fn may_be_bounded(program: &Program, rule: RuleId) -> bool {
     if program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. })) {
         let is_spared = |kind: &Kind, timer: u32| {
             is_own_timer(program, kind, timer) || program.timers[timer as usize].role == TimerRole::Resume
@@ -236,7 +237,7 @@ fn packets_moved(block: &Block, moved: Move) -> usize {
 /// Whether a rule causes inputs that some node handles, or timeouts of the user's own timers. The end of a
 /// wait does not count: a handler that cannot resume is stuck, so it is better to bound what starts it. In
 /// a loop, a timeout starts the next round, and the requests of earlier rounds pile up.
-pub(super) fn causes_handled_event(program: &Program, rule: RuleId) -> bool {
+pub(in crate::check) fn causes_handled_event(program: &Program, rule: RuleId) -> bool {
     let inputs = program.fires(rule, |fire| matches!(fire, Fire::Input { .. }));
     let timeouts =
         !program.is_resume(rule) && program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. }));

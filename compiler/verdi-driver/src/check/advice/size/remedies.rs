@@ -5,12 +5,12 @@
 //! error. A trial with other bounds also has to find the runs that the check expects.
 
 use super::{Subject, WORLDS_MAX};
+use crate::check::advice::unbounded::{harm_of_bound, may_be_bounded, rules_to_bound};
 use crate::check::reductions::Reductions;
 use crate::check::request::{Groups, Wanted};
 use crate::check::time;
-use crate::check::unbounded::{harm_of_bound, may_be_bounded, rules_to_bound};
 use crate::check::verdict::bound_text;
-use crate::notes::Note;
+use crate::notes::{Note, SizeNote};
 use crate::options::CollapseUse;
 use std::cell::OnceCell;
 use std::sync::Arc;
@@ -112,10 +112,10 @@ impl<'a> Trials<'a> {
             more = plain;
         }
         if let Some(worlds) = whole.worlds() {
-            return Some(Note::ReduceWouldEnd { worlds });
+            return Some(Note::Size(SizeNote::ReduceWouldEnd { worlds }));
         }
         let Gain { factor, depth, .. } = self.gain(more.searched(program), &more, REDUCTION_PART)?;
-        Some(Note::ReduceWouldShrink { factor, depth })
+        Some(Note::Size(SizeNote::ReduceWouldShrink { factor, depth }))
     }
 
     /// Tries `symmetric` where the search does not swap nodes by itself.
@@ -135,7 +135,7 @@ impl<'a> Trials<'a> {
         let more = reductions.for_variant(&declared, request, span)?;
         let Gain { factor, depth, .. } = self.gain(more.searched(&declared), &more, REDUCTION_PART)?;
         let clause = format!("symmetric {}", program.kinds[kind].name);
-        Some(Note::ReductionWouldShrink { clause, factor, depth })
+        Some(Note::Size(SizeNote::ReductionWouldShrink { clause, factor, depth }))
     }
 
     /// Tries `--collapse auto` where `reduce` would give way to `--symmetry`.
@@ -147,7 +147,11 @@ impl<'a> Trials<'a> {
         let wanted = Wanted { collapse: CollapseUse::Auto, ..request.reductions };
         let more = Reductions::of(program, request, wanted, span).ok()?;
         let Gain { factor, depth, .. } = self.gain(more.searched(program), &more, REDUCTION_PART)?;
-        Some(Note::ReductionWouldShrink { clause: "--collapse auto".to_owned(), factor, depth })
+        Some(Note::Size(SizeNote::ReductionWouldShrink {
+            clause: "--collapse auto".to_owned(),
+            factor,
+            depth,
+        }))
     }
 
     /// Bounds all rules that lack a bound. Its counters can make more worlds than a bound takes away, at any
@@ -172,7 +176,8 @@ impl<'a> Trials<'a> {
         bounded.bounds.extend(added);
         let bounded = Arc::new(bounded);
         let whole = self.whole_search(&bounded, &reductions.for_variant(&bounded, request, span)?);
-        (whole.worlds().is_some() && whole.has_expected_runs()).then_some(Note::BoundsWouldEnd { bounds })
+        (whole.worlds().is_some() && whole.has_expected_runs())
+            .then_some(Note::Size(SizeNote::BoundsWouldEnd { bounds }))
     }
 
     fn try_lower_bounds(&self) -> Option<Note> {
@@ -193,7 +198,7 @@ impl<'a> Trials<'a> {
             });
         let (bound, Gain { factor, depth, .. }) =
             lowered.min_by(|one, other| other.1.factor.total_cmp(&one.1.factor))?;
-        Some(Note::BoundWouldShrink { bound, factor, depth })
+        Some(Note::Size(SizeNote::BoundWouldShrink { bound, factor, depth }))
     }
 
     /// The gain of another search over the large one, if it leaves at most a part of the worlds.

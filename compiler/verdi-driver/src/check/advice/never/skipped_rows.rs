@@ -4,7 +4,7 @@
 //! too. The branch in which the map lacks a value is a watched statement.
 
 use super::Record;
-use crate::notes::Note;
+use crate::notes::{GapNote, Note};
 use std::collections::BTreeSet;
 use verdi_core::{FuncId, Function, HIDDEN, Op, Program, Rvalue, Stmt, StmtKind};
 use verdi_hir::known::services::{IS_AMONG, IS_AMONG_PARAMS};
@@ -34,7 +34,7 @@ pub(super) fn notes(record: &Record<'_>) -> Vec<Note> {
     for stmt in watched(program).into_iter().filter(|stmt| !record.has_missed(Milestone::Ran(*stmt))) {
         let mut kinds = program.kinds.values();
         let database = kinds.find(|kind| program.with_callees(kind.on_message).contains(&stmt.func));
-        notes.extend(database.map(|kind| Note::SkippedRow { kind: kind.name.to_string() }));
+        notes.extend(database.map(|kind| Note::Gap(GapNote::SkippedRow { kind: kind.name.to_string() })));
     }
     notes
 }

@@ -4,7 +4,7 @@ use super::{FollowUp, is_pass};
 use crate::check::prepare::prepare;
 use crate::check::request::Request;
 use crate::check::{self, Checked};
-use crate::notes::Note;
+use crate::notes::{GapNote, Note};
 use crate::numbers::alternatives;
 use crate::options::{CheckOptions, ZoneUse};
 use crate::reporter::Reporter;
@@ -45,9 +45,10 @@ impl FollowUp<'_> {
                         .label("violated once time is modelled");
                     warnings.push(warning.note(format!("add `clocks` to \"{}\"", self.check.title)));
                 }
-                Some(_) | None => {
-                    report.notes.push(Note::RestartsUndecided { property: property.name.to_string(), timers })
-                }
+                Some(_) | None => report.notes.push(Note::Gap(GapNote::RestartsUndecided {
+                    property: property.name.to_string(),
+                    timers,
+                })),
             }
         }
         warnings

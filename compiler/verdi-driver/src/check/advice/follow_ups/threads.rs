@@ -2,13 +2,13 @@
 
 use super::places::places;
 use super::{FollowUp, is_pass};
-use crate::check::never::Record;
-use crate::check::never::events::{Event, Support, support};
+use crate::check::advice::never::Record;
+use crate::check::advice::never::events::{Event, Support, support};
 use crate::check::rules::{NetworkFault, gives_inputs};
 use crate::check::search::endless::exact_worlds_max;
 use crate::check::search::{is_disconnect, phase_title};
 use crate::check::verdict::bound_text;
-use crate::notes::Note;
+use crate::notes::{GapNote, Note};
 use crate::reporter::Reporter;
 use crate::results::CheckReport;
 use crate::trace::trace_of;
@@ -96,11 +96,11 @@ impl FollowUp<'_> {
             ),
             Err(HangsUnknown::Bounds(bounds)) => {
                 let limits = bounds.iter().map(|at| bound_text(&program, &program.bounds[*at])).collect();
-                report.notes.push(Note::HangsBeyond { limits });
+                report.notes.push(Note::Gap(GapNote::HangsBeyond { limits }));
                 None
             }
             Err(HangsUnknown::Stopped(reason)) => {
-                report.notes.push(Note::HangsUndecided(reason));
+                report.notes.push(Note::Gap(GapNote::HangsUndecided(reason)));
                 None
             }
         }
