@@ -119,7 +119,7 @@ fn virtual_time_passes_while_a_node_spins() {
 #[test]
 fn a_transformer_does_not_see_a_request_until_it_is_served() {
     let file = format!("{RELEASE_FILES}/guards.verdi");
-    passes_as("turnstile", &file, "reliable_durable(Turnstile)", include_str!("deployed/guards.rs"), 4);
+    passes_as("turnstile", &file, "reliable_durable(Turnstile)", include_str!("deployed/guards.rs"), 5);
 }
 
 #[test]

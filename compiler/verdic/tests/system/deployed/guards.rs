@@ -77,3 +77,15 @@ fn a_packet_that_overtakes_a_waiting_one_is_only_added() {
     let after = turnstile::functions::with(&had, 3).unwrap();
     assert_eq!((after.below, after.beyond.len()), (had.below, 3));
 }
+
+/// A waiting request is tried at each resend. Looking for the next missing number would overflow here.
+#[test]
+fn a_request_that_waits_does_not_look_at_later_numbers() {
+    let fresh = Node::<Member>::new(Id::GATE, 0).unwrap();
+    let Member::Gate(mut state) = fresh.process().clone() else { panic!("this node is the gate") };
+    let had = turnstile::types::Had { below: i64::MAX - 1, beyond: [1, 2].into() };
+    state.durable.had.insert(Id::GUEST, had);
+
+    let mut gate = Node::restored(Id::GATE, Member::Gate(state), 0, 0);
+    assert!(acknowledged(&mut gate, [Event::Start, request(i64::MAX - 1)]).is_empty());
+}
