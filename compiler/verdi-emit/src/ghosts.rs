@@ -7,7 +7,7 @@ use crate::simplify::simplify;
 use rustc_hash::FxHashSet;
 use verdi_core::Span;
 use verdi_hir::hir::{
-    Condition, Expr, ExprKind, FieldId, Kind, LocalId, Pattern, PatternKind, PlaceRoot, ProcId, Stmt,
+    Condition, Expr, ExprKind, FieldId, Kind, LocalId, Pattern, PatternKind, Place, PlaceRoot, ProcId, Stmt,
     StmtKind, Ty,
 };
 use verdi_hir::visit::{self, TreeNode, Visitor, VisitorMut};
@@ -229,7 +229,7 @@ impl GhostRemover {
 
     /// Adds statements with the real effects of an expression whose value is not needed.
     fn keep_effects(&mut self, e: Expr, stmts: &mut Vec<Stmt>) {
-        if !self.procs.has_effects(&e) && !returns(&e) {
+        if !self.procs.has_effects(&e) && !self.assigns_real_variable(&e) && !returns(&e) {
             return;
         }
         let span = e.span;
@@ -248,6 +248,18 @@ impl GhostRemover {
             self.kept =
                 self.kept.or(Some((span, "an expression that both reads ghost state and has real effects")));
         }
+    }
+
+    /// Whether computing a value changes a variable that is not ghost, and is declared outside it.
+    fn assigns_real_variable(&self, e: &Expr) -> bool {
+        let mut declared = Vec::new();
+        let mut assigned = Vec::new();
+        visit::preorder(e, |node| match node {
+            TreeNode::Pattern(pattern) => bound_variables(pattern, &mut declared),
+            TreeNode::Place(Place { root: PlaceRoot::Local(local), .. }) => assigned.push(*local),
+            TreeNode::Place(_) | TreeNode::Stmt(_) | TreeNode::Expr(_) => {}
+        });
+        assigned.iter().any(|local| !declared.contains(local) && !self.locals.contains(local))
     }
 
     /// Whether a statement does nothing itself, after ghost state was removed from it.

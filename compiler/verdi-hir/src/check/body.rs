@@ -23,6 +23,7 @@ mod pattern;
 pub(super) mod place;
 mod stmt;
 pub(super) mod summaries;
+pub(super) mod taint;
 pub(super) mod time;
 mod until;
 pub(super) mod usefulness;
@@ -48,6 +49,7 @@ use rustc_hash::FxBuildHasher;
 use smol_str::SmolStr;
 use std::fmt;
 use summaries::{BodyId, Effects};
+use taint::Taint;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
 
@@ -135,8 +137,8 @@ pub(crate) struct LocalInfo {
     pub(crate) used: bool,
     /// Whether the lint for unused names ignores it.
     pub(crate) exempt: bool,
-    /// If its value depends on ghost state: where that was read.
-    pub(crate) ghost: Option<Span>,
+    /// Where ghost state was read for its value.
+    pub(crate) ghost: Taint,
     pub(crate) parameter: bool,
     /// Whether ghost code of a proof declares it.
     pub(crate) of_proof: bool,
@@ -166,10 +168,10 @@ pub(crate) struct BodyChecker<'c, 'a> {
     /// The type of the value that `return` takes, if it takes one.
     pub(crate) result: Option<Ty>,
     pub(crate) effects: Effects,
-    /// If the current expression has read ghost state: where first.
-    pub(crate) taint: Option<Span>,
-    /// If ghost state decides whether the current statement runs: where it was read.
-    pub(crate) ghost_control: Option<Span>,
+    /// Where the current expression has read ghost state.
+    pub(crate) taint: Taint,
+    /// Where ghost state was read to decide whether the current statement runs.
+    pub(crate) ghost_control: Taint,
     /// The number of enclosing guards, comprehensions and the like, in which effects are not allowed.
     pub(crate) effect_free_depth: u32,
     /// The call whose arguments are being matched, for errors about their number.
@@ -210,8 +212,8 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
             scopes: vec![Scope::default()],
             result: None,
             effects: Effects::default(),
-            taint: None,
-            ghost_control: None,
+            taint: Taint::default(),
+            ghost_control: Taint::default(),
             effect_free_depth: 0,
             call_span: Span::default(),
             callee: Span::default(),

@@ -2,6 +2,7 @@
 //! condition guards.
 
 use super::build::make;
+use super::taint::Taint;
 use super::{BodyChecker, Scope};
 use crate::hir::{Expr, ExprKind, Ty};
 use verdi_diagnostics::{Diagnostic, Span, codes};
@@ -41,7 +42,7 @@ impl BodyChecker<'_, '_> {
     }
 
     /// Checks an operand that short-circuiting may skip. `ghost` is where the left operand read ghost state.
-    fn right_operand(&mut self, e: &ast::Expr, op: BinaryOp, ghost: Option<Span>) -> Expr {
+    fn right_operand(&mut self, e: &ast::Expr, op: BinaryOp, ghost: Taint) -> Expr {
         let control = self.ghost_control;
         self.ghost_control = control.or(ghost);
         let operand = self.operand(e, op);

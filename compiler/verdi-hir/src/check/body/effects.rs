@@ -2,6 +2,7 @@
 //! on it. Everything that is not ghost is called *real*.
 
 use super::summaries::ContextClass;
+use super::taint::Taint;
 use super::{BodyChecker, Context};
 use crate::check::functions::literals::PURE_NOTE;
 use crate::check::proofs::ghost_code::GHOST_NOTE;
@@ -29,7 +30,7 @@ impl BodyChecker<'_, '_> {
     /// Records a real effect; reports if ghost state decides whether it happens.
     pub(crate) fn real_effect(&mut self, span: Span, what: &str) {
         self.effects.real.get_or_insert(span);
-        if let Some(ghost) = self.ghost_control {
+        if let Some(ghost) = self.ghost_control.value {
             self.ghost_decides(span, ghost, what);
         }
     }
@@ -44,8 +45,8 @@ impl BodyChecker<'_, '_> {
     }
 
     /// Reports ghost state that flows into something real.
-    pub(crate) fn real_value(&mut self, span: Span, ghost: Option<Span>, what: &str) {
-        let Some(ghost) = ghost else { return };
+    pub(crate) fn real_value(&mut self, span: Span, ghost: Taint, what: &str) {
+        let Some(ghost) = ghost.value else { return };
         let mut report = Diagnostic::error(codes::V0409, span, format!("{what} depends on ghost state"))
             .note("only properties can use ghost state: a deployed node does not have it, so its behaviour must not \
                    depend on it");
@@ -57,23 +58,17 @@ impl BodyChecker<'_, '_> {
 
     /// Records a call of a proc. If its arguments are ghost, or ghost state decides whether it is called, it may only
     /// have ghost effects.
-    pub(crate) fn proc_call_effects(
-        &mut self,
-        name: &ast::Name,
-        kind: KindId,
-        id: ProcId,
-        ghost: Option<Span>,
-    ) {
+    pub(crate) fn proc_call_effects(&mut self, name: &ast::Name, kind: KindId, id: ProcId, ghost: Taint) {
         self.effects.proc_calls.push((name.span, id));
         // A proc without a summary is part of a cycle, which is reported.
         let known = self.checker.effects.procs.get(&(self.env.owner, kind, id));
         let (real, ghost_result) = match known {
             Some(effects) => (effects.real, effects.ghost_result),
-            None => (Some(name.span), None),
+            None => (Some(name.span), Taint::default()),
         };
         if let Some(real) = real {
             self.effects.real.get_or_insert(name.span);
-            if let Some(ghost) = ghost.or(self.ghost_control) {
+            if let Some(ghost) = ghost.or(self.ghost_control).value {
                 self.report(
                     Diagnostic::error(
                         codes::V0409,
@@ -85,9 +80,7 @@ impl BodyChecker<'_, '_> {
                 );
             }
         }
-        if ghost_result.or(ghost).is_some() {
-            self.taint.get_or_insert(name.span);
-        }
+        self.taint = self.taint.or(ghost_result.or(ghost).moved_to(name.span));
     }
 
     /// Whether an action of a node is allowed here; reports if not, or if ghost state decides `effect`.

@@ -2,6 +2,7 @@
 
 use super::build::{error, make, unit};
 use super::cond;
+use super::taint::Taint;
 use super::{BodyChecker, Scope};
 use crate::hir::{Arm, Clauses, Condition, Expr, ExprKind, FoldKind, Ty};
 use verdi_diagnostics::{Diagnostic, Span, codes};
@@ -62,8 +63,8 @@ impl BodyChecker<'_, '_> {
     }
 
     /// Runs `f`; also returns where it first read ghost state.
-    pub(crate) fn tracking_ghost<R>(&mut self, f: impl FnOnce(&mut Self) -> R) -> (R, Option<Span>) {
-        let before = self.taint.take();
+    pub(crate) fn tracking_ghost<R>(&mut self, f: impl FnOnce(&mut Self) -> R) -> (R, Taint) {
+        let before = std::mem::take(&mut self.taint);
         let result = f(self);
         let ghost = self.taint;
         self.taint = before.or(ghost);
@@ -217,7 +218,7 @@ impl BodyChecker<'_, '_> {
         for (pattern, domain) in &clauses.binders {
             let domain = self.expr(domain, None);
             let element = self.element_ty(&domain, "draw from");
-            let pattern = self.bind_pattern(pattern, &element, None);
+            let pattern = self.bind_pattern(pattern, &element, Taint::default());
             binders.push((pattern, domain));
         }
         let filter =

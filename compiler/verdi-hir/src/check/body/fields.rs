@@ -5,6 +5,7 @@ use super::cond::is_capital;
 use super::foreign::Correction;
 use super::foreign_words::{self, Operands};
 use super::infer::subst;
+use super::taint::Taint;
 use super::{BodyChecker, Context};
 use crate::check::resolve::index::List;
 use crate::check::resolve::owner::Owner;
@@ -174,7 +175,7 @@ impl BodyChecker<'_, '_> {
         }
         self.reads_world(span, "the state of other nodes");
         if durability == Durability::Ghost && self.env.context == Context::Fn {
-            self.taint.get_or_insert(span);
+            self.taint = self.taint.or(Taint::read_at(span));
         }
         if owner != self.env.owner {
             self.error(codes::V0207, span, "this node belongs to another system");

@@ -16,7 +16,7 @@ impl BodyChecker<'_, '_> {
         // The position of a statement after which nothing runs.
         let mut ended: Option<usize> = None;
         let mut ghosts = Vec::new();
-        let taint = self.taint;
+        let before = self.taint;
         for stmt in &block.stmts {
             if self.takes_for_proof(stmt, stmts.len(), &mut ghosts) {
                 continue;
@@ -36,7 +36,7 @@ impl BodyChecker<'_, '_> {
         // In handlers and procs, ghost state reaches the block's value only through a ghost variable. A
         // statement that lets it decide about a jump or about any other variable is an error there.
         if self.is_at_node() && !self.is_in_literal() {
-            self.taint = taint;
+            self.taint.value = before.value;
         }
 
         let last = block.result.as_ref().map(|result| (result.span, stmts.len()));
@@ -103,9 +103,7 @@ impl BodyChecker<'_, '_> {
     pub(crate) fn body_of(&mut self, block: &ast::Block, result: &Ty, head: Span, what: &str) -> Expr {
         self.result = Some(result.clone());
         let (body, ghost) = self.tracking_ghost(|b| b.block(block, ValueUse::Used(Some(result))));
-        if let Some(ghost) = ghost {
-            self.effects.ghost_result.get_or_insert(ghost);
-        }
+        self.effects.ghost_result = self.effects.ghost_result.or(ghost);
         let found = self.infer.shallow(&body.ty);
         if found == unit() && *result != unit() && *result != Ty::Error {
             let shown = self.show(result);
@@ -136,7 +134,8 @@ impl BodyChecker<'_, '_> {
             self.error(codes::V0402, span, "there is nothing to return from here");
             return super::place::error_stmt(span);
         }
-        if let (Some(ghost), Context::Handler | Context::Proc(_)) = (self.ghost_control, self.env.context)
+        if let (Some(ghost), Context::Handler | Context::Proc(_)) =
+            (self.ghost_control.value, self.env.context)
             && !self.is_in_literal()
         {
             self.report(
@@ -148,9 +147,7 @@ impl BodyChecker<'_, '_> {
             (Some(result), Some(e)) => {
                 let (value, ghost) =
                     self.tracking_ghost(|b| b.check(e, &result, format_args!("the returned value")));
-                if let Some(ghost) = ghost {
-                    self.effects.ghost_result.get_or_insert(ghost);
-                }
+                self.effects.ghost_result = self.effects.ghost_result.or(ghost);
                 StmtKind::Return(Some(value))
             }
             (None, Some(e)) => {

@@ -2,6 +2,7 @@
 
 use super::BodyChecker;
 use super::build::error;
+use super::taint::Taint;
 use crate::hir::{Expr, Ty};
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
@@ -72,7 +73,7 @@ impl BodyChecker<'_, '_> {
                 let body = only_result(&literal.body)?;
                 self.check_body_for_method(body, |b| {
                     for (pattern, _) in &literal.params {
-                        b.bind_pattern(pattern, &element(literal.params.len()), None);
+                        b.bind_pattern(pattern, &element(literal.params.len()), Taint::default());
                     }
                 });
 

@@ -4,6 +4,7 @@ use super::BodyChecker;
 use super::build::make;
 use super::expr::ValueUse;
 use super::flow::diverges;
+use super::taint::Taint;
 use crate::build;
 use crate::hir::{Condition, Expr, ExprKind, LocalId, StmtKind};
 use verdi_diagnostics::{Diagnostic, Span, codes};
@@ -42,7 +43,7 @@ impl BodyChecker<'_, '_> {
     }
 
     /// Checks the block after `else`. `ghost` is where ghost state was read, if that decides whether it runs.
-    fn leaving_block(&mut self, block: &ast::Block, ghost: Option<Span>) -> Expr {
+    fn leaving_block(&mut self, block: &ast::Block, ghost: Taint) -> Expr {
         let reported = self.checker.diagnostics.len();
         let control = std::mem::replace(&mut self.ghost_control, ghost);
         let checked = self.block(block, ValueUse::Discarded);

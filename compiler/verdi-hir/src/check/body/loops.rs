@@ -105,7 +105,7 @@ impl BodyChecker<'_, '_> {
             whole: Label(2 * self.loops.count),
             round: Label(2 * self.loops.count + 1),
             effect_free_depth: self.effect_free_depth,
-            is_ghost: self.ghost_control.is_some(),
+            is_ghost: self.ghost_control.value.is_some(),
         };
         self.loops.count += 1;
         self.loops.open.push(open);
@@ -159,7 +159,7 @@ impl BodyChecker<'_, '_> {
 
     /// Reports if ghost state decides about a jump in a loop that a deployed node runs.
     fn refuse_ghost_jump(&mut self, span: Span, open: OpenLoop, what: &str) {
-        if let Some(ghost) = self.ghost_control.filter(|_| self.is_at_node() && !open.is_ghost) {
+        if let Some(ghost) = self.ghost_control.value.filter(|_| self.is_at_node() && !open.is_ghost) {
             let report = Diagnostic::error(codes::V0409, span, format!("{what} depends on ghost state"));
             self.report(report.also(ghost, "ghost state is read here"));
         }

@@ -4,6 +4,7 @@ use super::build::{error, make};
 use super::cond::is_capital;
 use super::foreign_words;
 use super::summaries::NetVarRead;
+use super::taint::Taint;
 use super::{BodyChecker, Context};
 use crate::check::resolve::owner::Owner;
 use crate::check::resolve::scope::CtorOrKind;
@@ -92,9 +93,7 @@ impl BodyChecker<'_, '_> {
     pub(crate) fn read_local(&mut self, span: Span, id: LocalId) -> Expr {
         self.info[id].used = true;
         self.checker.refer(span, self.locals[id].span);
-        if let Some(ghost) = self.info[id].ghost {
-            self.taint.get_or_insert(ghost);
-        }
+        self.taint = self.taint.or(self.info[id].ghost);
         make(span, self.locals[id].ty.clone(), ExprKind::Local(id))
     }
 
@@ -171,7 +170,7 @@ impl BodyChecker<'_, '_> {
         self.checker.used.fields.insert((self.env.owner, kind, index_of(id)));
         self.checker.refer_to_field(name.span, self.env.owner, kind, id);
         if durability == Durability::Ghost {
-            self.taint.get_or_insert(name.span);
+            self.taint = self.taint.or(Taint::read_at(name.span));
         }
         Some(make(name.span, ty, ExprKind::Field(id)))
     }

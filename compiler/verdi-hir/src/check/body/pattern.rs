@@ -1,5 +1,6 @@
 //! Patterns.
 
+use super::taint::Taint;
 use super::{BodyChecker, Context};
 use crate::build::wildcard;
 use crate::check::resolve::scope::CtorOrKind;
@@ -15,13 +16,13 @@ struct Bindings {
     bound: Vec<(SmolStr, LocalId, Span)>,
     /// In further alternatives of `p | q`: the variables of the first, which all alternatives share.
     shared: Option<Vec<(SmolStr, LocalId, Span)>>,
-    ghost: Option<Span>,
+    ghost: Taint,
 }
 
 impl BodyChecker<'_, '_> {
     /// Checks a pattern for values of type `ty`. Its names go into the current scope. `ghost` is where the value's
     /// ghost state was read, if it depends on any.
-    pub(crate) fn bind_pattern(&mut self, p: &ast::Pattern, ty: &Ty, ghost: Option<Span>) -> Pattern {
+    pub(crate) fn bind_pattern(&mut self, p: &ast::Pattern, ty: &Ty, ghost: Taint) -> Pattern {
         let mut bindings = Bindings { ghost, ..Bindings::default() };
         let pattern = self.pattern(p, ty, &mut bindings);
         for (name, id, _) in bindings.bound {
@@ -35,7 +36,7 @@ impl BodyChecker<'_, '_> {
         &mut self,
         p: &ast::Pattern,
         ty: &Ty,
-        ghost: Option<Span>,
+        ghost: Taint,
         inferred: bool,
     ) -> Pattern {
         let before = self.locals.len();

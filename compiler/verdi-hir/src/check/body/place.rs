@@ -1,6 +1,7 @@
 //! Places: what can be assigned, or changed by a method.
 
 use super::build::unit;
+use super::taint::Taint;
 use super::{BodyChecker, Context};
 use crate::check::proofs::ghost_code::GHOST_NOTE;
 use crate::hir::{
@@ -20,7 +21,7 @@ pub(crate) struct Target {
     /// Whether it is ghost state, which may depend on other ghost state.
     pub(crate) ghost: bool,
     /// Where ghost state was read for its indices, if it was.
-    pub(crate) tainted: Option<Span>,
+    pub(crate) tainted: Taint,
 }
 
 impl BodyChecker<'_, '_> {
@@ -107,7 +108,7 @@ impl BodyChecker<'_, '_> {
                 return None;
             }
             let ty = self.locals[id].ty.clone();
-            let ghost = self.info[id].ghost.is_some() || self.info[id].of_proof;
+            let ghost = self.info[id].ghost.value.is_some() || self.info[id].of_proof;
             return Some(target(PlaceRoot::Local(id), ty, ghost));
         }
         if self.ghost.is_current
@@ -214,13 +215,13 @@ impl BodyChecker<'_, '_> {
     }
 
     /// Records a change of a place. `ghost` is where ghost state was read for the new value, if it was.
-    pub(crate) fn change(&mut self, span: Span, target: &Target, ghost: Option<Span>) {
+    pub(crate) fn change(&mut self, span: Span, target: &Target, ghost: Taint) {
         if target.ghost {
             return;
         }
         match target.place.root {
             PlaceRoot::Local(id) => {
-                if let Some(ghost) = ghost.or(target.tainted).or(self.ghost_control)
+                if let Some(ghost) = ghost.or(target.tainted).or(self.ghost_control).value
                     && matches!(self.env.context, Context::Handler | Context::Proc(_))
                     && !self.is_in_literal()
                 {
@@ -300,7 +301,7 @@ impl BodyChecker<'_, '_> {
 }
 
 fn target(root: PlaceRoot, ty: Ty, ghost: bool) -> Target {
-    Target { place: Place { root, ty: ty.clone(), path: Vec::new() }, ty, ghost, tainted: None }
+    Target { place: Place { root, ty: ty.clone(), path: Vec::new() }, ty, ghost, tainted: Taint::default() }
 }
 
 /// A statement whose error was reported.

@@ -4,6 +4,7 @@ use super::build::{make, unit};
 use super::cond::is_capital;
 use super::expr::ValueUse;
 use super::place::error_stmt;
+use super::taint::Taint;
 use super::{BodyChecker, Context};
 use crate::build::{block, define, read};
 use crate::check::resolve::scope::SentMessage;
@@ -73,7 +74,7 @@ impl BodyChecker<'_, '_> {
     }
 
     /// The value of a `let` or `var`, its type, and where ghost state was read for it.
-    pub(super) fn bound_value(&mut self, ty: Option<&ast::Type>, e: &ast::Expr) -> (Expr, Ty, Option<Span>) {
+    pub(super) fn bound_value(&mut self, ty: Option<&ast::Type>, e: &ast::Expr) -> (Expr, Ty, Taint) {
         let scope = self.env.types();
         let stated = ty.map(|ty| self.checker.resolve_type(&scope, ty));
         let (expr, ghost) = self.tracking_ghost(|b| match &stated {
@@ -96,7 +97,7 @@ impl BodyChecker<'_, '_> {
     fn var_stmt(&mut self, name: &ast::Name, written: Option<&ast::Type>, e: &ast::Expr) -> StmtKind {
         let (expr, ty, ghost) = self.bound_value(written, e);
         let id = self.declare(name, ty.clone(), true);
-        self.info[id].ghost = ghost;
+        self.info[id].ghost = ghost.of_variable();
         self.info[id].inferred = written.is_none();
         StmtKind::Let(Pattern { span: name.span, ty, kind: PatternKind::Bind(id) }, expr)
     }

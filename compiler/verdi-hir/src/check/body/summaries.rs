@@ -1,5 +1,6 @@
 //! What each body calls, reads and changes, for the checks across bodies.
 
+use super::taint::Taint;
 use crate::check::resolve::owner::Owner;
 use crate::hir::{FnId, KindId, NetworkId, ProcId, Ty};
 use indexmap::IndexMap;
@@ -27,8 +28,8 @@ pub(crate) struct NetVarRead {
 pub(crate) struct Effects {
     /// It has a real effect.
     pub(crate) real: Option<Span>,
-    /// The value that it returns depends on ghost state.
-    pub(crate) ghost_result: Option<Span>,
+    /// Where ghost state is read for the value that it returns.
+    pub(crate) ghost_result: Taint,
     /// It waits.
     pub(crate) waits: Option<Span>,
     /// Of a proc: it cannot end in the step in which it begins.

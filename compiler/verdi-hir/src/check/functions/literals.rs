@@ -4,6 +4,7 @@
 use crate::build::fresh;
 use crate::check::body::build::{error, make};
 use crate::check::body::summaries::{BodyId, Effects};
+use crate::check::body::taint::Taint;
 use crate::check::body::usefulness::refutation;
 use crate::check::body::{BodyChecker, Scope};
 use crate::check::items::constants::constant_def;
@@ -139,7 +140,7 @@ impl BodyChecker<'_, '_> {
         for ((pattern, written), given) in literal.params.iter().zip(given) {
             let ty = self.literal_param_ty(pattern.span, written.as_ref(), given);
             self.scopes.push(Scope::default());
-            patterns.push(self.bind_inferred(pattern, &ty, None, written.is_none()));
+            patterns.push(self.bind_inferred(pattern, &ty, Taint::default(), written.is_none()));
 
             for (text, id) in self.scopes.pop().unwrap_or_default() {
                 self.info[id].parameter = true;

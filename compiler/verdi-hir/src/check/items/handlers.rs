@@ -2,6 +2,7 @@
 
 use crate::check::Checker;
 use crate::check::body::summaries::BodyId;
+use crate::check::body::taint::Taint;
 use crate::check::body::usefulness::{Earlier, shadowing};
 use crate::check::body::{BodyChecker, Context, Env};
 use crate::check::resolve::owner::Owner;
@@ -134,7 +135,7 @@ impl BodyChecker<'_, '_> {
     fn event_pattern(&mut self, pattern: &ast::Pattern, ty: &Ty, params: &mut Vec<LocalId>) -> Pattern {
         let event = self.new_local("", pattern.span, ty.clone(), false);
         params.push(event);
-        self.bind_pattern(pattern, ty, None)
+        self.bind_pattern(pattern, ty, Taint::default())
     }
 
     /// The source of an event: its variable, and the kind that it must have.

@@ -4,6 +4,7 @@ use super::template::Setting;
 use crate::check::Checker;
 use crate::check::body::build::{make, unit};
 use crate::check::body::summaries::BodyId;
+use crate::check::body::taint::Taint;
 use crate::check::body::{BodyChecker, Context, Env};
 use crate::check::resolve::owner::Owner;
 use crate::check::resolve::suggest::{did_you_mean, listed};
@@ -371,7 +372,7 @@ impl NodeChecker<'_, '_> {
         let line = body.used_template(&head.text, Setting::Line, uses[0], self.parameters);
         let answer = |answer: &ast::Correspondence| {
             body.scoped(|body| {
-                let pattern = body.bind_pattern(&answer.pattern, result, None);
+                let pattern = body.bind_pattern(&answer.pattern, result, Taint::default());
                 (pattern, body.used_template(&answer.text, Setting::Line, uses[1], self.parameters))
             })
         };
@@ -426,7 +427,11 @@ impl BodyChecker<'_, '_> {
         }
         let types = Ty::Tuple(variant.fields.iter().map(|(_, ty)| ty.clone()).collect());
         match self
-            .bind_pattern(&ast::Pattern { span, kind: ast::PatternKind::Tuple(parts) }, &types, None)
+            .bind_pattern(
+                &ast::Pattern { span, kind: ast::PatternKind::Tuple(parts) },
+                &types,
+                Taint::default(),
+            )
             .kind
         {
             PatternKind::Tuple(fields) => Some(fields),

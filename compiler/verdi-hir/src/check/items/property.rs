@@ -4,6 +4,7 @@ use super::settled::SettledClaim;
 use crate::check::Checker;
 use crate::check::body::build::{error, make};
 use crate::check::body::summaries::BodyId;
+use crate::check::body::taint::Taint;
 use crate::check::body::{BodyChecker, Context, Env};
 use crate::check::resolve::owner::Owner;
 use crate::check::resolve::signatures::index_of;
@@ -298,6 +299,6 @@ impl BodyChecker<'_, '_> {
         params.push(node);
         params.push(self.new_local("", pattern.span, ty.clone(), false));
         assert!(index_of(node) == 0);
-        (self.bind_pattern(pattern, ty, None), kind)
+        (self.bind_pattern(pattern, ty, Taint::default()), kind)
     }
 }

@@ -5,6 +5,7 @@ use crate::check::Checker;
 use crate::check::body::BodyChecker;
 use crate::check::body::build::make;
 use crate::check::body::summaries::BodyId;
+use crate::check::body::taint::Taint;
 use crate::check::resolve::owner::Owner;
 use crate::check::resolve::scope::{ModuleScope, OwnerScope, TypeName};
 use crate::check::resolve::suggest::{did_you_mean, listed};
@@ -208,7 +209,7 @@ impl<'a> Checker<'a> {
         let message = body.new_local("", pattern.span, Ty::Message, false);
         let mut matched = body
             .call_pattern(pattern, call)
-            .unwrap_or_else(|| body.bind_pattern(pattern, &Ty::Message, None));
+            .unwrap_or_else(|| body.bind_pattern(pattern, &Ty::Message, Taint::default()));
         for id in body.locals.keys() {
             body.info[id].exempt = true;
         }

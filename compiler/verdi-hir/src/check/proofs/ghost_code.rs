@@ -117,7 +117,8 @@ impl<'a> BodyChecker<'_, 'a> {
 
     /// Checks ghost code that has the names of a module.
     fn as_ghost<R>(&mut self, module: usize, check: impl FnOnce(&mut Self) -> R) -> R {
-        let outer = (self.env.module, self.ghost.is_current, self.taint, self.ghost_control.take());
+        let control = std::mem::take(&mut self.ghost_control);
+        let outer = (self.env.module, self.ghost.is_current, self.taint, control);
         (self.env.module, self.ghost.is_current) = (module, true);
         let result = self.without_effects(check);
         (self.env.module, self.ghost.is_current, self.taint, self.ghost_control) = outer;

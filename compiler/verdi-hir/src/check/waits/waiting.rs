@@ -7,6 +7,7 @@ use crate::check::body::cond::is_capital;
 use crate::check::body::expr::ValueUse;
 use crate::check::body::place::error_stmt;
 use crate::check::body::summaries::BodyId;
+use crate::check::body::taint::Taint;
 use crate::check::body::{BodyChecker, Context, Env, Scope};
 use crate::check::resolve::owner::Owner;
 use crate::check::resolve::suggest::{did_you_mean, listed};
@@ -421,7 +422,7 @@ impl BodyChecker<'_, '_> {
         // A message may have the same name.
         let before = self.checker.diagnostics.len();
         let namesake = self.checker.events_named(self.env.owner, &name.text)[0].filter(|_| !is_answer);
-        let namesake = namesake.map(|_| self.bind_pattern(pattern, &Ty::Message, None));
+        let namesake = namesake.map(|_| self.bind_pattern(pattern, &Ty::Message, Taint::default()));
         let namesake = namesake.filter(|_| self.checker.diagnostics.drain(before..).next().is_none());
         Some(Pattern {
             span,
@@ -461,7 +462,7 @@ impl BodyChecker<'_, '_> {
                 );
                 break;
             };
-            fields[at] = self.bind_pattern(&arg.pattern, &declared[at].1, None);
+            fields[at] = self.bind_pattern(&arg.pattern, &declared[at].1, Taint::default());
         }
         fields
     }
@@ -506,7 +507,7 @@ impl BodyChecker<'_, '_> {
             (source, element)
         });
         self.scopes.push(Scope::default());
-        let pattern = self.bind_inferred(pattern, &element, None, true);
+        let pattern = self.bind_inferred(pattern, &element, Taint::default(), true);
         let bound: Vec<LocalId> = self.scopes.last().into_iter().flat_map(Scope::values).copied().collect();
         let (filter, read) =
             self.tracking_ghost(|b| filter.map(|filter| b.without_effects(|b| b.cond(filter))));
