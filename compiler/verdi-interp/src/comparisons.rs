@@ -21,9 +21,21 @@ impl Tracer for ComparisonLog {
                 args[0].as_list().iter().for_each(|item| log(order(item, &args[1])));
             }
             (Op::SetOf | Op::MapOf | Op::ListTakeBytes, _) => log(args[0].clone()),
-            _ if op.info().ordered => log(args[0].clone()),
+            _ if op.info().ordered => log_order(Vec::from_iter(args[0].as_list().iter()), log),
             _ => {}
         }
         None
+    }
+}
+
+/// Logs the positions of some items in ascending order, and which neighbours in that order are equal.
+fn log_order(items: Vec<&Value>, log: fn(Value)) {
+    let mut sorted = Vec::from_iter(items.into_iter().zip(0..));
+    sorted.sort();
+
+    let mut previous = None;
+    for (item, position) in sorted {
+        log(Value::Int(position));
+        log(Value::Int(i64::from(previous.replace(item) == Some(item))));
     }
 }

@@ -139,3 +139,12 @@ fn a_leap_finds_the_one_tick_in_which_a_comparison_differs() {
     let is_enabled = |count| machine.is_enabled(&world, &Choice::ticks(machine.program(), count));
     assert_eq!([600_000_000, 600_000_001, 2_000_000_000].map(is_enabled), [true, false, false]);
 }
+
+#[test]
+fn a_leap_skips_the_ticks_in_which_a_sort_has_the_same_order() {
+    let median = "[A.since + 20min, A.now, A.since + 10min].sorted()[1]";
+    let (machine, world) =
+        sleeper(&format!("clocks(tick: 1us, late: 1s)\nconstraint {median} - A.since != 15min"));
+    let is_enabled = |count| machine.is_enabled(&world, &Choice::ticks(machine.program(), count));
+    assert_eq!([900_000_000, 900_000_001, 2_000_000_000].map(is_enabled), [true, false, false]);
+}

@@ -306,14 +306,21 @@ impl<'a> Rounds<'a> {
     }
 
     /// The outcome of the last round. It has no runs for the properties that the fast search has answered.
-    pub(super) fn outcome(&mut self, mut coverage: Coverage) -> (Outcome, Forgotten) {
+    pub(super) fn outcome(&mut self, coverage: Coverage) -> (Outcome, Forgotten) {
         let Context { scratch, question, .. } = self.context;
-        if matches!(coverage, Coverage::Complete(_))
-            && !covers_real_runs(&mut self.search, scratch(), &(question.reference)())
+        let mut outcome = self.untested_outcome(coverage);
+        if matches!(outcome.coverage, Coverage::Complete(_))
+            && !covers_real_runs(&mut self.search, &outcome.answers, scratch(), &(question.reference)())
         {
-            coverage = Coverage::Stopped(StopReason::Uncovered);
+            outcome = self.untested_outcome(Coverage::Stopped(StopReason::Uncovered));
         }
 
+        let serials = &(self.context.analysis)().serials.families;
+        let serials = self.families.keys().map(|family| serials[*family].clone()).collect();
+        (outcome, Forgotten { piles: self.search.has_piles, serials })
+    }
+
+    fn untested_outcome(&self, coverage: Coverage) -> Outcome {
         let mut findings = self.findings.clone();
         findings.undecided.clone_from(&self.search.tally.undecided);
         let mut outcome = findings.into_outcome(coverage, self.search.stats());
@@ -322,9 +329,6 @@ impl<'a> Rounds<'a> {
                 *answer = Answer::Unknown(Unknown::Stopped(StopReason::Endless));
             }
         }
-
-        let serials = &(self.context.analysis)().serials.families;
-        let serials = self.families.keys().map(|family| serials[*family].clone()).collect();
-        (outcome, Forgotten { piles: self.search.has_piles, serials })
+        outcome
     }
 }

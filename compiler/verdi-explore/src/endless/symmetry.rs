@@ -81,10 +81,10 @@ impl<'a> Representatives<'a> {
         }
     }
 
-    /// A world under each renaming.
-    pub(super) fn all_renamings(&mut self, world: &IndexedWorld) -> Vec<IndexedWorld> {
-        let others = (1..self.inverses.len()).map(|at| self.renamed(world, at));
-        [world.clone()].into_iter().chain(others).collect()
+    /// A world under each renaming, beginning with the world itself.
+    pub(super) fn all_renamings(&mut self, world: &IndexedWorld) -> impl Iterator<Item = IndexedWorld> {
+        let others = (1..self.inverses.len()).map(move |at| self.renamed(world, at));
+        std::iter::once(world.clone()).chain(others)
     }
 
     /// The state that a node has after the renaming at a position.
