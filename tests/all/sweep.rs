@@ -10,6 +10,7 @@ mod engines;
 mod generated;
 mod random_runs;
 mod reductions;
+mod rounds;
 mod shared;
 mod swarm;
 

@@ -2,7 +2,7 @@
 //!
 //! `prepare` lowers a check to a closed program, and `request` says what the flags ask of its search. `decide` makes one `attempt` after the
 //! other: `plan` and `reductions` say what it may leave out, `search` runs it, and `second_opinion` and `time` say whether it has to begin again.
-//! With clocks, `turns` runs zones beside these attempts.
+//! With clocks, `turns` runs zones beside these attempts, and `rounds` searches under rising bounds.
 //! `verdict` turns the outcome into verdicts; `evidence` and `lasso` explain counterexamples. `advice` adds
 //! all that no verdict depends on.
 
@@ -19,6 +19,7 @@ pub(crate) mod reductions;
 pub(crate) mod refinement;
 pub mod replay;
 pub(crate) mod request;
+pub(crate) mod rounds;
 pub(crate) mod rules;
 pub(crate) mod search;
 mod second_opinion;
@@ -28,7 +29,7 @@ mod turns;
 pub(crate) mod verdict;
 
 use crate::Error;
-use crate::notes::stop_reason;
+use crate::notes::{AddedBound, stop_reason};
 use crate::numbers::grouped;
 use crate::options::CheckOptions;
 use crate::reporter::Reporter;
@@ -46,7 +47,7 @@ use request::Request;
 use search::{Search, SearchResult, implicit_no_fault};
 use std::sync::Arc;
 use verdi_core::reduce::{PacketUse, packet_uses};
-use verdi_core::{Expect, Program, PropertyId, RuleId, Span};
+use verdi_core::{Expect, Program, Property, PropertyId, RuleId, Span};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::{Answer, Coverage, StopReason};
 use verdi_hir::hir;
@@ -247,10 +248,22 @@ pub(crate) fn row(session: &Session, result: &SearchResult, id: PropertyId, laye
     let trace = match &outcome.answers[id.as_u32() as usize] {
         Answer::Found(run) => Some(trace_for(machine, &session.files, id, run, layer)),
         Answer::Lasso(lasso) => {
-            let searched = result.graph.looping.as_ref().or(result.forgetful.as_ref()).unwrap_or(machine);
+            let searched = result.rounds.looping.get(&id).unwrap_or(result.machine_of_lassos());
             Some(trace_of_lasso(searched, &session.files, id, lasso, layer))
         }
         Answer::NotFound | Answer::Untraced | Answer::Unknown(_) => None,
     };
-    Row { reason, trace, ..Row::new(property, verdict, expected) }
+
+    let searched_within = result.rounds.searched_within.get(&id).cloned().unwrap_or_default();
+    let reason = reason.map(|reason| with_progress(reason, property, &searched_within));
+    Row { reason, trace, searched_within, ..Row::new(property, verdict, expected) }
+}
+
+/// Adds how far rounds have got to the reason for which a property is undecided.
+fn with_progress(reason: String, property: &Property, searched_within: &[AddedBound]) -> String {
+    if searched_within.is_empty() {
+        return reason;
+    }
+    let found = if property.kind.is_reach() { "not reached" } else { "no violation" };
+    format!("{reason}; {found} with {}, but larger runs are unchecked", AddedBound::amounts(searched_within))
 }

@@ -4,7 +4,9 @@ use crate::check::advice::follow_ups::FollowUp;
 use crate::check::prepare::{COMPILING, abandoned, bound_options, lowering_options, prepare};
 use crate::check::replay::{TracedCheck, find_traced_check, replay};
 use crate::check::request::Request;
-use crate::check::{self, Checked, advice::unclaimed, search};
+use crate::check::rounds::Variants;
+use crate::check::search::{self, SearchResult};
+use crate::check::{self, Checked, advice::unclaimed};
 use crate::coverage::{Witnesses, check_warnings, record_checks, warnings};
 use crate::options::CheckOptions;
 use crate::prove::prove_claims;
@@ -50,9 +52,11 @@ pub fn check_all(
     let mut doubts = Vec::new();
     for rows in checks.chunk_by(|a, b| a.span == b.span) {
         let mut ended = Vec::new();
+        let mut variants = Variants::default();
         for check in rows {
             let watched = Some(Arc::clone(&witnesses.points));
-            let request = Request { watched, ..Request::new(options, reporter).for_check(check) };
+            let request =
+                Request { watched, has_rounds: true, ..Request::new(options, reporter).for_check(check) };
             let prepared = match request.base.budget.spend(|| prepare(session, check, &lowering)) {
                 Ok(prepared) => prepared.map_err(Error::from),
                 Err(limit) => {
@@ -69,17 +73,21 @@ pub fn check_all(
                     prove_claims(session, check, lowering.network, &program, budget, &mut report, reporter)?;
                     witnesses.add(&program, result.as_ref(), &report);
                     if let Some(result) = &result {
+                        variants.add(&report.name, result);
                         let pass =
                             FollowUp { session, check, lowering: &lowering, request: &request, result };
                         doubts.extend(pass.warnings(&mut report, reporter));
                     }
-                    let worlds_max =
-                        result.and_then(|it| search::endless::exact_worlds_max(&it.outcome.stats));
+                    let worlds_max = result.as_ref().and_then(SearchResult::worlds_of_next_search);
                     runs.push((*check, program, report.work, worlds_max));
                     ended.push((*check, report));
                 }
                 Err(error) => result.diagnostics.extend(error.into_diagnostics()?),
             }
+        }
+
+        for (_, report) in &mut ended {
+            variants.review_advice(report);
         }
         match ended.as_slice() {
             [] => {}

@@ -7,6 +7,7 @@ mod never;
 mod proofs;
 mod reductions;
 mod restarts;
+mod rounds;
 mod setup;
 mod size;
 mod storage;
@@ -19,6 +20,7 @@ pub use never::{Cause, Gap, WaitGap};
 pub use proofs::ProofNote;
 pub use reductions::{ReductionNote, Swapped};
 pub use restarts::RestartNote;
+pub use rounds::{AddedBound, RoundNote};
 pub use setup::SetupNote;
 pub use size::{Quantity, SizeNote};
 pub use storage::StorageNote;
@@ -36,6 +38,7 @@ pub enum Note {
     Reduction(ReductionNote),
     Storage(StorageNote),
     Restart(RestartNote),
+    Round(RoundNote),
     Size(SizeNote),
     Time(TimeNote),
     Proof(ProofNote),
@@ -56,6 +59,7 @@ impl Display for Note {
             Self::Reduction(note) => note.text(),
             Self::Storage(note) => note.text(),
             Self::Restart(note) => note.text(),
+            Self::Round(note) => note.text(),
             Self::Size(note) => note.text(),
             Self::Time(note) => note.text(),
             Self::Proof(note) => note.text(),

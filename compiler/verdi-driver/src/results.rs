@@ -1,6 +1,6 @@
 //! The results of one check and of one test.
 
-use crate::notes::Note;
+use crate::notes::{AddedBound, Note};
 use crate::options::CheckOptions;
 use crate::trace::Trace;
 use smol_str::SmolStr;
@@ -79,6 +79,8 @@ pub struct Row {
     pub reason: Option<String>,
     /// Whether the property is undecided because time stops forever in some run.
     pub time_stops: bool,
+    /// For an undecided property: the largest added bounds within which no run answers it. It may be empty.
+    pub searched_within: Vec<AddedBound>,
     /// The run that shows the verdict.
     pub trace: Option<Trace>,
     /// The declaration of the property, or the clause of the check that claims it.
@@ -96,6 +98,7 @@ impl Row {
             expected: verdict.is_pass(),
             reason: None,
             time_stops: false,
+            searched_within: Vec::new(),
             trace: None,
             span: check.span,
         }
@@ -111,6 +114,7 @@ impl Row {
             expected,
             reason: None,
             time_stops: false,
+            searched_within: Vec::new(),
             trace: None,
             span: property.span,
         }

@@ -57,7 +57,7 @@ use crate::reduce::symmetry::FACTORIAL_MAX;
 use crate::storage::checkpoint::{CheckpointError, Checkpoints, SavedSearch};
 use crate::symbolic::Race;
 use crate::tuning::SYMMETRIC_STEP;
-use crate::turns::{Lead, Level, Rival, followed_by, take_turns};
+use crate::turns::{Lead, Level, Rival, answered_by, followed_by, take_turns};
 use crate::{Answer, Coverage, Options, Outcome, Stats, StopReason};
 use counterexamples::rebuild;
 use encodings::try_encodings;
@@ -147,7 +147,17 @@ fn explore_from<'m>(
             let gain = if found.omitted > 0 { symmetry_gain(options) } else { 1 };
             let steps = found.transitions.saturating_sub(counted.replace(found.transitions));
             let steps = u64::try_from(steps.div_ceil(gain.into())).unwrap_or(u64::MAX);
-            take_turns(&mut all.borrow_mut(), Lead { found, steps, next_level }, &mut of_rivals.borrow_mut())
+            let lead = Lead { found, steps, next_level };
+            if take_turns(&mut all.borrow_mut(), lead, &mut of_rivals.borrow_mut()) {
+                return Some(Coverage::Stopped(StopReason::Overtaken));
+            }
+
+            let answered = answered_by(&all.borrow());
+            let is_answered = |at: usize| {
+                found.answers[at].is_some() || answered.iter().any(|id| id.as_u32() as usize == at)
+            };
+            let is_decided = next_level.is_some() && options.is_decided(found.answers.len(), is_answered);
+            is_decided.then_some(Coverage::Decided)
         };
 
         let done = |tally: &Tally| options.is_done(model.shape(), tally);
@@ -159,7 +169,8 @@ fn explore_from<'m>(
     let rivals = RefCell::new(rivals);
     let give_turns = |found: &Tally, next_level: Option<Level>| {
         let lead = Lead { found, steps: 0, next_level };
-        take_turns(&mut rivals.borrow_mut(), lead, &mut of_rivals.borrow_mut())
+        let has_won = take_turns(&mut rivals.borrow_mut(), lead, &mut of_rivals.borrow_mut());
+        has_won.then_some(Coverage::Stopped(StopReason::Overtaken))
     };
     let Some(race) = race else {
         return finish(model, result, make, (&plan, options), &give_turns, progress);

@@ -75,4 +75,4 @@ pub use storage::disk::{DiskFolder, FolderError};
 pub use storage::hosts::{explore_if_small, explore_with_peers};
 pub use storage::peers::{PeerLost, Peers, Received};
 pub use tuning::{ORDERS_MIN, SHARED_FROM};
-pub use turns::{Lead, Level, Rival, Standing};
+pub use turns::{Lead, Level, Rival, Standing, answered_by, followed_by};

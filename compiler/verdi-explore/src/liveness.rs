@@ -110,6 +110,9 @@ pub struct LivenessQuestion<'a> {
     pub keeps_worlds: bool,
     /// It is given if the graph is expected to be infinite.
     pub endless: Option<EndlessGraph<'a>>,
+    /// If it is given, an own step that the bounds from this position on hold back counts as enabled. So no
+    /// loop is fair only because of these bounds. It must not be combined with reductions.
+    pub horizons_from: Option<usize>,
 }
 
 /// Some fair firings that a real system may never take.

@@ -343,6 +343,8 @@ pub enum Phase {
     Retrace(Option<PropertyId>),
     /// Exploring worlds and steps for the properties of runs.
     Liveness,
+    /// Another search of the same check has its turn: one under added bounds, or for early loops.
+    Round,
     /// Looking for a world in which time stops.
     Standstill,
     /// Looking for threads that hang.

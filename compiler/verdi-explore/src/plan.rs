@@ -52,6 +52,8 @@ pub enum Feature {
     ZonesOnly,
     /// The abstract search takes over if the fast one is endless.
     Abstract,
+    /// Searches under rising bounds, and for early loops, take turns with the fast one.
+    Rounds,
 
     /// Every world is to be visited and counted.
     AllWorlds,
@@ -147,13 +149,14 @@ const EACH_STEP: &str = "a refinement has to match every step";
 const EXCLUSIONS: &[Exclusion] = &[
     refuse(&[ZonesOnly], &[RandomRuns, Swarm], "zones cover all worlds"),
     refuse(&[ZonesOnly], &[Disk, Checkpoint, Hosts], IN_MEMORY),
-    leave_out(&[Zones, Abstract], OTHER_SEARCHES, ONLY_FAST),
-    leave_out(&[Zones, Abstract], &[Disk, Checkpoint, Hosts], IN_MEMORY),
+    leave_out(&[Zones, Abstract, Rounds], OTHER_SEARCHES, ONLY_FAST),
+    leave_out(&[Zones, Abstract, Rounds], &[Disk, Checkpoint, Hosts], IN_MEMORY),
+    leave_out(&[Rounds], &[ZonesOnly, AllWorlds], "the option asks for one particular search"),
     leave_out(&[Zones, Abstract], &[AllWorlds], "it does not visit single worlds"),
     refuse(&[ZonesOnly], &[Coverage], NO_COUNTS),
     leave_out(&[Zones], &[Coverage], NO_COUNTS),
     leave_out(&[Abstract], &[DepthBound], "an abstract world has no depth"),
-    leave_out(&[Zones, Abstract, Ids, DomainValues], &[Refinement], EACH_STEP),
+    leave_out(&[Zones, Abstract, Rounds, Ids, DomainValues], &[Refinement], EACH_STEP),
     refuse(&[DeadPackets, Checkpoint, Disk, Hosts], OTHER_SEARCHES, ONLY_FAST),
     refuse(&[DeadPackets], &[Checkpoint], NOT_SAVED),
     refuse(&[DeadPackets], &[Hosts], NOT_SHARED),

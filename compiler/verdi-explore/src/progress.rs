@@ -172,6 +172,13 @@ impl<'a> Progress<'a> {
         self.check(|| stats);
     }
 
+    /// Shows that other work goes on, if a report is due. The report repeats the last figures.
+    pub fn report_phase(&mut self, phase: Phase) {
+        let own = std::mem::replace(&mut self.phase, phase);
+        self.check_time();
+        self.phase = own;
+    }
+
     /// Reads the clock. Returns why the search has to stop, if it has to; reports progress if a report is
     /// due.
     pub(crate) fn check(&mut self, stats: impl FnOnce() -> Stats) -> Option<StopReason> {

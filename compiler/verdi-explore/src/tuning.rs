@@ -1,6 +1,7 @@
 //! Every threshold that selects a search or a reduction. None of them changes a count with `--no-reduce`.
-//! Only those for endless searches can leave a property undecided, or change the length of a run. The share
-//! of zones depends on the durations in a program, and is in the driver's `check/turns/pace.rs`.
+//! Only those for endless searches can leave a property undecided, or change the length of a run. The shares
+//! of zones and of rounds depend on the program, and are in the driver's `check/turns/pace.rs` and
+//! `check/rounds/pace.rs`.
 //!
 //! To measure what a mechanism gains, switch it off, and compare the two builds with `verdi-bench slow --against`.
 

@@ -5,13 +5,14 @@
 
 use crate::cache::Tally;
 use crate::progress::Progress;
+use verdi_core::PropertyId;
 
 /// How far the search has come that gives a rival its turn. This is the same for any number of workers.
 #[derive(Clone, Copy)]
 pub struct Lead<'a> {
     pub(crate) found: &'a Tally,
     /// The steps since the last turn.
-    pub(crate) steps: u64,
+    pub steps: u64,
     /// `None` if the search has come to its end.
     pub next_level: Option<Level>,
 }
@@ -23,6 +24,10 @@ pub struct Level {
     pub depth: u64,
     /// An estimate of its steps.
     pub steps: u64,
+    /// The number of its worlds.
+    pub worlds: u64,
+    /// How many states of nodes the search has met. It is known only while the search is sequential.
+    pub states: Option<u64>,
 }
 
 /// Where a rival stands after a turn.
@@ -39,6 +44,16 @@ pub enum Standing<'a> {
 pub trait Rival {
     /// Runs for its share of the work. All workers of the fast search are idle meanwhile.
     fn take_turn(&mut self, lead: Lead<'_>, progress: &mut Progress<'_>) -> Standing<'_>;
+
+    /// The properties for which it has runs, so that the fast search need not go on for them.
+    fn answered(&self) -> &[PropertyId] {
+        &[]
+    }
+}
+
+/// The properties that some rivals have answered.
+pub fn answered_by(rivals: &[&mut dyn Rival]) -> Vec<PropertyId> {
+    rivals.iter().flat_map(|rival| rival.answered()).copied().collect()
 }
 
 /// Gives each rival its turn, in order. Returns whether one of them has won.
@@ -50,14 +65,20 @@ pub(crate) fn take_turns(rivals: &mut [&mut dyn Rival], lead: Lead<'_>, progress
             Standing::Won => return true,
             Standing::Ahead(own_lead) => own_lead,
         };
+
+        let answered = answered_by(others);
         if take_turns(others, own_lead, progress) {
             return true;
+        }
+        // The fast search may now have all that it waits for.
+        if answered_by(others) != answered {
+            return false;
         }
     }
 }
 
 /// A rival, if there is one, and then some others.
-pub(crate) fn followed_by<'r>(
+pub fn followed_by<'r>(
     first: Option<&'r mut dyn Rival>,
     others: &'r mut [&mut dyn Rival],
 ) -> Vec<&'r mut dyn Rival> {

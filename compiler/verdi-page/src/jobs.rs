@@ -180,8 +180,10 @@ struct Follower<'a> {
 }
 
 impl Reporter for Follower<'_> {
-    fn progress(&mut self, _: &str, stats: &Stats) {
-        (self.on_progress)(progress_json(stats));
+    fn progress(&mut self, title: &str, stats: &Stats) {
+        let mut progress = progress_json(stats);
+        progress["title"] = title.into();
+        (self.on_progress)(progress);
     }
 
     fn advise(&mut self, text: &str) {

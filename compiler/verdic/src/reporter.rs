@@ -61,6 +61,10 @@ pub(crate) struct ConsoleReporter<'a> {
     is_quiet: bool,
     /// When progress was last shown.
     shown_at: Option<Instant>,
+    /// Whether a time limit guarantees a report, which has the notes.
+    has_time_limit: bool,
+    /// The notes that were shown since the last result.
+    advice: Vec<String>,
     /// How many of the last lines of the terminal show progress.
     lines: usize,
     /// Warnings from before the searches, for the machine-readable reports.
@@ -69,11 +73,24 @@ pub(crate) struct ConsoleReporter<'a> {
 
 impl<'a> ConsoleReporter<'a> {
     pub(crate) fn new(console: &'a Console, prints_results: bool) -> Self {
-        Self { console, prints_results, is_quiet: false, shown_at: None, lines: 0, warnings: Vec::new() }
+        Self {
+            console,
+            prints_results,
+            is_quiet: false,
+            shown_at: None,
+            has_time_limit: false,
+            advice: Vec::new(),
+            lines: 0,
+            warnings: Vec::new(),
+        }
     }
 
     pub(crate) fn quiet(self, is_quiet: bool) -> Self {
         Self { is_quiet, ..self }
+    }
+
+    pub(crate) fn with_time_limit(self, has_time_limit: bool) -> Self {
+        Self { has_time_limit, ..self }
     }
 
     fn clear_line(&mut self) {
@@ -110,7 +127,11 @@ impl Reporter for ConsoleReporter<'_> {
     }
 
     fn progress(&mut self, check: &str, stats: &Stats) {
-        let interval = if self.console.err_is_terminal { Duration::from_millis(150) } else { QUIET };
+        // A log keeps every line, so it gets one each time that the search has taken twice as long.
+        let interval = match self.console.err_is_terminal {
+            true => Duration::from_millis(150),
+            false => QUIET.max(stats.elapsed / 2),
+        };
         let is_due = self.shown_at.map_or(stats.elapsed >= QUIET, |at| at.elapsed() >= interval);
         if self.is_quiet || !is_due {
             return;
@@ -130,6 +151,12 @@ impl Reporter for ConsoleReporter<'_> {
     }
 
     fn advise(&mut self, text: &str) {
+        let is_in_log_later = self.has_time_limit && !self.console.err_is_terminal;
+        if is_in_log_later || self.advice.iter().any(|known| known == text) {
+            return;
+        }
+
+        self.advice.push(text.to_owned());
         self.clear_line();
         for line in wrap(&format!("note: {text}"), self.console.err_style.width) {
             self.console.err(&format!("{line}\n"));
@@ -142,6 +169,7 @@ impl Reporter for ConsoleReporter<'_> {
     }
 
     fn checked(&mut self, report: &CheckReport) {
+        self.advice.clear();
         if self.prints_results {
             let text = check_text(report, self.console.out_is_terminal, &self.console.style);
             self.console.out(&format!("{text}\n"));
@@ -149,6 +177,7 @@ impl Reporter for ConsoleReporter<'_> {
     }
 
     fn checked_table(&mut self, rows: &[(&verdi_driver::Check, CheckReport)]) {
+        self.advice.clear();
         if self.prints_results {
             self.console.out(&table_text(rows, self.console.out_is_terminal, &self.console.style));
         }

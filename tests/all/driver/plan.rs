@@ -9,7 +9,7 @@ use verdi_explore::{Feature, Plan};
 use verdi_tests::{on_all_cores, root, run, shard_by};
 
 /// The features that the book's table has a row for, with their names.
-const ROWS: [(Feature, &str); 19] = [
+const ROWS: [(Feature, &str); 20] = [
     (Feature::RandomRuns, "random runs"),
     (Feature::Swarm, "`--swarm`"),
     (Feature::Disk, "`--disk`"),
@@ -18,6 +18,7 @@ const ROWS: [(Feature, &str); 19] = [
     (Feature::Zones, "zones"),
     (Feature::ZonesOnly, "`--zones only`"),
     (Feature::Abstract, "the abstract search"),
+    (Feature::Rounds, "rounds"),
     (Feature::Symbolic, "the symbolic search"),
     (Feature::ReducedWaits, "lazy steps"),
     (Feature::Symmetry, "symmetry"),

@@ -7,14 +7,14 @@ use super::search::{Search, SearchResult};
 use super::second_opinion;
 use super::time::standstill::Standstill;
 use super::time::{self, Schedule};
-use super::turns;
+use super::{plan, rounds, turns};
 use crate::Error;
 use crate::notes::{Note, RestartNote};
 use crate::reporter::Reporter;
 use std::sync::Arc;
 use verdi_core::{Program, Span};
 use verdi_diagnostics::Diagnostic;
-use verdi_explore::{Coverage, FaultSite, Outcome, Rival, StopReason};
+use verdi_explore::{Coverage, FaultSite, Feature, Outcome, Rival, StopReason};
 use verdi_interp::Interp;
 use verdi_machine::Machine;
 
@@ -35,10 +35,27 @@ pub(crate) fn decide_properties(
     requested: &Reductions,
     reporter: &mut dyn Reporter,
 ) -> Result<SearchResult, Error> {
-    if turns::has_zones(program, search.check, search.request) {
-        return turns::decide(search, program, requested, reporter);
+    if plan::of(program, search.request).uses(Feature::Rounds) {
+        return rounds::decide(search, program, requested, reporter);
     }
-    decide_with_ticks(search, program, requested, &mut [], reporter)
+    decide_with_rivals(search, program, requested, &mut [], reporter)
+}
+
+/// Decides the properties of a program with ticks and, if it has any, with zones.
+///
+/// # Errors
+/// See [`decide_properties`].
+pub(super) fn decide_with_rivals(
+    search: Search<'_>,
+    program: &Arc<Program>,
+    requested: &Reductions,
+    rivals: &mut [&mut dyn Rival],
+    reporter: &mut dyn Reporter,
+) -> Result<SearchResult, Error> {
+    if turns::has_zones(program, search.check, search.request) {
+        return turns::decide(search, program, requested, rivals, reporter);
+    }
+    decide_with_ticks(search, program, requested, rivals, reporter)
 }
 
 /// Decides the properties of a program by a search of its worlds, in which time passes tick by tick. The

@@ -17,7 +17,7 @@ use unrolled::Unrolled;
 use verdi_core::{Eventuality, Fairness, Program, PropertyId, PropertyKind};
 use verdi_diagnostics::Files;
 use verdi_explore::Lasso;
-use verdi_machine::{Choice, Machine, Model, World};
+use verdi_machine::{Choice, Machine, Model, StepClass, World};
 use verdi_syntax::one_line;
 
 /// The most fair firings that are listed.
@@ -39,6 +39,21 @@ pub(crate) fn trace_of_lasso(
         unreachable!("this is no fair run that violates `{}`, if nothing is reduced: {lasso:?}", case.name)
     };
     violation.trace(files, &case, layer)
+}
+
+/// Whether a lasso is a fair run of a machine, and violates a property.
+pub(super) fn violates(machine: &Machine, property: PropertyId, lasso: &Lasso) -> bool {
+    let real = time::with_all_instants(machine.program());
+    let run = InfiniteRun::new(machine, &real, &lasso.choices, lasso.back);
+    run.is_some_and(|run| run.violates(&Case::new(machine, property, lasso.case)).is_some())
+}
+
+/// Whether one of the bounds from some position on holds back an own step in the cycle of a lasso. A bound on
+/// inputs does not count, because clients may stop.
+pub(super) fn needs_bound(machine: &Machine, lasso: &Lasso, first_bound: usize) -> bool {
+    let worlds = verdi_explore::replay(machine, &lasso.choices).unwrap_or_default();
+    let mut held_back = worlds.iter().skip(lasso.back).flat_map(|world| machine.held_back_steps(world));
+    held_back.any(|(step, bound)| bound >= first_bound && step.class(machine.program()) == StepClass::Own)
 }
 
 /// The same infinite run as a lasso that [`replay_lasso`] accepts. `None` if all sites have the same memory.

@@ -43,6 +43,7 @@ pub(super) fn features(program: &Program, request: &Request, wanted: Wanted) -> 
     let of_program = [
         (Feature::Zones, request.zones == ZoneUse::Auto && program.clocks.is_some()),
         (Feature::Abstract, has_no_fault),
+        (Feature::Rounds, request.has_rounds),
         (Feature::Ids, wanted.symmetry != Groups::None),
         (Feature::DomainValues, wanted.symmetry != Groups::None && program.calls.is_some()),
         (Feature::TimeHorizon, has_liveness && super::time::ticks_max(program).is_some()),

@@ -66,6 +66,7 @@ impl Reductions {
             | Feature::ReducedWaits
             | Feature::Zones
             | Feature::Abstract
+            | Feature::Rounds
             | Feature::Ids
             | Feature::DomainValues => false,
             _ => true,

@@ -7,6 +7,7 @@ mod verdicts;
 
 pub(crate) use file::add_overrides;
 pub use file::{TraceFile, test_trace_file, trace_file};
+pub(super) use verdicts::answers;
 
 use super::prepare::{Prepared, lowering_options, prepare};
 use super::refinement;

@@ -39,6 +39,10 @@ pub(crate) struct Request {
     pub(crate) watched: Option<Arc<Points>>,
     /// Whether anyone reads what would make the search smaller.
     pub(crate) wants_advice: bool,
+    /// Whether rounds may take turns with the search. Searches that verdic makes for its own ends have none.
+    pub(crate) has_rounds: bool,
+    /// In a round: how many of the last bounds of the program it has added.
+    pub(crate) added_bounds: usize,
 }
 
 /// The search that explores the worlds.
@@ -177,6 +181,8 @@ impl Request {
             notes,
             watched: None,
             wants_advice: true,
+            has_rounds: false,
+            added_bounds: 0,
         }
     }
 

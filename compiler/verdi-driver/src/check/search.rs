@@ -19,6 +19,7 @@ pub(super) use zones::{ZoneOutcome, ZoneSearch};
 use super::advice::size::{Adviser, Subject};
 use super::reductions::Reductions;
 use super::request::{Method, Request};
+use super::rounds::RoundResults;
 use super::rules::bound_name;
 use super::time::standstill::Standstill;
 use super::{plan, time};
@@ -31,6 +32,7 @@ use verdi_core::{Expect, Fire, Program, Property, PropertyId, PropertyKind};
 use verdi_diagnostics::Files;
 use verdi_explore::{
     Answer, Checkpoints, Coverage, Feature, Go, Options, Order, Outcome, Phase, Rival, Stats, StopReason,
+    answered_by,
 };
 use verdi_hir::hir;
 use verdi_interp::Interp;
@@ -77,6 +79,7 @@ pub(crate) struct SearchResult {
     pub(crate) notes: Vec<Note>,
     /// What the search has come to, if it can tell.
     pub(crate) recording: Option<Recording>,
+    pub(crate) rounds: RoundResults,
 }
 
 impl SearchResult {
@@ -91,7 +94,19 @@ impl SearchResult {
             outcome,
             notes: Vec::new(),
             recording: None,
+            rounds: RoundResults::default(),
         }
+    }
+
+    /// The most worlds of a further search of the same check, if that might not end by itself.
+    pub(crate) fn worlds_of_next_search(&self) -> Option<u64> {
+        let stats = &self.outcome.stats;
+        endless::exact_worlds_max(stats).or(self.rounds.has_runs.then(|| stats.visited()))
+    }
+
+    /// The engine in which the cycles of the search's own lassos close.
+    pub(super) fn machine_of_lassos(&self) -> &Machine {
+        self.graph.looping.as_ref().or(self.forgetful.as_ref()).unwrap_or(&self.machine)
     }
 }
 
@@ -143,7 +158,9 @@ impl Search<'_> {
             return Ok(result);
         }
 
-        self.decide_infinite_runs(setup, &mut result, &method_notes, &mut progress);
+        if !has_all_infinite_runs(program, &result.outcome, rivals) {
+            self.decide_infinite_runs(setup, &mut result, &method_notes, &mut progress);
+        }
         reporter.done();
         self.make_runs_readable(setup, &mut result);
 
@@ -174,6 +191,9 @@ impl Search<'_> {
         let started = Instant::now();
         let mut reported = Stats::default();
         let mut progress = |stats: &Stats| {
+            if stats.phase == Phase::Round {
+                return progress(&Stats { elapsed: stats.elapsed, phase: stats.phase, ..reported });
+            }
             if !stats.counts_zones {
                 reported = *stats;
             }
@@ -304,6 +324,14 @@ impl Search<'_> {
     }
 }
 
+/// Whether a search that has not visited all worlds needs no graph, because rivals have the runs that it
+/// would look for.
+fn has_all_infinite_runs(program: &Program, outcome: &Outcome, rivals: &[&mut dyn Rival]) -> bool {
+    let answered = answered_by(rivals);
+    matches!(outcome.coverage, Coverage::Decided | Coverage::Stopped(_))
+        && program.properties.iter().all(|(id, it)| !it.kind.needs_graph() || answered.contains(&id))
+}
+
 /// Whether a check claims that there is a finite run that answers a property.
 fn is_expected_run(property: &Property) -> bool {
     !property.kind.needs_graph()
@@ -342,6 +370,7 @@ pub(super) fn phase_title(title: &str, program: &Program, phase: Phase) -> Strin
         Phase::Retrace(property) => property
             .map_or_else(|| format!("{title}: a step has a runtime error; reconstructing the run"), retrace),
         Phase::Liveness => format!("{title}: liveness"),
+        Phase::Round => format!("{title}: trying small runs"),
         Phase::Standstill => format!("{title}: can time stop?"),
         Phase::Hangs => format!("{title}: does a thread hang?"),
         Phase::Reconnect => format!("{title}: waiting for a worker that was lost"),

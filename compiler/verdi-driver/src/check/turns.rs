@@ -27,7 +27,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use verdi_core::Program;
 use verdi_diagnostics::{Diagnostic, codes};
-use verdi_explore::{Coverage, Feature, Lead, Progress, Rival, Standing, Stats, StopReason};
+use verdi_explore::{Coverage, Feature, Lead, Progress, Rival, Standing, Stats, StopReason, followed_by};
 use verdi_hir::hir;
 use verdi_machine::platform::Instant;
 use verdi_zones::{Reason, decides};
@@ -62,6 +62,7 @@ pub(super) fn decide(
     search: Search<'_>,
     program: &Arc<Program>,
     requested: &Reductions,
+    rivals: &mut [&mut dyn Rival],
     reporter: &mut dyn Reporter,
 ) -> Result<SearchResult, Error> {
     let began = Instant::now();
@@ -70,7 +71,7 @@ pub(super) fn decide(
         turns.run_alone(u64::MAX, search, reporter);
         search.result_of_zones(program, turns.finish(StopReason::NeedsTicks))
     } else {
-        let ticks = run_ticks(&mut turns, search, program, requested, reporter);
+        let ticks = run_ticks(&mut turns, search, program, requested, rivals, reporter);
         conclude(&mut turns, ticks, search, program, reporter)?
     };
 
@@ -80,12 +81,13 @@ pub(super) fn decide(
     Ok(result)
 }
 
-/// Searches with ticks, with zones between their levels. `None` if zones have left ticks nothing to do.
+/// Searches with ticks, with zones and other rivals between their levels. `None` if zones have left ticks nothing to do.
 fn run_ticks(
     turns: &mut Turns,
     search: Search<'_>,
     program: &Arc<Program>,
     requested: &Reductions,
+    rivals: &mut [&mut dyn Rival],
     reporter: &mut dyn Reporter,
 ) -> Option<Result<SearchResult, Error>> {
     let budget = &search.request.base.budget;
@@ -104,7 +106,8 @@ fn run_ticks(
 
     let news = Rc::clone(&turns.news);
     let mut reporter = NewsReporter { inner: reporter, search, untold: Some(&news) };
-    let result = decide_with_ticks(search, program, requested, &mut [&mut *turns], &mut reporter);
+    let mut all = followed_by(Some(&mut *turns), rivals);
+    let result = decide_with_ticks(search, program, requested, &mut all, &mut reporter);
     (!turns.has_won()).then_some(result)
 }
 

@@ -49,14 +49,6 @@ pub enum SizeNote {
         factor: f64,
         depth: u64,
     },
-    BoundsWouldEnd {
-        bounds: Vec<String>,
-    },
-    BoundWouldShrink {
-        bound: String,
-        factor: f64,
-        depth: u64,
-    },
 }
 
 impl SizeNote {
@@ -100,12 +92,6 @@ impl SizeNote {
             }
             Self::ReduceWouldShrink { factor, depth } => smaller("reduce", *factor, *depth),
             Self::ReductionWouldShrink { clause, factor, depth } => smaller(clause, *factor, *depth),
-            Self::BoundsWouldEnd { bounds } => {
-                format!("with {}, this search would end. It would cover fewer runs", names(bounds, " and "))
-            }
-            Self::BoundWouldShrink { bound, factor, depth } => {
-                smaller(&format!("bound {bound}"), *factor, *depth) + ". It would cover fewer runs"
-            }
         }
     }
 }

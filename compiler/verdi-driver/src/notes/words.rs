@@ -43,6 +43,7 @@ pub(crate) fn feature_name(feature: Feature) -> &'static str {
         Feature::Zones => "zones",
         Feature::ZonesOnly => "`--zones only`",
         Feature::Abstract => "the abstract search",
+        Feature::Rounds => "rounds under rising bounds",
         Feature::AllWorlds => "`--no-reduce` or `--count-all`",
         Feature::Coverage => "`--coverage`",
         Feature::Ids => "swapping node ids",

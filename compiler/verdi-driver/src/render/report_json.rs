@@ -70,6 +70,9 @@ fn row_json(files: &Files, check: &CheckReport, row: &Row) -> Json {
         let has_zones = check.work.counts_zones && row.kind.is_some_and(verdi_zones::decides);
         value["time_search"] = if has_zones { "zones" } else { "ticks" }.into();
     }
+    if !row.searched_within.is_empty() {
+        value["searched_within"] = row.searched_within.iter().map(ToString::to_string).collect();
+    }
     add_overrides(&mut value, check);
     if let Some(trace) = &row.trace {
         add_run(&mut value, trace, check.options.layer);

@@ -50,10 +50,11 @@ pub(crate) struct Settings<'a> {
     pub(crate) give_turns: GiveTurns<'a>,
 }
 
-/// Gives the [rivals](crate::Rival) their turns before a level, or at the end. Returns whether one has won.
-pub(crate) type GiveTurns<'a> = &'a dyn Fn(&Tally, Option<Level>) -> bool;
+/// Gives the [rivals](crate::Rival) their turns before a level, or at the end. Returns why the search
+/// ends, if a rival makes it end.
+pub(crate) type GiveTurns<'a> = &'a dyn Fn(&Tally, Option<Level>) -> Option<Coverage>;
 
-pub(crate) const NO_RIVALS: GiveTurns<'static> = &|_, _| false;
+pub(crate) const NO_RIVALS: GiveTurns<'static> = &|_, _| None;
 
 /// A search between two portions of a level, which another one can continue.
 pub(crate) struct PausedSearch<S: StateSpace> {
@@ -89,8 +90,8 @@ pub(crate) struct Levels<'a, 'w, S: StateSpace> {
     traced: Option<(Tally, Findings)>,
     /// The number of visited worlds when the last level began.
     begun_with: u64,
-    /// Whether a rival has won.
-    is_overtaken: bool,
+    /// Given if a rival has won, or has answered all that was open.
+    ended_by_rival: Option<Coverage>,
     /// Given if the search may continue on the disk.
     pub(crate) disk: Option<Disk<S>>,
     /// Given if several processes share the search.
@@ -135,7 +136,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             has_more_parents: false,
             traced: None,
             begun_with: 0,
-            is_overtaken: false,
+            ended_by_rival: None,
             disk: None,
             link: None,
         }
@@ -237,7 +238,19 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         let expanded = u128::from(self.visited().saturating_sub(self.queue)) + self.tally.omitted;
         // The steps to the first worlds say nothing of later ones.
         let steps_per_world = (self.tally.transitions / expanded.max(1)).clamp(1, STEPS_PER_WORLD_MAX);
-        Level { depth: self.levels, steps: self.queue * steps_per_world as u64 }
+        Level {
+            depth: self.levels,
+            steps: self.queue * steps_per_world as u64,
+            worlds: self.queue,
+            states: self.records_parents.then(|| self.state_count()),
+        }
+    }
+
+    /// The number of states that have an id, for all kinds that have nodes.
+    fn state_count(&self) -> u64 {
+        let storage = self.space.memo().model.storage();
+        let kinds = self.settings.shape.kinds.chunk_by(|one, next| one == next);
+        kinds.map(|nodes| u64::from(storage.state_count(nodes[0]))).sum()
     }
 
     /// Expands a level, and returns the next one.
@@ -290,7 +303,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     fn end_level(&mut self, next: &[S::Chunk]) -> Result<(), Interruption> {
         let is_last = self.is_over(next) || self.early_end().is_some();
         let next_level = (!is_last).then(|| self.estimate_level());
-        self.is_overtaken = (self.settings.give_turns)(&self.tally, next_level);
+        self.ended_by_rival = (self.settings.give_turns)(&self.tally, next_level);
 
         let end =
             LevelEnd { visited: self.visited(), is_over: next.is_empty() || self.early_end().is_some() };
@@ -338,7 +351,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         if (self.settings.done)(&self.tally) {
             return Some(Coverage::Decided);
         }
-        self.is_overtaken.then_some(Coverage::Stopped(StopReason::Overtaken))
+        self.ended_by_rival.clone()
     }
 
     /// Collects the worlds of the next level, in the order of the workers, and the workers' counts.

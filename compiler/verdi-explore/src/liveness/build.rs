@@ -2,6 +2,7 @@
 //!
 //! Most worlds have only steps that are deltas, and a successor is built only if it is new. Other worlds take their steps one by one.
 
+mod held_back;
 mod reduce;
 
 use super::LivenessQuestion;
@@ -35,7 +36,7 @@ pub(super) fn keeps_all_self_loops(model: &dyn IndexedModel) -> bool {
 /// Builds the graph of the worlds within the limits. Also returns what has labelled and reduced it.
 pub(super) fn build<'a>(
     model: &'a dyn IndexedModel,
-    LivenessQuestion { ticks_max, expected, keeps_worlds, .. }: LivenessQuestion<'_>,
+    LivenessQuestion { ticks_max, expected, keeps_worlds, horizons_from, .. }: LivenessQuestion<'_>,
     options: &Options,
     reductions: Option<Reductions<'a>>,
     progress: &mut Progress<'_>,
@@ -53,6 +54,7 @@ pub(super) fn build<'a>(
         keeps_all_self_loops: keeps_all_self_loops(model),
         // A bound on depth needs the worlds in the order of their depth. It ends the search by itself.
         ticks_left: ticks_max.filter(|_| shape.depth_max.is_none()),
+        horizons_from,
         after_tick: AfterTick::default(),
         numbers: Numbers::with_room(room),
         layout: RecordLayout::new(shape),
@@ -148,6 +150,8 @@ struct Builder<'a> {
     keeps_all_self_loops: bool,
     /// How many more ticks a run may have than the worlds that are being expanded need.
     ticks_left: Option<u64>,
+    /// See [`LivenessQuestion::horizons_from`].
+    horizons_from: Option<usize>,
     after_tick: AfterTick,
     numbers: Numbers,
     layout: RecordLayout,
@@ -205,6 +209,9 @@ impl Builder<'_> {
                     self.evaluator.add_world(cache, &record, change, &mut self.evaluated);
                     let (current, first) = (Current { at, record, fingerprint }, self.pending.len());
                     self.expand(&mut sampler, &current, steps, deep);
+                    if let Some(first_bound) = self.horizons_from {
+                        self.add_held_back(&mut sampler, record, first_bound);
+                    }
                     if self.reductions.is_some() {
                         self.reduce(record, first);
                     }

@@ -68,7 +68,9 @@ impl Rival for Race<'_, '_> {
 
         match &self.state {
             State::Running(search) if is_ahead => {
-                let next_level = Some(Level { depth: search.stats().levels, steps: STEPS_PER_CHECK });
+                let depth = search.stats().levels;
+                let worlds = WORK_PER_CHECK / WORK_PER_WORLD;
+                let next_level = Some(Level { depth, steps: STEPS_PER_CHECK, worlds, states: None });
                 Standing::Ahead(Lead { found: &search.tally, steps: STEPS_PER_CHECK, next_level })
             }
             State::Ended(outcome) if !outcome.is_stopped() => Standing::Won,

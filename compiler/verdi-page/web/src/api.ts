@@ -280,6 +280,8 @@ export interface Proofs {
 }
 
 export interface Progress {
+  /** The check, and what is known of it so far. The playground shows that separately. */
+  title?: string;
   worlds: number;
   steps: number;
   queue: number;

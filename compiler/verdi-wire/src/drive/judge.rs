@@ -84,6 +84,7 @@ impl Judge<'_, '_, '_> {
             expected: verdict == Verdict::Agrees,
             reason: Some(reason),
             time_stops: false,
+            searched_within: Vec::new(),
             trace,
             span: self.report.span,
         };

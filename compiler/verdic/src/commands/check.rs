@@ -215,7 +215,9 @@ fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
         return finish(args, console, &session, session.diagnostics.clone(), Report::default());
     }
     console.diagnostics(&session.files, &session.diagnostics);
-    let mut reporter = ConsoleReporter::new(console, !args.reports.json).quiet(args.reports.no_progress);
+    let mut reporter = ConsoleReporter::new(console, !args.reports.json)
+        .quiet(args.reports.no_progress)
+        .with_time_limit(args.options.time.is_some());
     let options = CheckOptions {
         generic: args.subject.generic.clone().map(|name| (name, files)),
         coverage: args.reports.coverage.is_some(),

@@ -37,14 +37,6 @@ fn nothing_is_recommended_without_a_trial() {
 }
 
 #[test]
-fn a_recommended_bound_lets_the_search_end() {
-    let bound = "bound input <= 2 per node";
-    let notes = notes(&lamps("self.index % 4", "true", ""), &[TRIED]);
-    assert!(notes.contains(&format!("with `{bound}`, this search would end")), "{notes}");
-    assert_eq!(check(&lamps("self.index % 4", "true", bound), &[TRIED]).code, 0);
-}
-
-#[test]
 fn symmetric_is_recommended_only_where_the_search_would_use_it() {
     let text = lamps("0", "level < 20", "");
     let (usable, off) = (notes(&text, &[TRIED]), notes(&text, &[TRIED, "--symmetry=off"]));
@@ -102,7 +94,7 @@ fn no_bound_is_recommended_on_timeouts_that_a_check_needs() {
         let notes = notes(&format!("{system}\ncheck \"c\" S {{ under flaky; {clauses} }}"), &[TRIED]);
         assert!(notes.contains("an integer in `A.term` (line 2) grows"), "{clauses}: {notes}");
         assert_eq!(notes.contains("no bound on `timeout`"), is_recommended, "{clauses}: {notes}");
-        assert_eq!(notes.contains("`bound timeout <= 2 per node`"), is_recommended, "{clauses}: {notes}");
+        assert_eq!(notes.contains("add `bound timeout <= "), is_recommended, "{clauses}: {notes}");
     }
 }
 
@@ -184,32 +176,6 @@ fn diary(members: &str, clauses: &str) -> String {
 }
 
 #[test]
-fn a_trial_that_forgets_a_needed_instant_does_not_count() {
-    let watcher = |is_late: &str| {
-        format!(
-            "node W {{
-               state last: Option<Time> = None
-               state late: bool = false
-               timer t after 15s
-               on start {{ start t }}
-               on timeout t {{
-                 match last {{
-                   None => {{ last := Some(now) }}
-                   Some(l) => {{ late := {is_late} }}
-                 }}
-                 start t after 2s
-               }}
-             }}
-             invariant short: A.log.len() < 100"
-        )
-    };
-    for (is_late, is_recommended) in [("true", true), ("now - l > 30s", false)] {
-        let notes = notes(&diary(&watcher(is_late), "clocks(tick: 1s)"), &[TRIED]);
-        assert_eq!(notes.contains("`bound timeout <= 2 per node`"), is_recommended, "{is_late}: {notes}");
-    }
-}
-
-#[test]
 fn no_bound_is_recommended_that_loses_an_expected_run() {
     for (length, is_recommended) in [(2, true), (30, false)] {
         let members = format!(
@@ -218,30 +184,8 @@ fn no_bound_is_recommended_that_loses_an_expected_run() {
         );
         for claim in ["violates short".to_owned(), format!("reaches long: A.log.len() == {length}")] {
             let notes = notes(&diary(&members, &format!("holds sane; {claim}")), &[TRIED]);
-            assert_eq!(notes.contains("would end"), is_recommended, "{length}, {claim}: {notes}");
+            assert_eq!(notes.contains("bounded pass"), is_recommended, "{length}, {claim}: {notes}");
         }
-    }
-}
-
-#[test]
-fn no_lower_bound_is_recommended_that_loses_an_expected_run() {
-    for (length, is_recommended) in [(2, true), (4, false)] {
-        let text = format!(
-            "system Diaries {{
-               node Writer[4] {{
-                 input Write(word: int)
-                 state words: List<int> = [self.index % 4]
-                 on input Write(word) {{ words.push(word) }}
-               }}
-               invariant sane: forall w in Writer: w.words.len() > 0
-               invariant short: forall w in Writer: w.words.len() <= {length}
-             }}
-             check \"diaries\" Diaries {{
-               under async; domain Write.word = [1, 2]; bound input <= 4 per node; holds sane; violates short
-             }}"
-        );
-        let notes = notes(&text, &["--max-worlds=400000"]);
-        assert_eq!(notes.contains("`bound input <= 3 per node`"), is_recommended, "{length}: {notes}");
     }
 }
 
@@ -259,7 +203,7 @@ fn no_bound_on_deliveries_is_recommended() {
         }
         check \"rally\" Rally { under async }";
     let notes = notes(text, &[TRIED]);
-    assert!(notes.contains("no bound on `deliver`") && !notes.contains("would end"), "{notes}");
+    assert!(notes.contains("no bound on `deliver`") && !notes.contains("bounded pass"), "{notes}");
 }
 
 #[test]

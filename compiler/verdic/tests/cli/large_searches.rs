@@ -81,7 +81,7 @@ fn a_search_that_gives_up_names_what_multiplies_its_worlds_and_one_clause() {
 }
 
 #[test]
-fn a_lower_bound_is_advised_where_no_reduction_helps() {
+fn the_field_that_multiplies_worlds_is_named_where_no_reduction_helps() {
     let text = "
         system Diaries {
           node Writer[4] {
@@ -91,12 +91,9 @@ fn a_lower_bound_is_advised_where_no_reduction_helps() {
           }
           invariant short: forall w in Writer: w.words.len() < 100
         }
-        check \"diaries\" Diaries { under async; domain Write.word = [1, 2]; bound input <= BOUND; holds short }";
-    let advice = |bound| notes(&check(&text.replace("BOUND", bound), &["--max-worlds", "400000"]));
-    let (near, far) = (advice("4 per node"), advice("40"));
-    assert!(near.contains("`bound input <= 3 per node` would make this search smaller"), "{near}");
-    // One input less of forty makes no difference so far, and there are no packets to bound.
-    assert!(far.contains("only in `Writer.words`") && !far.contains("would make"), "{far}");
+        check \"diaries\" Diaries { under async; domain Write.word = [1, 2]; bound input <= 40; holds short }";
+    let notes = notes(&check(text, &["--max-worlds", "100000"]));
+    assert!(notes.contains("only in `Writer.words`") && !notes.contains("would make"), "{notes}");
 }
 
 fn purses(coins: &str, invariant: &str) -> String {

@@ -50,6 +50,7 @@ mod prove;
 mod prove_arguments;
 mod replays;
 mod requirements;
+mod rounds;
 mod run;
 mod service_copies;
 mod shortcuts;

@@ -304,7 +304,7 @@ fn an_endless_search_says_how_to_find_a_violation_of_liveness() {
     }
     check \"c\" S { under async; holds counts }";
     let file = folder.file("counts.verdi", program);
-    let ended = verdic(&["check", &file, "--time=0.2"]);
+    let ended = verdic(&["check", &file, "--time=0.2", "--no-reduce"]);
     assert!(ended.code == 3 && ended.out.contains("`--max-worlds 100000`"), "{}{}", ended.out, ended.err);
     assert_eq!(verdic(&["check", &file, "--max-worlds=100000"]).code, 1);
 }

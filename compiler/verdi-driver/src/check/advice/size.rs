@@ -9,11 +9,12 @@ mod lost;
 mod multiplier;
 mod remedies;
 
-use super::unbounded::{causes_handled_event, rules_to_bound};
+use super::unbounded::{causes_handled_event, kinds_without_bound, rules_to_bound};
 use crate::check::reductions::Reductions;
 use crate::check::request::Request;
 use crate::notes::{Note, SizeNote};
 use growing::growing_parts;
+pub(in crate::check) use growing::grows_in_run;
 use lost::lost_reductions;
 pub(crate) use multiplier::describe_field;
 use multiplier::multiplier;
@@ -90,7 +91,7 @@ pub(in crate::check) struct Adviser<'a> {
     growing: Option<Vec<Note>>,
 }
 
-/// Notes on what multiplies the worlds most, and on the clause that would help most.
+/// Notes on what multiplies the worlds most, and on the reduction that would help most.
 #[derive(Clone, Default)]
 struct Measured {
     multiplier: Option<Note>,
@@ -205,8 +206,7 @@ impl<'a> Adviser<'a> {
         // What multiplies the first worlds would distract from what grows without end.
         let is_growing = self.growing.as_ref().is_some_and(|notes| !notes.is_empty());
         let multiplier = if is_growing { None } else { multiplier(self.subject.searched(), &limits) };
-        let trials = Trials::new(self.subject, limits);
-        Some(Measured { multiplier, remedy: trials.best_reduction().or_else(|| trials.best_bound()) })
+        Some(Measured { multiplier, remedy: Trials::new(self.subject, limits).best_reduction() })
     }
 
     /// The limits of a trial with one in `share` of the visited worlds. `None` if it would tell nothing.
@@ -225,10 +225,17 @@ impl<'a> Adviser<'a> {
 
 /// A note that names the rules without a bound.
 pub(in crate::check) fn bounds_note(program: &Program) -> Option<Note> {
-    let unbounded = rules_to_bound(program);
-    let rules: Vec<String> =
-        unbounded.iter().map(|rule| program.network.rules[*rule].name.to_string()).collect();
-    let has_partial_bound = program.bounds.iter().any(|bound| unbounded.contains(&bound.rule));
+    let mut rules = Vec::new();
+    let mut has_partial_bound = false;
+    for rule in rules_to_bound(program) {
+        let name = &program.network.rules[rule].name;
+        if let Some(kinds) = kinds_without_bound(program, rule) {
+            rules.extend(kinds.into_iter().map(|kind| format!("{name} {}", kind.name)));
+        } else {
+            rules.push(name.to_string());
+            has_partial_bound |= program.bounds.iter().any(|bound| bound.rule == rule);
+        }
+    }
     (!rules.is_empty()).then_some(Note::Size(SizeNote::Unbounded { rules, has_partial_bound }))
 }
 

@@ -89,7 +89,7 @@ pub(in crate::check) fn unbounded_rules(program: &Program) -> Vec<RuleId> {
 }
 
 /// Rules to bound if a search takes too long: [`unbounded_rules`], and rules without a bound that cause
-/// inputs and timeouts. Rules that deliver packets are named only if there are no others, messages lead to
+/// inputs, timeouts and crashes. Rules that deliver packets are named only if there are no others, messages lead to
 /// messages, and no handler waits for one. Whether the number of worlds is infinite because of these rules
 /// depends on the states of the nodes. A rule is left out if [a bound would mislead](harm_of_bound).
 pub(in crate::check) fn rules_to_bound(program: &Program) -> Vec<RuleId> {
@@ -125,18 +125,6 @@ pub(in crate::check) fn harm_of_bound(program: &Program, rule: RuleId) -> Option
     (is_live && (times_out || is_delivery)).then_some("forbid steps that liveness or `settled` needs")
 }
 
-/// Whether a bound on all firings of one of the [`rules_to_bound`] leaves alone what the check relies on:
-/// deliveries, the ends of waits, and the timers of nodes from a library.
-pub(in crate::check) fn may_be_bounded(program: &Program, rule: RuleId) -> bool {
-    if program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. })) {
-        let is_spared = |kind: &Kind, timer: u32| {
-            is_own_timer(program, kind, timer) || program.timers[timer as usize].role == TimerRole::Resume
-        };
-        return program.kinds.values().all(|kind| kind.timers.iter().all(|timer| is_spared(kind, *timer)));
-    }
-    !delivers(program, rule)
-}
-
 /// Whether a timer is declared as such, in a kind that is not from a library.
 fn is_own_timer(program: &Program, kind: &Kind, timer: u32) -> bool {
     let timer = &program.timers[timer as usize];
@@ -161,34 +149,52 @@ fn answers_messages(program: &Program) -> bool {
 }
 
 /// Whether all firings of a rule are bounded, by one bound or by several that each select some.
-fn is_bounded(program: &Program, rule: RuleId) -> bool {
+pub(in crate::check) fn is_bounded(program: &Program, rule: RuleId) -> bool {
     let of_rule = program.bounds.iter().filter(|bound| bound.rule == rule);
     let selections: Vec<&Selection> = of_rule.filter_map(|bound| bound.only.as_ref()).collect();
     let is_selected = |by_node: bool, item: u32| {
         selections.iter().any(|it| matches!(it.by, Selector::Node(_)) == by_node && it.among.contains(&item))
     };
     let is_covered = |kind: &Kind| {
+        let selects_all = |events: Vec<u32>| events.into_iter().all(|event| is_selected(false, event));
         kind.nodes.iter().all(|node| is_selected(true, node.as_u32()))
-            || events(program, rule, kind).into_iter().all(|event| is_selected(false, event))
+            || events(program, rule, kind).is_some_and(selects_all)
     };
     program.bounds_on(rule).next().is_some()
         || !selections.is_empty() && program.kinds.values().filter(|kind| !kind.is_inert).all(is_covered)
 }
 
+/// For a rule that crashes nodes, and that has bounds for some kinds: the other kinds.
+pub(in crate::check) fn kinds_without_bound(program: &Program, rule: RuleId) -> Option<Vec<&Kind>> {
+    let of_rule = program.bounds.iter().filter(|bound| bound.rule == rule);
+    let bounded: Vec<u32> =
+        of_rule.filter_map(|it| it.only.as_ref()).flat_map(|it| it.among.clone()).collect();
+    let is_open =
+        |kind: &&Kind| !kind.is_inert && kind.nodes.iter().any(|it| !bounded.contains(&it.as_u32()));
+    (crashes(program, rule) && !bounded.is_empty()).then(|| program.kinds.values().filter(is_open).collect())
+}
+
 /// The inputs, own timers or messages with which a rule can fire at a kind, as a [`Selection`] numbers them.
-fn events(program: &Program, rule: RuleId, kind: &Kind) -> Vec<u32> {
+/// `None` if it fires without any, as a crash does.
+fn events(program: &Program, rule: RuleId, kind: &Kind) -> Option<Vec<u32>> {
     if program.fires(rule, |fire| matches!(fire, Fire::Input { .. })) {
         let listed = program.functions[kind.inputs].body.walk().find_map(|stmt| match stmt.kind {
             StmtKind::Return(Some(Operand::Const(list))) => Some(program.consts[list].value.as_list()),
             _ => None,
         });
-        return listed.map(|list| list.iter().map(|it| it.fields()[1].tag()).collect()).unwrap_or_default();
+        return Some(
+            listed.into_iter().flat_map(|list| list.iter()).map(|it| it.fields()[1].tag()).collect(),
+        );
     }
     if program.fires(rule, |fire| matches!(fire, Fire::Timeout { .. })) {
-        return kind.timers.iter().copied().filter(|timer| is_own_timer(program, kind, *timer)).collect();
+        return Some(
+            kind.timers.iter().copied().filter(|timer| is_own_timer(program, kind, *timer)).collect(),
+        );
     }
+
+    let draws_packet = program.network.rules[rule].binders.iter().any(|it| it.ty == program.special.packet);
     let messages = program.types.as_data(program.special.message).map_or(0, |(_, data)| data.ctors.len());
-    (0..messages as u32).collect()
+    draws_packet.then(|| (0..messages as u32).collect())
 }
 
 /// Whether a firing uses up some of a bound.
@@ -234,9 +240,9 @@ fn packets_moved(block: &Block, moved: Move) -> usize {
     each.fold(0, usize::saturating_add)
 }
 
-/// Whether a rule causes inputs that some node handles, or timeouts of the user's own timers. The end of a
-/// wait does not count: a handler that cannot resume is stuck, so it is better to bound what starts it. In
-/// a loop, a timeout starts the next round, and the requests of earlier rounds pile up.
+/// Whether a rule causes inputs or reboots that some node handles, or timeouts of the user's own timers. The
+/// end of a wait does not count: a handler that cannot resume is stuck, so it is better to bound what starts
+/// it. In a loop, a timeout starts the next round, and the requests of earlier rounds pile up.
 pub(in crate::check) fn causes_handled_event(program: &Program, rule: RuleId) -> bool {
     let inputs = program.fires(rule, |fire| matches!(fire, Fire::Input { .. }));
     let timeouts =
@@ -246,10 +252,19 @@ pub(in crate::check) fn causes_handled_event(program: &Program, rule: RuleId) ->
     };
     let retries = program.calls.as_ref().is_some_and(|calls| calls.has_loops)
         && program.timers.iter().any(|timer| timer.role == TimerRole::Within);
-    let mut kinds = program.kinds.values();
-    kinds.any(|kind| (inputs && kind.on_input.is_some()) || (timeouts && (retries || handles_timers(kind))))
+    let is_handled_by = |kind: &Kind| {
+        (inputs && kind.on_input.is_some())
+            || (timeouts && (retries || handles_timers(kind)))
+            || (crashes(program, rule) && kind.on_reboot.is_some())
+    };
+    program.kinds.values().any(is_handled_by)
 }
 
-fn delivers(program: &Program, rule: RuleId) -> bool {
+fn crashes(program: &Program, rule: RuleId) -> bool {
+    program.fires(rule, |fire| matches!(fire, Fire::Crash(_)))
+}
+
+/// Whether a rule hands packets to nodes.
+pub(in crate::check) fn delivers(program: &Program, rule: RuleId) -> bool {
     program.fires(rule, |fire| matches!(fire, Fire::Deliver(_)))
 }

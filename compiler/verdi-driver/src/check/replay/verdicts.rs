@@ -13,12 +13,23 @@ use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 use verdi_core::{Expect, PropertyId, PropertyKind, Span};
 use verdi_diagnostics::Files;
-use verdi_explore::{FaultSite, Run};
+use verdi_explore::{FaultSite, ReplayError, ReplayFailure, Run};
 use verdi_hir::hir;
 use verdi_machine::{Choice, Fault, Machine, Model, World};
 
 /// See [`settled::value_after`].
 type SettledValue = Option<Result<bool, Fault>>;
+
+/// Whether some choices are a run of a machine whose last step or world answers a property.
+pub(in crate::check) fn answers(machine: &Machine, files: &Files, id: PropertyId, run: &Run) -> bool {
+    match verdi_explore::replay(machine, &run.choices) {
+        Ok(_) => Judge::new(machine, files, run, None, Layer::All).is_found_at(id, run.choices.len()),
+        Err(ReplayError { at, why: ReplayFailure::Fault(_) }) => {
+            at + 1 == run.choices.len() && machine.program().properties[id].kind == PropertyKind::NoFault
+        }
+        Err(_) => false,
+    }
+}
 
 /// A run with its worlds.
 pub(super) struct Judge<'a> {
@@ -224,6 +235,7 @@ impl<'a> Judge<'a> {
             expected: true,
             reason: None,
             time_stops: false,
+            searched_within: Vec::new(),
             trace: Some(trace),
             span: Span::default(),
         }

@@ -1,5 +1,7 @@
 //! Decides liveness properties and those of settled worlds, after the search for all others.
 
+mod real_loops;
+
 use super::endless::exact_worlds_max;
 use super::recording::milestones_of;
 use crate::check::advice::follow_ups::restarted_timers;
@@ -39,6 +41,8 @@ pub(crate) struct GraphFindings {
     pub(crate) milestones: Option<Arc<Milestones>>,
     /// The properties that hold only if timers fire that the program may restart, each with these timers.
     pub(crate) needs_timers: Vec<(PropertyId, BTreeSet<u32>)>,
+    /// The properties that are violated only by loops in which a bound holds back an own step.
+    pub(crate) violated_only_by_bounds: Vec<PropertyId>,
 }
 
 /// The positions of the doubts about inputs and about restarted timers. The other one is about `disconnect`.
@@ -88,7 +92,8 @@ pub(super) fn decide(
         exact_worlds,
         has_only_piles,
     });
-    let question = LivenessQuestion { doubts: &doubts, ticks_max, expected, keeps_worlds: false, endless };
+    let question =
+        LivenessQuestion { doubts: &doubts, ticks_max, expected, endless, ..LivenessQuestion::default() };
 
     // A reduced search can only show that all properties hold. The interpreter gives a second opinion,
     // without shortcuts.
@@ -115,6 +120,8 @@ pub(super) fn decide(
             (searched, result)
         }
     };
+    let violated_only_by_bounds =
+        real_loops::prefer(&searched, request, ticks_max, options, &mut result, progress);
     let machine = Machine::new(Interp::new(searched));
     if ticks_max.is_some() {
         restore_instants(&machine, &mut result);
@@ -152,6 +159,7 @@ pub(super) fn decide(
         unsettled_by,
         milestones,
         needs_timers,
+        violated_only_by_bounds,
     }
 }
 

@@ -27,7 +27,13 @@ export function Live({ progress }: { progress: Progress }) {
 function Running({ job: { kind, progress } }: { job: Job }) {
   // The prover reports no progress.
   if (kind === 'prove') return <p role="status">Proving… This can take a few minutes.</p>;
-  return progress ? <Live progress={progress} /> : <p role="status">Starting…</p>;
+  if (!progress) return <p role="status">Starting…</p>;
+  return (
+    <>
+      <p>{progress.title}</p>
+      <Live progress={progress} />
+    </>
+  );
 }
 
 export interface JobProps {

@@ -1,7 +1,8 @@
 //! Finds the parts of a world that keep growing, by measuring them along a few long random runs.
 //!
 //! The first levels of a search are too shallow to show this. Most runs avoid some steps, as in swarm
-//! testing: requests may pile up only while a server does not reboot. The result is only for advice.
+//! testing: requests may pile up only while a server does not reboot. The result is for advice, and starts
+//! the rounds.
 
 use super::Subject;
 use super::extent::Extent;
@@ -56,42 +57,34 @@ enum Avoided {
     Nothing,
     Rule(RuleId),
     Half,
+    /// The steps of the nodes of a kind, which are then slower than their clients.
+    Kind(KindId),
 }
 
 /// The sizes in one world.
 type Sample = BTreeMap<(Quantity, Part), u64>;
 
+/// The size of a part at the end of a run of some steps.
+struct Growth {
+    size: u64,
+    steps: usize,
+}
+
 /// A note for each part that keeps growing in some run. Collections come before packets and numbers.
 pub(super) fn growing_parts(subject: Subject<'_>, budget: &Budget) -> Vec<Note> {
-    let mut program = Program::clone(subject.searched());
-    if program.depth_max.is_some() {
-        return Vec::new();
-    }
-    // A forgotten instant could end a run.
-    if let Some(clocks) = &mut program.clocks {
-        clocks.memory = None;
-    }
-    let program = Arc::new(program);
-
-    let rules = program.network.rules.keys().map(Avoided::Rule);
-    let runs = [Avoided::Nothing].into_iter().chain(rules).chain([Avoided::Half; HALVED_RUNS]);
+    let program = with_all_instants(subject.searched());
     let mut found = BTreeMap::new();
-    for (seed, avoided) in (0_u64..).zip(runs) {
-        let Ok(run) = budget.spend(|| sample_run(&program, avoided, seed, budget)) else { break };
-        let samples = run.unwrap_or_default();
-        let Some(last) = samples.last() else { continue };
-        for (key, size) in last {
-            let sizes: Vec<u64> =
-                samples.iter().map(|sample| sample.get(key).copied().unwrap_or(0)).collect();
-            if keeps_growing(&sizes) {
-                found.entry(*key).or_insert((*size, samples.len() * STEPS_PER_SAMPLE));
-            }
+    let mut number = 0;
+    while let Some(parts) = growth_in_run(&program, number, budget) {
+        for (key, growth) in parts {
+            found.entry(key).or_insert(growth);
         }
+        number += 1;
     }
 
     let mut named = Vec::new();
     let mut notes = Vec::new();
-    for ((quantity, part), (size, steps)) in found {
+    for ((quantity, part), Growth { size, steps }) in found {
         let Some(name) = name_of(&program, part).filter(|name| !named.contains(name)) else { continue };
         let line =
             source_of(&program, part, subject.span).map(|span| Line::of(subject.files, span, subject.span));
@@ -102,6 +95,44 @@ pub(super) fn growing_parts(subject: Subject<'_>, budget: &Budget) -> Vec<Note> 
     notes
 }
 
+/// Whether some part keeps growing in the random run with a number. `None` if there is no such run.
+pub(in crate::check) fn grows_in_run(program: &Program, number: u64, budget: &Budget) -> Option<bool> {
+    Some(!growth_in_run(&with_all_instants(program), number, budget)?.is_empty())
+}
+
+/// A forgotten instant could end a run.
+fn with_all_instants(program: &Program) -> Arc<Program> {
+    let mut program = program.clone();
+    if let Some(clocks) = &mut program.clocks {
+        clocks.memory = None;
+    }
+    Arc::new(program)
+}
+
+/// The parts that keep growing in the random run with a number. `None` after the last run, or without time.
+fn growth_in_run(
+    program: &Arc<Program>,
+    number: u64,
+    budget: &Budget,
+) -> Option<BTreeMap<(Quantity, Part), Growth>> {
+    let mut runs = vec![Avoided::Nothing];
+    runs.extend(program.network.rules.keys().map(Avoided::Rule));
+    runs.extend([Avoided::Half; HALVED_RUNS]);
+    runs.extend(program.kinds.keys().map(Avoided::Kind));
+
+    let avoided = *runs.get(number as usize).filter(|_| program.depth_max.is_none())?;
+    let samples = budget.spend(|| sample_run(program, avoided, number, budget)).ok()?.unwrap_or_default();
+
+    let mut found = BTreeMap::new();
+    for (key, size) in samples.last().into_iter().flatten() {
+        let sizes: Vec<u64> = samples.iter().map(|sample| sample.get(key).copied().unwrap_or(0)).collect();
+        if keeps_growing(&sizes) {
+            found.insert(*key, Growth { size: *size, steps: samples.len() * STEPS_PER_SAMPLE });
+        }
+    }
+    Some(found)
+}
+
 /// The samples of a random run. `None` if the run or the time comes to an end.
 fn sample_run(program: &Arc<Program>, avoided: Avoided, seed: u64, budget: &Budget) -> Option<Vec<Sample>> {
     let engine = Arc::new(MeteredEngine::new(Arc::clone(program)).with_limit(4 * STATEMENTS_MAX));
@@ -110,6 +141,9 @@ fn sample_run(program: &Arc<Program>, avoided: Avoided, seed: u64, budget: &Budg
         Avoided::Nothing => false,
         Avoided::Rule(rule) => choice.rule == rule,
         Avoided::Half => hash_words([seed, FxBuildHasher.hash_one(choice)]).is_multiple_of(2),
+        Avoided::Kind(kind) => program.network.rules[choice.rule].acts_on.is_some_and(|acts_on| {
+            program.kinds[kind].nodes.iter().any(|node| node.as_u32() == acts_on.node(&choice.args))
+        }),
     };
 
     let mut world = machine.initial().ok()?;

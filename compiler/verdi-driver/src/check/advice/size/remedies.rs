@@ -1,34 +1,25 @@
-//! Tries clauses and flags on small searches, to find one that helps.
+//! Tries reductions on small searches, to find one that helps.
 //!
 //! Two trials are compared only if both have the same bound on depth. A trial without one counts only if it
 //! comes to its end, with far fewer worlds than the large search has. No trial counts that has a runtime
-//! error. A trial with other bounds also has to find the runs that the check expects.
+//! error.
 
 use super::{Subject, WORLDS_MAX};
-use crate::check::advice::unbounded::{harm_of_bound, may_be_bounded, rules_to_bound};
 use crate::check::reductions::Reductions;
 use crate::check::request::{Groups, Wanted};
 use crate::check::time;
-use crate::check::verdict::bound_text;
 use crate::notes::{Note, SizeNote};
 use crate::options::CollapseUse;
 use std::cell::OnceCell;
 use std::sync::Arc;
-use verdi_core::{Bound, Expect, Fire, Program, RuleId, reduce};
-use verdi_explore::{
-    Answer, Checkpoints, Coverage, DeadPacketUse, Go, Options, Outcome, SymbolicUse, WaitReduction,
-};
+use verdi_core::{Program, reduce};
+use verdi_explore::{Checkpoints, Coverage, DeadPacketUse, Go, Options, Outcome, SymbolicUse, WaitReduction};
 use verdi_interp::Interp;
 use verdi_machine::Machine;
 use verdi_search::Searcher;
 
-/// A clause is advised if it leaves at most this part of the worlds: a reduction, which loses nothing, and a
-/// lower bound.
+/// A reduction is advised if it leaves at most this part of the worlds.
 const REDUCTION_PART: f64 = 0.5;
-const BOUND_PART: f64 = 0.75;
-
-/// The limits that are tried for rules without a bound, in order.
-const NEW_LIMITS: [u64; 2] = [2, 1];
 
 /// The bound on depth of the trial that finds out how deep the others can go. With some bound, each of its
 /// levels is one step.
@@ -52,8 +43,6 @@ struct Baseline {
 struct Gain {
     factor: f64,
     depth: u64,
-    /// Whether these include all runs that the check expects.
-    has_expected_runs: bool,
 }
 
 /// A search that was tried.
@@ -72,14 +61,6 @@ impl Trial {
             && time::undecided(&Machine::new(Interp::new(Arc::clone(program))), outcome).is_none();
         is_whole.then(|| outcome.stats.visited())
     }
-
-    /// Whether it has a run for each `reaches` and `violates`. It never has one for a claim about whole runs.
-    fn has_expected_runs(&self) -> bool {
-        self.program.properties.values().zip(&self.outcome.answers).all(|(property, answer)| {
-            let expects_run = property.kind.is_reach() == (property.expect == Expect::Holds);
-            !expects_run || matches!(answer, Answer::Found(_))
-        })
-    }
 }
 
 impl<'a> Trials<'a> {
@@ -90,14 +71,6 @@ impl<'a> Trials<'a> {
     /// A clause or flag that makes the search much smaller, and changes no verdict.
     pub(super) fn best_reduction(&self) -> Option<Note> {
         self.try_reduce().or_else(|| self.try_symmetric()).or_else(|| self.try_collapse())
-    }
-
-    /// Bounds that let the search end, or else the one that is most worth lowering.
-    pub(super) fn best_bound(&self) -> Option<Note> {
-        NEW_LIMITS
-            .into_iter()
-            .find_map(|limit| self.try_new_bounds(limit))
-            .or_else(|| self.try_lower_bounds())
     }
 
     fn try_reduce(&self) -> Option<Note> {
@@ -114,7 +87,7 @@ impl<'a> Trials<'a> {
         if let Some(worlds) = whole.worlds() {
             return Some(Note::Size(SizeNote::ReduceWouldEnd { worlds }));
         }
-        let Gain { factor, depth, .. } = self.gain(more.searched(program), &more, REDUCTION_PART)?;
+        let Gain { factor, depth } = self.gain(more.searched(program), &more)?;
         Some(Note::Size(SizeNote::ReduceWouldShrink { factor, depth }))
     }
 
@@ -133,7 +106,7 @@ impl<'a> Trials<'a> {
         declared.symmetric.push((kind, span));
         let declared = Arc::new(declared);
         let more = reductions.for_variant(&declared, request, span)?;
-        let Gain { factor, depth, .. } = self.gain(more.searched(&declared), &more, REDUCTION_PART)?;
+        let Gain { factor, depth } = self.gain(more.searched(&declared), &more)?;
         let clause = format!("symmetric {}", program.kinds[kind].name);
         Some(Note::Size(SizeNote::ReductionWouldShrink { clause, factor, depth }))
     }
@@ -146,7 +119,7 @@ impl<'a> Trials<'a> {
         }
         let wanted = Wanted { collapse: CollapseUse::Auto, ..request.reductions };
         let more = Reductions::of(program, request, wanted, span).ok()?;
-        let Gain { factor, depth, .. } = self.gain(more.searched(program), &more, REDUCTION_PART)?;
+        let Gain { factor, depth } = self.gain(more.searched(program), &more)?;
         Some(Note::Size(SizeNote::ReductionWouldShrink {
             clause: "--collapse auto".to_owned(),
             factor,
@@ -154,60 +127,12 @@ impl<'a> Trials<'a> {
         }))
     }
 
-    /// Bounds all rules that lack a bound. Its counters can make more worlds than a bound takes away, at any
-    /// depth, so the trial has to come to its end.
-    fn try_new_bounds(&self, limit: u64) -> Option<Note> {
-        let Subject { program, reductions, request, span, .. } = self.subject;
-        let bound = |rule: RuleId| {
-            let per_node = program.network.rules[rule].acts_on.is_some();
-            Bound { rule, only: None, limit, per_node, span }
-        };
-        let added: Vec<Bound> = rules_to_bound(program)
-            .into_iter()
-            .filter(|rule| may_be_bounded(program, *rule))
-            .map(bound)
-            .collect();
-        if added.is_empty() || added.iter().any(|bound| leaves_one_input(program, bound)) {
-            return None;
-        }
-        let bounds: Vec<String> =
-            added.iter().map(|it| format!("bound {}", bound_text(program, it))).collect();
-        let mut bounded = Program::clone(program);
-        bounded.bounds.extend(added);
-        let bounded = Arc::new(bounded);
-        let whole = self.whole_search(&bounded, &reductions.for_variant(&bounded, request, span)?);
-        (whole.worlds().is_some() && whole.has_expected_runs())
-            .then_some(Note::Size(SizeNote::BoundsWouldEnd { bounds }))
-    }
-
-    fn try_lower_bounds(&self) -> Option<Note> {
-        let searched = self.subject.searched();
-        // A bound of 0 would take a fault out of the check.
-        let may_be_lower = |bound: &Bound| {
-            bound.limit > 1
-                && !searched.is_resume(bound.rule)
-                && harm_of_bound(searched, bound.rule).is_none()
-        };
-        let lowered =
-            (0..searched.bounds.len()).filter(|at| may_be_lower(&searched.bounds[*at])).filter_map(|at| {
-                let mut program = Program::clone(searched);
-                program.bounds[at].limit -= 1;
-                let bound = bound_text(&program, &program.bounds[at]);
-                let gain = self.gain(&Arc::new(program), self.subject.reductions, BOUND_PART)?;
-                gain.has_expected_runs.then_some((bound, gain))
-            });
-        let (bound, Gain { factor, depth, .. }) =
-            lowered.min_by(|one, other| other.1.factor.total_cmp(&one.1.factor))?;
-        Some(Note::Size(SizeNote::BoundWouldShrink { bound, factor, depth }))
-    }
-
-    /// The gain of another search over the large one, if it leaves at most a part of the worlds.
-    fn gain(&self, searched: &Arc<Program>, reductions: &Reductions, part: f64) -> Option<Gain> {
+    /// The gain of another search over the large one, if it is large enough to be advised.
+    fn gain(&self, searched: &Arc<Program>, reductions: &Reductions) -> Option<Gain> {
         let Baseline { depth, worlds: all } = (*self.baseline.get_or_init(|| self.measure_baseline()))?;
         let trial = self.search(searched, reductions, Some(depth), self.limits.worlds_max);
         let worlds = trial.worlds()? as f64;
-        let has_expected_runs = trial.has_expected_runs();
-        (worlds <= part * all).then_some(Gain { factor: all / worlds, depth, has_expected_runs })
+        (worlds <= REDUCTION_PART * all).then_some(Gain { factor: all / worlds, depth })
     }
 
     fn measure_baseline(&self) -> Option<Baseline> {
@@ -259,12 +184,4 @@ impl<'a> Trials<'a> {
             .unwrap_or_else(|error| unreachable!("a trial resumes nothing: {error}"));
         Trial { program, outcome }
     }
-}
-
-/// Whether a bound allows a single input in the whole system, so that no two inputs could race.
-fn leaves_one_input(program: &Program, bound: &Bound) -> bool {
-    let receivers = program.nodes.values().filter(|node| program.kinds[node.kind].on_input.is_some());
-    bound.limit == 1
-        && program.fires(bound.rule, |fire| matches!(fire, Fire::Input { .. }))
-        && (!bound.per_node || receivers.count() == 1)
 }

@@ -1,0 +1,43 @@
+//! The bounds that a round adds to those of its check.
+
+use crate::check::advice::unbounded::{delivers, harm_of_bound, is_bounded, unbounded_rules};
+use crate::check::rules::{fires_timers, gives_inputs};
+use verdi_core::{Bound, Fairness, Program, RuleId, Span};
+
+/// The rules for inputs, timeouts and faults of which some firings have no bound.
+pub(super) fn rules_without_bound(program: &Program) -> Vec<RuleId> {
+    // The first rule that delivers packets is no fault, whatever its fairness.
+    let delivery = program.network.rules.keys().find(|rule| delivers(program, *rule));
+    let add_packets = unbounded_rules(program);
+    let has_inputs = program.kinds.values().any(|kind| kind.on_input.is_some());
+
+    let mut found = Vec::new();
+    for (id, rule) in &program.network.rules {
+        let is_built_in = program.passes_time(id) || program.is_resume(id) || program.start == Some(id);
+        if is_built_in || Some(id) == delivery || program.bounds_on(id).next().is_some() {
+            continue;
+        }
+
+        let is_open = if gives_inputs(program, id) {
+            has_inputs && !is_bounded(program, id)
+        } else {
+            let is_fault = rule.fairness == Fairness::None || add_packets.contains(&id);
+            fires_timers(program, id) || is_fault && !is_bounded(program, id)
+        };
+        found.extend(is_open.then_some(id));
+    }
+    found
+}
+
+/// A bound for each of some rules.
+pub(super) fn with_limit(rules: &[RuleId], limit: u64, span: Span) -> Vec<Bound> {
+    rules.iter().map(|&rule| Bound { rule, only: None, limit, per_node: false, span }).collect()
+}
+
+/// Whether a bound only makes a check cover fewer runs. Another might stop time, or make a correct retry fail.
+pub(super) fn may_be_advised(program: &Program, bound: &Bound) -> bool {
+    let needs_graph = program.properties.values().any(|property| property.kind.needs_graph());
+    let is_own_step =
+        program.network.rules[bound.rule].fairness != Fairness::None && !gives_inputs(program, bound.rule);
+    harm_of_bound(program, bound.rule).is_none() && !(needs_graph && is_own_step)
+}

@@ -1,0 +1,84 @@
+//! Notes on the searches of a check under added bounds.
+
+use super::words::names;
+use crate::numbers::amount;
+use smol_str::SmolStr;
+use std::fmt::{self, Display};
+use verdi_core::{Bound, Program};
+
+/// A note on rounds.
+#[derive(Clone, Debug, PartialEq)]
+#[expect(missing_docs, reason = "the text of a note says what it means")]
+pub enum RoundNote {
+    /// `limit` is `None` if the search had no added bounds, and was stopped.
+    Found {
+        property: String,
+        limit: Option<u64>,
+    },
+    WouldPass {
+        bounds: Vec<AddedBound>,
+    },
+    MayHideBug {
+        variant: String,
+    },
+}
+
+impl RoundNote {
+    pub(super) fn text(&self) -> String {
+        match self {
+            Self::Found { property, limit: Some(limit) } => format!(
+                "the run for `{property}` was found with a bound of {limit} on inputs, timeouts and faults, \
+                 and was replayed without it. A shorter run may exist"
+            ),
+            Self::Found { property, limit: None } => {
+                format!("the run for `{property}` was found among the first worlds. A shorter run may exist")
+            }
+            Self::WouldPass { bounds } => {
+                let clauses: Vec<String> = bounds.iter().map(|bound| format!("bound {bound}")).collect();
+                format!("to make this a bounded pass, add {}", names(&clauses, " and "))
+            }
+            Self::MayHideBug { variant } => format!(
+                "these bounds may be too small to show a bug: no violation of \"{variant}\" was found within them"
+            ),
+        }
+    }
+}
+
+/// A bound on all firings of a rule, which a round has added to those of its check.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct AddedBound {
+    /// The name of the rule.
+    pub rule: SmolStr,
+    /// The most firings.
+    pub limit: u64,
+}
+
+impl AddedBound {
+    pub(crate) fn of(program: &Program, bound: &Bound) -> Self {
+        Self { rule: program.network.rules[bound.rule].name.clone(), limit: bound.limit }
+    }
+
+    /// Some bounds in a sentence: `up to 4 inputs and 4 timeouts`.
+    pub(crate) fn amounts(bounds: &[Self]) -> String {
+        let amounts: Vec<String> = bounds.iter().map(Self::amount).collect();
+        match amounts.split_last() {
+            Some((last, others @ [_, ..])) => format!("up to {} and {last}", others.join(", ")),
+            _ => format!("up to {}", amounts.concat()),
+        }
+    }
+
+    fn amount(&self) -> String {
+        match self.rule.as_str() {
+            "crash" if self.limit != 1 => format!("{} crashes", self.limit),
+            noun @ ("input" | "timeout" | "crash" | "drop" | "duplicate") => amount(self.limit, noun),
+            rule => format!("{} of `{rule}`", amount(self.limit, "step")),
+        }
+    }
+}
+
+/// As it is written in a check, without the word `bound`.
+impl Display for AddedBound {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} <= {}", self.rule, self.limit)
+    }
+}
