@@ -265,5 +265,13 @@ fn with_progress(reason: String, property: &Property, searched_within: &[AddedBo
         return reason;
     }
     let found = if property.kind.is_reach() { "not reached" } else { "no violation" };
-    format!("{reason}; {found} with {}, but larger runs are unchecked", AddedBound::amounts(searched_within))
+    let amounts = AddedBound::amounts(searched_within);
+
+    // A run with a heartbeat has more timeouts than any bound allows.
+    if property.kind.needs_graph() && searched_within.iter().any(|bound| bound.stops_system) {
+        return format!(
+            "{reason}; {found} in runs that go quiet after {amounts}, but other runs are unchecked"
+        );
+    }
+    format!("{reason}; {found} with {amounts}, but larger runs are unchecked")
 }

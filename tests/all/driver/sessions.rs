@@ -501,11 +501,11 @@ fn an_unknown_title_is_an_error_that_lists_the_others() {
     assert_eq!(error(&[]), "no check has a title that contains `x`: there are no checks");
 }
 
-/// Its invariant is false after 86 billion ticks. It sorts the present, so a replay can skip none.
+/// Its invariant is false after 86 billion ticks. It puts the present in a map, so a replay can skip none.
 const AGING: &str = r#"
 system Aging {
   node N { state born: Time = now }
-  invariant young: [N.born, N.now].sorted()[1] - N.born < 24000h
+  invariant young: map[1: N.now][1] - N.born < 24000h
 }
 check "alone" Aging { under async; clocks(tick: 1ms); holds young }
 "#;

@@ -94,6 +94,8 @@ struct Rounds<'a> {
     status: &'a Status,
     /// The rules that get bounds.
     rules: Vec<RuleId>,
+    /// The rules that get bounds only if the first round does not end without these.
+    spared_rules: Vec<RuleId>,
     /// The bounds of the rounds that have not come to their end.
     limits: &'static [u64],
     pace: Pace,
@@ -103,6 +105,8 @@ struct Rounds<'a> {
     probed_worlds: u64,
     has_begun: bool,
     findings: Findings<'a>,
+    /// The properties for which the main search need not go on.
+    answered: Vec<PropertyId>,
 }
 
 impl Rival for Rounds<'_> {
@@ -130,21 +134,30 @@ impl Rival for Rounds<'_> {
             self.run_round(&request, worlds, &mut reporter);
         }
 
-        if self.findings.has_whole_result() { Standing::Won } else { Standing::Behind }
+        // A search that may end soon keeps its counts, and finds all runtime errors.
+        let is_overdue = self.pace.is_overdue();
+        if is_overdue {
+            self.answered = self.findings.with_run();
+        } else if self.growth == Growth::Seen {
+            self.answered = self.findings.answered();
+        }
+        if is_overdue && self.findings.has_whole_result() { Standing::Won } else { Standing::Behind }
     }
 
     fn answered(&self) -> &[PropertyId] {
-        self.findings.answered()
+        &self.answered
     }
 }
 
 impl<'a> Rounds<'a> {
     fn new(search: Search<'a>, program: &'a Arc<Program>, status: &'a Status) -> Self {
+        let (rules, spared_rules) = bounds::rules_to_bound(program);
         Self {
             search,
             program,
             status,
-            rules: bounds::rules_without_bound(program),
+            rules,
+            spared_rules,
             limits: &LIMITS,
             pace: Pace::of(program),
             account: Account::default(),
@@ -152,6 +165,7 @@ impl<'a> Rounds<'a> {
             probed_worlds: 0,
             has_begun: false,
             findings: Findings::new(search, program),
+            answered: Vec::new(),
         }
     }
 
@@ -244,13 +258,15 @@ impl<'a> Rounds<'a> {
         };
         let request = Request { reductions, zones: ZoneUse::Off, watched: None, ..request.clone() };
         if let Some(result) = self.search_with(request, &[], worlds, reporter) {
-            self.findings.add_probe(&result, self.growth == Growth::Seen);
+            self.findings.add_probe(&result);
             self.status.update(&self.findings);
         }
     }
 
     /// Searches under the next bounds, up to some number of worlds. Returns the cost, in worlds.
     fn run_round(&mut self, request: &Request, worlds: u64, reporter: &mut dyn Reporter) -> u64 {
+        let is_trial = self.limits.len() == LIMITS.len() && !self.spared_rules.is_empty();
+        let worlds = if is_trial { worlds.div_ceil(pace::TRIAL_SHARE) } else { worlds };
         let added = bounds::with_limit(&self.rules, self.limits[0], self.search.check.span);
         let mut request = Request { added_bounds: added.len(), ..request.clone() };
         if request.reductions.are_open() {
@@ -261,11 +277,14 @@ impl<'a> Rounds<'a> {
             return 0;
         };
 
-        let cost = if findings::stop_reason(&result.outcome).is_some() {
-            self.account.charge_unfinished(worlds)
-        } else {
+        let cost = if findings::stop_reason(&result.outcome).is_none() {
             self.limits = &self.limits[1..];
             self.account.charge_finished(self.pace.worlds_of(&result.outcome.stats))
+        } else if is_trial {
+            self.rules.append(&mut self.spared_rules);
+            self.account.charge_abandoned(worlds)
+        } else {
+            self.account.charge_unfinished(worlds)
         };
         self.findings.add_round(result);
         self.status.update(&self.findings);

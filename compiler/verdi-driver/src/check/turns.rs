@@ -81,7 +81,8 @@ pub(super) fn decide(
     Ok(result)
 }
 
-/// Searches with ticks, with zones and other rivals between their levels. `None` if zones have left ticks nothing to do.
+/// Searches with ticks, with zones and other rivals between their levels. `None` if zones have left ticks
+/// nothing to do.
 fn run_ticks(
     turns: &mut Turns,
     search: Search<'_>,

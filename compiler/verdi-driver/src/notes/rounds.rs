@@ -4,34 +4,31 @@ use super::words::names;
 use crate::numbers::amount;
 use smol_str::SmolStr;
 use std::fmt::{self, Display};
-use verdi_core::{Bound, Program};
 
 /// A note on rounds.
 #[derive(Clone, Debug, PartialEq)]
 #[expect(missing_docs, reason = "the text of a note says what it means")]
 pub enum RoundNote {
-    /// `limit` is `None` if the search had no added bounds, and was stopped.
-    Found {
-        property: String,
-        limit: Option<u64>,
-    },
-    WouldPass {
-        bounds: Vec<AddedBound>,
-    },
-    MayHideBug {
-        variant: String,
-    },
+    Found { property: String, limit: u64 },
+    MayNeedNoBound { property: String },
+    DecidedByRound,
+    WouldPass { bounds: Vec<AddedBound> },
+    MayHideBug { variant: String },
 }
 
 impl RoundNote {
     pub(super) fn text(&self) -> String {
         match self {
-            Self::Found { property, limit: Some(limit) } => format!(
+            Self::Found { property, limit } => format!(
                 "the run for `{property}` was found with a bound of {limit} on inputs, timeouts and faults, \
                  and was replayed without it. A shorter run may exist"
             ),
-            Self::Found { property, limit: None } => {
-                format!("the run for `{property}` was found among the first worlds. A shorter run may exist")
+            Self::MayNeedNoBound { property } => {
+                format!("the search did not end, so `{property}` may also fail in a run that no bound stops")
+            }
+            Self::DecidedByRound => {
+                "these counts are those of a search with `reduce`, under added bounds that no run reaches"
+                    .to_owned()
             }
             Self::WouldPass { bounds } => {
                 let clauses: Vec<String> = bounds.iter().map(|bound| format!("bound {bound}")).collect();
@@ -51,13 +48,11 @@ pub struct AddedBound {
     pub rule: SmolStr,
     /// The most firings.
     pub limit: u64,
+    /// Whether it may also stop time, or steps that liveness or `settled` needs.
+    pub stops_system: bool,
 }
 
 impl AddedBound {
-    pub(crate) fn of(program: &Program, bound: &Bound) -> Self {
-        Self { rule: program.network.rules[bound.rule].name.clone(), limit: bound.limit }
-    }
-
     /// Some bounds in a sentence: `up to 4 inputs and 4 timeouts`.
     pub(crate) fn amounts(bounds: &[Self]) -> String {
         let amounts: Vec<String> = bounds.iter().map(Self::amount).collect();

@@ -173,6 +173,7 @@ impl<'a> Builder<'a> {
             self.trace.steps.clear();
             self.trace.states.clear();
         }
+
         let number = self.trace.steps.len();
         let followed = self.follow(choice, ran, after.as_ref().ok());
         let (mut gone, added) = self.flight.moved(self.wording.printer(self.program), number, moved);
@@ -190,6 +191,7 @@ impl<'a> Builder<'a> {
         if let Some(moment) = moment.as_ref().filter(|moment| moment.passes > 0) {
             self.flight.age(moment.passes);
         }
+
         let step = Step {
             number,
             moment,

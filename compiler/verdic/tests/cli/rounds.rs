@@ -52,8 +52,7 @@ fn a_deep_bug_is_found_without_any_limit_and_with_any_number_of_threads() {
 #[test]
 fn the_run_of_a_round_replays() {
     let folder = Folder::new();
-    let file =
-        folder.file("a.verdi", &archive("Archive(2) { under async; domain Put.x = 0..3; holds idle }"));
+    let file = folder.file("a.verdi", archive("Archive(2) { under async; domain Put.x = 0..3; holds idle }"));
     let trace = folder.path("run.json");
     assert_eq!(verdic(&["check", &file, LIMIT, "--out", &trace]).code, 1);
 
@@ -131,22 +130,23 @@ fn saver(limit: u32, clauses: &str) -> String {
              on call Save {{ if {limit} == 0 || jobs.len() < {limit} {{ saved := true }} }}
            }}
            node Client {{
-             state done: bool = false
-             on start {{ while await Server.Save within 1s == None {{}}; done := true }}
+             state errors: List<int> = []
+             on start {{ while await Server.Save within 1s == None {{ errors.push(504) }} }}
            }}
            liveness is_saved: eventually Server.saved
            invariant rests_saved: settled ==> Server.saved
          }}
-         check \"saver\" Saver {{ under flaky; domain Job.size = 0..2; bound drop <= 3; {clauses} }}"
+         check \"saver\" Saver {{ under flaky; domain Job.size = 0..2; bound drop <= 2; {clauses} }}"
     )
 }
 
 #[test]
 fn a_run_that_an_added_bound_stops_is_no_violation() {
     for claim in ["is_saved", "rests_saved"] {
-        let row = first_row(&saver(0, &format!("holds {claim}")), &[LIMIT]);
+        let row = first_row(&saver(0, &format!("holds {claim}")), &["--max-worlds=10000"]);
         assert_eq!(row["verdict"], "inconclusive", "{row}");
         assert!(row["searched_within"].to_string().contains("timeout <= "), "{row}");
+        assert!(row["reason"].to_string().contains("in runs that go quiet after"), "{row}");
         assert!(!row["notes"].to_string().contains("bounded pass"), "{row}");
     }
 }
@@ -193,4 +193,36 @@ fn a_round_that_reaches_no_added_bound_decides_the_check() {
         check \"rally\" Rally { under flaky }";
     assert_eq!(first_row(text, &[LIMIT, "--no-reduce"])["verdict"], "inconclusive");
     assert_eq!(first_row(text, &[LIMIT])["verdict"], "exhaustive");
+}
+
+/// The counter of an added bound would unroll a loop until it meets the horizon.
+#[test]
+fn a_round_rules_out_no_settled_world_under_a_bound_on_ticks() {
+    for (horizon, is_reported) in [("", true), ("bound tick <= 1;", false)] {
+        let check = format!(
+            "Archive(0) {{ under async; clocks(tick: 1s); {horizon} domain Put.x = 0..9; holds idle }}"
+        );
+        let text = archive(&check).replace("idle: !Log.done", "idle: settled ==> !Log.done");
+        let row = first_row(&text, &["--max-worlds=10000"]);
+        assert_eq!(
+            (&row["verdict"], row["searched_within"].is_array()),
+            (&"inconclusive".into(), is_reported)
+        );
+    }
+}
+
+#[test]
+fn a_heartbeat_does_not_hide_a_settled_world() {
+    let text = archive("Archive(1) { under timed; domain Put.x = 0..3; holds idle }")
+        .replace("idle: !Log.done", "idle: settled ==> !Log.done")
+        .replace("on message Step", "timer beat every 1s; on timeout beat {}\non message Step");
+    assert_eq!(first_row(&text, &[LIMIT])["verdict"], "violated");
+}
+
+#[test]
+fn a_deadlock_after_the_last_input_of_a_round_is_not_ruled_out() {
+    let text = archive("Archive(8) { under async; domain Put.x = 0..3; deadlock free }")
+        .replace("on input Put(x)", "on input Put(x) when entries != [0 for _ in 0..8]")
+        .replace("entries.len() == needed", "entries == [0 for _ in 0..needed]");
+    assert_eq!(first_row(&text, &[LIMIT])["searched_within"], serde_json::json!(["input <= 7"]));
 }

@@ -89,9 +89,9 @@ pub(in crate::check) fn unbounded_rules(program: &Program) -> Vec<RuleId> {
 }
 
 /// Rules to bound if a search takes too long: [`unbounded_rules`], and rules without a bound that cause
-/// inputs, timeouts and crashes. Rules that deliver packets are named only if there are no others, messages lead to
-/// messages, and no handler waits for one. Whether the number of worlds is infinite because of these rules
-/// depends on the states of the nodes. A rule is left out if [a bound would mislead](harm_of_bound).
+/// inputs, timeouts and crashes. Rules that deliver packets are named only if there are no others, messages
+/// lead to messages, and no handler waits for one. Whether the number of worlds is infinite because of these
+/// rules depends on the states of the nodes. A rule is left out if [a bound would mislead](harm_of_bound).
 pub(in crate::check) fn rules_to_bound(program: &Program) -> Vec<RuleId> {
     if program.depth_max.is_some() {
         return Vec::new();

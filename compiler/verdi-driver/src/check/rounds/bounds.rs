@@ -4,8 +4,19 @@ use crate::check::advice::unbounded::{delivers, harm_of_bound, is_bounded, unbou
 use crate::check::rules::{fires_timers, gives_inputs};
 use verdi_core::{Bound, Fairness, Program, RuleId, Span};
 
+/// The rules that rounds bound, and those that they spare if they can.
+///
+/// With a bound on timeouts, a system with a heartbeat never settles and has no real loop, and with `late`
+/// its time stops. So a round says more without such a bound.
+pub(super) fn rules_to_bound(program: &Program) -> (Vec<RuleId>, Vec<RuleId>) {
+    let all = rules_without_bound(program);
+    let (harmless, harmful): (Vec<RuleId>, Vec<RuleId>) =
+        all.iter().partition(|rule| is_harmless(program, **rule));
+    if harmless.is_empty() { (harmful, harmless) } else { (harmless, harmful) }
+}
+
 /// The rules for inputs, timeouts and faults of which some firings have no bound.
-pub(super) fn rules_without_bound(program: &Program) -> Vec<RuleId> {
+fn rules_without_bound(program: &Program) -> Vec<RuleId> {
     // The first rule that delivers packets is no fault, whatever its fairness.
     let delivery = program.network.rules.keys().find(|rule| delivers(program, *rule));
     let add_packets = unbounded_rules(program);
@@ -34,10 +45,10 @@ pub(super) fn with_limit(rules: &[RuleId], limit: u64, span: Span) -> Vec<Bound>
     rules.iter().map(|&rule| Bound { rule, only: None, limit, per_node: false, span }).collect()
 }
 
-/// Whether a bound only makes a check cover fewer runs. Another might stop time, or make a correct retry fail.
-pub(super) fn may_be_advised(program: &Program, bound: &Bound) -> bool {
+/// Whether a bound on a rule only makes a check cover fewer runs. Another might stop time, or make a correct
+/// retry fail.
+pub(super) fn is_harmless(program: &Program, rule: RuleId) -> bool {
     let needs_graph = program.properties.values().any(|property| property.kind.needs_graph());
-    let is_own_step =
-        program.network.rules[bound.rule].fairness != Fairness::None && !gives_inputs(program, bound.rule);
-    harm_of_bound(program, bound.rule).is_none() && !(needs_graph && is_own_step)
+    let is_own_step = program.network.rules[rule].fairness != Fairness::None && !gives_inputs(program, rule);
+    harm_of_bound(program, rule).is_none() && !(needs_graph && is_own_step)
 }

@@ -3,15 +3,15 @@
 //! A run counts only if it has been replayed on the check's own program, without the added bounds. That a
 //! round has found nothing is reported, but it is no verdict.
 
-use super::bounds::may_be_advised;
+use super::bounds::is_harmless;
 use crate::check::search::{Search, SearchResult, implicit_no_fault};
 use crate::check::verdict::verdict_of;
-use crate::check::{lasso, replay};
-use crate::notes::{AddedBound, Note, RoundNote, TimeNote};
+use crate::check::{lasso, replay, time};
+use crate::notes::{AddedBound, Note, RoundNote, SetupNote, TimeNote};
 use crate::results::Verdict;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use verdi_core::{Bound, Program, PropertyId};
+use verdi_core::{Bound, Program, PropertyId, PropertyKind};
 use verdi_explore::{Answer, Coverage, Outcome, Stats, StopReason, Unknown};
 use verdi_interp::Interp;
 use verdi_machine::Machine;
@@ -32,8 +32,10 @@ struct Finding {
     answer: Answer,
     /// For a lasso, the engine in which its cycle closes.
     looping: Option<Machine>,
-    /// The bounds of the round that has found it.
-    bounds: Vec<AddedBound>,
+    /// Whether it is a lasso in which one of the check's own bounds holds back an own step.
+    needs_bound: bool,
+    /// The limit of the round that has found it. A probe has none.
+    limit: Option<u64>,
 }
 
 /// What all rounds of a check have shown so far.
@@ -41,10 +43,8 @@ pub(super) struct Findings<'a> {
     search: Search<'a>,
     pub(super) program: &'a Arc<Program>,
     runs: BTreeMap<PropertyId, Finding>,
-    /// The properties for which no better run is sought.
-    answered: Vec<PropertyId>,
     searched_within: BTreeMap<PropertyId, Vec<AddedBound>>,
-    /// The bounds of the last round that has ended, if they may be added to the check and it passes with them.
+    /// The bounds of the last round that has ended, if it has passed and they may be advised.
     passes_within: Option<Vec<AddedBound>>,
     has_probed: bool,
     /// The result of a round that no added bound has affected.
@@ -68,7 +68,6 @@ impl<'a> Findings<'a> {
             search,
             program,
             runs: BTreeMap::new(),
-            answered: Vec::new(),
             searched_within: BTreeMap::new(),
             passes_within: None,
             has_probed: false,
@@ -76,8 +75,14 @@ impl<'a> Findings<'a> {
         }
     }
 
-    pub(super) fn answered(&self) -> &[PropertyId] {
-        &self.answered
+    /// The properties that have a run.
+    pub(super) fn with_run(&self) -> Vec<PropertyId> {
+        self.runs.keys().copied().collect()
+    }
+
+    /// The properties for which no better run is sought.
+    pub(super) fn answered(&self) -> Vec<PropertyId> {
+        self.runs.iter().filter(|(_, finding)| !finding.needs_bound).map(|(id, _)| *id).collect()
     }
 
     pub(super) fn has_whole_result(&self) -> bool {
@@ -88,8 +93,8 @@ impl<'a> Findings<'a> {
     fn open(&self) -> Vec<PropertyId> {
         let has_claims = self.program.properties.len() > 1;
         let implicit = implicit_no_fault(self.program, self.search.check).filter(|_| has_claims);
-        let all = self.program.properties.keys();
-        all.filter(|id| Some(*id) != implicit && !self.answered.contains(id)).collect()
+        let answered = self.answered();
+        self.program.properties.keys().filter(|id| Some(*id) != implicit && !answered.contains(id)).collect()
     }
 
     pub(super) fn decide_all(&self) -> bool {
@@ -117,18 +122,21 @@ impl<'a> Findings<'a> {
         stop_reason(&main.outcome).filter(|_| is_open)
     }
 
-    /// Adds the runs of a probe. A search that can end may yet find a loop that needs no bound.
-    pub(super) fn add_probe(&mut self, result: &SearchResult, is_endless: bool) {
+    /// Adds the runs that a probe has found in its graph.
+    pub(super) fn add_probe(&mut self, result: &SearchResult) {
         self.has_probed = true;
-        for (id, answer) in self.program.properties.keys().zip(&result.outcome.answers) {
-            if !self.program.properties[id].kind.needs_graph() || self.answered.contains(&id) {
-                continue;
+        for id in self.open() {
+            if self.program.properties[id].kind.needs_graph()
+                && let Some(finding) = self.confirm(result, id)
+            {
+                self.add_run(id, finding);
             }
-            let Some(finding) = self.confirm(result, id) else { continue };
+        }
+    }
 
-            let needs_bound =
-                matches!(answer, Answer::Lasso(it) if lasso::needs_bound(result.machine_of_lassos(), it, 0));
-            self.answered.extend((is_endless || !needs_bound).then_some(id));
+    /// Keeps the first run for a property, unless that needs a bound and the new one does not.
+    fn add_run(&mut self, id: PropertyId, finding: Finding) {
+        if self.runs.get(&id).is_none_or(|known| known.needs_bound && !finding.needs_bound) {
             self.runs.insert(id, finding);
         }
     }
@@ -137,36 +145,35 @@ impl<'a> Findings<'a> {
     pub(super) fn add_round(&mut self, result: SearchResult) {
         let mut are_runs_real = true;
         for (id, answer) in self.program.properties.keys().zip(&result.outcome.answers) {
-            let finding = self.confirm(&result, id);
-            are_runs_real &= finding.is_some() || !answer.is_found();
-            if let Some(finding) = finding.filter(|_| !self.answered.contains(&id)) {
-                self.answered.push(id);
-                self.runs.insert(id, finding);
+            match self.confirm(&result, id) {
+                Some(finding) => self.add_run(id, finding),
+                None => are_runs_real &= !answer.is_found(),
             }
         }
 
         let Coverage::Complete(limits) = &result.outcome.coverage else { return };
         let bounded = result.machine.program();
         let added = limits.held_back.iter().filter(|at| **at >= self.program.bounds.len());
-        let reached: Vec<&Bound> = added.map(|at| &bounded.bounds[*at]).collect();
+        let reached: Vec<AddedBound> = added.map(|at| added_bound(bounded, &bounded.bounds[*at])).collect();
         let has_ended = stop_reason(&result.outcome).is_none();
+        let is_faithful =
+            has_ended && are_runs_real && !bounded.properties.keys().any(|id| may_lose_loops(bounded, id));
         if reached.is_empty() {
-            self.whole = (has_ended && are_runs_real).then_some(result);
+            self.whole = is_faithful.then_some(result);
             return;
         }
         if result.lacks_initial_world || result.standstill.is_some() {
             return;
         }
 
-        let bounds: Vec<AddedBound> = reached.iter().map(|bound| AddedBound::of(bounded, bound)).collect();
-        for id in bounded.properties.keys().filter(|id| has_no_run(&result, *id)) {
-            self.searched_within.insert(id, bounds.clone());
+        for id in bounded.properties.keys() {
+            self.searched_within.extend(cleared_bounds(&result, id, &reached).map(|bounds| (id, bounds)));
         }
         if has_ended {
             let passes =
                 bounded.properties.keys().all(|id| verdict_of(bounded, &result.outcome, id).expected);
-            let may_advise = reached.iter().all(|bound| may_be_advised(bounded, bound));
-            self.passes_within = (passes && are_runs_real && may_advise).then_some(bounds);
+            let is_harmless = reached.iter().all(|bound| !bound.stops_system);
+            self.passes_within = (passes && is_faithful && is_harmless).then_some(reached);
         }
     }
 
@@ -176,27 +183,40 @@ impl<'a> Findings<'a> {
         let added = &bounded.bounds[self.program.bounds.len()..];
         let answer = &result.outcome.answers[id.as_u32() as usize];
 
-        let looping = match answer {
+        let limit = added.first().map(|bound| bound.limit);
+
+        match answer {
             Answer::Found(run) => {
                 let machine = Machine::new(Interp::new(Arc::clone(self.program)));
-                replay::answers(&machine, self.search.files, id, run).then_some(None)?
+                let finding = Finding { answer: answer.clone(), looping: None, needs_bound: false, limit };
+                replay::answers(&machine, self.search.files, id, run).then_some(finding)
             }
             Answer::Lasso(found) => {
                 let mut program = Program::clone(result.machine_of_lassos().program());
                 program.bounds.truncate(program.bounds.len() - added.len());
                 let machine = Machine::new(Interp::new(program));
-                lasso::violates(&machine, id, found).then_some(Some(machine))?
+                if !lasso::violates(&machine, id, found) {
+                    return None;
+                }
+                let needs_bound = lasso::needs_bound(&machine, found, 0);
+                Some(Finding { answer: answer.clone(), looping: Some(machine), needs_bound, limit })
             }
-            Answer::NotFound | Answer::Untraced | Answer::Unknown(_) => return None,
-        };
-        let bounds = added.iter().map(|bound| AddedBound::of(bounded, bound)).collect();
-        Some(Finding { answer: answer.clone(), looping, bounds })
+            Answer::NotFound | Answer::Untraced | Answer::Unknown(_) => None,
+        }
     }
 
     /// The result of the main search and of the rounds together.
     pub(super) fn merge_into(self, main: SearchResult) -> SearchResult {
-        let mut result = self.whole.unwrap_or(main);
-        for (id, Finding { answer, looping, bounds }) in self.runs {
+        let mut result = match self.whole {
+            Some(mut whole) if stop_reason(&main.outcome).is_some() => {
+                whole.notes.retain(|note| !matches!(note, Note::Setup(SetupNote::LeftOut { .. })));
+                whole.notes.push(Note::Round(RoundNote::DecidedByRound));
+                whole
+            }
+            _ => main,
+        };
+
+        for (id, Finding { answer, looping, needs_bound, limit }) in self.runs {
             let count = self.program.properties.len();
             let mut found = Outcome::stopped(count, StopReason::Overtaken, Stats::default());
             found.answers[id.as_u32() as usize] = answer;
@@ -207,12 +227,13 @@ impl<'a> Findings<'a> {
             result.rounds.has_runs = true;
             result.rounds.looping.extend(looping.map(|machine| (id, machine)));
             let property = &self.program.properties[id];
-            if !property.kind.is_reach() {
-                let limit = bounds.first().map(|bound| bound.limit);
-                result
-                    .notes
-                    .push(Note::Round(RoundNote::Found { property: property.name.to_string(), limit }));
+            let name = || property.name.to_string();
+            if let Some(limit) = limit.filter(|_| !property.kind.is_reach()) {
+                result.notes.push(Note::Round(RoundNote::Found { property: name(), limit }));
             }
+            result
+                .notes
+                .extend(needs_bound.then(|| Note::Round(RoundNote::MayNeedNoBound { property: name() })));
         }
 
         if self.has_probed {
@@ -242,12 +263,43 @@ fn is_undecided(program: &Program, outcome: &Outcome, id: PropertyId) -> bool {
     verdict_of(program, outcome, id).verdict == Verdict::Inconclusive
 }
 
-/// Whether a round that has visited all its worlds has no run of the check that answers a property.
-fn has_no_run(result: &SearchResult, id: PropertyId) -> bool {
-    match &result.outcome.answers[id.as_u32() as usize] {
-        Answer::NotFound => !is_undecided(result.machine.program(), &result.outcome, id),
+fn added_bound(program: &Program, bound: &Bound) -> AddedBound {
+    AddedBound {
+        rule: program.network.rules[bound.rule].name.clone(),
+        limit: bound.limit,
+        stops_system: !is_harmless(program, bound.rule),
+    }
+}
+
+/// Whether a round may miss a loop or a settled world for a property, even within its bounds. The counter
+/// of a bound unrolls each loop that it counts, which may then meet the horizon of ticks or of depth.
+fn may_lose_loops(program: &Program, id: PropertyId) -> bool {
+    let has_horizon = time::ticks_max(program).is_some() || program.depth_max.is_some();
+    has_horizon && program.properties[id].kind.needs_graph()
+}
+
+/// The bounds within which no run answers a property, after a round that has visited all its worlds and has
+/// reached some added bounds.
+fn cleared_bounds(result: &SearchResult, id: PropertyId, reached: &[AddedBound]) -> Option<Vec<AddedBound>> {
+    let program = result.machine.program();
+    let kind = program.properties[id].kind;
+    let has_no_run = match &result.outcome.answers[id.as_u32() as usize] {
+        Answer::NotFound => !is_undecided(program, &result.outcome, id),
         Answer::Unknown(Unknown::Leaves) => true,
         Answer::Lasso(_) => result.graph.violated_only_by_bounds.contains(&id),
         Answer::Found(_) | Answer::Untraced | Answer::Unknown(_) => false,
+    };
+    let is_vacuous = kind.is_settled() && !result.graph.has_settled_world;
+    if !has_no_run || is_vacuous || may_lose_loops(program, id) {
+        return None;
     }
+
+    // A world in which a bound holds back a step does not count as a deadlock, even if the step is ignored.
+    let mut bounds = reached.to_vec();
+    if kind == PropertyKind::NoDeadlock {
+        for bound in &mut bounds {
+            bound.limit -= 1;
+        }
+    }
+    bounds.iter().all(|bound| bound.limit > 0).then_some(bounds)
 }

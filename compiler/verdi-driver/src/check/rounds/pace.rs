@@ -22,12 +22,18 @@ const LARGE_FROM_NS: u64 = 500_000_000;
 /// From then on, a random run looks for growth each time that so much has passed.
 const GROWTH_RUN_INTERVAL_NS: u64 = 100_000_000;
 
+/// After so long, the main search is not expected to end soon.
+const OVERDUE_FROM_NS: u64 = 10_000_000_000;
+
 /// Rounds get as much time as the main search, but no more than this and a share of its time.
 const GENEROUS_NS: u64 = 4_000_000_000;
 const SHARE: u64 = 5;
 
 /// A round may visit so many times the worlds that are due. Later rounds then wait longer.
 const OVERDRAFT: u64 = 3;
+
+/// A first round that spares some rules may be endless, so it gets only one in so many of the worlds.
+pub(super) const TRIAL_SHARE: u64 = 4;
 
 /// What preparing a round costs, in worlds.
 const ROUND_WORLDS: u64 = 1_000;
@@ -90,6 +96,10 @@ impl Pace {
         self.elapsed_ns() >= LARGE_FROM_NS
     }
 
+    pub(super) fn is_overdue(&self) -> bool {
+        self.elapsed_ns() >= OVERDUE_FROM_NS
+    }
+
     /// The number of random runs that may have looked for growth.
     pub(super) fn growth_runs(&self) -> u64 {
         1 + self.elapsed_ns().saturating_sub(LARGE_FROM_NS) / GROWTH_RUN_INTERVAL_NS
@@ -148,8 +158,13 @@ impl Account {
 
     /// Records a round that was stopped by its limit. Returns its cost.
     pub(super) fn charge_unfinished(&mut self, worlds: u64) -> u64 {
-        self.spent = self.spent.saturating_add(worlds);
         self.needed = worlds;
+        self.charge_abandoned(worlds)
+    }
+
+    /// Records a round that says nothing about the size of the next one. Returns its cost.
+    pub(super) fn charge_abandoned(&mut self, worlds: u64) -> u64 {
+        self.spent = self.spent.saturating_add(worlds);
         worlds
     }
 }

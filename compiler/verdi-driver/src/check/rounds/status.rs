@@ -13,8 +13,8 @@ pub(super) struct Status(RefCell<Vec<String>>);
 impl Status {
     pub(super) fn update(&self, findings: &Findings<'_>) {
         let mut clauses = Vec::new();
-        for id in findings.answered() {
-            let property = &findings.program.properties[*id];
+        for id in findings.with_run() {
+            let property = &findings.program.properties[id];
             if !property.kind.is_reach() {
                 clauses.push(format!("`{}` is violated", property.name));
             }

@@ -134,6 +134,7 @@ impl BodyChecker<'_, '_> {
             self.error(codes::V0402, span, "there is nothing to return from here");
             return super::place::error_stmt(span);
         }
+
         if let (Some(ghost), Context::Handler | Context::Proc(_)) =
             (self.ghost_control.value, self.env.context)
             && !self.is_in_literal()
@@ -143,6 +144,7 @@ impl BodyChecker<'_, '_> {
                     .also(ghost, "ghost state is read here"),
             );
         }
+
         match (self.result.clone(), e) {
             (Some(result), Some(e)) => {
                 let (value, ghost) =

@@ -21,7 +21,7 @@ impl Taint {
         Self { value: self.value.or(later.value), any: self.any.or(later.any) }
     }
 
-    /// The same reads, attributed to another place.
+    /// Attributes these reads to another place.
     pub(crate) fn moved_to(self, span: Span) -> Self {
         Self { value: self.value.and(Some(span)), any: self.any.and(Some(span)) }
     }

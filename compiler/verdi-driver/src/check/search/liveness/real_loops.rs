@@ -9,9 +9,8 @@ use verdi_interp::Interp;
 use verdi_machine::Machine;
 use verdi_search::Searcher;
 
-/// Replaces the lassos that need a bound by ones that need none. Returns the properties that have no such lasso.
-///
-/// In a round, only the added bounds count.
+/// Replaces the lassos that need a bound by ones that need none or, in a round, no added one. Returns the
+/// properties that have no such lasso.
 pub(super) fn prefer(
     program: &Arc<Program>,
     request: &Request,
@@ -20,10 +19,28 @@ pub(super) fn prefer(
     result: &mut LivenessOutcome,
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> Vec<PropertyId> {
-    let first_bound = match request.added_bounds {
-        0 => 0,
-        added => program.bounds.len().saturating_sub(added),
+    let mut avoid = |first_bound: usize| {
+        let question =
+            LivenessQuestion { ticks_max, horizons_from: Some(first_bound), ..LivenessQuestion::default() };
+        avoid_bounds(program, request, question, options, result, progress)
     };
+    let without_real_loop = avoid(0);
+
+    let first_added = program.bounds.len().saturating_sub(request.added_bounds);
+    if request.added_bounds > 0 && first_added > 0 { avoid(first_added) } else { without_real_loop }
+}
+
+/// Replaces the lassos that need one of the bounds which a question makes horizons. Returns the properties
+/// whose lassos all need one.
+fn avoid_bounds(
+    program: &Arc<Program>,
+    request: &Request,
+    question: LivenessQuestion<'_>,
+    options: &Options,
+    result: &mut LivenessOutcome,
+    progress: &mut dyn FnMut(&Stats) -> Go,
+) -> Vec<PropertyId> {
+    let first_bound = question.horizons_from.unwrap_or(0);
     let mut suspects = Vec::new();
     for (id, answer) in &result.answers {
         if let Answer::Lasso(lasso) = answer
@@ -38,12 +55,7 @@ pub(super) fn prefer(
 
     // The second graph has the worlds of the first, which may be a part of an infinite one.
     let expected = result.stats.visited();
-    let question = LivenessQuestion {
-        ticks_max,
-        expected,
-        horizons_from: Some(first_bound),
-        ..LivenessQuestion::default()
-    };
+    let question = LivenessQuestion { expected, ..question };
     let options = Options { visits_all: true, worlds_max: Some(expected), ..options.clone() };
     let search = || Searcher::new(program).liveness(request.engine, question, &options, progress);
     let Ok(second) = options.budget.spend(search) else { return Vec::new() };
