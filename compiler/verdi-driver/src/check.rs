@@ -108,6 +108,9 @@ pub(crate) fn run(
             ..Row::new(property, Verdict::Inconclusive, false)
         }));
     } else {
+        // Rounds would advise bounds without having tried the refinements.
+        let request =
+            &Request { has_rounds: request.has_rounds && refinements.is_empty(), ..request.clone() };
         let search = Search { request, check, files: &session.files, title: &check.title, network: &network };
         let result = decide_properties(search, &remaining, &reductions, reporter)?;
         add_results(session, &result, implicit, request.layer, &mut report);

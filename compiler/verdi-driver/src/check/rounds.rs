@@ -127,6 +127,10 @@ impl Rival for Rounds<'_> {
         if let Some(worlds) = self.pace.next_probe(self.probed_worlds, self.growth == Growth::Seen) {
             self.probe(&request, worlds, &mut reporter);
         }
+        // A run may end the check as soon as growth is known.
+        if !self.findings.with_run().is_empty() {
+            self.look_for_growth(u64::MAX);
+        }
         while self.growth == Growth::Seen
             && self.has_next_round()
             && let Some(worlds) = self.account.grant(self.pace.allowance())

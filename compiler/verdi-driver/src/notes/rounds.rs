@@ -48,7 +48,7 @@ pub struct AddedBound {
     pub rule: SmolStr,
     /// The most firings.
     pub limit: u64,
-    /// Whether it may also stop time, or steps that liveness or `settled` needs.
+    /// Whether it may also stop time, or steps that liveness, `settled` or `deadlock free` needs.
     pub stops_system: bool,
 }
 

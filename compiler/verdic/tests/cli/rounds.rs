@@ -226,3 +226,23 @@ fn a_deadlock_after_the_last_input_of_a_round_is_not_ruled_out() {
         .replace("entries.len() == needed", "entries == [0 for _ in 0..needed]");
     assert_eq!(first_row(&text, &[LIMIT])["searched_within"], serde_json::json!(["input <= 7"]));
 }
+
+/// The test for a deadlock tries one more input, whose `sleep` would meet an added bound.
+#[test]
+fn a_round_does_not_rule_out_a_deadlock_behind_an_added_bound() {
+    let text = "
+        system Rally {
+          message Ball(hits: int) | Hello
+          node Player {
+            input Lock
+            state free: bool = false
+            on start { send Ball(0) to self; for l in Listener { send Hello to l } }
+            on message Ball(hits) { if hits < 900 { send Ball(hits + 1) to self } }
+            on input Lock { sleep 1s; await until free }
+          }
+          node Listener[4] { state heard: bool = false; on message Hello { heard := true } }
+        }
+        check \"rally\" Rally { under timed; bound input <= 1; deadlock free }";
+    let row = first_row(text, &[LIMIT]);
+    assert!(row["expected"] == false && row["searched_within"].is_null(), "{row}");
+}

@@ -2,7 +2,7 @@
 
 use crate::check::advice::unbounded::{delivers, harm_of_bound, is_bounded, unbounded_rules};
 use crate::check::rules::{fires_timers, gives_inputs};
-use verdi_core::{Bound, Fairness, Program, RuleId, Span};
+use verdi_core::{Bound, Fairness, Program, PropertyKind, RuleId, Span};
 
 /// The rules that rounds bound, and those that they spare if they can.
 ///
@@ -45,10 +45,11 @@ pub(super) fn with_limit(rules: &[RuleId], limit: u64, span: Span) -> Vec<Bound>
     rules.iter().map(|&rule| Bound { rule, only: None, limit, per_node: false, span }).collect()
 }
 
-/// Whether a bound on a rule only makes a check cover fewer runs. Another might stop time, or make a correct
-/// retry fail.
+/// Whether a bound on a rule only makes a check cover fewer runs. Another might stop time, make a correct
+/// retry fail, or hide a deadlock.
 pub(super) fn is_harmless(program: &Program, rule: RuleId) -> bool {
-    let needs_graph = program.properties.values().any(|property| property.kind.needs_graph());
+    let mut kinds = program.properties.values().map(|property| property.kind);
+    let needs_progress = kinds.any(|kind| kind.needs_graph() || kind == PropertyKind::NoDeadlock);
     let is_own_step = program.network.rules[rule].fairness != Fairness::None && !gives_inputs(program, rule);
-    harm_of_bound(program, rule).is_none() && !(needs_graph && is_own_step)
+    harm_of_bound(program, rule).is_none() && !(needs_progress && is_own_step)
 }

@@ -4,6 +4,7 @@
 //! round has found nothing is reported, but it is no verdict.
 
 use super::bounds::is_harmless;
+use crate::check::rules::gives_inputs;
 use crate::check::search::{Search, SearchResult, implicit_no_fault};
 use crate::check::verdict::verdict_of;
 use crate::check::{lasso, replay, time};
@@ -156,17 +157,23 @@ impl<'a> Findings<'a> {
         let added = limits.held_back.iter().filter(|at| **at >= self.program.bounds.len());
         let reached: Vec<AddedBound> = added.map(|at| added_bound(bounded, &bounded.bounds[*at])).collect();
         let has_ended = stop_reason(&result.outcome).is_none();
-        let is_faithful =
-            has_ended && are_runs_real && !bounded.properties.keys().any(|id| may_lose_loops(bounded, id));
         if reached.is_empty() {
-            self.whole = is_faithful.then_some(result);
+            let is_whole = has_ended && are_runs_real && result.standstill.is_none();
+            self.whole =
+                (is_whole && self.has_only_plain_claims()).then(|| self.without_added_bounds(result));
             return;
         }
         if result.lacks_initial_world || result.standstill.is_some() {
             return;
         }
 
+        let added = &bounded.bounds[self.program.bounds.len()..];
+        let mut is_faithful = are_runs_real;
         for id in bounded.properties.keys() {
+            if may_miss_runs(bounded, added, id) {
+                is_faithful = false;
+                continue;
+            }
             self.searched_within.extend(cleared_bounds(&result, id, &reached).map(|bounds| (id, bounds)));
         }
         if has_ended {
@@ -175,6 +182,27 @@ impl<'a> Findings<'a> {
             let is_harmless = reached.iter().all(|bound| !bound.stops_system);
             self.passes_within = (passes && is_faithful && is_harmless).then_some(reached);
         }
+    }
+
+    /// Whether each claim is decided world by world. The tests of the others also look at steps that the
+    /// search does not take, and may meet a bound that it does not report.
+    fn has_only_plain_claims(&self) -> bool {
+        let mut kinds = self.program.properties.values().map(|property| property.kind);
+        kinds
+            .all(|kind| matches!(kind, PropertyKind::Invariant | PropertyKind::Reach | PropertyKind::NoFault))
+    }
+
+    /// The result of a round as one of the check, so that further searches do not meet the added bounds.
+    fn without_added_bounds(&self, mut result: SearchResult) -> SearchResult {
+        for machine in result.forgetful.iter_mut().chain([&mut result.machine]) {
+            let program =
+                Program { bounds: self.program.bounds.clone(), ..Program::clone(machine.program()) };
+            *machine = Machine::new(Interp::new(program));
+        }
+
+        result.notes.retain(|note| !matches!(note, Note::Setup(SetupNote::LeftOut { .. })));
+        result.notes.push(Note::Round(RoundNote::DecidedByRound));
+        result
     }
 
     /// The run of a round for a property, if it answers that property without the added bounds too.
@@ -207,15 +235,7 @@ impl<'a> Findings<'a> {
 
     /// The result of the main search and of the rounds together.
     pub(super) fn merge_into(self, main: SearchResult) -> SearchResult {
-        let mut result = match self.whole {
-            Some(mut whole) if stop_reason(&main.outcome).is_some() => {
-                whole.notes.retain(|note| !matches!(note, Note::Setup(SetupNote::LeftOut { .. })));
-                whole.notes.push(Note::Round(RoundNote::DecidedByRound));
-                whole
-            }
-            _ => main,
-        };
-
+        let mut result = self.whole.filter(|_| stop_reason(&main.outcome).is_some()).unwrap_or(main);
         for (id, Finding { answer, looping, needs_bound, limit }) in self.runs {
             let count = self.program.properties.len();
             let mut found = Outcome::stopped(count, StopReason::Overtaken, Stats::default());
@@ -271,11 +291,17 @@ fn added_bound(program: &Program, bound: &Bound) -> AddedBound {
     }
 }
 
-/// Whether a round may miss a loop or a settled world for a property, even within its bounds. The counter
-/// of a bound unrolls each loop that it counts, which may then meet the horizon of ticks or of depth.
-fn may_lose_loops(program: &Program, id: PropertyId) -> bool {
-    let has_horizon = time::ticks_max(program).is_some() || program.depth_max.is_some();
-    has_horizon && program.properties[id].kind.needs_graph()
+/// Whether a round may miss a run for a property although the run is within its added bounds.
+fn may_miss_runs(program: &Program, added: &[Bound], id: PropertyId) -> bool {
+    match program.properties[id].kind {
+        // The test for a deadlock looks at the steps after a world, where it lifts only the bounds on inputs.
+        PropertyKind::NoDeadlock => {
+            let looks_ahead = program.waits() || program.chooses_or_releases() || program.clocks.is_some();
+            looks_ahead && added.iter().any(|bound| !gives_inputs(program, bound.rule))
+        }
+        // The counter of a bound unrolls each loop that it counts, which may then meet a horizon.
+        kind => kind.needs_graph() && (time::ticks_max(program).is_some() || program.depth_max.is_some()),
+    }
 }
 
 /// The bounds within which no run answers a property, after a round that has visited all its worlds and has
@@ -290,7 +316,7 @@ fn cleared_bounds(result: &SearchResult, id: PropertyId, reached: &[AddedBound])
         Answer::Found(_) | Answer::Untraced | Answer::Unknown(_) => false,
     };
     let is_vacuous = kind.is_settled() && !result.graph.has_settled_world;
-    if !has_no_run || is_vacuous || may_lose_loops(program, id) {
+    if !has_no_run || is_vacuous {
         return None;
     }
 
