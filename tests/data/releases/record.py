@@ -108,7 +108,9 @@ def main() -> None:
     parser.add_argument("verdic", type=Path, help="path of the release's verdic")
     arguments = parser.parse_args()
     release = arguments.release
-    names = [name for name, first in FIRST_RELEASE.items() if first <= release <= LAST_RELEASE.get(name, release)]
+    names = [
+        name for name, first in FIRST_RELEASE.items() if first <= release <= LAST_RELEASE.get(name, release)
+    ]
 
     with tempfile.TemporaryDirectory() as folder:
         work = Path(folder)
