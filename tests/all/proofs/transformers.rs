@@ -206,18 +206,9 @@ const MISTAKES: [Change; 28] = [
             ("in effects.sends", "in sends_of(effects)"),
         ],
     ),
-    (
-        "seq_num",
-        &[("emit(inner.message(body, src))", "let e = inner.message(body, src)\nif number < 5 { emit(e) }")],
-    ),
-    ("seq_num", &[("emit(inner.message(body, src))", "emit(inner.message(body, self))")]),
-    (
-        "seq_num",
-        &[(
-            "emit(inner.message(body, src))",
-            "emit(inner.message(body, src))\nemit(inner.message(body, src))",
-        )],
-    ),
+    ("seq_num", &[("        emit(effects)", "if number < 5 { emit(effects) }")]),
+    ("seq_num", &[("inner.message(body, src)", "inner.message(body, self)")]),
+    ("seq_num", &[("        emit(effects)", "emit(effects)\nemit(inner.message(body, src))")]),
     ("seq_num", &[("on start { emit(inner.start()) }", "")]),
     ("seq_num", &[("emit(inner.input(i, c))", "emit(inner.start())")]),
     ("seq_num", &[("send Numbered(number, body) to dst", "send Numbered(number, body) to self")]),
