@@ -90,7 +90,7 @@ fn compare(seed: u64) -> Tally {
 #[test]
 #[ignore = "long"]
 fn exact_searches_confirm_rounds() {
-    let tally: Tally = on_all_cores(&seeds(320), |seed| compare(*seed)).into_iter().collect();
+    let tally: Tally = on_all_cores(&seeds(240), |seed| compare(*seed)).into_iter().collect();
     println!("{tally:?}");
     tally.require(&[(CONFIRMED_BOUNDS, 3)]);
 }

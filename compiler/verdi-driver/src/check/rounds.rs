@@ -10,13 +10,17 @@
 //! | --- | --- |
 //! | `pace` | when rounds begin, and how many worlds they may visit |
 //! | `bounds` | the bounds that a round adds |
-//! | `findings` | what counts of the result of a round |
+//! | `replay` | which runs of a round are runs of the check |
+//! | `cleared` | within which bounds a round has ruled out a run |
+//! | `findings` | what all rounds have shown, and its place in the result |
 //! | `status` | what the user sees meanwhile |
 //! | `variants` | withholds advice under which a known bug would pass |
 
 mod bounds;
+mod cleared;
 mod findings;
 mod pace;
+mod replay;
 mod status;
 mod variants;
 
@@ -33,7 +37,7 @@ use crate::options::{CollapseUse, ZoneUse};
 use crate::reporter::Reporter;
 use findings::Findings;
 use pace::{Account, Pace};
-use status::{Heartbeat, Status, StatusReporter};
+use status::{Heartbeat, Status};
 use std::sync::Arc;
 use std::time::Duration;
 use verdi_core::{Bound, Program, PropertyId, RuleId};
@@ -60,7 +64,7 @@ pub(super) fn decide(
     let began = Instant::now();
     let status = Status::default();
     let mut rounds = Rounds::new(search, program, &status);
-    let mut reporter = StatusReporter { inner: reporter, status: &status };
+    let mut reporter = status.shown_by(reporter);
     let main = decide_with_rivals(search, program, requested, &mut [&mut rounds], &mut reporter)?;
 
     if let Some(reason) = rounds.findings.why_undecided(&main) {
@@ -179,12 +183,13 @@ impl<'a> Rounds<'a> {
     }
 
     fn has_next_round(&self) -> bool {
-        !self.rules.is_empty() && !self.limits.is_empty() && !self.findings.decide_all()
+        !self.rules.is_empty() && !self.limits.is_empty() && !self.findings.are_complete()
     }
 
     /// Takes random runs until one shows growth, or so many have been taken in all.
     fn look_for_growth(&mut self, runs_max: u64) {
-        if self.rules.is_empty() && !self.findings.lacks_graph_answer() {
+        let has_probes = self.findings.lacks_graph_answer() || self.probed_worlds > 0;
+        if self.rules.is_empty() && !has_probes {
             return;
         }
 
@@ -306,6 +311,8 @@ impl<'a> Rounds<'a> {
         self.has_begun = true;
         reporter.progress(self.search.title, &Stats::default());
         request.base.worlds_max = Some(worlds.min(request.base.worlds_max.unwrap_or(u64::MAX)));
+        request.base.memory_max =
+            Some(pace::bytes_for(worlds).min(request.base.memory_max.unwrap_or(u64::MAX)));
 
         let bounds = [&self.program.bounds[..], added].concat();
         let program = Arc::new(Program { bounds, ..Program::clone(self.program) });

@@ -20,7 +20,7 @@ use crate::Error;
 use crate::notes::{Note, TimeNote};
 use crate::options::ZoneUse;
 use crate::reporter::Reporter;
-use news::{News, NewsReporter};
+use news::{News, with_news};
 use pace::Pace;
 use std::cell::OnceCell;
 use std::rc::Rc;
@@ -106,7 +106,7 @@ fn run_ticks(
     }
 
     let news = Rc::clone(&turns.news);
-    let mut reporter = NewsReporter { inner: reporter, search, untold: Some(&news) };
+    let mut reporter = with_news(reporter, search, &news);
     let mut all = followed_by(Some(&mut *turns), rivals);
     let result = decide_with_ticks(search, program, requested, &mut all, &mut reporter);
     (!turns.has_won()).then_some(result)

@@ -246,3 +246,22 @@ fn a_round_does_not_rule_out_a_deadlock_behind_an_added_bound() {
     let row = first_row(text, &[LIMIT]);
     assert!(row["expected"] == false && row["searched_within"].is_null(), "{row}");
 }
+
+/// No bound can stop the ball, so only probes run beside the main search.
+#[test]
+fn a_loop_ends_a_check_that_grows_without_inputs() {
+    let text = "
+        system Rally {
+          message Ball
+          node Player {
+            state hits: List<int> = []
+            on start { send Ball to self }
+            on message Ball { choose side in 0..4; if side > 0 { hits.push(side); send Ball to self } }
+          }
+          liveness goes_on: always eventually !packets.is_empty()
+        }
+        check \"rally\" Rally { under async; violates goes_on }";
+    let row = first_row(text, &[]);
+    assert_eq!(row["verdict"], "violated");
+    assert!(row["distinct"].as_u64().is_some_and(|worlds| worlds < 1_000_000), "{row}");
+}

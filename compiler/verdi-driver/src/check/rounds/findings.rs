@@ -1,18 +1,16 @@
-//! What counts of the result of a round.
+//! What all rounds of a check have shown, and its place in the result.
 //!
-//! A run counts only if it has been replayed on the check's own program, without the added bounds. That a
-//! round has found nothing is reported, but it is no verdict.
+//! That a round has found nothing is reported, but it is no verdict.
 
-use super::bounds::is_harmless;
-use crate::check::rules::gives_inputs;
+use super::cleared::{added_bound, cleared_bounds, is_undecided, may_miss_runs};
+use super::replay::{Finding, confirm};
 use crate::check::search::{Search, SearchResult, implicit_no_fault};
 use crate::check::verdict::verdict_of;
-use crate::check::{lasso, replay, time};
 use crate::notes::{AddedBound, Note, RoundNote, SetupNote, TimeNote};
 use crate::results::Verdict;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use verdi_core::{Bound, Program, PropertyId, PropertyKind};
+use verdi_core::{Program, PropertyId, PropertyKind};
 use verdi_explore::{Answer, Coverage, Outcome, Stats, StopReason, Unknown};
 use verdi_interp::Interp;
 use verdi_machine::Machine;
@@ -26,17 +24,6 @@ pub(crate) struct RoundResults {
     pub(crate) looping: BTreeMap<PropertyId, Machine>,
     /// Whether they have found a run that the main search has not.
     pub(crate) has_runs: bool,
-}
-
-/// A run of the check that answers a property.
-struct Finding {
-    answer: Answer,
-    /// For a lasso, the engine in which its cycle closes.
-    looping: Option<Machine>,
-    /// Whether it is a lasso in which one of the check's own bounds holds back an own step.
-    needs_bound: bool,
-    /// The limit of the round that has found it. A probe has none.
-    limit: Option<u64>,
 }
 
 /// What all rounds of a check have shown so far.
@@ -98,7 +85,8 @@ impl<'a> Findings<'a> {
         self.program.properties.keys().filter(|id| Some(*id) != implicit && !answered.contains(id)).collect()
     }
 
-    pub(super) fn decide_all(&self) -> bool {
+    /// Whether further rounds can add nothing.
+    pub(super) fn are_complete(&self) -> bool {
         self.has_whole_result() || self.open().is_empty()
     }
 
@@ -128,7 +116,7 @@ impl<'a> Findings<'a> {
         self.has_probed = true;
         for id in self.open() {
             if self.program.properties[id].kind.needs_graph()
-                && let Some(finding) = self.confirm(result, id)
+                && let Some(finding) = confirm(self.program, self.search.files, result, id)
             {
                 self.add_run(id, finding);
             }
@@ -146,7 +134,7 @@ impl<'a> Findings<'a> {
     pub(super) fn add_round(&mut self, result: SearchResult) {
         let mut are_runs_real = true;
         for (id, answer) in self.program.properties.keys().zip(&result.outcome.answers) {
-            match self.confirm(&result, id) {
+            match confirm(self.program, self.search.files, &result, id) {
                 Some(finding) => self.add_run(id, finding),
                 None => are_runs_real &= !answer.is_found(),
             }
@@ -205,34 +193,6 @@ impl<'a> Findings<'a> {
         result
     }
 
-    /// The run of a round for a property, if it answers that property without the added bounds too.
-    fn confirm(&self, result: &SearchResult, id: PropertyId) -> Option<Finding> {
-        let bounded = result.machine.program();
-        let added = &bounded.bounds[self.program.bounds.len()..];
-        let answer = &result.outcome.answers[id.as_u32() as usize];
-
-        let limit = added.first().map(|bound| bound.limit);
-
-        match answer {
-            Answer::Found(run) => {
-                let machine = Machine::new(Interp::new(Arc::clone(self.program)));
-                let finding = Finding { answer: answer.clone(), looping: None, needs_bound: false, limit };
-                replay::answers(&machine, self.search.files, id, run).then_some(finding)
-            }
-            Answer::Lasso(found) => {
-                let mut program = Program::clone(result.machine_of_lassos().program());
-                program.bounds.truncate(program.bounds.len() - added.len());
-                let machine = Machine::new(Interp::new(program));
-                if !lasso::violates(&machine, id, found) {
-                    return None;
-                }
-                let needs_bound = lasso::needs_bound(&machine, found, 0);
-                Some(Finding { answer: answer.clone(), looping: Some(machine), needs_bound, limit })
-            }
-            Answer::NotFound | Answer::Untraced | Answer::Unknown(_) => None,
-        }
-    }
-
     /// The result of the main search and of the rounds together.
     pub(super) fn merge_into(self, main: SearchResult) -> SearchResult {
         let mut result = self.whole.filter(|_| stop_reason(&main.outcome).is_some()).unwrap_or(main);
@@ -277,55 +237,4 @@ impl<'a> Findings<'a> {
         result.rounds.searched_within = searched_within;
         result
     }
-}
-
-fn is_undecided(program: &Program, outcome: &Outcome, id: PropertyId) -> bool {
-    verdict_of(program, outcome, id).verdict == Verdict::Inconclusive
-}
-
-fn added_bound(program: &Program, bound: &Bound) -> AddedBound {
-    AddedBound {
-        rule: program.network.rules[bound.rule].name.clone(),
-        limit: bound.limit,
-        stops_system: !is_harmless(program, bound.rule),
-    }
-}
-
-/// Whether a round may miss a run for a property although the run is within its added bounds.
-fn may_miss_runs(program: &Program, added: &[Bound], id: PropertyId) -> bool {
-    match program.properties[id].kind {
-        // The test for a deadlock looks at the steps after a world, where it lifts only the bounds on inputs.
-        PropertyKind::NoDeadlock => {
-            let looks_ahead = program.waits() || program.chooses_or_releases() || program.clocks.is_some();
-            looks_ahead && added.iter().any(|bound| !gives_inputs(program, bound.rule))
-        }
-        // The counter of a bound unrolls each loop that it counts, which may then meet a horizon.
-        kind => kind.needs_graph() && (time::ticks_max(program).is_some() || program.depth_max.is_some()),
-    }
-}
-
-/// The bounds within which no run answers a property, after a round that has visited all its worlds and has
-/// reached some added bounds.
-fn cleared_bounds(result: &SearchResult, id: PropertyId, reached: &[AddedBound]) -> Option<Vec<AddedBound>> {
-    let program = result.machine.program();
-    let kind = program.properties[id].kind;
-    let has_no_run = match &result.outcome.answers[id.as_u32() as usize] {
-        Answer::NotFound => !is_undecided(program, &result.outcome, id),
-        Answer::Unknown(Unknown::Leaves) => true,
-        Answer::Lasso(_) => result.graph.violated_only_by_bounds.contains(&id),
-        Answer::Found(_) | Answer::Untraced | Answer::Unknown(_) => false,
-    };
-    let is_vacuous = kind.is_settled() && !result.graph.has_settled_world;
-    if !has_no_run || is_vacuous {
-        return None;
-    }
-
-    // A world in which a bound holds back a step does not count as a deadlock, even if the step is ignored.
-    let mut bounds = reached.to_vec();
-    if kind == PropertyKind::NoDeadlock {
-        for bound in &mut bounds {
-            bound.limit -= 1;
-        }
-    }
-    bounds.iter().all(|bound| bound.limit > 0).then_some(bounds)
 }

@@ -52,6 +52,15 @@ pub(super) const LAST_WORLDS_MIN: u64 = 50_000;
 /// Under a lower limit on worlds, no rounds follow the main search.
 const WORLD_LIMIT_MIN: u64 = 10_000;
 
+/// The memory of a round, and what each of its worlds adds.
+const ROUND_BYTES: u64 = 32 << 20;
+const WORLD_BYTES: u64 = 2 << 10;
+
+/// The memory of a round with a limit on worlds. It ends a round whose worlds are huge, and so are slow.
+pub(super) fn bytes_for(worlds: u64) -> u64 {
+    worlds.saturating_mul(WORLD_BYTES).saturating_add(ROUND_BYTES)
+}
+
 /// How far the main search has come, in all its attempts.
 pub(super) struct Pace {
     cached_step_ns: u64,

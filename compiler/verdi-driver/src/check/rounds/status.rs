@@ -2,7 +2,7 @@
 
 use super::findings::Findings;
 use crate::notes::AddedBound;
-use crate::reporter::Reporter;
+use crate::reporter::{ProgressHook, Reporter};
 use std::cell::RefCell;
 use verdi_explore::Stats;
 
@@ -26,32 +26,13 @@ impl Status {
         }
         self.0.replace(clauses);
     }
-}
 
-/// Adds the status to the titles of progress reports.
-pub(super) struct StatusReporter<'a> {
-    pub(super) inner: &'a mut dyn Reporter,
-    pub(super) status: &'a Status,
-}
-
-impl Reporter for StatusReporter<'_> {
-    fn progress(&mut self, check: &str, stats: &Stats) {
-        match self.status.0.borrow().as_slice() {
-            [] => self.inner.progress(check, stats),
-            clauses => self.inner.progress(&format!("{check} (so far, {})", clauses.join("; ")), stats),
-        }
-    }
-
-    fn takes_advice(&self) -> bool {
-        self.inner.takes_advice()
-    }
-
-    fn advise(&mut self, text: &str) {
-        self.inner.advise(text);
-    }
-
-    fn done(&mut self) {
-        self.inner.done();
+    /// A reporter that adds the status to the titles of progress reports.
+    pub(super) fn shown_by<'a>(&'a self, inner: &'a mut dyn Reporter) -> impl Reporter + 'a {
+        ProgressHook::new(inner, |inner, check, stats| match self.0.borrow().as_slice() {
+            [] => inner.progress(check, stats),
+            clauses => inner.progress(&format!("{check} (so far, {})", clauses.join("; ")), stats),
+        })
     }
 }
 

@@ -4,11 +4,10 @@ use crate::check::advice::size::HINT_FROM;
 use crate::check::search::{Search, ZoneOutcome};
 use crate::check::verdict::verdict_of;
 use crate::notes::{Note, TimeNote};
-use crate::reporter::Reporter;
+use crate::reporter::{ProgressHook, Reporter};
 use crate::results::Verdict;
 use std::cell::OnceCell;
 use verdi_core::{Program, PropertyKind};
-use verdi_explore::Stats;
 use verdi_zones::{Obstacle, decides};
 
 /// How zones have ended.
@@ -48,37 +47,23 @@ impl News {
     }
 }
 
-/// Adds the news to the progress of a search with ticks.
-pub(super) struct NewsReporter<'a> {
-    pub(super) inner: &'a mut dyn Reporter,
-    pub(super) search: Search<'a>,
-    /// `None` once the user was told.
-    pub(super) untold: Option<&'a OnceCell<News>>,
-}
-
-impl Reporter for NewsReporter<'_> {
-    fn progress(&mut self, check: &str, stats: &Stats) {
-        self.inner.progress(check, stats);
+/// A reporter that passes on the news once, when the search has taken a while.
+pub(super) fn with_news<'a>(
+    inner: &'a mut dyn Reporter,
+    search: Search<'a>,
+    news: &'a OnceCell<News>,
+) -> impl Reporter + 'a {
+    let mut untold = Some(news);
+    ProgressHook::new(inner, move |inner, check, stats| {
+        inner.progress(check, stats);
         if stats.elapsed >= HINT_FROM
-            && self.inner.takes_advice()
-            && let Some(news) = self.untold.and_then(OnceCell::get)
+            && inner.takes_advice()
+            && let Some(news) = untold.and_then(OnceCell::get)
         {
-            self.untold = None;
-            for note in news.notes(self.search) {
-                self.inner.advise(&note.to_string());
+            untold = None;
+            for note in news.notes(search) {
+                inner.advise(&note.to_string());
             }
         }
-    }
-
-    fn takes_advice(&self) -> bool {
-        self.inner.takes_advice()
-    }
-
-    fn advise(&mut self, text: &str) {
-        self.inner.advise(text);
-    }
-
-    fn done(&mut self) {
-        self.inner.done();
-    }
+    })
 }
