@@ -156,6 +156,10 @@ fn render_coverage(session: &Session, coverage: &CoverageReport) {
 struct Warnings(Vec<Diagnostic>);
 
 impl Reporter for Warnings {
+    fn takes_reasons(&self) -> bool {
+        false
+    }
+
     fn warn(&mut self, _files: &Files, diagnostic: Diagnostic) {
         self.0.push(diagnostic);
     }

@@ -17,5 +17,5 @@ pub use human::{human, human_styled, summary};
 pub use json::json;
 pub use printable::{is_formatting, printable};
 pub use sarif::{Finding, FindingStep, sarif};
-pub use style::{Paint, Style};
+pub use style::{Paint, RunForm, Style};
 pub use wrap::{clip, width, wrap};

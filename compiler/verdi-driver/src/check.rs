@@ -3,8 +3,8 @@
 //! `prepare` lowers a check to a closed program, and `request` says what the flags ask of its search. `decide` makes one `attempt` after the
 //! other: `plan` and `reductions` say what it may leave out, `search` runs it, and `second_opinion` and `time` say whether it has to begin again.
 //! With clocks, `turns` runs zones beside these attempts, and `rounds` searches under rising bounds.
-//! `verdict` turns the outcome into verdicts; `evidence` and `lasso` explain counterexamples. `advice` adds
-//! all that no verdict depends on.
+//! `verdict` turns the outcome into verdicts; `evidence` and `lasso` explain how counterexamples end, and
+//! `why` what they need. `advice` adds all that no verdict depends on.
 
 pub(crate) mod advice;
 mod attempt;
@@ -27,6 +27,7 @@ pub(crate) mod settled;
 pub(crate) mod time;
 mod turns;
 pub(crate) mod verdict;
+pub(crate) mod why;
 
 use crate::Error;
 use crate::notes::{AddedBound, stop_reason};

@@ -6,6 +6,7 @@ use crate::check::replay::{TracedCheck, find_traced_check, replay};
 use crate::check::request::Request;
 use crate::check::rounds::Variants;
 use crate::check::search::{self, SearchResult};
+use crate::check::why::add_reasons;
 use crate::check::{self, Checked, advice::unclaimed};
 use crate::coverage::{Witnesses, check_warnings, record_checks, warnings};
 use crate::options::CheckOptions;
@@ -73,6 +74,9 @@ pub fn check_all(
                     prove_claims(session, check, lowering.network, &program, budget, &mut report, reporter)?;
                     witnesses.add(&program, result.as_ref(), &report);
                     if let Some(result) = &result {
+                        if reporter.takes_reasons() {
+                            add_reasons(session, result.machine.program(), &mut report.rows);
+                        }
                         variants.add(&report.name, result);
                         let pass =
                             FollowUp { session, check, lowering: &lowering, request: &request, result };
@@ -109,7 +113,7 @@ pub fn check_all(
     // Several checks may cast the same doubt.
     let mut known = BTreeSet::new();
     doubts.retain(|it| known.insert((it.primary.span, it.message.clone())));
-    for warning in warnings(session, &witnesses).into_iter().chain(doubts) {
+    for warning in warnings(session, &witnesses, options.coverage).into_iter().chain(doubts) {
         reporter.warn(&session.files, warning);
     }
     if options.coverage {

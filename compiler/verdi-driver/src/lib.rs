@@ -44,6 +44,7 @@ pub mod trace;
 pub mod walk;
 
 pub use check::evidence::explain_world;
+pub use check::why::add_reasons;
 pub use check::{generic, prepare, replay};
 pub use commands::CommandResult;
 pub use emission::script;

@@ -45,6 +45,20 @@ pub enum Note {
 }
 
 impl Note {
+    /// Whether it only says that a reduction which loses nothing has made the counts smaller.
+    pub(crate) fn is_routine(&self) -> bool {
+        let Self::Reduction(note) = self else { return false };
+        matches!(
+            note,
+            ReductionNote::CountedAsOne(_)
+                | ReductionNote::DropsLeftOut { .. }
+                | ReductionNote::DuplicatesLeftOut { .. }
+                | ReductionNote::DeadPackets(_)
+                | ReductionNote::FutileSteps
+                | ReductionNote::ReducedWaits
+        )
+    }
+
     /// Whether it advises the user to try `reduce`.
     pub(crate) fn advises_reduce(&self) -> bool {
         matches!(self, Self::Size(SizeNote::ReduceWouldEnd { .. } | SizeNote::ReduceWouldShrink { .. }))

@@ -2,6 +2,7 @@
 
 mod canvas;
 mod chart;
+mod counterexample;
 mod counts_json;
 mod coverage_json;
 mod coverage_lcov;
@@ -23,6 +24,7 @@ mod verdict;
 
 pub use crate::trace::{steps_json, trace_itf, view_json};
 pub use chart::chart;
+pub use counterexample::{counterexample_text, reasons_text};
 pub use counts_json::{count_json, json_text};
 pub use coverage_json::coverage_json;
 pub use coverage_lcov::lcov;

@@ -19,6 +19,11 @@ pub trait Reporter {
         true
     }
 
+    /// Whether anyone reads what a counterexample needs in order to fail.
+    fn takes_reasons(&self) -> bool {
+        true
+    }
+
     /// Something that the user should know while a search runs.
     fn advise(&mut self, text: &str) {
         let _ = text;

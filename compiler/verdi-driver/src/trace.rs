@@ -4,6 +4,7 @@
 //! A run in which handlers wait is recorded twice. People see it with names for threads and handles, and
 //! files for other tools have it [in full](Trace::in_full).
 
+mod brief;
 mod build;
 mod calls;
 mod choice;
@@ -18,7 +19,9 @@ mod json;
 mod layer;
 mod names;
 mod printer;
+mod reasons;
 mod recorded;
+mod repeated_values;
 mod requests;
 mod rounds;
 mod rows;
@@ -39,16 +42,16 @@ pub use json::{steps_json, view_json};
 pub use layer::Layer;
 pub(crate) use names::Names;
 pub use printer::fault_text;
+pub use reasons::{Reason, ReasonKind, SourceLine};
 pub(crate) use rows::Row;
 pub use time::Moment;
-pub(crate) use time::ignored_durations;
 pub use waiting::Waiter;
 pub(crate) use waiting::waiters;
 
 use serde_json::Value as Json;
 use std::borrow::Cow;
 use verdi_diagnostics::Span;
-use verdi_machine::Source;
+use verdi_machine::{Choice, Source};
 
 /// A run from the first world on.
 #[derive(Clone, Debug, Default)]
@@ -61,6 +64,16 @@ pub struct Trace {
     pub in_flight: Vec<Packet>,
     /// An explanation of the last world.
     pub ending: Ending,
+    /// What the run needs in order to fail.
+    pub reasons: Vec<Reason>,
+    /// The parts of the last world that the violated property has read.
+    pub reads: Vec<Source>,
+    /// The choices that replay the run. A view of one layer has none.
+    pub choices: Vec<Choice>,
+    /// For each node, whether it is a service of a library.
+    pub is_service: Vec<bool>,
+    /// Whether details are left out. Lists and charts then mark the steps that the reasons are about.
+    pub is_brief: bool,
     /// For an infinite run: the number of the step after which its cycle begins. It is the last step if nothing more
     /// happens.
     pub back: Option<usize>,
@@ -87,12 +100,14 @@ pub struct Ending {
     pub details: Vec<String>,
     /// In a deadlock or an infinite run: the threads that wait.
     pub waiting: Vec<Waiter>,
+    /// The line of the invariant that is false, if the run has reasons.
+    pub claim: Option<SourceLine>,
 }
 
 impl Ending {
     /// An ending that lists no threads.
     pub fn new(headline: String, details: Vec<String>) -> Self {
-        Self { headline, details, waiting: Vec::new() }
+        Self { headline, details, waiting: Vec::new(), claim: None }
     }
 }
 
@@ -113,6 +128,8 @@ pub struct Step {
     pub timers: Vec<(usize, u32)>,
     /// What its handler chose, as tests write it after the step: ` choosing 1`. May be empty.
     pub choosing: String,
+    /// Whether it is known that its handler could have chosen nothing else.
+    pub had_no_choice: bool,
     /// The call whose answer it brings.
     pub call: Option<Call>,
     /// The name of the thread that it continues.
@@ -153,6 +170,7 @@ impl Step {
             choice: Vec::new(),
             timers: Vec::new(),
             choosing: String::new(),
+            had_no_choice: false,
             call: None,
             thread: None,
             event,
@@ -351,9 +369,12 @@ impl Trace {
     pub fn visible(&self) -> Cow<'_, Self> {
         match &self.view {
             None => Cow::Borrowed(self),
-            Some(view) => {
-                Cow::Owned(Self { ending: self.ending.clone(), back: self.back, ..Self::clone(view) })
-            }
+            Some(view) => Cow::Owned(Self {
+                ending: self.ending.clone(),
+                reasons: self.reasons.clone(),
+                back: self.back,
+                ..Self::clone(view)
+            }),
         }
     }
 

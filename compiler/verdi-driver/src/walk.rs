@@ -9,6 +9,7 @@ mod formula;
 mod growth;
 mod numbering;
 mod opening;
+mod reasons;
 mod refinement;
 mod rounds;
 mod state_ids;

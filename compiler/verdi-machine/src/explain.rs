@@ -6,6 +6,7 @@ mod recorder;
 use crate::{Env, Fault, Machine, World, env::WorldEnv};
 use recorder::Recorder;
 use smol_str::SmolStr;
+use std::sync::Arc;
 use verdi_core::{FieldId, KindId, NodeId, ObserverId, Program, PropertyId, Span, TyId, Value, VarId, show};
 
 /// The reason why a property does not hold in a world.
@@ -79,6 +80,21 @@ impl Machine {
             return Some(Explanation { part: at, span: part.span, bindings, reads, fault });
         }
         None
+    }
+
+    /// Whether the parts of a property would hold in a world if a field of a node had another value.
+    pub fn would_hold(
+        &self,
+        property: PropertyId,
+        world: &World,
+        node: u32,
+        field: FieldId,
+        value: &Value,
+    ) -> bool {
+        // The id of the state is wrong now, but functions read only values.
+        let mut edited = world.clone();
+        Arc::make_mut(&mut edited.nodes[node as usize].value).fields[field.as_u32() as usize] = value.clone();
+        self.explain(property, &edited).is_none()
     }
 
     /// Lends the environment in which World functions read a world, so that a caller can trace them.

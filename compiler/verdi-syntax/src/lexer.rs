@@ -287,7 +287,6 @@ impl Lexer<'_> {
                 error.note("strings are written with straight quotes: \"…\"")
             }
             '\'' => error.note("strings are written in double quotes"),
-            '\u{a0}' => error.note("this is a no-break space: use an ordinary one"),
             '@' | '$' | '`' | '^' | '\\' => error,
             c if c.is_alphabetic() => {
                 error.note("names consist of the letters a to z and A to Z, digits and `_`")

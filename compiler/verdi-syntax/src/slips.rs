@@ -14,6 +14,7 @@ mod control;
 mod functions;
 mod literals;
 mod operators;
+mod temporal;
 mod types;
 mod words;
 
@@ -27,6 +28,8 @@ impl Failure<'_> {
             .or_else(|| self.timer_arguments())
             .or_else(|| self.timed_condition())
             .or_else(|| self.thread_or_loop_as_value())
+            .or_else(|| self.nested_temporal())
+            .or_else(|| self.misplaced_fairness())
             .or_else(|| self.assignment_sign())
             .or_else(|| self.arrow())
             .or_else(|| self.word_operator())

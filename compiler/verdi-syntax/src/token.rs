@@ -19,7 +19,7 @@ macro_rules! tokens {
     ) => {
         /// A token. See the documentation of the module.
         #[derive(Logos, Clone, Copy, Debug, PartialEq, Eq, Hash)]
-        #[logos(skip r"[ \t\r\x0c]+")]
+        #[logos(skip r"[ \t\r\x0c\u{a0}\u{2007}\u{202f}]+")]
         pub(crate) enum Tok {
             $($(#[$lex_attr])* $lex,)*
             $(#[token($fixed_text)] $fixed,)*

@@ -16,7 +16,7 @@ use verdi_core::{Program, PropertyId, PropertyKind};
 use verdi_driver::commands::check_all;
 use verdi_driver::limits::stopped_by;
 use verdi_driver::report::{CheckReport, Row, Verdict, Work};
-use verdi_driver::{Error, Reporter};
+use verdi_driver::{Error, Reporter, add_reasons};
 
 /// The search of the model stops after so many worlds. It is fast, and tells the slow one what to look for.
 const WORLDS_MAX: u64 = 5_000_000;
@@ -26,6 +26,10 @@ struct Quiet<'r>(&'r dyn Reporter);
 
 impl Reporter for Quiet<'_> {
     fn takes_advice(&self) -> bool {
+        false
+    }
+
+    fn takes_reasons(&self) -> bool {
         false
     }
 
@@ -80,6 +84,7 @@ pub fn drive(
         report.rows.iter().filter_map(verdict::false_claim).map(|row| (row, Evidence::default()));
     let (rows, evidence) = rows.into_iter().chain(false_claims).unzip();
     report.rows = rows;
+    add_reasons(subject.session, instance.machine.program(), &mut report.rows);
     report.notes.clear();
     report.again = subject.command(options);
     report.work = Work {

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use verdi_diagnostics::render::{Paint, Style, clip, width, wrap};
 use verdi_driver::numbers::amount;
 use verdi_driver::options::flag_value;
-use verdi_driver::render::{heading, shown_line, sign};
+use verdi_driver::render::{heading, reasons_text, shown_line, sign};
 use verdi_driver::report::{CheckReport, Row, Verdict};
 
 /// The most lines of a sentence that quotes the program, and the most kinds of unchecked lines that text lists.
@@ -68,6 +68,9 @@ impl Driven {
             }
             lines.extend(labelled(&format!("{sign} {:<10}", verdict_name(row)), paint, &reason, style));
             lines.extend(story_lines(&evidence.story, style));
+            if let Some(trace) = &row.trace {
+                lines.extend(reasons_text(trace, style).lines().map(str::to_owned));
+            }
             if let Some(sides) = &evidence.sides {
                 lines.extend(labelled("the model:  ", Paint::Strong, &sides.model, style));
                 lines.extend(labelled("the program:", Paint::Strong, &sides.program, style));

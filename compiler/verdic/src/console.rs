@@ -1,13 +1,13 @@
 //! Standard output, for results, and standard error, for everything else.
 
-use crate::options::{Color, OutputArgs};
+use crate::options::{Color, OutputArgs, Show};
 use crate::shell::prepare_terminal;
 use anyhow::Context;
 use std::io::{self, ErrorKind, Write};
 use std::path::Path;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
-use verdi_diagnostics::render::{Paint, Style, human_styled, is_formatting, summary};
+use verdi_diagnostics::render::{Paint, RunForm, Style, human_styled, is_formatting, summary};
 use verdi_diagnostics::{Diagnostic, Files};
 use verdi_driver::Error;
 use verdi_driver::report::Exit;
@@ -38,6 +38,11 @@ impl Console {
             width: args.width.map(usize::from).or(width.filter(|_| is_terminal)).unwrap_or(100).max(20),
             ascii: args.ascii || (is_terminal && no_unicode()),
             all_steps: args.all_steps,
+            verbose: args.verbose,
+            run_form: args.show.map(|show| match show {
+                Show::List => RunForm::List,
+                Show::Chart => RunForm::Chart,
+            }),
         };
         let columns = |size: Option<(terminal_size::Width, terminal_size::Height)>| {
             size.map(|(width, _)| width.0.into())

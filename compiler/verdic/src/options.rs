@@ -33,9 +33,15 @@ pub(crate) struct OutputArgs {
     /// Draw with ASCII characters only
     #[arg(long, global = true, hide_short_help = true)]
     pub(crate) ascii: bool,
-    /// Show every step of a long run, without folding repeated rounds
+    /// Show runs in full, with every round and change, as a list and as a chart
     #[arg(long, global = true, hide_short_help = true)]
     pub(crate) all_steps: bool,
+    /// Show counterexamples in this form [default: a chart for a few nodes without calls, or else a list]
+    #[arg(long, global = true, value_enum, value_name = "FORM", hide_short_help = true)]
+    pub(crate) show: Option<Show>,
+    /// Also print the notes on how a search went
+    #[arg(long, global = true, hide_short_help = true)]
+    pub(crate) verbose: bool,
     /// Number of columns to draw in [default: width of the terminal, or 100]
     #[arg(
         long,
@@ -52,6 +58,12 @@ pub(crate) enum Color {
     Auto,
     Always,
     Never,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum Show {
+    List,
+    Chart,
 }
 
 /// How `check` and `run` show a trace.

@@ -32,6 +32,7 @@ fn sarif_points_at_rules_and_regions() {
         message: "mutual_exclusion is violated".into(),
         span: Span::new(diagnostic.primary.span.file, 0, 2),
         steps: ["start", "deliver"].map(|text| FindingStep { text: text.into(), span: None }).into(),
+        reasons: Vec::new(),
     };
     let mut log = sarif(&files, &[diagnostic], &[finding], "0.1.0", Path::new(""));
     assert_eq!(log["version"], "2.1.0");

@@ -115,6 +115,7 @@ fn log(name: &str) -> Value {
         message: "small is violated".into(),
         span: Span::new(file, 0, 2),
         steps: steps.into(),
+        reasons: Vec::new(),
     };
     sarif(&files, &diagnostics, &[finding], "0.1.0", Path::new("/home/me/project"))
 }

@@ -4,7 +4,7 @@ use serde_json::Value as Json;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use verdi_diagnostics::render::{Style, width};
+use verdi_diagnostics::render::{RunForm, Style, width};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_driver::commands::{check_all, core_of, ladder_all, replay_trace};
 use verdi_driver::fs::Memory;
@@ -150,13 +150,14 @@ fn a_violation_is_shortest_and_shown_in_every_form() {
     assert_eq!((row.verdict, row.expected), (Verdict::Violated, true));
     let trace = row.trace.as_ref().unwrap();
     assert_eq!(trace.len(), 10);
+    let listed = Style { run_form: Some(RunForm::List), ..Style::PLAIN };
     for columns in [40, 60, 80, 100] {
-        let text = check_text(check, true, &Style { width: columns, ..Style::PLAIN });
+        let text = check_text(check, true, &Style { width: columns, ..listed });
         for line in text.lines().filter(|line| !line.contains("to repeat:")) {
             assert!(width(line) <= columns, "{line}");
         }
     }
-    insta::assert_snapshot!("violation", check_text(check, false, &Style::PLAIN));
+    insta::assert_snapshot!("violation", check_text(check, false, &listed));
     let itf = trace_itf(trace, "locks");
     assert_eq!(itf["states"].as_array().unwrap().len(), 11);
     assert_eq!(itf["states"][0]["Server"]["queue"], Json::Array(Vec::new()));

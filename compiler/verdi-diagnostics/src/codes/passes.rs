@@ -20,8 +20,9 @@ If the real node does not restart the thread either, say so with an empty `on re
 `disconnect` of a `Database`. But a run without faults leads to a world in which one thread is blocked
 forever, even with as many more inputs as the check allows. Often the thread waits for a lock that is never released.
 
-An idle worker is not reported. A thread counts as idle at the first wait of a `loop` or of a timer's handler. A
-thread that needs many more inputs, such as one at a large barrier, is reported. Raise `bound input` in that case.
+An idle worker is not reported. A thread counts as idle at the first wait of a `loop` or of a timer's handler,
+unless it takes a lock or a connection there. A thread that needs many more inputs, such as one at a large barrier,
+is reported. Raise `bound input` in that case.
 "#;
     V0752 "liveness relies on a timer that is restarted" r#"
 Without `clocks`, a timer that stays armed fires eventually. A real timer never fires if it is restarted again and
@@ -31,8 +32,8 @@ again before it is due:
 on timeout edit { dirty := true; start flush after 3s }   // every edit puts the flush off
 ```
 
-The property fails once time is modelled. Add `clocks` to the check to see the run. If the timer fires in time
-in practice, state that with `clocks(late: …)`.
+The property fails once time is modelled. Add the clause that the warning names to see the run. If the timer fires
+in time in practice, state that with `clocks(late: …)`.
 "#;
     V0753 "a shorter tick shows a violation" r#"
 Time passes in ticks. Unless `tick:` says otherwise, a tick is the greatest duration that divides every duration in

@@ -52,8 +52,8 @@ let größe = 1     // write: let size = 1
 let a = b ? c : d // write: let a = if b { c } else { d }
 ```
 
-Characters that only look right (a no-break space, a curly quote, a long dash) often come from a word
-processor. Type them again."#;
+Characters that only look right (a curly quote, a long dash) often come from a word processor.
+Type them again."#;
     V0106 "number out of range" r#"An `int` is a 64-bit signed integer, from -9223372036854775808 to
 9223372036854775807. This number is outside that range.
 

@@ -6,7 +6,7 @@ codes! {
     V0730 "implication never applies" r#"
 An invariant of the form `a ==> b` says nothing about worlds in which `a` is false. Here, `a` was false every
 time it was evaluated, in every world that the checks reach. The invariant holds, but it would hold for any
-`b`. You also get this warning if `a` is true only before any field of a node has changed.
+`b`. With `--coverage`, you also get this warning if `a` is true only while all fields have their initial values.
 
 ```verdi
 invariant no_loss: forall c in Client: c.acked ==> c.id in Server.log   // and nothing ever sets `acked`

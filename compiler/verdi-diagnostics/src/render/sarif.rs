@@ -19,6 +19,8 @@ pub struct Finding {
     pub span: Span,
     /// The steps of the counterexample.
     pub steps: Vec<FindingStep>,
+    /// What the counterexample needs in order to fail.
+    pub reasons: Vec<Label>,
 }
 
 /// A step of the counterexample of a [`Finding`].
@@ -152,6 +154,9 @@ impl Log<'_> {
     fn finding(&mut self, finding: &Finding, rule: Option<usize>) -> Value {
         let here = Label { span: finding.span, text: String::new() };
         let mut result = self.result(finding.rule, rule, level(finding.severity), &finding.message, &here);
+        if !finding.reasons.is_empty() {
+            result["relatedLocations"] = finding.reasons.iter().map(|label| self.location(label)).collect();
+        }
         if !finding.steps.is_empty() {
             // Services require a location. A step without a handler has that of the finding.
             let place = |step: &FindingStep| Label {

@@ -7,13 +7,27 @@ pub struct Style {
     pub width: usize,
     /// Whether it supports only ASCII.
     pub ascii: bool,
-    /// Whether long runs are shown without folding their repeated rounds.
+    /// Whether runs are shown in full: with every round and every change, and also if a check expects them.
     pub all_steps: bool,
+    /// Whether the notes on how a search went are shown.
+    pub verbose: bool,
+    /// How a counterexample is shown, if the user has said so.
+    pub run_form: Option<RunForm>,
+}
+
+/// A way to show a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RunForm {
+    /// A numbered list of steps.
+    List,
+    /// A sequence chart.
+    Chart,
 }
 
 impl Style {
     /// Unicode without colours, 100 columns wide. The style for pipes and files.
-    pub const PLAIN: Style = Style { color: false, width: 100, ascii: false, all_steps: false };
+    pub const PLAIN: Style =
+        Style { color: false, width: 100, ascii: false, all_steps: false, verbose: false, run_form: None };
 
     /// `text` in the colour of `paint`, or unchanged without colours.
     pub fn paint(&self, paint: Paint, text: &str) -> String {

@@ -31,7 +31,6 @@ pub(crate) fn trace_for(
         ),
         None => explain_run(machine, files, property, run).unwrap_or_default(),
     };
-    trace.ending.details.extend(crate::trace::ignored_durations(machine, &run.choices));
     trace
 }
 

@@ -312,7 +312,7 @@ impl LassoViolation<'_> {
         }
         details.push(place(files, program.properties[case.property].span));
         let waiting = waiters(run.real, files, &run.unrolled.choices, trace.back);
-        trace.ending = Ending { headline: format!("{} fails", case.name), details, waiting };
+        trace.ending = Ending { headline: format!("{} fails", case.name), details, waiting, claim: None };
         trace
     }
 }

@@ -12,6 +12,7 @@ pub(super) use verdicts::answers;
 use super::prepare::{Prepared, lowering_options, prepare};
 use super::refinement;
 use super::verdict::bound_text;
+use super::why::add_reasons;
 use crate::Error;
 use crate::notes::{Note, SetupNote};
 use crate::options::CheckOptions;
@@ -190,6 +191,7 @@ pub fn replay(
         claims.filter_map(|claim| refinement::replay(&machine, claim, &run, options.layer)).collect();
     let back = file.back.map(|back| back + machine.program().uncounted_steps());
     Judge::new(&machine, &session.files, &run, back, options.layer).add_rows(check, &mut rows);
+    add_reasons(session, machine.program(), &mut rows);
 
     Ok(CheckReport {
         assumptions: super::time::assumptions(machine.program()),

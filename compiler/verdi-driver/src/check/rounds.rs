@@ -179,7 +179,11 @@ impl<'a> Rounds<'a> {
 
     /// What all rounds ask for.
     fn request(&self) -> Request {
-        Request { has_rounds: false, wants_advice: false, ..self.search.request.clone() }
+        let mut request = Request { has_rounds: false, wants_advice: false, ..self.search.request.clone() };
+
+        // The caches of more threads would count against the memory of a round.
+        request.base.workers = 1;
+        request
     }
 
     fn has_next_round(&self) -> bool {

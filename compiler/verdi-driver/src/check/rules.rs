@@ -23,6 +23,11 @@ pub(crate) fn fires_timers(program: &Program, rule: RuleId) -> bool {
         && program.timers.iter().any(|timer| timer.role != TimerRole::Resume)
 }
 
+/// Whether a rule fires timers, and is not the one that resumes threads.
+pub(crate) fn is_timeout(program: &Program, rule: RuleId) -> bool {
+    fires_timers(program, rule) && !program.is_resume(rule)
+}
+
 /// A fault that a deployed system has to tolerate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum NetworkFault {
@@ -38,7 +43,7 @@ impl NetworkFault {
         if program.fires(rule, |fire| matches!(fire, Fire::Crash(_))) {
             return Some(Self::Crash);
         }
-        if fires_timers(program, rule) && !program.is_resume(rule) {
+        if is_timeout(program, rule) {
             return Some(Self::Timeout);
         }
 

@@ -7,6 +7,7 @@ use super::witnesses::{Need, Status, Witnesses};
 use crate::results::{CheckReport, Limit, Verdict};
 use crate::session::Session;
 use crate::trace::Trace;
+use std::collections::BTreeSet;
 use verdi_core::{PropertyKind, Span};
 use verdi_diagnostics::{Code, Diagnostic, codes};
 use verdi_hir::hir;
@@ -14,9 +15,9 @@ use verdi_hir::hir;
 /// The most warnings with the same code.
 const EACH_MAX: usize = 3;
 
-/// The warnings about all checks together.
-pub(crate) fn warnings(session: &Session, witnesses: &Witnesses) -> Vec<Diagnostic> {
-    let mut all = claims(session, witnesses);
+/// The warnings about all checks together. With `is_thorough`, also those that a correct program may get.
+pub(crate) fn warnings(session: &Session, witnesses: &Witnesses, is_thorough: bool) -> Vec<Diagnostic> {
+    let mut all = claims(session, witnesses, is_thorough);
     all.extend(handlers(session, witnesses));
     all.extend(rules(witnesses));
     all.extend(unsupported_handlers(session, witnesses));
@@ -40,15 +41,23 @@ fn push_first(out: &mut Vec<Diagnostic>, code: Code, all: Vec<Diagnostic>) {
     }
 }
 
-fn claims(session: &Session, witnesses: &Witnesses) -> Vec<Diagnostic> {
-    let is_missing =
-        |source: Span, need: Need| witnesses.claims.get(&(source, need)) == Some(&Status::Missing);
+fn claims(session: &Session, witnesses: &Witnesses, is_thorough: bool) -> Vec<Diagnostic> {
     let mut out = Vec::new();
-    for &(source, need) in witnesses.claims.keys() {
-        let is_implied = need == Need::PremiseAfterChange && is_missing(source, Need::Premise);
-        if is_missing(source, need) && !is_implied {
-            out.push(missing_witness(need, source, &one_line(session, source)));
+    let mut reported = BTreeSet::new();
+    for (&(source, need, property), status) in &witnesses.claims {
+        // A claim that all is released or undone is tested exactly where the fields have their initial
+        // values.
+        let lacks_premise =
+            witnesses.claims.get(&(source, Need::Premise, property)) == Some(&Status::Missing);
+        let is_left_out = need == Need::PremiseAfterChange && (lacks_premise || !is_thorough);
+        if *status != Status::Missing || is_left_out || !reported.insert((source, need)) {
+            continue;
         }
+
+        let warning = missing_witness(need, source, &one_line(session, source));
+        let is_shared =
+            witnesses.claims.keys().any(|key| (key.0, key.1) == (source, need) && key.2 != property);
+        out.push(if is_shared { warning.also(property, "in this claim") } else { warning });
     }
 
     for (word, limits) in &witnesses.unsettled_by {

@@ -10,11 +10,11 @@ use super::rules::{is_ruled_out, triggers};
 use super::source::CountSource;
 use crate::check::advice::never::{Record, skipped_rows};
 use crate::check::search::SearchResult;
-use crate::results::CheckReport;
+use crate::results::{CheckReport, Verdict};
 use crate::session::Session;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use verdi_core::{Context, Eventuality, Program, PropertyKind, Span};
+use verdi_core::{Context, Eventuality, FuncId, Program, PropertyKind, Span};
 use verdi_explore::Coverage;
 use verdi_interp::Interp;
 use verdi_machine::{Milestone, Milestones, StmtId};
@@ -75,7 +75,8 @@ pub(super) struct TriggerSupport {
 /// The witnesses of the checks of a session.
 pub(crate) struct Witnesses {
     pub(crate) points: Arc<Points>,
-    pub(super) claims: BTreeMap<(Span, Need), Status>,
+    /// By the place, what it needs, and the property. Several properties may call one function.
+    pub(super) claims: BTreeMap<(Span, Need, Span), Status>,
     /// By the place of a `settled`: the limits that have kept worlds from being settled.
     pub(super) unsettled_by: BTreeMap<Span, BTreeSet<String>>,
     /// By the place of a `settled` and the limits that prevent it: the titles of checks without a settled
@@ -144,16 +145,25 @@ impl Evidence<'_> {
         }
     }
 
-    /// Whether a place in the source has run.
-    fn status_at(&self, source: &CountSource, is_needed: bool) -> Status {
+    /// Whether a place in the source has run. If some `own` functions have copies of it, only those count.
+    fn status_at(&self, source: &CountSource, own: &BTreeSet<FuncId>, is_needed: bool) -> Status {
         match self.index.count(source) {
             None => Status::Irrelevant,
-            Some(0) => self.status(
-                &Vec::from_iter(self.index.statements(source).into_iter().map(Milestone::Ran)),
-                is_needed,
-            ),
+            Some(0) => {
+                let mut copies = self.index.statements(source);
+                if copies.iter().any(|stmt| own.contains(&stmt.func)) {
+                    copies.retain(|stmt| own.contains(&stmt.func));
+                }
+                self.status(&Vec::from_iter(copies.into_iter().map(Milestone::Ran)), is_needed)
+            }
             Some(_) => Status::Found,
         }
+    }
+
+    /// The functions that a property may run.
+    fn functions_of(&self, property: Span) -> BTreeSet<FuncId> {
+        let copies = self.program.properties.values().filter(|it| it.span == property);
+        self.program.with_callees(copies.flat_map(|it| &it.parts).map(|part| part.func))
     }
 
     /// Whether a premise that was true has been so in a world that has changed.
@@ -162,6 +172,10 @@ impl Evidence<'_> {
             !sees_world(self.program, stmt)
                 || self.record.iter().any(|it| it.after_change.contains(&Milestone::Ran(stmt)))
         })
+    }
+
+    fn is_violated(&self, property: Span) -> bool {
+        self.report.rows.iter().any(|row| row.span == property && row.verdict == Verdict::Violated)
     }
 
     fn passes(&self, property: Span) -> bool {
@@ -203,21 +217,24 @@ impl Witnesses {
         self.add_rules(&evidence, has_fault);
     }
 
-    fn merge(&mut self, source: Span, need: Need, status: Status) {
-        let known = self.claims.entry((source, need)).or_default();
+    fn merge(&mut self, source: Span, need: Need, property: Span, status: Status) {
+        let known = self.claims.entry((source, need, property)).or_default();
         *known = status.max(*known);
     }
 
     fn add_claims(&mut self, evidence: &Evidence<'_>) {
         for point in &Arc::clone(&self.points).claims {
             let is_claimed = evidence.index.count(&CountSource::Claimed(point.property)).is_some();
-            if !is_claimed {
+            // The witness of a faulty variant says nothing about its fix.
+            if !is_claimed || evidence.is_violated(point.property) {
                 continue;
             }
+
+            let own = evidence.functions_of(point.property);
             let is_needed = evidence.passes(point.property)
-                && evidence.status_at(&point.evaluated, true) == Status::Found;
-            let status = evidence.status_at(&point.witness, is_needed);
-            self.merge(point.source, point.need, status);
+                && evidence.status_at(&point.evaluated, &own, true) == Status::Found;
+            let status = evidence.status_at(&point.witness, &own, is_needed);
+            self.merge(point.source, point.need, point.property, status);
 
             if point.need == Need::Premise {
                 let after_change = match status {
@@ -227,7 +244,7 @@ impl Witnesses {
                     }
                     other => other,
                 };
-                self.merge(point.source, Need::PremiseAfterChange, after_change);
+                self.merge(point.source, Need::PremiseAfterChange, point.property, after_change);
             }
         }
     }
@@ -252,7 +269,12 @@ impl Witnesses {
                 PropertyKind::LeadsTo => Need::TriggeredWait,
                 _ => continue,
             };
-            self.merge(property.span, need, evidence.found_if(result.graph.awaited.contains(&id), passes));
+            self.merge(
+                property.span,
+                need,
+                property.span,
+                evidence.found_if(result.graph.awaited.contains(&id), passes),
+            );
         }
     }
 
@@ -264,13 +286,14 @@ impl Witnesses {
             self.merge(
                 clause,
                 Need::Answer,
+                clause,
                 evidence.status(&[Milestone::OperationAnswered], evidence.passes(clause)),
             );
         }
 
         if let Some(clocks) = program.clocks.as_ref().filter(|clocks| !program.never_fires(clocks.tick)) {
             let passes = evidence.report.rows.iter().any(|row| row.verdict.is_pass());
-            self.merge(clocks.span, Need::Tick, evidence.status(&[Milestone::Tick], passes));
+            self.merge(clocks.span, Need::Tick, clocks.span, evidence.status(&[Milestone::Tick], passes));
         }
     }
 
@@ -296,7 +319,9 @@ impl Witnesses {
             let is_possible = point.trigger.is_none_or(|trigger| is_outermost && of_check.contains(&trigger));
             let witness = self.points.witness_of(point);
             let may_fault_earlier = has_fault && witness != point.counter;
-            *status = evidence.status_at(&witness, is_possible && !may_fault_earlier).max(*status);
+            *status = evidence
+                .status_at(&witness, &BTreeSet::new(), is_possible && !may_fault_earlier)
+                .max(*status);
         }
     }
 

@@ -53,15 +53,24 @@ pub fn chart(trace: &Trace, style: &Style) -> String {
     }
 
     let trace = &trace.condensed(style.all_steps);
-    let all: Vec<usize> = (0..trace.nodes.len()).collect();
     let rows = trace.rows();
-    let digits = rows.iter().map(|row| row.numbers.len()).max().unwrap_or(0);
-    let layout = Layout::new(all, digits, longest_label(trace), style)
-        .or_else(|| Layout::new(taking_part(trace), digits, longest_label(trace), style));
-    let Some(layout) = layout else { return no_room(trace, style) };
+    let Some(layout) = layout_of(trace, &rows, style) else { return no_room(trace, style) };
     let symbols = Symbols::new(style.ascii);
     let mut chart = Chart { trace, style: *style, symbols, layout, has_numbers: true };
     chart.header() + &chart.rows(&rows) + &chart.footer()
+}
+
+/// Whether the chart of a run has room for the changes of state, and for the whole label of each packet.
+pub(super) fn has_room_for_changes(trace: &Trace, style: &Style) -> bool {
+    let layout = layout_of(trace, &trace.rows(), style);
+    layout.is_some_and(|layout| layout.margin > 0 && longest_label(trace) + 5 <= layout.spacing)
+}
+
+fn layout_of(trace: &Trace, rows: &[Row<'_>], style: &Style) -> Option<Layout> {
+    let all: Vec<usize> = (0..trace.nodes.len()).collect();
+    let digits = rows.iter().map(|row| row.numbers.len()).max().unwrap_or(0);
+    Layout::new(all, digits, longest_label(trace), style)
+        .or_else(|| Layout::new(taking_part(trace), digits, longest_label(trace), style))
 }
 
 fn no_room(trace: &Trace, style: &Style) -> String {

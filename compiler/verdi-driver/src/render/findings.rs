@@ -1,10 +1,10 @@
 //! Unexpected results as findings for SARIF.
 
 use super::verdict::verdict_text;
-use crate::report::{Cell, Ladder, LadderRow, Report, TestOutcome, Verdict};
-use crate::trace::Trace;
-use verdi_diagnostics::Severity;
+use crate::report::{Cell, Ladder, LadderRow, Report, Row, TestOutcome, Verdict};
+use crate::trace::{Reason, Trace};
 use verdi_diagnostics::render::{Finding, FindingStep};
+use verdi_diagnostics::{Label, Severity};
 
 /// A finding for each property that is not as its check claims, each failed test, and each property that breaks on a ladder.
 pub fn findings(report: &Report) -> Vec<Finding> {
@@ -30,9 +30,11 @@ pub fn findings(report: &Report) -> Vec<Finding> {
                 ),
                 span: row.span,
                 steps: row.trace.as_ref().map_or_else(Vec::new, headlines),
+                reasons: reasons(row),
             });
         }
     }
+
     for test in &report.tests {
         if let TestOutcome::Failed { span, message, .. } = &test.outcome {
             out.push(Finding {
@@ -42,6 +44,7 @@ pub fn findings(report: &Report) -> Vec<Finding> {
                 message: format!("test \"{}\": {message}", test.name),
                 span: *span,
                 steps: headlines(&test.trace),
+                reasons: Vec::new(),
             });
         }
     }
@@ -63,8 +66,18 @@ fn broken(ladder: &Ladder) -> Vec<Finding> {
         ),
         span: cell.row.span,
         steps: cell.row.trace.as_ref().map_or_else(Vec::new, headlines),
+        reasons: reasons(cell.row),
     };
     broken.map(finding).collect()
+}
+
+/// A reason without a line has the place of its property.
+fn reasons(row: &Row) -> Vec<Label> {
+    let label = |reason: &Reason| Label {
+        span: reason.lines.last().map_or(row.span, |line| line.span),
+        text: reason.text.clone(),
+    };
+    row.trace.iter().flat_map(|trace| &trace.reasons).map(label).collect()
 }
 
 fn headlines(trace: &Trace) -> Vec<FindingStep> {

@@ -1,11 +1,12 @@
 //! Results as JUnit XML, with a suite for each file and a case for each property and test.
 
+use super::counterexample::counterexample_text;
 use super::trace_text::trace_text;
 use super::verdict::verdict_text;
 use crate::report::{CheckReport, Report, Row, TestOutcome, TestReport, Verdict};
 use std::fmt::Write;
 use std::time::Duration;
-use verdi_diagnostics::render::{Style, human, is_formatting};
+use verdi_diagnostics::render::{RunForm, Style, human, is_formatting};
 use verdi_diagnostics::{Diagnostic, Files};
 
 /// The whole document. An error in a file becomes a case: a file without cases would count as passed.
@@ -135,7 +136,8 @@ fn undecided(row: &Row) -> Outcome {
 
 /// The run that shows a verdict, and the command that repeats the search.
 fn evidence(check: &CheckReport, row: &Row) -> String {
-    let trace = row.trace.as_ref().map_or(String::new(), |trace| trace_text(trace, &Style::PLAIN));
+    let style = Style { run_form: Some(RunForm::List), ..Style::PLAIN };
+    let trace = row.trace.as_ref().map_or(String::new(), |trace| counterexample_text(trace, &style));
     trace + &format!("to repeat: {}\n", check.again)
 }
 

@@ -91,6 +91,9 @@ pub(super) fn add_run(value: &mut Json, trace: &Trace, layer: Layer) {
     if let Some(back) = trace.back {
         value["loop"] = back.into();
     }
+    if !trace.reasons.is_empty() {
+        value["why"] = trace.reasons.iter().map(|reason| reason.json(steps_json)).collect();
+    }
     value["ending"] = ending_json(&trace.ending);
     value["ending"]["in_flight"] = trace.in_full().in_flight.iter().map(|p| packet_json(trace, p)).collect();
 }

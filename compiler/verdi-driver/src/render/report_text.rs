@@ -1,9 +1,10 @@
 //! Results of checks and tests as text.
 
-use super::chart::chart;
+use super::counterexample::{counterexample_text, summary_text};
 use super::lines::{indented, wrap_painted};
 use super::trace_text::{shown_line, trace_text};
 use super::verdict::verdict_text;
+use crate::notes::{Note, SetupNote};
 use crate::numbers::amount;
 use crate::options::SearchOrder;
 use crate::report::{CheckReport, Report, Row, TestOutcome, TestReport, Verdict, Work};
@@ -12,7 +13,7 @@ use verdi_core::Expect;
 use verdi_diagnostics::Files;
 use verdi_diagnostics::render::{Paint, Style, printable, width, wrap};
 
-/// The verdict on each property, and the counterexamples as lists and charts. Includes the elapsed time only if
+/// The verdict on each property, and the counterexamples. Includes the elapsed time only if
 /// `timed`: without it, the same seed gives the same text.
 pub fn check_text(report: &CheckReport, timed: bool, style: &Style) -> String {
     let mut out = heading(&report.name, &format!("{} under {}", report.system, report.network), style);
@@ -26,24 +27,44 @@ pub fn check_text(report: &CheckReport, timed: bool, style: &Style) -> String {
         out.push_str(&indented(&wrap(&time, style.width.saturating_sub(9)), 2, 6));
     }
     let was_run = report.rows.iter().any(|row| row.kind.is_some()) || report.work.transitions > 0;
-    let work = if was_run { shown_line(&work_text(report, timed), style) } else { String::new() };
+    let work = if was_run { shown_line(&work_text(report, timed, style), style) } else { String::new() };
     for line in wrap(&work, style.width.saturating_sub(2)) {
         out.push_str(format!("  {}", style.paint(Paint::Faint, &line)).trim_end());
         out.push_str(if line.is_empty() { "" } else { "\n" });
     }
-    for note in &report.notes {
+    for note in shown_notes(report, style) {
         out.push_str(&indented(&wrap(&format!("note: {note}"), style.width.saturating_sub(9)), 2, 6));
     }
     for row in report.rows.iter().filter(|row| shows_trace(row)) {
-        if let Some(trace) = &row.trace {
-            out.push('\n');
-            out.push_str(&trace_text(trace, style));
-            out.push('\n');
-            out.push_str(&chart(trace, style));
+        let Some(trace) = &row.trace else { continue };
+        out.push('\n');
+        if shows_steps(report, row, style) {
+            out.push_str(&counterexample_text(trace, style));
+        } else {
+            out.push_str(&summary_text(trace, style));
         }
     }
-    out.push_str(&format!("  {} {}\n", style.paint(Paint::Faint, "to repeat:"), report.again));
+
+    let hides_steps = |row: &Row| shows_trace(row) && row.trace.is_some() && !shows_steps(report, row, style);
+    let purpose = if report.rows.iter().any(hides_steps) { "to see the steps:" } else { "to repeat:" };
+    out.push_str(&format!("  {} {}\n", style.paint(Paint::Faint, purpose), report.again));
     out
+}
+
+/// The notes of a report. Those on how the search went are one word among its figures, unless they are asked
+/// for.
+pub(super) fn shown_notes<'r>(report: &'r CheckReport, style: &Style) -> impl Iterator<Item = &'r Note> {
+    let is_verbose = style.verbose;
+    report.notes.iter().filter(move |note| is_verbose || !note.is_routine())
+}
+
+/// A violation that its check expects has steps only if the user asks for that check, for a layer or for the
+/// steps, or replays them.
+fn shows_steps(report: &CheckReport, row: &Row, style: &Style) -> bool {
+    let has_layer = row.trace.as_ref().is_some_and(|trace| trace.view.is_some());
+    let is_replay = report.notes.iter().any(|note| matches!(note, Note::Setup(SetupNote::Replayed { .. })));
+    let is_asked_for = report.options.check.is_some() || style.all_steps || style.run_form.is_some();
+    is_asked_for || has_layer || is_replay || !row.expected || row.verdict != Verdict::Violated
 }
 
 /// The title of a check and what it is about.
@@ -129,7 +150,7 @@ fn meaning(row: &Row, report: &CheckReport) -> Option<String> {
     })
 }
 
-fn work_text(report: &CheckReport, timed: bool) -> String {
+fn work_text(report: &CheckReport, timed: bool, style: &Style) -> String {
     let Work { distinct, transitions, levels, runs, elapsed, .. } = report.work;
     let mut parts = Vec::new();
     if runs > 0 {
@@ -137,7 +158,9 @@ fn work_text(report: &CheckReport, timed: bool) -> String {
     }
     if distinct > 0 {
         let at_least = if matches!(report.options.search, SearchOrder::Swarm(_)) { "at least " } else { "" };
-        parts.push(format!("{at_least}{}", amount(distinct, report.work.unit())));
+        let is_reduced = !style.verbose && report.notes.iter().any(Note::is_routine);
+        let reduced = if is_reduced { " (reduced)" } else { "" };
+        parts.push(format!("{at_least}{}{reduced}", amount(distinct, report.work.unit())));
     }
     parts.push(amount(transitions, "step"));
     if levels > 0 {

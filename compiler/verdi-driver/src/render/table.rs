@@ -1,7 +1,7 @@
 //! The results of a check with `for`, as one table.
 
 use super::lines::{indented, wrap_painted};
-use super::report_text::{check_text, heading, shows_trace, sign};
+use super::report_text::{check_text, heading, shown_notes, shows_trace, sign};
 use super::verdict::within;
 use crate::notes::{GapNote, Note};
 use crate::numbers::{amount, grouped};
@@ -16,14 +16,15 @@ type Cell = (String, Option<Paint>);
 /// all reports take its place. For `timed`, see [`check_text`].
 pub fn table_text(rows: &[(&Check, CheckReport)], timed: bool, style: &Style) -> String {
     let table = table(rows, style);
-    let reports = rows.iter().map(|(_, report)| report).filter(|report| table.is_none() || says_more(report));
+    let reports =
+        rows.iter().map(|(_, report)| report).filter(|report| table.is_none() || says_more(report, style));
     let reports: String = reports.map(|report| check_text(report, timed, style) + "\n").collect();
     table.unwrap_or_default() + &reports
 }
 
 /// Whether a report has more to say than the table shows.
-fn says_more(report: &CheckReport) -> bool {
-    report.notes.iter().any(|note| !matches!(note, Note::Gap(GapNote::NeverHappened { .. })))
+fn says_more(report: &CheckReport, style: &Style) -> bool {
+    shown_notes(report, style).any(|note| !matches!(note, Note::Gap(GapNote::NeverHappened { .. })))
         || report.rows.iter().any(|row| shows_trace(row) || !row.expected || row.reason.is_some())
 }
 
@@ -46,7 +47,7 @@ fn table(rows: &[(&Check, CheckReport)], style: &Style) -> Option<String> {
         out.push_str(columns.iter().zip(&widths).map(cell).collect::<String>().trim_end());
         out.push('\n');
     }
-    for text in limits(rows).into_iter().chain(assumptions(rows)).chain(notes(rows)) {
+    for text in limits(rows).into_iter().chain(assumptions(rows)).chain(notes(rows, style)) {
         out.push_str(&indented(&wrap_painted(&printable(&text), 2, Paint::Faint, style), 2, 0));
     }
     Some(out + "\n")
@@ -90,7 +91,9 @@ fn columns(rows: &[(&Check, CheckReport)], style: &Style) -> Option<Vec<Vec<Cell
     columns.push(column(if are_all_zones { "zones" } else { "worlds" }, &|_, report| {
         let work = report.work;
         let needs_unit = work.counts_zones && !are_all_zones;
-        plain(&if needs_unit { amount(work.distinct, work.unit()) } else { grouped(work.distinct) })
+        let count = if needs_unit { amount(work.distinct, work.unit()) } else { grouped(work.distinct) };
+        let is_reduced = report.notes.iter().any(Note::is_routine);
+        plain(&if is_reduced { format!("{count} (reduced)") } else { count })
     }));
     Some(columns)
 }
@@ -108,10 +111,10 @@ fn assumptions(rows: &[(&Check, CheckReport)]) -> Vec<String> {
 }
 
 /// The notes of the lines whose reports do not follow: once if all lines have them, or else for each line.
-fn notes(rows: &[(&Check, CheckReport)]) -> IndexSet<String> {
+fn notes(rows: &[(&Check, CheckReport)], style: &Style) -> IndexSet<String> {
     let mut lines = IndexSet::new();
-    for (check, report) in rows.iter().filter(|(_, report)| !says_more(report)) {
-        for note in &report.notes {
+    for (check, report) in rows.iter().filter(|(_, report)| !says_more(report, style)) {
+        for note in shown_notes(report, style) {
             let is_shared = rows.iter().all(|(_, other)| other.notes.contains(note));
             let values =
                 check.title.strip_prefix(check.declared_title()).filter(|_| !is_shared).unwrap_or_default();

@@ -1,7 +1,7 @@
 //! Runs as numbered lists: the event of each step, and what it changed.
 
 use super::lines::{indented, wrap_painted};
-use crate::trace::{Event, Row, Step, Trace};
+use crate::trace::{Ending, Event, Row, SourceLine, Step, Trace, shorten};
 use verdi_diagnostics::render::{Paint, Style, printable, width, wrap};
 
 /// From this width on, the effects of a step are beside its headline instead of below.
@@ -10,11 +10,28 @@ const BESIDE_FROM: usize = 72;
 /// The most lines of a value or sentence.
 const LINES_MAX: usize = 6;
 
+/// About how many lines a long line of the source may take.
+const SOURCE_LINES_MAX: usize = 2;
+
 /// The steps, and an explanation of the last world.
 pub fn trace_text(trace: &Trace, style: &Style) -> String {
     let trace = &trace.condensed(style.all_steps);
+    let gap = if trace.ending.headline.is_empty() { "" } else { "\n" };
+    [&steps_text(trace, style), gap, &ending_text(trace, style), &in_flight_text(trace, style)].concat()
+}
+
+/// The rows of a run, and what its names stand for.
+pub(super) fn steps_text(trace: &Trace, style: &Style) -> String {
     let mut out = String::new();
-    let rows = trace.rows();
+    let mut rows = trace.rows();
+    if trace.is_brief {
+        rows.retain(|row| {
+            row.at > 0
+                || trace.is_empty()
+                || !row.step.choosing.is_empty()
+                || !trace.effects(&row.step).is_empty()
+        });
+    }
     let widest = rows.iter().map(|row| row.numbers.len()).max().unwrap_or(0);
     let digits = trace.len().to_string().len().max(2).max(widest.saturating_sub(3));
     let widths = rows.iter().map(|row| width(&shown_line(&trace.headline(&row.step), style)));
@@ -28,15 +45,18 @@ pub fn trace_text(trace: &Trace, style: &Style) -> String {
         let sign = if style.ascii { "@" } else { "↺" };
         out.push_str(&format!("{sign:>width$}  {}\n", style.paint(Paint::Doubt, &text), width = digits + 3));
     }
-    for handle in trace.handle_lines() {
-        out.push_str(&indented(&wrap_painted(&handle, digits + 7, Paint::Faint, style), digits + 5, 2));
-    }
+    out.push_str(&legend_text(trace, digits + 5, style));
     if trace.steps.iter().any(|step| matches!(step.event, Event::Rounds(_))) {
         let hint = wrap_painted("`--all-steps` shows every round", digits + 5, Paint::Faint, style);
         out.push_str(&indented(&hint, digits + 5, 0));
     }
-    ending(&mut out, trace, style);
     out
+}
+
+/// What the names of handles stand for.
+pub(super) fn legend_text(trace: &Trace, indent: usize, style: &Style) -> String {
+    let line = |handle: &String| indented(&wrap_painted(handle, indent + 2, Paint::Faint, style), indent, 2);
+    trace.handle_lines().iter().map(line).collect()
 }
 
 fn step_text(
@@ -50,7 +70,14 @@ fn step_text(
 ) {
     let headline = shown_line(&trace.headline(step), style);
     let room = style.width.saturating_sub(indent + beside.unwrap_or(0) + 5).max(16);
-    let effects = effects(trace, step, room, style);
+    let mut effects = effects(trace, step, room, style);
+    let is_cramped =
+        |column: usize| width(&headline) > column || effects.iter().any(|it| width(&it.text) + 2 > room);
+    let beside = beside.filter(|column| !(trace.is_brief && is_cramped(*column)));
+    if trace.is_brief && beside.is_none() {
+        effects = self::effects(trace, step, style.width.saturating_sub(indent + 6).max(16), style);
+    }
+
     let paint = headline_paint(step);
     let Some(column) = beside.filter(|column| width(&headline) <= *column) else {
         let lines = limited(wrap(&headline, style.width.saturating_sub(indent)), style);
@@ -127,7 +154,7 @@ fn headline_paint(step: &Step) -> Paint {
     }
 }
 
-fn limited(mut lines: Vec<String>, style: &Style) -> Vec<String> {
+pub(super) fn limited(mut lines: Vec<String>, style: &Style) -> Vec<String> {
     if lines.len() > LINES_MAX {
         lines.truncate(LINES_MAX);
         if let Some(last) = lines.last_mut() {
@@ -137,23 +164,52 @@ fn limited(mut lines: Vec<String>, style: &Style) -> Vec<String> {
     lines
 }
 
-/// The explanation of the last world, and the packets in flight there.
-fn ending(out: &mut String, trace: &Trace, style: &Style) {
+/// The explanation of the last world.
+pub(super) fn ending_text(trace: &Trace, style: &Style) -> String {
+    let mut out = String::new();
+    let Ending { headline, details, claim, .. } = &trace.ending;
+    let claim = claim.as_ref().filter(|_| trace.is_brief);
+    let place = claim.map(|line| format!("at {}:{}", line.file, line.number));
+    if !headline.is_empty() {
+        let headline = place.iter().fold(headline.clone(), |text, place| format!("{text} {place}"));
+        out.push_str(&indented(&wrap_painted(&headline, 4, Paint::Bad, style), 2, 0));
+    }
+    out.extend(claim.map(|line| source_text(line, true, style)));
+
+    let repeats_place =
+        |detail: &&String| place.as_ref().is_some_and(|place| detail.starts_with(&format!("{place}:")));
+    for detail in details.iter().filter(|detail| !repeats_place(detail)) {
+        out.push_str(&indented(&limited(wrap(detail, style.width.saturating_sub(10)), style), 4, 2));
+    }
+    waiters(&mut out, trace, style);
+    out
+}
+
+/// The packets in flight in the last world.
+pub(super) fn in_flight_text(trace: &Trace, style: &Style) -> String {
     let room = style.width.saturating_sub(4);
-    if !trace.ending.headline.is_empty() {
-        out.push('\n');
-        out.push_str(&indented(&wrap_painted(&trace.ending.headline, 4, Paint::Bad, style), 2, 0));
-    }
-    for detail in &trace.ending.details {
-        out.push_str(&indented(&limited(wrap(detail, room.saturating_sub(6)), style), 4, 2));
-    }
-    waiters(out, trace, style);
     let packets: Vec<String> = grouped(trace);
     let what = if packets.is_empty() { "nothing".to_owned() } else { packets.join("; ") };
     let lines =
         limited(wrap(&shown_line(&format!("in flight: {what}"), style), room.saturating_sub(2)), style);
     let lines: Vec<String> = lines.iter().map(|line| style.paint(Paint::Faint, line)).collect();
-    out.push_str(&indented(&lines, 2, 2));
+    indented(&lines, 2, 2)
+}
+
+/// A line of the source behind its number. Only a line of another file than the first has its file's name.
+pub(super) fn source_text(line: &SourceLine, is_at_home: bool, style: &Style) -> String {
+    let place = if is_at_home { line.number.to_string() } else { format!("{}:{}", line.file, line.number) };
+    let bar = if style.ascii { '|' } else { '│' };
+    let gutter = format!("{place:>4} {bar} ");
+    let room = style.width.saturating_sub(width(&gutter) + 6).max(16);
+
+    let mut out = String::new();
+    let text = shorten(&line.text, SOURCE_LINES_MAX * room, style.ascii);
+    for (at, part) in wrap(&text, room).iter().enumerate() {
+        let gutter = if at == 0 { gutter.clone() } else { format!("{:>1$} {bar} ", "", width(&gutter) - 3) };
+        out.push_str(&format!("      {}\n", style.paint(Paint::Faint, &format!("{gutter}{part}"))));
+    }
+    out
 }
 
 /// Who waits for what.

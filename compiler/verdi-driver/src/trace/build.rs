@@ -84,6 +84,11 @@ impl<'a> Builder<'a> {
             world: None,
             trace: Trace {
                 nodes: program.nodes.values().map(|info| info.name.to_string()).collect(),
+                is_service: program
+                    .nodes
+                    .values()
+                    .map(|it| calls::has_internals(&program.kinds[it.kind]))
+                    .collect(),
                 vars: itf::variables(program),
                 ..Trace::default()
             },
@@ -145,6 +150,7 @@ impl<'a> Builder<'a> {
             self.trace.drop_unused_handles();
         }
         self.trace.full = self.full.map(|full| Box::new(full.finish(Layer::All)));
+        self.trace.choices = self.choices;
         self.trace
     }
 
@@ -200,6 +206,7 @@ impl<'a> Builder<'a> {
                 .map_or("start", |choice| super::choice::rule_name(self.program, choice.rule))
                 .to_owned(),
             choosing: choice.map_or_else(String::new, |choice| self.choosing(choice)),
+            had_no_choice: false,
             call: ran.first().and_then(|ran| self.requests.after(self.wording.printer(self.program), ran)),
             thread: followed.thread,
             thread_changes: followed.changes,

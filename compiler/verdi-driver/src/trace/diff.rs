@@ -33,7 +33,12 @@ impl Difference {
 impl Change {
     /// Whether a map gains or loses the part.
     pub(crate) fn adds_or_removes(&self) -> bool {
-        self.before == ABSENT || self.after == ABSENT
+        self.before == ABSENT || self.removes()
+    }
+
+    /// Whether a map loses the part.
+    pub(crate) fn removes(&self) -> bool {
+        self.after == ABSENT
     }
 }
 

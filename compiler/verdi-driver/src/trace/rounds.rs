@@ -35,7 +35,7 @@ impl Trace {
     /// `all_steps` is set, for repeated rounds.
     pub(crate) fn condensed(&self, all_steps: bool) -> Self {
         let mut trace = self.visible().with_ticks_joined().into_owned();
-        let folds = if all_steps { Vec::new() } else { trace.folds(&trace.cited_steps()) };
+        let folds = if all_steps || self.is_brief { Vec::new() } else { trace.folds(&trace.cited_steps()) };
         if folds.is_empty() {
             return trace;
         }
@@ -118,6 +118,7 @@ impl Trace {
     /// run.
     fn cited_steps(&self) -> BTreeSet<usize> {
         let mut cited: BTreeSet<usize> = self.back.into_iter().collect();
+        cited.extend(self.steps_that_matter());
         for text in self.ending_texts() {
             let words: Vec<&str> = words(text).collect();
             let citations = words.windows(2).filter(|pair| matches!(pair[0], "step" | "steps" | "to"));
@@ -134,6 +135,7 @@ impl Trace {
     /// Removes the handles that only folded steps have named from the legend.
     pub(super) fn drop_unused_handles(&mut self) {
         let mut texts: Vec<String> = self.ending_texts().cloned().collect();
+        texts.extend(self.reasons.iter().map(|reason| reason.text.clone()));
         texts.extend(self.in_flight.iter().map(|packet| packet.body.clone()));
         for step in &self.steps {
             texts.push(self.headline(step));

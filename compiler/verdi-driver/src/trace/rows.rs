@@ -66,6 +66,15 @@ impl Trace {
                 None => Row { at, numbers: self.numbers(at), step: Cow::Borrowed(step), request: None },
             });
         }
+
+        let marked = if self.is_brief { self.steps_that_matter() } else { BTreeSet::new() };
+        for row in &mut rows {
+            let numbers = self.steps[row.at].number..=row.step.number;
+            if !row.numbers.is_empty() && marked.range(numbers).next().is_some() {
+                row.numbers.insert_str(0, "! ");
+            }
+        }
+
         // The row of a call says what was sent.
         let requests: BTreeSet<usize> = rows.iter().filter_map(|row| Some(row.request?.id)).collect();
         let is_request = |act: &Act| matches!(act, Act::Send(sent) if requests.contains(&sent.id));

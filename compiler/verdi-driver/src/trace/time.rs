@@ -1,8 +1,8 @@
 //! Time in a run: how much has passed, what the clocks say, and which timers are late.
 
 use std::collections::BTreeMap;
-use verdi_core::{Countdown, FieldRole, Micros, Value};
-use verdi_machine::{Choice, Event, Machine, Model, NodeEvent, World};
+use verdi_core::{Countdown, FieldRole, Value};
+use verdi_machine::{Choice, Event, Machine, NodeEvent, World};
 
 /// The time of a step, in a run with clocks. All durations are in microseconds.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -79,46 +79,4 @@ impl Stopwatch {
             late: fired.map_or(0, |since| (self.at - since).max(0)),
         })
     }
-}
-
-/// For a run without clocks: a remark if a long timer fires before a short one of its node that was armed no later.
-pub(crate) fn ignored_durations(machine: &Machine, choices: &[Choice]) -> Option<String> {
-    let program = Some(machine.program()).filter(|program| program.clocks.is_none())?;
-    let mut world = machine.initial().ok()?;
-    let mut armed_in: BTreeMap<(u32, u32), usize> = BTreeMap::new();
-    for (choice, at) in choices.iter().zip(0..) {
-        let armed = (0..world.node_count())
-            .flat_map(|node| world.node(node).armed().iter().map(move |it| (node, *it)));
-        armed_in = armed.map(|key| (key, armed_in.get(&key).copied().unwrap_or(at))).collect();
-        let step = machine.step(&world, choice);
-        for ran in &step.ran {
-            if let Event::Timeout(timer) = ran.event
-                && let Some(since) = armed_in.remove(&(ran.node, timer))
-            {
-                let long = &program.timers[timer as usize];
-                let earlier =
-                    armed_in.iter().filter(|((node, _), armed)| *node == ran.node && **armed <= since);
-                let mut others = earlier.map(|((_, other), _)| &program.timers[*other as usize]);
-                if let Some(short) =
-                    others.find(|it| (1..long.from_us).contains(&it.to_us) && !it.ends_waits())
-                {
-                    let [first, second] = [long.from_us, short.to_us].map(|us| Micros::exact(us as i64));
-                    return Some(format!(
-                        "durations were ignored: in step {}, `{}` ({first}) fires before `{}` ({second}). \
-                         Add the clause `clocks` to enforce them",
-                        at + 1 - program.uncounted_steps(),
-                        long.name,
-                        short.name,
-                    ));
-                }
-            }
-            for effect in &ran.effects {
-                if let verdi_machine::Effect::StopTimer(timer) = effect {
-                    armed_in.remove(&(ran.node, *timer));
-                }
-            }
-        }
-        world = step.after.ok()?;
-    }
-    None
 }

@@ -84,6 +84,7 @@ impl Walkable {
 
         let is_fair = |at: &usize| run.choices[at - 1].fairness(program) != Fairness::None;
         Some(json!({
+            "property": info.name.as_str(),
             "headline": trace.ending.headline,
             "details": trace.ending.details,
             "waiting": ending_json(&trace.ending)["waiting"],

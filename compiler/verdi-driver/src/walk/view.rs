@@ -50,6 +50,7 @@ impl Walkable {
             "handles": trace.handle_lines(),
             "inner": inner,
             "fault": trace.steps.last().and_then(|step| step.fault.clone()),
+            "reasons": self.reasons(&run, &trace, &endings[0]),
             "endings": endings,
             "world": world,
             "subjects": claims.iter().map(ClaimAt::world).collect::<Vec<_>>(),
@@ -168,7 +169,7 @@ impl Walkable {
 
     /// Whether a property is true after some steps of a run. Unlike [`Self::truth`], this looks ahead for
     /// `settled`.
-    fn truth_after(&self, id: PropertyId, run: &Followed, steps: usize) -> Option<bool> {
+    pub(super) fn truth_after(&self, id: PropertyId, run: &Followed, steps: usize) -> Option<bool> {
         let world = run.worlds[steps].as_ref()?;
         if self.machine.program().properties[id].kind.is_settled() && self.machine.has_started(world) {
             return crate::check::settled::value_after(&self.machine, id, &run.choices[..steps], world)?.ok();

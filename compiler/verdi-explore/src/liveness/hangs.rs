@@ -19,9 +19,9 @@ use verdi_machine::{Choice, IndexedModel, IndexedWorld, StepClass, TimeFlow, Wai
 /// What a search for threads that hang has to know of the program.
 #[derive(Clone, Copy)]
 pub struct HangQuestion<'a> {
-    /// The places at which a thread is neither idle nor serves a call. Places have the same number if they
-    /// belong to the same handler or spawned proc.
-    pub busy_places: &'a BTreeMap<u32, usize>,
+    /// The places at which a thread is neither idle nor serves a call. Those in the handler of an input have
+    /// a number for that handler. Only such a thread has to end, so that it also hangs in a loop.
+    pub busy_places: &'a BTreeMap<u32, Option<usize>>,
     /// The positions of the bounds on inputs.
     pub input_bounds: &'a [usize],
     /// The choices that count as faults although they are fair.
@@ -141,8 +141,8 @@ impl HangSearch<'_> {
         })
     }
 
-    /// Each thread that stays at one wait in a component, and the threads of each handler that go round
-    /// without ever ending or becoming idle.
+    /// Each thread that stays at one wait in a component, and the threads of each input's handler that go
+    /// round without ever ending.
     fn suspects(&mut self, evaluated: &EvaluatedGraph, component: &[u32]) -> Vec<Suspect> {
         let handlers = self.question.busy_places;
         let mut suspects = Vec::new();
@@ -153,7 +153,7 @@ impl HangSearch<'_> {
                 states.iter().map(|state| self.busy_threads(node, *state).to_vec()).collect();
             let stays = |thread: &WaitingThread| by_state.iter().all(|threads| threads.contains(thread));
 
-            for thread in &by_state[0] {
+            for thread in by_state[0].iter().filter(|it| stays(it) || handlers[&it.place].is_some()) {
                 let is_alike = |other: &WaitingThread| match stays(thread) {
                     true => other == thread,
                     false => handlers[&other.place] == handlers[&thread.place],

@@ -200,6 +200,18 @@ export interface PossibleStep {
   reaches: string[];
 }
 
+/** One statement about a counterexample. */
+export interface Reason {
+  kind: 'write' | 'stale_read' | 'fault' | 'race' | 'remark';
+  heading: string | null;
+  text: string;
+  /** The numbers of the steps that it is about. */
+  steps: number[];
+  lines: { file: string; line: number; source: string }[];
+  /** For a race: the path of the run in the other order. */
+  other_order?: number[];
+}
+
 export interface View {
   path: number[];
   /** 1 if the path begins with the choice of a first world, which is step 0, and 0 otherwise. */
@@ -215,6 +227,8 @@ export interface View {
   fault: string | null;
   /** If there are several, they have the same loop. */
   endings: Ending[];
+  /** What the run needs in order to fail. */
+  reasons: Reason[];
   world: World | null;
   /** The worlds that `refines` compares this one with. */
   subjects: ({ title: string; world: World } | null)[];

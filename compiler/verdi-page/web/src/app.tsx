@@ -85,6 +85,7 @@ export function App({ masthead, warning }: { masthead: ComponentChildren; warnin
         controls={controls}
         visit={(at) => push({ at })}
         take={take}
+        play={(path) => show({ ...frame.model, path })}
         fail={setError}
       />
     );

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
-import type { Program } from './api.ts';
+import type { Path, Program } from './api.ts';
 import { Chart } from './chart/chart.tsx';
 import { Exports } from './exports.tsx';
 import { useKeys } from './keys.ts';
@@ -22,10 +22,12 @@ interface DebuggerProps {
   visit: (at: number) => void;
   /** Takes one of the steps that are possible at the cursor. */
   take: (step: number) => void;
+  /** Shows another run of the same model. */
+  play: (path: Path) => void;
   fail: (error: Error) => void;
 }
 
-export function Debugger({ program, frame, controls, visit, take, fail }: DebuggerProps) {
+export function Debugger({ program, frame, controls, visit, take, play, fail }: DebuggerProps) {
   const [filter, setFilter] = useState('');
   const search = useRef<HTMLInputElement>(null);
   const wanted = (text: string) => text.toLowerCase().includes(filter.trim().toLowerCase());
@@ -52,7 +54,7 @@ export function Debugger({ program, frame, controls, visit, take, fail }: Debugg
           />
         )}
       </div>
-      <Chart frame={frame} visit={visit} />
+      <Chart frame={frame} visit={visit} play={play} />
       <div class="inspector">
         {saved?.wire ? <WirePanel wire={saved.wire} frame={frame} /> : null}
         <WorldPanel frame={frame} wanted={wanted} />

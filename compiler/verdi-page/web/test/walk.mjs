@@ -632,3 +632,22 @@ test('every view is accessible and fits the window', async () => {
   await explored(browser, LOCK_SERVER, views, options);
   await explored(browser, example('lock_server_live_bug'), loop, options);
 });
+
+test('a race can be played in the other order', () =>
+  explored(browser, recipe('queue'), async (page, url) => {
+    await page.goto(url);
+    const reasons = page.getByRole('group', { name: 'Why this run fails' });
+    await reasons.getByText('a race at Index: Store(2) from Worker[0]').waitFor();
+    await reasons.getByText('await Index.Store(version)').first().waitFor();
+    assert.notEqual(await page.locator('.matters').count(), 0);
+    await audit(page);
+    if (shots) await page.screenshot({ path: `${shots}/reasons.png` });
+
+    await button(reasons, 'Play the other order').first().click();
+    await reasons.waitFor({ state: 'detached' });
+    const stores = (await panel(page, 'Run').locator('.spoken').allInnerTexts()).filter((row) =>
+      row.includes('deliver Store'),
+    );
+    assert.match(stores.slice(-2).join(), /Store\(1\).*Store\(2\)/);
+    assert.equal(await page.getByText('never_goes_back fails').count(), 0);
+  }));

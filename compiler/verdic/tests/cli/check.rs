@@ -136,7 +136,7 @@ fn por_runs_the_ordinary_search_and_says_so() {
 #[test]
 fn reductions_are_applied_or_rejected() {
     let file = "examples/two_phase_commit.verdi";
-    let ended = verdic(&["check", file, "--no-tests", "--collapse", "auto"]);
+    let ended = verdic(&["check", file, "--no-tests", "--collapse", "auto", "--verbose"]);
     assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
     assert!(ended.out.contains("were not explored"), "{}", ended.out);
     let check = "a lost decision blocks a participant";

@@ -6,7 +6,7 @@ use crate::{Folder, verdic};
 fn report(system: &str) -> String {
     let folder = Folder::new();
     let file = folder.file("a.verdi", format!("{system}\ncheck \"c\" S {{ under async }}"));
-    let ended = verdic(&["check", &file, "--width", "100"]);
+    let ended = verdic(&["check", &file, "--width", "100", "--all-steps"]);
     assert_eq!(ended.code, 1, "{}{}", ended.out, ended.err);
     ended.out
 }

@@ -121,7 +121,7 @@ fn all_layers_are_shown_by_default() {
     let bare = ["check", "examples/lock_server_bug.verdi"];
     for layer in ["outer", "inner"] {
         let again =
-            |text: String| text.lines().filter(|line| !line.contains("to repeat:")).collect::<String>();
+            |text: String| text.lines().filter(|line| !line.contains("verdic check")).collect::<String>();
         assert_eq!(again(printed(&[&bare[..], &["--layer", layer]].concat())), again(printed(&bare)));
     }
     assert_eq!(verdic(&["check", TWO, "--layer", "middle"]).code, 2);

@@ -16,7 +16,7 @@ fn engines_and_numbers_of_workers_have_the_same_results() {
         let output = |flags: &[&str]| {
             let ended = verdic(&[&["check", file], flags].concat());
             assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
-            let again = |line: &&str| !line.contains("to repeat:");
+            let again = |line: &&str| !line.contains("verdic check");
             ended.out.lines().filter(again).collect::<Vec<_>>().join("\n")
         };
         let one = output(&["--workers", "1"]);

@@ -67,7 +67,7 @@ fn a_fold_says_what_has_changed_and_ends_before_an_odd_step() {
     let folder = Folder::new();
     let file = folder.file("count.verdi", COUNT);
 
-    let out = verdic(&["check", &file]).out;
+    let out = verdic(&["check", &file, "--show", "list"]).out;
     for text in ["steps 2 to 99: 98 more rounds of Add at Counter", "1 → 99", "100 → 107", "199 → 200"]
     {
         assert!(out.contains(text), "{text}: {out}");
@@ -101,7 +101,7 @@ fn interleaved_activities_share_a_fold() {
     let folder = Folder::new();
     let file = folder.file("beats.verdi", BEATS);
 
-    let out = verdic(&["check", &file, "--width", "200"]).out;
+    let out = verdic(&["check", &file, "--width", "200", "--show", "list"]).out;
     for text in ["more rounds of sleep at Leader, ", " of sleep at Follower, in ", "Follower.seen (last of "]
     {
         assert!(out.contains(text), "{text}: {out}");

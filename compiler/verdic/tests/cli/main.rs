@@ -48,6 +48,7 @@ mod overrides;
 mod passes;
 mod prove;
 mod prove_arguments;
+mod reasons;
 mod replays;
 mod requirements;
 mod rounds;

@@ -90,7 +90,7 @@ fn two_nodes_that_call_are_swapped() {
 fn a_search_that_is_saved_swaps_none_of_them() {
     let folder = Folder::new();
     let file = folder.file("poll.verdi", program(4, 2));
-    assert!(check(&file, &["--symmetry", "auto"]).0.contains(OTHERS));
+    assert!(check(&file, &["--symmetry", "auto", "--verbose"]).0.contains(OTHERS));
     let saved = check(&file, &["--symmetry", "auto", "--checkpoint", &folder.path("saved")]);
     assert_eq!(saved.1, check(&file, &["--symmetry", "off"]).1);
 }
@@ -109,7 +109,7 @@ fn numbers_that_name_nodes_are_swapped_in_a_service_and_shown_as_numbers() {
     }
     check \"seats\" Seats { under async; holds waiting, idle }";
     let folder = Folder::new();
-    let ended = verdic(&["check", &folder.file("seats.verdi", text), "--symmetry", "auto"]);
+    let ended = verdic(&["check", &folder.file("seats.verdi", text), "--symmetry", "auto", "--verbose"]);
     assert_eq!(ended.code, 1, "{}{}", ended.out, ended.err);
     assert!(ended.out.contains("swapping `Guest`") && ended.out.contains("702"), "{}", ended.out);
 }
@@ -154,7 +154,7 @@ fn values_of_a_domain_are_swapped_and_shown() {
     }
     check \"pay\" Shop { under async; bound input <= 3; domain Pay.id = [701, 703, 709]; holds few }";
     let folder = Folder::new();
-    let ended = verdic(&["check", &folder.file("pay.verdi", text), "--symmetry", "auto"]);
+    let ended = verdic(&["check", &folder.file("pay.verdi", text), "--symmetry", "auto", "--verbose"]);
     assert_eq!(ended.code, 1, "{}{}", ended.out, ended.err);
     assert!(ended.out.contains("swapping `Pay.id` values") && ended.out.contains("709"), "{}", ended.out);
 }

@@ -1,5 +1,6 @@
 //! Looks for what a true pass may hide. The results are warnings and notes; no verdict changes.
 
+mod acquiring;
 mod places;
 mod threads;
 mod tick;
@@ -34,6 +35,7 @@ impl FollowUp<'_> {
         let mut warnings = self.lost_loops();
         warnings.extend(self.hang(report, reporter));
         warnings.extend(self.restarts(report));
+        warnings.extend(self.restarts_while_settling(report));
         warnings.extend(self.coarse_tick(report));
         warnings
     }

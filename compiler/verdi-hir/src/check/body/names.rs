@@ -319,7 +319,8 @@ impl BodyChecker<'_, '_> {
             self.report(
                 Diagnostic::error(codes::V0404, name.span, message)
                     .also(field, "declared here")
-                    .note("a function only sees its parameters: pass the value to it, or write a `proc`"),
+                    .note(format!("a function only sees its parameters: add one, and pass `{key}` to it"))
+                    .note("a `proc` sees the state, but a guard or `await until` cannot call one"),
             );
             return error(name.span);
         }

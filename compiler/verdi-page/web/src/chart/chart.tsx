@@ -1,6 +1,7 @@
 // The whole run as a sequence chart. A click on a row moves the cursor to that step. Folded rounds are open while the cursor is in them.
 
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import type { Path } from '../api.ts';
 import { reveal } from '../reveal.ts';
 import { explanation, headline, loopOf } from '../run/ending.ts';
 import { duration } from '../run/time.ts';
@@ -9,6 +10,7 @@ import { useWidth } from '../width.ts';
 import { Drawing } from './drawing.tsx';
 import { ChartEnding } from './ending.tsx';
 import { LINE_PX, type Layout, type Row, layout, numbersOf } from './layout.ts';
+import { Reasons } from './reasons.tsx';
 import { foldAround, withRoundsFolded } from './rounds.ts';
 
 /** How much of the rows above the cursor stays visible below the names of the nodes. */
@@ -20,14 +22,16 @@ interface RowProps {
   numbers: string;
   tense: 'past' | 'present' | 'future';
   repeats: boolean;
+  /** Whether a reason for the failure is about this row. */
+  matters: boolean;
   isFair: boolean;
   visit: () => void;
 }
 
-function ChartRow({ row, numbers, tense, repeats, isFair, visit }: RowProps) {
+function ChartRow({ row, numbers, tense, repeats, matters, isFair, visit }: RowProps) {
   const { step, height, lines, labels_px, time_ms } = row;
   return (
-    <li class={`${tense} ${repeats ? 'repeats' : ''}`}>
+    <li class={`${tense} ${repeats ? 'repeats' : ''} ${matters ? 'matters' : ''}`}>
       <button
         type="button"
         style={{ height: `${height}px`, '--labels': `${labels_px}px` }}
@@ -97,7 +101,14 @@ function Toggle({
   );
 }
 
-export function Chart({ frame, visit }: { frame: Frame; visit: (at: number) => void }) {
+interface ChartProps {
+  frame: Frame;
+  visit: (at: number) => void;
+  /** Shows another run of the same model. */
+  play: (path: Path) => void;
+}
+
+export function Chart({ frame, visit, play }: ChartProps) {
   const { run, at } = frame;
   const [body, room_px] = useWidth<HTMLDivElement>();
   const [withChanges, setWithChanges] = useState(false);
@@ -128,6 +139,9 @@ export function Chart({ frame, visit }: { frame: Frame; visit: (at: number) => v
     if (positionOf(row) === reached && at < reached) return String(at - run.uncounted);
     return row.step ? numbersOf(row.step) : run.uncounted > 0 ? '' : '0';
   };
+  const cited = new Set(run.reasons.flatMap(({ steps }) => steps));
+  const matters = ({ step }: Row): boolean =>
+    !!step && (cited.has(step.step) || (!!step.request && cited.has(step.step - 1)));
   const verdict = headline(run);
   useLayoutEffect(() => {
     if (cursor === chart.rows.length - 1) body.current?.scrollTo({ top: body.current.scrollHeight });
@@ -170,6 +184,7 @@ export function Chart({ frame, visit }: { frame: Frame; visit: (at: number) => v
                 numbers={numbers(row)}
                 tense={positionOf(row) === reached ? 'present' : index < cursor ? 'past' : 'future'}
                 repeats={loop !== null && positionOf(row) > loop}
+                matters={matters(row)}
                 isFair={fair.includes(positionOf(row))}
                 visit={() => visit(targetOf(row))}
               />
@@ -181,6 +196,7 @@ export function Chart({ frame, visit }: { frame: Frame; visit: (at: number) => v
           <p class="hint quiet">Nothing has happened yet. Choose one of the next steps.</p>
         ) : null}
       </div>
+      <Reasons frame={frame} visit={visit} play={play} />
     </section>
   );
 }

@@ -40,6 +40,7 @@ function viewOf({ view, moments }: Saved, path: Path): View {
     inner: view.inner?.filter(({ step }) => step + view.uncounted <= length) ?? null,
     fault: null,
     endings: [],
+    reasons: [],
     world: moment.world,
     subjects: moment.subjects,
     properties: view.properties.map((property) => ({

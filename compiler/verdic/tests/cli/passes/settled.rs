@@ -53,7 +53,7 @@ fn the_warning_names_what_keeps_worlds_from_settling() {
     for (clause, name) in
         [("bound timeout <= 3", "timeout <= 3"), ("constraint Outbox.sent == 0", "constraint")]
     {
-        let report = check(&mailer(2, ALL_SENT, clause), &[]);
+        let report = check(&mailer(2, ALL_SENT, clause), &["--coverage"]);
         report.assert_passes_with(&["V0730"]);
         report.assert_says(&format!("would still take is prevented by {name}"));
     }
@@ -126,4 +126,22 @@ fn no_other_check_and_no_ladder_hides_that_nothing_settles() {
     let folder = Folder::new();
     let ladder = verdic(&["check", &folder.file("a.verdi", bounded.replace("<= 2", "<= 1")), "--ladder"]);
     assert!(ladder.says("some runs do not settle within timeout <= 3"), "{}", ladder.out);
+}
+
+#[test]
+fn a_claim_that_needs_a_restarted_timer_gets_a_warning() {
+    let text = "system Sliding {
+      node Entry {
+        state is_stale: bool = true
+        timer expire after 5s
+        on start { start expire }
+        on call Touch { if is_stale && RENEWS { start expire after 5s } }
+        on timeout expire { is_stale := false }
+      }
+      node Reader { timer poll every 1s; on timeout poll { await Entry.Touch } }
+      invariant repaired: settled ==> !Entry.is_stale
+    }
+    check \"sliding\" Sliding { under timed }";
+    check(&text.replace("RENEWS", "true"), &[]).assert_passes_with(&["V0752"]);
+    check(&text.replace("is_stale && RENEWS", "!is_stale"), &[]).assert_passes_with(&[]);
 }

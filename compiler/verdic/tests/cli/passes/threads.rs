@@ -84,3 +84,44 @@ fn a_crash_ends_a_loop_that_nothing_starts_again() {
         check(&text.replace("<= 1", "<= 1; bound crash App <= 0"), &flags).assert_passes_with(&[]);
     }
 }
+
+#[test]
+fn a_job_hangs_at_a_lock_but_a_worker_idles_at_a_queue() {
+    let text = "system Jobs {
+      node Desk {
+        state left: int = 1
+        state returns: bool = false
+        on call Take when left > 0 { left -= 1 }
+        on call Finish { FINISH }
+      }
+      node Worker {
+        timer job every 1s
+        on timeout job { await Desk.Take; choose fails in [false, true]; if !fails { await Desk.Finish } }
+      }
+      node Health { state blinks: bool = false; timer beat every 1s; on timeout beat { blinks := !blinks } }
+    }
+    check \"jobs\" Jobs { under timed; deadlock free }";
+    check(&text.replace("FINISH", "left += 1"), &[]).assert_passes_with(&["V0751"]);
+    check(&text.replace("FINISH", "returns := true"), &[]).assert_passes_with(&[]);
+}
+
+#[test]
+fn a_poller_does_not_hang() {
+    let text = "system Polls {
+      node Topic { on call Join {}; on call Beat: bool { true }; on call Fetch {} }
+      node Worker { on start { loop { await Topic.Join; while await Topic.Beat { await Topic.Fetch } } } }
+    }
+    check \"polls\" Polls { under async; deadlock free }";
+    check(text, &[]).assert_passes_with(&[]);
+}
+
+#[test]
+fn a_loop_that_retries_one_event_is_no_worker() {
+    let text = "system Upload {
+      node Server { on call Save {} }
+      node Client { BEGIN { spawn save() }; proc save() { loop { if await Server.Save within 1s != None { return } } } }
+    }
+    check \"retries\" Upload { under crash; without duplicate; bound input <= 1; bound crash <= 1; bound timeout <= 1 }";
+    check(&text.replace("BEGIN", "input Submit; on input Submit"), &[]).assert_passes_with(&[]);
+    check(&text.replace("BEGIN", "on start"), &[]).assert_passes_with(&["V0750"]);
+}

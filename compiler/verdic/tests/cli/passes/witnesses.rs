@@ -15,6 +15,17 @@ fn assert_warnings(text: &str, codes: &[&str]) {
     }
 }
 
+/// A correct program may have a premise that is true only in the initial state, so only `--coverage` says so.
+#[track_caller]
+fn assert_only_at_first(text: &str, others: &[&str]) {
+    assert_warnings(text, others);
+    for flags in [&["--coverage"][..], &["--coverage", "--engine", "interp"]] {
+        let report = check(text, flags);
+        report.assert_passes_with(&[&["V0730"], others].concat());
+        report.assert_says("true only before anything happens");
+    }
+}
+
 /// A clerk that files letters, and then dozes forever.
 fn office(claim: &str) -> String {
     format!(
@@ -37,13 +48,13 @@ fn the_left_side_of_an_implication_must_be_true_after_a_change() {
     assert_warnings(&office("invariant i: Archive.filed == 2 ==> Clerk.letters == 2"), &[]);
 
     let at_first = office("invariant i: waiting(Clerk) == 0 ==> Archive.filed == 0");
-    assert_warnings(&at_first, &["V0730"]);
-    check(&at_first, &[]).assert_says("true only before anything happens");
+    assert_only_at_first(&at_first, &[]);
 }
 
 #[test]
 fn a_change_that_the_claim_does_not_read_is_a_witness() {
-    assert_warnings(&office("invariant i: Archive.filed == 0 ==> Archive.lost.is_empty()"), &[]);
+    let unread = office("invariant i: Archive.filed == 0 ==> Archive.lost.is_empty()");
+    check(&unread, &["--coverage"]).assert_passes_with(&[]);
 
     let packed = "system Switches {
       node A { input Up; state up: bool = false; state was_up: bool = false; on input Up { up := true; was_up := true } }
@@ -51,8 +62,8 @@ fn a_change_that_the_claim_does_not_read_is_a_witness() {
       invariant i: !A.up ==> !A.was_up
     }
     check \"switches\" Switches { under async }";
-    assert_warnings(packed, &[]);
-    assert_warnings(&packed.replace("down := true", "down := false"), &["V0730"]);
+    check(packed, &["--coverage"]).assert_passes_with(&[]);
+    assert_only_at_first(&packed.replace("down := true", "down := false"), &[]);
 }
 
 #[test]
@@ -63,7 +74,7 @@ fn no_initial_world_is_a_change() {
       liveness l: eventually Die.eyes > 0
     }
     check \"dice\" Dice { under async }";
-    assert_warnings(text, &["V0730", "V0738"]);
+    assert_only_at_first(text, &["V0738"]);
 }
 
 #[test]
@@ -145,4 +156,28 @@ fn a_handler_that_faults_between_its_choices_has_run() {
     }
     check \"shares\" Shares { under async; bound input <= 1; violates no_fault; holds few }";
     assert_warnings(text, &[]);
+}
+
+#[test]
+fn a_faulty_variant_is_no_witness_for_its_fix() {
+    let text = "system Shop(declines: bool) {
+      node Bank { state charges: int = 0; on call Charge: bool { if !declines { charges += 1 }; !declines } }
+      node Web[2] { state paid: bool = false; on start { paid := await Bank.Charge } }
+      invariant once: forall w in Web: w.paid ==> Bank.charges == 1
+    }
+    check \"fix\" Shop(fixed) for fixed in [false, true] { under async; violates once if !fixed; holds once if fixed }";
+    assert_warnings(text, &["V0730"]);
+}
+
+#[test]
+fn each_claim_needs_its_own_witness_in_a_shared_function() {
+    let text = "fn every(items: List<int>, test: fn(int): bool): bool { forall item in items: test(item) }
+    system Shop {
+      node Till { input Sell; state sales: List<int> = []; state refunds: List<int> = []; on input Sell { sales.push(1) } }
+      invariant positive: every(Till.sales, fn(n) { n > 0 })
+      invariant negative: every(Till.refunds, fn(n) { n < 0 })
+    }
+    check \"signs\" Shop { under async; bound input <= 1 }";
+    assert_warnings(text, &["V0731"]);
+    assert_warnings(&text.replace("sales.push(1)", "sales.push(1); refunds.push(-1)"), &[]);
 }

@@ -1,21 +1,23 @@
 //! What a thread is doing at each place at which it can wait.
 
+use super::acquiring::acquiring_calls;
 use crate::session::Session;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::{Program, Span};
 use verdi_hir::hir::{self, Condition, Event, Expr, ExprKind, Stmt, StmtKind};
-use verdi_hir::visit::Visitor;
+use verdi_hir::visit::{TreeNode, Visitor, preorder};
 
 /// A place at which a thread can wait.
 pub(super) struct Place {
     /// The wait.
     pub(super) span: Span,
-    /// Places have the same number if they belong to the same handler or spawned proc.
-    pub(super) root: usize,
+    /// If the thread is that of an input, and so has to end: a number for its handler.
+    pub(super) input_handler: Option<usize>,
     /// Whether the thread is neither idle nor serves a call. It is *idle* at the first wait of a `loop` or of
-    /// a timer's handler, outside any `for`, unless it is the handler of an input or message.
+    /// a timer's handler, outside any `for`, unless it acquires something there or handles an input or
+    /// message.
     pub(super) is_busy: bool,
-    /// The `loop` that the thread is in, if nothing would begin that again after a crash.
+    /// The `loop` of a worker that the thread is in, if nothing would begin that again after a crash.
     pub(super) unrestarted_loop: Option<Span>,
 }
 
@@ -26,8 +28,8 @@ enum Origin {
     Node,
     Timer,
     Call,
-    /// An input or a message.
-    Event,
+    Input,
+    Message,
 }
 
 /// Where a wait is in its own handler or proc.
@@ -37,11 +39,16 @@ struct Position {
     code: usize,
     origin: Origin,
     has_reboot_handler: bool,
-    /// The outermost `loop` around the wait.
+    /// Whether its code is `on start`, or a proc that `on start` spawns.
+    begins_with_node: bool,
+    /// The outermost `loop` around the wait, and the outermost one without an exit.
     in_loop: Option<Span>,
+    in_endless_loop: Option<Span>,
     /// Whether no other wait must come before it in its code, or in a round of a `loop`.
     is_first_of_code: bool,
     is_first_of_loop: bool,
+    /// Whether it is a call that takes what its code gives back later, such as a lock or a connection.
+    acquires: bool,
 }
 
 /// The places of a program, by their constructors. The first wait of a spawned thread is left out.
@@ -51,15 +58,19 @@ pub(super) fn places(session: &Session, program: &Program) -> BTreeMap<u32, Plac
         let levels: Vec<&Position> = spans.iter().rev().filter_map(|span| positions.get(span)).collect();
         let root = levels.first()?;
         let is_idle = levels.iter().fold(root.origin == Origin::Timer, |is_idle, level| {
-            is_idle && level.is_first_of_code || level.is_first_of_loop
+            (is_idle && level.is_first_of_code || level.is_first_of_loop) && !level.acquires
         });
         let is_lost = root.origin == Origin::Node && !root.has_reboot_handler;
+        // A loop with an exit that an event has begun may only retry that one event.
+        let worker_loop =
+            |level: &&Position| if root.begins_with_node { level.in_loop } else { level.in_endless_loop };
 
         Some(Place {
             span: spans[0],
-            root: root.code,
-            is_busy: root.origin == Origin::Event || root.origin != Origin::Call && !is_idle,
-            unrestarted_loop: levels.iter().find_map(|level| level.in_loop).filter(|_| is_lost),
+            input_handler: (root.origin == Origin::Input).then_some(root.code),
+            is_busy: matches!(root.origin, Origin::Input | Origin::Message)
+                || root.origin != Origin::Call && !is_idle,
+            unrestarted_loop: levels.iter().find_map(worker_loop).filter(|_| is_lost),
         })
     };
     program.wait_spans.iter().filter_map(|(ctor, spans)| Some((*ctor, place(spans)?))).collect()
@@ -68,13 +79,20 @@ pub(super) fn places(session: &Session, program: &Program) -> BTreeMap<u32, Plac
 /// The positions of all waits in the source.
 fn positions(program: &hir::Program) -> BTreeMap<Span, Position> {
     let mut codes: Vec<(&hir::Code, Origin, bool)> = Vec::new();
+    let mut acquiring = BTreeSet::new();
+    let mut initial = BTreeSet::new();
     for written in program.systems.values().filter_map(|system| system.written.as_deref()) {
+        let known = codes.len();
         codes.extend(written.members.calls.iter().map(|call| (&call.code, Origin::Call, false)));
         for kind in written.members.kinds.values() {
+            initial.extend(initial_bodies(kind));
             let reboots = kind.handlers.iter().any(|handler| matches!(handler.event, Event::Reboot));
             codes
                 .extend(kind.handlers.iter().map(|handler| (&handler.code, origin(&handler.event), reboots)));
             codes.extend(kind.procs.values().map(|proc| (&proc.code, Origin::Node, reboots)));
+        }
+        for (code, ..) in &codes[known..] {
+            acquiring.extend(acquiring_calls(program, &written.members, &code.body));
         }
     }
 
@@ -84,11 +102,31 @@ fn positions(program: &hir::Program) -> BTreeMap<Span, Position> {
             code: number,
             origin,
             has_reboot_handler,
+            begins_with_node: initial.contains(&code.body.span),
             in_loop: None,
+            in_endless_loop: None,
             is_first_of_code: true,
             is_first_of_loop: false,
+            acquires: false,
         };
         Walk { here, found: &mut found }.visit_expr(&code.body);
+    }
+    for (span, position) in &mut found {
+        position.acquires = acquiring.contains(span);
+    }
+    found
+}
+
+/// The bodies of `on start` and of the procs that it spawns.
+fn initial_bodies(kind: &hir::Kind) -> Vec<Span> {
+    let mut found = Vec::new();
+    for handler in kind.handlers.iter().filter(|handler| matches!(handler.event, Event::Start)) {
+        found.push(handler.code.body.span);
+        preorder(&handler.code.body, |node| {
+            if let TreeNode::Stmt(Stmt { kind: StmtKind::Spawn { proc, .. }, .. }) = node {
+                found.push(kind.procs[*proc].code.body.span);
+            }
+        });
     }
     found
 }
@@ -97,7 +135,8 @@ fn origin(event: &Event) -> Origin {
     match event {
         Event::Start | Event::Reboot => Origin::Node,
         Event::Timeout(_) => Origin::Timer,
-        Event::Input(_) | Event::Message(..) => Origin::Event,
+        Event::Input(_) => Origin::Input,
+        Event::Message(..) => Origin::Message,
     }
 }
 
@@ -151,7 +190,11 @@ impl Visitor for Walk<'_> {
             StmtKind::Loop(round) if has_condition(round) => self.branch(self.here, round),
             StmtKind::Loop(round) => {
                 let in_loop = self.here.in_loop.or(Some(stmt.span));
-                self.branch(Position { in_loop, is_first_of_loop: true, ..self.here }, round);
+                let in_endless_loop = self.here.in_endless_loop.or((!has_exit(round)).then_some(stmt.span));
+                self.branch(
+                    Position { in_loop, in_endless_loop, is_first_of_loop: true, ..self.here },
+                    round,
+                );
             }
             _ => self.walk_stmt(stmt),
         }
@@ -165,4 +208,17 @@ fn has_condition(round: &Expr) -> bool {
         ExprKind::If(..) => true,
         _ => false,
     }
+}
+
+/// Whether a round has a `return`, or leaves a scope around it.
+fn has_exit(round: &Expr) -> bool {
+    let mut own_scopes = Vec::new();
+    let mut found = false;
+    preorder(round, |node| match node {
+        TreeNode::Expr(Expr { kind: ExprKind::Scope(label, _), .. }) => own_scopes.push(*label),
+        TreeNode::Stmt(Stmt { kind: StmtKind::Leave(label), .. }) => found |= !own_scopes.contains(label),
+        TreeNode::Stmt(Stmt { kind: StmtKind::Return(_), .. }) => found = true,
+        _ => {}
+    });
+    found
 }

@@ -65,7 +65,8 @@ impl FollowUp<'_> {
             report.rows.iter().find(|row| row.kind == Some(PropertyKind::NoDeadlock) && is_pass(row))?.span;
         let machine = self.result.forgetful.as_ref().unwrap_or(&self.result.machine);
         let busy = places(self.session, machine.program()).into_iter().filter(|(_, place)| place.is_busy);
-        let busy_places: BTreeMap<u32, usize> = busy.map(|(ctor, place)| (ctor, place.root)).collect();
+        let busy_places: BTreeMap<u32, Option<usize>> =
+            busy.map(|(ctor, place)| (ctor, place.input_handler)).collect();
         if busy_places.is_empty() {
             return None;
         }

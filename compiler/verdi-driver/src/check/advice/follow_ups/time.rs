@@ -3,20 +3,26 @@
 use super::{FollowUp, is_pass};
 use crate::check::prepare::prepare;
 use crate::check::request::Request;
+use crate::check::rules::is_timeout;
+use crate::check::search::SearchResult;
 use crate::check::{self, Checked};
 use crate::notes::{GapNote, Note};
 use crate::numbers::alternatives;
 use crate::options::{CheckOptions, ZoneUse};
 use crate::reporter::Reporter;
-use crate::results::{CheckReport, Verdict};
+use crate::results::{CheckReport, Row, Verdict};
 use std::collections::BTreeSet;
-use verdi_core::{NodeAction, Operand, Program, Stmt, StmtKind};
+use verdi_core::{Micros, NodeAction, Operand, Program, PropertyKind, Span, Stmt, StmtKind};
 use verdi_diagnostics::{Diagnostic, codes};
+use verdi_explore::replay;
 use verdi_hir::hir::{self, ClaimKind};
 use verdi_hir::lower;
 
 /// The most worlds of a repeated check. They take about a second at most.
 pub(super) const WORLDS_MAX: u64 = 100_000;
+
+/// If no loop has cast a doubt on a check, it is repeated with at most so many times its worlds.
+const TIMED_GROWTH: u64 = 200;
 
 impl FollowUp<'_> {
     /// A warning for each liveness property that relies on a restarted timer, and fails with `clocks`.
@@ -32,18 +38,11 @@ impl FollowUp<'_> {
         let mut warnings = Vec::new();
         for (id, timers) in &self.result.graph.needs_timers {
             let property = &program.properties[*id];
-            let names = BTreeSet::from_iter(
-                timers.iter().map(|timer| format!("`{}`", program.timers[*timer as usize].name)),
-            );
-            let timers = alternatives(names.iter()).unwrap_or_default();
+            let timers = timer_names(program, timers);
             match rows.iter().find(|row| row.property == property.name) {
                 Some(row) if is_pass(row) => {}
                 Some(row) if row.verdict == Verdict::Violated => {
-                    let message =
-                        format!("this holds only if {timers} fires although it is restarted forever");
-                    let warning = Diagnostic::warning(codes::V0752, property.span, message)
-                        .label("violated once time is modelled");
-                    warnings.push(warning.note(format!("add `clocks` to \"{}\"", self.check.title)));
+                    warnings.push(self.restart_warning(property.span, &timers, "clocks"));
                 }
                 Some(_) | None => report.notes.push(Note::Gap(GapNote::RestartsUndecided {
                     property: property.name.to_string(),
@@ -52,6 +51,54 @@ impl FollowUp<'_> {
             }
         }
         warnings
+    }
+
+    /// A warning for each invariant of settled worlds that fails if restarted timers cannot outrun their
+    /// restarts. That takes limits on delay and lateness; the shortest timer stands in for the delay.
+    pub(super) fn restarts_while_settling(self, report: &CheckReport) -> Vec<Diagnostic> {
+        let program = self.result.machine.program();
+        let restarted = restarted_timers(program);
+        let passes = |row: &&Row| row.kind == Some(PropertyKind::SettledInvariant) && is_pass(row);
+        let claims: Vec<&Row> = report.rows.iter().filter(passes).collect();
+        let fires = program.network.rules.keys().any(|rule| is_timeout(program, rule));
+        let delay = program.timers.iter().map(|timer| timer.from_us as i64).filter(|us| *us > 0).min();
+        let Some(delay) = delay.filter(|_| fires && !restarted.is_empty() && !claims.is_empty()) else {
+            return Vec::new();
+        };
+
+        let timed = hir::Check { clocks: Some(hir::Clocks::bare(self.check.span)), ..self.check.clone() };
+        let clocks = lower::ClockArguments { delay: Some(delay), late: Some(0), ..Default::default() };
+        let worlds_max = WORLDS_MAX.min(self.result.outcome.stats.visited().saturating_mul(TIMED_GROWTH));
+        let checked = self.repeat(timed, &lower::Options { clocks, ..self.lowering.clone() }, worlds_max);
+        let Some(SearchResult { machine, outcome, .. }) = checked.and_then(|it| it.result) else {
+            return Vec::new();
+        };
+
+        let clause = format!("clocks(delay: {}, late: 0s)", Micros::exact(delay));
+        let mut warnings = Vec::new();
+        for (property, answer) in machine.program().properties.values().zip(&outcome.answers) {
+            let run = answer.run().filter(|_| claims.iter().any(|row| row.property == property.name));
+            let Some(world) = run.and_then(|run| replay(&machine, &run.choices).ok()?.pop()) else {
+                continue;
+            };
+
+            let armed = (0..world.node_count()).flat_map(|node| world.node(node).armed());
+            let names =
+                BTreeSet::from_iter(armed.map(|timer| &machine.program().timers[*timer as usize].name));
+            let mut unfired = restarted.clone();
+            unfired.retain(|timer| names.contains(&program.timers[*timer as usize].name));
+            if !unfired.is_empty() {
+                warnings.push(self.restart_warning(property.span, &timer_names(program, &unfired), &clause));
+            }
+        }
+        warnings
+    }
+
+    fn restart_warning(self, property: Span, timers: &str, clause: &str) -> Diagnostic {
+        let message = format!("this holds only if {timers} fires although it is restarted forever");
+        Diagnostic::warning(codes::V0752, property, message)
+            .label("violated once time is modelled")
+            .note(format!("add `{clause}` to \"{}\"", self.check.title))
     }
 
     /// A short search of a variant of the check, with ticks. `None` if it is refused.
@@ -72,6 +119,12 @@ impl FollowUp<'_> {
         let prepared = request.base.budget.spend(|| prepare(self.session, &check, lowering)).ok()?.ok()?;
         check::run(self.session, &check, prepared, &request, &options, &mut Unobserved).ok()
     }
+}
+
+/// Some timers as alternatives: `` `a` or `b` ``.
+fn timer_names(program: &Program, timers: &BTreeSet<u32>) -> String {
+    let name = |timer: &u32| format!("`{}`", program.timers[*timer as usize].name);
+    alternatives(BTreeSet::from_iter(timers.iter().map(name)).iter()).unwrap_or_default()
 }
 
 struct Unobserved;

@@ -1,0 +1,199 @@
+//! Says why a counterexample fails. No verdict depends on this.
+//!
+//! Each statement comes from an experiment on the interpreter, and is only about this one run. The work is
+//! counted, so the same run always gets the same reasons.
+//!
+//! | module | job |
+//! | --- | --- |
+//! | `engine` | the interpreter with a limit on its work, which also notes where code writes and sends |
+//! | `rerun` | takes the steps of the run again, without one or in another order |
+//! | `goals` | whether such a run has reached the goal of a liveness property |
+//! | `writes` | who wrote the values that the property has read |
+//! | `stale_reads` | operands that were read before a wait |
+//! | `faults` | the faults without which the run does not fail |
+//! | `races` | the pairs of steps that do not fail in the other order |
+//! | `timers` | timers that fire out of order, or cannot fire |
+//! | `words` | the names and the source lines of steps |
+
+mod engine;
+mod faults;
+mod goals;
+mod races;
+mod rerun;
+mod stale_reads;
+mod timers;
+mod words;
+mod writes;
+
+use crate::results::{Row, Verdict};
+use crate::session::Session;
+use crate::trace::{Reason, ReasonKind, SourceLine, Trace};
+use engine::{MeteredEngine, Sites};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use verdi_core::{Program, PropertyId};
+use verdi_machine::{Explanation, Machine, Model, Source, World};
+
+/// The work for all counterexamples of a check, in statements of the interpreter.
+const WORK_MAX: u64 = 4_000_000;
+
+/// Adds the reasons to each counterexample among the rows of a check of a program.
+pub fn add_reasons<'r>(session: &Session, program: &Program, rows: impl IntoIterator<Item = &'r mut Row>) {
+    let mut failures = Vec::new();
+    for row in rows {
+        let is_violated = matches!(row.verdict, Verdict::Violated | Verdict::Confirmed);
+        let property = program.properties.iter().find(|(_, property)| property.name == row.property);
+        if let (true, Some((id, _)), Some(trace)) = (is_violated, property, &mut row.trace) {
+            failures.push((id, trace));
+        }
+    }
+
+    let share = WORK_MAX / failures.len().max(1) as u64;
+    for (property, trace) in failures {
+        explain_within(session, program, property, trace, share);
+    }
+}
+
+/// Adds the reasons to a run that violates a property.
+pub(crate) fn explain(session: &Session, program: &Program, property: PropertyId, trace: &mut Trace) {
+    explain_within(session, program, property, trace, WORK_MAX);
+}
+
+fn explain_within(session: &Session, program: &Program, property: PropertyId, trace: &mut Trace, work: u64) {
+    let engine = Arc::new(MeteredEngine::new(program, work));
+    let machine = Machine::new(Arc::clone(&engine));
+    let Some(case) = Case::new(session, &engine, &machine, property, trace) else {
+        trace.reasons = Vec::from_iter(engine.is_spent().then(not_all_tried));
+        return;
+    };
+
+    let forced = case.steps_without_choice();
+    let remark = case.unfired_timer().or_else(|| case.ignored_durations());
+    let reasons = case.reasons();
+
+    let Case { reads, claim, .. } = case;
+    trace.reads = reads;
+    trace.ending.claim = claim;
+    trace.ending.details.extend(remark);
+    trace.reasons = reasons;
+    for number in forced {
+        trace.steps[number].had_no_choice = true;
+    }
+}
+
+/// A run that violates a property.
+struct Case<'a> {
+    session: &'a Session,
+    engine: &'a MeteredEngine,
+    machine: &'a Machine,
+    property: PropertyId,
+    trace: &'a Trace,
+    /// The world after each step, by its number. A last step that faults has none.
+    worlds: Vec<World>,
+    /// Where each step writes and sends.
+    sites: Vec<Sites>,
+    /// What the property has read of the last world.
+    reads: Vec<Source>,
+    /// The line of an invariant that is false.
+    claim: Option<SourceLine>,
+}
+
+impl<'a> Case<'a> {
+    /// `None` if the run cannot be replayed.
+    fn new(
+        session: &'a Session,
+        engine: &'a MeteredEngine,
+        machine: &'a Machine,
+        property: PropertyId,
+        trace: &'a Trace,
+    ) -> Option<Self> {
+        let ((started, first), at_start) = engine.with_sites(|| machine.initial_step());
+        let mut worlds = vec![first.ok()?];
+        let mut sites = vec![at_start.without_releases(&started)];
+        for choice in &trace.choices {
+            let (step, of_step) = engine.with_sites(|| machine.step(&worlds[worlds.len() - 1], choice));
+            sites.push(of_step.without_releases(&step.ran));
+            match step.after {
+                Ok(after) => worlds.push(after),
+                Err(_) => break,
+            }
+        }
+
+        let uncounted = machine.program().uncounted_steps();
+        if engine.is_spent() || sites.len() != trace.steps.len() + uncounted {
+            return None;
+        }
+        worlds.drain(..uncounted);
+        sites.drain(..uncounted);
+
+        let mut case =
+            Self { session, engine, machine, property, trace, worlds, sites, reads: Vec::new(), claim: None };
+        if let Some(explanation) = case.false_invariant() {
+            case.reads = explanation.reads.iter().map(|read| read.source).collect();
+            case.claim = case.user_line(explanation.span);
+        }
+        Some(case)
+    }
+
+    fn program(&self) -> &'a Program {
+        self.machine.program()
+    }
+
+    /// Why the property is false in the last world, if it is an invariant.
+    fn false_invariant(&self) -> Option<Explanation> {
+        let is_invariant = self.program().properties[self.property].kind.is_invariant();
+        self.machine.explain(self.property, self.worlds.get(self.trace.len()).filter(|_| is_invariant)?)
+    }
+
+    fn reasons(&self) -> Vec<Reason> {
+        if self.trace.back.is_some() {
+            return [self.faults_of_infinite_run(), self.races()].concat();
+        }
+
+        if self.trace.is_empty() {
+            return Vec::new();
+        }
+
+        let mut reasons = self.deciding_writes();
+        let mut needs = self.needed_faults();
+        needs.extend(self.races());
+        if self.engine.is_spent() || needs.is_empty() && self.trace.len() > races::STEPS_MAX {
+            needs.push(not_all_tried());
+        } else if needs.is_empty() && self.trace.len() > 1 {
+            let without = if self.faults().next().is_some() { "without any one fault, and " } else { "" };
+            let text = format!(
+                "no race was found: this run also fails {without}in the other orders that were tried"
+            );
+            needs.push(Reason::new(ReasonKind::Remark, text, Vec::new(), Vec::new()));
+        }
+
+        let written: Vec<usize> = reasons.iter().flat_map(|reason| &reason.steps).copied().collect();
+        for number in written.into_iter().chain([self.trace.len()]).collect::<BTreeSet<_>>() {
+            reasons.extend(self.stale_reads(number));
+        }
+        reasons.extend(needs);
+        reasons
+    }
+
+    /// The numbers of the steps whose handlers choose, but among one value.
+    fn steps_without_choice(&self) -> Vec<usize> {
+        let mut found = Vec::new();
+        for step in
+            self.trace.steps.iter().filter(|step| step.request().is_some() && !step.choosing.is_empty())
+        {
+            let firing = self.trace.choice(step.number).firing(self.program());
+            let mut drawn = firing.clone();
+            drawn.args.truncate(firing.drawn(self.program()).len());
+
+            let mut outcomes = self.machine.enabled_like(&self.worlds[step.number - 1], &drawn);
+            outcomes.retain(|outcome| outcome.firing(self.program()) == firing);
+            found.extend((outcomes.len() == 1 && !self.engine.is_spent()).then_some(step.number));
+        }
+        found
+    }
+}
+
+fn not_all_tried() -> Reason {
+    let text = "this run is too large to try it without each fault and in each order".to_owned();
+    Reason::new(ReasonKind::Remark, text, Vec::new(), Vec::new())
+}

@@ -1,0 +1,156 @@
+//! The interpreter with a limit on its work. It can also note where code writes and sends.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use verdi_core::{
+    Context, FaultKind, FieldId, FuncId, KindId, NodeAction, Op, Operand, Program, Span, StmtKind, Value,
+};
+use verdi_interp::{Interp, Tracer};
+use verdi_machine::{Effect, Engine, Env, Fault, NodeEvent};
+
+/// What the machine does around a call, in statements.
+const CALL_WORK: u64 = 30;
+
+/// The places of the statements that have run in a step.
+#[derive(Default)]
+pub(super) struct Sites {
+    /// The writes of each field.
+    pub(super) writes: BTreeMap<(KindId, FieldId), BTreeSet<Span>>,
+    /// Each `send` and call, in order.
+    pub(super) sends: Vec<Span>,
+}
+
+impl Sites {
+    /// Leaves out the sends that only end a wait, and so are no packets. `ran` has the events of the step.
+    pub(super) fn without_releases(mut self, ran: &[NodeEvent]) -> Self {
+        let effects = ran.iter().flat_map(|event| &event.effects);
+        let mut sent =
+            effects.filter(|effect| matches!(effect, Effect::Send { .. } | Effect::Release { .. }));
+        self.sends.retain(|_| matches!(sent.next(), Some(Effect::Send { .. })));
+        self
+    }
+}
+
+/// When its work is spent, every call faults. Whatever was computed then means nothing.
+pub(super) struct MeteredEngine {
+    interp: Interp,
+    work_left: AtomicU64,
+    /// `None` while nobody asks for them.
+    sites: Mutex<Option<Sites>>,
+}
+
+impl MeteredEngine {
+    pub(super) fn new(program: &Program, work: u64) -> Self {
+        Self {
+            interp: Interp::new(program.clone()),
+            work_left: AtomicU64::new(work),
+            sites: Mutex::new(None),
+        }
+    }
+
+    pub(super) fn is_spent(&self) -> bool {
+        self.work_left.load(Ordering::Relaxed) == 0
+    }
+
+    /// Counts work that is done outside the interpreter.
+    pub(super) fn charge(&self, work: u64) {
+        self.work_left.store(self.work_left.load(Ordering::Relaxed).saturating_sub(work), Ordering::Relaxed);
+    }
+
+    /// The result of some work, and where it has written and sent.
+    pub(super) fn with_sites<T>(&self, work: impl FnOnce() -> T) -> (T, Sites) {
+        *self.sites() = Some(Sites::default());
+        let result = work();
+        (result, self.sites().take().unwrap_or_default())
+    }
+
+    fn sites(&self) -> MutexGuard<'_, Option<Sites>> {
+        self.sites.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn note_sites(&self, statements: &[(FuncId, u32)]) {
+        let mut sites = self.sites();
+        let Some(sites) = sites.as_mut() else { return };
+
+        let mut bodies = BTreeMap::new();
+        for &(func, position) in statements {
+            let function = &self.program().functions[func];
+            let Context::Node(kind) = function.context else { continue };
+            let body = bodies.entry(func).or_insert_with(|| Vec::from_iter(function.body.walk()));
+            let stmt = body[position as usize];
+            match stmt.kind {
+                StmtKind::Node(NodeAction::StoreField(field, _)) => {
+                    _ = sites.writes.entry((kind, field)).or_default().insert(stmt.span)
+                }
+                StmtKind::Node(NodeAction::Send { .. }) => sites.sends.push(stmt.span),
+                _ => {}
+            }
+        }
+    }
+}
+
+impl Engine for MeteredEngine {
+    fn program(&self) -> &Program {
+        self.interp.program()
+    }
+
+    fn call(&self, func: FuncId, args: &[Value], env: &mut dyn Env) -> Result<Option<Value>, Fault> {
+        if self.is_spent() {
+            return Err(Fault { kind: FaultKind::OutOfFuel, span: Span::default(), detail: "".into() });
+        }
+
+        let mut meter = Meter { count: 0, statements: self.sites().is_some().then(Vec::new) };
+        let result = self.interp.call_traced(func, args, env, &mut meter);
+        self.charge(CALL_WORK + meter.count);
+        if let Some(statements) = meter.statements {
+            self.note_sites(&statements);
+        }
+        result
+    }
+
+    fn call_logged(
+        &self,
+        func: FuncId,
+        args: &[Value],
+        env: &mut dyn Env,
+        log: fn(Value),
+    ) -> Option<Result<Option<Value>, Fault>> {
+        // Its statements cannot be counted too.
+        self.charge(4 * CALL_WORK);
+        if self.is_spent() { None } else { self.interp.call_logged(func, args, env, log) }
+    }
+
+    fn another(&self, program: &Arc<Program>) -> Arc<dyn Engine> {
+        self.interp.another(program)
+    }
+}
+
+struct Meter {
+    count: u64,
+    /// The statements that have run, if they are wanted.
+    statements: Option<Vec<(FuncId, u32)>>,
+}
+
+impl Tracer for Meter {
+    fn ran(&mut self, func: FuncId, stmt: u32) {
+        self.count += 1;
+        if let Some(statements) = &mut self.statements {
+            statements.push((func, stmt));
+        }
+    }
+
+    fn entered(&mut self, _func: FuncId, _stmt: u32) {}
+
+    /// An operation may walk through its operands.
+    fn intercept(&mut self, _: Op, _: &[Operand], args: &[Value], _: Span) -> Option<Result<Value, Fault>> {
+        for arg in args {
+            self.count += match arg {
+                Value::List(items) | Value::Set(items) => items.len() as u64,
+                Value::Map(entries) => entries.len() as u64,
+                _ => 0,
+            };
+        }
+        None
+    }
+}
