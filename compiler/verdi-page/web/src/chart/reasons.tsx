@@ -1,7 +1,7 @@
 // What a counterexample needs in order to fail.
 
 import { Fragment } from 'preact';
-import type { Path } from '../api.ts';
+import type { Path, Reason } from '../api.ts';
 import { Detail } from '../properties/why.tsx';
 import type { Frame } from '../run/walk.ts';
 import { saved } from '../saved/file.ts';
@@ -15,7 +15,9 @@ interface ReasonsProps {
 }
 
 export function Reasons({ frame, visit, play }: ReasonsProps) {
-  const { reasons } = frame.run;
+  // The panel is low, and the world beside it has the values already.
+  const isValue = ({ kind }: Reason): boolean => kind === 'write' || kind === 'stale_read';
+  const reasons = [...frame.run.reasons].sort((one, other) => Number(isValue(one)) - Number(isValue(other)));
   if (reasons.length === 0) return null;
   return (
     <div class="reasons" role="group" aria-label="Why this run fails" tabIndex={0}>
