@@ -294,20 +294,20 @@ mod tests {
             "ladder",
             "check system bound clocks no-tests engine workers search reduce no-reduce seed runs steps count-all symmetry collapse \
              por symbolic depth max-worlds memory time checkpoint-every faults as history-format history-fail \
-             chart layer out format json no-progress junit sarif color ascii all-steps zones width help",
+             chart layer out format json no-progress junit sarif color ascii all-steps show verbose zones width help",
         ),
         (
             "replay",
             "check system under bound clocks no-tests engine workers search simulate swarm no-reduce seed runs steps \
              count-all symmetry symbolic depth max-worlds memory time checkpoint-every faults generic as \
              history-format history-fail chart layer out format json no-progress junit sarif print color ascii \
-             all-steps zones width help",
+             all-steps show verbose zones width help",
         ),
         (
             "history",
             "no-tests engine workers search reduce no-reduce seed runs steps count-all symmetry collapse por symbolic memory \
              time checkpoint-every faults as history-format history-fail layer format json no-progress color \
-             ascii all-steps zones width help",
+             ascii all-steps show verbose zones width help",
         ),
     ];
 
