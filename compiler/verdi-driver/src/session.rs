@@ -12,6 +12,7 @@ pub mod services;
 pub mod stamps;
 pub mod stdlib;
 pub(crate) mod strict;
+mod unwatched;
 
 pub use overrides::{Overrides, Purpose};
 pub use select::select_checks;
@@ -117,6 +118,11 @@ impl Session {
     /// The checks of the files that the command names, in order.
     pub fn checks(&self) -> impl DoubleEndedIterator<Item = &hir::Check> {
         self.program.checks.iter().filter(|check| self.roots.contains(&check.span.file))
+    }
+
+    /// The check of this session that a check of another one with the same files stands for.
+    pub fn same_check(&self, check: &hir::Check) -> Option<&hir::Check> {
+        self.program.checks.iter().find(|it| it.span == check.span && it.title == check.title)
     }
 
     /// The tests of the files that the command names, in order.

@@ -88,8 +88,6 @@ pub enum Tickets {
     Ordered,
     /// They are reused, in a run that was saved without the steps of the rule `down`.
     OfOlderRun,
-    /// They are numbered, in the log of a program whose nodes noticed no crashes yet.
-    OfOlderLog,
 }
 
 /// Why a system cannot be rewritten.
@@ -283,12 +281,9 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
     let calls = members.calls.clone();
     let option = program.builtin.option.unwrap_or_default();
     let span = program.systems[system].span;
-    let mut watchers = down::watchers(&members);
+    let watchers = down::watchers(&members);
     let announcements = usize::from(!watchers.is_empty());
     members.messages.extend((!watchers.is_empty()).then(|| down::crash_message(span)));
-    if tickets == Tickets::OfOlderLog {
-        watchers.clear();
-    }
     members.watchers.clone_from(&watchers);
 
     let first = members.messages.len() as u32;
@@ -424,7 +419,7 @@ struct Shared {
 
 impl Shared {
     fn releases(&self) -> bool {
-        !matches!(self.tickets, Tickets::Numbered | Tickets::OfOlderLog)
+        self.tickets != Tickets::Numbered
     }
 
     /// Adds the constructor that stands for a place in tickets, if it needs one.

@@ -150,21 +150,33 @@ pub fn check_logs(
     options: &ConformanceOptions,
     reporter: &mut dyn Reporter,
 ) -> Result<ConformanceReport, Error> {
-    let result = follow_logs(session, (check, Tickets::Numbered), logs, options, reporter);
+    let current = follow_logs(session, check, logs, options, reporter);
+    if current.as_ref().is_ok_and(|report| report.unexplained.is_none()) {
+        return current;
+    }
 
-    // The requests in a log from before a service had `on down` cannot be read as today's.
-    let has_watchers = session.program.members_of(&check.subject).is_some_and(|it| !it.watchers.is_empty());
-    match result {
-        Err(error) if has_watchers => {
-            follow_logs(session, (check, Tickets::OfOlderLog), logs, options, reporter).or(Err(error))
+    // A log from before the services had `on down` has neither numbers of processes nor their announcements.
+    let Some(older) = session.without_watching_services() else { return current };
+    let Some(check) = older.same_check(check) else { return current };
+    match follow_logs(&older, check, logs, options, reporter) {
+        Ok(report) if report.unexplained.is_none() => Ok(report),
+        Ok(mut report) if current.is_err() => {
+            if let Some(event) = &mut report.unexplained {
+                event.why.push(OLDER_SERVICES.to_owned());
+            }
+            Ok(report)
         }
-        result => result,
+        _ => current,
     }
 }
 
+/// Why the model may not repeat an event of such a log.
+const OLDER_SERVICES: &str = "the log is from before the services noticed crashes; a pool no longer gets back \
+                              a connection that its client has not returned";
+
 fn follow_logs(
     session: &Session,
-    (check, tickets): (&hir::Check, Tickets),
+    check: &hir::Check,
     logs: &[PathBuf],
     options: &ConformanceOptions,
     reporter: &mut dyn Reporter,
@@ -183,7 +195,7 @@ fn follow_logs(
         ..check.clone()
     };
     let lowering = verdi_hir::lower::Options {
-        tickets,
+        tickets: Tickets::Numbered,
         recorded_clocks: true,
         keeps_requests: true,
         tests_all_conditions: true,

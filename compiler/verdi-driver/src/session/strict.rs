@@ -27,8 +27,7 @@ impl Session {
     pub(crate) fn with_strict_services(&self, check: &hir::Check) -> Option<StrictCheck<'_>> {
         let StrictSession { session, instances } =
             self.strict.get_or_init(|| self.strict_copy()).as_deref()?;
-        let check =
-            session.program.checks.iter().find(|it| it.span == check.span && it.title == check.title)?;
+        let check = session.same_check(check)?;
 
         let systems = &session.program.systems;
         let layers = std::iter::successors(session.program.system_of(&check.subject), |it| {

@@ -6,6 +6,7 @@ use std::fs;
 
 const TWINS: &str = "compiler/verdic/tests/cli/moved_lines/twins";
 const POOL: &str = "compiler/verdic/tests/cli/moved_lines/pool";
+const WRAPPED: &str = "compiler/verdic/tests/cli/moved_lines/wrapped";
 const DATABASE: &str = "compiler/verdic/tests/system/services/saved";
 
 fn read(path: &str) -> String {
@@ -70,6 +71,19 @@ fn a_trace_that_reuses_the_handle_of_an_aborted_transaction_says_where_it_diverg
 fn an_event_log_that_reuses_a_handle_and_exceeds_the_pool_is_accepted() {
     let ended = verdic(&["trace", "check", &format!("{POOL}.verdi"), &format!("{POOL}.jsonl")]);
     assert!(ended.out.contains("5 events"), "{}{}", ended.out, ended.err);
+}
+
+/// The log is written by hand. Its `Begin` has no number of a process, and is inside a transformer's message.
+#[test]
+fn an_event_log_of_a_transformed_database_that_noticed_no_crashes_is_read() {
+    let [program, log] = ["verdi", "jsonl"].map(|extension| format!("{WRAPPED}.{extension}"));
+    let ended = verdic(&["trace", "check", &program, "--system", "Wrapped", &log]);
+    assert!(
+        ended.out.contains("3 events") && !ended.out.contains("unexplained"),
+        "{}{}",
+        ended.out,
+        ended.err
+    );
 }
 
 #[test]
