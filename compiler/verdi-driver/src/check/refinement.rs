@@ -21,7 +21,7 @@ use crate::trace::{Layer, trace_of};
 use smol_str::{SmolStr, format_smolstr};
 use std::sync::Arc;
 use verdi_core::reduce::symmetry_of_refinement;
-use verdi_core::{Expect, Program, Property, PropertyId, PropertyKind};
+use verdi_core::{Expect, FieldRole, Program, Property, PropertyId, PropertyKind};
 use verdi_explore::{Answer, Coverage, Feature, Go, Options, Order, Outcome, Plan, Run, Stats, StopReason};
 use verdi_hir::lower::Refinement;
 use verdi_interp::Interp;
@@ -300,5 +300,6 @@ fn theorem(refinement: &Refinement, program: &Program, steps: u128) -> Note {
         subject: refinement.subject.name.to_string(),
         network: refinement.network.to_string(),
         is_machine: refinement.lift.machine,
+        watches: refinement.subject.kinds.values().any(|kind| kind.own_field(FieldRole::Crashed).is_some()),
     })
 }

@@ -13,6 +13,8 @@ pub enum ProofNote {
         subject: String,
         network: String,
         is_machine: bool,
+        /// Whether the subject has `on down`.
+        watches: bool,
     },
     SubjectTooLarge {
         subject: String,
@@ -35,15 +37,22 @@ pub enum ProofNote {
 impl ProofNote {
     pub(super) fn text(&self) -> String {
         match self {
-            Self::Refines { steps, steps_max, system, subject, network, is_machine } => {
+            Self::Refines { steps, steps_max, system, subject, network, is_machine, watches } => {
                 let same = match is_machine {
                     true => "(`linearizable as` compares the answers)",
                     false => "with the same inputs and outputs",
                 };
+                let proviso = match watches {
+                    true => {
+                        ", if it still holds when `on down` runs for each of several crashes; a check of the \
+                             subject counts them as one"
+                    }
+                    false => "",
+                };
                 format!(
                     "each of the {} steps of {system} corresponds to at most {steps_max} steps of {subject} under \
                      {network} {same}: whatever holds in every world of {subject} under {network}, regardless of \
-                     the order and number of its packets, also holds in the lifted worlds here",
+                     the order and number of its packets, also holds in the lifted worlds here{proviso}",
                     grouped(*steps)
                 )
             }

@@ -61,7 +61,7 @@ impl Gaps<'_> {
         }
         let declared = &kind.handlers[handler.position];
         let is_own = !self.session.is_library(declared.span.file);
-        if is_own && self.has_copy_that_ran(declared.span) {
+        if verdi_core::is_hidden(&declared.name) || is_own && self.has_copy_that_ran(declared.span) {
             return None;
         }
         // Of the library's handlers, only those matter that leave a running timer without any effect.
