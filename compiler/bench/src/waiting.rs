@@ -19,11 +19,32 @@ use crate::tools::spin;
 
 const LIMIT: Duration = Duration::from_secs(900);
 
-/// Each model, and the macros that give its version in Promela the same size.
-const MODELS: [(&str, &[&str]); 3] = [
-    ("wallet", &["-DN=5", "-DCRASH=1"]),
-    ("job_queue", &["-DN=8", "-DJOBS=2"]),
-    ("saga", &["-DN=2", "-DTIMEOUTS=4", "-DCRASHES=2"]),
+/// What Spin searches for.
+#[derive(Clone, Copy)]
+enum Goal {
+    Safety,
+    /// Acceptance cycles under weak fairness.
+    Liveness,
+}
+
+impl Goal {
+    /// The switches for the C compiler, and those for the search.
+    fn switches(self) -> (&'static [&'static str], &'static [&'static str]) {
+        match self {
+            Self::Safety => (&["-DSAFETY"], &[]),
+            Self::Liveness => (&["-DNFAIR=3"], &["-a", "-f", "-m1000000"]),
+        }
+    }
+}
+
+/// A model, the macros that give its version in Promela the same size, and the kind of its claims.
+type Model = (&'static str, &'static [&'static str], Goal);
+
+const MODELS: [Model; 4] = [
+    ("wallet", &["-DN=5", "-DCRASH=1"], Goal::Safety),
+    ("job_queue", &["-DN=8", "-DJOBS=2"], Goal::Safety),
+    ("saga", &["-DN=2", "-DTIMEOUTS=4", "-DCRASHES=2"], Goal::Safety),
+    ("outbox", &["-DN=4"], Goal::Liveness),
 ];
 
 /// A model. Times are medians of processor time, in seconds.
@@ -47,26 +68,22 @@ struct Round {
     searching: f64,
 }
 
-/// Measures all models with one thread, telling `log` how it goes on. Fails if a tool does not find that the invariants hold.
+/// Measures all models with one thread, telling `log` how it goes on. Fails if a tool does not find that the claims hold.
 pub fn compare(verdic: &Path, rounds: usize, log: &mut dyn Write) -> Result<Vec<Row>> {
     writeln!(log, "Spin {}", spin::version()?)?;
-    MODELS.into_iter().map(|(model, macros)| measure(model, macros, verdic, rounds, log)).collect()
+    MODELS.into_iter().map(|model| measure(model, verdic, rounds, log)).collect()
 }
 
 fn source(model: &str, extension: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("waiting").join(model).with_extension(extension)
 }
 
-fn measure(
-    model: &'static str,
-    macros: &[&str],
-    verdic: &Path,
-    rounds: usize,
-    log: &mut dyn Write,
-) -> Result<Row> {
+fn measure((model, macros, goal): Model, verdic: &Path, rounds: usize, log: &mut dyn Write) -> Result<Row> {
     let folder = places::scratch().join("spin").join(model);
     fs::create_dir_all(&folder).with_context(|| folder.display().to_string())?;
     let in_folder = |command: &mut Command| to_end(command.current_dir(&folder));
+    let (for_compiler, for_search) = goal.switches();
+
     let (mut all, mut worlds, mut states) = (Vec::new(), 0, 0);
     for round in 1..=rounds {
         writeln!(log, "{model}: round {round} of {rounds}")?;
@@ -74,9 +91,10 @@ fn measure(
         ensure!(report.checks.iter().all(Claim::holds), "{model}: verdic finds {report:?}");
         worlds = report.worlds();
         let written = in_folder(Command::new("spin").args(macros).arg("-a").arg(source(model, "pml")))?;
-        let compiled = in_folder(Command::new("gcc").args(["-O2", "-w", "-DSAFETY", "pan.c", "-o", "pan"]))?;
+        let compiled =
+            in_folder(Command::new("gcc").args(for_compiler).args(["-O2", "-w", "pan.c", "-o", "pan"]))?;
         // No tool looks for deadlocks.
-        let searched = in_folder(Command::new(folder.join("pan")).args(["-E", "-w22"]))?;
+        let searched = in_folder(Command::new(folder.join("pan")).args(["-E", "-w22"]).args(for_search))?;
         states = spin::distinct(&searched.output)
             .with_context(|| format!("{model}: Spin finds\n{}", searched.output))?;
         all.push(Round {
@@ -132,7 +150,7 @@ mod tests {
 
     #[test]
     fn each_model_has_both_versions_and_all_its_sizes() {
-        for (model, macros) in MODELS {
+        for (model, macros, _) in MODELS {
             assert!(source(model, "verdi").exists(), "{model}");
             let promela = std::fs::read_to_string(source(model, "pml")).expect("it has a version in Promela");
             let mut names = macros.iter().filter_map(|it| it.strip_prefix("-D")?.split('=').next());
