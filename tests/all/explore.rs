@@ -2,6 +2,7 @@
 
 mod collapse;
 mod counts;
+mod eager;
 mod endless_liveness;
 mod judge;
 mod memory;

@@ -44,8 +44,6 @@ pub struct Calls {
     /// Each watched node with each of its watchers, in order. Its crash sets the field [`PROCESS`] of the
     /// requests between them. A node that watches its own kind is paired with itself, but is told nothing.
     pub watched: Vec<(u32, u32)>,
-    /// The places that wait for one answer without a timeout, and whose code up to the next wait only computes, sends and asks.
-    pub silent: Vec<u32>,
     /// Whether some `loop` or `while` waits. It may then ask again after each timeout, without an end.
     pub has_loops: bool,
 }
@@ -102,12 +100,6 @@ impl Calls {
             parts[2] = Value::data(parts[2].tag(), fields);
         }
         Value::data(0, parts)
-    }
-
-    /// The ticket of a message, if it is an answer for a silent place.
-    pub fn silent_ticket<'v>(&self, message: &'v Value) -> Option<&'v Value> {
-        self.ticket(message)
-            .filter(|it| self.is_answer(message) && self.silent.contains(&it.fields()[1].tag()))
     }
 
     /// The ticket of a request or an answer.

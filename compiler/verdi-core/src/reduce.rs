@@ -17,7 +17,7 @@ pub mod symmetry;
 
 pub use change_logs::with_compacted_logs;
 pub use collapse::{Collapse, Collapsed, Replay, collapse};
-pub use facts::{may_fault, reads_packets};
+pub use facts::{may_fault, reads_packets, statement_may_fault};
 pub use keyed::{Keyed, keyed};
 pub use machine::{distinguishes_callers, not_a_machine};
 pub use outcomes::{Outcome, StateChange, outcomes};

@@ -12,7 +12,7 @@
 //!
 //! A run may also stop forever if no fair step is enabled. So each world has an implicit self-loop.
 //!
-//! A large search first tries to show on a smaller graph that all properties hold (`reduced`). Of an
+//! A large search first tries to show on a smaller graph that the properties hold (`reduced`). Of an
 //! infinite graph, only a part is built (`endless`).
 //!
 //! The same graph has the settled worlds (`own_steps`, `settled`), and the threads that hang in them
@@ -45,6 +45,8 @@ pub use settled::Settling;
 use crate::progress::Go;
 use crate::progress::Progress;
 use crate::reduce::symmetry_guard::SymmetryGuard;
+use crate::reference::visited::WORLDS_MAX;
+use crate::tuning::GRAPH_GROWTH;
 use crate::{Answer, FaultSite, Lasso, Options, Phase, Run, Stats, StopReason, Unknown};
 use build::build;
 use fair::FairComponents;
@@ -78,7 +80,7 @@ pub struct LivenessOutcome {
     pub stopped: Option<StopReason>,
     /// The positions of the bounds that held back a step in a graph with piles, if a pass rests on it.
     pub held_back: Vec<usize>,
-    /// Whether the answers come from a graph with symmetry or fused steps.
+    /// Whether the passes come from a reduced graph.
     pub is_reduced: bool,
     /// The amount of work.
     pub stats: Stats,
@@ -106,7 +108,9 @@ pub struct LivenessQuestion<'a> {
     pub ticks_max: Option<u64>,
     /// The probable number of worlds without reductions. Room is made for them in advance. It may be too low.
     pub expected: u64,
-    /// Whether the graph keeps its worlds, and has no reductions. Properties of settled worlds imply this.
+    /// Whether the graph is known to be large, so that reductions are tried first.
+    pub is_large: bool,
+    /// Whether the graph keeps its worlds. Properties of settled worlds imply this.
     pub keeps_worlds: bool,
     /// It is given if the graph is expected to be infinite.
     pub endless: Option<EndlessGraph<'a>>,
@@ -119,7 +123,7 @@ pub struct LivenessQuestion<'a> {
 #[derive(Clone, Copy)]
 pub struct Doubt<'a> {
     /// Whether a firing is among them.
-    pub covers: &'a dyn Fn(&Choice) -> bool,
+    pub covers: &'a (dyn Fn(&Choice) -> bool + Sync),
     /// Whether they may be what time waits for. A run that waits with it then counts.
     pub holds_time: bool,
 }
@@ -148,22 +152,58 @@ pub fn explore_liveness(
     let groups = reductions::groups(options);
     let guard = SymmetryGuard::new(model, groups, options);
     if let Some(reductions) = Reductions::of(guard.model(), groups, question, options) {
-        if question.expected <= options.large_from {
+        if !question.is_large && question.expected <= options.large_from {
             let few = Options { worlds_max: Some(options.large_from), ..options.clone() };
             let (mut evaluated, ..) = build(model, question, &few, None, &mut progress);
             if evaluated.stopped != Some(StopReason::Worlds) {
                 return decide(model, question, &mut evaluated, &mut progress);
             }
         }
-        // Only the other graph can have a counterexample.
         let proved = progress
             .leaving_time(|progress| reduced::prove(guard.model(), question, options, reductions, progress));
-        if let Some(outcome) = proved.filter(|_| guard.asymmetry().is_none()) {
-            return outcome;
+        if let Some(proved) = proved.filter(|_| guard.asymmetry().is_none()) {
+            return refute_others(model, question, options, proved, &mut progress);
         }
     }
     let (mut evaluated, ..) = build(model, question, options, None, &mut progress);
     decide(model, question, &mut evaluated, &mut progress)
+}
+
+/// Looks for counterexamples to the properties that the reduced graph has not proved, in ever larger parts of
+/// the graph without reductions.
+fn refute_others(
+    model: &dyn IndexedModel,
+    question: LivenessQuestion<'_>,
+    options: &Options,
+    mut proved: LivenessOutcome,
+    progress: &mut Progress<'_>,
+) -> LivenessOutcome {
+    let wanted = model.shape().properties.iter().filter(|kind| kind.needs_graph()).count();
+    let mut worlds = (options.large_from / GRAPH_GROWTH).max(1);
+    while proved.answers.len() < wanted {
+        worlds = worlds.saturating_mul(GRAPH_GROWTH);
+        let is_last = options.worlds_max.is_some_and(|max| max <= worlds) || worlds >= WORLDS_MAX;
+        let part = Options {
+            worlds_max: if is_last { options.worlds_max } else { Some(worlds) },
+            ..options.clone()
+        };
+        let (mut evaluated, ..) = build(model, question, &part, None, progress);
+        let outcome = decide(model, question, &mut evaluated, progress);
+        if evaluated.stopped.is_none() || outcome.fault.is_some() {
+            return outcome;
+        }
+
+        let mut others = outcome.answers;
+        others.retain(|(id, _)| proved.answers.iter().all(|(known, _)| known != id));
+        let are_refuted = others.iter().all(|(_, it)| matches!(it, Answer::Lasso(_) | Answer::Found(_)));
+        if are_refuted || is_last || evaluated.stopped != Some(StopReason::Worlds) {
+            proved.answers.extend(others);
+            proved.answers.sort_by_key(|(id, _)| *id);
+            proved.stats = outcome.stats;
+            break;
+        }
+    }
+    proved
 }
 
 /// Decides the properties on a graph without reductions.

@@ -96,6 +96,8 @@ pub struct Options {
     pub skips_futile: bool,
     /// When the search of a system that waits is reduced.
     pub reduces_waits: WaitReduction,
+    /// Whether such a reduced search also takes eager steps.
+    pub takes_eager_steps: bool,
     /// When worlds that differ only in their packets are explored together.
     pub symbolic: SymbolicUse,
     /// Whether to continue after every property that can be decided early has been, to count all worlds.
@@ -132,6 +134,7 @@ impl Default for Options {
             dead_packets: DeadPacketUse::Keep,
             skips_futile: false,
             reduces_waits: WaitReduction::Never,
+            takes_eager_steps: true,
             symbolic: SymbolicUse::Never,
             count_all: false,
             visits_all: false,

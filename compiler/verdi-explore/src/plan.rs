@@ -33,6 +33,8 @@ pub enum Feature {
     Ordered,
     /// A system that waits is searched with lazy steps and canonical tickets, as far as nothing sees the difference.
     ReducedWaits,
+    /// Each claim says that some run exists.
+    OnlyRuns,
     /// Something depends on several packets at once, other than on their number.
     PacketContents,
     /// The search decides a refinement claim.
@@ -78,6 +80,8 @@ pub enum Feature {
     DeadPacketsIfWorthwhile,
     /// Steps that only use up a packet or a bound are left out.
     FutileSteps,
+    /// The fast search takes quiet steps and reboots at once, and removes abandoned reads.
+    EagerSteps,
     /// Worlds that differ only by swapping interchangeable nodes count as one.
     Symmetry,
     /// A large search visits one of these worlds, and counts all.
@@ -176,7 +180,7 @@ const EXCLUSIONS: &[Exclusion] = &[
         OTHER_SEARCHES,
         ONLY_FAST,
     ),
-    leave_out(ALL_SYMMETRY, &[Ordered], "the other packets are kept in the order of their nodes"),
+    leave_out(&[Ids, DomainValues, Columns], &[Ordered], "the other packets of a queue are sorted by value"),
     leave_out(ALL_SYMMETRY, &[Beginning], "a test tells the nodes apart"),
     leave_out(&[Collapse, CollapseIfSound], &[Beginning], FROM_START),
     leave_out(&[DeadPackets, DeadPacketsIfWorthwhile, FutileSteps, ReducedWaits], &[Beginning], FROM_START),
@@ -189,7 +193,7 @@ const EXCLUSIONS: &[Exclusion] = &[
     leave_out(FEWER_PACKETS, &[Checkpoint], NOT_SAVED),
     leave_out(FEWER_PACKETS, &[Hosts], NOT_SHARED),
     leave_out(
-        &[WiderSymmetry, Ids, DomainValues, Columns],
+        &[WiderSymmetry, Ids, DomainValues, Columns, EagerSteps],
         &[Checkpoint],
         "checkpoints keep the format of earlier releases",
     ),
@@ -206,6 +210,8 @@ const EXCLUSIONS: &[Exclusion] = &[
         &[Disk, Checkpoint, Hosts, DeadPackets, DeadPacketsIfWorthwhile],
         "a second search finds the runs, so that they do not depend on how the first one was made",
     ),
+    leave_out(&[EagerSteps], &[Coverage], "an abandoned read may run code that no other step does"),
+    leave_out(&[EagerSteps], &[OnlyRuns], "a search without them has to find the shortest runs anyway"),
     leave_out(&[AutomaticSymmetry], &[Symmetry], "not all worlds are counted"),
     leave_out(&[AutomaticSymmetry], &[WorldLimit, Disk, Checkpoint], "the search cannot begin again"),
     leave_out(&[Words], &[Symmetry], "this reduction needs records"),

@@ -1,14 +1,16 @@
-//! What the fast search leaves out. `verdi_core::reduce` has the analyses that say when this is sound.
+//! What searches leave out. `verdi_core::reduce` has the analyses that say when this is sound.
 //!
 //! | module | job |
 //! | --- | --- |
 //! | `symmetry` | recognizes records that differ only by swapping interchangeable nodes |
 //! | `symmetry_guard` | validates symmetry while it is used |
 //! | `dead` | takes packets out of flight that have no effect any more |
+//! | `eager` | finds the quiet steps that a graph takes at once |
 //! | `futile` | steps that only use up a packet or a bound |
 //! | `waits` | lazy steps and canonical tickets, for systems that wait |
 
 pub(crate) mod dead;
+pub(crate) mod eager;
 pub(crate) mod futile;
 pub(crate) mod symmetry;
 pub(crate) mod symmetry_guard;

@@ -10,6 +10,15 @@
 /// A search with more worlds is large: it begins again with automatic symmetry. Up to here, it takes a few milliseconds.
 pub(crate) const LARGE_FROM: u64 = 20_000;
 
+/// The most eager steps between two stored worlds.
+pub(crate) const EAGER_STEPS_MAX: usize = 32;
+
+/// The most worlds in which the eager steps after one step may end.
+pub(crate) const EAGER_BRANCHES_MAX: usize = 64;
+
+/// A graph that is searched for counterexamples while it is incomplete grows by this factor between two searches.
+pub(crate) const GRAPH_GROWTH: u64 = 4;
+
 /// With fewer orders of interchangeable nodes, a search that recognizes them takes as long as one that visits all worlds: its steps take
 /// `SYMMETRIC_STEP` times as long.
 pub const ORDERS_MIN: u64 = 6;

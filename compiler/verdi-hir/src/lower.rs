@@ -157,6 +157,7 @@ pub fn lower_check(
     lowering.define_kinds(&inputs);
     let mut details = lowering.add_check(check, &inputs, options);
     details.notes.extend(lost_fairness);
+    details.notes.extend(lowering.note_numbered_processes(&program.networks[network]));
     if check.clocks.is_none() && !options.recorded_clocks {
         details.notes.extend(stopped_clocks(program, lowering.system));
     }

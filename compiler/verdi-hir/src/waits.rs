@@ -301,7 +301,6 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
         calls,
         first,
         places: Vec::new(),
-        silent: Vec::new(),
         spans: BTreeMap::new(),
         has_loops: false,
         unlimited: BTreeSet::new(),
@@ -343,7 +342,6 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
     let mut fields = vec![("#number".into(), Ty::Int)];
     fields.extend(shared.releases().then(|| (TICKET_PLACE.into(), shared.wait_ty())));
     program.types[ticket].ctors = vec![Variant { name: TICKET.into(), role: CtorRole::Plain, span, fields }];
-    members.silent_places = shared.silent;
     members.wait_spans = shared.spans;
     members.has_loops = shared.has_loops;
     members.unlimited_waits = shared.unlimited.into_iter().collect();
@@ -393,8 +391,6 @@ struct Shared {
     /// The message of the first request.
     first: u32,
     places: Vec<Variant>,
-    /// Those that are [silent](verdi_core::Calls::silent).
-    silent: Vec<u32>,
     /// See [`Members::wait_spans`].
     spans: BTreeMap<u32, Vec<Span>>,
     /// See [`verdi_core::Calls::has_loops`].
@@ -593,9 +589,6 @@ impl Rewriter<'_> {
             self.split_all()?;
             self.add_ends_of_waits();
             self.describe_places(id);
-            let silent: Vec<u32> =
-                self.sites.iter().filter(|it| self.is_silent(it)).map(|it| it.ctor).collect();
-            self.system.silent.extend(silent);
             for Site { wait, span, ctor, rests, .. } in &self.sites {
                 let awaiting = rests.iter().skip(1).map(|rest| self.kind.procs[rest.proc].span);
                 self.system.spans.insert(*ctor, std::iter::once(*span).chain(awaiting).collect());
@@ -613,31 +606,6 @@ impl Rewriter<'_> {
         self.kind.handlers.rotate_left(declared);
         self.note_running();
         Ok(())
-    }
-
-    /// See [`verdi_core::Calls::silent`].
-    fn is_silent(&self, site: &Site) -> bool {
-        let mut is_silent = matches!(site.wait, Wait { until: WaitFor::Answer(_), timeout_us: None, .. });
-        let (mut todo, mut seen): (Vec<ProcId>, BTreeSet<ProcId>) =
-            (site.rests.iter().map(|it| it.proc).collect(), BTreeSet::new());
-        let is_of_waits = |field: &FieldId| self.kind.fields[*field].role.holds_threads();
-        while let Some(proc) = todo.pop() {
-            preorder(&self.kind.procs[proc].code.body, |node| match node {
-                TreeNode::Expr(Expr { kind: ExprKind::CallProc(id, _), .. }) => {
-                    todo.extend(seen.insert(*id).then_some(id))
-                }
-                TreeNode::Expr(Expr { kind: ExprKind::Field(field), .. })
-                | TreeNode::Place(Place { root: PlaceRoot::Field(field), .. }) => {
-                    is_silent &= is_of_waits(field)
-                }
-                TreeNode::Stmt(Stmt { kind: StmtKind::Start(timer) | StmtKind::Stop(timer), .. }) => {
-                    is_silent &= self.timers[*timer as usize].ends_waits();
-                }
-                TreeNode::Stmt(Stmt { kind: StmtKind::Output(..), .. }) => is_silent = false,
-                _ => {}
-            });
-        }
-        is_silent
     }
 
     /// The value of a field, which is added if it is new.

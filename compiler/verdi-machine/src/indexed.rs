@@ -25,7 +25,6 @@ mod env;
 mod filters;
 mod firings;
 mod footprint;
-mod fusion;
 mod inspection;
 mod machine;
 mod machine_ids;
@@ -52,7 +51,6 @@ pub use dead_packets::what_sees_dead_packets;
 pub use filters::is_plain_filter;
 pub use firings::Script;
 pub use footprint::{Footprint, NodeRef, StatePart};
-pub use fusion::Fusion;
 pub use inspection::{Inspection, WaitingThread};
 pub use machine::IndexedMachine;
 pub use mover::Mover;
@@ -62,7 +60,7 @@ pub use renaming::renamed;
 pub use saved::BadSave;
 pub use spent::{RuleSet, WorldRuleBounds};
 pub use states::States;
-pub use threads::{Cause, Quiet, Threads, what_prevents_lazy_steps};
+pub use threads::{Cause, EagerAnalysis, Quiet, Threads, what_prevents_lazy_steps};
 pub use tickets::{Release, Ticket, Tickets};
 pub use views::{Renaming, Storage};
 
@@ -171,7 +169,7 @@ pub struct Predicate {
 }
 
 /// A world as ids.
-#[derive(Debug, PartialEq, Eq, Hash)]
+#[derive(Debug, Default, PartialEq, Eq, Hash)]
 pub struct IndexedWorld {
     /// The state of each node.
     pub nodes: Vec<u32>,

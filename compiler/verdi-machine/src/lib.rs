@@ -41,7 +41,7 @@ pub use engine::{Effect, Engine, Env, Fault};
 pub use explain::{Binding, Explanation, Read, Source};
 pub use hash::{Encoding, hash_words, splitmix64};
 pub use indexed::{
-    BadSave, Cause, Component, Ending, Firing, Firings, Footprint, Fusion, Guard, IndexedMachine,
+    BadSave, Cause, Component, EagerAnalysis, Ending, Firing, Firings, Footprint, Guard, IndexedMachine,
     IndexedModel, IndexedWorld, Inspection, Mentions, Mover, Needs, NodeRef, NumberedWait, Numbers, Outcome,
     PacketOp, Predicate, Promise, Promises, Quiet, Release, Renaming, Renumberer, RuleSet, Script, Shape,
     StatePart, States, Storage, Threads, Ticket, Tickets, Update, WaitingThread, WorldMoves, WorldPart,

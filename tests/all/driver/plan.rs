@@ -9,7 +9,7 @@ use verdi_explore::{Feature, Plan};
 use verdi_tests::{on_all_cores, root, run, shard_by};
 
 /// The features that the book's table has a row for, with their names.
-const ROWS: [(Feature, &str); 20] = [
+const ROWS: [(Feature, &str); 21] = [
     (Feature::RandomRuns, "random runs"),
     (Feature::Swarm, "`--swarm`"),
     (Feature::Disk, "`--disk`"),
@@ -21,6 +21,7 @@ const ROWS: [(Feature, &str); 20] = [
     (Feature::Rounds, "rounds"),
     (Feature::Symbolic, "the symbolic search"),
     (Feature::ReducedWaits, "lazy steps"),
+    (Feature::EagerSteps, "eager steps"),
     (Feature::Symmetry, "symmetry"),
     (Feature::AutomaticSymmetry, "automatic symmetry"),
     (Feature::Ids, "swapping node ids"),
@@ -33,12 +34,13 @@ const ROWS: [(Feature, &str); 20] = [
 ];
 
 /// The features that are only obstacles.
-const OBSTACLES: [(Feature, &str); 19] = [
+const OBSTACLES: [(Feature, &str); 20] = [
     (Feature::Liveness, "liveness"),
     (Feature::TimeHorizon, "liveness with `bound tick`"),
     (Feature::History, "`trace`"),
     (Feature::WorldRules, "rules that read the world"),
     (Feature::PacketContents, "claims about packets"),
+    (Feature::OnlyRuns, "only `violates` and `reaches`"),
     (Feature::Waits, "waits"),
     (Feature::Tickets, "calls"),
     (Feature::Ordered, "`ordered`"),

@@ -1,4 +1,4 @@
-//! The search for liveness has the same results with symmetry and fused steps as on the graph of all worlds.
+//! The search for liveness has the same results with symmetry and eager steps as on the graph of all worlds.
 
 use verdi_core::{Fire, Program, reduce};
 use verdi_explore::{
@@ -22,8 +22,8 @@ const MEMORY: i64 = 3;
 struct Compared {
     holds: bool,
     is_doubted: bool,
-    /// Whether there are fewer worlds with fused steps alone, and fewer still with symmetry.
-    is_fused: bool,
+    /// Whether there are fewer worlds with eager steps alone, and fewer still with symmetry.
+    is_eager: bool,
     is_swapped: bool,
 }
 
@@ -39,19 +39,19 @@ fn search(machine: &Machine, options: &Options) -> LivenessOutcome {
 /// Searches a program with one property in three ways. `None` if it is too large.
 fn compare(text: &str, program: &Program) -> Option<Compared> {
     let machine = Machine::new(Interp::new(program.clone()));
-    let fusing = Options { worlds_max: Some(WORLDS_MAX), large_from: 0, ..Options::default() };
-    let all = search(&machine, &Options { visits_all: true, ..fusing.clone() });
+    let plain = Options { worlds_max: Some(WORLDS_MAX), large_from: 0, ..Options::default() };
+    let all = search(&machine, &Options { visits_all: true, ..plain.clone() });
     if all.stats.distinct > WORLDS_MAX.into() {
         return None;
     }
     assert_ne!(all.answers[0].1, Answer::Unknown(Unknown::Stopped(StopReason::Worlds)));
     let groups = reduce::symmetry(program).into_all_groups(program).into_iter();
     let interchangeable = groups.filter(|group| group.provisos.is_empty()).map(|group| group.nodes).collect();
-    let swapping = Options { interchangeable, ..fusing.clone() };
-    let [fused, both] = [&fusing, &swapping].map(|options| search(&machine, options));
+    let swapping = Options { interchangeable, ..plain.clone() };
+    let [eager, both] = [&plain, &swapping].map(|options| search(&machine, options));
     let holds = all.answers[0].1 == Answer::NotFound;
-    // A false alarm changes no verdict, but costs the search of all worlds.
-    let is_provable = holds && !all.has_forgotten && !swapping.interchangeable.is_empty();
+    // A false alarm changes no verdict, but costs the search of all worlds. Eager steps may cause one.
+    let is_provable = holds && !all.has_forgotten && !swapping.interchangeable.is_empty() && !program.waits();
     assert!(both.is_reduced || !is_provable, "the reduced graph has a false alarm:\n{text}");
     let result = |outcome: &LivenessOutcome| {
         // Of equally short lassos, a search may find any.
@@ -66,7 +66,7 @@ fn compare(text: &str, program: &Program) -> Option<Compared> {
         )
     };
     let names: Vec<_> = program.properties.values().map(|it| &it.name).collect();
-    for (how, outcome) in [("fused steps", &fused), ("symmetry", &both)] {
+    for (how, outcome) in [("eager steps", &eager), ("symmetry", &both)] {
         assert_eq!(result(outcome), result(&all), "{names:?} with {how}:\n{text}");
         for doubted in &outcome.doubted {
             assert!(replay(&machine, &doubted.run).is_ok(), "{names:?} with {how}: {doubted:?}\n{text}");
@@ -75,13 +75,12 @@ fn compare(text: &str, program: &Program) -> Option<Compared> {
     Some(Compared {
         holds,
         is_doubted: !all.doubted.is_empty(),
-        is_fused: fused.stats.distinct < all.stats.distinct,
-        is_swapped: both.stats.distinct < fused.stats.distinct,
+        is_eager: eager.stats.distinct < all.stats.distinct,
+        is_swapped: both.stats.distinct < eager.stats.distinct,
     })
 }
 
-/// Compares the searches for each liveness property of a text's first check. One that is violated would keep
-/// the others from the reduced graph.
+/// Compares the searches for each liveness property of a text's first check, one at a time.
 fn compare_each(text: &str) -> Vec<Compared> {
     let (_, mut program) = models::of_text(text).swap_remove(0);
     if let Some(clocks) = program.clocks.as_mut().filter(|it| it.needs_all_instants.is_none()) {
@@ -96,7 +95,7 @@ fn compare_each(text: &str) -> Vec<Compared> {
 #[derive(Clone, Copy, Debug)]
 enum Reached {
     Violated,
-    Fused,
+    Eager,
     Swapped,
     DoubtedOnReducedGraph,
 }
@@ -105,9 +104,9 @@ impl Reached {
     fn is_in(self, compared: &Compared) -> bool {
         match self {
             Self::Violated => !compared.holds,
-            Self::Fused => compared.is_fused,
+            Self::Eager => compared.is_eager,
             Self::Swapped => compared.is_swapped,
-            Self::DoubtedOnReducedGraph => compared.is_doubted && (compared.is_fused || compared.is_swapped),
+            Self::DoubtedOnReducedGraph => compared.is_doubted && (compared.is_eager || compared.is_swapped),
         }
     }
 }
@@ -132,7 +131,7 @@ fn generated_systems_with_clocks_and_faults_keep_their_verdicts() {
 fn generated_services_keep_their_verdicts() {
     let floors = [
         (Reached::Violated, 3),
-        (Reached::Fused, 1),
+        (Reached::Eager, 1),
         (Reached::Swapped, 6),
         (Reached::DoubtedOnReducedGraph, 1),
     ];
@@ -142,9 +141,9 @@ fn generated_services_keep_their_verdicts() {
 
 #[test]
 fn generated_threads_and_loops_keep_their_verdicts() {
-    let floors = [(Reached::Violated, 1), (Reached::Fused, 1), (Reached::Swapped, 1)];
-    let fused_seed = 19;
-    assert_generated(&[seeds(80), vec![fused_seed]].concat(), liveness::services_with_threads, &floors);
+    let floors = [(Reached::Violated, 1), (Reached::Eager, 1), (Reached::Swapped, 1)];
+    let eager_seed = 7;
+    assert_generated(&[seeds(80), vec![eager_seed]].concat(), liveness::services_with_threads, &floors);
 }
 
 /// A client that calls `First` and then runs `{rest}`. The server then steps twice by itself, and may get an
@@ -204,7 +203,7 @@ fn caller(holes: &[(&str, &str)]) -> String {
 }
 
 /// Asserts that a claim about [`CALLER`] does not hold. It would if the answer always came first.
-fn assert_not_fused(holes: &[(&str, &str)]) {
+fn assert_not_eager(holes: &[(&str, &str)]) {
     let text = caller(holes);
     assert!(!compare_each(&text)[0].holds, "{text}");
 }
@@ -270,15 +269,15 @@ fn generated_callers_keep_their_verdicts() {
         let mut random = Random::new(seed);
         caller(&FILLINGS.iter().map(|(hole, all)| (*hole, *random.pick(all))).collect::<Vec<_>>())
     };
-    let floors = [(Reached::Violated, 8), (Reached::Fused, 1)];
+    let floors = [(Reached::Violated, 8), (Reached::Eager, 1)];
     assert_generated(&seeds(800), text, &floors);
 }
 
 #[test]
-fn a_silent_answer_comes_first() {
+fn a_quiet_answer_comes_first() {
     let text = caller(&[("rest", "send Done to Server"), ("claim", "eventually Server.done")]);
     let [found] = compare_each(&text)[..] else { panic!("it has one property") };
-    assert!(found.holds && found.is_fused);
+    assert!(found.holds && found.is_eager);
 }
 
 #[test]
@@ -306,33 +305,33 @@ fn an_answer_does_not_come_first_if_that_could_enable_a_strong_promise() {
 
 #[test]
 fn an_answer_that_something_sees_does_not_come_first() {
-    assert_not_fused(&[("claim", "Server.stage == 2 && waiting(Client) > 0 ~> false")]);
-    assert_not_fused(&[("claim", "Server.stage == 2 && packets.len() > 0 ~> false")]);
-    assert_not_fused(&[
+    assert_not_eager(&[("claim", "Server.stage == 2 && waiting(Client) > 0 ~> false")]);
+    assert_not_eager(&[("claim", "Server.stage == 2 && packets.len() > 0 ~> false")]);
+    assert_not_eager(&[
         ("soon", "send Done to Client"),
         ("rest", "if seen { await Server.First; send Done to Server }"),
         ("claim", "eventually always !Server.done"),
     ]);
-    assert_not_fused(&[
+    assert_not_eager(&[
         ("rules", "extends async { restrict input(n, i) when packets.len() == 2 }"),
         ("claim", "eventually always !Server.went"),
         ("check", "under net"),
     ]);
-    assert_not_fused(&[
+    assert_not_eager(&[
         ("soon", "send Done to self"),
         ("claim", "eventually Server.done"),
         ("check", "under async; bound packets <= 2"),
     ]);
-    assert_not_fused(&[
+    assert_not_eager(&[
         ("claim", "eventually always Server.stage < 2"),
         ("check", "under async; bound deliver <= 3"),
     ]);
-    assert_not_fused(&[
+    assert_not_eager(&[
         ("soon", "send Done to Client"),
         ("claim", "eventually always !Client.seen"),
         ("check", "under async; bound deliver Client <= 1"),
     ]);
-    assert_not_fused(&[
+    assert_not_eager(&[
         ("rest", "send Done to Server"),
         ("claim", "Server.now - Server.began > 2s && !Server.done ~> false"),
         ("check", "under async; clocks(tick: 1s, delay: 1s)"),
@@ -344,16 +343,16 @@ fn an_answer_that_something_sees_does_not_come_first() {
 fn an_answer_that_may_never_arrive_does_not_come_first() {
     let twice = ("rest", "send Done to Server; send Done to Server");
     let claim = ("claim", "Server.calls > 0 && Client.busy ~> Server.done");
-    assert_not_fused(&[twice, claim, ("check", "under flaky; bound drop <= 1")]);
+    assert_not_eager(&[twice, claim, ("check", "under flaky; bound drop <= 1")]);
     let crashes = "under crash; without drop, duplicate; bound crash Server <= 0; bound crash <= 1";
-    assert_not_fused(&[twice, claim, ("check", crashes)]);
-    assert_not_fused(&[
+    assert_not_eager(&[twice, claim, ("check", crashes)]);
+    assert_not_eager(&[
         ("rules", "extends async { restrict deliver(p) when packets.len() <= 2 }"),
         ("soon", "send Done to self"),
         ("claim", "eventually Server.done"),
         ("check", "under net"),
     ]);
-    assert_not_fused(&[
+    assert_not_eager(&[
         ("rules", "{ packets: bag; rule deliver(p in packets) { packets.remove(p); deliver p } }"),
         ("rest", "send Done to Server"),
         ("claim", "Server.stage == 2 && !Server.done ~> Server.done"),
@@ -367,7 +366,7 @@ fn an_answer_that_may_never_arrive_does_not_come_first() {
       fair rule input(n in nodes, i in inputs(n)) { input i at n }
       fair rule timeout(n in nodes, t in timers(n)) { timeout t at n }
     }";
-    assert_not_fused(&[
+    assert_not_eager(&[
         ("rules", only_deliveries_are_unfair),
         ("rest", "sleep 1s; seen := true"),
         ("claim", "Server.calls > 0 ~> Client.seen"),
@@ -382,8 +381,8 @@ fn one_of_several_answers_does_not_come_first() {
         ("claim", "eventually always Server.noted < 2"),
         ("check", "under busy; without drop; bound duplicate <= 1"),
     ];
-    assert_not_fused(&holes);
-    assert_not_fused(&[&holes[..], &[("first", "yield")]].concat());
+    assert_not_eager(&holes);
+    assert_not_eager(&[&holes[..], &[("first", "yield")]].concat());
 }
 
 /// Three clients that pass a token around forever. Two of them are enough for a fair run.

@@ -25,7 +25,9 @@ impl Facts {
     fn add(&mut self, program: &Program, counters: &EntitySet<LocalId>, stmt: &Stmt) {
         match &stmt.kind {
             StmtKind::Assign(local, value) => {
-                self.add_value(program, !counters.contains(*local), value, stmt.span)
+                let is_counter = |it: &Operand| matches!(it, Operand::Local(it) if counters.contains(*it));
+                let adds_counters = matches!(value, Rvalue::Op(Op::Add, args) if args.iter().all(is_counter));
+                self.add_value(program, !counters.contains(*local) && !adds_counters, value, stmt.span)
             }
             StmtKind::Assert(..) => {
                 self.fault.get_or_insert(stmt.span);
@@ -140,6 +142,17 @@ pub(super) fn facts(program: &Program) -> SecondaryMap<FuncId, Facts> {
 pub fn reads_packets(program: &Program, property: PropertyId) -> bool {
     let facts = facts(program);
     program.properties[property].parts.iter().any(|part| facts[part.func].packets.is_some())
+}
+
+/// Whether a statement of a function may fault by itself, other than by a limit on work or size.
+pub fn statement_may_fault(program: &Program, function: &Function, stmt: &Stmt) -> bool {
+    let faults = |counters: &EntitySet<LocalId>| {
+        let mut facts = Facts::default();
+        facts.add(program, counters, stmt);
+        facts.fault.is_some()
+    };
+    // Finding the counters takes a pass over the function.
+    faults(&EntitySet::new()) && faults(&counters(program, function))
 }
 
 /// Whether a function may fault, other than by a limit on work or size.

@@ -64,6 +64,7 @@ impl Reductions {
             // Nobody has to ask for these.
             Feature::SecondTry
             | Feature::ReducedWaits
+            | Feature::EagerSteps
             | Feature::Zones
             | Feature::Abstract
             | Feature::Rounds
@@ -121,6 +122,7 @@ impl Reductions {
             dead_packets: self.collapse.dead_packets,
             skips_futile: self.collapse.skips_futile,
             reduces_waits: self.waits,
+            takes_eager_steps: self.plan.uses(Feature::EagerSteps),
             visits_all: self.wanted.waits == WaitReduction::Never,
             ..self.symmetry.applied_to(options)
         }

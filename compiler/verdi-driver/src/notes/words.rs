@@ -35,6 +35,8 @@ pub(crate) fn feature_name(feature: Feature) -> &'static str {
         Feature::WorldRules => "a rule that reads the world",
         Feature::Waits => "`await`, `choose`, `ordered` or a fair handler",
         Feature::ReducedWaits => "lazy steps",
+        Feature::EagerSteps => "eager steps",
+        Feature::OnlyRuns => "a check that claims only violations and goals",
         Feature::Clocks => "`clocks`",
         Feature::EndlessTime => "`clocks` without `bound tick`",
         Feature::TimeHorizon => "liveness or `settled` with `bound tick`",

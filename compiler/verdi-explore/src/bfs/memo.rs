@@ -1,6 +1,7 @@
 use super::queues::Queues;
 use super::setups::Setup;
 use super::wide::WideFirings;
+use crate::reduce::eager::EagerRules;
 use crate::reduce::futile::FutileSteps;
 use crate::reduce::symmetry_guard::SymmetryGuard;
 use crate::reduce::waits::{Lazy, Waits};
@@ -28,7 +29,7 @@ pub(crate) struct Memo<'p> {
     /// Given if the search leaves out futile steps.
     pub(crate) futile: Option<FutileSteps>,
     /// Given if it is the reduced search of a system that waits.
-    pub(crate) waits: Option<Waits>,
+    pub(crate) waits: Option<Waits<'p>>,
     /// Given if the search may use symmetry. `model` is then that of the guard.
     guard: Option<&'p SymmetryGuard<'p>>,
     pub(super) wide: WideFirings,
@@ -58,8 +59,7 @@ impl<'p> Memo<'p> {
 
     /// The same with the reductions of a setup.
     pub(crate) fn of_setup(setup: &Setup, guard: &'p SymmetryGuard<'p>, options: &Options) -> Self {
-        let waits =
-            setup.reduces_waits.then(|| Waits::of(guard.model(), &setup.symmetry.groups, setup.may_assume));
+        let waits = setup.reduces_waits.then(|| Waits::of(guard.model(), setup));
         let mut memo = Self { guard: Some(guard), waits, ..Self::new(guard.model(), options) };
         // A lazy search is given up at the first world with too many packets.
         memo.is_crowded &= memo.lazy().is_none();
@@ -70,6 +70,12 @@ impl<'p> Memo<'p> {
     #[inline]
     pub(crate) fn lazy(&self) -> Option<&Lazy> {
         self.waits.as_ref()?.lazy.as_ref()
+    }
+
+    /// Given if the search takes eager steps.
+    #[inline]
+    pub(crate) fn eager(&self) -> Option<&EagerRules<'p>> {
+        self.waits.as_ref()?.eager.as_ref()
     }
 
     /// See [`Lazy::is_refuted`].

@@ -11,6 +11,7 @@
 //! | `listing` | finds the steps of several worlds at once |
 //! | `expand`, `take`, `view` | takes the steps of the worlds of a chunk |
 //! | `releases` | steps that end waits |
+//! | `eager` | quiet steps and reboots that are taken at once |
 //! | `lazy`, `delayed` | quiet steps, which are taken only with those that depend on them; the worlds after these |
 //! | `assumptions` | what lazy steps assume of `bound packets` and `on step` |
 //! | `share` | the part of the worlds that this process has, if several share the search |
@@ -23,6 +24,7 @@ mod assumptions;
 mod chunk;
 mod delayed;
 mod deltas;
+mod eager;
 mod expand;
 pub(crate) mod fingerprints;
 mod invisible;
@@ -325,6 +327,7 @@ pub(crate) struct Worker {
     usage: Usage,
     symmetry: SymmetrySums,
     dead: DeadCache,
+    eager: eager::Scratch,
     chains: Chains,
     delayed: Delayed,
     /// Given if the search makes tickets canonical.
@@ -349,6 +352,7 @@ impl Worker {
             usage: Usage::default(),
             symmetry: SymmetrySums::default(),
             dead: DeadCache::default(),
+            eager: eager::Scratch::default(),
             chains: Chains::default(),
             delayed: Delayed::default(),
             renumberer: None,
@@ -380,7 +384,8 @@ impl LevelWorker for Worker {
     }
 
     fn bytes(&self) -> u64 {
-        let of_waits = self.delayed.bytes() + self.renumberer.as_ref().map_or(0, Renumberer::bytes);
+        let of_waits =
+            self.eager.bytes() + self.delayed.bytes() + self.renumberer.as_ref().map_or(0, Renumberer::bytes);
         of_waits + self.steps.bytes() + self.symmetry.bytes() + self.dead.bytes() + self.local.bytes()
     }
 }

@@ -30,7 +30,7 @@ pub(super) fn retrace<'m>(
         0 => DeadPacketUse::Keep,
         _ => DeadPacketUse::TakeOut,
     };
-    let options = Options { dead_packets, ..options.clone() };
+    let options = Options { dead_packets, takes_eager_steps: false, ..options.clone() };
     let done = |tally: &Tally| tally.covers(&first.tally);
     let mut search = |options: &Options| {
         let model = make();

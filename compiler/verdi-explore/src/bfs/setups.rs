@@ -33,6 +33,7 @@ pub(crate) fn plan(shape: &Shape, options: &Options, storage: Storage) -> Plan {
         (Feature::WorldRules, shape.has_rules_that_read_worlds()),
         (Feature::Waits, shape.shares_promises),
         (Feature::Tickets, shape.has_tickets),
+        (Feature::Ordered, shape.sorts_queues),
         (Feature::PacketContents, depends_on_packet_contents(shape)),
         (Feature::Disk, options.disk.is_some()),
         (Feature::Checkpoint, storage == Storage::Saved),
@@ -48,6 +49,8 @@ pub(crate) fn plan(shape: &Shape, options: &Options, storage: Storage) -> Plan {
         (Feature::Columns, true),
         (Feature::Words, true),
         (Feature::MoreParents, true),
+        (Feature::EagerSteps, options.takes_eager_steps),
+        (Feature::OnlyRuns, options.expected.len() + options.background.len() >= shape.properties.len()),
     ])
 }
 
@@ -80,6 +83,8 @@ pub(crate) struct Setup {
     pub(crate) takes_out_dead: bool,
     /// See [`Options::reduces_waits`].
     pub(crate) reduces_waits: bool,
+    /// Whether it takes eager steps. Another search then finds the shortest runs to its findings.
+    pub(crate) is_eager: bool,
     /// Whether lazy steps may rest on assumptions. The next setup follows if one of them is false.
     pub(crate) may_assume: bool,
     /// It ends in favour of the next one if it has more worlds.
@@ -130,6 +135,7 @@ pub(crate) fn setups(plan: &Plan, options: &Options) -> Vec<Setup> {
         encodings,
         takes_out_dead: false,
         reduces_waits: false,
+        is_eager: false,
         may_assume: false,
         gives_way_at: None,
     };
@@ -177,6 +183,7 @@ pub(crate) fn shared_setup(plan: &Plan, options: &Options) -> Setup {
         encodings,
         takes_out_dead: false,
         reduces_waits: false,
+        is_eager: false,
         may_assume: false,
         gives_way_at: None,
     }
@@ -217,6 +224,7 @@ fn waits_setup(plan: &Plan, options: &Options) -> Setup {
         encodings,
         takes_out_dead: false,
         reduces_waits: true,
+        is_eager: plan.uses(Feature::EagerSteps),
         may_assume: false,
         gives_way_at: None,
     }

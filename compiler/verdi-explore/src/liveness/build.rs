@@ -8,7 +8,7 @@ mod reduce;
 use super::LivenessQuestion;
 use super::fingerprint::Fingerprint;
 use super::graph::{Edge, EvaluatedGraph, Graph, HORIZON, NOWHERE, OUTSIDE, UNKNOWN};
-use super::labeller::Labeller;
+use super::labeller::{Labeller, Owed};
 use super::numbers::Numbers;
 use super::record::{Record, Records, append};
 use super::reduced::reductions::Reductions;
@@ -49,7 +49,7 @@ pub(super) fn build<'a>(
     let mut builder = Builder {
         model,
         shape,
-        labeller: Labeller::new(model),
+        labeller: Labeller::new(model, reductions.as_ref().map_or(Owed::All, Reductions::owed)),
         reductions,
         keeps_all_self_loops: keeps_all_self_loops(model),
         // A bound on depth needs the worlds in the order of their depth. It ends the search by itself.

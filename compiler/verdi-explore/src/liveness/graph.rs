@@ -159,10 +159,14 @@ impl Graph {
         }
     }
 
-    /// The edges that the next world has so far, their labels, and the position of the first.
-    pub(super) fn open_edges(&mut self) -> (&mut [Edge], &Labels, usize) {
-        let first = self.ends.last().copied().unwrap_or(0);
-        (&mut self.edges[first..], &self.labels, first)
+    /// The label of the edge at a position.
+    pub(super) fn label_at(&self, edge: usize) -> u32 {
+        self.edges[edge].label
+    }
+
+    /// Sets the label of the edge at a position.
+    pub(super) fn set_label(&mut self, edge: usize, label: u32) {
+        self.edges[edge].label = label;
     }
 
     /// The edges that were added since the last call are those of the next world.

@@ -7,8 +7,10 @@ use super::LivenessQuestion;
 use super::build::build;
 use super::graph::{Edge, EvaluatedGraph, Graph};
 use super::own_steps::OwnSteps;
+use super::reduced::reductions::Reductions;
 use crate::cache::{IndexedView, PredicateCache, WorldView};
 use crate::progress::{Go, Progress};
+use crate::reduce::eager::{Claims, EagerRules};
 use crate::{Options, Phase, Stats, StepOutcome, StopReason};
 use indexmap::{IndexMap, IndexSet};
 use rustc_hash::{FxBuildHasher, FxHashMap};
@@ -25,7 +27,7 @@ pub struct HangQuestion<'a> {
     /// The positions of the bounds on inputs.
     pub input_bounds: &'a [usize],
     /// The choices that count as faults although they are fair.
-    pub is_fault: &'a dyn Fn(&Choice) -> bool,
+    pub is_fault: &'a (dyn Fn(&Choice) -> bool + Sync),
 }
 
 /// A thread that hangs.
@@ -63,8 +65,6 @@ pub fn find_hang(
     let mut progress = Progress::new(options, progress);
     progress.begin_phase(Phase::Hangs);
     let with_worlds = LivenessQuestion { keeps_worlds: true, ..LivenessQuestion::default() };
-    let (evaluated, ..) = build(model, with_worlds, options, None, &mut progress);
-
     let mut search = HangSearch {
         model,
         question,
@@ -73,6 +73,22 @@ pub fn find_hang(
         busy: FxHashMap::default(),
         worlds_left: options.worlds_max.unwrap_or(u64::MAX),
     };
+
+    let claims = Claims::FairRuns(Box::new(question.is_fault));
+    if let Some(eager) = EagerRules::of(model, claims).filter(|_| !options.visits_all) {
+        let (reduced, ..) = build(model, with_worlds, options, Some(Reductions::eager(eager)), &mut progress);
+        if reduced.stopped.is_none()
+            && !reduced.has_faults
+            && search.may_hang(&reduced, &mut progress) == Continue(false)
+            && search.steps.bounds.is_empty()
+        {
+            return Ok(None);
+        }
+        search.steps.bounds.clear();
+        search.worlds_left = options.worlds_max.unwrap_or(u64::MAX);
+    }
+
+    let (evaluated, ..) = build(model, with_worlds, options, None, &mut progress);
     match (search.run(&evaluated, &mut progress), evaluated.stopped) {
         (Continue(Some(hang)), _) => Ok(Some(hang)),
         (Break(reason), _) | (_, Some(reason)) => Err(HangsUnknown::Stopped(reason)),
@@ -102,6 +118,30 @@ struct HangSearch<'a> {
 }
 
 impl HangSearch<'_> {
+    /// Whether a graph with eager steps leaves room for a hang. Such a graph lacks some waits of a thread
+    /// that goes round, so it cannot clear a thread that has to end.
+    fn may_hang(
+        &mut self,
+        reduced: &EvaluatedGraph,
+        progress: &mut Progress<'_>,
+    ) -> ControlFlow<StopReason, bool> {
+        let parents = reached_without_faults(&reduced.graph, self.steps.classes_in(&reduced.graph));
+        let healthy: Vec<u32> =
+            parents.into_keys().filter(|it| (*it as usize) < reduced.graph.len()).collect();
+
+        for component in self.steps.settled_components(reduced, &healthy, progress)? {
+            for suspect in self.suspects(reduced, &component) {
+                let has_to_end = self.question.busy_places[&suspect.place].is_some();
+                if has_to_end
+                    || !self.has_way_out(&suspect, reduced.world(component[0]).indexed(), progress)?
+                {
+                    return Continue(true);
+                }
+            }
+        }
+        Continue(false)
+    }
+
     fn run(
         &mut self,
         evaluated: &EvaluatedGraph,

@@ -3,6 +3,7 @@
 use super::labels::{Label, Labels, NONE};
 use rustc_hash::FxHashMap;
 use std::borrow::Cow;
+use verdi_core::Fairness;
 use verdi_machine::{Choice, Ending, IndexedModel, IndexedWorld, Mover, PacketOp, Release, Update};
 
 pub(super) struct Labeller<'a> {
@@ -19,14 +20,59 @@ pub(super) struct Labeller<'a> {
     removes: FxHashMap<u32, bool>,
     /// By packet: its stream, if it is an answer.
     answers: FxHashMap<u32, Option<u32>>,
+    /// By a label and that of an eager step: the label of both. [`NONE`] stands for the loss of requests.
+    joined: FxHashMap<(u32, u32), u32>,
+    owed: Owed,
     mover: Mover,
 }
 
+/// Which promises a run has to keep. Fewer promises leave more fair runs.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Owed {
+    All,
+    /// Nothing is owed to streams, since one may be empty only in the worlds that eager steps skip. Only the
+    /// promise to a single packet or wait stays strong: eager steps may enable a timer early, again and again.
+    NoStreams,
+    /// Moreover, no promise is strong. An eager step may send a packet before each of its node's crashes.
+    NoStreamsAndOnlyWeak,
+}
+
 impl<'a> Labeller<'a> {
-    pub(super) fn new(model: &'a dyn IndexedModel) -> Self {
-        let (plain, extended, promises, endings, removes, answers, mover) = Default::default();
+    pub(super) fn new(model: &'a dyn IndexedModel, owed: Owed) -> Self {
+        let (plain, extended, promises, endings, removes, answers, joined, mover) = Default::default();
         let follows_singles = model.promises().are_for_singles();
-        Self { model, plain, extended, promises, endings, follows_singles, removes, answers, mover }
+        Self {
+            model,
+            plain,
+            extended,
+            promises,
+            endings,
+            follows_singles,
+            removes,
+            answers,
+            joined,
+            owed,
+            mover,
+        }
+    }
+
+    /// The label of the steps of a label, followed by an eager step.
+    pub(super) fn with_eager(&mut self, labels: &mut Labels, label: u32, eager: u32) -> u32 {
+        *self.joined.entry((label, eager)).or_insert_with(|| {
+            let [first, last] = [label, eager].map(|it| &labels.labels[it as usize]);
+            let endings = first.endings.iter().chain(&last.endings).copied().collect();
+            let eager = first.eager.iter().copied().chain([eager]).collect();
+            labels.labels.push(Label { endings, eager, ..*first });
+            labels.len() as u32 - 1
+        })
+    }
+
+    /// The label of a crash that also loses requests.
+    pub(super) fn with_loss(&mut self, labels: &mut Labels, label: u32) -> u32 {
+        *self.joined.entry((label, NONE)).or_insert_with(|| {
+            labels.labels.push(Label { is_lossy: true, ..labels.labels[label as usize].clone() });
+            labels.len() as u32 - 1
+        })
     }
 
     /// Whether the label of a choice may have to say that it removes a packet.
@@ -111,7 +157,9 @@ impl<'a> Labeller<'a> {
     #[cold]
     fn add_plain(&mut self, labels: &mut Labels, choice: u32) -> u32 {
         let mut promises = [NONE; 2];
-        for (id, promise) in promises.iter_mut().zip(self.model.promises().of_choice(choice)) {
+        let all = self.model.promises().of_choice(choice);
+        let has_stream = all.len() == 2;
+        for (id, promise) in promises.iter_mut().zip(all) {
             let next = labels.fairness.len() as u32;
             *id = *self.promises.entry((promise.firing.clone(), promise.is_single)).or_insert(next);
             if *id != next {
@@ -124,13 +172,20 @@ impl<'a> Labeller<'a> {
                 let ending = self.ending(labels, ending);
                 labels.kept[ending as usize].push(next);
             }
-            labels.fairness.push(promise.fairness);
+            labels.fairness.push(match self.owed {
+                Owed::All => promise.fairness,
+                _ if has_stream && !promise.is_single => Fairness::None,
+                Owed::NoStreams if promise.is_single => promise.fairness,
+                _ if promise.fairness == Fairness::Strong => Fairness::Weak,
+                _ => promise.fairness,
+            });
+            labels.declared.push(promise.fairness);
             labels.firings.push(promise.firing);
             labels.origins.push(labels.labels.len() as u32);
         }
         self.plain.resize(self.plain.len().max(choice as usize + 1), NONE);
         self.plain[choice as usize] = labels.len() as u32;
-        labels.labels.push(Label { choice, promises, endings: Box::default() });
+        labels.labels.push(Label::plain(choice, promises));
         self.plain[choice as usize]
     }
 
@@ -140,12 +195,12 @@ impl<'a> Labeller<'a> {
             return *known;
         }
         let id = self.ending(labels, ending);
-        let Label { choice, promises, ref endings } = labels.labels[label as usize];
+        let Label { choice, promises, ref endings, .. } = labels.labels[label as usize];
         let mut extended = label;
         if !endings.contains(&id) {
             let endings = endings.iter().copied().chain([id]).collect();
             extended = labels.len() as u32;
-            labels.labels.push(Label { choice, promises, endings });
+            labels.labels.push(Label { endings, ..Label::plain(choice, promises) });
         }
         self.extended.insert((label, ending), extended);
         extended

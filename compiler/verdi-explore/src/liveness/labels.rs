@@ -17,6 +17,8 @@ pub(super) struct Labels {
     pub(super) labels: Vec<Label>,
     /// By promise.
     pub(super) fairness: Vec<Fairness>,
+    /// By promise: what the program declares. A reduced graph may owe less.
+    pub(super) declared: Vec<Fairness>,
     /// By promise: its firing.
     pub(super) firings: Vec<Choice>,
     /// By promise: a label that has it.
@@ -37,13 +39,24 @@ pub(super) struct Label {
     /// The second may be [`NONE`].
     pub(super) promises: [u32; 2],
     pub(super) endings: Box<[u32]>,
+    /// The labels of the eager steps that follow in the same edge.
+    pub(super) eager: Box<[u32]>,
+    /// Whether the step is a crash that loses requests, which no real crash does.
+    pub(super) is_lossy: bool,
+}
+
+impl Label {
+    /// The label of a single step that ends nothing.
+    pub(super) fn plain(choice: u32, promises: [u32; 2]) -> Self {
+        Self { choice, promises, endings: Box::default(), eager: Box::default(), is_lossy: false }
+    }
 }
 
 impl Labels {
     /// Labels that are their own choices and promises, and end nothing.
     #[cfg(test)]
     pub(super) fn plain(fairness: &[Fairness]) -> Self {
-        let label = |choice: u32| Label { choice, promises: [choice, NONE], endings: Box::default() };
+        let label = |choice: u32| Label::plain(choice, [choice, NONE]);
         let labels = (0..fairness.len() as u32).map(label).collect();
         Self { labels, fairness: fairness.to_vec(), ..Self::default() }
     }
@@ -61,6 +74,11 @@ impl Labels {
         !doubted.is_empty()
     }
 
+    /// See [`Label::is_lossy`].
+    pub(super) fn is_lossy(&self, label: u32) -> bool {
+        self.labels.get(label as usize).is_some_and(|label| label.is_lossy)
+    }
+
     /// The id of the choice of a label.
     pub(super) fn choice(&self, label: u32) -> u32 {
         self.labels[label as usize].choice
@@ -75,8 +93,17 @@ impl Labels {
 
     /// The promises that a step with a label keeps.
     pub(super) fn kept_by(&self, label: u32) -> impl Iterator<Item = u32> {
-        let endings = self.labels.get(label as usize).into_iter().flat_map(|label| &label.endings);
-        self.enabled_by(label).chain(endings.flat_map(|ending| &self.kept[*ending as usize]).copied())
+        let own = self.labels.get(label as usize);
+        let by_eager = own.into_iter().flat_map(|own| &own.eager).flat_map(|it| self.enabled_by(*it));
+        let endings = own.into_iter().flat_map(|own| &own.endings);
+        let by_endings = endings.flat_map(|ending| &self.kept[*ending as usize]).copied();
+        self.enabled_by(label).chain(by_eager).chain(by_endings)
+    }
+
+    /// The ids of the choices of a label, with those of its eager steps.
+    pub(super) fn choices(&self, label: u32) -> impl Iterator<Item = u32> {
+        let eager = self.labels[label as usize].eager.iter();
+        std::iter::once(self.choice(label)).chain(eager.map(|it| self.choice(*it)))
     }
 
     /// Whether a label is that of the tick.

@@ -25,6 +25,10 @@ impl<'a> Record<'a> {
     pub(super) fn packets(self) -> &'a [u32] {
         &self.words[self.layout.header_len()..]
     }
+
+    pub(super) fn nodes(self) -> &'a [u32] {
+        &self.words[self.layout.node(0)..self.layout.vars()]
+    }
 }
 
 impl WorldView for Record<'_> {

@@ -1,9 +1,8 @@
-//! Shows on a smaller graph that all properties hold.
+//! Shows on a smaller graph that properties hold.
 //!
 //! | module | job |
 //! | --- | --- |
-//! | `reductions` | says which of the next two apply |
-//! | `fused` | finds the answers that come before all other steps |
+//! | `reductions` | says which apply: [eager steps](crate::reduce::eager), canonical tickets, and symmetry |
 //! | `normal` | picks one of the worlds that differ only by swapping nodes; edges say how they rename |
 //! | `follow` | follows promises through these renamings |
 //! | `cases` | follows the cases of a property through them |
@@ -12,12 +11,14 @@
 //! model-checking under fairness assumptions" (1997). A pair of a world and a renaming stands for a real
 //! world, and has the same steps.
 //!
-//! Nothing but a pass comes from here. After a fair loop, a fault or a horizon, the graph of all worlds
-//! decides.
+//! A bottom component of the own steps has a bottom component here, with the same values of the properties. So
+//! this graph has all that a settled world can show.
+//!
+//! Nothing but a pass comes from here. After a fair loop, a finding in a settled world, a fault or a horizon,
+//! the graph of all worlds decides.
 
 mod cases;
 pub(super) mod follow;
-mod fused;
 mod normal;
 pub(super) mod reductions;
 
@@ -26,7 +27,7 @@ use super::fair::FairComponents;
 use super::graph::{EvaluatedGraph, Graph};
 use super::pending::{Obligation, is_vacuous};
 use super::suspects::{OBLIGATIONS_MAX, Suspects};
-use super::{Doubted, LivenessOutcome, LivenessQuestion};
+use super::{Doubt, Doubted, LivenessOutcome, LivenessQuestion, settled};
 use crate::progress::Progress;
 use crate::{Answer, Options, Stats, StopReason};
 use cases::Unfolded;
@@ -34,10 +35,10 @@ use follow::Follower;
 use normal::Normalizer;
 use reductions::Reductions;
 use std::ops::ControlFlow;
-use verdi_core::{Eventuality, PropertyId, PropertyKind};
+use verdi_core::{Eventuality, Fairness, PropertyId, PropertyKind};
 use verdi_machine::IndexedModel;
 
-/// The outcome, if the reduced graph shows that every property holds.
+/// The outcome for the properties that hold on the reduced graph. It has no answers for the others.
 pub(super) fn prove<'a>(
     model: &'a dyn IndexedModel,
     question: LivenessQuestion<'_>,
@@ -54,43 +55,64 @@ pub(super) fn prove<'a>(
     let follower = Follower::new(model, labeller, evaluated.graph.labels.clone(), renamings);
     let room = options.memory_max.unwrap_or(u64::MAX).saturating_sub(evaluated.stats.bytes);
     let mut search = LoopSearch { model, follower, room };
-    let live = (0..).map(PropertyId::from_u32).zip(model.shape().properties.iter().copied());
-    let live: Vec<(PropertyId, PropertyKind)> = live.filter(|(_, kind)| kind.is_live()).collect();
-    for &(property, kind) in &live {
-        let Found::Nothing { leaves: false } =
-            search.find(&evaluated, property, kind, progress).continue_value()?
-        else {
-            return None;
-        };
-    }
-    let (assumed, mut doubted) = (evaluated.graph.labels.fairness.clone(), Vec::new());
-    for (at, doubt) in question.doubts.iter().enumerate() {
-        if !evaluated.graph.labels.doubt(&assumed, doubt) {
-            continue;
-        }
-        for &(property, kind) in &live {
-            let found = search.find(&evaluated, property, kind, progress);
-            if let ControlFlow::Continue(Found::Loop { world, repeated }) = found {
-                let run = search.follower.run_to(&evaluated.graph, world);
-                let [run, repeated] =
-                    [run, repeated].map(|ids| ids.into_iter().map(|id| model.choice(id)).collect());
-                doubted.push(Doubted { property, doubt: at, run, repeated });
-            }
+
+    let mut proved = Vec::new();
+    for (property, kind) in (0..).map(PropertyId::from_u32).zip(model.shape().properties.iter().copied()) {
+        if kind.is_live()
+            && let Found::Nothing { leaves: false } =
+                search.find(&evaluated, property, kind, progress).continue_value()?
+        {
+            proved.push((property, kind));
         }
     }
-    let vacuous = live.iter().filter(|(property, kind)| is_vacuous(&evaluated.obligations(*property, *kind)));
-    Some(LivenessOutcome {
-        answers: live.iter().map(|(property, _)| (*property, Answer::NotFound)).collect(),
+    let real = real_worlds(&evaluated.graph);
+    proved
+        .retain(|(id, kind)| has_real_witnesses(&evaluated.graph, &evaluated.obligations(*id, *kind), &real));
+    let doubted = search.doubted(question.doubts, &mut evaluated, &mut proved, progress);
+
+    let vacuous = proved.iter().filter(|(id, kind)| is_vacuous(&evaluated.obligations(*id, *kind)));
+    let mut outcome = LivenessOutcome {
+        answers: proved.iter().map(|(property, _)| (*property, Answer::NotFound)).collect(),
         doubted,
-        has_forgotten: false,
         vacuous: vacuous.map(|(property, _)| *property).collect(),
         awaited: super::awaited(model, &evaluated),
-        settling: Default::default(),
-        fault: None,
-        stopped: None,
-        held_back: Vec::new(),
         is_reduced: true,
-        stats: Stats { elapsed: progress.elapsed(), ..evaluated.stats },
+        ..LivenessOutcome::default()
+    };
+    if question.keeps_worlds {
+        settled::decide(model, &evaluated, &mut outcome, progress);
+        outcome.answers.retain(|(_, answer)| *answer == Answer::NotFound);
+    }
+
+    outcome.stats = Stats { elapsed: progress.elapsed(), ..evaluated.stats };
+    outcome.fault.is_none().then_some(outcome)
+}
+
+/// By world: whether a run reaches it in which no crash loses a request.
+fn real_worlds(graph: &Graph) -> Vec<bool> {
+    let has_losses = graph.labels.labels.iter().any(|label| label.is_lossy);
+    let mut is_real = vec![!has_losses; graph.len()];
+    let mut open = vec![0];
+    while let Some(world) = open.pop() {
+        if is_real.get_mut(world as usize).is_some_and(|it| !std::mem::replace(it, true)) {
+            let edges = graph.edges(world).iter().filter(|edge| !graph.labels.is_lossy(edge.label));
+            open.extend(edges.map(|edge| edge.to));
+        }
+    }
+    is_real
+}
+
+/// Whether a real world shows all that the graph does of a property being put to the test.
+fn has_real_witnesses(graph: &Graph, obligations: &[Obligation<'_>], is_real: &[bool]) -> bool {
+    let tests: [fn(&Obligation<'_>, u32) -> bool; 3] = [
+        |it, world| it.trigger.is_some_and(|trigger| trigger.get(world as usize) == Some(&Some(true))),
+        |it, world| it.is_triggered(world),
+        |it, world| it.is_pending(world),
+    ];
+    tests.iter().all(|test| {
+        let worlds = 0..graph.len() as u32;
+        let mut witnesses = worlds.filter(|world| obligations.iter().any(|it| test(it, *world))).peekable();
+        witnesses.peek().is_none() || witnesses.any(|world| is_real[world as usize])
     })
 }
 
@@ -110,6 +132,46 @@ struct LoopSearch<'a> {
 }
 
 impl LoopSearch<'_> {
+    /// The loops that violate a proved property under each doubt. A loop may not be real if it needs a loss, or
+    /// breaks a promise that this graph does not owe. Its property then no longer counts as proved. This changes
+    /// the fairness of the graph.
+    fn doubted(
+        &mut self,
+        doubts: &[Doubt<'_>],
+        evaluated: &mut EvaluatedGraph,
+        proved: &mut Vec<(PropertyId, PropertyKind)>,
+        progress: &mut Progress<'_>,
+    ) -> Vec<Doubted> {
+        let (owed, declared) =
+            (evaluated.graph.labels.fairness.clone(), evaluated.graph.labels.declared.clone());
+        let mut doubted: Vec<Doubted> = Vec::new();
+        for (at, doubt) in doubts.iter().enumerate() {
+            for (property, kind) in proved.clone() {
+                let mut find_loop = |assumed: &[Fairness]| {
+                    evaluated.graph.labels.doubt(assumed, doubt).then_some(())?;
+                    match self.find(evaluated, property, kind, progress).continue_value()? {
+                        Found::Loop { world, repeated } => Some((world, repeated)),
+                        Found::Nothing { .. } => None,
+                    }
+                };
+                let Some(found) = find_loop(&owed) else { continue };
+                let found = if owed == declared { Some(found) } else { find_loop(&declared) };
+
+                let graph = &evaluated.graph;
+                let is_real = |world: u32| !graph.path_to(world).iter().any(|it| graph.labels.is_lossy(*it));
+                let Some((world, repeated)) = found.filter(|(world, _)| is_real(*world)) else {
+                    proved.retain(|(id, _)| *id != property);
+                    doubted.retain(|it| it.property != property);
+                    continue;
+                };
+                let [run, repeated] = [self.follower.run_to(graph, world), repeated]
+                    .map(|ids| ids.into_iter().map(|id| self.model.choice(id)).collect());
+                doubted.push(Doubted { property, doubt: at, run, repeated });
+            }
+        }
+        doubted
+    }
+
     fn find(
         &mut self,
         evaluated: &EvaluatedGraph,

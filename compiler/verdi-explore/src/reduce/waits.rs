@@ -1,19 +1,24 @@
 //! The reductions for systems that wait: what a search of one uses, and how it gets back the runs of the model.
 //!
-//! [`verdi_machine::Threads`] says which steps are quiet, and `bfs::records::lazy` takes them.
+//! [`verdi_machine::Threads`] says which steps are quiet. The [eager](super::eager) ones are taken at once, and
+//! `bfs::records::lazy` puts off the others.
 //! [`verdi_machine::Renumberer`] makes tickets canonical.
 
+use super::eager::{Claims, EagerRules};
 use crate::ReducedWaits;
+use crate::bfs::setups::Setup;
 use crate::random::reached_bounds;
 use indexmap::IndexSet;
 use rustc_hash::FxBuildHasher;
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
+use verdi_core::PropertyKind;
 use verdi_machine::{Choice, IndexedModel};
 
 /// What a search of a system that waits leaves out.
-#[derive(Debug)]
-pub(crate) struct Waits {
+pub(crate) struct Waits<'a> {
+    /// Given if some steps are taken at once.
+    pub(crate) eager: Option<EagerRules<'a>>,
     /// Given if quiet steps are taken only together with a step that depends on them.
     pub(crate) lazy: Option<Lazy>,
     /// Given if tickets are renumbered: by node, the number of its group if it is interchangeable.
@@ -59,20 +64,30 @@ impl Lazy {
     }
 }
 
-impl Waits {
+impl<'a> Waits<'a> {
     /// Whether anything can be left out of the search of a model.
     pub(crate) fn can_be_reduced(model: &dyn IndexedModel) -> bool {
         let tickets = model.tickets();
         model.shape().has_tickets
-            && (tickets.numbers().allows_renumbering() || tickets.threads().allows_lazy_steps())
+            && (tickets.numbers().allows_renumbering()
+                || tickets.threads().allows_lazy_steps()
+                || tickets.threads().eager(false).is_some())
     }
 
-    /// The reductions of a search in which the nodes of some groups are interchangeable.
-    pub(crate) fn of(model: &dyn IndexedModel, groups: &[Vec<u32>], may_assume: bool) -> Self {
+    /// The reductions of a setup.
+    pub(crate) fn of(model: &'a dyn IndexedModel, setup: &Setup) -> Self {
+        let lazy = Lazy::of(model, setup.may_assume);
+        let claims = || match model.shape().properties.contains(&PropertyKind::NoDeadlock) {
+            true => Claims::Deadlocks,
+            false => Claims::Worlds(lazy.as_ref().map(|lazy| lazy.reached.clone()).unwrap_or_default()),
+        };
+
+        let groups = &setup.symmetry.groups;
         let nodes = 0..model.shape().kinds.len() as u32;
         let group_of = |node: u32| groups.iter().position(|group| group.contains(&node)).map(|at| at as u32);
         Self {
-            lazy: Lazy::of(model, may_assume),
+            eager: setup.is_eager.then(|| EagerRules::of(model, claims())).flatten(),
+            lazy,
             renumbering: model
                 .tickets()
                 .numbers()

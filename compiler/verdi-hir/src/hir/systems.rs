@@ -142,8 +142,6 @@ pub struct Members {
     pub calls: Vec<Call>,
     /// Who watches whom, once the calls are rewritten.
     pub watchers: Watchers,
-    /// See [`verdi_core::Calls::silent`].
-    pub silent_places: Vec<u32>,
     /// See [`verdi_core::Program::wait_spans`].
     pub wait_spans: std::collections::BTreeMap<u32, Vec<Span>>,
     /// See [`verdi_core::Calls::has_loops`].

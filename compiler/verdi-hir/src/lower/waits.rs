@@ -35,7 +35,6 @@ impl<'a> Lowering<'a> {
             release: release as u32,
             holders,
             watched,
-            silent: members.silent_places.clone(),
             has_loops: members.has_loops,
         });
     }
@@ -46,6 +45,19 @@ impl<'a> Lowering<'a> {
         let inner = |system: &SystemId| systems[*system].transformed.map(|(_, subject)| subject);
         let innermost = std::iter::successors(Some(self.system), inner).last().unwrap_or(self.system);
         self.core.wait_spans.clone_from(&systems[innermost].members.wait_spans);
+    }
+
+    /// A note if `on down` works as on deployed nodes, because a crash cannot reach the packets of a network.
+    pub(super) fn note_numbered_processes(&self, network: &crate::hir::Network) -> Option<String> {
+        let is_numbered =
+            !self.members().watchers.is_empty() && crate::waits::hides_packets(self.hir, network);
+        is_numbered.then(|| {
+            format!(
+                "`{}` keeps or makes packets, so crashes are noticed as on deployed nodes: by an announcement, \
+                 and only once until the node reboots or makes a call",
+                network.name
+            )
+        })
     }
 
     /// Notes whether fairness matters to a check. That of a handler does not reach through a transformer, whose steps are others.

@@ -11,7 +11,7 @@
 //! the steps that take it, and by those that end its name.
 
 use super::renaming::all_renamed;
-use super::{Fusion, IndexedMachine, IndexedWorld, PacketOp, Release, Tickets, Update};
+use super::{IndexedMachine, IndexedWorld, PacketOp, Release, Tickets, Update};
 use crate::machine::order::delivers;
 use crate::{Choice, Effect, PacketMove};
 use verdi_core::{Fairness, RuleAction, StmtKind, Value};
@@ -80,9 +80,6 @@ pub trait Promises {
     /// The choice, including what its handler has chosen, with each node `i` replaced by `renaming[i]`. Its
     /// promises are the renamed ones, in the same order.
     fn renamed(&self, renaming: &[u32], choice: u32) -> u32;
-
-    /// Which steps every fair run may as well take at once. `None` if the program has none.
-    fn fusion(&self) -> Option<Fusion<'_>>;
 }
 
 impl IndexedMachine<'_> {
@@ -186,9 +183,5 @@ impl Promises for IndexedMachine<'_> {
         let old = self.choices.get(choice);
         all_renamed(renaming, &old.args)
             .map_or(choice, |args| self.choices.id(Choice { rule: old.rule, args }))
-    }
-
-    fn fusion(&self) -> Option<Fusion<'_>> {
-        Fusion::of(self)
     }
 }

@@ -13,23 +13,29 @@
 //!
 //! | module | job |
 //! | --- | --- |
+//! | `crashes` | which rules crash and reboot nodes, and when a node that is down does nothing |
+//! | `eager` | when a quiet step may be taken at once instead |
 //! | `network` | the rules whose steps can be quiet |
 //! | `seen` | what properties, monitors and rules read |
 //! | `time` | the steps that can change places with a tick |
 //! | `touches` | the fields and timers that the code of a node reads and writes |
 //! | `watch` | compares that with what the code does while a search runs |
 
+mod crashes;
+mod eager;
 mod network;
 mod seen;
 mod time;
 mod touches;
 mod watch;
 
+pub use eager::EagerAnalysis;
+
 use super::classes::Class;
 use super::{Firing, IndexedMachine, PacketOp, Update};
 use crate::{Choice, Event, NodeState};
 use network::{RuleUse, check_free_order, uses_of_rules};
-use seen::{Seen, step_monitor};
+use seen::{Readers, Seen, step_monitor};
 use touches::{Entry, KindCode, Touches};
 use verdi_core::reduce::Reason;
 use verdi_core::{FieldRole, KindId, Program, Span, Value};
@@ -88,12 +94,16 @@ pub trait Threads {
     /// The cause of a step that disrupts no node, and whether it is quiet. The choice of the firing includes what its
     /// handler has chosen, and its target is in `state`.
     fn classify(&self, vars: u32, firing: &Firing, state: u32, update: &Update) -> (Cause, Option<Quiet>);
+
+    /// Which steps the fast search may take at once, or else the graph. `None` if the program can have none.
+    fn eager(&self, is_for_graph: bool) -> Option<EagerAnalysis<'_>>;
 }
 
 /// The analysis of a program whose steps can be quiet.
 pub(super) struct Analysis {
     /// By rule.
     uses: Vec<RuleUse>,
+    readers: Readers,
     seen: Seen,
     /// By kind of node.
     code: Vec<KindCode>,
@@ -102,11 +112,11 @@ pub(super) struct Analysis {
 
 /// What keeps all steps of a program that waits from being taken lazily. Bounds have the default span.
 ///
-/// `bound packets` and `on step` are obstacles only if a search `was_eager` although it was reduced.
-pub fn what_prevents_lazy_steps(program: &Program, was_eager: bool) -> Option<Reason> {
+/// `bound packets` and `on step` are obstacles only if a search `was_not_lazy` although it was reduced.
+pub fn what_prevents_lazy_steps(program: &Program, was_not_lazy: bool) -> Option<Reason> {
     program.calls.as_ref()?;
-    let obstacle = Analysis::of(program).err();
-    if obstacle.is_some() || !was_eager {
+    let obstacle = Analysis::of(program, Readers::Lazy).err();
+    if obstacle.is_some() || !was_not_lazy {
         return obstacle;
     }
 
@@ -119,14 +129,14 @@ pub fn what_prevents_lazy_steps(program: &Program, was_eager: bool) -> Option<Re
 }
 
 impl Analysis {
-    fn of(program: &Program) -> Result<Self, Reason> {
+    fn of(program: &Program, readers: Readers) -> Result<Self, Reason> {
         check_free_order(program)?;
         time::check_no_deadlines(program)?;
 
         let uses = uses_of_rules(program)?;
-        let seen = Seen::of(program)?;
+        let seen = Seen::of(program, readers)?;
         let code = program.kinds.keys().map(|kind| KindCode::of(program, kind)).collect::<Result<_, _>>()?;
-        Ok(Self { uses, seen, code, watch: Watch::default() })
+        Ok(Self { uses, readers, seen, code, watch: Watch::default() })
     }
 }
 
@@ -148,15 +158,15 @@ struct Handled<'a> {
 
 impl IndexedMachine<'_> {
     fn analysis(&self) -> Option<&Analysis> {
+        self.analysis.get_or_init(|| self.analyse(Readers::Lazy)).as_ref()
+    }
+
+    fn analyse(&self, readers: Readers) -> Option<Analysis> {
         let program = self.machine.program();
-        let analyse = || {
-            program.calls.as_ref()?;
-            let mut world_rules = self.rules.iter().filter(|rule| rule.class == Class::World);
-            let is_local =
-                world_rules.all(|rule| program.start == Some(rule.id) || program.passes_time(rule.id));
-            is_local.then(|| Analysis::of(program).ok())?
-        };
-        self.analysis.get_or_init(analyse).as_ref()
+        program.calls.as_ref()?;
+        let mut world_rules = self.rules.iter().filter(|rule| rule.class == Class::World);
+        let is_local = world_rules.all(|rule| program.start == Some(rule.id) || program.passes_time(rule.id));
+        is_local.then(|| Analysis::of(program, readers).ok())?
     }
 
     fn handled<'a>(
@@ -211,9 +221,17 @@ impl IndexedMachine<'_> {
         let other_waits = || old.iter().filter(|(ticket, _)| Some(ticket) != step.ends);
         let declared = state.armed().iter().copied().filter(|it| !program.timers[*it as usize].ends_waits());
         let (still_armed, armed): (Vec<u32>, _) = declared.partition(|it| before.armed().contains(it));
+        // A step that comes too early must not stop a timer that could have fired before it.
+        let is_stopped = |timer: &u32| {
+            all.readers != Readers::Lazy
+                && !program.timers[*timer as usize].ends_waits()
+                && !state.armed().contains(timer)
+                && step.entry != Entry::Timer(*timer)
+        };
+        let stopped = before.armed().iter().copied().filter(is_stopped);
         let mut others = std::iter::once(Entry::Message)
             .chain(other_waits().map(|(_, wait)| Entry::Place(wait.tag())))
-            .chain(still_armed.into_iter().map(Entry::Timer));
+            .chain(still_armed.into_iter().chain(stopped).map(Entry::Timer));
         if others.any(|other| conflicts(code.thread(other))) {
             return None;
         }
@@ -259,6 +277,48 @@ impl IndexedMachine<'_> {
         Some(all).filter(|all| !all.iter().any(Vec::is_empty))
     }
 
+    /// Like [`Threads::classify`], but only fields make a step [last](Quiet::lasts).
+    fn classify_with(
+        &self,
+        all: &Analysis,
+        vars: u32,
+        firing: &Firing,
+        state: u32,
+        update: &Update,
+    ) -> (Cause, Option<Quiet>) {
+        let (script, choice) = (self.scripts.at(firing.id), self.choices.get(firing.choice));
+        let rule = all.uses[choice.rule.as_u32() as usize];
+        // Monitors and the history see inputs and outputs in their order.
+        let may_be_quiet = rule == RuleUse::MayBeQuiet && firing.needs.are_none() && update.events.is_empty();
+        let added = |op: &PacketOp| if let PacketOp::Add(packet) = op { Some(*packet) } else { None };
+        let sent: Vec<u32> = update.packets.iter().filter_map(added).collect();
+        let Some((node, event)) = &script.event else {
+            let is_copy = may_be_quiet && matches!(update.packets[..], [PacketOp::Add(_)]);
+            return (Cause::Other, is_copy.then(|| Quiet { sent, ..Quiet::default() }));
+        };
+        let kind = KindId::from_u32(self.shape.kinds[*node as usize]);
+        let step = self.handled((*node, kind), state, event, &choice);
+        let code = &all.code[kind.as_u32() as usize];
+        if all.watch.is_due(kind, step.entry) {
+            self.watch(code, &step, event, &choice);
+        }
+        let cause = match (step.ends, step.entry) {
+            (Some(ticket), _) => Cause::Wait(self.ticket_to_id(ticket)),
+            (None, Entry::Timer(timer)) => Cause::Timer(timer),
+            (None, _) => Cause::Other,
+        };
+        // Each step has to depend on one chain of quiet ones at most, so a chain ends where it comes to another
+        // thread: no message or request arrives quietly, and no answer is sent quietly.
+        let joins = step.entry == Entry::Message || sent.iter().any(|packet| self.is_answer(*packet));
+        // Otherwise there might be no end to the threads that could begin before a crash.
+        let is_endless = matches!(step.entry, Entry::Input(_)) && firing.counters.is_empty();
+        if !may_be_quiet || joins || is_endless {
+            return (cause, None);
+        }
+        let quiet = self.quiet_at_node(all, vars, &step, update.state.unwrap_or(state));
+        (cause, quiet.map(|quiet| Quiet { sent, ..quiet }))
+    }
+
     fn is_answer(&self, packet: u32) -> bool {
         let (calls, packet) = (&self.machine.program().calls, self.packets.get(packet));
         let body = &packet.fields()[2];
@@ -293,42 +353,16 @@ impl Threads for IndexedMachine<'_> {
 
     fn classify(&self, vars: u32, firing: &Firing, state: u32, update: &Update) -> (Cause, Option<Quiet>) {
         let Some(all) = self.analysis() else { unreachable!("no step of this program can be quiet") };
-        let (script, choice) = (self.scripts.at(firing.id), self.choices.get(firing.choice));
-        let rule = all.uses[choice.rule.as_u32() as usize];
-        // Monitors and the history see inputs and outputs in their order.
-        let may_be_quiet = rule == RuleUse::MayBeQuiet && firing.needs.are_none() && update.events.is_empty();
-        let added = |op: &PacketOp| if let PacketOp::Add(packet) = op { Some(*packet) } else { None };
-        let sent: Vec<u32> = update.packets.iter().filter_map(added).collect();
-        let Some((node, event)) = &script.event else {
-            let is_copy = may_be_quiet && matches!(update.packets[..], [PacketOp::Add(_)]);
-            return (Cause::Other, is_copy.then(|| Quiet { sent, ..Quiet::default() }));
-        };
-        let kind = KindId::from_u32(self.shape.kinds[*node as usize]);
-        let step = self.handled((*node, kind), state, event, &choice);
-        let code = &all.code[kind.as_u32() as usize];
-        if all.watch.is_due(kind, step.entry) {
-            self.watch(code, &step, event, &choice);
-        }
-        let cause = match (step.ends, step.entry) {
-            (Some(ticket), _) => Cause::Wait(self.ticket_to_id(ticket)),
-            (None, Entry::Timer(timer)) => Cause::Timer(timer),
-            (None, _) => Cause::Other,
-        };
-        // Each step has to depend on one chain of quiet ones at most, so a chain ends where it comes to another
-        // thread: no message or request arrives quietly, and no answer is sent quietly.
-        let joins = step.entry == Entry::Message || sent.iter().any(|packet| self.is_answer(*packet));
-        // Otherwise there might be no end to the threads that could begin before a crash.
-        let is_endless = matches!(step.entry, Entry::Input(_)) && firing.counters.is_empty();
-        if !may_be_quiet || joins || is_endless {
-            return (cause, None);
-        }
-        let quiet = self.quiet_at_node(all, vars, &step, update.state.unwrap_or(state));
+        let (cause, quiet) = self.classify_with(all, vars, firing, state, update);
         let with_packets = |quiet: Quiet| Quiet {
-            lasts: quiet.lasts || !sent.is_empty(),
-            branches: quiet.branches && sent.is_empty(),
-            sent,
+            lasts: quiet.lasts || !quiet.sent.is_empty(),
+            branches: quiet.branches && quiet.sent.is_empty(),
             ..quiet
         };
         (cause, quiet.map(with_packets))
+    }
+
+    fn eager(&self, is_for_graph: bool) -> Option<EagerAnalysis<'_>> {
+        EagerAnalysis::of(self, if is_for_graph { Readers::Graph } else { Readers::Eager })
     }
 }

@@ -92,8 +92,15 @@ pub(super) fn decide(
         exact_worlds,
         has_only_piles,
     });
-    let question =
-        LivenessQuestion { doubts: &doubts, ticks_max, expected, endless, ..LivenessQuestion::default() };
+    let is_large = outcome.stats.reduced_waits.is_some();
+    let question = LivenessQuestion {
+        doubts: &doubts,
+        ticks_max,
+        expected,
+        is_large,
+        endless,
+        ..LivenessQuestion::default()
+    };
 
     // A reduced search can only show that all properties hold. The interpreter gives a second opinion,
     // without shortcuts.

@@ -101,7 +101,8 @@ impl ZoneSearch {
     /// The groups of nodes that are interchangeable, as far as the flags allow any.
     fn groups(&self, program: &Program) -> Vec<Group> {
         let plan = plan::of(&self.program, &self.request);
-        if self.request.reductions.are_final || !plan.uses(Feature::Symmetry) {
+        // Zones do not sort the queues of `ordered` again after a renaming.
+        if self.request.reductions.are_final || !plan.uses(Feature::Symmetry) || program.ordered.is_some() {
             return Vec::new();
         }
 

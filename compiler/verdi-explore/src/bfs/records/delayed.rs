@@ -40,7 +40,12 @@ impl Delayed {
 impl ExpansionContext<'_> {
     /// Makes the tickets of a successor canonical, and passes it on to its level.
     #[inline]
-    pub(super) fn store(&self, worker: &mut Worker, record: &mut [u32], Path { length, choices }: Path) {
+    pub(super) fn store_as_it_is(
+        &self,
+        worker: &mut Worker,
+        record: &mut [u32],
+        Path { length, choices }: Path,
+    ) {
         if let Some(renumberer) = &mut worker.renumberer {
             let (header, packets) = record.split_at_mut(self.layout.header_len());
             renumberer.renumber(

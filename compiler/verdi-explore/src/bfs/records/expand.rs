@@ -187,9 +187,10 @@ impl ExpansionContext<'_> {
         if let Some(dead) = self.dead {
             worker.dead.begin_world(dead, self.layout, record);
         }
-        let builds_successors = worker.renumberer.as_mut().is_some_and(|renumberer| {
-            renumberer.has_numbers(self.memo.model, &record[self.layout.node(0)..self.layout.vars()])
-        });
+        let builds_successors = self.memo.eager().is_some()
+            || worker.renumberer.as_mut().is_some_and(|renumberer| {
+                renumberer.has_numbers(self.memo.model, &record[self.layout.node(0)..self.layout.vars()])
+            });
         let current = CurrentWorld {
             record,
             offset,

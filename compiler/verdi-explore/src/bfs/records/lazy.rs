@@ -66,7 +66,7 @@ pub(super) struct Chains {
     /// Memory to be used again.
     spare: Layer,
     listing: Listing,
-    eager: Vec<u32>,
+    at_once: Vec<u32>,
     sent: Vec<u32>,
     disruptions: Vec<Cause>,
 }
@@ -149,7 +149,7 @@ impl ExpansionContext<'_> {
                 self.take_step(worker, current, delta);
             }
         } else if quiet == 0 || census.is_too_wide() {
-            self.take_eagerly(worker, tested, steps, |_| false);
+            self.take_at_once(worker, tested, steps, |_| false);
         } else {
             self.take_with_chains(worker, tested, steps, quiet, &disruptions);
         }
@@ -160,26 +160,26 @@ impl ExpansionContext<'_> {
     }
 
     /// Takes all steps that are neither futile nor put off, in batches like a search without lazy steps.
-    fn take_eagerly(
+    fn take_at_once(
         &self,
         worker: &mut Worker,
         current: CurrentWorld<'_>,
         steps: &[u32],
         is_put_off: impl Fn(Role) -> bool,
     ) {
-        let mut eager = take(&mut worker.chains.eager);
+        let mut at_once = take(&mut worker.chains.at_once);
         for &at in steps {
             let listed = worker.steps.listed[at as usize];
             let role = worker.steps.roles.get(listed.delta);
             if role.class != Class::Futile && !is_put_off(role) {
                 worker.local.transitions += u64::from(listed.is_simple);
-                eager.push(at);
+                at_once.push(at);
             }
         }
-        self.take_all(worker, current, &eager);
+        self.take_all(worker, current, &at_once);
 
-        eager.clear();
-        worker.chains.eager = eager;
+        at_once.clear();
+        worker.chains.at_once = at_once;
     }
 
     /// Takes the loud steps of a world, and the chains that begin with its `quiet` other steps.
@@ -199,7 +199,7 @@ impl ExpansionContext<'_> {
         let may_wait = |role: Role| {
             matches!(role.class, Class::Quiet(_)) && !disruptions.contains(&Cause::Disruption(role.node))
         };
-        self.take_eagerly(worker, current, steps, may_wait);
+        self.take_at_once(worker, current, steps, may_wait);
 
         for at in steps {
             let (delta, role) = step(worker, at);

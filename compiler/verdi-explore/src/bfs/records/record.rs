@@ -123,6 +123,14 @@ impl RecordLayout {
         }
     }
 
+    /// Overwrites a world, if packets are not in queues.
+    pub(crate) fn decode_into(self, record: &[u32], world: &mut IndexedWorld) {
+        record[self.node(0)..self.vars()].clone_into(&mut world.nodes);
+        (world.vars, world.trace) = (record[self.vars()], record[self.trace()]);
+        record[self.counter(0)..self.header_len()].clone_into(&mut world.remaining);
+        record[self.header_len()..].clone_into(&mut world.packets);
+    }
+
     /// Appends the record that a delta leads to from another one. `added` are the packets that it adds.
     #[inline(always)]
     pub(crate) fn append_after(self, from: &[u32], delta: &Delta, added: &[u32], to: &mut Vec<u32>) {

@@ -7,7 +7,7 @@ use super::Work;
 use crate::cache::{IndexedView, PredicateCache};
 use crate::endless::piles::Piles;
 use crate::liveness::graph::{Edge, EvaluatedGraph, Graph};
-use crate::liveness::labeller::Labeller;
+use crate::liveness::labeller::{Labeller, Owed};
 use crate::liveness::truth::{Change, Evaluator};
 use crate::progress::Progress;
 use crate::reference::visited::WORLDS_MAX;
@@ -64,7 +64,7 @@ impl PiledGraph {
             model,
             piles,
             sampler: Sampler::new(model).ok()?,
-            labeller: Labeller::new(model),
+            labeller: Labeller::new(model, Owed::All),
             worlds: IndexSet::default(),
             world_bytes: 0,
             streams: Vec::new(),

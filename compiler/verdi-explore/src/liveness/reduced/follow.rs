@@ -125,7 +125,7 @@ impl<'a> Follower<'a> {
     pub(super) fn run_to(&self, graph: &Graph, world: u32) -> Vec<u32> {
         let mut run = Vec::new();
         for (label, renaming) in graph.steps_to(world) {
-            run.push(graph.labels.choice(label));
+            run.extend(graph.labels.choices(label));
             if renaming != IDENTITY {
                 let names = &self.renamings[renaming as usize];
                 run.iter_mut().for_each(|choice| *choice = self.model.promises().renamed(names, *choice));

@@ -187,6 +187,11 @@ impl<'a> Normalizer<'a> {
         }
         match self.shape.packets {
             PacketStore::Bag | PacketStore::Set => packets.sort_unstable(),
+            PacketStore::Fifo if self.shape.sorts_queues => {
+                let mut sorted = packets.to_vec();
+                self.mover.restore_order(model, &mut sorted, 0);
+                packets.copy_from_slice(&sorted);
+            }
             PacketStore::Fifo => packets.sort_by_key(|packet| self.mover.ends(model, *packet)),
         }
     }

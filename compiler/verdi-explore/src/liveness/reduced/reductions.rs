@@ -1,14 +1,17 @@
 //! Which reductions apply to the graph of a check.
 
-use super::fused::FusedSteps;
 use super::normal::Normalizer;
 use crate::Options;
 use crate::liveness::LivenessQuestion;
-use verdi_machine::IndexedModel;
+use crate::liveness::labeller::Owed;
+use crate::reduce::eager::{Claims, EagerRules, EagerSteps};
+use verdi_machine::{Choice, IndexedModel, Renumberer};
 
-/// What makes a graph smaller. There is at least one of the two.
+/// What makes a graph smaller. There is at least one of the three.
 pub(in crate::liveness) struct Reductions<'a> {
-    pub(in crate::liveness) fused: Option<FusedSteps<'a>>,
+    pub(in crate::liveness) eager: Option<(EagerRules<'a>, EagerSteps)>,
+    /// Promises are named by tickets, so a graph for liveness has none.
+    pub(in crate::liveness) renumberer: Option<Renumberer>,
     pub(in crate::liveness) normalizer: Option<Normalizer<'a>>,
 }
 
@@ -30,21 +33,52 @@ impl<'a> Reductions<'a> {
         options: &Options,
     ) -> Option<Self> {
         // These horizons depend on the run by which a world is first reached.
-        let has_horizon = question.ticks_max.is_some() || model.shape().depth_max.is_some();
-        if options.visits_all
-            || has_horizon
-            || question.keeps_worlds
-            || options.worlds_max.is_some_and(|max| max <= options.large_from)
-        {
+        let shape = model.shape();
+        let has_horizon = question.ticks_max.is_some() || shape.depth_max.is_some();
+        let stays_small =
+            !question.is_large && options.worlds_max.is_some_and(|max| max <= options.large_from);
+        if options.visits_all || has_horizon || stays_small {
             return None;
         }
-        let fused = FusedSteps::of(model, question.doubts);
-        let normalizer = (!groups.is_empty()).then(|| Normalizer::new(model, groups));
-        (fused.is_some() || normalizer.is_some()).then_some(Self { fused, normalizer })
+
+        let doubts = if shape.properties.iter().any(|kind| kind.is_live()) { question.doubts } else { &[] };
+        let is_doubted = move |choice: &Choice| doubts.iter().any(|doubt| (doubt.covers)(choice));
+        let reductions = Self {
+            eager: EagerRules::of(model, Claims::FairRuns(Box::new(is_doubted)))
+                .map(|it| (it, EagerSteps::default())),
+            renumberer: renumberer(model, groups),
+            normalizer: (!groups.is_empty()).then(|| Normalizer::new(model, groups)),
+        };
+        let Self { eager, renumberer, normalizer } = &reductions;
+        (eager.is_some() || renumberer.is_some() || normalizer.is_some()).then_some(reductions)
+    }
+
+    /// Only eager steps.
+    pub(in crate::liveness) fn eager(rules: EagerRules<'a>) -> Self {
+        Self { eager: Some((rules, EagerSteps::default())), renumberer: None, normalizer: None }
+    }
+
+    /// The promises that a run of the graph has to keep.
+    pub(in crate::liveness) fn owed(&self) -> Owed {
+        match &self.eager {
+            None => Owed::All,
+            Some((rules, _)) if rules.may_crash() => Owed::NoStreamsAndOnlyWeak,
+            Some(_) => Owed::NoStreams,
+        }
     }
 
     /// The approximate size in bytes.
     pub(in crate::liveness) fn bytes(&self) -> u64 {
         self.normalizer.as_ref().map_or(0, Normalizer::bytes)
+            + self.eager.as_ref().map_or(0, |(_, steps)| steps.bytes())
     }
+}
+
+fn renumberer(model: &dyn IndexedModel, groups: &[Vec<u32>]) -> Option<Renumberer> {
+    let shape = model.shape();
+    if shape.properties.iter().any(|kind| kind.is_live()) || !model.tickets().numbers().allows_renumbering() {
+        return None;
+    }
+    let group_of = |node: u32| groups.iter().position(|group| group.contains(&node)).map(|at| at as u32);
+    Some(Renumberer::new((0..shape.kinds.len() as u32).map(group_of).collect()))
 }

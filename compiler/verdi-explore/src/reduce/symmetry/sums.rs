@@ -11,7 +11,7 @@ use crate::bfs::records::steps::{Delta, NONE};
 use crate::vec_map::entry;
 use rustc_hash::FxHashMap;
 use verdi_core::PacketStore;
-use verdi_machine::{IndexedModel, Shape};
+use verdi_machine::{IndexedModel, Mover, Shape};
 
 /// The sums of the current world, and what each part of a world contributes to the sums.
 #[derive(Debug, Default)]
@@ -190,10 +190,11 @@ impl ClassFingerprinter<'_> {
         *symmetry.queues.entry((queue, id)).or_insert_with(|| {
             let content = self.queues.content(queue as usize, id);
             let renamed = |renaming: &[u32]| {
-                let packets: Vec<u32> = content
+                let mut packets: Vec<u32> = content
                     .iter()
                     .map(|packet| self.model.renaming().renamed_packet(renaming, *packet))
                     .collect();
+                Mover::default().restore_order(self.model, &mut packets, 0);
                 let queue = packets.first().map_or(0, |packet| self.queues.between(self.model.ends(*packet)));
                 fingerprints::queue(queue as u32, self.queues.id(queue, &packets))
             };

@@ -6,7 +6,7 @@ use super::renamings::Renaming;
 use crate::Asymmetry;
 use verdi_core::{FaultKind, PacketStore, PropertyKind, RuleId};
 use verdi_machine::{
-    Fault, Firings, Guard, IndexedModel, IndexedWorld, Outcome, PacketOp, Predicate, Release, Update,
+    Fault, Firings, Guard, IndexedModel, IndexedWorld, Mover, Outcome, PacketOp, Predicate, Release, Update,
     WorldMoves,
 };
 
@@ -251,6 +251,7 @@ impl Comparison<'_> {
             PacketStore::Bag | PacketStore::Set => renamed.sort_unstable(),
             PacketStore::Fifo => renamed.sort_by_key(|packet| self.model.ends(*packet)),
         }
+        Mover::default().restore_order(self.model, &mut renamed, 0);
         renamed
     }
 

@@ -3,10 +3,10 @@
 use crate::Footprint;
 use crate::indexed::classes::{Class, ClassifiedRule};
 use std::collections::BTreeSet;
-use verdi_core::reduce::Reason;
+use verdi_core::reduce::{Reason, statement_may_fault};
 use verdi_core::{
-    Ambient, Block, Context, Fire, Function, LocalId, Op, Operand, PacketStore, Program, Rule, RuleAction,
-    RuleId, Rvalue, Span, Stmt, StmtKind, VarId,
+    Ambient, Block, Context, Fire, FuncId, Function, LocalId, Op, Operand, PacketStore, Program, Rule,
+    RuleAction, RuleId, Rvalue, Span, Stmt, StmtKind, VarId,
 };
 
 /// What the steps of a rule can be.
@@ -21,10 +21,10 @@ pub(super) enum RuleUse {
 }
 
 /// The variables that some rule writes.
-struct Written {
+pub(super) struct Written {
     /// Sets and maps that each such rule changes only for the node which it draws first.
-    by_node: BTreeSet<VarId>,
-    others: BTreeSet<VarId>,
+    pub(super) by_node: BTreeSet<VarId>,
+    pub(super) others: BTreeSet<VarId>,
 }
 
 /// Whether an operand is the first parameter, or a copy of it.
@@ -119,7 +119,7 @@ pub(super) fn armed_at(program: &Program, rule: &Rule, binder: Operand) -> Optio
 }
 
 impl Written {
-    fn of(program: &Program) -> Self {
+    pub(super) fn of(program: &Program) -> Self {
         let (mut all, mut others) = (BTreeSet::new(), BTreeSet::new());
         for (id, rule) in &program.network.rules {
             // Nothing else happens before the start.
@@ -142,7 +142,7 @@ impl Written {
 }
 
 /// Whether a rule draws a node first, and causes no event but its crash or reboot.
-fn is_for_its_node(program: &Program, rule: &Rule) -> bool {
+pub(super) fn is_for_its_node(program: &Program, rule: &Rule) -> bool {
     let body = &program.functions[rule.body];
     let disrupts = |fire: &Fire| matches!(fire, Fire::Crash(at) | Fire::Reboot(at) if is_first(body, *at));
     rule.binders.first().is_some_and(|binder| binder.ty == program.special.node)
@@ -170,44 +170,65 @@ fn use_of(program: &Program, written: &Written, id: RuleId) -> RuleUse {
     if changes_node && is_for_its_node(program, rule) {
         return RuleUse::ChangesNode;
     }
-    let (footprint, fires) = (Footprint::of(program, rule.body), body.body.fires().collect::<Vec<_>>());
-    if footprint.reads_vars || footprint.writes_vars || fires.len() > 1 || !calls_only_pure(program, body) {
+    let (footprint, fires) = (Footprint::of(program, rule.body), body.body.fires().count());
+    if footprint.reads_vars || footprint.writes_vars || fires > 1 || !calls_only_pure(program, body) {
         return RuleUse::Loud;
     }
-    // All functions of a rule have its binders as their first locals.
-    let is_target = |function: &Function, key: Operand| match fires.first() {
-        Some(Fire::Input { at, .. } | Fire::Timeout { at, .. }) => match origin(body, *at) {
-            at @ Operand::Local(local) => {
-                (local.as_u32() as usize) < function.params && origin(function, key) == at
-            }
-            Operand::Const(_) => false,
-        },
-        Some(Fire::Deliver(_)) => {
-            matches!(definition(function, key), Some(Rvalue::Get(it, 0, 1)) if is_first(function, *it))
-        }
-        Some(Fire::Crash(_) | Fire::Reboot(_)) | None => false,
-    };
-    let is_steady = |function: &Function| {
-        calls_only_pure(program, function)
-            && function.body.walk().all(|stmt| match &stmt.kind {
-                StmtKind::Assign(local, Rvalue::Read(Ambient::Var(var))) if written.by_node.contains(var) => {
-                    users(function, *local).all(|user| {
-                        matches!(user, StmtKind::Assign(_, Rvalue::Op(Op::SetContains | Op::MapContains | Op::MapGet, args))
-                            if is_target(function, args[1]))
-                    })
-                }
-                StmtKind::Assign(_, Rvalue::Read(Ambient::Var(var))) => !written.others.contains(var),
-                StmtKind::Assign(_, Rvalue::Read(Ambient::Timers(_))) => function.sole_value().is_some(),
-                StmtKind::Assign(_, Rvalue::Read(Ambient::NodeField(..) | Ambient::Trace)) => false,
-                _ => true,
-            })
-    };
     let mut conditions = rule.binders.iter().map(|binder| binder.domain).chain(rule.guard);
-    if conditions.all(|func| is_steady(&program.functions[func])) {
+    if conditions.all(|func| is_steady(program, written, rule, func)) {
         RuleUse::MayBeQuiet
     } else {
         RuleUse::Loud
     }
+}
+
+/// Whether an operand of one of a rule's functions is the node at which the rule causes its first event.
+pub(super) fn is_target(program: &Program, rule: &Rule, function: &Function, key: Operand) -> bool {
+    // All functions of a rule have its binders as their first locals.
+    let body = &program.functions[rule.body];
+    match body.body.fires().next() {
+        Some(Fire::Input { at, .. } | Fire::Timeout { at, .. } | Fire::Crash(at) | Fire::Reboot(at)) => {
+            let at = origin(body, *at);
+            matches!(at, Operand::Local(local) if (local.as_u32() as usize) < function.params)
+                && origin(function, key) == at
+        }
+        Some(Fire::Deliver(_)) => {
+            matches!(definition(function, key), Some(Rvalue::Get(it, 0, 1)) if is_first(function, *it))
+        }
+        None => false,
+    }
+}
+
+/// Whether only a disruption of a rule's target can change one of its domains, or its guard.
+pub(super) fn is_steady(program: &Program, written: &Written, rule: &Rule, func: FuncId) -> bool {
+    let function = &program.functions[func];
+    calls_only_pure(program, function)
+        && function.body.walk().all(|stmt| match &stmt.kind {
+            StmtKind::Assign(local, Rvalue::Read(Ambient::Var(var))) if written.by_node.contains(var) => {
+                users(function, *local).all(|user| {
+                    matches!(user, StmtKind::Assign(_, Rvalue::Op(Op::SetContains | Op::MapContains | Op::MapGet, args))
+                        if is_target(program, rule, function, args[1]))
+                })
+            }
+            StmtKind::Assign(_, Rvalue::Read(Ambient::Var(var))) => !written.others.contains(var),
+            StmtKind::Assign(_, Rvalue::Read(Ambient::Timers(_))) => function.sole_value().is_some(),
+            StmtKind::Assign(_, Rvalue::Read(Ambient::NodeField(..) | Ambient::Trace)) => false,
+            _ => true,
+        })
+}
+
+/// Whether a rule that draws a packet does nothing but deliver, remove or copy it.
+pub(super) fn only_moves_its_packet(program: &Program, rule: &Rule) -> bool {
+    let body = &program.functions[rule.body];
+    body.body.walk().all(|stmt| match stmt.kind {
+        StmtKind::Rule(
+            RuleAction::AddPacket(packet)
+            | RuleAction::RemovePacket(packet)
+            | RuleAction::Fire(Fire::Deliver(packet)),
+        ) => is_first(body, packet),
+        StmtKind::Rule(_) => false,
+        _ => !statement_may_fault(program, body, stmt),
+    })
 }
 
 fn calls_only_pure(program: &Program, function: &Function) -> bool {
@@ -240,6 +261,6 @@ pub(super) fn origin(function: &Function, operand: Operand) -> Operand {
 }
 
 /// How an operand is computed, if there is only one way.
-fn definition(function: &Function, operand: Operand) -> Option<&Rvalue> {
+pub(super) fn definition(function: &Function, operand: Operand) -> Option<&Rvalue> {
     assigned(function, origin(function, operand))
 }

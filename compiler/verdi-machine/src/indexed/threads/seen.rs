@@ -8,6 +8,17 @@ use verdi_core::{
     Program, PropertyKind, Rule, Rvalue, Span, StmtKind, Value,
 };
 
+/// The search whose properties count.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Readers {
+    /// The fast search, when it takes lazy steps.
+    Lazy,
+    /// The same search, when it takes eager steps. These keep all deadlocks.
+    Eager,
+    /// The graph, for infinite runs and settled worlds.
+    Graph,
+}
+
 /// What is seen.
 pub(super) struct Seen {
     /// By kind of node: its fields, and whether the number of its waits is.
@@ -15,28 +26,30 @@ pub(super) struct Seen {
     /// Whether an invariant or a `reaches` asks if any packet is in flight. These look at one world, so it is enough
     /// that the answer is the same without the quiet steps at the end of a run.
     pub(super) emptiness: bool,
+    /// Whether anything but the rules reads a variable of the network.
+    pub(super) vars: bool,
 }
 
 impl Seen {
     /// # Errors
     /// Something sees what every step may change.
-    pub(super) fn of(program: &Program) -> Result<Self, Reason> {
-        let mut seen = Self { kinds: vec![(0, false); program.kinds.len()], emptiness: false };
+    pub(super) fn of(program: &Program, readers: Readers) -> Result<Self, Reason> {
+        let mut seen = Self { kinds: vec![(0, false); program.kinds.len()], emptiness: false, vars: false };
         for property in program.properties.values() {
             let who = format!("`{}`", property.name);
+            let parts = property.parts.iter().map(|part| part.func);
             match property.kind {
-                // Another search decides liveness.
-                PropertyKind::NoFault
-                | PropertyKind::LeadsTo
-                | PropertyKind::Eventually(_)
-                | PropertyKind::SettledInvariant
-                | PropertyKind::SettledReach => {}
+                kind if kind.needs_graph() != (readers == Readers::Graph) => {}
+                PropertyKind::NoFault => {}
+                PropertyKind::NoDeadlock if readers == Readers::Eager => {}
                 PropertyKind::NoDeadlock => {
                     return Err(refusal(property.span, &who, "depends on which steps are enabled"));
                 }
-                PropertyKind::Invariant | PropertyKind::Reach => {
-                    seen.add(program, property.parts.iter().map(|part| part.func), &who, true)?;
-                }
+                PropertyKind::Invariant | PropertyKind::Reach => seen.add(program, parts, &who, true)?,
+                PropertyKind::LeadsTo
+                | PropertyKind::Eventually(_)
+                | PropertyKind::SettledInvariant
+                | PropertyKind::SettledReach => seen.add(program, parts, &who, false)?,
             }
         }
         seen.add(program, program.constraint, "the constraint", false)?;
@@ -44,12 +57,14 @@ impl Seen {
             let who = format!("`{}`", observer.name);
             seen.add(program, observer.functions(), &who, false)?;
         }
+
+        let vars = seen.vars;
         for rule in program.network.rules.values() {
             let domains = (0..).zip(&rule.binders).filter(|(at, _)| !draws_its_cause(program, rule, *at));
             let functions = domains.map(|(_, binder)| binder.domain).chain(rule.guard).chain([rule.body]);
             seen.add(program, functions, &format!("`{}`", rule.name), false)?;
         }
-        Ok(seen)
+        Ok(Self { vars, ..seen })
     }
 
     /// Whether a step at a node of a kind is seen.
@@ -86,8 +101,9 @@ impl Seen {
                     Ambient::Timers(_) => {
                         return Err(refusal(stmt.span, who, "reads which timers are armed"));
                     }
-                    // A quiet step changes neither the variables, the history, nor the state of a monitor.
-                    Ambient::Var(_) | Ambient::Trace | Ambient::Monitor(_) | Ambient::Inputs(_) => {}
+                    Ambient::Var(var) => self.vars |= !program.is_start_flag(*var),
+                    // A quiet step changes neither the history nor the state of a monitor.
+                    Ambient::Trace | Ambient::Monitor(_) | Ambient::Inputs(_) => {}
                     Ambient::SelfNode | Ambient::Field(_) => {}
                 }
             }

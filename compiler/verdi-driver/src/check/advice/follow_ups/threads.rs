@@ -20,7 +20,7 @@ use verdi_explore::{Go, Hang, HangQuestion, HangsUnknown, Options, Stats};
 use verdi_machine::{Machine, Milestone};
 use verdi_search::Searcher;
 
-/// The search for hangs has no reductions. It may visit so many worlds, or as many as the main search did.
+/// The search for hangs has no symmetry. It may visit so many worlds, or as many as the main search did.
 const HANG_WORLDS: u64 = 500_000;
 
 impl FollowUp<'_> {

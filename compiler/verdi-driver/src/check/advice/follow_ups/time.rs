@@ -14,6 +14,7 @@ use crate::results::{CheckReport, Row, Verdict};
 use std::collections::BTreeSet;
 use verdi_core::{Micros, NodeAction, Operand, Program, PropertyKind, Span, Stmt, StmtKind};
 use verdi_diagnostics::{Diagnostic, codes};
+use verdi_explore::WaitReduction;
 use verdi_explore::replay;
 use verdi_hir::hir::{self, ClaimKind};
 use verdi_hir::lower;
@@ -121,6 +122,7 @@ impl FollowUp<'_> {
             CheckOptions { worlds_max: Some(worlds_max), zones: ZoneUse::Off, ..CheckOptions::default() };
         let mut request =
             Request { wants_advice: false, ..Request::new(&options, &Unobserved).for_check(&check) };
+        request.reductions.waits = WaitReduction::Always;
         request.base.budget = self.request.base.budget.clone();
         request.base.memory_max = self.request.base.memory_max;
 

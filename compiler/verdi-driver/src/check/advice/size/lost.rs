@@ -16,9 +16,9 @@ pub(super) fn lost_reductions(subject: Subject<'_>, stats: &Stats) -> Vec<Note> 
 }
 
 fn lost_lazy_steps(subject: Subject<'_>, stats: &Stats) -> Option<Note> {
-    let was_eager = stats.reduced_waits.is_some_and(|reduced| !reduced.is_lazy);
+    let was_not_lazy = stats.reduced_waits.is_some_and(|reduced| !reduced.is_lazy);
     let Reason { span, text } =
-        subject.reduces_waits().then(|| what_prevents_lazy_steps(subject.searched(), was_eager))??;
+        subject.reduces_waits().then(|| what_prevents_lazy_steps(subject.searched(), was_not_lazy))??;
     let line = (span != Span::default()).then(|| Line::of(subject.files, span, subject.span));
     Some(Note::Reduction(ReductionNote::NotLazy { line, reason: text }))
 }
@@ -42,8 +42,7 @@ fn lost_symmetry(subject: Subject<'_>) -> Vec<Note> {
                 .iter()
                 .any(|group| swapping(subject, group.kind, &swapped) != Swapping::Never);
         let by_clause = plan.left_out.iter().find(|left_out| {
-            left_out.feature == Feature::Symmetry
-                && matches!(left_out.obstacle, Feature::Ordered | Feature::Beginning)
+            left_out.feature == Feature::Symmetry && left_out.obstacle == Feature::Beginning
         });
         return Vec::from_iter(by_clause.filter(|_| is_news).map(|left_out| {
             Note::Setup(SetupNote::LeftOut {

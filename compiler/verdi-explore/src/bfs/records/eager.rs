@@ -1,0 +1,57 @@
+//! Takes the [eager steps](crate::reduce::eager) of a successor before it is stored.
+
+use super::lazy::Path;
+use super::{ExpansionContext, Worker};
+use crate::cache::IndexedView;
+use crate::reduce::eager::{Branch, EagerSteps};
+use std::mem::take;
+
+/// What a worker knows of eager steps, and memory to be used again.
+#[derive(Debug, Default)]
+pub(super) struct Scratch {
+    steps: EagerSteps,
+    branches: Vec<Branch>,
+    record: Vec<u32>,
+}
+
+impl Scratch {
+    /// The approximate size in bytes.
+    pub(super) fn bytes(&self) -> u64 {
+        self.steps.bytes()
+    }
+}
+
+impl ExpansionContext<'_> {
+    /// Stores a successor, or the worlds in which its eager steps end.
+    #[inline]
+    pub(super) fn store(&self, worker: &mut Worker, record: &mut [u32], path: Path) {
+        let Some(rules) = self.memo.eager() else { return self.store_as_it_is(worker, record, path) };
+        let mut branches = take(&mut worker.eager.branches);
+        branches.resize_with(1, Branch::default);
+        branches[0].steps = 0;
+        self.layout.decode_into(record, &mut branches[0].world);
+
+        let local = &mut worker.local;
+        let has_ended = worker.eager.steps.follow(rules, &mut branches, &[], |branch, taken| {
+            // No property sees a quiet step, but it may be the first one that changes a field.
+            local.predicates.confirm_premises(self.memo.model, &IndexedView(&branch.world));
+            for counters in taken.competitors {
+                let spent = counters.iter().filter(|(_, it)| branch.world.remaining[*it as usize] == 0);
+                spent.for_each(|(bound, _)| local.note_held_back(*bound));
+            }
+        });
+
+        // Where too many steps are cut short depends on their order, which follows their ids.
+        if has_ended {
+            let mut end = take(&mut worker.eager.record);
+            for branch in &branches {
+                self.layout.encode_into(&branch.world, self.queues, self.memo.model, &mut end);
+                self.store_as_it_is(worker, &mut end, path);
+            }
+            worker.eager.record = end;
+        } else {
+            self.store_as_it_is(worker, record, path);
+        }
+        worker.eager.branches = branches;
+    }
+}

@@ -1,0 +1,183 @@
+//! When a step may be taken before all others: an ample set of one step (D. Peled, "All from One, One for
+//! All", 1993).
+//!
+//! Let `t` be an enabled step that ends a wait, or a timeout of a declared timer. It is *eager* if:
+//!
+//! 1. it is quiet for the properties of the search;
+//! 2. it is fair, and no bound counts it;
+//! 3. it has no competitor: no other step can take its packet, its wait or its timer;
+//! 4. only a crash of its node can disable it;
+//! 5. its node cannot crash any more, or it changes no field that outlasts a crash.
+//!
+//! By 2 to 4, a run that is fair or ends in a deadlock takes `t` or crashes its node. If it takes `t`, then by 1
+//! it can do so first. If the node crashes, then by 5 nothing is left of `t` but its packets. What follows
+//! depends on the claims:
+//!
+//! | claims | the packets of `t` before a crash | other differences |
+//! | --- | --- | --- |
+//! | of single worlds | do no harm, since they need not be delivered | `t` may be unfair, and its packet may be lost or copied |
+//! | of deadlocks or settled worlds | are not allowed | |
+//! | of fair runs | must be [losable](EagerAnalysis::is_losable), and each crash may lose them | the added runs are not real |
+//!
+//! A reboot is eager too if it meets 1 to 3, and nothing else can happen at its node. A node that is down then
+//! behaves like one that is slow. For fair runs, its crashes must be bounded, because it is unfair to be slow
+//! again and again.
+//!
+//! A request that nobody waits for, and that only reads, is an *abandoned read*. No step that draws it changes
+//! anything else, so it can be removed at once, unless the search looks for deadlocks.
+//!
+//! This module decides what depends only on the program. The search decides the rest.
+
+use super::crashes::{Crashes, disrupts};
+use super::network::{RuleUse, only_moves_its_packet};
+use super::seen::Readers;
+use super::{Analysis, Cause, Quiet, waits};
+use crate::Event;
+use crate::indexed::classes::Class;
+use crate::indexed::{Firing, IndexedMachine, Promises, Update};
+use std::collections::BTreeSet;
+use verdi_core::{Fairness, KindId, RuleId, Value};
+
+/// What a search has to know of a program to take eager steps.
+pub struct EagerAnalysis<'a> {
+    indexed: &'a IndexedMachine<'a>,
+    analysis: Analysis,
+    crashes: Crashes,
+    /// The places of the waits that an eager step may begin.
+    later_places: BTreeSet<u32>,
+}
+
+impl<'a> EagerAnalysis<'a> {
+    pub(super) fn of(indexed: &'a IndexedMachine<'a>, readers: Readers) -> Option<Self> {
+        let (program, shape) = (indexed.machine.program(), &indexed.shape);
+        let has_horizon = shape.packets_max.is_some() || shape.constraint.is_some();
+        // An observer may count steps.
+        let order_matters = shape.has_clocks || shape.observer_reads.is_some();
+        // The steps of a prefix are those of another network.
+        let is_plain = program.prefix.is_none() && program.ordered.is_none();
+        // A graph with eager steps owes nothing to streams, and a strong rule is of little use without these.
+        let needs_streams = readers == Readers::Graph && indexed.has_strong_rule();
+        if has_horizon || order_matters || !is_plain || needs_streams {
+            return None;
+        }
+
+        let analysis = indexed.analyse(readers).filter(|it| !it.seen.emptiness)?;
+        // The first step comes before any other.
+        let can_fire = |id: &RuleId| !program.never_fires(*id) && program.start != Some(*id);
+        let rules: Vec<RuleId> = program.network.rules.keys().filter(can_fire).collect();
+        let is_steady = |id: &RuleId| {
+            analysis.uses[id.as_u32() as usize] == RuleUse::MayBeQuiet
+                && (!indexed.draws_packet(*id) || only_moves_its_packet(program, &program.network.rules[*id]))
+        };
+        if !rules.iter().all(|id| disrupts(program, *id) || is_steady(id)) {
+            return None;
+        }
+
+        let crashes = Crashes::of(program, &rules)?;
+        let later_places = analysis.code.iter().flat_map(|code| code.later_places()).collect();
+        Some(Self { indexed, analysis, crashes, later_places })
+    }
+
+    /// Whether any node can crash.
+    pub fn may_crash(&self) -> bool {
+        !self.crashes.rules.is_empty()
+    }
+
+    /// Whether a node can only crash if such a firing is listed for it now.
+    pub fn lists_all_crashes(&self) -> bool {
+        self.crashes.are_steady
+    }
+
+    /// The node that a choice crashes.
+    pub fn crashed_by(&self, choice: u32) -> Option<u32> {
+        let choice = self.indexed.choices.get(choice);
+        self.crashes.rules.contains(&choice.rule).then(|| choice.args[0].as_node())
+    }
+
+    /// Whether a firing is a reboot. No other step of its node is eager while it is enabled.
+    pub fn is_reboot(&self, firing: &Firing) -> bool {
+        matches!(self.indexed.scripts.at(firing.id).event, Some((_, Event::Reboot)))
+    }
+
+    /// Whether a firing is a timeout, of a declared timer or of one that ends waits.
+    pub fn is_timeout(&self, firing: &Firing) -> bool {
+        matches!(self.indexed.scripts.at(firing.id).event, Some((_, Event::Timeout(_))))
+    }
+
+    /// Whether any step of a node but its reboot can be eager.
+    pub fn may_have_quiet_steps(&self, node: u32) -> bool {
+        self.analysis.code[self.indexed.shape.kinds[node as usize] as usize].may_have_quiet_steps()
+    }
+
+    /// Whether nothing but a reboot can happen at a node, and no property can tell.
+    pub fn is_halted(&self, vars: u32, node: u32) -> bool {
+        let Some(down) = self.crashes.down.filter(|_| !self.analysis.seen.vars) else { return false };
+        let values = self.indexed.vars.get(vars);
+        matches!(&values[down.as_u32() as usize], Value::Set(nodes) if nodes.contains(&Value::Node(node)))
+    }
+
+    /// Whether no property sees what the reboot of a node in a state does.
+    pub fn is_quiet_reboot(&self, node: u32, state: u32, update: &Update) -> bool {
+        let (program, kind) = (self.indexed.machine.program(), self.indexed.shape.kinds[node as usize]);
+        let [before, after] = [state, update.state.unwrap_or(state)].map(|it| self.indexed.state(node, it));
+        let changed = self.analysis.code[kind as usize].changes(&before, &after);
+
+        let kind = KindId::from_u32(kind);
+        let begins_threads = waits(program, kind, &before).len() != waits(program, kind, &after).len();
+        update.events.is_empty() && !self.analysis.seen.is_changed(kind, changed, begins_threads)
+    }
+
+    /// Whether a packet is a request with a ticket that an eager step may have sent.
+    pub fn is_losable(&self, packet: u32) -> bool {
+        let (calls, packet) = (&self.indexed.machine.program().calls, self.indexed.packets.get(packet));
+        let body = &packet.fields()[2];
+        let ticket = calls.as_ref().and_then(|calls| calls.ticket(body).filter(|_| !calls.is_answer(body)));
+        ticket.is_some_and(|ticket| self.later_places.contains(&ticket.fields()[1].tag()))
+    }
+
+    /// Whether a packet is an abandoned read.
+    pub fn is_abandoned_read(&self, packet: u32) -> bool {
+        let Some(calls) = &self.indexed.machine.program().calls else { return false };
+        let packet = self.indexed.packets.get(packet);
+        let [_, server, body, ..] = packet.fields() else { return false };
+        let code = &self.analysis.code[self.indexed.shape.kinds[server.as_node() as usize] as usize];
+
+        (calls.first..calls.release).contains(&body.tag())
+            && calls.ticket(body).is_none()
+            && !code.requests_with_effects.contains(&body.tag())
+    }
+
+    /// The positions of the bounds that an abandoned read could use up. `None` if there is a bound on a rule
+    /// that is fair or delivers.
+    pub fn bounds_on_packets(&self) -> Option<Vec<u32>> {
+        let program = self.indexed.machine.program();
+        let mut positions = Vec::new();
+        for (at, bound) in (0..).zip(&program.bounds).filter(|(_, it)| self.indexed.draws_packet(it.rule)) {
+            if program.network.rules[bound.rule].fairness != Fairness::None
+                || program.fires(bound.rule, |_| true)
+            {
+                return None;
+            }
+            positions.extend((bound.limit > 0).then_some(at));
+        }
+        Some(positions)
+    }
+
+    /// The cause of a delivery or a timeout, and what it makes possible if it is quiet. Only fields make it
+    /// [last](Quiet::lasts). The arguments are those of [`super::Threads::classify`].
+    pub fn classify(
+        &self,
+        vars: u32,
+        firing: &Firing,
+        state: u32,
+        update: &Update,
+    ) -> (Cause, Option<Quiet>) {
+        self.indexed.classify_with(&self.analysis, vars, firing, state, update)
+    }
+}
+
+impl IndexedMachine<'_> {
+    fn draws_packet(&self, id: RuleId) -> bool {
+        self.rules.iter().any(|rule| rule.id == id && matches!(rule.class, Class::Driven { .. }))
+    }
+}
