@@ -16,7 +16,8 @@ pub(crate) const EAGER_STEPS_MAX: usize = 32;
 /// The most worlds in which the eager steps after one step may end.
 pub(crate) const EAGER_BRANCHES_MAX: usize = 64;
 
-/// A graph that is searched for counterexamples while it is incomplete grows by this factor between two searches.
+/// A graph that is searched for counterexamples while it is incomplete grows by this factor between two
+/// searches.
 pub(crate) const GRAPH_GROWTH: u64 = 4;
 
 /// With fewer orders of interchangeable nodes, a search that recognizes them takes as long as one that visits all worlds: its steps take

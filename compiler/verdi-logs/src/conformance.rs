@@ -89,6 +89,8 @@ pub struct ConformanceReport {
     pub torn: u64,
     /// The number of events of nodes whose state is unknown, and of packets that such nodes are assumed to have sent.
     pub assumed: u64,
+    /// Whether the logs are explained only by services that notice no crashes, as those of the releases.
+    pub has_older_services: bool,
     /// The first event that the model cannot repeat.
     pub unexplained: Option<UnexplainedEvent>,
     /// The first violation of each invariant, and faults of handlers.
@@ -159,7 +161,9 @@ pub fn check_logs(
     let Some(older) = session.without_watching_services() else { return current };
     let Some(check) = older.same_check(check) else { return current };
     match follow_logs(&older, check, logs, options, reporter) {
-        Ok(report) if report.unexplained.is_none() => Ok(report),
+        Ok(report) if report.unexplained.is_none() => {
+            Ok(ConformanceReport { has_older_services: true, ..report })
+        }
         Ok(mut report) if current.is_err() => {
             if let Some(event) = &mut report.unexplained {
                 event.why.push(OLDER_SERVICES.to_owned());

@@ -31,7 +31,7 @@ network begins_down extends async {
 
 network never_reboots extends timed {
   var gone: Set<Node> = set[]
-  rule crash(n in nodes) when n not in gone && n.index == 0 { gone.insert(n); crash n }
+  rule crash(n in nodes) when n not in gone && n != nodes[0] { gone.insert(n); crash n }
 }
 ";
 
@@ -111,7 +111,8 @@ fn assert_found(parts: Parts<'_>) {
     assert_ne!(compare_text(&text), Compared::Skipped);
 }
 
-const UNSEEN: &str = "invariant claim: Client[0].seen == 0";
+/// No step of the first world is eager, so most clients below set `seen` to 2 before the step in question.
+const UNSEEN: &str = "invariant claim: Client[0].seen != 1";
 
 #[test]
 fn a_step_that_a_claim_sees_is_not_eager() {
@@ -123,14 +124,14 @@ fn a_step_that_a_claim_sees_is_not_eager() {
 
 #[test]
 fn a_step_that_stops_a_timer_is_not_eager() {
-    let client =
-        "timer alarm after 1s; on start { start alarm; yield; stop alarm }; on timeout alarm { seen := 1 }";
+    let client = "timer alarm after 1s; on start { yield; seen := 2; start alarm; yield; stop alarm }; on timeout alarm { seen := 1 }";
     assert_found(Parts { client, claim: UNSEEN, check: "under timed", ..Parts::default() });
 }
 
 #[test]
 fn a_step_that_races_with_an_input_is_not_eager() {
-    let client = "input Go; on start { yield; hidden := 1 }; on input Go { if hidden == 0 { seen := 1 } }";
+    let client = "input Go; on start { yield; seen := 2; yield; hidden := 1 }
+      on input Go { if seen == 2 && hidden == 0 { seen := 1 } }";
     assert_found(Parts { client, claim: UNSEEN, check: "under async; bound input <= 1", ..Parts::default() });
 }
 
@@ -154,20 +155,24 @@ fn an_answer_that_can_be_dropped_is_not_eager_in_fair_runs() {
 
 #[test]
 fn a_step_that_outlasts_a_crash_is_not_eager() {
-    let client = "on start { yield; saved := 1 }; on reboot { if saved == 0 { seen := 1 } }";
+    let client = "on start { yield; seen := 2; yield; saved := 1 }
+      on reboot { if seen == 2 && saved == 0 { seen := 1 } }";
     assert_found(Parts { client, claim: UNSEEN, check: ONE_CRASH, ..Parts::default() });
 }
 
 #[test]
 fn a_crash_may_come_before_what_an_eager_step_sends() {
-    let claim = "liveness claim: eventually Store.value > 0 || Store.noted";
-    for client in ["on start { yield; await Store.Bump }", "on start { yield; send Note to Store }"] {
+    let claim = "liveness claim: Client[0].seen == 2 ~> Store.value > 0 || Store.noted";
+    for sends in ["await Store.Bump", "send Note to Store"] {
+        let client = &format!("on start {{ yield; seen := 2; yield; {sends} }}");
         assert_found(Parts { client, claim, check: ONE_CRASH, ..Parts::default() });
     }
 
     assert_found(Parts {
-        store: "on message Again { send Again to self; value := 1 - value }",
-        client: "on start { yield; send Again to Store }",
+        store: "state phase: bool = false; timer tick every 1s
+          on timeout tick when !noted || value == 2 { phase := !phase }
+          on message Again { value := 2 }",
+        client: "on start { yield; send Note to Store; yield; send Again to Store }",
         check: "under never_reboots",
         ..Parts::default()
     });
@@ -214,7 +219,7 @@ fn a_strong_timer_that_eager_steps_enable_early_is_not_owed() {
 
 #[test]
 fn a_node_that_begins_down_has_threads() {
-    let client = "on start { yield; if !busy { seen := 1 } }; on reboot { busy := true }";
+    let client = "on start { yield; seen := 2; yield; if !busy { seen := 1 } }; on reboot { busy := true }";
     assert_found(Parts { client, claim: UNSEEN, check: "under begins_down; bound crash <= 1", store: "" });
 }
 

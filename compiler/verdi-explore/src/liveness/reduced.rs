@@ -11,8 +11,8 @@
 //! model-checking under fairness assumptions" (1997). A pair of a world and a renaming stands for a real
 //! world, and has the same steps.
 //!
-//! A bottom component of the own steps has a bottom component here, with the same values of the properties. So
-//! this graph has all that a settled world can show.
+//! A bottom component of the own steps has a bottom component here, with the same values of the properties.
+//! So this graph has all that a settled world can show.
 //!
 //! Nothing but a pass comes from here. After a fair loop, a finding in a settled world, a fault or a horizon,
 //! the graph of all worlds decides.
@@ -132,9 +132,9 @@ struct LoopSearch<'a> {
 }
 
 impl LoopSearch<'_> {
-    /// The loops that violate a proved property under each doubt. A loop may not be real if it needs a loss, or
-    /// breaks a promise that this graph does not owe. Its property then no longer counts as proved. This changes
-    /// the fairness of the graph.
+    /// The loops that violate a proved property under each doubt. A loop may not be real if it needs a loss,
+    /// or breaks a promise that this graph does not owe. Its property then no longer counts as proved. This
+    /// changes the fairness of the graph.
     fn doubted(
         &mut self,
         doubts: &[Doubt<'_>],
@@ -142,8 +142,8 @@ impl LoopSearch<'_> {
         proved: &mut Vec<(PropertyId, PropertyKind)>,
         progress: &mut Progress<'_>,
     ) -> Vec<Doubted> {
-        let (owed, declared) =
-            (evaluated.graph.labels.fairness.clone(), evaluated.graph.labels.declared.clone());
+        let owed = evaluated.graph.labels.fairness.clone();
+        let declared = evaluated.graph.labels.declared.clone();
         let mut doubted: Vec<Doubted> = Vec::new();
         for (at, doubt) in doubts.iter().enumerate() {
             for (property, kind) in proved.clone() {

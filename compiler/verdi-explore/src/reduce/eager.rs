@@ -55,8 +55,8 @@ pub(crate) struct EagerSteps {
 }
 
 impl EagerSteps {
-    /// Takes the eager steps of some branches, and adds a branch for each further outcome. Returns `false` if it
-    /// has stopped because there are too many.
+    /// Takes the eager steps of some branches, and adds a branch for each further outcome. Returns `false` if
+    /// it has stopped because there are too many.
     ///
     /// A search for fair runs passes the states of the last stored world in `stored`, and others pass none.
     pub(crate) fn follow(

@@ -1,8 +1,7 @@
 //! The reductions for systems that wait: what a search of one uses, and how it gets back the runs of the model.
 //!
-//! [`verdi_machine::Threads`] says which steps are quiet. The [eager](super::eager) ones are taken at once, and
-//! `bfs::records::lazy` puts off the others.
-//! [`verdi_machine::Renumberer`] makes tickets canonical.
+//! [`verdi_machine::Threads`] says which steps are quiet. The [eager](super::eager) ones are taken at once,
+//! and `bfs::records::lazy` puts off the others. [`verdi_machine::Renumberer`] makes tickets canonical.
 
 use super::eager::{Claims, EagerRules};
 use crate::ReducedWaits;

@@ -307,8 +307,8 @@ impl IndexedMachine<'_> {
             (None, Entry::Timer(timer)) => Cause::Timer(timer),
             (None, _) => Cause::Other,
         };
-        // Each step has to depend on one chain of quiet ones at most, so a chain ends where it comes to another
-        // thread: no message or request arrives quietly, and no answer is sent quietly.
+        // Each step has to depend on one chain of quiet ones at most, so a chain ends where it comes to
+        // another thread: no message or request arrives quietly, and no answer is sent quietly.
         let joins = step.entry == Entry::Message || sent.iter().any(|packet| self.is_answer(*packet));
         // Otherwise there might be no end to the threads that could begin before a crash.
         let is_endless = matches!(step.entry, Entry::Input(_)) && firing.counters.is_empty();

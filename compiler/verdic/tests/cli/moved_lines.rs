@@ -87,6 +87,17 @@ fn an_event_log_of_a_transformed_database_that_noticed_no_crashes_is_read() {
 }
 
 #[test]
+fn an_event_log_that_names_processes_is_not_read_as_an_older_one() {
+    let older = verdic(&["trace", "check", &format!("{POOL}.verdi"), &format!("{POOL}.jsonl")]);
+    assert!(older.out.contains("whose services notice no crashes"), "{}", older.out);
+
+    let folder = Folder::new();
+    let log = read(&format!("{POOL}.jsonl")).replace(r##"{"#ticket""##, r##"{"#process":"x","#ticket""##);
+    let ended = verdic(&["trace", "check", &format!("{POOL}.verdi"), &folder.file("db.jsonl", log)]);
+    assert!(ended.err.contains("is not an event of Retry"), "{}{}", ended.out, ended.err);
+}
+
+#[test]
 fn emitted_services_let_a_journal_pass_what_they_now_refuse() {
     let folder = Folder::new();
     let program = "tests/data/releases/corrected.verdi";

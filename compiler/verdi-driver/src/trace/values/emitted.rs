@@ -1,7 +1,7 @@
 //! Values in the JSON format of emitted programs: that of `serde`, with names for nodes and lists of pairs for maps.
 
 use serde_json::{Map, Value as Json, json};
-use verdi_core::{Ctor, Data, DataStyle, Micros, Program, Ty, TyId, Value};
+use verdi_core::{Ctor, Data, DataStyle, Micros, PROCESS, Program, Ty, TyId, Value};
 
 /// The representation of a data type.
 enum Form {
@@ -145,6 +145,11 @@ fn data_from(
 ) -> Result<Value, String> {
     let mut fields = |ctor: &Ctor, json: &Json| -> Result<Vec<Value>, String> {
         let object = json.as_object().ok_or_else(wrong)?;
+        // A request that names its process is not one to a service that notices no crashes.
+        if object.contains_key(PROCESS) && ctor.fields.iter().all(|(label, _)| label != PROCESS) {
+            return Err(wrong());
+        }
+
         let field = |(label, ty): &(smol_str::SmolStr, TyId)| {
             from_plain(program, *ty, object.get(label.as_str()).ok_or_else(wrong)?, callers)
         };

@@ -73,7 +73,8 @@ impl Builder<'_> {
         match origin {
             Origin::Staged(start, end) => (start, end),
             Origin::Delta { step, .. } => {
-                let (start, (delta, added)) = (self.staged.len(), self.deltas.get(step));
+                let start = self.staged.len();
+                let (delta, added) = self.deltas.get(step);
                 self.layout.append_after(world.words, delta, added, &mut self.staged);
                 (start, self.staged.len())
             }
@@ -82,7 +83,8 @@ impl Builder<'_> {
 
     /// Replaces each successor by the world that stands for its renamings, and for other numbers of tickets.
     fn normalize(&mut self, reductions: &mut Reductions<'_>, world: Record<'_>, first: usize) {
-        let (model, layout) = (self.model, self.layout);
+        let model = self.model;
+        let layout = self.layout;
         for at in first..self.pending.len() {
             let Successor { edge, origin, .. } = self.pending[at];
             let before = self.staged.len();

@@ -9,7 +9,7 @@ use verdi_machine::{
 pub(crate) enum Claims<'a> {
     /// Those about single worlds. Some run is known to reach each of these bounds.
     Worlds(BTreeSet<u32>),
-    /// The same, and `deadlock free`.
+    /// Those about single worlds, with `deadlock free` among them.
     Deadlocks,
     /// Those about fair runs, settled worlds and hangs. A run may leave out the fair firings that the
     /// function accepts.
@@ -31,8 +31,8 @@ pub(crate) struct EagerStep {
     pub(super) arms_timer: bool,
     /// The firings that could take its place. A bound must hold back each of them.
     pub(super) competitors: Vec<Counters>,
-    /// The counters of each input that touches the same fields, and of each crash that it would outlast. One of
-    /// each must be 0.
+    /// The counters of each input that touches the same fields, and of each crash that it would outlast. One
+    /// of each must be 0.
     pub(super) rivals: Vec<Vec<u32>>,
 }
 
@@ -141,7 +141,8 @@ impl<'a> EagerRules<'a> {
 
     /// The firings at a node that no packet drives. `None` if a rule faults.
     fn undriven(&self, vars: u32, node: u32, state: u32) -> Option<Vec<Firing>> {
-        let (anchored, free) = (self.model.anchored(vars, node, state), self.model.free(vars));
+        let anchored = self.model.anchored(vars, node, state);
+        let free = self.model.free(vars);
         let own = anchored.firings.iter().chain(&free.firings).filter(|it| it.target == Some(node));
         (anchored.faults.is_empty() && free.faults.is_empty()).then(|| own.cloned().collect())
     }
@@ -186,7 +187,8 @@ impl<'a> EagerRules<'a> {
         let mut steps =
             NodeSteps { takes_answers: true, crashes: self.crashes(firings), ..NodeSteps::default() };
         for outcome in &outcomes {
-            let (cause, id) = (outcome.cause, outcome.firing.id);
+            let cause = outcome.cause;
+            let id = outcome.firing.id;
             let is_first = steps.timeouts.iter().all(|(known, _)| *known != cause);
             steps.timeouts.push((cause, outcome.firing.counters.clone()));
             if is_first && is_progress(outcome, world.nodes[node as usize]) {
@@ -258,7 +260,8 @@ impl<'a> EagerRules<'a> {
     }
 }
 
-/// Whether a timeout ends a wait or makes a call. Others tend to repeat forever, and gain nothing by coming first.
+/// Whether a timeout ends a wait or makes a call. Others tend to repeat forever, and gain nothing by coming
+/// first.
 fn is_progress(timeout: &Classified, state: u32) -> bool {
     let is_change = timeout.update.state.is_some_and(|after| after != state);
     match timeout.cause {

@@ -9,22 +9,22 @@
 //! 4. only a crash of its node can disable it;
 //! 5. its node cannot crash any more, or it changes no field that outlasts a crash.
 //!
-//! By 2 to 4, a run that is fair or ends in a deadlock takes `t` or crashes its node. If it takes `t`, then by 1
-//! it can do so first. If the node crashes, then by 5 nothing is left of `t` but its packets. What follows
-//! depends on the claims:
+//! By 2 to 4, a run that is fair or ends in a deadlock takes `t` or crashes its node. If it takes `t`, then
+//! by 1 it can do so first. If the node crashes, then by 5 nothing is left of `t` but its packets. What
+//! follows depends on the claims:
 //!
-//! | claims | the packets of `t` before a crash | other differences |
-//! | --- | --- | --- |
-//! | of single worlds | do no harm, since they need not be delivered | `t` may be unfair, and its packet may be lost or copied |
-//! | of deadlocks or settled worlds | are not allowed | |
-//! | of fair runs | must be [losable](EagerAnalysis::is_losable), and each crash may lose them | the added runs are not real |
+//! - For claims of single worlds, these packets do no harm, since they need not be delivered. `t` may also be
+//!   unfair, and its packet may be lost or copied.
+//! - For deadlocks and settled worlds, there must be no such packets.
+//! - For other claims of fair runs, they must be [losable](EagerAnalysis::is_losable), and the search lets
+//!   each crash lose them. The runs that this adds are not real.
 //!
-//! A reboot is eager too if it meets 1 to 3, and nothing else can happen at its node. A node that is down then
-//! behaves like one that is slow. For fair runs, its crashes must be bounded, because it is unfair to be slow
-//! again and again.
+//! A reboot is eager too if it meets 1 to 3, and nothing else can happen at its node. A node that is down
+//! then behaves like one that is slow. For fair runs, its crashes must be bounded, because it is unfair to be
+//! slow again and again.
 //!
-//! A request that nobody waits for, and that only reads, is an *abandoned read*. No step that draws it changes
-//! anything else, so it can be removed at once, unless the search looks for deadlocks.
+//! A request that nobody waits for, and that only reads, is an *abandoned read*. No step that draws it
+//! changes anything else, so it can be removed at once, unless the search looks for deadlocks.
 //!
 //! This module decides what depends only on the program. The search decides the rest.
 
@@ -49,7 +49,8 @@ pub struct EagerAnalysis<'a> {
 
 impl<'a> EagerAnalysis<'a> {
     pub(super) fn of(indexed: &'a IndexedMachine<'a>, readers: Readers) -> Option<Self> {
-        let (program, shape) = (indexed.machine.program(), &indexed.shape);
+        let program = indexed.machine.program();
+        let shape = &indexed.shape;
         let has_horizon = shape.packets_max.is_some() || shape.constraint.is_some();
         // An observer may count steps.
         let order_matters = shape.has_clocks || shape.observer_reads.is_some();
@@ -118,7 +119,8 @@ impl<'a> EagerAnalysis<'a> {
 
     /// Whether no property sees what the reboot of a node in a state does.
     pub fn is_quiet_reboot(&self, node: u32, state: u32, update: &Update) -> bool {
-        let (program, kind) = (self.indexed.machine.program(), self.indexed.shape.kinds[node as usize]);
+        let program = self.indexed.machine.program();
+        let kind = self.indexed.shape.kinds[node as usize];
         let [before, after] = [state, update.state.unwrap_or(state)].map(|it| self.indexed.state(node, it));
         let changed = self.analysis.code[kind as usize].changes(&before, &after);
 
@@ -129,7 +131,8 @@ impl<'a> EagerAnalysis<'a> {
 
     /// Whether a packet is a request with a ticket that an eager step may have sent.
     pub fn is_losable(&self, packet: u32) -> bool {
-        let (calls, packet) = (&self.indexed.machine.program().calls, self.indexed.packets.get(packet));
+        let calls = &self.indexed.machine.program().calls;
+        let packet = self.indexed.packets.get(packet);
         let body = &packet.fields()[2];
         let ticket = calls.as_ref().and_then(|calls| calls.ticket(body).filter(|_| !calls.is_answer(body)));
         ticket.is_some_and(|ticket| self.later_places.contains(&ticket.fields()[1].tag()))

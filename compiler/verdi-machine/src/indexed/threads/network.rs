@@ -170,7 +170,8 @@ fn use_of(program: &Program, written: &Written, id: RuleId) -> RuleUse {
     if changes_node && is_for_its_node(program, rule) {
         return RuleUse::ChangesNode;
     }
-    let (footprint, fires) = (Footprint::of(program, rule.body), body.body.fires().count());
+    let footprint = Footprint::of(program, rule.body);
+    let fires = body.body.fires().count();
     if footprint.reads_vars || footprint.writes_vars || fires > 1 || !calls_only_pure(program, body) {
         return RuleUse::Loud;
     }

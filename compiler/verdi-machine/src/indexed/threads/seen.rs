@@ -13,7 +13,7 @@ use verdi_core::{
 pub(super) enum Readers {
     /// The fast search, when it takes lazy steps.
     Lazy,
-    /// The same search, when it takes eager steps. These keep all deadlocks.
+    /// The fast search, when it takes eager steps. These keep all deadlocks.
     Eager,
     /// The graph, for infinite runs and settled worlds.
     Graph,

@@ -244,7 +244,9 @@ impl Walk<'_> {
     }
 
     fn entry(&mut self, entry: Entry) -> StepCode {
-        let (kind, place, program) = (self.kind, self.place, self.program);
+        let kind = self.kind;
+        let place = self.place;
+        let program = self.program;
         let is_answer = |tag: u32| is_answer(program, tag);
         match entry {
             Entry::Input(own) => self.function(kind.on_input, &|function, local, tag| {

@@ -7,8 +7,8 @@ use crate::results::{CheckReport, Row, Verdict};
 use crate::session::strict::StrictCheck;
 use verdi_diagnostics::{Diagnostic, codes};
 
-/// The most worlds of the repeated check.
-const WORLDS_MAX: u64 = 10_000;
+/// The most worlds of the repeated check, which has its reductions from the start.
+const WORLDS_MAX: u64 = 4_000;
 
 impl FollowUp<'_> {
     /// The warning about a pass that `strict` services turn into a violation.
