@@ -9,6 +9,7 @@ use super::search_result::SearchResult;
 use super::setups::{Encoding, REDUCED_KIND, Setup, Storage, plan, setups, wait_reduction, within};
 use super::space::{RestartReason, StateSpace};
 use super::words::{Words, wide};
+use crate::cache::Tally;
 use crate::progress::Progress;
 use crate::reduce::dead::DeadPackets;
 use crate::reduce::symmetry_guard::SymmetryGuard;
@@ -38,7 +39,12 @@ pub(crate) fn try_encodings(
     let (is_saved, mut unsaved) = (checkpoints.has_file(), Checkpoints::new(Vec::new()));
     let mut result = SearchResult::stopped(StopReason::Memory, model.shape(), progress);
     let mut lost_symmetry = false;
-    for setup in setups(&plan, &options) {
+    for mut setup in setups(&plan, &options) {
+        // After eager steps, another search finds the runs. For a long one, it would repeat most of the work.
+        let is_found =
+            |begun: &Tally| options.expected.iter().all(|it| begun.answers[it.as_u32() as usize].is_some());
+        setup.is_eager &= begun.as_ref().is_none_or(is_found);
+
         let options = &Options { worlds_max: setup.gives_way_at.or(options.worlds_max), ..options.clone() };
         let guard = SymmetryGuard::new(model, &setup.symmetry.groups, options);
         let memo = Memo::of_setup(&setup, &guard, options);

@@ -41,6 +41,8 @@ pub(crate) struct EagerSteps {
     candidates: Vec<Option<Arc<[u32]>>>,
     /// By variables, node and state: a position in `of_nodes`.
     nodes: FxHashMap<[u32; 3], u32>,
+    /// By node: its last entry of `nodes`. A step leaves most nodes as they are.
+    recent: Vec<Option<([u32; 3], u32)>>,
     /// The steps of a node, with the positions of the eager ones in `steps`.
     of_nodes: Vec<(NodeSteps, Range<u32>)>,
     /// By such a position and an answer: a position in `steps`.
@@ -200,13 +202,21 @@ impl EagerSteps {
     }
 
     fn steps_of(&mut self, rules: &EagerRules<'_>, world: &IndexedWorld, node: u32) -> u32 {
-        *self.nodes.entry([world.vars, node, world.nodes[node as usize]]).or_insert_with(|| {
+        let key = [world.vars, node, world.nodes[node as usize]];
+        let recent = entry(&mut self.recent, node as usize);
+        if let Some((_, position)) = recent.filter(|(known, _)| *known == key) {
+            return position;
+        }
+
+        let position = *self.nodes.entry(key).or_insert_with(|| {
             let mut own = rules.steps_of(world, node).unwrap_or_default();
             let first = self.steps.len() as u32;
             self.steps.append(&mut own.eager);
             self.of_nodes.push((own, first..self.steps.len() as u32));
             self.of_nodes.len() as u32 - 1
-        })
+        });
+        *recent = Some((key, position));
+        position
     }
 
     /// The approximate size in bytes.
