@@ -18,7 +18,7 @@ mtype late = None; byte late_id;
 active [N] proctype Relay() {
   bool seen[2];
 poll:
-  d_step { seen[0] = event[0]; seen[1] = event[1] };
+  atomic { seen[0] = event[0]; seen[1] = event[1] };
   RELAY(0);
   RELAY(1);
   goto poll
