@@ -5,7 +5,7 @@
 //! | `symmetry` | recognizes records that differ only by swapping interchangeable nodes |
 //! | `symmetry_guard` | validates symmetry while it is used |
 //! | `dead` | takes packets out of flight that have no effect any more |
-//! | `eager` | finds the quiet steps that a graph takes at once |
+//! | `eager` | takes quiet steps and reboots at once, and removes abandoned reads |
 //! | `futile` | steps that only use up a packet or a bound |
 //! | `waits` | lazy steps and canonical tickets, for systems that wait |
 

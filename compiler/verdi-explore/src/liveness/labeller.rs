@@ -31,8 +31,7 @@ pub(super) struct Labeller<'a> {
 pub(super) enum Owed {
     All,
     /// Nothing is owed to streams, since one may be empty only in the worlds that eager steps skip. Only the
-    /// promise to a single packet or wait stays strong: eager steps may enable a timer early, again and
-    /// again.
+    /// promise to a single packet or wait stays strong: eager steps may repeatedly enable a timer early.
     NoStreams,
     /// Moreover, no promise is strong. An eager step may send a packet before each of its node's crashes.
     NoStreamsAndOnlyWeak,

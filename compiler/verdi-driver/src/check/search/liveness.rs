@@ -102,7 +102,7 @@ pub(super) fn decide(
         ..LivenessQuestion::default()
     };
 
-    // A reduced search can only show that all properties hold. The interpreter gives a second opinion,
+    // A reduced search can only show that a property holds. The interpreter gives a second opinion,
     // without shortcuts.
     let expects_loop = live.iter().any(|id| program.properties[*id].expect != Expect::Holds);
     let visits_all = options.visits_all || expects_loop || request.engine == EngineKind::Interp;
