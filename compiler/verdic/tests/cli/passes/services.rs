@@ -144,3 +144,25 @@ fn emit_warns_that_a_caller_must_restart_to_be_noticed() {
     let emitted = verdic(&["emit", &file, "--out", &file.replace("a.verdi", "presence")]);
     assert!(emitted.err.contains("V0767"), "{}", emitted.err);
 }
+
+#[test]
+fn a_network_that_keeps_packets_gets_a_note_on_how_crashes_are_noticed() {
+    let text = "network holding extends restarts {
+      var held: Set<Packet> = set[]
+      rule hold(p in packets) when held.is_empty() { packets.remove(p); held.insert(p) }
+      fair rule release(p in held) { held.remove(p); packets.add(p) }
+    }
+    system Presence {
+      node Server {
+        state online: Set<Node> = set[]
+        on call Hello from c { if !is_down(c) { online.insert(c) } }
+        on down c { online.remove(c) }
+      }
+      node Client { on start { await Server.Hello } }
+      invariant few: Server.online.len() <= 1
+    }
+    check \"held\" Presence { under holding; bound crash <= 1; holds few }";
+    let folder = Folder::new();
+    let report = verdic(&["check", &folder.file("a.verdi", text)]).out;
+    assert!(report.contains("`holding` keeps or makes packets"), "{report}");
+}
