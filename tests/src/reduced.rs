@@ -2,7 +2,7 @@
 
 use verdi_diagnostics::{Diagnostic, Files};
 use verdi_driver::commands::{check_all, replay_trace};
-use verdi_driver::notes::{GapNote, Note, RestartNote, TimeNote};
+use verdi_driver::notes::{GapNote, Note, ReductionNote, RestartNote, TimeNote};
 use verdi_driver::options::CheckOptions;
 use verdi_driver::report::{CheckReport, Row, Verdict};
 use verdi_driver::{Reporter, Session, SilentReporter, replay};
@@ -34,7 +34,7 @@ pub fn compare(session: &Session, title: &str, worlds_max: u64) -> Result<Compar
         tests: false,
         ..CheckOptions::default()
     };
-    let (full, expected) =
+    let (full, full_warnings) =
         report(session, &CheckOptions { no_reduce: true, worlds_max: Some(worlds_max), ..options.clone() })?;
     let is_stopped = |row: &Row| row.reason.as_ref().is_some_and(|reason| reason.contains("limit on worlds"));
     if full.work.distinct >= u128::from(worlds_max) || full.rows.iter().any(is_stopped) {
@@ -43,8 +43,10 @@ pub fn compare(session: &Session, title: &str, worlds_max: u64) -> Result<Compar
 
     // A search that ends early may have come further in another order.
     let options = CheckOptions { reduce: true, worlds_max: Some(10 * worlds_max), ..options };
-    let (reduced, found) = report(session, &options)?;
-    same_facts(&expected, &found, "the reduced search")?;
+    let (reduced, warnings) = report(session, &options)?;
+    let has_detours = reduced.notes.contains(&Note::Reduction(ReductionNote::Detours));
+    let expected = facts(&full, full_warnings, has_detours);
+    same_facts(&expected, &facts(&reduced, warnings, has_detours), "the reduced search")?;
     // The run of an inconclusive row leads to a stop of time, and shows no property.
     for row in reduced.rows.iter().filter(|row| row.trace.is_some() && row.verdict != Verdict::Inconclusive) {
         replay_run(session, &reduced, row)?;
@@ -53,7 +55,8 @@ pub fn compare(session: &Session, title: &str, worlds_max: u64) -> Result<Compar
     let is_complete =
         |row: &Row| matches!(row.verdict, Verdict::Exhaustive | Verdict::Bounded | Verdict::Unreached);
     if reduced.work.distinct <= THREADED_WORLDS_MAX && reduced.rows.iter().any(is_complete) {
-        let (threaded, found) = report(session, &CheckOptions { workers: Some(3), ..options })?;
+        let (threaded, warnings) = report(session, &CheckOptions { workers: Some(3), ..options })?;
+        let found = facts(&threaded, warnings, has_detours);
         same_facts(&expected, &found, "the reduced search with three threads")?;
         let [one, three] = [&reduced, &threaded].map(|check| (check.work.distinct, check.work.transitions));
         if one != three {
@@ -74,15 +77,13 @@ impl Reporter for Warnings {
     }
 }
 
-/// The report of a check, and its facts with its warnings.
+/// The report of a check, and its warnings.
 fn report(session: &Session, options: &CheckOptions) -> Result<(CheckReport, Vec<String>), String> {
     let mut warnings = Warnings(Vec::new());
     let found = check_all(session, options, &mut warnings).map_err(|why| format!("{why:#}"))?;
     let first = found.report.checks.into_iter().next();
     let report = first.ok_or_else(|| format!("the check is rejected: {:?}", found.diagnostics))?;
-
-    let facts = [facts(&report), warnings.0].concat();
-    Ok((report, facts))
+    Ok((report, warnings.0))
 }
 
 fn same_facts(expected: &[String], found: &[String], name: &str) -> Result<(), String> {
@@ -99,11 +100,12 @@ fn same_facts(expected: &[String], found: &[String], name: &str) -> Result<(), S
     ))
 }
 
-/// What no reduction may change, one fact in each line.
-fn facts(check: &CheckReport) -> Vec<String> {
+/// What no reduction may change, one fact in each line. With detours, expected runs may have any length.
+fn facts(check: &CheckReport, warnings: Vec<String>, has_detours: bool) -> Vec<String> {
     let rows = check.rows.iter().map(|row| {
         // An infinite run need not be the shortest.
-        let finite = row.trace.as_ref().filter(|trace| trace.back.is_none());
+        let finite =
+            row.trace.as_ref().filter(|trace| trace.back.is_none() && !(has_detours && row.expected));
         let length = finite
             .map_or(String::new(), |trace| format!(" after {} steps", trace.steps.len().saturating_sub(1)));
         format!("{} is {}{length} {}", row.property, row.verdict.name(), row.reason.as_deref().unwrap_or(""))
@@ -120,7 +122,7 @@ fn facts(check: &CheckReport) -> Vec<String> {
         ) => Some(note.to_string()),
         _ => None,
     });
-    rows.chain(limits).chain(notes).collect()
+    rows.chain(limits).chain(notes).chain(warnings).collect()
 }
 
 /// Replays the run of a row on the original program, where it must show the same verdict.

@@ -51,6 +51,7 @@ pub(crate) use prefetch::prefetch;
 pub(crate) use records::{Delta, Deltas, ListedWorlds, NONE, RecordLayout, WorldSteps};
 
 use crate::cache::Tally;
+use crate::findings::Findings;
 use crate::plan::{Feature, Plan};
 use crate::progress::{Go, Progress};
 use crate::reduce::symmetry::FACTORIAL_MAX;
@@ -247,19 +248,22 @@ fn with_runs<'m>(
 ) -> Result<Outcome, CheckpointError> {
     let is_asymmetric =
         |result: &SearchResult| matches!(result.coverage, Coverage::Stopped(StopReason::Asymmetry(_)));
-    let traced = result.traced.take().filter(|(found, _)| found.covers(&result.tally));
-    let (mut findings, stopped) = match (&result.parents, traced) {
-        (None, Some((_, findings))) => (findings, None),
-        (None, None) if result.tally.has_findings() && !is_asymmetric(&result) => {
+    let traced = result.traced.take().unwrap_or_else(|| Findings::new(&model.shape().properties));
+    let untraced = traced.untraced(&result.tally);
+    let (mut findings, stopped) = match &result.parents {
+        Some(parents) => rebuild(&*model, &result.tally, Some(parents)),
+        None if untraced.has_findings() && !is_asymmetric(&result) => {
             // The second search needs its memory.
             drop(model);
-            let (fresh, again) = retrace(&result, make, options, give_turns, &mut progress)?;
-            if !again.tally.covers(&result.tally) || is_asymmetric(&again) {
+            let (fresh, again) = retrace(&result, &untraced, make, options, give_turns, &mut progress)?;
+            if !again.tally.covers(&untraced) || is_asymmetric(&again) {
                 result.coverage = again.coverage;
             }
-            rebuild(&*fresh, &again.tally, again.parents.as_ref())
+            let (mut findings, stopped) = rebuild(&*fresh, &again.tally, again.parents.as_ref());
+            findings.absorb(traced);
+            (findings, stopped)
         }
-        (parents, _) => rebuild(&*model, &result.tally, parents.as_ref()),
+        None => (traced, None),
     };
     if let Some(reason) = stopped {
         result.coverage = Coverage::Stopped(reason);

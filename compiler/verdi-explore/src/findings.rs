@@ -1,5 +1,6 @@
 //! What a search found, as runs.
 
+use crate::cache::Tally;
 use crate::{Answer, Coverage, FaultSite, Outcome, Run, Stats};
 use verdi_core::PropertyKind;
 use verdi_machine::Fault;
@@ -32,6 +33,16 @@ impl Findings {
             }
         }
         self.fault.get_or_insert(run);
+    }
+
+    /// The findings of a tally that have no run here.
+    pub(crate) fn untraced(&self, found: &Tally) -> Tally {
+        let mut missing = found.clone();
+        for (finding, run) in missing.answers.iter_mut().zip(&self.answers) {
+            finding.take_if(|_| run.is_some());
+        }
+        missing.fault.take_if(|_| self.fault.is_some());
+        missing
     }
 
     /// Adds what a later search found.

@@ -302,6 +302,8 @@ pub struct Stats {
     pub skipped_futile: bool,
     /// Given if the search of a system that waits was [reduced](crate::Options::reduces_waits).
     pub reduced_waits: Option<ReducedWaits>,
+    /// Whether some expected run has eager steps, and so may not be a shortest one.
+    pub has_detours: bool,
     /// In how many sets a symbolic search has explored the worlds; 0 for other searches.
     pub sets: u64,
     /// Whether the worlds are those of an [abstract search](crate::explore_to_end).
@@ -324,6 +326,8 @@ pub struct ReducedWaits {
     pub swaps_nodes: bool,
     /// Whether quiet steps were taken lazily.
     pub is_lazy: bool,
+    /// Whether quiet steps were taken at once.
+    pub is_eager: bool,
 }
 
 impl Stats {

@@ -3,7 +3,7 @@
 use verdi_driver::commands::check_all;
 use verdi_driver::fs::Memory;
 use verdi_driver::internal::on_large_stack;
-use verdi_driver::notes::{Note, TimeNote};
+use verdi_driver::notes::{Note, ReductionNote, TimeNote};
 use verdi_driver::options::CheckOptions;
 use verdi_driver::report::{CheckReport, Verdict};
 use verdi_driver::{Session, SilentReporter};
@@ -258,6 +258,16 @@ fn an_abandoned_request_stays_if_it_may_write_or_fault() {
 
     let client = "on start { await Store.Risky within 1s; await Store.Bump }";
     assert_found(Parts { client, claim: UNSEEN, check: "under timed", ..Parts::default() });
+}
+
+#[test]
+fn an_expected_run_comes_from_the_eager_search_and_can_be_replayed() {
+    let client = "on start { await Store.Bump; await Store.Slow; await Store.Get; seen := 2 }";
+    let check = format!("{ONE_CRASH}; reaches both: forall c in Client: c.seen == 2");
+    let text = Parts { client, claim: UNSEEN, check: &check, ..Parts::default() }.text(2);
+
+    assert!(reduced_report(&text).notes.contains(&Note::Reduction(ReductionNote::Detours)));
+    assert_eq!(compare_text(&text), Compared::Reduced);
 }
 
 #[test]

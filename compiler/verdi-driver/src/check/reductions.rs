@@ -168,6 +168,7 @@ impl Reductions {
         let mut notes = self.symmetry.notes(self.searched(program), stats);
         notes.extend(self.collapse.notes(program, stats));
         notes.extend(stats.reduced_waits.map(|_| Note::Reduction(ReductionNote::ReducedWaits)));
+        notes.extend(stats.has_detours.then_some(Note::Reduction(ReductionNote::Detours)));
         // Lazy steps do what `--collapse auto` cannot for a system that waits.
         let is_made_up_for = |note: &Note| {
             stats.reduced_waits.is_some()

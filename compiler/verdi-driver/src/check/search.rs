@@ -246,7 +246,7 @@ impl Search<'_> {
         }
 
         let has_rival = recording.is_some_and(|it| it.of_abstract_worlds.get().is_some());
-        if outcome.stats.is_abstract || has_rival && outcome.is_stopped() {
+        if outcome.stats.is_abstract || outcome.stats.has_detours || has_rival && outcome.is_stopped() {
             shrink_runs(program, engine, outcome, options);
         }
         answer_calls_early(&result.machine, outcome);

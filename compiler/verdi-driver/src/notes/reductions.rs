@@ -30,6 +30,7 @@ pub enum ReductionNote {
     FutileSteps,
     /// The search of a system that waits has left out worlds.
     ReducedWaits,
+    Detours,
     /// It could have taken steps lazily, but for a line or a bound.
     NotLazy {
         line: Option<Line>,
@@ -94,6 +95,7 @@ impl ReductionNote {
                 format!("the search stores a world after every step, because {place}{reason}")
             }
             Self::ReducedWaits => "worlds that make no difference to any claim were skipped (`--no-reduce` counts all)".into(),
+            Self::Detours => "the runs for `reaches` and `violates` may not be the shortest".into(),
             Self::Symbolic { sets } => format!(
                 "worlds that differ only in their packets were explored together, in {}",
                 amount(*sets, "set")

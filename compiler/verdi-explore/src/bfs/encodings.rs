@@ -1,5 +1,6 @@
 //! Tries the setups of a plan, one after the other, until one comes to an end.
 
+use super::counterexamples::rebuild;
 use super::levels::{NO_RIVALS, Settings};
 use super::memo::Memo;
 use super::outgrown;
@@ -9,13 +10,14 @@ use super::search_result::SearchResult;
 use super::setups::{Encoding, REDUCED_KIND, Setup, Storage, plan, setups, wait_reduction, within};
 use super::space::{RestartReason, StateSpace};
 use super::words::{Words, wide};
-use crate::cache::Tally;
+use crate::findings::Findings;
+use crate::plan::Feature;
 use crate::progress::Progress;
 use crate::reduce::dead::DeadPackets;
 use crate::reduce::symmetry_guard::SymmetryGuard;
 use crate::storage::checkpoint::{CheckpointError, Checkpoints, SavedSearch};
 use crate::tuning::WORTHWHILE_FROM;
-use crate::{Coverage, DeadPacketUse, Options, StopReason};
+use crate::{Coverage, DeadPacketUse, Options, StopReason, WaitReduction};
 use verdi_machine::IndexedModel;
 
 /// The address space of the visited set if there is no limit on memory.
@@ -39,17 +41,21 @@ pub(crate) fn try_encodings(
     let (is_saved, mut unsaved) = (checkpoints.has_file(), Checkpoints::new(Vec::new()));
     let mut result = SearchResult::stopped(StopReason::Memory, model.shape(), progress);
     let mut lost_symmetry = false;
-    for mut setup in setups(&plan, &options) {
-        // After eager steps, another search finds the runs. For a long one, it would repeat most of the work.
-        let is_found =
-            |begun: &Tally| options.expected.iter().all(|it| begun.answers[it.as_u32() as usize].is_some());
-        setup.is_eager &= begun.as_ref().is_none_or(is_found);
-
+    let mut first_runs = Findings::new(&model.shape().properties);
+    for setup in setups(&plan, &options) {
         let options = &Options { worlds_max: setup.gives_way_at.or(options.worlds_max), ..options.clone() };
         let guard = SymmetryGuard::new(model, &setup.symmetry.groups, options);
         let memo = Memo::of_setup(&setup, &guard, options);
         let checkpoints = if setup.gives_way_at.is_some() { &mut unsaved } else { &mut *checkpoints };
-        let settings = &Settings { options, ..*settings };
+
+        // Runs with eager steps may have detours. They are recorded only while an expected one is missing.
+        let is_eager = memo.eager().is_some();
+        let mut expected = options.expected.clone();
+        expected.retain(|it| !is_eager || first_runs.answers[it.as_u32() as usize].is_none());
+        let options = &Options { expected, ..options.clone() };
+        let parents_max = if is_eager { 0 } else { settings.parents_max };
+        let settings = &Settings { options, parents_max, ..*settings };
+
         let ended = match setup.takes_out_dead {
             true => without_dead_packets(model, &memo, &setup, settings, progress, checkpoints)?,
             false => with_all_packets(&memo, &setup, settings, progress, checkpoints, saved.take())?,
@@ -64,11 +70,17 @@ pub(crate) fn try_encodings(
                 if setup.gives_way_at.is_some()
                     && matches!(ended.coverage, Coverage::Stopped(why) if is_saved || why == StopReason::Worlds) =>
             {
+                if plan.uses(Feature::EagerSteps) && options.reduces_waits != WaitReduction::Never {
+                    first_runs = rebuild(model, &ended.tally, ended.parents.as_ref()).0;
+                }
                 begun = Some(ended.tally);
             }
             Some(ended) => {
                 result = ended;
                 result.stats.lost_symmetry |= lost_symmetry;
+                if is_eager {
+                    result.keep_expected_runs(model, first_runs, &options.expected);
+                }
                 break;
             }
         }

@@ -85,9 +85,9 @@ pub(crate) struct Levels<'a, 'w, S: StateSpace> {
     /// What was left of a level that could not be expanded.
     rest: Vec<S::Chunk>,
     pub(crate) records_parents: bool,
-    /// Whether it has recorded more than usual, because a run was expected. Afterwards, `traced` is what it had found by then, with the runs.
+    /// Whether it has recorded more than usual, because a run was expected. Afterwards, `traced` has the runs that it had found by then.
     has_more_parents: bool,
-    traced: Option<(Tally, Findings)>,
+    traced: Option<Findings>,
     /// The number of visited worlds when the last level began.
     begun_with: u64,
     /// Given if a rival has won, or has answered all that was open.
@@ -391,8 +391,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         self.records_parents = false;
         let log =
             self.workers[0].local().take_parents(ParentLog::default()).filter(|_| self.has_more_parents);
-        self.traced =
-            log.map(|log| (self.tally.clone(), rebuild(self.space.memo().model, &self.tally, Some(&log)).0));
+        self.traced = log.map(|log| rebuild(self.space.memo().model, &self.tally, Some(&log)).0);
         self.workers.iter_mut().for_each(|worker| worker.local().parents = None);
     }
 

@@ -10,16 +10,17 @@ use crate::{Coverage, DeadPacketUse, Options, Phase, StopReason};
 use verdi_core::PropertyId;
 use verdi_machine::IndexedModel;
 
-/// Searches again, sequentially, and records parents. `make` returns the model without ids; the runs are those of the
-/// model that is returned.
+/// Searches again for the `wanted` findings, sequentially, and records parents. `make` returns the model
+/// without ids; the runs are those of the model that is returned.
 pub(super) fn retrace<'m>(
     first: &SearchResult,
+    wanted: &Tally,
     make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
     options: &Options,
     give_turns: GiveTurns<'_>,
     progress: &mut Progress<'_>,
 ) -> Result<(Box<dyn IndexedModel + 'm>, SearchResult), CheckpointError> {
-    let property = first.tally.answers.iter().position(Option::is_some);
+    let property = wanted.answers.iter().position(Option::is_some);
     progress.begin_phase(Phase::Retrace(property.map(|property| PropertyId::from_u32(property as u32))));
     // Most runs are short, and are found again at once.
     if first.coverage == Coverage::Stopped(StopReason::Time) {
@@ -31,7 +32,7 @@ pub(super) fn retrace<'m>(
         _ => DeadPacketUse::TakeOut,
     };
     let options = Options { dead_packets, takes_eager_steps: false, ..options.clone() };
-    let done = |tally: &Tally| tally.covers(&first.tally);
+    let done = |tally: &Tally| tally.covers(wanted);
     let mut search = |options: &Options| {
         let model = make();
         let shape = model.shape();
@@ -44,7 +45,7 @@ pub(super) fn retrace<'m>(
     let in_memory = search(&Options { disk: None, ..options.clone() })?;
     if options.disk.is_none()
         || in_memory.1.coverage != Coverage::Stopped(StopReason::Memory)
-        || in_memory.1.tally.covers(&first.tally)
+        || in_memory.1.tally.covers(wanted)
     {
         return Ok(in_memory);
     }

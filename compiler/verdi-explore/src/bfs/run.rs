@@ -81,8 +81,7 @@ pub(crate) fn begin<'a, 'w, S: StateSpace>(
     let restored = from.map(restore).transpose()?;
     // With lazy steps, shortest runs need worlds that wait for later levels. A checkpoint has no place for these.
     let is_saved_lazily = checkpoints.has_file() && space.memo().lazy().is_some();
-    let is_eager = space.memo().eager().is_some();
-    let records_parents = restored.is_none() && peers.is_none() && !is_saved_lazily && !is_eager;
+    let records_parents = restored.is_none() && peers.is_none() && !is_saved_lazily;
     let disk = settings.options.disk.clone().map(Disk::new);
     #[expect(clippy::redundant_closure, reason = "it adapts the lifetime of the trait object")]
     let link = peers.map(|peers| Link::new(peers));

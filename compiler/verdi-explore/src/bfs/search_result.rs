@@ -1,11 +1,13 @@
 //! What a search has found, and how far it came.
 
+use super::counterexamples::rebuild;
 use crate::cache::Tally;
 use crate::findings::Findings;
 use crate::progress::Progress;
 use crate::storage::disk::ParentLog;
 use crate::{Coverage, Stats, StopReason};
-use verdi_machine::Shape;
+use verdi_core::PropertyId;
+use verdi_machine::{IndexedModel, Shape};
 
 /// The result of a search.
 #[derive(Debug)]
@@ -17,8 +19,8 @@ pub(crate) struct SearchResult {
     pub(crate) worlds: Vec<u64>,
     /// The parents of all worlds; `None` if there were too many worlds to record them.
     pub(crate) parents: Option<ParentLog>,
-    /// What was found while parents were still recorded, and its runs, if these were kept.
-    pub(crate) traced: Option<(Tally, Findings)>,
+    /// The runs to what was found while parents were still recorded, if these were kept.
+    pub(crate) traced: Option<Findings>,
 }
 
 impl SearchResult {
@@ -29,6 +31,24 @@ impl SearchResult {
             self.tally.absorb(&mut begun);
             self.parents = None;
         }
+    }
+
+    /// Replaces the parents of a search with eager steps by runs: the `shortest` ones that an earlier search
+    /// has found, and its own for the other `expected` properties.
+    pub(crate) fn keep_expected_runs(
+        &mut self,
+        model: &dyn IndexedModel,
+        mut shortest: Findings,
+        expected: &[PropertyId],
+    ) {
+        let rebuilt = self.parents.take().map(|parents| rebuild(model, &self.tally, Some(&parents)).0);
+        if let Some(mut own) = rebuilt.or(self.traced.take()) {
+            for at in expected.iter().map(|property| property.as_u32() as usize) {
+                shortest.answers[at] = own.answers[at].take();
+                self.stats.has_detours |= shortest.answers[at].is_some();
+            }
+        }
+        self.traced = Some(shortest);
     }
 
     /// The result of a search that ends before it begins.

@@ -83,7 +83,7 @@ pub(crate) struct Setup {
     pub(crate) takes_out_dead: bool,
     /// See [`Options::reduces_waits`].
     pub(crate) reduces_waits: bool,
-    /// Whether it takes eager steps. Another search then finds the shortest runs to its findings.
+    /// Whether it takes eager steps. Another search then finds the shortest runs to unexpected findings.
     pub(crate) is_eager: bool,
     /// Whether lazy steps may rest on assumptions. The next setup follows if one of them is false.
     pub(crate) may_assume: bool,

@@ -20,7 +20,7 @@ use verdi_machine::{IndexedWorld, Mover, Release, Ticket, Update};
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Branch {
     pub(crate) world: IndexedWorld,
-    /// What a graph calls the steps so far.
+    /// What the search calls the steps so far.
     pub(crate) label: u32,
     /// The number of eager steps so far.
     pub(crate) steps: usize,

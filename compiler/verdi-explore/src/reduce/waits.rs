@@ -97,7 +97,11 @@ impl<'a> Waits<'a> {
     }
 
     pub(crate) fn summary(&self) -> ReducedWaits {
-        ReducedWaits { swaps_nodes: self.swaps_nodes, is_lazy: self.lazy.is_some() }
+        ReducedWaits {
+            swaps_nodes: self.swaps_nodes,
+            is_lazy: self.lazy.is_some(),
+            is_eager: self.eager.is_some(),
+        }
     }
 }
 

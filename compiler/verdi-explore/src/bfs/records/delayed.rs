@@ -2,7 +2,7 @@
 //!
 //! While parents are recorded, the level of a world is the number of steps that lead to it, so that runs are as short
 //! as in the search of every world. A world that is several steps away waits for its level. A search that records
-//! no parents leaves the runs to another, and needs no such order.
+//! no parents or takes eager steps has no shortest runs, and needs no such order.
 
 use super::lazy::Path;
 use super::{ExpansionContext, Worker};
@@ -54,7 +54,7 @@ impl ExpansionContext<'_> {
                 packets,
             );
         }
-        if length == 1 || worker.local.parents.is_none() {
+        if length == 1 || worker.local.parents.is_none() || self.memo.eager().is_some() {
             return self.stage(worker, record, choices);
         }
         let (fingerprint, levels) = (self.key(worker, record), &mut worker.delayed.0);

@@ -29,12 +29,16 @@ impl ExpansionContext<'_> {
         let mut branches = take(&mut worker.eager.branches);
         branches.resize_with(1, Branch::default);
         branches[0].steps = 0;
+        branches[0].label = path.choices;
         self.layout.decode_into(record, &mut branches[0].world);
 
         let local = &mut worker.local;
         let has_ended = worker.eager.steps.follow(rules, &mut branches, &[], |branch, taken| {
             // No property sees a quiet step, but it may be the first one that changes a field.
             local.predicates.confirm_premises(self.memo.model, &IndexedView(&branch.world));
+            if local.parents.is_some() {
+                branch.label = local.trail.fuse(branch.label, taken.choice);
+            }
             for counters in taken.competitors {
                 let spent = counters.iter().filter(|(_, it)| branch.world.remaining[*it as usize] == 0);
                 spent.for_each(|(bound, _)| local.note_held_back(*bound));
@@ -46,7 +50,7 @@ impl ExpansionContext<'_> {
             let mut end = take(&mut worker.eager.record);
             for branch in &branches {
                 self.layout.encode_into(&branch.world, self.queues, self.memo.model, &mut end);
-                self.store_as_it_is(worker, &mut end, path);
+                self.store_as_it_is(worker, &mut end, Path { choices: branch.label, ..path });
             }
             worker.eager.record = end;
         } else {

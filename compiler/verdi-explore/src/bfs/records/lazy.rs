@@ -66,7 +66,7 @@ pub(super) struct Chains {
     /// Memory to be used again.
     spare: Layer,
     listing: Listing,
-    at_once: Vec<u32>,
+    unchained: Vec<u32>,
     sent: Vec<u32>,
     disruptions: Vec<Cause>,
 }
@@ -149,7 +149,7 @@ impl ExpansionContext<'_> {
                 self.take_step(worker, current, delta);
             }
         } else if quiet == 0 || census.is_too_wide() {
-            self.take_at_once(worker, tested, steps, |_| false);
+            self.take_unchained(worker, tested, steps, |_| false);
         } else {
             self.take_with_chains(worker, tested, steps, quiet, &disruptions);
         }
@@ -160,26 +160,26 @@ impl ExpansionContext<'_> {
     }
 
     /// Takes all steps that are neither futile nor put off, in batches like a search without lazy steps.
-    fn take_at_once(
+    fn take_unchained(
         &self,
         worker: &mut Worker,
         current: CurrentWorld<'_>,
         steps: &[u32],
         is_put_off: impl Fn(Role) -> bool,
     ) {
-        let mut at_once = take(&mut worker.chains.at_once);
+        let mut unchained = take(&mut worker.chains.unchained);
         for &at in steps {
             let listed = worker.steps.listed[at as usize];
             let role = worker.steps.roles.get(listed.delta);
             if role.class != Class::Futile && !is_put_off(role) {
                 worker.local.transitions += u64::from(listed.is_simple);
-                at_once.push(at);
+                unchained.push(at);
             }
         }
-        self.take_all(worker, current, &at_once);
+        self.take_all(worker, current, &unchained);
 
-        at_once.clear();
-        worker.chains.at_once = at_once;
+        unchained.clear();
+        worker.chains.unchained = unchained;
     }
 
     /// Takes the loud steps of a world, and the chains that begin with its `quiet` other steps.
@@ -199,7 +199,7 @@ impl ExpansionContext<'_> {
         let may_wait = |role: Role| {
             matches!(role.class, Class::Quiet(_)) && !disruptions.contains(&Cause::Disruption(role.node))
         };
-        self.take_at_once(worker, current, steps, may_wait);
+        self.take_unchained(worker, current, steps, may_wait);
 
         for at in steps {
             let (delta, role) = step(worker, at);

@@ -6,6 +6,7 @@ use crate::numbers::together;
 use crate::results::{CheckReport, Row, Verdict};
 use crate::session::strict::StrictCheck;
 use verdi_diagnostics::{Diagnostic, codes};
+use verdi_hir::hir::ClaimKind;
 
 /// The most worlds of the repeated check, which has its reductions from the start.
 const WORLDS_MAX: u64 = 4_000;
@@ -14,6 +15,8 @@ impl FollowUp<'_> {
     /// The warning about a pass that `strict` services turn into a violation.
     pub(super) fn lenient_services(self, report: &mut CheckReport) -> Option<Diagnostic> {
         let StrictCheck { session, check, services } = self.session.with_strict_services(self.check)?;
+        let mut check = check.clone();
+        check.claims.retain(|claim| !claims_run(&claim.kind));
         let repeated = FollowUp { session, ..self }.repeat(check.clone(), self.lowering, WORLDS_MAX);
         let rows = repeated.map(|checked| checked.report.rows).unwrap_or_default();
         let names = together(services.iter().map(|(name, _)| format!("`{name}`")))?;
@@ -37,4 +40,9 @@ impl FollowUp<'_> {
         }
         None
     }
+}
+
+/// Whether a claim says that some run exists. More behaviours cannot refute it.
+fn claims_run(claim: &ClaimKind) -> bool {
+    matches!(claim, ClaimKind::Violates(_) | ClaimKind::Reaches(..) | ClaimKind::ReachesSettled(..))
 }

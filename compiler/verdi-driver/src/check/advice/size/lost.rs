@@ -16,6 +16,9 @@ pub(super) fn lost_reductions(subject: Subject<'_>, stats: &Stats) -> Vec<Note> 
 }
 
 fn lost_lazy_steps(subject: Subject<'_>, stats: &Stats) -> Option<Note> {
+    if stats.reduced_waits.is_some_and(|reduced| reduced.is_eager) {
+        return None;
+    }
     let was_not_lazy = stats.reduced_waits.is_some_and(|reduced| !reduced.is_lazy);
     let Reason { span, text } =
         subject.reduces_waits().then(|| what_prevents_lazy_steps(subject.searched(), was_not_lazy))??;
