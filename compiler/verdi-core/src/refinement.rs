@@ -1,6 +1,7 @@
 //! The refinement mapping of a transformed system, which the language calls `lift`.
 
-use crate::FuncId;
+use crate::{FuncId, InnerHandler};
+use std::collections::BTreeMap;
 
 /// Maps the worlds of a transformed system to worlds of its subject, the system that was transformed (Abadi and
 /// Lamport, "The existence of refinement mappings", 1991).
@@ -22,4 +23,9 @@ pub struct RefinementMapping {
     /// Whether the subject is a machine that is replicated. It answers an input in one step and the transformed system
     /// in several, so their inputs and outputs are not compared.
     pub machine: bool,
+    /// Whether the state of each mapped node is that of the wrapped one. Only calls of the subject's handlers
+    /// change it then.
+    pub keeps_states: bool,
+    /// The functions that run handlers of the subject, with the handler that each runs.
+    pub handlers: BTreeMap<FuncId, InnerHandler>,
 }

@@ -12,6 +12,7 @@ mod solvers;
 mod subject;
 mod text;
 mod transformed;
+mod uncovered;
 mod unprovable;
 mod validation;
 mod watch;
@@ -32,7 +33,7 @@ use text::{SystemText, arguments_text, one_line};
 use transformed::{Carried, claim_of_parts, prove_transformed};
 use validation::validate_proofs;
 use verdi_core::PacketStore;
-use verdi_hir::hir::{Check, Domain, ExprKind, Members, NetworkId, Program, TestStep, TestStepKind, Ty};
+use verdi_hir::hir::{Check, Members, NetworkId};
 use verdi_prove::{ExternalSolvers, SearchOptions, Subject, Timing, Translation, Work, is_within, sizes};
 use watch::Watch;
 
@@ -43,6 +44,7 @@ pub use report::{Counterexample, NamedArguments, ProofReport, ProofRow, ProofVer
 pub use skipped::{SkippedClaim, skipped_claims};
 pub use solvers::SolverChoice;
 pub use transformed::prove_generic;
+pub use uncovered::Uncovered;
 pub use unprovable::Unprovable;
 
 /// What is proved.
@@ -104,24 +106,31 @@ pub fn prove_all(
             other.system == system && is_within(&networks[network], &networks[other.network])
         });
         let hints = wider.flat_map(|(_, reports)| reports).map(|it| &it.found).find(|it| !it.is_empty());
-        let reports = prove_goal(session, &goal, hints.cloned().unwrap_or_default(), options, &watch)?;
+        let mut reports = Vec::new();
+        for (target, mut report) in prove_goal(session, &goal, hints.cloned().unwrap_or_default(), options, &watch)? {
+            uncovered::withdraw(session, options, target, &mut report);
+            reports.push(report);
+        }
         done.push((goal.general, reports));
     }
-    by_hand::with_claim(done.into_iter().flat_map(|(_, reports)| reports).collect(), options)
+
+    let mut reports = by_hand::with_claim(done.into_iter().flat_map(|(_, reports)| reports).collect(), options)?;
+    reports.extend(skipped::violations(session, options, &watch));
+    Ok(reports)
 }
 
-/// One report for all arguments, or one for those of each check if these say more.
-fn prove_goal(
+/// One report for all arguments, or one for those of each check if these say more. Each comes with its target.
+fn prove_goal<'g, 'a>(
     session: &Session,
-    goal: &Goal<'_>,
+    goal: &'g Goal<'a>,
     hints: Vec<String>,
     options: &ProveOptions,
     watch: &Watch<'_>,
-) -> anyhow::Result<Vec<ProofReport>> {
-    let attempt = |target: &Target<'_>, hints: &[String]| {
-        let mut target = target.clone();
-        target.hints = hints.to_vec();
-        with_solvers(session, options, watch, |prover| prove(prover, &target))
+) -> anyhow::Result<Vec<(&'g Target<'a>, ProofReport)>> {
+    let attempt = |target: &'g Target<'a>, hints: &[String]| {
+        let mut with_hints = target.clone();
+        with_hints.hints = hints.to_vec();
+        Ok((target, with_solvers(session, options, watch, |prover| prove(prover, &with_hints))?))
     };
     let is_searched = !options.skips_search && options.claim.is_none() && !goal.variants.is_empty();
     let is_declared =
@@ -131,21 +140,21 @@ fn prove_goal(
     {
         return goal.variants.iter().map(|variant| attempt(variant, &hints)).collect();
     }
-    let mut general = attempt(&goal.general, &hints)?;
+    let (target, mut general) = attempt(&goal.general, &hints)?;
     let is_done = general.properties.iter().all(|row| row.is_proved() || !goal.general.wants(&row.name))
         && !general.claims.iter().any(ProofRow::is_open);
     if is_done || general.shows_bug() || general.stopped.is_some() {
-        return Ok(vec![general]);
+        return Ok(vec![(target, general)]);
     }
     let hints = if general.found.is_empty() { &hints } else { &general.found };
-    let reports: Vec<ProofReport> =
+    let reports: Vec<_> =
         goal.variants.iter().map(|variant| attempt(variant, hints)).collect::<anyhow::Result<_>>()?;
     // A run that rules out a proof for all arguments says nothing of those of another check.
-    if reports.iter().any(|report| report.decides_more_than(&general) || !general.unprovable.is_empty()) {
+    if reports.iter().any(|(_, report)| report.decides_more_than(&general) || !general.unprovable.is_empty()) {
         return Ok(reports);
     }
     general.stopped = watch.stopped();
-    Ok(vec![general])
+    Ok(vec![(target, general)])
 }
 
 /// The exit code for some reports.
@@ -223,36 +232,14 @@ fn prove_for_check(
     // The check has searched already.
     let options = ProveOptions { skips_search: true, ..ProveOptions::default() };
     let Some(goal) = goal_of(session, (check, timing), network, wanted) else { return Ok(None) };
-    let mut report = prove_goal(session, &goal, Vec::new(), &options, watch)?.pop();
-    let inputs = &session.program.systems[goal.general.system].members.inputs;
-    let is_excluded = |name: &SmolStr| {
-        (0..)
-            .zip(inputs)
-            .filter(|it| it.1.name == *name)
-            .all(|(at, _)| never_gives(&session.program, check, at))
-    };
+    let mut report = prove_goal(session, &goal, Vec::new(), &options, watch)?.pop().map(|(_, report)| report);
     if let Some(report) = &mut report
-        && let Some(input) = report.limits.without.iter().find(|it| !is_excluded(it))
+        && let Some(why) = Uncovered::of(session, goal.general.system, check, report)
     {
-        report.uncovered_input = Some(input.clone());
+        report.uncovered = Some(why);
         report.withdraw_proofs();
     }
     Ok(report)
-}
-
-/// Whether neither a check nor the test that it begins with gives the input at a position.
-fn never_gives(program: &Program, check: &Check, input: u32) -> bool {
-    let is_empty = |it: &Domain| matches!(&it.values.body.kind, ExprKind::List(values) if values.is_empty());
-    let gives_others = |step: &TestStep| match &step.kind {
-        TestStepKind::Input { input: given, .. } => {
-            matches!(given.body.kind, ExprKind::Make(ctor, _) if ctor.tag() != input)
-        }
-        TestStepKind::Rule { args, .. } => args.iter().all(|it| it.body.ty != Ty::Invocation),
-        TestStepKind::Expect(_) | TestStepKind::Packet { .. } | TestStepKind::Timeout { .. } => true,
-    };
-    let mut steps = check.from.iter().filter_map(|from| program.test_of(from)).flat_map(|test| &test.steps);
-    (check.leaves_out(input) || check.domains.iter().any(|it| it.input == input && is_empty(it)))
-        && steps.all(gives_others)
 }
 
 fn prove(prover: Prover<'_, '_>, target: &Target<'_>) -> anyhow::Result<ProofReport> {

@@ -20,7 +20,7 @@ mod layer;
 mod names;
 mod printer;
 mod reasons;
-mod recorded;
+pub(crate) mod recorded;
 mod repeated_values;
 mod requests;
 mod rounds;

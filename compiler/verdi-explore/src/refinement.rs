@@ -106,10 +106,11 @@ impl StepChecker<'_> {
             if (from == to && events == 0) || self.allowed.contains(&key) {
                 continue;
             }
-            if !steps.allows(from, to, events) {
+            if steps.allows(from, to, events) {
+                self.allowed.insert(key);
+            } else if !steps.has_witness(world, choice) {
                 return Ok(false);
             }
-            self.allowed.insert(key);
         }
         Ok(true)
     }

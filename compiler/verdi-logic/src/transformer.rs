@@ -2,8 +2,9 @@
 //!
 //! 1. A transformer becomes an ordinary system that says nothing of its subject (`any_subject`). What is proved of this system
 //!    holds around every subject.
-//! 2. Each step has to correspond to one step of the subject, or to none (`refinement`): its `lift` says which packets of the
-//!    subject are in flight before and after.
+//! 2. A step is cut into *pieces* at the loops over effects, and at those that deliver messages (`rounds`).
+//!    Each piece calls the subject at most once, or forwards one of its messages (`refinement`). The `lift`
+//!    says which packets of the subject are in flight before and after (`packets`).
 //! 3. The subject's network has to allow this step (`networks`).
 //!
 //! A machine has no packets, so less is to be shown of a transformer that takes one (`machine`).
@@ -12,7 +13,9 @@ mod any_subject;
 mod machine;
 mod networks;
 mod packet_rules;
+mod packets;
 mod refinement;
+mod rounds;
 mod shape;
 mod unsupported;
 
@@ -22,9 +25,10 @@ pub use machine::{
     carriers_of_inputs, claim_of_linearizability, claim_of_refinement, has_only_reached_states,
     refines_machine, speaks_of_nodes,
 };
-pub use networks::is_within;
+pub use networks::{is_within, without_timeouts};
 pub(crate) use networks::reads_timers;
 pub use packet_rules::repeats_packets;
+pub(crate) use rounds::is_round_loop;
 pub use shape::shape;
 
 use verdi_core::Span;

@@ -28,7 +28,7 @@ pub(crate) use ghost::{Assertion, Obligations};
 pub(crate) use machine::OF_MACHINE;
 pub use machine::around_any_machine;
 pub(crate) use step::Step;
-pub(crate) use subject::{Noted, Notes};
+pub(crate) use subject::{Loop, Noted, Notes};
 pub(crate) use types::{first_caller, string};
 pub(crate) use world::World;
 

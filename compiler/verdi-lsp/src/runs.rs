@@ -204,7 +204,7 @@ fn prove(session: &Session, system: &str, reporter: &mut dyn Reporter) -> anyhow
         expected: proved == all,
         summary,
         text: proofs_text(&session.files, &reports, &Style::PLAIN)
-            + skipped_text(&skipped_claims(session, &options), &Style::PLAIN).as_str(),
+            + skipped_text(&skipped_claims(session, &options, &reports), &Style::PLAIN).as_str(),
         chart: None,
         path: Vec::new(),
         version: 0,

@@ -3,13 +3,16 @@
 //!
 //! The mapping assigns a world of the abstract system, the *subject*, to each world of the concrete system.
 //! Every concrete step must correspond to zero or more steps of the subject with the same inputs and outputs.
+//! A short search looks for these. If it finds none, the step's calls of the subject propose them (`witness`).
 //!
 //! [`RefinementMachine`] is the concrete system as a [`Model`]. A step without a counterpart leads to a world
 //! that is [broken](RefinementWorld::broken), which violates the only invariant, so any search finds it.
 
 mod steps;
+mod witness;
 
 pub use steps::{IndexedRefinement, StepRelation};
+pub use witness::{Obstacle, SubjectCalls};
 
 use crate::machine::event::{input_event, output_event};
 use crate::{Choice, Choices, Fault, Fired, Machine, Model, NodeEvent, NodeState, World};
@@ -33,8 +36,9 @@ pub struct RefinementMachine<'a> {
     machine: &'a Machine,
     subject: &'a Machine,
     lift: &'a RefinementMapping,
-    /// The maximum number of the subject's steps that one concrete step may correspond to.
+    /// The most steps of the subject that are searched, besides those of a witness.
     steps_max: usize,
+    calls: Box<dyn SubjectCalls + 'a>,
     cache: Mutex<SubjectWorlds>,
 }
 
@@ -69,6 +73,20 @@ pub struct Mismatch {
     pub after: World,
     /// The inputs and outputs of the step that the subject has too, as values of its event type.
     pub events: Vec<Value>,
+    /// Why the step's calls of the subject are no witness.
+    pub obstacle: Option<Obstacle>,
+    /// Whether a longer search might find steps of the subject.
+    pub is_doubtful: bool,
+}
+
+/// How a search for steps of the subject ends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Search {
+    Found,
+    /// There are no such steps.
+    Exhausted,
+    /// There are none within the limit.
+    Limit,
 }
 
 impl<'a> RefinementMachine<'a> {
@@ -78,8 +96,9 @@ impl<'a> RefinementMachine<'a> {
         subject: &'a Machine,
         lift: &'a RefinementMapping,
         steps_max: usize,
+        calls: Box<dyn SubjectCalls + 'a>,
     ) -> Self {
-        Self { machine, subject, lift, steps_max, cache: Mutex::new(SubjectWorlds::new()) }
+        Self { machine, subject, lift, steps_max, calls, cache: Mutex::new(SubjectWorlds::new()) }
     }
 
     /// The subject.
@@ -150,7 +169,7 @@ impl<'a> RefinementMachine<'a> {
             let [start, goal] = [from, to].map(|world| cache.worlds[world as usize].clone());
             (start, goal, cache.events[events as usize].clone())
         };
-        let found = self.reaches(start, &self.subject.key(&goal), &events);
+        let found = self.reaches(start, &self.subject.key(&goal), &events) == Search::Found;
         self.cache().matched.insert(key, found);
         found
     }
@@ -162,7 +181,7 @@ impl<'a> RefinementMachine<'a> {
     }
 
     /// Breadth-first search; each level is one step of the subject.
-    fn reaches(&self, start: World, goal: &[u32], events: &[Value]) -> bool {
+    fn reaches(&self, start: World, goal: &[u32], events: &[Value]) -> Search {
         let mut visited = FxHashSet::default();
         let mut level = vec![(start, 0)];
         for _ in 0..self.steps_max {
@@ -178,7 +197,7 @@ impl<'a> RefinementMachine<'a> {
                     };
                     let key = self.subject.key(&after);
                     if *key == *goal && matched == events.len() {
-                        return true;
+                        return Search::Found;
                     }
                     if visited.insert((key, matched)) {
                         next.push((after, matched));
@@ -187,7 +206,7 @@ impl<'a> RefinementMachine<'a> {
             }
             level = next;
         }
-        false
+        if level.is_empty() { Search::Exhausted } else { Search::Limit }
     }
 
     /// The number of the remaining events that a step of the subject consumes; `None` if its events are
@@ -205,12 +224,17 @@ impl<'a> RefinementMachine<'a> {
     /// # Errors
     /// The fault of the refinement mapping.
     pub fn mismatch(&self, before: Option<(&World, &Choice)>, after: &World) -> Result<Mismatch, Fault> {
-        let events = before.map(|(world, choice)| self.events(&self.machine.step(world, choice).ran));
-        Ok(Mismatch {
-            before: before.map(|(world, _)| self.lifted(world)).transpose()?,
-            after: self.lifted(after)?,
-            events: events.unwrap_or_default(),
-        })
+        let after = self.lifted(after)?;
+        let Some((world, choice)) = before else {
+            return Ok(Mismatch { before: None, after, events: Vec::new(), obstacle: None, is_doubtful: false });
+        };
+
+        let events = self.events(&self.machine.step(world, choice).ran);
+        let before = self.lifted(world)?;
+        let obstacle = self.replay_calls(world, choice).err().flatten();
+        let is_doubtful = !(self.lift.keeps_states || self.lift.machine)
+            && self.reaches(before.clone(), &self.subject.key(&after), &events) == Search::Limit;
+        Ok(Mismatch { before: Some(before), after, events, obstacle, is_doubtful })
     }
 }
 
@@ -259,7 +283,7 @@ impl Model for RefinementMachine<'_> {
             Ok(lifted) => self.id(lifted),
         };
         let events = self.cache().events_id(self.events(&step.ran));
-        let broken = !self.matches(world.lifted, lifted, events);
+        let broken = !self.matches(world.lifted, lifted, events) && self.replay_calls(&world.world, choice).is_err();
         Fired::World(RefinementWorld { world: after, lifted, broken })
     }
 

@@ -37,18 +37,20 @@ const OF_SUBJECT: &str = "for any system, an invariant about its state, timers, 
 
 /// Proves the invariants of a transformer around any system, and that each step of the transformed system corresponds to steps of
 /// its subject or to none: then whatever holds in all worlds of the subject under one network holds under the other.
+/// These are the networks that it names, unless `both` is given.
 ///
 /// # Errors
 /// It cannot be translated.
 pub fn prove_transformer(
     program: &Program,
     transformer: TransformerId,
+    both: Option<NetworkId>,
     external: &ExternalSolvers,
     work: &Work<'_>,
     certify: Option<Certify<'_>>,
 ) -> Result<TransformerProof> {
     let declared = &program.transformers[transformer];
-    let (Some(from), Some(to)) = (declared.from, declared.to) else {
+    let (Some(from), Some(to)) = (both.or(declared.from), both.or(declared.to)) else {
         let what = "a transformer that does not name its networks".to_owned();
         return Err(Refusal { span: declared.span, what });
     };

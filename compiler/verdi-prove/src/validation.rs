@@ -147,7 +147,9 @@ fn compare(
             run(program, &system, network, &[], None)
         }
         (Translation::AroundAnySystem, Some((transformer, _))) => {
-            let Some(from) = program.transformers[transformer].from else { return Ok(()) };
+            let declared = &program.transformers[transformer];
+            let Some(from) = declared.from else { return Ok(()) };
+            let from = if declared.to == Some(from) { network } else { from };
             let Ok(any) = AnySubject::new(program, transformer, [from, network], |_, _, _, _| Vec::new())
             else {
                 return Ok(());

@@ -1,9 +1,10 @@
 //! `refines S under A`: searches a transformed system for a step that corresponds to no steps of its subject.
 //!
 //! The transformer's `lift` maps each world of the transformed system to a world of the subject. The claim holds if
-//! every step maps to at most [`STEPS_MAX`] steps of the subject. `verdi_machine::RefinementMachine` defines a model in
+//! every step maps to steps of the subject. `verdi_machine::RefinementMachine` defines a model in
 //! which any other step leads to a world that violates the property `refines`.
 
+mod calls;
 mod carried;
 mod mismatch;
 
@@ -28,7 +29,7 @@ use verdi_interp::Interp;
 use verdi_machine::{Fired, Machine, Model, RefinementMachine, RefinementWorld};
 use verdi_search::jit;
 
-/// The most steps of the subject that one step may correspond to. No transformer of the library needs as many.
+/// The most steps of the subject that one step may correspond to, besides those that its calls predict.
 const STEPS_MAX: usize = 3;
 
 /// The positions of the properties in [`with_refinement_properties`].
@@ -82,7 +83,10 @@ pub(super) fn decide(
         }
         Answer::NotFound | Answer::Untraced | Answer::Lasso(_) | Answer::Unknown(_) => None,
     };
-    let row = Row { reason, trace, ..Row::new(&program.properties[refines], verdict, expected) };
+    let mut row = Row { reason, trace, ..Row::new(&program.properties[refines], verdict, expected) };
+    if let Some(run) = outcome.answers[REFINES as usize].run() {
+        mismatch::weaken_if_doubtful(&mut row, &machine, &refining, run);
+    }
     let limits = limits(&program, &outcome.coverage);
     // The search for the other properties says what goes with them.
     let is_own =
@@ -139,7 +143,9 @@ pub(super) fn replay(machine: &Machine, refinement: &Refinement, run: &Run, laye
     let mut trace = trace_of(machine, &prefix.choices, layer);
     trace.ending = ending("the last step", machine, &refining, &prefix, refinement);
     let expected = refinement.expect == Expect::Violates;
-    Some(Row { trace: Some(trace), ..Row::new(&claim(refinement), Verdict::Violated, expected) })
+    let mut row = Row { trace: Some(trace), ..Row::new(&claim(refinement), Verdict::Violated, expected) };
+    mismatch::weaken_if_doubtful(&mut row, machine, &refining, &prefix);
+    Some(row)
 }
 
 /// The world at the end of a run. `None` if the first world or a step fails.
@@ -283,7 +289,8 @@ pub(crate) fn refining<'a>(
     subject: &'a Machine,
     refinement: &'a Refinement,
 ) -> RefinementMachine<'a> {
-    RefinementMachine::new(machine, subject, &refinement.lift, STEPS_MAX)
+    let calls = Box::new(calls::CallRecorder::new(machine.program(), &refinement.lift));
+    RefinementMachine::new(machine, subject, &refinement.lift, STEPS_MAX, calls)
 }
 
 /// How reports name a refinement claim.
@@ -295,7 +302,6 @@ pub(crate) fn claim_name(subject: &str, network: &str) -> SmolStr {
 fn theorem(refinement: &Refinement, program: &Program, steps: u128) -> Note {
     Note::Proof(ProofNote::Refines {
         steps,
-        steps_max: STEPS_MAX,
         system: program.name.to_string(),
         subject: refinement.subject.name.to_string(),
         network: refinement.network.to_string(),

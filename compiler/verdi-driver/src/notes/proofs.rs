@@ -8,7 +8,6 @@ use crate::numbers::{amount, grouped};
 pub enum ProofNote {
     Refines {
         steps: u128,
-        steps_max: usize,
         system: String,
         subject: String,
         network: String,
@@ -37,7 +36,7 @@ pub enum ProofNote {
 impl ProofNote {
     pub(super) fn text(&self) -> String {
         match self {
-            Self::Refines { steps, steps_max, system, subject, network, is_machine, watches } => {
+            Self::Refines { steps, system, subject, network, is_machine, watches } => {
                 let same = match is_machine {
                     true => "(`linearizable as` compares the answers)",
                     false => "with the same inputs and outputs",
@@ -50,7 +49,7 @@ impl ProofNote {
                     false => "",
                 };
                 format!(
-                    "each of the {} steps of {system} corresponds to at most {steps_max} steps of {subject} under \
+                    "each of the {} steps of {system} corresponds to steps of {subject} under \
                      {network} {same}: whatever holds in every world of {subject} under {network}, regardless of \
                      the order and number of its packets, also holds in the lifted worlds here{proviso}",
                     grouped(*steps)

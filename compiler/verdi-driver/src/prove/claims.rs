@@ -1,7 +1,7 @@
 //! `proves p`: from an invariant that holds in the instance of a check to one that holds for any number of nodes.
 
 use super::watch::Watch;
-use super::{ProofReport, ProofRow, ProofVerdict, prove_for_check};
+use super::{ProofReport, ProofRow, ProofVerdict, Uncovered, prove_for_check};
 use crate::check::prepare::network_for;
 use crate::notes::{Note, ProofNote};
 use crate::reporter::Reporter;
@@ -52,7 +52,7 @@ pub(crate) fn prove_claims(
         } else {
             row.reason = Some(match (is_interrupted, has_nodes) {
                 (true, _) => "the check was interrupted before the proof".to_owned(),
-                (_, false) => "proofs require at least one node of each kind".to_owned(),
+                (_, false) => Uncovered::NoNodes.to_string(),
                 _ => why_open(session, &report.file, proof.as_ref(), row, found),
             });
             (row.verdict, row.expected) = (Verdict::Inconclusive, false);
@@ -94,9 +94,7 @@ fn why_open(
         (Some(proof), _) if proof.mistranslated.is_some() => format!(
             "the translation of a proof differs from the interpreter. This is a bug in verdic: please report it. `verdic prove {file}` shows where"
         ),
-        (Some(ProofReport { uncovered_input: Some(input), .. }), None) => {
-            format!("the proof covers only runs without the input `{input}`, which this check allows")
-        }
+        (Some(ProofReport { uncovered: Some(why), .. }), None) => why.to_string(),
         (Some(proof), None) if proof.stopped.is_some() => proof.why_stopped().unwrap_or_default().to_owned(),
         (_, Some((span, what))) => {
             let (line, _) = session.files.position(span.file, span.start);

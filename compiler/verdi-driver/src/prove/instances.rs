@@ -2,6 +2,7 @@
 
 use super::subject::{Target, expects_violation};
 use super::text::arguments_text;
+use super::uncovered::checks_of;
 use super::watch::Watch;
 use super::{Counterexample, ProofReport, ProofRow, ProofVerdict, Prover};
 use crate::check::{self, evidence::trace_for, prepare::prepare, request::Request};
@@ -128,24 +129,17 @@ pub(super) fn violations_without_deadlines(
     timely.into_iter().map(|run| (None, run)).chain(blamed).collect()
 }
 
-/// After any proof: searches the checks that have zero nodes of some kind, which it may not cover.
-/// The search is bounded, so a note warns of the gap if an invariant stays proved.
+/// After any proof: searches the checks that have zero nodes of some kind, which it does not cover.
 pub(super) fn search_without_nodes(prover: Prover<'_, '_>, target: &Target<'_>, report: &mut ProofReport) {
     let Prover { session, options, watch, .. } = prover;
     let program = &session.program;
-    let has_proof = |report: &ProofReport| report.properties.iter().any(ProofRow::is_proved);
-    if !has_proof(report) {
+    if !report.properties.iter().any(ProofRow::is_proved) {
         return;
     }
 
-    let uncovered = Vec::from_iter(session.checks().filter(|check| {
-        has_setting_of(session, target, check)
-            && (options.under.is_some() || check.network == Some(target.network))
-            && (target.arguments.is_empty() || Arguments::of(program, &check.subject) == target.arguments)
-            && !expects_violation(check)
-            && lacks_nodes(session, check)
-    }));
-    for check in uncovered.iter().copied().take_while(|_| !options.skips_search && !watch.poll()) {
+    let mut uncovered = checks_of(session, options, target);
+    uncovered.retain(|check| !expects_violation(check) && lacks_nodes(session, check));
+    for check in uncovered.into_iter().take_while(|_| !options.skips_search && !watch.poll()) {
         // The report already says which inputs the proof leaves out.
         let inputs = (0..).zip(&program.systems[target.system].members.inputs);
         let covered = inputs
@@ -163,17 +157,10 @@ pub(super) fn search_without_nodes(prover: Prover<'_, '_>, target: &Target<'_>, 
             }
         }
     }
-
-    if let Some(check) = uncovered.first().filter(|_| has_proof(report)) {
-        report.notes.push(format!(
-            "A proof may assume at least one node of each kind, so do not rely on it for the check \"{}\": use `verdic check`.",
-            check.title
-        ));
-    }
 }
 
 /// Whether a check has the system and the clocks of a target, and begins in a reachable world.
-fn has_setting_of(session: &Session, target: &Target<'_>, check: &Check) -> bool {
+pub(super) fn has_setting_of(session: &Session, target: &Target<'_>, check: &Check) -> bool {
     let program = &session.program;
     program.system_of(&check.subject) == Some(target.system)
         // No run need lead to a world whose packets were taken out.
@@ -182,12 +169,12 @@ fn has_setting_of(session: &Session, target: &Target<'_>, check: &Check) -> bool
 }
 
 /// Whether the instance of a check has no node of some kind, so that a proof says nothing of it.
-fn lacks_nodes(session: &Session, check: &Check) -> bool {
+pub(super) fn lacks_nodes(session: &Session, check: &Check) -> bool {
     let prepared = prepare(session, check, &lower::Options::default());
     prepared.is_ok_and(|it| it.lowered.program.kinds.values().any(|kind| kind.nodes.is_empty()))
 }
 
-fn counterexample(session: &Session, check: &Check, row: Row) -> Box<Counterexample> {
+pub(super) fn counterexample(session: &Session, check: &Check, row: Row) -> Box<Counterexample> {
     let program = &session.program;
     let arguments = Arguments::all(program, &check.subject);
     let named = program.system_of(&check.subject).map(|system| arguments_text(session, system, &arguments));
@@ -201,14 +188,13 @@ fn search_instance(
     target: &Target<'_>,
     mut check: Check,
     effort: &Effort,
-    mut watch: &Watch<'_>,
+    watch: &Watch<'_>,
 ) -> Option<CheckReport> {
     check.claims =
         claims_of(&session.program.systems[target.system].members, check.span, |name, _| target.wants(name));
     // A check without claims would claim all properties.
     check.claims.first()?;
     check.network = Some(target.network);
-    check.proves.clear();
     let input = lower::ExtraBound { rule: "input".into(), limit: effort.inputs_per_node, per_node: true };
     let lowering = lower::Options {
         network: Some(target.network),
@@ -216,12 +202,24 @@ fn search_instance(
         faults_max: Some(1),
         ..lower::Options::default()
     };
+    search_check(session, check, &lowering, effort.worlds_max, watch)
+}
+
+/// Searches a check within the limits of a proof, without its `proves`. `None` if it cannot be searched.
+pub(super) fn search_check(
+    session: &Session,
+    mut check: Check,
+    lowering: &lower::Options,
+    worlds_max: u64,
+    mut watch: &Watch<'_>,
+) -> Option<CheckReport> {
+    check.proves.clear();
     let memory = watch.budget().memory.map(|limit| limit.bytes);
-    let options = CheckOptions { worlds_max: Some(effort.worlds_max), memory, ..CheckOptions::default() };
+    let options = CheckOptions { worlds_max: Some(worlds_max), memory, ..CheckOptions::default() };
     let mut request = Request::new(&options, &watch).for_check(&check);
     request.base.budget.until = watch.budget().until;
     request.base.budget.interrupt = Arc::clone(&watch.budget().interrupt);
-    let prepared = check::prepare::prepare(session, &check, &lowering).ok()?;
+    let prepared = check::prepare::prepare(session, &check, lowering).ok()?;
     let check::Checked { report, .. } =
         check::run(session, &check, prepared, &request, &options, &mut watch).ok()?;
     Some(report)

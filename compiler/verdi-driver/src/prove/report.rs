@@ -1,6 +1,6 @@
 //! The results of proofs.
 
-use super::{Certified, Unprovable, clocks};
+use super::{Certified, Uncovered, Unprovable, clocks};
 use crate::results::Row;
 use smol_str::SmolStr;
 use verdi_core::{PropertyKind, Span};
@@ -58,8 +58,8 @@ pub struct ProofReport {
     pub assumptions: Vec<String>,
     /// The inputs that proofs assume not to occur.
     pub limits: Limits,
-    /// One of them that the check which claims the proofs may give.
-    pub uncovered_input: Option<SmolStr>,
+    /// Why the proofs say nothing of the check that claims them.
+    pub uncovered: Option<Uncovered>,
     /// The solvers that the proofs rest on besides the built-in one.
     pub solvers: Vec<&'static str>,
     /// What else is to be known about the results.
@@ -92,7 +92,7 @@ impl ProofReport {
             faults: false,
             assumptions: Vec::new(),
             limits: Limits::default(),
-            uncovered_input: None,
+            uncovered: None,
             solvers: Vec::new(),
             notes: Vec::new(),
         }

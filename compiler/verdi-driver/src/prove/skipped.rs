@@ -1,12 +1,21 @@
-//! The claims of checks that `verdic prove` leaves to `verdic check`.
+//! The claims of checks that `verdic prove` leaves to `verdic check`, unless a short search refutes them.
 
-use super::ProveOptions;
-use super::subject::{goals, is_proved_for, selected_checks};
+use super::instances::{counterexample, search_check};
+use super::subject::{claims_to_hold, goals, is_proved_for, selected_checks};
+use super::watch::Watch;
+use super::{ProofReport, ProofRow, ProofVerdict, ProveOptions};
+use crate::check::prepare::bound_options;
 use crate::check::refinement::claim_name;
+use crate::options::CheckOptions;
+use crate::results::{Row, Verdict};
 use crate::session::Session;
 use smol_str::SmolStr;
 use verdi_core::{PropertyKind, Span};
 use verdi_hir::hir::{Check, Claim, ClaimKind, Expect, Members, Program, PropertyRef, Subject};
+use verdi_prove::SearchEnd;
+
+/// The most worlds of the search for a violation of one claim.
+const WORLDS_MAX: u64 = 5_000;
 
 /// A claim for which no proof is tried. It does not affect the exit code.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,27 +30,88 @@ pub struct SkippedClaim {
 
 /// The claims that have no row in the reports of [`prove_all`](super::prove_all), in source order. There are
 /// none if the options ask for a single claim.
-pub fn skipped_claims(session: &Session, options: &ProveOptions) -> Vec<SkippedClaim> {
+pub fn skipped_claims(session: &Session, options: &ProveOptions, reports: &[ProofReport]) -> Vec<SkippedClaim> {
     let mut skipped = Vec::new();
+    for Unproved { check, claim, name } in unproved(session, options) {
+        let claim = SkippedClaim { name, check: check.declared_title().into(), span: claim.span };
+        // The checks of one `for` share their claims.
+        if !skipped.contains(&claim) && reports.iter().all(|report| report.span != claim.span) {
+            skipped.push(claim);
+        }
+    }
+    skipped
+}
+
+/// A report for each claim without a proof that a short search of its check refutes. It has the claim's span.
+pub(super) fn violations(session: &Session, options: &ProveOptions, watch: &Watch<'_>) -> Vec<ProofReport> {
+    let mut reports: Vec<ProofReport> = Vec::new();
+    if options.skips_search || options.under.is_some() {
+        return reports;
+    }
+
+    let lowering = bound_options(&CheckOptions::default());
+    for Unproved { check, claim, name } in unproved(session, options) {
+        if !is_refuted_by_run(claim) || watch.poll() || reports.iter().any(|it| it.span == claim.span) {
+            continue;
+        }
+        let alone = Check { claims: vec![claim.clone()], ..check.clone() };
+        let task = format!("searching {} for a violation of `{name}`", check.subject_text);
+        let searched = watch.during(task, || search_check(session, alone, &lowering, WORLDS_MAX, watch));
+        let Some(searched) = searched else { continue };
+
+        // Without `holds`, a check also claims all properties, and these have their own rows.
+        let is_own = |row: &Row| name.trim_start_matches("holds ") == row.property || row.span == claim.span;
+        let Some(row) = searched.rows.into_iter().find(|row| row.verdict == Verdict::Violated && is_own(row)) else {
+            continue;
+        };
+        reports.push(ProofReport {
+            properties: vec![ProofRow { name: row.property.as_str().into(), verdict: ProofVerdict::Violated }],
+            counterexample: Some(counterexample(session, check, row)),
+            search: SearchEnd::NotTried,
+            notes: vec![format!("No proof is tried for this claim, but \"{}\" has a run that violates it.", check.title)],
+            ..ProofReport::new(&check.subject_text, claim.span, &searched.network.as_str().into())
+        });
+    }
+    reports
+}
+
+/// A claim for which no proof is tried.
+struct Unproved<'s> {
+    check: &'s Check,
+    claim: &'s Claim,
+    name: String,
+}
+
+fn unproved<'s>(session: &'s Session, options: &ProveOptions) -> Vec<Unproved<'s>> {
+    let mut found = Vec::new();
     if options.only.is_some() || options.claim.is_some() {
-        return skipped;
+        return found;
     }
 
     let goals = goals(session, options).unwrap_or_default();
     for (check, system) in selected_checks(session, options) {
         let members = &session.program.systems[system].members;
-        let has_rows = is_proved_for(session, options, check)
-            && goals.iter().any(|goal| goal.has_subject_of(&session.program, check));
-        for claim in check.claims.iter().filter(|claim| !(has_rows && is_about_declared_property(claim))) {
-            let Some(name) = name_of(&session.program, members, check, claim) else { continue };
-            let claim = SkippedClaim { name, check: check.declared_title().into(), span: claim.span };
-            // The checks of one `for` share their claims.
-            if !skipped.contains(&claim) {
-                skipped.push(claim);
+        let has_goal = goals.iter().any(|goal| goal.has_subject_of(&session.program, check));
+        let has_all = is_proved_for(session, options, check);
+        for claim in &check.claims {
+            let is_invariant = matches!(&claim.kind, ClaimKind::Holds(property)
+                if claims_to_hold(members, check, property_name(members, property)));
+            if has_goal && (is_invariant || has_all && is_about_declared_property(claim)) {
+                continue;
             }
+            let name = name_of(&session.program, members, check, claim);
+            found.extend(name.map(|name| Unproved { check, claim, name }));
         }
     }
-    skipped
+    found
+}
+
+fn is_refuted_by_run(claim: &Claim) -> bool {
+    match &claim.kind {
+        ClaimKind::Holds(_) | ClaimKind::DeadlockFree | ClaimKind::Linearizable(_) => true,
+        ClaimKind::Refines(_, _, expect) => *expect == Expect::Holds,
+        ClaimKind::Violates(_) | ClaimKind::Reaches(..) | ClaimKind::ReachesSettled(..) => false,
+    }
 }
 
 fn is_about_declared_property(claim: &Claim) -> bool {

@@ -43,6 +43,8 @@ pub(super) struct Target<'a> {
     pub(super) hints: Vec<String>,
     /// The properties to prove.
     properties: BTreeMap<SmolStr, Provable>,
+    /// Whether its check expects one of them to be violated.
+    has_violated: bool,
 }
 
 /// Whether there are proofs for a property.
@@ -73,6 +75,7 @@ impl<'a> Target<'a> {
             variant: None,
             properties,
             hints: Vec::new(),
+            has_violated: false,
         }
     }
 
@@ -128,10 +131,10 @@ impl<'a> Goal<'a> {
     /// The goal of some checks, given by a target for each. They have the same system, network and clocks.
     fn of(session: &Session, checks: &[Target<'a>]) -> Option<Self> {
         let program = &session.program;
-        // A check that expects a violation does not say for which arguments the system is meant to be right.
-        let has_right = checks.iter().any(|target| !expects_violation(target.check));
-        let is_meant = |target: &&Target<'_>| !has_right || !expects_violation(target.check);
-        let mut general = checks.iter().find(is_meant)?.clone();
+        // A claim that is expected to fail does not say for which arguments the system is meant to be right.
+        let has_right = checks.iter().any(|target| !target.has_violated);
+        let is_meant = |target: &&Target<'_>| !has_right || !target.has_violated;
+        let mut general = checks.iter().filter(is_meant).min_by_key(|it| expects_violation(it.check))?.clone();
         general.properties = checks.iter().flat_map(|target| target.properties.clone()).collect();
         general.written = checks.iter().filter(is_meant).map(|target| target.check.subject.clone()).collect();
         let mut variants: Vec<Target<'a>> = Vec::new();
@@ -149,11 +152,10 @@ impl<'a> Goal<'a> {
         if variants.iter().all(|variant| variant.arguments.is_empty()) {
             variants.clear();
         }
-        let is_switched = variants.first().is_some_and(|first| {
+        let is_switched = variants.iter().any(|variant| {
             let mut checks = session.checks();
             checks.any(|check| {
-                general.is_violated_by(program, check)
-                    && Arguments::of(program, &check.subject) != first.arguments
+                general.is_violated_by(program, check) && Arguments::of(program, &check.subject) != variant.arguments
             })
         });
         Some(Self { general, variants, is_switched })
@@ -172,6 +174,16 @@ pub(super) fn expects_violation(check: &Check) -> bool {
     check.claims.iter().any(|claim| matches!(claim.kind, ClaimKind::Violates(_)))
 }
 
+/// Whether a check claims that an invariant or a monitor holds. One that names no property claims all.
+pub(super) fn claims_to_hold(members: &hir::Members, check: &Check, name: &str) -> bool {
+    let is_named = |claim: &hir::Claim| matches!(claim.kind, ClaimKind::Holds(_) | ClaimKind::Violates(_));
+    let holds = |property: &PropertyRef| {
+        check.claims.iter().any(|claim| matches!(&claim.kind, ClaimKind::Holds(it) if it == property))
+    };
+    let mut declared = members.safety_properties();
+    declared.any(|(own, property, _)| own == name && (holds(&property) || !check.claims.iter().any(is_named)))
+}
+
 /// Those invariants that are `wanted` of what a check claims with `proves`. `None` if there are none.
 pub(super) fn goal_of<'a>(
     session: &Session,
@@ -185,7 +197,7 @@ pub(super) fn goal_of<'a>(
     Goal::of(session, &[target]).filter(|goal| !goal.general.properties.is_empty())
 }
 
-/// The systems that the checks of a session name. Checks that expect a violation count only if there is nothing else to prove.
+/// The systems that the checks of a session name. A `violates` counts only if there is nothing else to prove.
 pub(super) fn goals<'a>(session: &'a Session, options: &ProveOptions) -> anyhow::Result<Vec<Goal<'a>>> {
     let under = options.under.as_deref().map(|name| find_network(session, name)).transpose();
     let under = under.map_err(anyhow::Error::msg)?;
@@ -222,8 +234,8 @@ pub(super) fn selected_checks<'a>(
         .collect()
 }
 
-/// Whether proofs are tried for the properties of a check. One that expects a violation counts only under
-/// another network, or if there is nothing else to prove.
+/// Whether proofs are tried for all properties of a check, and not only for its invariants under `holds`. If it
+/// expects a violation, they are only under another network, or if there is nothing else to prove.
 pub(super) fn is_proved_for(session: &Session, options: &ProveOptions, check: &Check) -> bool {
     let has_goal = |(other, system): (&Check, SystemId)| {
         let members = &session.program.systems[system].members;
@@ -263,16 +275,20 @@ fn of_checks<'a>(
     let mut targets: Vec<Vec<Target<'a>>> = Vec::new();
     for (check, system) in selected_checks(session, options) {
         let network = under.map(|network| network_for(session, check, network)).or(check.network);
-        let Some(network) = network.filter(|_| is_proved_for(session, options, check)) else { continue };
-        let properties = claimed_properties(&session.program.systems[system].members, options, check);
+        let Some(network) = network else { continue };
+        let members = &session.program.systems[system].members;
+        let mut properties = claimed_properties(members, options, check);
+        let has_all = is_proved_for(session, options, check);
+        properties.retain(|name, _| has_all || claims_to_hold(members, check, name));
         if properties.is_empty() {
             continue;
         }
         let Some(timing) = Timing::of(&session.program, check, network) else {
             bail!("the check \"{}\" has an error under this network, which `verdic check` shows", check.title)
         };
+        let has_violated = has_all && expects_violation(check);
         let target =
-            Target { properties, ..Target::of(system, network, (check, timing), std::iter::empty()) };
+            Target { properties, has_violated, ..Target::of(system, network, (check, timing), std::iter::empty()) };
         let key = |it: &Target<'_>| (it.system, it.network, it.timing.assumed);
         match targets.iter_mut().find(|known| key(&known[0]) == key(&target)) {
             Some(known) => known.push(target),

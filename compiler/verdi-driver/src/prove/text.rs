@@ -29,13 +29,13 @@ struct ProofBlock {
 impl SystemText {
     /// The text of a system. `None` if a transformer made it, or if the library has it.
     pub(super) fn of(session: &Session, system: Span) -> Option<Self> {
-        let text = session.roots.iter().find_map(|file| {
-            let declared = session.module(*file)?.items.iter().find_map(|item| match item {
+        let text = session.user_files().find_map(|file| {
+            let declared = session.module(file)?.items.iter().find_map(|item| match item {
                 Item::System(declared) if declared.name.span == system => Some(declared),
                 _ => None,
             })?;
             let has_members = matches!(declared.body, SystemBody::Members(_));
-            has_members.then_some(Self { file: *file, end: declared.span.end as usize - 1, proof: None })
+            has_members.then_some(Self { file, end: declared.span.end as usize - 1, proof: None })
         })?;
         Some(Self::of_proof(session, system).unwrap_or(text))
     }
@@ -99,10 +99,10 @@ impl SystemText {
     }
 }
 
-/// How many items the files that were named have, and how many members their systems and proofs have.
+/// How many items the user's files have, and how many members their systems and proofs have.
 fn declarations(session: &Session) -> (usize, usize) {
     let items =
-        || session.roots.iter().filter_map(|file| session.module(*file)).flat_map(|module| &module.items);
+        || session.user_files().filter_map(|file| session.module(file)).flat_map(|module| &module.items);
     let members = |item: &Item| match item {
         Item::System(declared) => match &declared.body {
             SystemBody::Members(members) => members.len(),

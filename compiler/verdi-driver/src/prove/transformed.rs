@@ -14,10 +14,10 @@ use crate::session::Session;
 use anyhow::bail;
 use smol_str::{SmolStr, format_smolstr};
 use verdi_hir::hir::{
-    Check, Expr, ExprKind, Program, Property, PropertyKind, System, SystemId, Transformer, TransformerId,
+    Check, Expr, ExprKind, NetworkId, Program, Property, PropertyKind, System, SystemId, Transformer, TransformerId,
 };
 use verdi_hir::visit::{TreeNode, preorder_with_calls};
-use verdi_logic::transformer::carriers_of_inputs;
+use verdi_logic::transformer::{carriers_of_inputs, without_timeouts};
 use verdi_prove::{
     Limits, Outcome, Refusal, SearchEnd, Timing, TransformerProof, Translation, Work, is_within,
     prove_transformer, small_check, speaks_of_nodes,
@@ -37,7 +37,12 @@ pub(super) fn prove_transformed(prover: Prover<'_, '_>, target: &Target<'_>) -> 
     let Some((transformer, subject)) = system.transformed else { return Ok(Carried::Nothing(None)) };
     let (declared, inner) = (&program.transformers[transformer], &program.systems[subject]);
     let network = &program.networks[target.network];
-    if !declared.to.is_some_and(|to| to == target.network || is_within(network, &program.networks[to])) {
+    // A transformer from a network to itself is tried with the network of the check first.
+    let keeps_network = !declared.machine && declared.to.is_some() && declared.from == declared.to;
+    let both = Some(target.network).filter(|own| keeps_network && declared.to != Some(*own));
+    let for_own = both.map(|own| prove_for_any(prover, transformer, Some(own))).transpose()?;
+    let for_own = for_own.filter(|(proof, _)| proof.as_ref().is_ok_and(|it| it.carries));
+    if for_own.is_none() && !declared.to.is_some_and(|to| has_steps_within(program, system, target.network, to)) {
         let for_others = declared.to.map(|to| {
             format!("`{}` is for `{}`, not for this network.", declared.name, program.networks[to].name)
         });
@@ -63,7 +68,7 @@ pub(super) fn prove_transformed(prover: Prover<'_, '_>, target: &Target<'_>) -> 
             "The proof of `{name}` for any system does not cover `clocks`."
         ))));
     }
-    let (proof, certified) = prove_for_any(prover, transformer)?;
+    let (proof, certified) = for_own.map_or_else(|| prove_for_any(prover, transformer, None), Ok)?;
     let proof = match carries(proof, &declared.name, inner) {
         Ok(proof) => proof,
         Err(why) => return Ok(Carried::Nothing(Some(why).filter(|_| prover.watch.stopped().is_none()))),
@@ -158,6 +163,14 @@ pub(super) fn prove_transformed(prover: Prover<'_, '_>, target: &Target<'_>) -> 
     }
     report.notes.extend(report.mistranslated.is_none().then_some(note));
     Ok(Carried::Proofs(Box::new(report)))
+}
+
+/// Whether every step that a system has under one network is one that it has under the `other`.
+fn has_steps_within(program: &Program, system: &System, network: NetworkId, other: NetworkId) -> bool {
+    let [own, wider] = [network, other].map(|id| &program.networks[id]);
+    network == other
+        || is_within(own, wider)
+        || system.members.timers.is_empty() && is_within(&without_timeouts(own), wider)
 }
 
 /// A transformer may drop, delay or add inputs and outputs, so the proof of a monitor does not carry over.
@@ -317,7 +330,7 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
         let own = super::by_hand::around_any_machine(prover, id)?.map(|(own, _)| own);
         return Ok(own.map_or(report, |own| ProofReport { system, ..own }));
     }
-    let (proof, certified) = prove_for_any(prover, id)?;
+    let (proof, certified) = prove_for_any(prover, id, None)?;
     report.certified = certified;
     let proof = match proof {
         Ok(proof) => proof,
@@ -403,12 +416,9 @@ fn meaning_of_linearizable(transformer: &Transformer) -> String {
 
 /// How a `refines` that is proved differs from that of a check.
 fn meaning_of_refines(transformer: &Transformer) -> String {
-    let (steps, others) = match transformer.machine {
-        true => ("any number of steps", "their inputs or outputs"),
-        false => ("at most one step", "outputs"),
-    };
+    let others = if transformer.machine { "their inputs or outputs" } else { "outputs" };
     format!(
-        "This `refines` is about states only: each step is {steps} of {}. Unlike `refines` in a check, it says nothing about {others}.",
+        "This `refines` is about states only: each step is any number of steps of {}. Unlike `refines` in a check, it says nothing about {others}.",
         transformer.subject
     )
 }
@@ -422,18 +432,19 @@ fn translation_of(session: &Session, id: TransformerId) -> Option<Translation<'_
     Some(Translation::ByHand { program, arguments: &[] })
 }
 
-/// Proves a transformer for any system, with certificates if they are wanted.
+/// Proves a transformer for any system, with certificates if they are wanted. `both` replaces its networks.
 fn prove_for_any(
     prover: Prover<'_, '_>,
     id: TransformerId,
+    both: Option<NetworkId>,
 ) -> anyhow::Result<(Result<TransformerProof, Refusal>, Option<Certified>)> {
     let Prover { session, options, external, watch } = prover;
     let program = &session.program;
     let transformer = &program.transformers[id];
-    let network = transformer.to.map(|to| program.networks[to].name.as_str()).unwrap_or_default();
+    let network = both.or(transformer.to).map(|to| program.networks[to].name.as_str()).unwrap_or_default();
     with_certificates(options, &format!("{}.{network}", transformer.name), watch, |certify| {
         let (task, stop) = (format!("proving {} for any system", transformer.name), || watch.poll());
         let work = Work::new(&stop).with_parts_of_at_most(options.work_max);
-        watch.during(task, || prove_transformer(program, id, external, &work, certify))
+        watch.during(task, || prove_transformer(program, id, both, external, &work, certify))
     })
 }

@@ -69,6 +69,11 @@ pub const MODULES: &[LibraryModule] = &[
     module!("std.transformers.raft", "transformers/raft.verdi", Visibility::Named(&["raft"])),
     module!("std.transformers.sessions", "transformers/sessions.verdi", Visibility::Named(&["sessions"])),
     module!("std.transformers.ghost", "transformers/ghost.verdi", Visibility::Named(&["ghost"])),
+    module!(
+        "std.transformers.in_order",
+        "transformers/in_order.verdi",
+        Visibility::Named(&["in_order", "timed_sync"])
+    ),
 ];
 
 /// The proofs of the library's transformers. No program can import them.

@@ -5,37 +5,37 @@ use verdi_core::{Context, FieldId, FuncId, InnerHandler, KindId, Program, Transf
 use verdi_interp::{Interp, Tracer};
 use verdi_machine::{Engine, Env, Fault};
 
-/// The interpreter. It records when handlers of the innermost system run.
-pub(super) struct RecordingInterp {
+/// The interpreter. It records when the handlers of a [`TransformedSystem`] run.
+pub(crate) struct RecordingInterp {
     interp: Interp,
     wrapped: TransformedSystem,
     calls: Mutex<Vec<Call>>,
 }
 
 /// A call of a handler of the innermost system, or of the `apply` of a machine.
-pub(super) struct Call {
-    pub(super) func: FuncId,
+pub(crate) struct Call {
+    pub(crate) func: FuncId,
     /// The event that the handler is for.
-    pub(super) handled: InnerHandler,
+    pub(crate) handled: InnerHandler,
     /// The node.
-    pub(super) node: u32,
-    pub(super) args: Vec<Value>,
+    pub(crate) node: u32,
+    pub(crate) args: Vec<Value>,
     /// Whether it is `apply` of a machine that defers, which returns each output with the caller that it names.
-    pub(super) defers: bool,
+    pub(crate) defers: bool,
     /// The result; `None` after a fault.
-    pub(super) result: Option<Value>,
+    pub(crate) result: Option<Value>,
     /// The fields of the innermost system, each with its value before and after the call.
-    pub(super) fields: Vec<(FieldId, Value, Value)>,
+    pub(crate) fields: Vec<(FieldId, Value, Value)>,
 }
 
 impl RecordingInterp {
-    pub(super) fn new(program: &Program, wrapped: &TransformedSystem) -> Self {
+    pub(crate) fn new(program: &Program, wrapped: &TransformedSystem) -> Self {
         let interp = Interp::new(program.clone());
         Self { interp, wrapped: wrapped.clone(), calls: Mutex::default() }
     }
 
     /// The calls since the last time, in order.
-    pub(super) fn take(&self) -> Vec<Call> {
+    pub(crate) fn take(&self) -> Vec<Call> {
         std::mem::take(&mut *self.calls.lock().unwrap_or_else(PoisonError::into_inner))
     }
 }

@@ -84,17 +84,9 @@ impl Elaboration<'_> {
         }
     }
 
-    /// Whether the lifting is `state n = n.inner`, so that fields can be read without making a state.
-    fn lifts_inner_state(&self) -> bool {
-        let Some((state, _)) = &self.transformer.lift else { return false };
-        let param = state.params.first().copied();
-        matches!(&state.body.kind, ExprKind::InnerState(Some(node))
-            if matches!(node.kind, ExprKind::Local(local) if Some(local) == param))
-    }
-
     /// A field of a node of the lifted world.
     pub(super) fn lifted_field(&mut self, node: Expr, kind: KindId, field: FieldId) -> ExprKind {
-        if let (true, Some(own)) = (self.lifts_inner_state(), self.subject_kinds.get(&kind)) {
+        if let (true, Some(own)) = (self.transformer.lifts_inner_state(), self.subject_kinds.get(&kind)) {
             return ExprKind::NodeField(Box::new(node), *own, inner_field(field, self.first_field()));
         }
         let span = node.span;

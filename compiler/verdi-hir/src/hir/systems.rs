@@ -1,6 +1,6 @@
 //! Systems and transformers: kinds of nodes with their state, timers, procs and handlers.
 
-use super::{
+use super::{ExprKind, 
     Code, Expr, FieldId, FnId, KindId, Monitor, NetworkId, Pattern, ProcId, Proof, Property, PropertyRef,
     Span, Stmt, StmtKind, Subject, SystemId, TransformerId, Ty, TyParamId, TypeId, Variant, Wait, WaitFor,
 };
@@ -118,6 +118,15 @@ pub struct Transformer {
     pub members: Members,
     /// Its `lift`: the subject's state of a node (the parameter), and the subject's packets.
     pub lift: Option<(Code, Option<Code>)>,
+}
+
+impl Transformer {
+    /// Whether its `lift` says `state n = n.inner`.
+    pub fn lifts_inner_state(&self) -> bool {
+        let Some((state, _)) = &self.lift else { return false };
+        let ExprKind::InnerState(Some(node)) = &state.body.kind else { return false };
+        matches!(node.kind, ExprKind::Local(local) if state.params.first() == Some(&local))
+    }
 }
 
 /// A value parameter of a system or transformer.

@@ -92,6 +92,8 @@ impl<'a> Lowering<'a> {
             inputs: members.inputs.len() as u32,
             outputs: members.outputs.len() as u32,
             machine: transformer.machine,
+            keeps_states: transformer.lifts_inner_state(),
+            handlers: self.inner_handler_functions(1).collect(),
         };
         let network = self.hir.networks[network].name.clone();
         Some(Refinement { span, expect, subject: program, network, with_invariants, lift })

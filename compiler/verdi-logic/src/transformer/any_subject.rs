@@ -6,7 +6,8 @@
 //! may run it at any time, so it has these runs and others.
 
 use super::networks::{Allowed, event_class};
-use super::unsupported::unsupported;
+use super::rounds::RoundLoop;
+use super::unsupported::{has_ranks, unsupported};
 use super::{Refusal, Result};
 use cranelift_entity::PrimaryMap;
 use verdi_core::{CtorRole, Span};
@@ -49,6 +50,8 @@ pub(crate) enum Input {
     Timeout,
     /// An effect of the subject: this field of `S.Effects`.
     Effect(u32),
+    /// A round of a loop that delivers messages.
+    Round,
 }
 
 impl AnySubject {
@@ -71,6 +74,11 @@ impl AnySubject {
         if let Some(refusal) = unsupported(program, id) {
             return Err(refusal);
         }
+        if allowed.has_queues && !has_ranks(packets) {
+            let what = "a `lift` to queues that does not draw from one set of tuples `(src, dst, rank, …)`";
+            return Err(Refusal { span: packets.body.span, what: what.to_owned() });
+        }
+
         let mut program = program.clone();
         let mut erase = Erase { transformer: id, system: program.systems.next_key() };
         for variant in program.types.values_mut().flat_map(|def| &mut def.ctors) {
@@ -295,6 +303,7 @@ fn add_handlers(members: &mut Members, value: &Ty) -> Result<Vec<Input>> {
             Input::Own | Input::OfSubject => "input_of_subject",
             Input::Timeout => "timeout_of_subject",
             Input::Effect(_) => "effect_of_subject",
+            Input::Round => "round",
         };
         variants.push(Variant {
             name: name.into(),
@@ -329,13 +338,14 @@ fn add_handlers(members: &mut Members, value: &Ty) -> Result<Vec<Input>> {
                 _ => {}
             }
         }
-        for (mut code, pattern, field) in loops {
+        for (mut code, pattern, input) in loops {
             let span = pattern.span;
-            let number = add(span, Input::Effect(field), pattern.ty.clone());
+            let name = if input == Input::Round { "a round of its loop" } else { "an effect of the subject" };
+            let number = add(span, input, pattern.ty.clone());
             code.params = event_params(&mut code, span);
             let event = Event::Input(payload(number, pattern));
             kind.handlers
-                .insert(0, Handler { name: "effect".into(), span, fairness: None, event, guard: None, code });
+                .insert(0, Handler { name: name.into(), span, fairness: None, event, guard: None, code });
         }
     }
     kinds.values_mut().for_each(|kind| kind.inputs = (0..inputs.len() as u32).collect());
@@ -356,8 +366,8 @@ fn event_params(code: &mut Code, span: Span) -> Vec<LocalId> {
     [Ty::Caller, Ty::Input].map(|ty| code.locals.push(variable(ty))).to_vec()
 }
 
-/// The loops over effects of a kind of node: each body, its pattern, and the field of `S.Effects`.
-fn loops(kind: &Kind) -> Result<Vec<(Code, Pattern, u32)>> {
+/// The loops of a kind of node that become handlers: each body, its pattern, and what its input stands for.
+fn loops(kind: &Kind) -> Result<Vec<(Code, Pattern, Input)>> {
     let handlers = kind.handlers.iter().map(|handler| &handler.code);
     let mut found = Vec::new();
     for code in handlers.chain(kind.procs.values().map(|procedure| &procedure.code)) {
@@ -367,13 +377,16 @@ fn loops(kind: &Kind) -> Result<Vec<(Code, Pattern, u32)>> {
             return Err(refusal);
         }
         found.extend(here.found);
+        for (round, pattern) in RoundLoop::all_in(code).iter().map(RoundLoop::round) {
+            found.push((round, pattern, Input::Round));
+        }
     }
     Ok(found)
 }
 
 struct Loops<'c> {
     code: &'c Code,
-    found: Vec<(Code, Pattern, u32)>,
+    found: Vec<(Code, Pattern, Input)>,
     refusal: Option<Refusal>,
 }
 
@@ -387,7 +400,7 @@ impl Visitor for Loops<'_> {
                 self.refusal = Some(Refusal { span: stmt.span, what: what.to_owned() });
             }
             let code = Code { body: body.clone(), ..self.code.clone() };
-            self.found.push((code, pattern.clone(), *field));
+            self.found.push((code, pattern.clone(), Input::Effect(*field)));
         }
         self.walk_stmt(stmt);
     }

@@ -1,6 +1,6 @@
 //! Whether the steps of a transformed system under one network are steps that the subject may take under another.
 
-use super::packet_rules::{PacketRule, delivers, packet_rule};
+use super::packet_rules::{PacketRule, delivers, delivers_any, loses_packets, packet_rule, repeats_packets};
 use super::{Refusal, Result};
 use smol_str::SmolStr;
 use verdi_core::{Op, PacketStore, Span};
@@ -13,20 +13,35 @@ use verdi_hir::visit::{TreeNode, VisitorMut, preorder, preorder_with_calls};
 /// What the subject's network allows whenever the transformed system's does.
 #[derive(Clone, Debug)]
 pub(super) struct Allowed {
-    pub(super) messages: bool,
+    pub(super) messages: Deliveries,
     pub(super) inputs: bool,
     pub(super) timeouts: bool,
     pub(super) reboots: bool,
     /// The rules that lose or repeat a packet, by name.
     pub(super) packet_rules: Vec<(SmolStr, PacketRule)>,
+    /// Whether any packet can be lost at any time.
+    pub(super) losses: bool,
+    /// Whether any packet can be repeated at any time.
+    pub(super) copies: bool,
+    /// Whether packets are in queues, so that only the first one of a pair can be delivered.
+    pub(super) has_queues: bool,
+}
+
+/// When the subject may get a message that is in flight.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Deliveries {
+    Never,
+    /// In a step that delivers a packet between the same nodes. Both networks restrict such steps alike.
+    WithPackets,
+    Always,
 }
 
 impl Allowed {
     /// Which events of the subject `from` allows whenever `to` does, or why a step under `to` changes more than events can.
     pub(super) fn between(program: &Program, from: &Network, to: &Network) -> Result<Self> {
         let refuse = |span: Span, what: &str| Err(Refusal { span, what: what.to_owned() });
-        if from.packets != PacketStore::Bag {
-            return refuse(from.span, "a subject whose packets are not a `bag`");
+        if from.packets == PacketStore::Set {
+            return refuse(from.span, "a subject whose packets are a `set`");
         }
         if !has_variables(to, from) {
             return refuse(from.span, "a variable that only the subject's network has");
@@ -35,8 +50,7 @@ impl Allowed {
             return refuse(from.span, "a restriction of `resume` that the transformed system may not obey");
         }
 
-        let mut allowed =
-            Self { messages: true, inputs: true, timeouts: true, reboots: true, packet_rules: Vec::new() };
+        let mut allowed = Self::by(from);
         for rule in &to.rules {
             let Actions { writes, packets, event, has_others } = actions(rule);
             if has_others {
@@ -57,18 +71,42 @@ impl Allowed {
             // A proof does not have the subject's timers, so it would miss the steps that these allow.
             allowed.timeouts &= !reads_timers(program, rule) || event == Some(FiredEvent::Timeout) && twin;
             match event {
-                Some(FiredEvent::Deliver) => allowed.messages &= twin && delivers(rule),
+                Some(FiredEvent::Deliver) => {
+                    if allowed.messages == Deliveries::WithPackets && !(twin && delivers(rule)) {
+                        allowed.messages = Deliveries::Never;
+                    }
+                }
                 Some(FiredEvent::Input) => allowed.inputs &= twin,
                 Some(FiredEvent::Timeout) => allowed.timeouts &= twin,
                 Some(FiredEvent::Reboot) => allowed.reboots &= twin,
                 Some(FiredEvent::Crash) => {}
                 None => {
-                    let change = packet_rule(rule).filter(|_| twin);
+                    let change = packet_rule(rule).filter(|_| twin && !allowed.has_queues);
                     allowed.packet_rules.extend(change.map(|change| (rule.name.clone(), change)));
                 }
             }
         }
         Ok(allowed)
+    }
+
+    /// The most that a network allows, before the rules of the other one are compared with its own.
+    fn by(from: &Network) -> Self {
+        let has_queues = from.packets == PacketStore::Fifo;
+        let messages = match from.rules.iter().any(|rule| delivers_any(rule, has_queues)) {
+            true => Deliveries::Always,
+            false if has_queues => Deliveries::Never,
+            false => Deliveries::WithPackets,
+        };
+        Self {
+            messages,
+            inputs: true,
+            timeouts: true,
+            reboots: true,
+            packet_rules: Vec::new(),
+            losses: !has_queues && from.rules.iter().any(loses_packets),
+            copies: !has_queues && from.rules.iter().any(repeats_packets),
+            has_queues,
+        }
     }
 }
 
@@ -107,6 +145,13 @@ pub fn is_within(network: &Network, other: &Network) -> bool {
         return false;
     }
     network.packets == other.packets && has_variables(network, other) && network.rules.iter().all(has_twin)
+}
+
+/// A network without the rules that draw a timer. It has the same steps for a system that has no timers.
+pub fn without_timeouts(network: &Network) -> Network {
+    let draws_timer = |rule: &Rule| rule.domains.iter().any(|it| matches!(it.body.kind, ExprKind::Timers(_)));
+    let rules = network.rules.iter().filter(|rule| !draws_timer(rule)).cloned().collect();
+    Network { rules, ..network.clone() }
 }
 
 /// Whether a network has all restrictions of `resume` that another one has.
@@ -181,14 +226,17 @@ fn is_plain(rule: &Rule) -> bool {
     let is_plain_domain = |domain: &Code| match &domain.body.kind {
         ExprKind::Nodes(None) | ExprKind::NetVar(_) => true,
         ExprKind::Packets | ExprKind::DistinctPackets => handles_packet,
-        ExprKind::Inputs(_) => event == Some(FiredEvent::Input),
-        ExprKind::Timers(_) => event == Some(FiredEvent::Timeout),
+        ExprKind::Inputs(node) => event == Some(FiredEvent::Input) && reads_only_ends(node),
+        ExprKind::Timers(node) => event == Some(FiredEvent::Timeout) && reads_only_ends(node),
         _ => false,
     };
     let is_plain_stmt = |stmt: &Stmt| match &stmt.kind {
         StmtKind::Assign(place, value) => place.path.is_empty() && reads_only_ends(value),
         StmtKind::Update(place, _, args) => place.path.is_empty() && args.iter().all(reads_only_ends),
-        StmtKind::Fire(Fire::Input { .. } | Fire::Timeout { .. } | Fire::Crash(_) | Fire::Reboot(_)) => true,
+        StmtKind::Fire(Fire::Input { invocation: drawn, at } | Fire::Timeout { timer: drawn, at }) => {
+            matches!(drawn.kind, ExprKind::Local(_)) && reads_only_ends(at)
+        }
+        StmtKind::Fire(Fire::Crash(node) | Fire::Reboot(node)) => reads_only_ends(node),
         _ => false,
     };
     let body = match &rule.body.body.kind {

@@ -24,8 +24,23 @@ pub(crate) fn packet_rule(rule: &Rule) -> Option<PacketRule> {
 
 /// Whether a rule can repeat any packet at any time.
 pub fn repeats_packets(rule: &Rule) -> bool {
-    let draws_all = matches!(&rule.domains[..], [only] if matches!(only.body.kind, ExprKind::Packets | ExprKind::DistinctPackets));
-    draws_all && rule.guards.is_empty() && packet_rule(rule) == Some(PacketRule::Repeat)
+    draws_any_packet(rule) && packet_rule(rule) == Some(PacketRule::Repeat)
+}
+
+/// Whether a rule can lose any packet at any time.
+pub(super) fn loses_packets(rule: &Rule) -> bool {
+    draws_any_packet(rule) && packet_rule(rule) == Some(PacketRule::Lose)
+}
+
+/// Whether a rule can deliver any packet at any time, or with queues the first one of any pair.
+pub(super) fn delivers_any(rule: &Rule, has_queues: bool) -> bool {
+    let draws_heads = matches!(&rule.domains[..], [only] if matches!(only.body.kind, ExprKind::Heads));
+    (draws_any_packet(rule) || has_queues && draws_heads && rule.guards.is_empty()) && delivers(rule)
+}
+
+fn draws_any_packet(rule: &Rule) -> bool {
+    let [only] = &rule.domains[..] else { return false };
+    matches!(only.body.kind, ExprKind::Packets | ExprKind::DistinctPackets) && rule.guards.is_empty()
 }
 
 /// Whether a rule takes its packet out of flight, and delivers it.

@@ -1,18 +1,22 @@
-//! Whether each step corresponds to one step of the subject, or to none.
+//! Whether each piece of a step corresponds to steps of the subject, or to none.
+//!
+//! Between two pieces, the subject has a reachable world with the states of the wrapped nodes. Its packets
+//! are the lifted ones and the messages that are not forwarded yet. A call is a step of the subject that adds
+//! to the latter, and forwarding moves one of them to the former. They are all forwarded before the next call
+//! and before the step ends, so the lifted world is reachable then.
 
 use super::any_subject::{AnySubject, Input};
+use super::networks::Deliveries;
 use super::packet_rules::PacketRule;
+use super::packets::{Change, Expected};
 use crate::induction::{Problem, Proof, Request, prove_with};
 use crate::logic::{Term, all, any, exists, forall};
-use crate::translate::{Noted, Notes, Step, Translator, World};
-use crate::value::{Part, Value, contains};
+use crate::translate::{Loop, Noted, Notes, Step, Translator, World};
+use crate::value::{Part, Value};
 use verdi_hir::hir::{EventClass, FiredEvent};
 
 /// The field `sends` of `S.Effects`.
 const SENDS: u32 = 0;
-
-/// When something happens to a packet of the subject, with its source, its destination and, if that is known, its message.
-type Expected = (Term, Vec<Value>);
 
 impl AnySubject {
     /// Proves invariants of this system, and with them that it [refines](Proof::refines) its subject.
@@ -31,7 +35,7 @@ impl AnySubject {
     fn corresponds(&self, translator: &mut Translator<'_>, before: &World, step: &Step) -> Term {
         let Notes { calls, loops, .. } = &step.notes;
         let calls = Vec::from_iter(calls.iter().map(|it| it.when));
-        let sends = Vec::from_iter(loops.iter().filter(|it| it.what == SENDS).map(|it| it.when));
+        let sends = Vec::from_iter(loops.iter().filter(|it| it.what == Loop::Effects(SENDS)).map(|it| it.when));
         let called = any(calls.iter().copied());
         let is_orderly = at_most_one(&calls) & at_most_one(&sends) & called.equals(any(sends));
         let (after, may_fault) = translator.lifted(&self.packets, &step.after);
@@ -69,25 +73,31 @@ impl AnySubject {
         let reboots = any(events(notes, FiredEvent::Reboot).map(|it| it.when));
         let fits = |Noted { when, what, values }: &Noted<EventClass>| {
             when.implies(match what {
-                EventClass::Message if self.allowed.messages => any(events(notes, FiredEvent::Deliver)
-                    .map(|it| it.when & it.values[0].field(0).equals(&values[1]))),
+                EventClass::Message => match self.allowed.messages {
+                    Deliveries::Always => Term::TRUE,
+                    Deliveries::WithPackets => any(events(notes, FiredEvent::Deliver)
+                        .map(|it| it.when & it.values[0].field(0).equals(&values[1]))),
+                    Deliveries::Never => Term::FALSE,
+                },
                 EventClass::Input if self.allowed.inputs => passes_on(Input::OfSubject, &values[0]),
                 EventClass::Timeout => passes_on(Input::Timeout, &values[0]),
                 EventClass::Reboot if self.allowed.reboots => reboots,
                 _ => Term::FALSE,
             })
         };
-        let is_needed = reboots | any(self.inputs_like(notes, Input::Timeout).map(|it| it.0));
-        all(notes.calls.iter().map(fits)) & is_needed.implies(any(notes.calls.iter().map(|it| it.when)))
+
+        let calls = |class| any(notes.calls.iter().filter(|it| it.what == class).map(|it| it.when));
+        let times_out = any(self.inputs_like(notes, Input::Timeout).map(|it| it.0));
+        let is_told = reboots.implies(calls(EventClass::Reboot)) & times_out.implies(calls(EventClass::Timeout));
+        all(notes.calls.iter().map(fits)) & is_told
     }
 
     /// That the packets of the subject change as they should. These are [lifted](Translator::lifted).
     fn packets_fit(&self, notes: &Notes, before: &[Part], after: &[Part]) -> Term {
         let calls = notes.calls.iter().filter(|it| it.what == EventClass::Message);
-        let taken = calls.flat_map(|call| {
-            events(notes, FiredEvent::Deliver).map(|Noted { when, values, .. }| {
-                (call.when & *when, vec![values[0].field(0), values[0].field(1), call.values[0].clone()])
-            })
+        let taken = calls.map(|Noted { when, values, .. }| {
+            let [body, source, node] = &values[..] else { unreachable!("a message has a source and a node") };
+            (*when, vec![source.clone(), node.clone(), body.clone()])
         });
         let sent = self.inputs_like(notes, Input::Effect(SENDS));
         let sent = sent.map(|(when, node, sent)| (when, vec![node, sent.field(1), sent.field(0)]));
@@ -100,14 +110,9 @@ impl AnySubject {
                 .contains(&(name.clone(), change))
                 .then(|| (Term::TRUE, vec![drawn[0].field(0), drawn[0].field(1)]))
         };
-        let (gone, come) = (without(before, after), without(after, before));
-        let packets =
-            Vec::from_iter(before.iter().map(|it| Part { element: it.element.field(1), ..it.clone() }));
-        let are_copies =
-            by_network(PacketRule::Repeat).map(|_| each(&come, |it| contains(&packets, &it.field(1))));
-        changes_as(&gone, &Vec::from_iter(taken), by_network(PacketRule::Lose))
-            & changes_as(&come, &Vec::from_iter(sent), by_network(PacketRule::Repeat))
-            & are_copies.unwrap_or(Term::TRUE)
+
+        let change = Change { before, after, taken: taken.collect(), sent: sent.collect() };
+        change.fits(&self.allowed, by_network(PacketRule::Lose), by_network(PacketRule::Repeat))
     }
 }
 
@@ -117,23 +122,4 @@ fn events(notes: &Notes, event: FiredEvent) -> impl Iterator<Item = &Noted<Fired
 
 fn at_most_one(conditions: &[Term]) -> Term {
     all(conditions.iter().enumerate().map(|(at, it)| !(*it & any(conditions[..at].iter().copied()))))
-}
-
-fn each(parts: &[Part], claim: impl Fn(&Value) -> Term) -> Term {
-    all(parts.iter().map(Part::opened).map(|it| forall(&it.variables, it.guard.implies(claim(&it.element)))))
-}
-
-fn without(parts: &[Part], others: &[Part]) -> Vec<Part> {
-    parts.iter().map(Part::opened).map(|it| it.only_if(!contains(others, &it.element))).collect()
-}
-
-/// That there is at most one of some lifted packets, which is `required` or `allowed`, and that a required one is there.
-fn changes_as(changed: &[Part], required: &[Expected], allowed: Option<Expected>) -> Term {
-    let is = |lifted: &Value, (when, fields): &Expected| {
-        *when & all(fields.iter().enumerate().map(|(at, it)| lifted.field(1).field(at).equals(it)))
-    };
-    let is_expected =
-        each(changed, |it| any(required.iter().chain(&allowed).map(|expected| is(it, expected))));
-    let is_single = each(changed, |one| each(changed, |other| one.field(0).equals(&other.field(0))));
-    is_expected & is_single & any(required.iter().map(|it| it.0)).implies(!each(changed, |_| Term::FALSE))
 }

@@ -3,6 +3,8 @@
 use super::Translator;
 use super::machine::OF_MACHINE;
 use super::operations::Change;
+use super::subject::Loop;
+use crate::transformer::is_round_loop;
 use crate::logic::{Term, give_up};
 use crate::value::{Part, Value};
 use verdi_core::{Op, Span};
@@ -77,7 +79,10 @@ impl Translator<'_> {
             StmtKind::For(_, Expr { kind: ExprKind::EffectsField(effects, field), .. }, _)
                 if self.has_subject() && self.is_in_handler =>
             {
-                self.take_effects(effects, *field);
+                self.cut_at_loop(effects, Loop::Effects(*field));
+            }
+            StmtKind::For(_, source, body) if self.has_subject() && is_round_loop(source, body) => {
+                self.cut_at_loop(source, Loop::Rounds);
             }
             StmtKind::For(pattern, source, body) => self.answering_loop(pattern, source, body),
             StmtKind::Assert(claim, _) if self.is_ghost => self.ghost_assert(claim),

@@ -16,10 +16,19 @@ pub(crate) struct Notes {
     pub(crate) drawn: Vec<Vec<Term>>,
     /// The events that it fires, with their operands.
     pub(crate) events: Vec<Noted<FiredEvent>>,
-    /// The calls of the subject's handlers, with their arguments.
+    /// The calls of the subject's handlers, with their arguments and then their node.
     pub(crate) calls: Vec<Noted<EventClass>>,
-    /// The loops over a field of `S.Effects`.
-    pub(crate) loops: Vec<Noted<u32>>,
+    /// The loops whose bodies are handlers of their own.
+    pub(crate) loops: Vec<Noted<Loop>>,
+}
+
+/// A loop at which a step is cut into pieces.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Loop {
+    /// It is over this field of `S.Effects`.
+    Effects(u32),
+    /// It delivers messages to the subject.
+    Rounds,
 }
 
 /// Something that happens under a condition. At the start, that has a variable for the node.
@@ -42,6 +51,9 @@ impl Translator<'_> {
         if self.scope.len() > usize::from(self.is_start) {
             give_up("a handler of the subject or its effects in a loop");
         }
+        if self.is_after(|it| it == Loop::Rounds) {
+            give_up("a handler of the subject or its effects after a loop that calls `inner.message`");
+        }
         Noted { when: self.path, what, values }
     }
 
@@ -52,24 +64,32 @@ impl Translator<'_> {
 
     /// `inner.message(…)` and the like. The effects are a bool that means nothing.
     pub(super) fn call_subject(&mut self, class: EventClass, args: &[Expr]) -> Value {
-        let args = self.exprs(args);
+        let mut args = self.exprs(args);
+        args.extend(self.node.as_ref().map(|running| running.node.clone()));
         let noted = self.noted(class, args);
         self.cases.notes.calls.push(noted);
         Term::TRUE.into()
     }
 
-    /// A loop over effects. Its body is a handler of its own.
-    pub(super) fn take_effects(&mut self, effects: &Expr, field: u32) {
-        self.expr(effects);
-        let noted = self.noted(field, Vec::new());
+    /// A loop whose body is a handler of its own. `source` is what it runs over.
+    pub(super) fn cut_at_loop(&mut self, source: &Expr, what: Loop) {
+        self.expr(source);
+        let noted = self.noted(what, Vec::new());
         self.cases.notes.loops.push(noted);
     }
 
     /// That handler runs later, so this one must not use the state or send anything after such a loop.
     pub(super) fn use_node(&self) {
-        if self.cases.notes.loops.iter().any(|it| it.when & self.path != Term::FALSE) {
+        if self.is_after(|it| it == Loop::Rounds) {
+            give_up("the state after a loop that calls `inner.message`");
+        }
+        if self.is_after(|_| true) {
             give_up("the state after a loop over effects of the subject");
         }
+    }
+
+    fn is_after(&self, is_meant: fn(Loop) -> bool) -> bool {
+        self.cases.notes.loops.iter().any(|it| is_meant(it.what) && it.when & self.path != Term::FALSE)
     }
 
     pub(super) fn use_slot(&self, slot: Slot) {

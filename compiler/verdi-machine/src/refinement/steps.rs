@@ -25,6 +25,9 @@ pub trait StepRelation: Sync {
     /// Whether a step with these events may lead from one view to another.
     fn allows(&self, from: u32, to: u32, events: u32) -> bool;
 
+    /// Whether a step is allowed for a reason of its own, although its views and events do not show that.
+    fn has_witness(&self, world: &IndexedWorld, choice: u32) -> bool;
+
     /// Whether the initial world may have this view.
     fn allows_initial(&self, view: u32) -> bool;
 
@@ -95,6 +98,11 @@ impl StepRelation for IndexedRefinement<'_> {
 
     fn allows(&self, from: u32, to: u32, events: u32) -> bool {
         self.refinement.matches(from, to, events)
+    }
+
+    fn has_witness(&self, world: &IndexedWorld, choice: u32) -> bool {
+        let choice = crate::IndexedModel::choice(self.indexed, choice);
+        self.refinement.replay_calls(&self.indexed.ids_to_world(world), &choice).is_ok()
     }
 
     fn allows_initial(&self, view: u32) -> bool {

@@ -105,7 +105,7 @@ pub(crate) fn run(args: &ProveArgs, console: &Console) -> anyhow::Result<Exit> {
         None => prove_all(&session, &options, &mut reporter)?,
     };
     let exit = proofs_exit(&reports);
-    let skipped = if args.generic.is_some() { Vec::new() } else { skipped_claims(&session, &options) };
+    let skipped = if args.generic.is_some() { Vec::new() } else { skipped_claims(&session, &options, &reports) };
     if args.json {
         let mut object = proofs_json(&session.files, &reports, exit);
         object["skipped"] = skipped_json(&session.files, &skipped);

@@ -1,11 +1,12 @@
 //! Explains a step that corresponds to no steps of the subject.
 
 use super::STEPS_MAX;
+use crate::results::{Row, Verdict};
 use crate::trace::Ending;
 use verdi_core::{Program, Value, show};
 use verdi_explore::Run;
 use verdi_hir::lower::Refinement;
-use verdi_machine::{Change, Machine, Mismatch, RefinementMachine, World};
+use verdi_machine::{Change, Event, Machine, Mismatch, Obstacle, RefinementMachine, World};
 
 /// The most differences that are listed.
 const CHANGES_MAX: usize = 12;
@@ -21,6 +22,9 @@ pub(crate) fn ending(
     let (of, network) = (&refinement.subject.name, &refinement.network);
     let headline = match run.choices.is_empty() {
         true => format!("the initial world does not correspond to the initial world of {of}"),
+        false if refinement.lift.keeps_states => {
+            format!("{step} does not correspond to steps of {of} under {network}")
+        }
         false => {
             format!(
                 "{step} does not correspond to any sequence of up to {STEPS_MAX} steps of {of} under {network}"
@@ -30,6 +34,17 @@ pub(crate) fn ending(
     let mismatch = last_mismatch(machine, refining, run);
     let details = mismatch.map(|mismatch| mismatch_details(refining.subject(), &mismatch));
     Ending::new(headline, details.unwrap_or_default())
+}
+
+/// Makes a violation inconclusive if only the limit on the subject's steps may have caused it.
+pub(super) fn weaken_if_doubtful(row: &mut Row, machine: &Machine, refining: &RefinementMachine<'_>, run: &Run) {
+    if last_mismatch(machine, refining, run).is_some_and(|it| it.is_doubtful) {
+        row.verdict = Verdict::Inconclusive;
+        row.expected = false;
+        row.reason = Some(format!(
+            "a step may need more than {STEPS_MAX} steps of the subject; `state n = n.inner` has no such limit"
+        ));
+    }
 }
 
 /// What the last step of a run does to the lifted world.
@@ -70,7 +85,34 @@ fn mismatch_details(subject: &Machine, mismatch: &Mismatch) -> Vec<String> {
         true => "there are no inputs or outputs".into(),
         false => format!("inputs and outputs: {}", events.join(", ")),
     });
+    lines.extend(mismatch.obstacle.as_ref().map(|obstacle| obstacle_text(program, obstacle)));
     lines
+}
+
+fn obstacle_text(program: &Program, obstacle: &Obstacle) -> String {
+    let network = &program.network.name;
+    match obstacle {
+        Obstacle::Extra(packet) => format!("`{network}` cannot add {}", packet_text(program, packet)),
+        Obstacle::Missing(packet) => format!("`{network}` cannot lose {}", packet_text(program, packet)),
+        Obstacle::Call(node, event) => {
+            let call = call_text(program, event);
+            format!("the call `inner.{call}` at {} is no step under `{network}`", program.node_name(*node))
+        }
+    }
+}
+
+/// The call of `inner` that gives an event to the subject.
+fn call_text(program: &Program, event: &Event) -> String {
+    match event {
+        Event::Start => "start()".to_owned(),
+        Event::Input { body, .. } => format!("input({})", show(program, program.special.input, body)),
+        Event::Message { src, body } => {
+            format!("message({}, {})", show(program, program.special.message, body), program.node_name(*src))
+        }
+        Event::Timeout(timer) => format!("timeout({})", program.timers[*timer as usize].name),
+        Event::Reboot => "reboot()".to_owned(),
+        Event::Crash => unreachable!("no call crashes the subject"),
+    }
 }
 
 /// A lifted world in full.

@@ -1,0 +1,51 @@
+//! Records which handlers of its subject a step of a transformed system runs.
+
+use crate::trace::recorded::{Call, RecordingInterp};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use verdi_core::{InnerHandler, Program, RefinementMapping, TransformedSystem};
+use verdi_machine::{Choice, Event, Machine, SubjectCalls, World};
+
+/// Takes steps again in an interpreter that records. Most checks never need it, so it is made on first use.
+pub(super) struct CallRecorder<'a> {
+    program: &'a Program,
+    lift: &'a RefinementMapping,
+    recording: OnceLock<Option<Mutex<(Machine, Arc<RecordingInterp>)>>>,
+}
+
+impl<'a> CallRecorder<'a> {
+    pub(super) fn new(program: &'a Program, lift: &'a RefinementMapping) -> Self {
+        Self { program, lift, recording: OnceLock::new() }
+    }
+
+    fn make(&self) -> Option<Mutex<(Machine, Arc<RecordingInterp>)>> {
+        let layers = TransformedSystem { handlers: self.lift.handlers.clone(), ..self.program.transformed.clone()? };
+        let engine = Arc::new(RecordingInterp::new(self.program, &layers));
+        Some(Mutex::new((Machine::without_keys(Arc::clone(&engine)), engine)))
+    }
+}
+
+impl SubjectCalls for CallRecorder<'_> {
+    fn of(&self, world: &World, choice: &Choice) -> Vec<(u32, Event)> {
+        let Some(recording) = self.recording.get_or_init(|| self.make()) else { return Vec::new() };
+        let (machine, engine) = &*recording.lock().unwrap_or_else(PoisonError::into_inner);
+
+        let nodes = (0..world.node_count()).map(|node| world.node(node).clone()).collect();
+        let vars = Vec::from_iter(self.program.network.vars.keys().map(|var| world.var(var).clone()));
+        let Ok(copy) = machine.any_world(nodes, &world.packets(), &vars, world.trace()) else { return Vec::new() };
+
+        engine.take();
+        machine.step(&copy, choice);
+        engine.take().iter().filter_map(|call| Some((call.node, event_of(call)?))).collect()
+    }
+}
+
+fn event_of(Call { handled, args, .. }: &Call) -> Option<Event> {
+    Some(match handled {
+        InnerHandler::Start => Event::Start,
+        InnerHandler::Input => Event::Input { caller: args[1].as_caller(), body: args[0].clone() },
+        InnerHandler::Message => Event::Message { src: args[1].as_node(), body: args[0].clone() },
+        InnerHandler::Timeout => Event::Timeout(args[0].tag()),
+        InnerHandler::Reboot => Event::Reboot,
+        InnerHandler::Apply => return None,
+    })
+}
