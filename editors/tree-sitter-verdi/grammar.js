@@ -209,6 +209,7 @@ module.exports = grammar({
         $.input_declaration,
         $.output_declaration,
         $.state_declaration,
+        $.durable_inner,
         $.timer_declaration,
         $.handler,
         $.proc_declaration,
@@ -216,6 +217,8 @@ module.exports = grammar({
       ),
 
     state_declaration: ($) => seq(optional(choice('durable', 'ghost')), 'state', choice($._slot, $._chosen_slot)),
+
+    durable_inner: (_) => seq('durable', 'inner'),
 
     _chosen_slot: ($) => seq(field('name', $.identifier), ':', field('type', $._type), 'in', field('domain', $._expression)),
 
@@ -442,7 +445,19 @@ module.exports = grammar({
     violates_clause: ($) => seq('violates', listed($, choice($.identifier, $.type_identifier))),
     reaches_clause: ($) => seq('reaches', field('name', $.identifier), ':', field('goal', $._expression)),
     deadlock_clause: (_) => seq('deadlock', 'free'),
-    refines_clause: ($) => seq(optional('violates'), 'refines', $._expression, 'under', $._network),
+    refines_clause: ($) =>
+      seq(optional('violates'), 'refines', $._expression, 'under', $._network, optional($.refinement_mapping)),
+    refinement_mapping: ($) => seq('by', lines($, choice($.mapped_field, $.mapping_setting))),
+    mapped_field: ($) =>
+      seq(
+        field('kind', $.type_identifier),
+        optional(seq('[', field('index', choice($.identifier, $.wildcard)), ']')),
+        '.',
+        field('field', $.identifier),
+        '=',
+        field('value', $._expression),
+      ),
+    mapping_setting: ($) => seq(field('name', $.identifier), '=', field('value', $._expression)),
     linearizable_clause: ($) => seq('linearizable', 'as', $._expression),
 
     test_declaration: ($) =>

@@ -2,6 +2,7 @@
 
 mod advice;
 mod by_hand;
+mod claims;
 mod clocks;
 mod completion;
 mod constructs;

@@ -5,6 +5,7 @@
 mod errors;
 mod language;
 mod reference;
+mod specifications;
 mod transformers;
 
 use verdi_driver::options::CheckOptions;

@@ -35,7 +35,7 @@ pub use memory::{Holder, Memory, Part, Site};
 pub use observers::*;
 pub use ops::*;
 pub use program::*;
-pub use refinement::RefinementMapping;
+pub use refinement::{FieldMapping, Lift, MappingSource, RefinementMapping};
 pub use roles::{CtorRole, DataRole, FieldRole, FunctionRole, PlaceNames, TimerRole};
 pub use show::{Shorthand, ValueNames, show, show_short};
 pub use time::{Clocks, Countdown, Micros, SLIP, TICK, UNDECIDED};

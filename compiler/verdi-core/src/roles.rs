@@ -41,6 +41,10 @@ pub enum FieldRole {
     Process,
     /// The highest such number that the node has seen of each caller.
     Processes,
+    /// Under `durable inner`: whether the timer at this position is armed, even while the node is down.
+    Armed(u32),
+    /// Under `durable inner`: the durations with which a timer or its waits begin again after a reboot.
+    Durations,
 }
 
 impl FieldRole {

@@ -123,7 +123,7 @@ fn violation(check: &hir::Check) -> Option<Span> {
     let is_violation = |claim: &&hir::Claim| {
         matches!(
             claim.kind,
-            hir::ClaimKind::Violates(_) | hir::ClaimKind::Refines(_, _, hir::Expect::Violates)
+            hir::ClaimKind::Violates(_) | hir::ClaimKind::Refines(_, _, hir::Expect::Violates, _)
         )
     };
     check.claims.iter().find(is_violation).map(|claim| claim.span)

@@ -34,7 +34,9 @@ use transformed::{Carried, claim_of_parts, prove_transformed};
 use validation::validate_proofs;
 use verdi_core::PacketStore;
 use verdi_hir::hir::{Check, Members, NetworkId};
-use verdi_prove::{ExternalSolvers, SearchOptions, Subject, Timing, Translation, Work, is_within, sizes};
+use verdi_prove::{
+    ExternalSolvers, SearchOptions, Subject, Timing, Translation, Work, is_within, sizes, uses_packet_order,
+};
 use watch::Watch;
 
 pub use certificates::Certified;
@@ -60,7 +62,8 @@ pub struct ProveOptions {
     pub claim: Option<String>,
     /// Tries a proof at once, without a search for a run that violates an invariant.
     pub skips_search: bool,
-    /// Whether a proof by hand is checked only as it is written, without a search for what it lacks.
+    /// Whether a transformer or a proof by hand is checked as it is written, without a search for what it
+    /// lacks.
     pub skips_completion: bool,
     /// Who gets the conditions that the built-in solver leaves undecided.
     pub solver: SolverChoice,
@@ -107,19 +110,23 @@ pub fn prove_all(
         });
         let hints = wider.flat_map(|(_, reports)| reports).map(|it| &it.found).find(|it| !it.is_empty());
         let mut reports = Vec::new();
-        for (target, mut report) in prove_goal(session, &goal, hints.cloned().unwrap_or_default(), options, &watch)? {
+        for (target, mut report) in
+            prove_goal(session, &goal, hints.cloned().unwrap_or_default(), options, &watch)?
+        {
             uncovered::withdraw(session, options, target, &mut report);
             reports.push(report);
         }
         done.push((goal.general, reports));
     }
 
-    let mut reports = by_hand::with_claim(done.into_iter().flat_map(|(_, reports)| reports).collect(), options)?;
+    let mut reports =
+        by_hand::with_claim(done.into_iter().flat_map(|(_, reports)| reports).collect(), options)?;
     reports.extend(skipped::violations(session, options, &watch));
     Ok(reports)
 }
 
-/// One report for all arguments, or one for those of each check if these say more. Each comes with its target.
+/// One report for all arguments, or one for those of each check if these say more. Each comes with its
+/// target.
 fn prove_goal<'g, 'a>(
     session: &Session,
     goal: &'g Goal<'a>,
@@ -150,7 +157,8 @@ fn prove_goal<'g, 'a>(
     let reports: Vec<_> =
         goal.variants.iter().map(|variant| attempt(variant, hints)).collect::<anyhow::Result<_>>()?;
     // A run that rules out a proof for all arguments says nothing of those of another check.
-    if reports.iter().any(|(_, report)| report.decides_more_than(&general) || !general.unprovable.is_empty()) {
+    if reports.iter().any(|(_, report)| report.decides_more_than(&general) || !general.unprovable.is_empty())
+    {
         return Ok(reports);
     }
     general.stopped = watch.stopped();
@@ -198,7 +206,8 @@ pub fn with_found(session: &Session, reports: &[ProofReport]) -> anyhow::Result<
     // From the last system of a file to the first, so that places stay right.
     let mut texts: Vec<(SystemText, Vec<String>)> = Vec::new();
     for (system, found) in systems.into_iter().filter(|(_, found)| !found.is_empty()) {
-        let Some(text) = SystemText::of(session, system.span) else {
+        let text = SystemText::of(session, system.span);
+        let Some(text) = text.or_else(|| SystemText::of_transformer(session, system.span)) else {
             anyhow::bail!(
                 "`{}` is the result of a transformer, so no invariants can be added to it",
                 system.system
@@ -357,10 +366,13 @@ fn prove_directly(
     {
         cache.write(&report.found)?;
     }
-    if network.packets == PacketStore::Fifo && report.unexplained().next().is_some() {
-        report
-            .notes
-            .push(unprovable::caveat(&format!("the order in which `{}` keeps packets", network.name)));
+    let ignores_order = network.packets == PacketStore::Fifo && !uses_packet_order(program, system, network);
+    if ignores_order && report.unexplained().next().is_some() {
+        report.notes.push(format!(
+            "A proof relies on the order in which `{}` keeps packets only if an invariant describes it with \
+             `packets.queued()`.",
+            network.name
+        ));
     }
     if !options.skips_search && violated.is_empty() && report.properties.iter().any(is_open) {
         let violated = find_violations(session, target, &LONG, watch, &mut report);

@@ -45,6 +45,7 @@ impl<'a> Form<'a> {
             | ExprKind::Packets
             | ExprKind::DistinctPackets
             | ExprKind::Heads
+            | ExprKind::Queued(_)
             | ExprKind::Timers(_)
             | ExprKind::Inputs(_)
             | ExprKind::Trace

@@ -3,7 +3,7 @@
 use crate::Emitter;
 use crate::body::{Body, ReturnForm, Site};
 use crate::data::renamed;
-use crate::members::{field_names, fields, method, ticket_counter};
+use crate::members::{field_names, fields, method, stored_waits, ticket_counter};
 use crate::names::{NameScope, bare};
 use crate::procs::Procs;
 use std::fmt::Write;
@@ -136,6 +136,24 @@ impl<'a> Emitter<'a> {
         format!(
             "/// Resets all state that does not survive a crash.\n///\n/// # Errors\n/// Returns the fault of an initial value.\npub fn crash(&mut self) -> Result<(), Fault> {{ {keeps} {chosen}Ok(()) }}\n\n/// Whether durable state may have changed since the last call.\npub fn take_changed(&mut self) -> bool {{ {changed} }}\n\n"
         )
+    }
+
+    /// The method of `Member` that keeps an upgrade from changing a handler that waits. Empty if no wait is
+    /// durable.
+    pub(crate) fn stored_waits_method(&self) -> String {
+        let kinds = &self.system.members.kinds;
+        if kinds.values().all(|kind| stored_waits(kind).is_none()) {
+            return String::new();
+        }
+
+        let mut arms = String::new();
+        for (kind, names) in kinds.values().zip(self.names.kinds.values()) {
+            let _ = match stored_waits(kind) {
+                Some(waits) => writeln!(arms, "Self::{}(node) => !node.{waits}.is_empty(),", names.ty),
+                None => writeln!(arms, "Self::{}(_) => false,", names.ty),
+            };
+        }
+        format!("\nfn has_stored_waits(&self) -> bool {{ match self {{ {arms} }} }}\n")
     }
 
     /// The method of `Member` through which the runtime reserves tickets. Empty if no handler waits.

@@ -23,6 +23,13 @@ pub(crate) fn ticket_counter(kind: &Kind) -> Option<String> {
     Some(format!("durable.untracked().{}", field_names(&durable)[at]))
 }
 
+/// The path from a node to its handlers that wait, if they survive a crash.
+pub(crate) fn stored_waits(kind: &Kind) -> Option<String> {
+    let durable = fields(kind, Durability::Durable);
+    let at = durable.iter().position(|field| field.role == FieldRole::Waits)?;
+    Some(format!("durable.{}", field_names(&durable)[at]))
+}
+
 /// A method of a node. If it is `read_only`, it takes `&self` and has no effects.
 pub(crate) fn method(
     doc: &str,

@@ -180,6 +180,7 @@ impl Emitter<'_> {
             self.recorded()
                 + &self.implementation_method()
                 + &self.ticket_counter_method()
+                + &self.stored_waits_method()
                 + &self.may_answer()
                 + &self.session_requests()
                 + &self.keeps_state()

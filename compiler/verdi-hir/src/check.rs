@@ -25,6 +25,7 @@ pub(crate) use body::infer::subst;
 pub(crate) use body::usefulness::cover_input;
 use indexmap::IndexMap;
 pub(crate) use items::recursion::cycles;
+pub(crate) use items::refines::differs_between_systems;
 use resolve::owner::Owner;
 use resolve::scope::{Aliases, ModuleScope, OwnerScope, UsedNames};
 pub(crate) use resolve::types::size;

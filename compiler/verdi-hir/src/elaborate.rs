@@ -10,6 +10,7 @@
 
 mod advance;
 mod deferred;
+mod durable;
 mod effects;
 mod late_answers;
 mod lift;

@@ -26,8 +26,8 @@ mod threads;
 mod types;
 
 pub use checks::{
-    Beginning, Bound, Check, CheckOrigin, Claim, ClaimKind, Clocks, Counted, Domain, PropertyRef, Subject,
-    TableRow, Test, TestStep, TestStepKind, declared_name,
+    Beginning, Bound, Check, CheckOrigin, Claim, ClaimKind, Clocks, Counted, Domain, PropertyRef,
+    StateMapping, Subject, TableRow, Test, TestStep, TestStepKind, declared_name,
 };
 pub use expressions::{
     Arm, Clauses, Condition, Expr, ExprKind, FoldKind, Label, MachineOp, Quorum, Wait, WaitFor,

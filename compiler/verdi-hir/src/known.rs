@@ -10,6 +10,10 @@ pub(crate) mod released_lines;
 
 /// The transformer that drops duplicated messages.
 pub const SEQ_NUM: &str = "seq_num";
+/// The transformer that restores the order of messages.
+pub const IN_ORDER: &str = "in_order";
+/// The transformer that hides crashes.
+pub const LOGGED: &str = "logged";
 /// The transformer that resends lost messages.
 pub const RELIABLE: &str = "reliable";
 /// The variant of [`RELIABLE`] that survives crashes.
@@ -22,7 +26,7 @@ pub const PRIMARY_BACKUP_DURABLE: &str = "primary_backup_durable";
 pub const SESSIONS: &str = "sessions";
 
 /// The transformers that pass each input to their subject, and output only what the subject does.
-pub const TRANSPARENT: [&str; 3] = [SEQ_NUM, RELIABLE, RELIABLE_DURABLE];
+pub const TRANSPARENT: [&str; 5] = [SEQ_NUM, IN_ORDER, LOGGED, RELIABLE, RELIABLE_DURABLE];
 
 /// The function with which the [`TRANSPARENT`] transformers add a number to those that have arrived.
 pub const WITH_NUMBER: &str = "with";

@@ -33,6 +33,7 @@ mod pattern;
 mod reads;
 mod refine;
 mod requirements;
+mod specification;
 mod steps;
 mod stmt;
 mod subject;
@@ -167,7 +168,8 @@ pub fn lower_check(
         Some(from) => lowering.match_beginning(check, from, &inputs),
         None => lowering.define_start(),
     }
-    if let (Some(_), Some(claim)) = (lowering.core.start, details.refinements.first()) {
+    let lifted = details.refinements.iter().find(|it| it.mapping.lift().is_some());
+    if let (Some(_), Some(claim)) = (lowering.core.start, lifted) {
         let error = Diagnostic::error(codes::V0419, claim.span, "a refinement needs one initial world");
         return Err(vec![error.note(
             "give each field its initial value with `=`, or check the properties of the transformed system",

@@ -219,6 +219,7 @@ impl Footprint {
                 self.interrupt();
             }
             ExprKind::Int(_)
+            | ExprKind::Queued(_)
             | ExprKind::Bool(_)
             | ExprKind::Str(_)
             | ExprKind::Duration(_)

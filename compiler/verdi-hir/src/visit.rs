@@ -95,6 +95,7 @@ macro_rules! visitor {
                     ExprKind::Local(local) => self.visit_local(local),
                     ExprKind::NodeField(inner, _, _)
                     | ExprKind::NodeIs(inner, _)
+                    | ExprKind::Queued(inner)
                     | ExprKind::Timers(inner)
                     | ExprKind::Waiting(inner)
                     | ExprKind::Now(Some(inner))

@@ -26,7 +26,7 @@ mod ghost_code;
 mod naming;
 mod prepare;
 mod reach;
-mod rest;
+pub(crate) mod rest;
 mod split;
 mod threads;
 mod unmade;
@@ -663,12 +663,12 @@ fn place(field: &Expr) -> Place {
 }
 
 /// `target := value`, for a field or variable.
-fn assign(target: &Expr, value: Expr) -> Stmt {
+pub(crate) fn assign(target: &Expr, value: Expr) -> Stmt {
     Stmt { span: value.span, kind: StmtKind::Assign(place(target), value) }
 }
 
 /// `target.op(args)`, for a field or variable.
-fn update(target: &Expr, op: Op, args: Vec<Expr>) -> Stmt {
+pub(crate) fn update(target: &Expr, op: Op, args: Vec<Expr>) -> Stmt {
     Stmt { span: target.span, kind: StmtKind::Update(place(target), op, args) }
 }
 
@@ -677,6 +677,6 @@ fn send(ctor: CtorRef, fields: Vec<Expr>, to: Expr) -> Stmt {
     Stmt { span: to.span, kind: StmtKind::Send(message, to) }
 }
 
-fn countdown(span: Span, timer: u32, change: Countdown) -> Stmt {
+pub(crate) fn countdown(span: Span, timer: u32, change: Countdown) -> Stmt {
     Stmt { span, kind: StmtKind::Countdown(timer, change) }
 }

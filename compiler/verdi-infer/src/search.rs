@@ -12,7 +12,7 @@ use crate::world::World;
 use smol_str::SmolStr;
 use std::collections::BTreeSet;
 use verdi_hir::hir::Code;
-use verdi_logic::finite::{Checked, Counterexample, Finite, Scope, within};
+use verdi_logic::finite::{Checked, Counterexample, Finite, Goal, Scope, within};
 use verdi_logic::{Problem, Uses};
 
 /// How far the search goes. If it fails, it begins again with the next stage, and keeps what it has found.
@@ -76,8 +76,8 @@ type Read<'r> = &'r dyn Fn(&[String]) -> Option<Vec<Code>>;
 pub struct Task<'t> {
     /// The system. The search ends when its work is used up.
     pub problem: Problem<'t>,
-    /// The invariants that it declares, each with its name and whether it is wanted. The others may help.
-    pub declared: &'t [(&'t SmolStr, &'t Code, bool)],
+    /// The goals that it declares, each with its name and whether it is wanted. The others may help.
+    pub declared: &'t [(&'t SmolStr, Goal, bool)],
     /// Small instances of it, with different numbers of nodes.
     pub instances: &'t [Instance],
     /// Whether the search ends as soon as a run violates one of those that are wanted.
@@ -188,7 +188,7 @@ enum End {
 
 /// A declared invariant, or a clause with its text.
 struct Candidate {
-    code: Code,
+    goal: Goal,
     clause: Option<(Clause, String)>,
     cost: u32,
     is_given_up: bool,
@@ -199,8 +199,8 @@ struct Candidate {
 }
 
 impl Candidate {
-    fn new(code: Code, clause: Option<(Clause, String)>, cost: u32) -> Self {
-        Self { code, clause, cost, is_given_up: false, fails_at_start: false, supports: Vec::new() }
+    fn new(goal: Goal, clause: Option<(Clause, String)>, cost: u32) -> Self {
+        Self { goal, clause, cost, is_given_up: false, fails_at_start: false, supports: Vec::new() }
     }
 
     /// The text of its clause. `None` for a declared invariant.
@@ -271,7 +271,7 @@ impl Search<'_> {
     ) -> End {
         let Task { problem, instances, .. } = self.task;
         for candidate in self.candidates.iter_mut() {
-            finite.add(candidate.code.clone());
+            finite.add(candidate.goal.clone());
             candidate.supports = vec![None; finite.steps()];
         }
         let known_params =
@@ -460,10 +460,11 @@ impl Search<'_> {
         };
         self.task.problem.work.add(WORK_OF_READING);
         for ((clause, text, cost), code) in found.into_iter().zip(codes) {
-            finite.add(code.clone());
+            let goal = Goal::Invariant(code);
+            finite.add(goal.clone());
             self.candidates.push(Candidate {
                 supports: vec![None; finite.steps()],
-                ..Candidate::new(code, Some((clause, text)), cost)
+                ..Candidate::new(goal, Some((clause, text)), cost)
             });
         }
         true

@@ -107,7 +107,7 @@ impl<'p> Vocabulary<'p> {
         finite: &Finite<'_>,
         known_params: Vec<usize>,
     ) -> Self {
-        let kinds = || problem.system.members.kinds.keys();
+        let kinds = || problem.named_kinds().map(|it| it.0);
         let at_end = |message: usize, end: usize| -> Vec<KindId> {
             kinds().filter(|it| finite.is_routed(message, it.as_u32() as usize)[end]).collect()
         };
@@ -175,7 +175,7 @@ impl<'p> Vocabulary<'p> {
 
     /// The kinds that may have several nodes.
     pub(crate) fn groups(&self) -> impl Iterator<Item = KindId> {
-        self.problem.system.members.kinds.iter().filter(|it| it.1.count.is_some()).map(|it| it.0)
+        self.problem.named_kinds().filter(|it| it.1.count.is_some()).map(|it| it.0)
     }
 
     /// The context of some items, by their positions, without entries of maps and lists.
@@ -194,7 +194,7 @@ impl<'p> Vocabulary<'p> {
         let mut add = |term: Term, shape: &Rc<Shape>, cost: u32| {
             self.add_term(&mut context, Typed { cost, ..Typed::new(term, shape, 0) }, true);
         };
-        for (id, kind) in &self.problem.system.members.kinds {
+        for (id, kind) in self.problem.named_kinds() {
             match kind.count {
                 Some(_) => add(Term::Count(id), &self.shapes.kind(id).count, 0),
                 None => add(Term::Single(id), &self.shapes.kind(id).node, 0),

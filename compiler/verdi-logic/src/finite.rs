@@ -13,8 +13,10 @@ pub use view::{Seen, Snapshot};
 use crate::Problem;
 use crate::logic::{Term, all, give_up, with_store};
 use crate::solver::bit::Bit;
+use crate::transformer::AnySubject;
 use crate::translate::{Step, Translator, World};
 use gates::{Assignment, Outcome, Sat};
+use std::rc::Rc;
 use unfold::Unfolder;
 use verdi_hir::hir::Code;
 use view::View;
@@ -35,6 +37,16 @@ pub struct Scope {
     /// Whether the ints of a quantifier or a function follow from what it is compared with or applied to.
     /// Then fewer counterexamples are missed or false, but the formulas are larger.
     pub is_elastic: bool,
+}
+
+/// What is to hold after each step.
+#[derive(Clone)]
+pub enum Goal {
+    /// An invariant.
+    Invariant(Code),
+    /// That the step of a transformer around any subject corresponds to steps of the subject. It says nothing
+    /// of a world, so it supports no other goal.
+    Refinement(Rc<AnySubject>),
 }
 
 /// Whether an invariant holds after a step.
@@ -68,14 +80,14 @@ pub struct Finite<'p> {
 }
 
 struct Unfolded {
-    after: World,
+    step: Step,
     view: Snapshot<View>,
     given: Bit,
     sat: Sat,
 }
 
 struct Invariant {
-    code: Code,
+    goal: Goal,
     before: Bit,
     /// By step, once it was needed.
     after: Vec<Option<Bit>>,
@@ -113,10 +125,10 @@ impl<'p> Finite<'p> {
             }
         }
         let view = Snapshot::of(&mut unfolder, &translator, &before);
-        let unfolded = |Step { given, after, .. }| Unfolded {
-            view: Snapshot::of(&mut unfolder, &translator, &after),
-            given: unfolder.formula(given),
-            after,
+        let unfolded = |step: Step| Unfolded {
+            view: Snapshot::of(&mut unfolder, &translator, &step.after),
+            given: unfolder.formula(step.given),
+            step,
             sat: Sat::default(),
         };
         let steps = steps.into_iter().map(unfolded).collect();
@@ -131,7 +143,8 @@ impl<'p> Finite<'p> {
 
     /// Assumes what a proof assumes of who sends which messages to whom, of waits, and of nodes from a library.
     fn exclude_unused_routes(&mut self) {
-        let worlds = Vec::from_iter([&self.before].into_iter().chain(self.steps.iter().map(|it| &it.after)));
+        let worlds =
+            Vec::from_iter([&self.before].into_iter().chain(self.steps.iter().map(|it| &it.step.after)));
         let mut after = Vec::new();
         for (world, of_nodes) in worlds.iter().zip(self.translator.node_invariants(&worlds)) {
             let routes = self.translator.routes(world);
@@ -175,17 +188,27 @@ impl<'p> Finite<'p> {
         self.steps.len()
     }
 
-    /// Adds an invariant. They are numbered from 0 on. Its code may be from a program that has only more invariants than that of the problem.
-    pub fn add(&mut self, code: Code) {
-        let before = self.unfolder.formula(self.translator.holds(&code, &self.before));
-        self.invariants.push(Invariant { code, before, after: vec![None; self.steps.len()] });
+    /// Adds a goal. They are numbered from 0 on. An invariant may be from a program that has only more
+    /// invariants than that of the problem.
+    pub fn add(&mut self, goal: Goal) {
+        let before = match &goal {
+            Goal::Invariant(code) => self.unfolder.formula(self.translator.holds(code, &self.before)),
+            Goal::Refinement(_) => Bit::TRUE,
+        };
+        self.invariants.push(Invariant { goal, before, after: vec![None; self.steps.len()] });
     }
 
     /// Whether an invariant holds after a step from a world with some invariants. Earlier ones are preferred as reasons.
     pub fn check(&mut self, step: usize, goal: usize, assumed: &[usize]) -> Checked {
-        let (Invariant { code, before, after }, unfolded) = (&mut self.invariants[goal], &self.steps[step]);
-        let holds = *after[step]
-            .get_or_insert_with(|| self.unfolder.formula(self.translator.holds(code, &unfolded.after)));
+        let Invariant { goal: claim, before, after } = &mut self.invariants[goal];
+        let unfolded = &self.steps[step];
+        let holds = *after[step].get_or_insert_with(|| {
+            self.unfolder.formula(match claim {
+                Goal::Invariant(code) => self.translator.holds(code, &unfolded.step.after),
+                Goal::Refinement(any) => any.corresponds(&mut self.translator, &self.before, &unfolded.step),
+            })
+        });
+
         let assumed = if step == 0 { &[] } else { assumed };
         if holds == Bit::TRUE || holds == *before && assumed.contains(&goal) {
             return Checked::Holds(Vec::new());

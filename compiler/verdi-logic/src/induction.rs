@@ -5,12 +5,12 @@ use crate::solver::external::{Attempt, ExternalSolvers};
 use crate::solver::work::Work;
 use crate::solver::{Refutation, refutation, refutes};
 use crate::time::Time;
-use crate::transformer::Refusal;
+use crate::transformer::{Refusal, VALUE};
 use crate::translate::{Step, Translator, World};
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
-use verdi_hir::hir::{Code, NetVar, Network, Program, System};
+use verdi_hir::hir::{Code, Kind, KindId, NetVar, Network, Program, System};
 
 /// The most work of the built-in procedure for one condition. It takes about a second.
 pub(crate) const WORK_OF_CONDITION: u64 = 6_000_000;
@@ -37,7 +37,21 @@ pub struct Problem<'p> {
     pub external: &'p ExternalSolvers,
 }
 
-impl Problem<'_> {
+impl<'p> Problem<'p> {
+    /// Whether the system is that of an [`AnySubject`](crate::transformer::AnySubject).
+    pub(crate) fn has_subject(&self) -> bool {
+        let Self { program, system, .. } = self;
+        system.transformed.is_none()
+            && program.transformers.values().any(|it| !it.machine && it.span == system.span)
+    }
+
+    /// The kinds of nodes that an invariant can name: all but the one that stands for the values of a
+    /// subject.
+    pub fn named_kinds(&self) -> impl Iterator<Item = (KindId, &'p Kind)> + use<'p> {
+        let hidden = self.has_subject().then(|| KindId::from_u32(VALUE));
+        self.system.members.kinds.iter().filter(move |it| Some(it.0) != hidden)
+    }
+
     /// The variables of the network, and then [those of the monitors](verdi_hir::hir::Members::monitor_variables).
     pub fn variables(&self) -> Vec<NetVar> {
         [self.network.vars.clone(), self.system.members.monitor_variables()].concat()

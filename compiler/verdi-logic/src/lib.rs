@@ -37,4 +37,4 @@ pub use by_hand::{
 pub use induction::{Condition, Problem, Proof, Request, Uses, Verdict, prove};
 pub use size::is_too_large;
 pub use time::{Clocks, Time, time_from_ints, time_to_ints};
-pub use translate::around_any_machine;
+pub use translate::{around_any_machine, uses_packet_order};

@@ -15,7 +15,7 @@ use crate::finite::unfold::Unfolder;
 use crate::logic::{Term, catching};
 use crate::solver::bit::Bit;
 use crate::solver::work::Work;
-use crate::translate::{Translator, World};
+use crate::translate::{Step, Translator, World};
 use reading::Literals;
 use std::collections::BTreeSet;
 use verdi_core::Value;
@@ -89,8 +89,7 @@ pub(crate) struct Condition<'w> {
     pub(crate) formulas: Vec<Term>,
     /// The world before the step. `None` at the start.
     pub(crate) before: Option<&'w World>,
-    /// The world after it. Its history has the input.
-    pub(crate) after: &'w World,
+    pub(crate) step: &'w Step,
 }
 
 /// What `confirm` makes of the first example of some conditions that it accepts. Smaller ones come first.

@@ -16,6 +16,7 @@ mod packet_rules;
 mod packets;
 mod refinement;
 mod rounds;
+mod runnable;
 mod shape;
 mod unsupported;
 
@@ -25,10 +26,11 @@ pub use machine::{
     carriers_of_inputs, claim_of_linearizability, claim_of_refinement, has_only_reached_states,
     refines_machine, speaks_of_nodes,
 };
-pub use networks::{is_within, without_timeouts};
 pub(crate) use networks::reads_timers;
+pub use networks::{is_within, without_timeouts};
 pub use packet_rules::repeats_packets;
 pub(crate) use rounds::is_round_loop;
+pub use runnable::{Happening, Misfit, PacketChange, Runnable};
 pub use shape::shape;
 
 use verdi_core::Span;

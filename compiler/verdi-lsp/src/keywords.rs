@@ -94,7 +94,11 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
         "state name: Type = value\nstate name: Type in values",
         "Declares a field. A crash resets it unless it is `durable`.",
     ),
-    ("durable", "durable state name: Type = value", "Declares a field that survives a crash."),
+    (
+        "durable",
+        "durable state name: Type = value",
+        "Declares a field that survives a crash. `durable inner` keeps a whole wrapped node.",
+    ),
     (
         "ghost",
         "ghost state name: Type = value",
@@ -417,7 +421,12 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     (
         "refines",
         "refines System under network",
-        "Claims that every run of the transformed system stands for a run of this one.",
+        "Claims that every run of the checked system stands for a run of this one.",
+    ),
+    (
+        "by",
+        "refines Spec under network by { Kind.field = value }",
+        "Says which state of the specification each world of the checked system stands for.",
     ),
     (
         "linearizable as",

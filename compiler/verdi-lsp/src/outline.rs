@@ -268,7 +268,7 @@ impl Outline<'_> {
                 NodeItem::Handler(decl) => children.push(self.handler(decl)),
                 NodeItem::Proc(decl) => children.push(self.procedure(decl)),
                 NodeItem::Fn(decl) => children.push(self.function(decl)),
-                NodeItem::Error(_) => {}
+                NodeItem::DurableInner(_) | NodeItem::Error(_) => {}
             }
         }
         let name = match &decl.head {

@@ -54,7 +54,7 @@ pub(crate) fn of_line(word: &str) -> Option<(&'static str, &'static str)> {
 /// The words of which one must follow a word.
 const AFTER: &[(&str, &[&str])] = &[
     ("on", &["message", "call", "input", "timeout", "start", "reboot", "down", "output", "step"]),
-    ("durable", &["state"]),
+    ("durable", &["state", "inner"]),
     ("ghost", &["state"]),
     ("inductive", &["invariant"]),
     ("deadlock", &["free"]),
@@ -78,7 +78,7 @@ const LATER: &[(&str, &[&str])] = &[
     ("timer", &["every", "after"]),
     ("bound", &["per node"]),
     ("test", &["for", "under"]),
-    ("refines", &["under"]),
+    ("refines", &["under", "by"]),
     ("network", &["extends"]),
     ("transformer", &["from", "to"]),
     ("deliver", &["from", "to"]),

@@ -51,7 +51,10 @@ pub use machine::{Machine, TimedSubject, TooManyFirstWorlds, WorldParts};
 pub use milestones::{Milestone, Milestones, PartPremises, PremiseStatus, StmtId};
 pub use model::{Choice, Choices, Event, Fired, Model, NodeEvent, PacketMove, Step, StepClass, TimeFlow};
 pub use platform::resident_bytes;
-pub use refinement::{IndexedRefinement, Mismatch, Obstacle, RefinementMachine, RefinementWorld, StepRelation, SubjectCalls};
+pub use refinement::{
+    IndexedRefinement, LIFTED_STEPS_MAX, Mismatch, NearestStep, Obstacle, RefinementMachine, RefinementWorld,
+    StepRelation, SubjectCalls,
+};
 pub use replay::{NotEnabled, Refusal};
 pub use sequential::{Applied, Sequential};
 pub use world::{NodeState, World};

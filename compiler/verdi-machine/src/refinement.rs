@@ -1,25 +1,38 @@
 //! Refinement checking with a refinement mapping (Abadi and Lamport, "The existence of refinement mappings",
 //! 1991).
 //!
-//! The mapping assigns a world of the abstract system, the *subject*, to each world of the concrete system.
-//! Every concrete step must correspond to zero or more steps of the subject with the same inputs and outputs.
-//! A short search looks for these. If it finds none, the step's calls of the subject propose them (`witness`).
+//! The mapping assigns a world of the abstract system, the *subject*, to each world of the concrete system
+//! (`mapping`). Every concrete step must correspond to zero or more steps of the subject with the same inputs
+//! and outputs. A short search looks for these (`search`). If it finds none, a transformer's calls of the
+//! subject propose them (`witness`).
 //!
 //! [`RefinementMachine`] is the concrete system as a [`Model`]. A step without a counterpart leads to a world
 //! that is [broken](RefinementWorld::broken), which violates the only invariant, so any search finds it.
 
+mod first_worlds;
+mod mapping;
+mod mismatch;
+mod search;
 mod steps;
 mod witness;
 
+pub use mismatch::{Mismatch, NearestStep};
 pub use steps::{IndexedRefinement, StepRelation};
 pub use witness::{Obstacle, SubjectCalls};
 
-use crate::machine::event::{input_event, output_event};
-use crate::{Choice, Choices, Fault, Fired, Machine, Model, NodeEvent, NodeState, World};
+use crate::{Choice, Choices, Fault, Fired, Machine, Model, World};
 use indexmap::IndexSet;
-use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
-use std::sync::{Mutex, PoisonError};
-use verdi_core::{PropertyId, PropertyKind, RefinementMapping, Value};
+use rustc_hash::{FxBuildHasher, FxHashMap};
+use search::Search;
+use std::collections::BTreeSet;
+use std::sync::{Mutex, OnceLock, PoisonError};
+use verdi_core::{KindId, MappingSource, PropertyId, PropertyKind, RefinementMapping, Value};
+
+/// The most steps of a transformer's subject for one step, besides those that its calls predict.
+pub const LIFTED_STEPS_MAX: usize = 3;
+
+/// Stands for the mapped world before the first step, in which a system chooses its first world.
+const UNSTARTED: u32 = u32::MAX;
 
 /// A world of the concrete system, and the world of the subject that it maps to.
 #[derive(Clone, Debug)]
@@ -35,11 +48,11 @@ pub struct RefinementWorld {
 pub struct RefinementMachine<'a> {
     machine: &'a Machine,
     subject: &'a Machine,
-    lift: &'a RefinementMapping,
-    /// The most steps of the subject that are searched, besides those of a witness.
-    steps_max: usize,
+    mapping: &'a RefinementMapping,
     calls: Box<dyn SubjectCalls + 'a>,
     cache: Mutex<SubjectWorlds>,
+    /// The ids of the first worlds of the subject, and of the outputs with which each begins.
+    first_worlds: OnceLock<BTreeSet<(u32, u32)>>,
 }
 
 /// The interned worlds of the subject, and the cached reachability between them.
@@ -51,6 +64,8 @@ struct SubjectWorlds {
     events: IndexSet<Vec<Value>, FxBuildHasher>,
     /// Whether a world is reachable from another one with some events, by the ids of all three.
     matched: FxHashMap<(u32, u32, u32), bool>,
+    /// The handlers that those steps have run, by kind and position.
+    needed: BTreeSet<(KindId, usize)>,
 }
 
 impl SubjectWorlds {
@@ -64,41 +79,16 @@ impl SubjectWorlds {
     }
 }
 
-/// A concrete step without a counterpart in the subject.
-#[derive(Clone, Debug)]
-pub struct Mismatch {
-    /// The subject's world before the step; `None` for an initial world.
-    pub before: Option<World>,
-    /// The subject's world after the step.
-    pub after: World,
-    /// The inputs and outputs of the step that the subject has too, as values of its event type.
-    pub events: Vec<Value>,
-    /// Why the step's calls of the subject are no witness.
-    pub obstacle: Option<Obstacle>,
-    /// Whether a longer search might find steps of the subject.
-    pub is_doubtful: bool,
-}
-
-/// How a search for steps of the subject ends.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Search {
-    Found,
-    /// There are no such steps.
-    Exhausted,
-    /// There are none within the limit.
-    Limit,
-}
-
 impl<'a> RefinementMachine<'a> {
     /// Checks a machine against its subject.
     pub fn new(
         machine: &'a Machine,
         subject: &'a Machine,
-        lift: &'a RefinementMapping,
-        steps_max: usize,
+        mapping: &'a RefinementMapping,
         calls: Box<dyn SubjectCalls + 'a>,
     ) -> Self {
-        Self { machine, subject, lift, steps_max, calls, cache: Mutex::new(SubjectWorlds::new()) }
+        let cache = Mutex::new(SubjectWorlds::new());
+        Self { machine, subject, mapping, calls, cache, first_worlds: OnceLock::new() }
     }
 
     /// The subject.
@@ -106,42 +96,27 @@ impl<'a> RefinementMachine<'a> {
         self.subject
     }
 
-    /// The subject's world that a concrete world maps to.
-    ///
-    /// # Errors
-    /// The fault of the refinement mapping.
-    pub fn lifted(&self, world: &World) -> Result<World, Fault> {
-        let program = self.subject.program();
-        let mut nodes = Vec::with_capacity(program.nodes.len());
-        for node in 0..program.nodes.len() as u32 {
-            let state = self.machine.evaluate(world, self.lift.state, &[Value::Node(node)])?;
-            let armed = match self.lift.machine {
-                true => Vec::new(),
-                false => self.armed(world.node(node)),
-            };
-            nodes.push(NodeState::new(state.fields().to_vec(), armed));
-        }
-        let packets = self.machine.evaluate(world, self.lift.packets, &[])?;
-        let vars = self.lift.vars.iter().map(|var| var.map(|var| world.vars.value[var as usize].clone()));
-        self.subject.world_of(nodes, packets.as_list().iter().cloned(), vars.collect())
+    /// The handlers of the subject that a step has needed so far, by kind and position.
+    pub fn needed_handlers(&self) -> BTreeSet<(KindId, usize)> {
+        self.cache().needed.clone()
     }
 
-    fn armed(&self, state: &NodeState) -> Vec<u32> {
-        let timers = self.lift.timers.iter().enumerate();
-        timers.filter(|(_, timer)| state.armed().contains(timer)).map(|(at, _)| at as u32).collect()
-    }
-
-    /// The inputs and outputs of a step that the subject has too.
-    fn events(&self, ran: &[NodeEvent]) -> Vec<Value> {
-        if self.lift.machine {
-            return Vec::new();
+    /// The most steps of the subject that are searched for one step.
+    fn steps_max(&self) -> usize {
+        match &self.mapping.source {
+            MappingSource::Lift(_) => LIFTED_STEPS_MAX,
+            MappingSource::Fields(mapping) => mapping.steps,
         }
-        ran.iter().flat_map(|ran| events(ran, self.lift.inputs, self.lift.outputs)).collect()
     }
 
     fn cache(&self) -> std::sync::MutexGuard<'_, SubjectWorlds> {
         // No panic can interrupt a change of the cache.
         self.cache.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The id of the world that a concrete one maps to.
+    fn view(&self, world: &World) -> Result<u32, Fault> {
+        if self.machine.has_started(world) { Ok(self.id(self.lifted(world)?)) } else { Ok(UNSTARTED) }
     }
 
     fn id(&self, lifted: World) -> u32 {
@@ -158,6 +133,9 @@ impl<'a> RefinementMachine<'a> {
     /// Whether the subject can get from one world to another with exactly these events.
     fn matches(&self, from: u32, to: u32, events: u32) -> bool {
         let key = (from, to, events);
+        if from == UNSTARTED {
+            return self.is_first(to, events);
+        }
         if from == to && events == 0 {
             return true;
         }
@@ -169,82 +147,16 @@ impl<'a> RefinementMachine<'a> {
             let [start, goal] = [from, to].map(|world| cache.worlds[world as usize].clone());
             (start, goal, cache.events[events as usize].clone())
         };
-        let found = self.reaches(start, &self.subject.key(&goal), &events) == Search::Found;
-        self.cache().matched.insert(key, found);
-        found
+
+        let search = self.search(start, &goal, &events, self.steps_max());
+        let mut cache = self.cache();
+        let Search::Found(path) = search else { return *cache.matched.entry(key).or_insert(false) };
+        let nodes = &self.subject.program().nodes;
+        let kind_of = |node: u32| nodes[verdi_core::NodeId::from_u32(node)].kind;
+        cache.needed.extend(path.iter().flatten().filter_map(|ran| Some((kind_of(ran.node), ran.handler?))));
+        cache.matched.insert(key, true);
+        true
     }
-
-    /// Whether a world is the initial world of the subject, or reachable from it without events.
-    fn is_initial(&self, lifted: u32) -> Result<bool, Fault> {
-        let first = self.id(self.subject.initial()?);
-        Ok(self.matches(first, lifted, 0))
-    }
-
-    /// Breadth-first search; each level is one step of the subject.
-    fn reaches(&self, start: World, goal: &[u32], events: &[Value]) -> Search {
-        let mut visited = FxHashSet::default();
-        let mut level = vec![(start, 0)];
-        for _ in 0..self.steps_max {
-            let mut next = Vec::new();
-            for (world, matched) in &level {
-                for choice in self.subject.choices(world).enabled {
-                    let step = self.subject.step(world, &choice);
-                    let Ok(after) = step.after else { continue };
-                    let Some(matched) =
-                        self.matching_events(&step.ran, &events[*matched..]).map(|more| matched + more)
-                    else {
-                        continue;
-                    };
-                    let key = self.subject.key(&after);
-                    if *key == *goal && matched == events.len() {
-                        return Search::Found;
-                    }
-                    if visited.insert((key, matched)) {
-                        next.push((after, matched));
-                    }
-                }
-            }
-            level = next;
-        }
-        if level.is_empty() { Search::Exhausted } else { Search::Limit }
-    }
-
-    /// The number of the remaining events that a step of the subject consumes; `None` if its events are
-    /// different ones.
-    fn matching_events(&self, ran: &[NodeEvent], remaining: &[Value]) -> Option<usize> {
-        if self.lift.machine {
-            return Some(0);
-        }
-        let step_events: Vec<Value> = ran.iter().flat_map(|ran| events(ran, u32::MAX, u32::MAX)).collect();
-        remaining.starts_with(&step_events).then_some(step_events.len())
-    }
-
-    /// The details of the step that led to a broken world.
-    ///
-    /// # Errors
-    /// The fault of the refinement mapping.
-    pub fn mismatch(&self, before: Option<(&World, &Choice)>, after: &World) -> Result<Mismatch, Fault> {
-        let after = self.lifted(after)?;
-        let Some((world, choice)) = before else {
-            return Ok(Mismatch { before: None, after, events: Vec::new(), obstacle: None, is_doubtful: false });
-        };
-
-        let events = self.events(&self.machine.step(world, choice).ran);
-        let before = self.lifted(world)?;
-        let obstacle = self.replay_calls(world, choice).err().flatten();
-        let is_doubtful = !(self.lift.keeps_states || self.lift.machine)
-            && self.reaches(before.clone(), &self.subject.key(&after), &events) == Search::Limit;
-        Ok(Mismatch { before: Some(before), after, events, obstacle, is_doubtful })
-    }
-}
-
-/// The inputs and outputs at a node as values of the event type, limited to the first `inputs` and `outputs`
-/// constructors.
-fn events(ran: &NodeEvent, inputs: u32, outputs: u32) -> Vec<Value> {
-    let constructor = |event: &Value| event.fields()[2].tag();
-    let input = input_event(ran.node, &ran.event).filter(|event| constructor(event) < inputs);
-    let out = ran.effects.iter().filter_map(|effect| output_event(ran.node, effect));
-    input.into_iter().chain(out.filter(|event| constructor(event) < outputs)).collect()
 }
 
 impl Model for RefinementMachine<'_> {
@@ -253,8 +165,11 @@ impl Model for RefinementMachine<'_> {
 
     fn initial(&self) -> Result<RefinementWorld, Fault> {
         let world = self.machine.initial()?;
-        let lifted = self.id(self.lifted(&world)?);
-        Ok(RefinementWorld { world, lifted, broken: !self.is_initial(lifted)? })
+        let lifted = self.view(&world)?;
+        if self.mapping.lift().is_some() {
+            self.subject.initial()?;
+        }
+        Ok(RefinementWorld { world, lifted, broken: !self.is_initial(lifted) })
     }
 
     fn key(&self, world: &RefinementWorld) -> Self::Key {
@@ -271,6 +186,7 @@ impl Model for RefinementMachine<'_> {
 
     fn fire(&self, world: &RefinementWorld, choice: &Choice) -> Fired<RefinementWorld> {
         let step = self.machine.step(&world.world, choice);
+        let events = self.events(&world.world, &step);
         let after = match step.after {
             Err(fault) => return Fired::Fault(fault),
             Ok(after) => after,
@@ -278,12 +194,13 @@ impl Model for RefinementMachine<'_> {
         if self.machine.program().packets_max.is_some_and(|max| after.packet_count() > max) {
             return Fired::TooManyPackets;
         }
-        let lifted = match self.lifted(&after) {
+        let lifted = match self.view(&after) {
             Err(fault) => return Fired::Fault(fault),
-            Ok(lifted) => self.id(lifted),
+            Ok(lifted) => lifted,
         };
-        let events = self.cache().events_id(self.events(&step.ran));
-        let broken = !self.matches(world.lifted, lifted, events) && self.replay_calls(&world.world, choice).is_err();
+        let events = self.cache().events_id(events);
+        let broken =
+            !self.matches(world.lifted, lifted, events) && self.replay_calls(&world.world, choice).is_err();
         Fired::World(RefinementWorld { world: after, lifted, broken })
     }
 

@@ -1,6 +1,7 @@
 //! Why invariants have no proof: a step that breaks one, from a small scope and confirmed by the interpreter, or a step that nobody decides.
 
 mod instance;
+mod refinement;
 mod replay;
 mod shown;
 
@@ -11,6 +12,7 @@ use crate::subject::Subject;
 use replay::Claim;
 use std::collections::BTreeMap;
 use verdi_logic::scope::{Failures, with_failures};
+use verdi_logic::transformer::Runnable;
 
 /// The part of the work of a proof that this may take.
 const SHARE: f64 = 0.15;
@@ -34,29 +36,55 @@ pub(crate) fn explain(subject: Subject<'_>, search: Option<SearchOptions<'_>>, p
         })
     });
     let names: Vec<&str> = open.iter().map(|it| it.name.as_str()).collect();
-    let obstacles = obstacles(with_found.unwrap_or(subject), &names);
+    let obstacles = obstacles(with_found.unwrap_or(subject), None, &names);
     for (property, obstacle) in open.into_iter().zip(obstacles) {
         property.outcome = Outcome::Open(obstacle.map(Box::new));
     }
 }
 
 /// One for each invariant that is `open`, unless the work is used up.
-fn obstacles(subject: Subject<'_>, open: &[&str]) -> Vec<Option<Obstacle>> {
+pub(crate) fn obstacles(
+    subject: Subject<'_>,
+    transformer: Option<&Runnable<'_>>,
+    open: &[&str],
+) -> Vec<Option<Obstacle>> {
     let declared = invariants(&subject.system.members);
-    let codes: Vec<_> = declared.iter().map(|it| it.code).collect();
     let open: Vec<usize> =
         (0..declared.len()).filter(|at| open.contains(&declared[*at].name.as_str())).collect();
-    let search = |failures: &Failures<'_>| {
-        Search { subject, declared: &declared, failures, found: BTreeMap::new() }.run(&open)
-    };
-    let found = subject.work.afresh().with_share(SHARE, |work| {
-        Subject { work, ..subject }.with_problem(|problem| with_failures(problem, &codes, search))
+    with_search(subject, transformer, |search| search.run(&open)).unwrap_or_default()
+}
+
+/// A step of a transformer that its subject cannot follow, from a world with all invariants.
+pub(crate) fn obstacle_to_refinement(subject: Subject<'_>, transformer: &Runnable<'_>) -> Option<Obstacle> {
+    let violation = with_search(subject, Some(transformer), |search| {
+        let all = Vec::from_iter(0..search.declared.len());
+        let claim = search.claim(&all);
+        search.failures.counterexample(all.len(), &all, &mut |it| refinement::misfit_in(&claim, it))
     });
-    found.unwrap_or_default()
+    Some(Obstacle::Step(Box::new(violation??)))
+}
+
+/// Runs a search with its share of the work. `None` if the system cannot be translated within that.
+fn with_search<T>(
+    subject: Subject<'_>,
+    transformer: Option<&Runnable<'_>>,
+    run: impl FnOnce(Search<'_>) -> T,
+) -> Option<T> {
+    let declared = &invariants(&subject.system.members);
+    let codes: Vec<_> = declared.iter().map(|it| it.code).collect();
+    let search = |failures: &Failures<'_>| {
+        run(Search { subject, transformer, declared, failures, found: BTreeMap::new() })
+    };
+    subject.work.afresh().with_share(SHARE, |work| {
+        let any = transformer.map(|it| it.any);
+        Subject { work, ..subject }.with_problem(|problem| with_failures(problem, &codes, any, search)).ok()
+    })
 }
 
 struct Search<'s> {
     subject: Subject<'s>,
+    /// Given if the system is a transformer around any subject.
+    transformer: Option<&'s Runnable<'s>>,
     declared: &'s [Declared<'s>],
     failures: &'s Failures<'s>,
     /// By the positions of the invariants.
@@ -86,15 +114,20 @@ impl Search<'_> {
     fn add(&mut self, goals: &[usize]) -> bool {
         let step = |goal: &usize| {
             let assumed = self.assumed(*goal);
-            let claim =
-                Claim { subject: self.subject, declared: self.declared, goal: *goal, assumed: &assumed };
-            let violation = self.failures.counterexample(*goal, &assumed, &mut |it| claim.refuted_by(it))?;
+            let claim = self.claim(&assumed);
+            let violation =
+                self.failures.counterexample(*goal, &assumed, &mut |it| claim.refuted_by(*goal, it))?;
             Some((*goal, Obstacle::Step(Box::new(violation))))
         };
         let found: Vec<_> = goals.iter().filter(|at| !self.found.contains_key(at)).filter_map(step).collect();
         let is_new = !found.is_empty();
         self.found.extend(found);
         is_new
+    }
+
+    fn claim<'c>(&'c self, assumed: &'c [usize]) -> Claim<'c> {
+        let subject = self.transformer.map_or(self.subject, |it| self.subject.running(it));
+        Claim { subject, transformer: self.transformer, declared: self.declared, assumed }
     }
 
     /// An `inductive` invariant may rest only on others that are.

@@ -9,11 +9,12 @@ use crate::structure::{claims_of, invariants};
 use crate::subject::Subject;
 use crate::timing::lower_timed;
 use verdi_core::Value;
-use verdi_hir::hir::{Check, Expr, ExprKind};
+use verdi_hir::hir::{Check, Expr, ExprKind, NetworkId};
 use verdi_hir::lower;
 use verdi_infer::{Ended, Instance, Proposal, Task, all_threads, propose};
 use verdi_interp::Interp;
 use verdi_logic::Proof;
+use verdi_logic::finite::Goal;
 use verdi_logic::transformer::repeats_packets;
 use verdi_machine::Machine;
 
@@ -108,7 +109,9 @@ pub(crate) fn improve(
     });
     let searched = with_threads.unwrap_or(subject);
     let codes = invariants(&searched.system.members).into_iter().take(own.len());
-    let declared = Vec::from_iter(codes.enumerate().map(|(at, it)| (it.name, it.code, helped.contains(&at))));
+    let declared = Vec::from_iter(
+        codes.enumerate().map(|(at, it)| (it.name, Goal::Invariant(it.code.clone()), helped.contains(&at))),
+    );
     let read = &|texts: &[String]| {
         let program = (search.extend)(&[&first, texts].concat())?;
         let all = invariants(&subject.system_in(&program)?.members);
@@ -134,8 +137,9 @@ pub(crate) fn improve(
     };
     // If the goals survive repeated packets, so do the simplest reasons for them. Others only distract the search.
     let first = repeating_instances(subject, search).map(|instances| with(&instances, true));
-    let end =
-        first.filter(|it| *it == Ended::Proved).unwrap_or_else(|| with(&instances(subject, search), false));
+    let end = first
+        .filter(|it| *it == Ended::Proved)
+        .unwrap_or_else(|| with(&instances(subject, search.check, search.network), false));
     if end == Ended::AtLimit { SearchEnd::Limit } else { SearchEnd::Complete }
 }
 
@@ -148,16 +152,16 @@ fn repeating_instances(subject: Subject<'_>, search: SearchOptions<'_>) -> Optio
     let mut program = subject.program.clone();
     program.networks[search.network].rules.push(rule.clone());
     let (system, network) = (subject.system_in(&program)?, &program.networks[search.network]);
-    Some(instances(Subject { program: &program, system, network, ..subject }, search))
+    Some(instances(Subject { program: &program, system, network, ..subject }, search.check, search.network))
 }
 
 /// Instances with other values for the parameters that the proof leaves open. That of the check takes the place of those that do not exist.
-fn instances(subject: Subject<'_>, search: SearchOptions<'_>) -> Vec<Instance> {
+pub(crate) fn instances(subject: Subject<'_>, check: &Check, network: NetworkId) -> Vec<Instance> {
     let mut random = 1;
     let mut instance = |(nodes, numbers): ([usize; 2], &[i64])| {
-        let checks = (0..TRIES)
-            .map(|attempt| with_other_arguments(subject, search.check, nodes, attempt, &mut random));
-        checks.chain([unbounded(search.check)]).find_map(|check| instance(subject, search, check, numbers))
+        let checks =
+            (0..TRIES).map(|attempt| with_other_arguments(subject, check, nodes, attempt, &mut random));
+        checks.chain([unbounded(check)]).find_map(|check| instance(subject, network, check, numbers))
     };
     INSTANCES.into_iter().filter_map(&mut instance).collect()
 }
@@ -188,18 +192,13 @@ fn with_other_arguments(
 }
 
 /// The instance of a check, with all invariants and these numbers in its inputs. `None` if there is none, or if it lacks a kind of nodes.
-fn instance(
-    subject: Subject<'_>,
-    search: SearchOptions<'_>,
-    mut check: Check,
-    numbers: &[i64],
-) -> Option<Instance> {
+fn instance(subject: Subject<'_>, network: NetworkId, mut check: Check, numbers: &[i64]) -> Option<Instance> {
     let Subject { program, system, .. } = subject;
     check.claims = claims_of(&system.members, check.span, |_, _| true);
     set_numbers(system, &mut check, numbers);
     add_texts(&mut check);
     let options = lower::Options {
-        network: Some(search.network),
+        network: Some(network),
         packets_max: Some(PACKETS_MAX),
         ..lower::Options::default()
     };

@@ -35,6 +35,38 @@ pub fn small_check(
     check
 }
 
+/// A check that says nothing but its subject, which is an instance of a system, and its network.
+pub(crate) fn plain_check(
+    system: &hir::System,
+    subject: hir::Subject,
+    network: hir::NetworkId,
+) -> hir::Check {
+    hir::Check {
+        row: None,
+        only: None,
+        ordered: Vec::new(),
+        from: None,
+        clocks: None,
+        title: system.name.clone(),
+        span: system.span,
+        origin: hir::CheckOrigin::Implicit,
+        subject,
+        subject_text: system.name.clone(),
+        network: Some(network),
+        bounds: Vec::new(),
+        packets_max: None,
+        depth_max: None,
+        domains: Vec::new(),
+        assumed_domains: Vec::new(),
+        clients: None,
+        constraints: Vec::new(),
+        symmetric: Vec::new(),
+        reduce: false,
+        proves: Vec::new(),
+        claims: Vec::new(),
+    }
+}
+
 pub(crate) fn int(system: &hir::System, value: i64) -> Expr {
     Expr { span: system.span, ty: Ty::Int, kind: ExprKind::Int(value) }
 }

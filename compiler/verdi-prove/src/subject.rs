@@ -3,6 +3,7 @@
 use crate::arguments::Arguments;
 use crate::{ExternalSolvers, Work};
 use verdi_hir::hir;
+use verdi_logic::transformer::Runnable;
 use verdi_logic::{Problem, Time};
 
 /// A system under a network.
@@ -24,7 +25,18 @@ pub struct Subject<'a> {
     pub external: &'a ExternalSolvers,
 }
 
-impl Subject<'_> {
+impl<'a> Subject<'a> {
+    /// This transformer around any subject, as an engine runs it.
+    pub(crate) fn running(self, runnable: &'a Runnable<'_>) -> Self {
+        let Runnable { any, program, .. } = runnable;
+        Self {
+            program,
+            system: &program.systems[any.system],
+            network: &program.networks[any.network],
+            ..self
+        }
+    }
+
     /// Runs a function with the same as a problem of logic.
     pub(crate) fn with_problem<T>(self, run: impl FnOnce(Problem<'_>) -> T) -> T {
         let Self { program, system, network, time, work, external, .. } = self;

@@ -1,15 +1,37 @@
 //! The proof of a transformer, once for all systems that it can be applied to.
 
-use crate::arguments::Arguments;
-use crate::exact::{Effort, Query, ROUTES, certify_all};
-use crate::outcome::{Obstacle, Outcome};
-use crate::signs::signs;
+mod attempt;
+mod search;
+
+use crate::exact::{Effort, ROUTES, certify_all};
+use crate::options::Extend;
+use crate::outcome::{Outcome, SearchEnd};
 use crate::structure::{Declared, invariants};
-use crate::{Certify, ExternalSolvers, Refusal, Subject, Work};
+use crate::{Certify, ExternalSolvers, Refusal, Work};
+use attempt::Prover;
 use smol_str::SmolStr;
 use verdi_hir::hir::{NetworkId, Program, Transformer, TransformerId};
-use verdi_logic::Verdict;
-use verdi_logic::transformer::{AnySubject, Result, has_only_reached_states, refines_machine};
+use verdi_logic::transformer::{Result, has_only_reached_states, refines_machine};
+
+/// A transformer that is to be proved, and the means for that.
+#[derive(Clone, Copy)]
+pub struct TransformerTask<'t> {
+    /// The program that declares it.
+    pub program: &'t Program,
+    /// The transformer.
+    pub transformer: TransformerId,
+    /// Replaces both of the networks that it names.
+    pub both: Option<NetworkId>,
+    /// Reads the program with additional invariants at the end of the transformer. Without it, none are
+    /// searched for.
+    pub extend: Option<Extend<'t>>,
+    /// Whether an open claim gets the step that is in its way.
+    pub explains: bool,
+    /// Who is asked about what the built-in solver leaves undecided.
+    pub external: &'t ExternalSolvers,
+    /// The limit of the proof.
+    pub work: &'t Work<'t>,
+}
 
 /// What was found about a transformer, around any system.
 #[derive(Clone, Debug)]
@@ -27,6 +49,10 @@ pub struct TransformerProof {
     pub carries: bool,
     /// Whether the subject may have timers.
     pub timers: bool,
+    /// The invariants that the proofs need besides those of the transformer, in Verdi.
+    pub found: Vec<String>,
+    /// How the search for them ended.
+    pub search: SearchEnd,
 }
 
 /// The name of the refinement in certificates.
@@ -37,18 +63,14 @@ const OF_SUBJECT: &str = "for any system, an invariant about its state, timers, 
 
 /// Proves the invariants of a transformer around any system, and that each step of the transformed system corresponds to steps of
 /// its subject or to none: then whatever holds in all worlds of the subject under one network holds under the other.
-/// These are the networks that it names, unless `both` is given.
 ///
 /// # Errors
 /// It cannot be translated.
 pub fn prove_transformer(
-    program: &Program,
-    transformer: TransformerId,
-    both: Option<NetworkId>,
-    external: &ExternalSolvers,
-    work: &Work<'_>,
+    task: TransformerTask<'_>,
     certify: Option<Certify<'_>>,
 ) -> Result<TransformerProof> {
+    let TransformerTask { program, transformer, both, .. } = task;
     let declared = &program.transformers[transformer];
     let (Some(from), Some(to)) = (both.or(declared.from), both.or(declared.to)) else {
         let what = "a transformer that does not name its networks".to_owned();
@@ -56,7 +78,7 @@ pub fn prove_transformer(
     };
     match declared.machine {
         true => Ok(around_machine(program, declared, [from, to])),
-        false => around_system(program, transformer, [from, to], external, work, certify),
+        false => around_system(task, [from, to], certify),
     }
 }
 
@@ -82,40 +104,49 @@ fn around_machine(
     });
     let invariants = invariants.collect();
     // Nothing is shown of the timers of a machine.
-    TransformerProof { from, to, invariants, refines, carries, timers: false }
+    TransformerProof {
+        from,
+        to,
+        invariants,
+        refines,
+        carries,
+        timers: false,
+        found: Vec::new(),
+        search: SearchEnd::NotTried,
+    }
 }
 
 fn around_system(
-    program: &Program,
-    transformer: TransformerId,
-    [from, to]: [NetworkId; 2],
-    external: &ExternalSolvers,
-    work: &Work<'_>,
+    task: TransformerTask<'_>,
+    networks: [NetworkId; 2],
     certify: Option<Certify<'_>>,
 ) -> Result<TransformerProof> {
-    let any = &AnySubject::new(program, transformer, [from, to], signs)?;
-    let (system, network) = (&any.program.systems[any.system], &any.program.networks[any.network]);
-    let (arguments, time) = (&Arguments::default(), crate::Time::default());
-    let subject = Subject { program: &any.program, system, network, arguments, time, work, external };
-    let query =
-        Query { wanted: &|_| false, effort: Effort::Full, uses: &[], with_conditions: certify.is_some() };
-    let proof = query.ask_with(subject, &|problem, request| any.prove(problem, request))?;
-    let declared = invariants(&system.members);
-    let verdicts = || declared.iter().map(|it| it.name.as_str()).zip(&proof.verdicts);
+    let prover = Prover { task, networks, with_conditions: certify.is_some() };
+    let mut best = prover.attempt(task.program, Vec::new(), Effort::Full)?;
+    let search = match task.extend {
+        Some(extend) => search::improve(&mut best, prover, extend),
+        None => SearchEnd::NotTried,
+    };
+
     if let Some(certify) = certify {
-        certify_all(verdicts().chain([(ROUTES, &proof.routes), (REFINES, &proof.refines)]), certify);
+        let others = [(ROUTES, &best.proof.routes), (REFINES, &best.proof.refines)];
+        certify_all(best.verdicts().chain(others), certify);
     }
-    let outcome = |name: &str, verdict: &Verdict| match verdict {
-        Verdict::Proved(_) => Outcome::Proved,
-        Verdict::Open(step) => Outcome::Open(
-            step.clone().map(|step| Obstacle::Undecided { invariant: name.into(), step }.into()),
-        ),
-    };
-    let of_invariant = |Declared { name, span, .. }| match verdicts().find(|it| it.0 == name) {
-        Some((name, verdict)) => (name.into(), outcome(name, verdict)),
-        None => (SmolStr::clone(name), Outcome::Refused(Refusal { span, what: OF_SUBJECT.to_owned() })),
-    };
-    let invariants = own_invariants(&program.transformers[transformer]).map(of_invariant).collect();
-    let (refines, carries) = (outcome("", &proof.refines), proof.refines.is_proved());
-    Ok(TransformerProof { from, to, invariants, refines, carries, timers: any.allows_timers() })
+
+    let (mut outcomes, refines) = prover.outcomes(&best);
+    let mut invariants = Vec::new();
+    for Declared { name, span, .. } in own_invariants(&task.program.transformers[task.transformer]) {
+        let refused = || Outcome::Refused(Refusal { span, what: OF_SUBJECT.to_owned() });
+        invariants.push((name.clone(), outcomes.remove(name).unwrap_or_else(refused)));
+    }
+    Ok(TransformerProof {
+        from: networks[0],
+        to: networks[1],
+        invariants,
+        refines,
+        carries: best.proof.refines.is_proved(),
+        timers: best.any.allows_timers(),
+        found: best.found,
+        search,
+    })
 }

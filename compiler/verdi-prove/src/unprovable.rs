@@ -13,6 +13,7 @@ use verdi_core::PacketStore;
 use verdi_hir::hir::{Check, System, Ty};
 use verdi_hir::lower;
 use verdi_interp::Interp;
+use verdi_logic::uses_packet_order;
 use verdi_machine::{Choice, Fired, Machine, Model};
 
 /// The numbers in the inputs of each instance with other inputs.
@@ -31,7 +32,7 @@ const CHOICES_PER_RUN: usize = 1_000;
 pub enum Ignored {
     /// `tick`, `delay`, `late`, the number of slips, and the durations of timers and waits.
     Timing,
-    /// The order of the packets in the queues of its network.
+    /// The order of the packets in the queues of its network, if no invariant describes it.
     Order,
     /// Its numbers of nodes, and the other arguments that the proof leaves open.
     Arguments,
@@ -83,10 +84,13 @@ impl Search<'_> {
     fn checks_without(&mut self, ignored: Option<Ignored>) -> Vec<Check> {
         let Claimed { program, check, network, arguments, time, .. } = self.claimed;
         let own = with_slips_only(check);
+        let network = &program.networks[network];
+        let ignores_order =
+            network.packets == PacketStore::Fifo && !uses_packet_order(program, self.system, network);
         match ignored {
             None => vec![own],
             Some(Ignored::Timing) if time.clocks.is_some() => vec![own],
-            Some(Ignored::Order) if program.networks[network].packets == PacketStore::Fifo => vec![own],
+            Some(Ignored::Order) if ignores_order => vec![own],
             Some(Ignored::Arguments)
                 if (0..self.system.params.len()).any(|at| arguments.get(at).is_none()) =>
             {

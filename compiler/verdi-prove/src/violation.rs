@@ -18,8 +18,23 @@ pub struct Violation {
     pub event: ShownEvent,
     /// The world afterwards.
     pub after: ShownWorld,
-    /// What the interpreter finds there. `None` if it has not taken the step, as in the proof of a transformer for any system.
+    /// How an invariant fails there. `None` if it is the refinement of a transformer that fails.
     pub failure: Option<Failure>,
+    /// How the refinement of a transformer fails.
+    pub of_subject: Option<SubjectStep>,
+}
+
+/// What a step of a transformer does to the packets of its subject, in words.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SubjectStep {
+    /// The lifted packets before the step.
+    pub before: Vec<String>,
+    /// The packet that the subject receives.
+    pub taken: Option<String>,
+    /// The lifted packets after the step.
+    pub after: Vec<String>,
+    /// Why the subject's network cannot do this.
+    pub reason: String,
 }
 
 /// How an invariant fails in the interpreter.

@@ -300,6 +300,11 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
         0
     }
 
+    /// Whether a handler waits that would go on after a restart, as it does under `durable inner`.
+    fn has_stored_waits(&self) -> bool {
+        false
+    }
+
     /// The user's code that answers the calls of a node on a real host, if its kind is extern.
     fn implementation(_node: Self::Node) -> Option<Implementation<Self>> {
         None

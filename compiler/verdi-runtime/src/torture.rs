@@ -2,7 +2,8 @@
 //! become full. Unlike a simulation, this tests the real operating system, disk and network.
 //!
 //! From time to time, a new condition is drawn for each node and for each link between two nodes. Once, the cluster is replaced by a backup
-//! of itself. At the end, all failures are removed, and every node must answer. `verdic` then judges the history.
+//! of itself. At the end, all failures are removed, and every node must recover. `verdic` then judges the
+//! history.
 
 mod clients;
 mod links;
@@ -12,7 +13,7 @@ mod restoration;
 
 use crate::client::Options;
 use crate::cluster::Cluster;
-use crate::process::Identity;
+use crate::process::{Identity, has_machine};
 use crate::service::Service;
 use crate::sim::Moment;
 use crate::{Random, backup};
@@ -26,7 +27,7 @@ use std::collections::BTreeMap;
 use std::net::TcpListener;
 use std::path::PathBuf;
 use std::time::Duration;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
 /// The time between two changes of conditions, in milliseconds.
 const INTERVAL_MS: std::ops::Range<u64> = 100..2_500;
@@ -135,7 +136,7 @@ pub async fn run<S: Service>(settings: &Settings<S>) -> Result<Outcome<S>> {
                 sleep(Duration::from_millis(100)).await;
             }
         };
-        if tokio::time::timeout(settings.recovery, replaced).await.is_err() {
+        if timeout(settings.recovery, replaced).await.is_err() {
             wrong.push("a node that has lost its disk could not be replaced".to_owned());
         }
         anyhow::Ok(())
@@ -147,14 +148,7 @@ pub async fn run<S: Service>(settings: &Settings<S>) -> Result<Outcome<S>> {
     let (tortured, asked) = tokio::join!(torture, futures_util::future::try_join_all(asking));
     tortured.and(asked)?;
 
-    for (index, name) in names.iter().enumerate() {
-        let mut alone = cluster.clone();
-        alone.nodes = alone.nodes.into_iter().skip(index).take(1).collect();
-        let options = Options { patience: settings.recovery, ..Options::default() };
-        if let Err(error) = clients.send_all(&alone, options, LAST_REQUESTS).await? {
-            wrong.push(format!("{name} does not answer after all failures have ended: {error}"));
-        }
-    }
+    wrong.extend(unrecovered(&cluster, &clients, &operator, settings.recovery).await?);
     wrong.extend(machines.iter_mut().filter_map(Machine::stopped_by_itself));
     for machine in &mut machines {
         machine.kill().await;
@@ -165,6 +159,37 @@ pub async fn run<S: Service>(settings: &Settings<S>) -> Result<Outcome<S>> {
         None => history,
     };
     Ok(Outcome { history, done, wrong })
+}
+
+/// What has not recovered from the failures within some time. Each replica of a state machine must answer
+/// requests. Other nodes may have no inputs, so they must take part, and the cluster must answer.
+async fn unrecovered<S: Service>(
+    cluster: &Cluster,
+    clients: &Clients<'_, S>,
+    operator: &Operator<'_, S>,
+    patience: Duration,
+) -> Result<Vec<String>> {
+    let mut wrong = Vec::new();
+    let mut asked = Vec::new();
+    for (index, name) in S::Node::NAMES.iter().enumerate() {
+        if has_machine::<S>() {
+            let nodes = cluster.nodes.iter().skip(index).take(1).cloned().collect();
+            asked.push((*name, Cluster { nodes, ..cluster.clone() }));
+        } else if timeout(patience, operator.wait_until_in(index)).await.is_err() {
+            wrong.push(format!("{name} does not take part after all failures have ended"));
+        }
+    }
+    if asked.is_empty() {
+        asked.push(("the cluster", cluster.clone()));
+    }
+
+    for (name, nodes) in asked {
+        let options = Options { patience, ..Options::default() };
+        if let Err(error) = clients.send_all(&nodes, options, LAST_REQUESTS).await? {
+            wrong.push(format!("{name} does not answer after all failures have ended: {error}"));
+        }
+    }
+    Ok(wrong)
 }
 
 fn count(done: &mut BTreeMap<&'static str, u64>, what: Option<&'static str>) {

@@ -19,7 +19,9 @@ mod statements;
 mod systems;
 mod types;
 
-pub use checks::{CheckDecl, CheckOrigin, Clause, ClauseKind, TestDecl, TestStep, TestStepKind};
+pub use checks::{
+    CheckDecl, CheckOrigin, Clause, ClauseKind, RefinementLine, TestDecl, TestStep, TestStepKind,
+};
 pub use expressions::{
     Arg, Arm, ArmBody, Clauses, CollectionKind, Condition, ElseBranch, Expr, ExprKind, FoldKind,
     QuantifierKind,

@@ -21,6 +21,8 @@ pub(crate) enum BlockKind {
     Proof,
     /// Clauses of a check.
     Check,
+    /// Lines of `refines … by`.
+    Refinement,
     /// Steps of a test or script.
     Steps,
     /// The nodes of a program.
@@ -60,6 +62,7 @@ impl BlockKind {
             (Self::File, Some(Tok::KwTest)) => Self::Steps,
             (Self::File, Some(Tok::KwProgram)) => Self::Program,
             (Self::Program, Some(Tok::KwNode)) => Self::Mapping,
+            (Self::Check, Some(Tok::KwRefines | Tok::KwViolates)) => Self::Refinement,
             (Self::Mapping, _) => Self::Answers,
             (Self::File | Self::System | Self::Proof, Some(Tok::KwNode)) => Self::Node,
             (Self::System, Some(Tok::KwMonitor)) => Self::Monitor,
@@ -82,6 +85,7 @@ impl BlockKind {
             Self::Lift => Tok::StartLift,
             Self::Proof => Tok::StartProof,
             Self::Check => Tok::StartClause,
+            Self::Refinement => Tok::StartRefinement,
             Self::Steps => Tok::StartStep,
             Self::Program => Tok::StartProgram,
             Self::Mapping => Tok::StartMapping,
@@ -178,7 +182,7 @@ impl BlockKind {
                 Tok::KwState,
                 Tok::KwTimeout,
             ],
-            Self::Answers | Self::Statements | Self::Rules => &[],
+            Self::Refinement | Self::Answers | Self::Statements | Self::Rules => &[],
         }
     }
 
@@ -193,6 +197,7 @@ impl BlockKind {
             Self::Lift => "a line of a `lift`",
             Self::Proof => "a member of a proof",
             Self::Check => "a clause",
+            Self::Refinement => "a line of a mapping",
             Self::Steps => "a step",
             Self::Program => "a node of a program",
             Self::Mapping => "a rule of a program",

@@ -64,6 +64,7 @@ fn other_words(block: BlockKind) -> &'static [&'static str] {
         BlockKind::Proof => &["fn", "for"],
         BlockKind::Monitor | BlockKind::Lift | BlockKind::Check => &[],
         BlockKind::Program | BlockKind::Mapping | BlockKind::Answers => &[],
+        BlockKind::Refinement => &["steps"],
         BlockKind::Steps => &["clocks"],
         BlockKind::Statements => &[
             "let",

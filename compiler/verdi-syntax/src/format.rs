@@ -297,6 +297,8 @@ fn starts_block(tok: Tok) -> bool {
             | Tok::KwNetwork
             | Tok::KwMonitor
             | Tok::KwLift
+            | Tok::KwRefines
+            | Tok::KwViolates
             | Tok::KwProof
             | Tok::KwBefore
             | Tok::KwAfter

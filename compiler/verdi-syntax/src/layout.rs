@@ -29,12 +29,11 @@
 //! 5. A word is a keyword after a keyword that requires it: `extern system`, `fair rule`, `durable state`, `on
 //!    message`, `per node`, …
 //! 6. `from to at under per as every after extends` are keywords after a token that ends an operand, since two operands
-//!    never follow one another. So is `uses`, in the lines of proofs that can have it, which it also continues, and `runs`
-//!    in a `program`.
-//! 7. `set[`, `map[`, and `count(` with an `in` among its arguments, are literals and comprehensions.
-//! 8. `await`, and the words that go with it, are keywords before an operand on the same line; see [`waiting`].
-//! 9. At the start of a statement, `spawn` is a keyword before a name, and `loop` and `while` are keywords if the
-//!    statement has a block; see [`loops`].
+//!    never follow one another. So is `uses`, in the lines of proofs that can have it, which it also
+//! continues, `runs`    in a `program`, and `by` in a check. 7. `set[`, `map[`, and `count(` with an `in`
+//! among its arguments, are literals and comprehensions. 8. `await`, and the words that go with it, are
+//! keywords before an operand on the same line; see [`waiting`]. 9. At the start of a statement, `spawn` is a
+//! keyword before a name, and `loop` and `while` are keywords if the    statement has a block; see [`loops`].
 //!
 //! The `else` of a `let` becomes a separate token; see [`let_else`].
 
@@ -202,6 +201,7 @@ impl<'a> Layout<'a> {
                 Tok::Return | Tok::KwFree | Tok::KwReduce | Tok::KwQuiet | Tok::RuleName | Tok::PacketRule
             )
             || last == Tok::KwClocks
+            || (last == Tok::KwInner && head == Some(Tok::KwDurable))
             || (last == Tok::KwNode && self.before_last(1) == Some(Tok::KwPer))
             || (last == Tok::Gt && matches!(head, Some(Tok::KwType | Tok::KwNode)))
             || self.interrupts(last, lexeme);
@@ -247,6 +247,9 @@ impl<'a> Layout<'a> {
                     self.slice(lexeme),
                     "from" | "to" | "at" | "per" | "every" | "after" | "as" | "extends"
                 ) || self.slice(lexeme) == "uses" && self.can_have_uses();
+                if self.slice(lexeme) == "by" && self.top() == BracketKind::Block(BlockKind::Check) {
+                    return next.is_some_and(|it| it.tok == Tok::LBrace);
+                }
                 soft && next.is_some_and(|n| {
                     matches!(
                         n.tok,
@@ -558,6 +561,7 @@ impl<'a> Layout<'a> {
                     && next
                         .is_some_and(|n| matches!(n.tok, Tok::LowerName | Tok::UpperName) && !n.starts_line)
             }
+            Tok::KwInner if last == Tok::KwDurable => self.top() == BracketKind::Block(BlockKind::Node),
             Tok::KwInner => {
                 last == Tok::KwTimeout
                     && self.before_last(1) == Some(Tok::KwOn)
@@ -600,6 +604,9 @@ impl<'a> Layout<'a> {
     fn is_between_operands(&self, word: Tok, last: Option<Tok>) -> bool {
         if word == Tok::KwRuns {
             return last.is_some_and(ends_operand) && self.top() == BracketKind::Block(BlockKind::Program);
+        }
+        if word == Tok::KwBy {
+            return last.is_some_and(ends_operand) && self.top() == BracketKind::Block(BlockKind::Check);
         }
         if word == Tok::KwUses {
             return last.is_some_and(ends_operand) && self.can_have_uses();

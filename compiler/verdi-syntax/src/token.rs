@@ -111,7 +111,7 @@ tokens! {
         KwInput "input", KwOutput "output", KwState "state", KwDurable "durable", KwGhost "ghost",
         KwTimer "timer", KwEvery "every", KwAfter "after", KwOn "on", KwProc "proc",
         KwStart "start", KwStop "stop", KwTimeout "timeout", KwReboot "reboot", KwStep "step", KwInner "inner",
-        KwFrom "from", KwTo "to", KwAt "at", KwUnder "under", KwExtends "extends", KwAs "as", KwPer "per",
+        KwFrom "from", KwTo "to", KwAt "at", KwUnder "under", KwExtends "extends", KwAs "as", KwPer "per", KwBy "by",
         KwPackets "packets", KwFair "fair", KwStrong "strong", KwRule "rule", KwRestrict "restrict",
         KwBound "bound", KwDomain "domain", KwClients "clients", KwConstraint "constraint",
         KwSymmetric "symmetric", KwHolds "holds", KwProves "proves", KwViolates "violates", KwReaches "reaches",
@@ -137,7 +137,7 @@ tokens! {
         ErrExpr "an error", ErrLine "an error",
         StartItem "", StartSystem "", StartNode "", StartNetwork "", StartMonitor "", StartLift "",
         StartProof "", StartClause "", StartStep "", StartStmt "",
-        StartProgram "", StartMapping "", StartAnswer "",
+        StartProgram "", StartMapping "", StartAnswer "", StartRefinement "",
     }
 }
 

@@ -22,7 +22,7 @@
   "proof" "lemma" "uses" "without" "before" "keeps" "ensures"
   "packets" "var" "fair" "strong" "unfair" "rule" "restrict"
   "under" "bound" "only" "ordered" "quiet" "clocks" "per" "domain" "clients" "constraint" "symmetric" "holds" "proves" "violates" "reaches"
-  "deadlock" "free" "refines" "linearizable" "as" "expect"
+  "deadlock" "free" "refines" "by" "linearizable" "as" "expect"
   "program" "runs" "env" "reset"
   "on" "reboot" "down" "timeout" "when" "from" "to" "at" "inner"
   "let" "send" "broadcast" "start" "stop" "assert" "deliver" "crash"

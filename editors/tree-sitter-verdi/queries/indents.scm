@@ -5,6 +5,7 @@
   (monitor_body)
   (proof_body)
   (lift_declaration)
+  (refinement_mapping)
   (check_declaration)
   (test_declaration)
   (program_body)

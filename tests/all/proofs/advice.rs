@@ -141,9 +141,9 @@ fn no_proof_hides_a_violation_in_a_check_with_zero_nodes() {
         prove_all(&session, &builtin(), &mut SilentReporter).unwrap().remove(0)
     };
 
-    let by_hand = report("proof S { without Other }\ncheck \"c\" S(0) { under async }");
+    let by_hand = report("proof S { without Other }\ncheck \"c\" S(0) { under async; only Go }");
     assert_eq!(with_verdict(&by_hand, "violated"), ["watched"]);
-    assert_eq!(with_verdict(&by_hand, "proved"), ["natural"]);
+    assert_eq!(with_verdict(&by_hand, "inconclusive"), ["natural"]);
     assert!(by_hand.notes.iter().any(|it| it.contains("at least one node of each kind")), "{by_hand:?}");
 
     let transformed = report("check \"c\" seq_num(S(0)) { under duplicating; holds watched }");
@@ -165,14 +165,13 @@ check \"c\" seq_num(Counter(1)) { under duplicating; refines Counter(1) under as
 #[test]
 fn claims_without_a_proof_are_listed() {
     let session = load_text(&format!("{COUNTER}{CHECKS}"));
-    let skipped = skipped_claims(&session, &builtin());
+    let skipped = skipped_claims(&session, &builtin(), &[]);
     let expected = [
         "holds no_fault",
         "linearizable as Counter",
         "deadlock free",
         "reaches used",
         "violates small",
-        "holds counted",
         "refines Counter under async",
     ];
     assert_eq!(Vec::from_iter(skipped.iter().map(|it| it.name.as_str())), expected);
@@ -180,7 +179,7 @@ fn claims_without_a_proof_are_listed() {
     assert_eq!(skipped_json(&session.files, &skipped)[4]["check"], "b");
 
     let only = ProveOptions { only: Some("counted".into()), ..builtin() };
-    assert!(skipped_claims(&session, &only).is_empty());
+    assert!(skipped_claims(&session, &only, &[]).is_empty());
 }
 
 const BUG_AND_FIX: &str = "system S(step: int) {
@@ -196,7 +195,7 @@ check \"bug\" S(-1) { under async; bound input <= 3; violates natural; holds oth
 #[test]
 fn claims_about_other_arguments_are_listed_under_another_network() {
     let options = ProveOptions { under: Some("flaky".into()), ..builtin() };
-    let skipped = skipped_claims(&load_text(BUG_AND_FIX), &options);
+    let skipped = skipped_claims(&load_text(BUG_AND_FIX), &options, &[]);
     assert_eq!(
         Vec::from_iter(skipped.iter().map(|it| it.name.as_str())),
         ["violates natural", "holds other"]

@@ -6,7 +6,7 @@ use verdi_core::Expect;
 use verdi_driver::prove::{ProofReport, ProofRow, ProofVerdict, ProveOptions, prove_generic};
 use verdi_driver::{SilentReporter, generic};
 use verdi_hir::hir::{ClaimKind, PropertyRef};
-use verdi_tests::{programs, shard, shard_by, shown};
+use verdi_tests::{programs, root, shard, shard_by, shown};
 
 /// What is proved of a transformer around any system.
 fn prove_transformer(files: &[PathBuf], name: &str) -> ProofReport {
@@ -16,7 +16,8 @@ fn prove_transformer(files: &[PathBuf], name: &str) -> ProofReport {
 fn prove_transformer_within(files: &[PathBuf], name: &str, work_max: Option<u64>) -> ProofReport {
     let session = generic::load(files, name).unwrap();
     assert!(!session.has_errors(), "{name}: {:?}", session.diagnostics);
-    let options = ProveOptions { work_max, ..builtin() };
+    // The search for invariants would take seconds for each mistake.
+    let options = ProveOptions { work_max, skips_completion: true, ..builtin() };
     let report = prove_generic(&session, name, &options, &mut SilentReporter).unwrap();
     // A wrong proof that random runs refute is withdrawn, and would look like none.
     assert!(!report.shows_bug() && report.stopped.is_none(), "{name}: {report:?}");
@@ -31,7 +32,7 @@ fn refines(report: &ProofReport) -> bool {
 #[test]
 fn transformers_are_proved_around_any_system() {
     // `reliable` differs from `reliable_durable` in little more than its networks.
-    for name in shard(["seq_num", "reliable_durable"]) {
+    for name in shard(["seq_num", "reliable_durable", "in_order", "logged"]) {
         let report = prove_transformer(&[], name);
         assert_eq!(with_verdict(&report, "proved").len(), report.properties.len(), "{name}: {report:?}");
     }
@@ -178,7 +179,7 @@ fn what_a_bug_of_a_transformer_violates_is_not_proved() {
         let proved = with_verdict(&report, "proved");
         for claim in session.checks().flat_map(|check| &check.claims) {
             let is_proved = match claim.kind {
-                ClaimKind::Refines(_, _, Expect::Violates) => refines(&report),
+                ClaimKind::Refines(_, _, Expect::Violates, _) => refines(&report),
                 // The transformer's properties come first, then those of the subject.
                 ClaimKind::Violates(PropertyRef::Property(position)) => {
                     let own = transformer.members.properties.get(position as usize);
@@ -194,8 +195,11 @@ fn what_a_bug_of_a_transformer_violates_is_not_proved() {
 /// A transformer of the library, and what is written in it instead of something else.
 type Change = (&'static str, &'static [(&'static str, &'static str)]);
 
+/// Takes from `ghost` the losses and copies that would excuse some mistakes.
+const UNDER_ASYNC: (&str, &str) = ("from crash to crash", "from async to async");
+
 /// Changes that make a transformer wrong.
-const MISTAKES: [Change; 28] = [
+const MISTAKES: [Change; 35] = [
     (
         "ghost",
         &[
@@ -204,6 +208,7 @@ const MISTAKES: [Change; 28] = [
                 "fn sends_of(e: S.Effects): List<(S.Message, Node)> {\nvar all: List<(S.Message, Node)> = []\nfor x in e.sends { all.push(x)\nall.push(x) }\nall }\nnode for S.Node",
             ),
             ("in effects.sends", "in sends_of(effects)"),
+            UNDER_ASYNC,
         ],
     ),
     ("seq_num", &[("        emit(effects)", "if number < 5 { emit(effects) }")]),
@@ -248,16 +253,31 @@ const MISTAKES: [Change; 28] = [
             ("on start", "timer tick every 1s\non start"),
         ],
     ),
-    ("ghost", &[("send Carried(body) to dst", "send Carried(body) to dst\nsend Carried(body) to dst")]),
-    ("ghost", &[("received.push((src, body))", "send Carried(body) to src")]),
-    ("ghost", &[("emit(inner.message(body, src))", "if src != self { emit(inner.message(body, src)) }")]),
-    ("ghost", &[("if p.body is Carried(body)]", "if p.body is Carried(body) && p.src != p.dst]")]),
     (
         "ghost",
-        &[(
-            "if p.body is Carried(body)]",
-            "if p.body is Carried(body) && (p.src, body) not in p.dst.received]",
-        )],
+        &[("send Carried(body) to dst", "send Carried(body) to dst\nsend Carried(body) to dst"), UNDER_ASYNC],
+    ),
+    ("ghost", &[("received.push((src, body))", "send Carried(body) to src")]),
+    (
+        "ghost",
+        &[
+            ("emit(inner.message(body, src))", "if src != self { emit(inner.message(body, src)) }"),
+            UNDER_ASYNC,
+        ],
+    ),
+    (
+        "ghost",
+        &[("if p.body is Carried(body)]", "if p.body is Carried(body) && p.src != p.dst]"), UNDER_ASYNC],
+    ),
+    (
+        "ghost",
+        &[
+            (
+                "if p.body is Carried(body)]",
+                "if p.body is Carried(body) && (p.src, body) not in p.dst.received]",
+            ),
+            UNDER_ASYNC,
+        ],
     ),
     ("ghost", &[("from crash to crash", "from async to flaky")]),
     ("ghost", &[("from crash to crash", "from flaky to busy")]),
@@ -275,6 +295,13 @@ const MISTAKES: [Change; 28] = [
     ),
     ("primary_backup", &[("async to async", "async to crash")]),
     ("primary_backup", &[("from async", "from restarts")]),
+    ("in_order", &[("if number == expected", "if number >= expected")]),
+    ("in_order", &[("next[dst] := number + 1", "next[dst] := number")]),
+    ("in_order", &[("to timed {", "to flaky {")]),
+    ("logged", &[("    durable inner\n", "")]),
+    ("logged", &[("to restarts", "to crash")]),
+    ("logged", &[("on start {", "on reboot { emit(inner.reboot()) }\non start {")]),
+    ("ghost", &[("send Carried(body) to dst", "send Carried(body) to dst\nsend Carried(body) to self")]),
 ];
 
 /// One crashes nodes whose timers expire, and the other repeats the packets of nodes with a timer.
@@ -325,6 +352,79 @@ fn prove_own(text: &str) -> ProofReport {
     prove_transformer(&[path], "own")
 }
 
+/// What is proved of a transformer of the suite, after some text of it is replaced.
+fn prove_from_suite(name: &str, [right, wrong]: [&str; 2]) -> ProofReport {
+    let path = root().join(format!("tests/suite/transformers/own/{name}.verdi"));
+    let text = std::fs::read_to_string(path).unwrap();
+    let start = text.find("\nnetwork ").or_else(|| text.find("\ntransformer ")).unwrap();
+    let declared = &text[start..text.find("\ncheck ").unwrap()];
+
+    assert!(declared.contains(right), "{name} has no `{right}`");
+    prove_own(&declared.replacen(right, wrong, 1).replace(&format!("transformer {name}"), "transformer own"))
+}
+
+#[test]
+fn handlers_may_lose_and_repeat_packets_as_the_network_of_the_subject_does() {
+    for name in ["shed", "checksum"] {
+        assert!(refines(&prove_from_suite(name, ["", ""])), "{name}");
+    }
+    for (name, change) in [
+        ("shed", ["from flaky to flaky", "from timed to timed"]),
+        ("shed", ["send Plain(body) to dst", "send Plain(body) to dst; send Plain(body) to dst"]),
+        ("checksum", [" when src == sender && dst == self", ""]),
+        ("checksum", ["from busy", "from flaky"]),
+        ("checksum", ["send Sealed(self, dst, body) to dst", "send Sealed(dst, self, body) to dst"]),
+    ] {
+        assert!(!refines(&prove_from_suite(name, change)), "{name}: {change:?}");
+    }
+}
+
+#[test]
+fn a_loop_may_deliver_the_packets_of_a_queue_in_their_order() {
+    assert!(refines(&prove_from_suite("fifo", ["", ""])));
+    for change in [
+        ["let due = expected.get(src, 0)", "let due = number"],
+        ["inner.message(first, src)", "inner.message(body, src)"],
+    ] {
+        assert!(!refines(&prove_from_suite("fifo", change)), "{change:?}");
+    }
+}
+
+#[test]
+fn a_rank_does_not_make_packets_arrive_in_order() {
+    let numbered = |networks: &str| {
+        prove_own(&format!(
+            "transformer own(S: system) {networks} {{
+  message Numbered(number: int, body: S.Message)
+  node for S.Node {{
+    state next: int = 0
+    state seen: Set<(Node, int)> = set[]
+    on start {{ emit(inner.start()) }}
+    on input i from c {{ emit(inner.input(i, c)) }}
+    on message Numbered(number, body) from src when (src, number) not in seen {{
+      seen.insert((src, number))
+      emit(inner.message(body, src))
+    }}
+    proc emit(effects: S.Effects) {{
+      for (body, dst) in effects.sends {{ send Numbered(next, body) to dst; next += 1 }}
+    }}
+  }}
+  invariant sent_is_given: forall p in packets: p.body is Numbered(n, _) ==> n < p.src.next
+  invariant seen_is_given: forall dst in Node, (src, n) in dst.seen: n < src.next
+  invariant numbers_differ: forall p in packets, q in packets:
+    p.src == q.src && p.body is Numbered(n, _) && q.body is Numbered(m, _) && n == m ==> p == q
+  lift {{
+    state n = n.inner
+    packets = [packet(src, dst, body) for (src, dst, _, body) in
+      set[(p.src, p.dst, n, body) for p in packets if p.body is Numbered(n, body) && (p.src, n) not in p.dst.seen]]
+  }}
+}}"
+        ))
+    };
+    assert!(refines(&numbered("from async to duplicating")));
+    assert!(!refines(&numbered("from sync to duplicating")));
+}
+
 const FORWARD: &str = "
 network unfair { packets: bag
   rule input(n in nodes, i in inputs(n)) { input i at n }
@@ -350,6 +450,13 @@ fn a_transformer_is_proved_whatever_the_rule_for_inputs_is() {
     for rule in ["rule input", "rule give", "fair rule give"] {
         assert!(refines(&prove_own(&FORWARD.replace("rule input", rule))), "{rule}");
     }
+}
+
+#[test]
+fn a_rule_that_reads_packets_after_its_event_is_refused() {
+    let echo = "deliver p; let back = packet(p.dst, p.src, p.body); if back in packets { packets.add(back) }";
+    let report = prove_own(&FORWARD.replace("deliver p }", &format!("{echo} }}")));
+    assert!(report.refused.is_some_and(|it| it.1.contains("after its event")));
 }
 
 #[test]

@@ -27,10 +27,8 @@ fn a_cluster_that_was_tortured_answers_again() {
         events: true,
     };
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
-    // Only the first server of the store answers, so the others are reported as errors.
     let outcome = runtime.block_on(run(&settings)).unwrap();
-    let wrong: Vec<bool> = outcome.wrong.iter().map(|what| what.contains("does not answer")).collect();
-    assert_eq!(wrong, [true, true], "{:?}", outcome.wrong);
+    assert!(outcome.wrong.is_empty(), "{:?}", outcome.wrong);
     assert!(!outcome.done.is_empty());
     let stored = outcome.history.iter().filter(|moment| moment.what == What::Ok(Output::Stored)).count();
     assert!(stored > 10, "{stored}");

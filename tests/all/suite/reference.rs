@@ -117,6 +117,12 @@ fn modules_of_the_library_are_loaded_by_each_name_that_they_declare() {
         let Visibility::Named(names) = module.visibility else { continue };
         let parse = verdi_syntax::parse(FileId(0), module.text);
         let declared: BTreeSet<_> = parse.module.items.iter().filter_map(declared).collect();
-        assert_eq!(declared, names.iter().copied().collect(), "{}", module.path);
+        // A module is also loaded for a transformer that uses it.
+        let uses_it = |name: &str| {
+            let mut files = MODULES.iter().filter(|it| it.name == format!("std.transformers.{name}"));
+            files.any(|it| verdi_syntax::names(it.text).any(|used| declared.contains(used)))
+        };
+        let own = names.iter().copied().filter(|name| declared.contains(name) || !uses_it(name));
+        assert_eq!(declared, own.collect(), "{}", module.path);
     }
 }

@@ -9,7 +9,7 @@ use super::constructors::{is_capital, is_name};
 use super::evaluator::{Access, Callee, Evaluator};
 use super::methods::method;
 use super::value::{ConstructorType, Outcome, Value, fault, unsupported};
-use super::world::heads;
+use super::world::{heads, queued};
 
 /// The book's limit on the elements of a collection.
 const ELEMENTS_MAX: usize = 4_194_304;
@@ -288,6 +288,10 @@ impl<'a> Evaluator<'a> {
                     }
                     if qualifier.text == "packets" && name.text == "heads" {
                         return Ok(Value::List(heads(&self.world.packets)));
+                    }
+                    if qualifier.text == "packets" && name.text == "queued" {
+                        let Value::List(packets) = self.value(receiver)? else { unreachable!("a list") };
+                        return Ok(Value::List(queued(&packets)));
                     }
                 }
                 let receiver = self.value(receiver)?;

@@ -109,6 +109,17 @@ pub(super) fn heads(packets: &[Value]) -> Vec<Value> {
     heads
 }
 
+/// Each packet, with the packets before it that have its source and its destination.
+pub(super) fn queued(packets: &[Value]) -> Vec<Value> {
+    let mut pairs = Vec::new();
+    for (at, packet) in packets.iter().enumerate() {
+        let mut ahead = packets[..at].to_vec();
+        ahead.retain(|other| ["src", "dst"].iter().all(|end| other.field(end) == packet.field(end)));
+        pairs.push(Value::Tuple(vec![packet.clone(), Value::List(ahead)]));
+    }
+    pairs
+}
+
 /// An entry of the history for an input or output.
 pub(super) fn event(body: Value, node: usize, caller: usize) -> Value {
     let is_input =

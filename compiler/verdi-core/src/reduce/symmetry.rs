@@ -40,8 +40,7 @@ mod writes;
 
 use super::Reason;
 use crate::{
-    FuncId, KindId, LocalId, Observer, ObserverKind, Operand, PacketStore, Program, RefinementMapping, Span,
-    Specification,
+    FuncId, KindId, Lift, LocalId, Observer, ObserverKind, Operand, PacketStore, Program, Span, Specification,
 };
 use analysis::Analysis;
 pub use cases::case_arguments;
@@ -157,7 +156,7 @@ pub fn symmetry(program: &Program) -> Symmetry {
 }
 
 /// The groups of a program for which a step has a counterpart in the subject exactly if its renamings have one.
-pub fn symmetry_of_refinement(program: &Program, lift: &RefinementMapping, subject: &Program) -> Vec<Group> {
+pub fn symmetry_of_refinement(program: &Program, lift: &Lift, subject: &Program) -> Vec<Group> {
     let state = &program.functions[lift.state];
     let node = Operand::Local(LocalId::from_u32(0));
     // The one node of a machine may have the same state under all renamings.

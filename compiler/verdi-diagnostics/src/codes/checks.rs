@@ -60,8 +60,8 @@ flight are kept:
 parameter is not given. Add it: `LockServ(clients: 3)`."#;
     V0515 "wrong kind of system" r#"A transformer takes a system with nodes as its first argument. `raft` and
 `primary_backup` take a machine: a system of one node that sends nothing. If the machine reads `now` or has timers,
-the transformer must let time pass with `S.advance`, as `raft` and `sessions` do. `refines` works only for transformed
-systems."#;
+the transformer must let time pass with `S.advance`, as `raft` and `sessions` do. `refines` needs a transformed
+system, or a mapping `by { … }`."#;
     V0516 "variable of another network" r#"The property reads a variable that the network of this check does
 not have. Check the property under a network that declares the variable, or name other properties in `holds`."#;
     V0517 "no queues to take heads from" r#"`packets.heads()` gives the first packet of each queue, so it
@@ -158,4 +158,11 @@ and `await until`. So these threads keep running, and a check may pass only beca
 
 Add a restriction such as `restrict resume(n) when n not in halted`. If the threads should keep running, write
 `restrict resume(n) when true`."#;
+    V0533 "invalid mapping of a refinement" r#"`refines Spec under async by { … }` says which state of `Spec` each world of
+the design stands for. It gives every field of `Spec` exactly once, as `Kind.field = e`, or as `Kind[i].field = e` if
+the kind has several nodes. The expression reads the design, as an invariant does. `Spec.Name` is a node or a
+constructor of the specification. `steps = n` lets one step of the design be up to `n` steps of the specification.
+
+A specification has no timers, calls or waits. Inputs and outputs that both systems declare must have the same
+fields, and these cannot be nodes."#;
 }

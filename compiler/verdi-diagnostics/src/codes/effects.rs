@@ -63,8 +63,8 @@ claims of a proof can read the state of a monitor."#;
     V0412 "unused value" r#"The statement computes a value and discards it, so it has no effect. To change a
 field, write `x := e` or `xs.push(e)`. To send a message, write `send Lock to n`. If this is a comparison, use
 its result."#;
-    V0413 "allowed only in a transformer" r#"`inner`, `node for S.Node`, `on timeout inner t` and `lift` are
-allowed only in a transformer, whose nodes wrap the nodes of the system it transforms."#;
+    V0413 "allowed only in a transformer" r#"`inner`, `node for S.Node`, `on timeout inner t`, `durable inner` and
+`lift` are allowed only in a transformer, whose nodes wrap the nodes of the system it transforms."#;
     V0414 "no `self` here" r#"`self` is the node that runs a handler or proc, or the node whose field gets its
 initial value. A function does not run on a node: pass the node to it as an argument."#;
     V0415 "contents cannot be read here" r#"A network works for every system, and a transformer for every

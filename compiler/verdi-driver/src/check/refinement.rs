@@ -1,12 +1,13 @@
-//! `refines S under A`: searches a transformed system for a step that corresponds to no steps of its subject.
+//! `refines S under A`: searches a system for a step that corresponds to no steps of another.
 //!
-//! The transformer's `lift` maps each world of the transformed system to a world of the subject. The claim holds if
-//! every step maps to steps of the subject. `verdi_machine::RefinementMachine` defines a model in
-//! which any other step leads to a world that violates the property `refines`.
+//! A transformer's `lift`, or the claim's `by { … }`, maps each world to a world of the other system.
+//! `verdi_machine::RefinementMachine` defines a model in which a step without a counterpart there leads to a
+//! world that violates the property `refines`.
 
 mod calls;
 mod carried;
 mod mismatch;
+mod specification;
 
 pub(crate) use mismatch::ending;
 
@@ -22,15 +23,12 @@ use crate::trace::{Layer, trace_of};
 use smol_str::{SmolStr, format_smolstr};
 use std::sync::Arc;
 use verdi_core::reduce::symmetry_of_refinement;
-use verdi_core::{Expect, FieldRole, Program, Property, PropertyId, PropertyKind};
+use verdi_core::{Expect, FieldRole, MappingSource, Program, Property, PropertyId, PropertyKind};
 use verdi_explore::{Answer, Coverage, Feature, Go, Options, Order, Outcome, Plan, Run, Stats, StopReason};
 use verdi_hir::lower::Refinement;
 use verdi_interp::Interp;
 use verdi_machine::{Fired, Machine, Model, RefinementMachine, RefinementWorld};
 use verdi_search::jit;
-
-/// The most steps of the subject that one step may correspond to, besides those that its calls predict.
-const STEPS_MAX: usize = 3;
 
 /// The positions of the properties in [`with_refinement_properties`].
 const REFINES: u32 = 0;
@@ -94,7 +92,10 @@ pub(super) fn decide(
     let mut notes = plan::notes(&plan, is_own);
     let mut carried = Vec::new();
     if matches!(verdict, Verdict::Exhaustive | Verdict::Bounded) {
-        notes.push(theorem(refinement, &program, outcome.stats.transitions));
+        match &refinement.mapping.source {
+            MappingSource::Lift(_) => notes.push(theorem(refinement, &program, outcome.stats.transitions)),
+            MappingSource::Fields(mapping) => notes.extend(specification::notes(&refining, mapping)),
+        }
         let refined = (&outcome.stats, limits.as_slice());
         let (invariants, note) = carried::invariants(
             refinement,
@@ -228,9 +229,8 @@ fn find_mismatch(
             let options = Options { interchangeable, ..general.clone() };
             verdi_search::fast_refinement(refining, machine, program, refines, &options, progress)
         };
-        let groups = plan
-            .uses(Feature::Symmetry)
-            .then(|| symmetry_of_refinement(program, &refinement.lift, &refinement.subject));
+        let lift = refinement.mapping.lift().filter(|_| plan.uses(Feature::Symmetry));
+        let groups = lift.map(|lift| symmetry_of_refinement(program, lift, &refinement.subject));
         let mut outcome = search_with(worthwhile(&groups.unwrap_or_default()));
         if matches!(outcome.coverage, Coverage::Stopped(StopReason::Asymmetry(_))) {
             outcome = search_with(Vec::new());
@@ -289,8 +289,8 @@ pub(crate) fn refining<'a>(
     subject: &'a Machine,
     refinement: &'a Refinement,
 ) -> RefinementMachine<'a> {
-    let calls = Box::new(calls::CallRecorder::new(machine.program(), &refinement.lift));
-    RefinementMachine::new(machine, subject, &refinement.lift, STEPS_MAX, calls)
+    let calls = Box::new(calls::CallRecorder::new(machine.program(), &refinement.mapping));
+    RefinementMachine::new(machine, subject, &refinement.mapping, calls)
 }
 
 /// How reports name a refinement claim.
@@ -305,7 +305,7 @@ fn theorem(refinement: &Refinement, program: &Program, steps: u128) -> Note {
         system: program.name.to_string(),
         subject: refinement.subject.name.to_string(),
         network: refinement.network.to_string(),
-        is_machine: refinement.lift.machine,
+        is_machine: refinement.mapping.lift().is_some_and(|lift| lift.machine),
         watches: refinement.subject.kinds.values().any(|kind| kind.own_field(FieldRole::Crashed).is_some()),
     })
 }

@@ -1,6 +1,6 @@
 //! Suggests a transformer of the library for a property that a fault breaks. Only what has passed a trial is suggested.
 
-use super::{Cell, Climb, Ladder, WORLDS_MAX};
+use super::{Cell, Climb, Ladder, RUNGS, WORLDS_MAX};
 use crate::check::prepare::try_lower;
 use crate::check::request::Request;
 use crate::check::rules::NetworkFault::{self, Crash, Drop, Duplicate, Timeout};
@@ -14,10 +14,13 @@ use verdi_core::Program;
 use verdi_hir::hir::declared_name;
 use verdi_hir::known;
 
-/// The transformers that are tried, the simplest first, each with the faults that it tolerates.
-const TRANSFORMERS: [(&str, &[NetworkFault]); 4] = [
+/// The transformers that are tried, the simplest first, each with the faults that it tolerates. One without
+/// faults tolerates packets that overtake each other.
+const TRANSFORMERS: [(&str, &[NetworkFault]); 6] = [
+    (known::IN_ORDER, &[]),
     (known::SEQ_NUM, &[Duplicate]),
     (known::RELIABLE, &[Drop, Duplicate]),
+    (known::LOGGED, &[Crash]),
     (known::RELIABLE_DURABLE, &[Drop, Duplicate, Crash]),
     (known::PRIMARY_BACKUP_DURABLE, &[Crash]),
 ];
@@ -84,6 +87,9 @@ fn has_only_tolerated_faults(tolerated: &[NetworkFault], row: &Row, program: &Pr
     let fired = program.network.rules.iter().filter(|(_, rule)| steps().any(|step| step.rule == rule.name));
     let faults = fired.filter_map(|(id, _)| NetworkFault::of(program, id));
     let faults: Vec<NetworkFault> = faults.filter(|fault| *fault != Timeout).collect();
+    if tolerated.is_empty() {
+        return program.network.name == RUNGS[1];
+    }
     !faults.is_empty() && faults.iter().all(|fault| tolerated.contains(fault))
 }
 

@@ -15,6 +15,16 @@ pub enum ProofNote {
         /// Whether the subject has `on down`.
         watches: bool,
     },
+    SharedEvents {
+        specification: String,
+        /// The names, in backticks.
+        shared: Vec<String>,
+    },
+    UnneededHandlers {
+        specification: String,
+        /// Each with its kind, as it is shown.
+        handlers: Vec<String>,
+    },
     SubjectTooLarge {
         subject: String,
         network: String,
@@ -54,6 +64,20 @@ impl ProofNote {
                      the order and number of its packets, also holds in the lifted worlds here{proviso}",
                     grouped(*steps)
                 )
+            }
+            Self::SharedEvents { specification, shared } if shared.is_empty() => {
+                format!(
+                    "{specification} shares no input or output with the design, so only states were compared"
+                )
+            }
+            Self::SharedEvents { specification, shared } => {
+                format!(
+                    "the inputs and outputs that were compared with {specification}: {}",
+                    shared.join(", ")
+                )
+            }
+            Self::UnneededHandlers { specification, handlers } => {
+                format!("no step needed these handlers of {specification}: {}", handlers.join(", "))
             }
             Self::SubjectTooLarge { subject, network, worlds } => format!(
                 "{subject} under {network} has more than {worlds} worlds without bounds, so nothing follows from \

@@ -30,7 +30,11 @@ pub struct SkippedClaim {
 
 /// The claims that have no row in the reports of [`prove_all`](super::prove_all), in source order. There are
 /// none if the options ask for a single claim.
-pub fn skipped_claims(session: &Session, options: &ProveOptions, reports: &[ProofReport]) -> Vec<SkippedClaim> {
+pub fn skipped_claims(
+    session: &Session,
+    options: &ProveOptions,
+    reports: &[ProofReport],
+) -> Vec<SkippedClaim> {
     let mut skipped = Vec::new();
     for Unproved { check, claim, name } in unproved(session, options) {
         let claim = SkippedClaim { name, check: check.declared_title().into(), span: claim.span };
@@ -61,14 +65,21 @@ pub(super) fn violations(session: &Session, options: &ProveOptions, watch: &Watc
 
         // Without `holds`, a check also claims all properties, and these have their own rows.
         let is_own = |row: &Row| name.trim_start_matches("holds ") == row.property || row.span == claim.span;
-        let Some(row) = searched.rows.into_iter().find(|row| row.verdict == Verdict::Violated && is_own(row)) else {
+        let Some(row) = searched.rows.into_iter().find(|row| row.verdict == Verdict::Violated && is_own(row))
+        else {
             continue;
         };
         reports.push(ProofReport {
-            properties: vec![ProofRow { name: row.property.as_str().into(), verdict: ProofVerdict::Violated }],
+            properties: vec![ProofRow {
+                name: row.property.as_str().into(),
+                verdict: ProofVerdict::Violated,
+            }],
             counterexample: Some(counterexample(session, check, row)),
             search: SearchEnd::NotTried,
-            notes: vec![format!("No proof is tried for this claim, but \"{}\" has a run that violates it.", check.title)],
+            notes: vec![format!(
+                "No proof is tried for this claim, but \"{}\" has a run that violates it.",
+                check.title
+            )],
             ..ProofReport::new(&check.subject_text, claim.span, &searched.network.as_str().into())
         });
     }
@@ -109,7 +120,7 @@ fn unproved<'s>(session: &'s Session, options: &ProveOptions) -> Vec<Unproved<'s
 fn is_refuted_by_run(claim: &Claim) -> bool {
     match &claim.kind {
         ClaimKind::Holds(_) | ClaimKind::DeadlockFree | ClaimKind::Linearizable(_) => true,
-        ClaimKind::Refines(_, _, expect) => *expect == Expect::Holds,
+        ClaimKind::Refines(_, _, expect, _) => *expect == Expect::Holds,
         ClaimKind::Violates(_) | ClaimKind::Reaches(..) | ClaimKind::ReachesSettled(..) => false,
     }
 }
@@ -130,7 +141,7 @@ fn name_of(program: &Program, members: &Members, check: &Check, claim: &Claim) -
         ClaimKind::DeadlockFree => "deadlock free".to_owned(),
         ClaimKind::Linearizable(_) if check.claims.iter().any(is_denial) => return None,
         ClaimKind::Linearizable(machine) => format!("linearizable as {}", system(machine)?),
-        ClaimKind::Refines(subject, network, expect) => {
+        ClaimKind::Refines(subject, network, expect, _) => {
             let name = claim_name(&system(subject)?, &program.networks[(*network)?].name);
             if matches!(expect, Expect::Violates) { format!("violates {name}") } else { name.to_string() }
         }

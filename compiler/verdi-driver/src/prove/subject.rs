@@ -134,7 +134,8 @@ impl<'a> Goal<'a> {
         // A claim that is expected to fail does not say for which arguments the system is meant to be right.
         let has_right = checks.iter().any(|target| !target.has_violated);
         let is_meant = |target: &&Target<'_>| !has_right || !target.has_violated;
-        let mut general = checks.iter().filter(is_meant).min_by_key(|it| expects_violation(it.check))?.clone();
+        let mut general =
+            checks.iter().filter(is_meant).min_by_key(|it| expects_violation(it.check))?.clone();
         general.properties = checks.iter().flat_map(|target| target.properties.clone()).collect();
         general.written = checks.iter().filter(is_meant).map(|target| target.check.subject.clone()).collect();
         let mut variants: Vec<Target<'a>> = Vec::new();
@@ -155,7 +156,8 @@ impl<'a> Goal<'a> {
         let is_switched = variants.iter().any(|variant| {
             let mut checks = session.checks();
             checks.any(|check| {
-                general.is_violated_by(program, check) && Arguments::of(program, &check.subject) != variant.arguments
+                general.is_violated_by(program, check)
+                    && Arguments::of(program, &check.subject) != variant.arguments
             })
         });
         Some(Self { general, variants, is_switched })
@@ -234,8 +236,8 @@ pub(super) fn selected_checks<'a>(
         .collect()
 }
 
-/// Whether proofs are tried for all properties of a check, and not only for its invariants under `holds`. If it
-/// expects a violation, they are only under another network, or if there is nothing else to prove.
+/// Whether proofs are tried for all properties of a check, and not only for its invariants under `holds`. If
+/// it expects a violation, they are only under another network, or if there is nothing else to prove.
 pub(super) fn is_proved_for(session: &Session, options: &ProveOptions, check: &Check) -> bool {
     let has_goal = |(other, system): (&Check, SystemId)| {
         let members = &session.program.systems[system].members;
@@ -287,8 +289,11 @@ fn of_checks<'a>(
             bail!("the check \"{}\" has an error under this network, which `verdic check` shows", check.title)
         };
         let has_violated = has_all && expects_violation(check);
-        let target =
-            Target { properties, has_violated, ..Target::of(system, network, (check, timing), std::iter::empty()) };
+        let target = Target {
+            properties,
+            has_violated,
+            ..Target::of(system, network, (check, timing), std::iter::empty())
+        };
         let key = |it: &Target<'_>| (it.system, it.network, it.timing.assumed);
         match targets.iter_mut().find(|known| key(&known[0]) == key(&target)) {
             Some(known) => known.push(target),

@@ -8,7 +8,7 @@ use verdi_hir::hir::{self, Expr, ExprKind, SystemId};
 use verdi_prove::Arguments;
 use verdi_syntax::ast::{Item, SystemBody};
 
-/// Where invariants are added to a system.
+/// Where invariants are added to a system or a transformer.
 pub(super) struct SystemText {
     pub(super) file: FileId,
     /// The position of its closing brace. If it has a proof by hand, the end of the file with that proof.
@@ -38,6 +38,18 @@ impl SystemText {
             has_members.then_some(Self { file, end: declared.span.end as usize - 1, proof: None })
         })?;
         Some(Self::of_proof(session, system).unwrap_or(text))
+    }
+
+    /// The text of a transformer. `None` if the library has it.
+    pub(super) fn of_transformer(session: &Session, transformer: Span) -> Option<Self> {
+        session.user_files().find_map(|file| {
+            session.module(file)?.items.iter().find_map(|item| match item {
+                Item::Transformer(declared) if declared.name.span == transformer => {
+                    Some(Self { file, end: declared.span.end as usize - 1, proof: None })
+                }
+                _ => None,
+            })
+        })
     }
 
     /// The end of the last file with a `proof` of a system. `None` if the system has no proof by hand.
@@ -99,7 +111,7 @@ impl SystemText {
     }
 }
 
-/// How many items the user's files have, and how many members their systems and proofs have.
+/// How many items the user's files have, and how many members their systems, transformers and proofs have.
 fn declarations(session: &Session) -> (usize, usize) {
     let items =
         || session.user_files().filter_map(|file| session.module(file)).flat_map(|module| &module.items);
@@ -108,6 +120,7 @@ fn declarations(session: &Session) -> (usize, usize) {
             SystemBody::Members(members) => members.len(),
             SystemBody::Application(_) => 0,
         },
+        Item::Transformer(declared) => declared.items.len(),
         Item::Proof(block) => block.items.len(),
         _ => 0,
     };

@@ -5,6 +5,7 @@ use super::clocks::is_timeless;
 use super::instances::test_proofs;
 use super::solvers::with_solvers;
 use super::subject::{Target, inner_subject};
+use super::text::SystemText;
 use super::validation::validate_proofs;
 use super::watch::Watch;
 use super::{ProofReport, ProofRow, ProofVerdict, ProveOptions, Prover};
@@ -14,13 +15,14 @@ use crate::session::Session;
 use anyhow::bail;
 use smol_str::{SmolStr, format_smolstr};
 use verdi_hir::hir::{
-    Check, Expr, ExprKind, NetworkId, Program, Property, PropertyKind, System, SystemId, Transformer, TransformerId,
+    Check, Expr, ExprKind, NetworkId, Program, Property, PropertyKind, System, SystemId, Transformer,
+    TransformerId,
 };
 use verdi_hir::visit::{TreeNode, preorder_with_calls};
 use verdi_logic::transformer::{carriers_of_inputs, without_timeouts};
 use verdi_prove::{
-    Limits, Outcome, Refusal, SearchEnd, Timing, TransformerProof, Translation, Work, is_within,
-    prove_transformer, small_check, speaks_of_nodes,
+    Extend, Limits, Outcome, Refusal, SearchEnd, Timing, TransformerProof, TransformerTask, Translation,
+    Work, is_within, prove_transformer, small_check, speaks_of_nodes,
 };
 
 /// What the proof of a transformer carries over to a transformed system.
@@ -40,9 +42,11 @@ pub(super) fn prove_transformed(prover: Prover<'_, '_>, target: &Target<'_>) -> 
     // A transformer from a network to itself is tried with the network of the check first.
     let keeps_network = !declared.machine && declared.to.is_some() && declared.from == declared.to;
     let both = Some(target.network).filter(|own| keeps_network && declared.to != Some(*own));
-    let for_own = both.map(|own| prove_for_any(prover, transformer, Some(own))).transpose()?;
+    let for_own = both.map(|own| prove_for_any(prover, transformer, Purpose::Under(own))).transpose()?;
     let for_own = for_own.filter(|(proof, _)| proof.as_ref().is_ok_and(|it| it.carries));
-    if for_own.is_none() && !declared.to.is_some_and(|to| has_steps_within(program, system, target.network, to)) {
+    if for_own.is_none()
+        && !declared.to.is_some_and(|to| has_steps_within(program, system, target.network, to))
+    {
         let for_others = declared.to.map(|to| {
             format!("`{}` is for `{}`, not for this network.", declared.name, program.networks[to].name)
         });
@@ -68,7 +72,8 @@ pub(super) fn prove_transformed(prover: Prover<'_, '_>, target: &Target<'_>) -> 
             "The proof of `{name}` for any system does not cover `clocks`."
         ))));
     }
-    let (proof, certified) = for_own.map_or_else(|| prove_for_any(prover, transformer, None), Ok)?;
+    let (proof, certified) =
+        for_own.map_or_else(|| prove_for_any(prover, transformer, Purpose::Transfer), Ok)?;
     let proof = match carries(proof, &declared.name, inner) {
         Ok(proof) => proof,
         Err(why) => return Ok(Carried::Nothing(Some(why).filter(|_| prover.watch.stopped().is_none()))),
@@ -330,7 +335,7 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
         let own = super::by_hand::around_any_machine(prover, id)?.map(|(own, _)| own);
         return Ok(own.map_or(report, |own| ProofReport { system, ..own }));
     }
-    let (proof, certified) = prove_for_any(prover, id, None)?;
+    let (proof, certified) = prove_for_any(prover, id, Purpose::Report)?;
     report.certified = certified;
     let proof = match proof {
         Ok(proof) => proof,
@@ -344,6 +349,8 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
     };
     let row = |(name, outcome): (SmolStr, Outcome)| ProofRow { name, verdict: outcome.into() };
     report.properties = proof.invariants.into_iter().map(row).collect();
+    report.found = proof.found;
+    report.search = proof.search;
     let (mut refines, mut linearizable) = (proof.refines, None);
     if let Some((own, claims)) = super::by_hand::around_any_machine(prover, id)? {
         let outcome = |is_proved: bool| if is_proved { Outcome::Proved } else { Outcome::Open(None) };
@@ -432,19 +439,44 @@ fn translation_of(session: &Session, id: TransformerId) -> Option<Translation<'_
     Some(Translation::ByHand { program, arguments: &[] })
 }
 
-/// Proves a transformer for any system, with certificates if they are wanted. `both` replaces its networks.
+/// Why a transformer is proved for any system.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Purpose {
+    /// For a report of its own, which says why a claim is open.
+    Report,
+    /// To carry over the proofs of a subject.
+    Transfer,
+    /// To carry them over under this network, which replaces both of its own.
+    Under(NetworkId),
+}
+
+/// Proves a transformer for any system, with certificates if they are wanted.
 fn prove_for_any(
     prover: Prover<'_, '_>,
     id: TransformerId,
-    both: Option<NetworkId>,
+    purpose: Purpose,
 ) -> anyhow::Result<(Result<TransformerProof, Refusal>, Option<Certified>)> {
     let Prover { session, options, external, watch } = prover;
     let program = &session.program;
     let transformer = &program.transformers[id];
+    let both = if let Purpose::Under(network) = purpose { Some(network) } else { None };
     let network = both.or(transformer.to).map(|to| program.networks[to].name.as_str()).unwrap_or_default();
+
+    let text = SystemText::of_transformer(session, transformer.span).filter(|_| !options.skips_completion);
+    let extend: Extend<'_> = &|added| text.as_ref()?.reload(session, added);
+    let stop = || watch.poll();
+    let work = &Work::new(&stop).with_parts_of_at_most(options.work_max);
+    let task = TransformerTask {
+        program,
+        transformer: id,
+        both,
+        extend: text.is_some().then_some(extend),
+        explains: purpose == Purpose::Report && !options.skips_completion,
+        external,
+        work,
+    };
     with_certificates(options, &format!("{}.{network}", transformer.name), watch, |certify| {
-        let (task, stop) = (format!("proving {} for any system", transformer.name), || watch.poll());
-        let work = Work::new(&stop).with_parts_of_at_most(options.work_max);
-        watch.during(task, || prove_transformer(program, id, both, external, &work, certify))
+        let title = format!("proving {} for any system", transformer.name);
+        watch.during(title, || prove_transformer(task, certify))
     })
 }

@@ -31,7 +31,12 @@ impl Display for Uncovered {
 
 impl Uncovered {
     /// `None` if the proofs of a report cover a check of their system.
-    pub(super) fn of(session: &Session, system: SystemId, check: &Check, report: &ProofReport) -> Option<Self> {
+    pub(super) fn of(
+        session: &Session,
+        system: SystemId,
+        check: &Check,
+        report: &ProofReport,
+    ) -> Option<Self> {
         let program = &session.program;
         let inputs = (0..).zip(&program.systems[system].members.inputs);
         let mut left_out = inputs.filter(|(_, input)| report.limits.without.contains(&input.name));
@@ -43,17 +48,27 @@ impl Uncovered {
 }
 
 /// The checks that a report of a target is taken to speak of.
-pub(super) fn checks_of<'s>(session: &'s Session, options: &ProveOptions, target: &Target<'_>) -> Vec<&'s Check> {
+pub(super) fn checks_of<'s>(
+    session: &'s Session,
+    options: &ProveOptions,
+    target: &Target<'_>,
+) -> Vec<&'s Check> {
     let is_meant = |check: &&Check| {
         has_setting_of(session, target, check)
             && (options.under.is_some() || check.network == Some(target.network))
-            && (target.arguments.is_empty() || Arguments::of(&session.program, &check.subject) == target.arguments)
+            && (target.arguments.is_empty()
+                || Arguments::of(&session.program, &check.subject) == target.arguments)
     };
     session.checks().filter(is_meant).collect()
 }
 
 /// Makes each proved row inconclusive that an uncovered check claims, and says why.
-pub(super) fn withdraw(session: &Session, options: &ProveOptions, target: &Target<'_>, report: &mut ProofReport) {
+pub(super) fn withdraw(
+    session: &Session,
+    options: &ProveOptions,
+    target: &Target<'_>,
+    report: &mut ProofReport,
+) {
     let members = &session.program.systems[target.system].members;
     for check in checks_of(session, options, target) {
         let is_claimed = |name: &str| claims_to_hold(members, check, name);
@@ -69,7 +84,9 @@ pub(super) fn withdraw(session: &Session, options: &ProveOptions, target: &Targe
             Uncovered::NoNodes => "Use `verdic check` for it.".to_owned(),
             Uncovered::Input(name) => format!("Leave out `{name}` there with `only`, or use `verdic check`."),
         };
-        report.notes.push(format!("There is a proof, but not for the check \"{}\": {why}. {remedy}", check.title));
+        report
+            .notes
+            .push(format!("There is a proof, but not for the check \"{}\": {why}. {remedy}", check.title));
     }
 }
 

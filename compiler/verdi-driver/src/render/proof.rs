@@ -17,7 +17,7 @@ use verdi_core::Span;
 use verdi_diagnostics::Files;
 use verdi_diagnostics::render::{Paint, Style, printable, width, wrap};
 use verdi_explore::StopReason;
-use verdi_prove::{Failure, Ignored, Obstacle, SearchEnd, ShownEvent, ShownWorld, Violation};
+use verdi_prove::{Failure, Ignored, Obstacle, SearchEnd, ShownEvent, ShownWorld, SubjectStep, Violation};
 use verdi_syntax::one_line;
 
 /// The most invariants that were found which the text lists.
@@ -116,9 +116,9 @@ fn proof_text(files: &Files, report: &ProofReport, basis: Option<String>, style:
             "The system is too large for the search for supporting invariants. Use `verdic check`, or write all \
              of them in a `proof` block.",
         ),
-        SearchEnd::NotTried => {
-            Some("Supporting invariants are only searched for in systems that a file declares.")
-        }
+        SearchEnd::NotTried => Some(
+            "Supporting invariants are only searched for in the systems of your files, and in their transformers of systems.",
+        ),
     };
     if report.is_refuted {
         let note = "A proof was found, but a random run violates its invariant, so no proof of this system counts. This is a bug in \
@@ -167,10 +167,13 @@ fn unprovable_text(report: &ProofReport, unprovable: &Unprovable) -> String {
                 .to_owned(),
             "Use `verdic check`, which takes them into account",
         ),
-        Ignored::Order => (
-            format!("It is false if packets are reordered. Proofs ignore the order that `{}` keeps", report.network),
-            "Use `verdic check`, which keeps the order",
-        ),
+        Ignored::Order => {
+            return format!(
+                "It is false if packets are reordered. A proof relies on the order that `{}` keeps only if an \
+                 invariant describes it. Add one with `packets.queued()`, or use `verdic check`.",
+                report.network
+            );
+        }
         Ignored::Arguments => (
             format!("It is false with `{}`. A proof covers that instance", listed(&unprovable.run.arguments)),
             "Fix the system, or exclude the instance with `requires`",
@@ -239,6 +242,10 @@ fn violation_text(files: &Files, violation: &Violation, style: &Style) -> String
         out.push_str(&labelled("fails", &details, 6, style));
         notes.extend(is_partial.then(|| "State that is not shown has its initial value.".to_owned()));
     }
+    if let Some(step) = &violation.of_subject {
+        out.push_str(&subject_step_text(step, style));
+        notes.push("Each `Value` stands for a message of the subject.".to_owned());
+    }
     notes.push(match failure.and_then(|it| it.excluded_by.first()) {
         _ if violation.event == ShownEvent::Start => "A check of this instance shows the violation.".to_owned(),
         Some(other) => format!("`{other}` excludes the world before this step, but the proof cannot rest on it."),
@@ -246,6 +253,16 @@ fn violation_text(files: &Files, violation: &Violation, style: &Style) -> String
     });
     lines(&mut out, &notes.join(" "), "      ", style);
     out
+}
+
+/// What a step of a transformer does to the packets of its subject, and why that fails.
+fn subject_step_text(step: &SubjectStep, style: &Style) -> String {
+    let packets =
+        |packets: &[String]| if packets.is_empty() { "none".to_owned() } else { packets.join(", ") };
+    let mut rows = vec![format!("packets before: {}", packets(&step.before))];
+    rows.extend(step.taken.iter().map(|packet| format!("receives {packet}")));
+    rows.push(format!("packets after: {}", packets(&step.after)));
+    labelled("subject", &rows, 6, style) + &labelled("fails", std::slice::from_ref(&step.reason), 6, style)
 }
 
 fn undecided_text(name: &str, invariant: &str, step: &str) -> String {
@@ -271,6 +288,9 @@ fn violation_json(files: &Files, violation: &Violation) -> Value {
         object["bindings"] = named_json(bindings);
         object["fault"] = json!(fault);
         object["excluded_by"] = excluded_by.iter().map(SmolStr::as_str).collect();
+    }
+    if let Some(SubjectStep { before, taken, after, reason }) = &violation.of_subject {
+        object["subject"] = json!({ "before": before, "receives": taken, "after": after, "reason": reason });
     }
     object
 }

@@ -59,7 +59,8 @@ pub const MODULES: &[LibraryModule] = &[
     module!(
         "std.transformers.reliable",
         "transformers/reliable.verdi",
-        Visibility::Named(&["reliable", "reliable_durable", "restarts"])
+        // `logged` needs the network `restarts`.
+        Visibility::Named(&["reliable", "reliable_durable", "restarts", "logged"])
     ),
     module!(
         "std.transformers.primary_backup",
@@ -74,6 +75,7 @@ pub const MODULES: &[LibraryModule] = &[
         "transformers/in_order.verdi",
         Visibility::Named(&["in_order", "timed_sync"])
     ),
+    module!("std.transformers.logged", "transformers/logged.verdi", Visibility::Named(&["logged"])),
 ];
 
 /// The proofs of the library's transformers. No program can import them.

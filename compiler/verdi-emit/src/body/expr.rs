@@ -105,6 +105,7 @@ impl<'a> Body<'_, 'a> {
             | ExprKind::Packets
             | ExprKind::DistinctPackets
             | ExprKind::Heads
+            | ExprKind::Queued(_)
             | ExprKind::Timers(_)
             | ExprKind::Inputs(_)
             | ExprKind::Monitor(..)

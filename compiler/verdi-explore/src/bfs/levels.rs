@@ -85,7 +85,8 @@ pub(crate) struct Levels<'a, 'w, S: StateSpace> {
     /// What was left of a level that could not be expanded.
     rest: Vec<S::Chunk>,
     pub(crate) records_parents: bool,
-    /// Whether it has recorded more than usual, because a run was expected. Afterwards, `traced` has the runs that it had found by then.
+    /// Whether it has recorded more than usual, because a run was expected. Afterwards, `traced` has the runs
+    /// that it had found by then.
     has_more_parents: bool,
     traced: Option<Findings>,
     /// The number of visited worlds when the last level began.

@@ -21,6 +21,7 @@ mod names;
 mod operators;
 mod pattern;
 pub(super) mod place;
+mod specification;
 mod stmt;
 pub(super) mod summaries;
 pub(super) mod taint;
@@ -97,6 +98,8 @@ pub(crate) struct Env {
     pub(crate) ty_args: Vec<(TyParamId, Ty)>,
     /// The number of value parameters that it can read. A default can read those before it.
     pub(crate) params_seen: usize,
+    /// In a mapping of `refines`: the name that qualifies the members of the specification, and that system.
+    pub(crate) specification: Option<(SmolStr, crate::hir::SystemId)>,
 }
 
 impl Env {
@@ -113,6 +116,7 @@ impl Env {
             initializes_monitor: false,
             ty_args: Vec::new(),
             params_seen: usize::MAX,
+            specification: None,
         }
     }
 

@@ -20,6 +20,7 @@ mod network_arguments;
 mod node;
 mod property;
 pub(super) mod recursion;
+pub(crate) mod refines;
 mod row_order;
 mod services;
 mod settled;

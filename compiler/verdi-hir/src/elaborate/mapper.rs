@@ -339,6 +339,7 @@ impl Mapper<'_, '_> {
                 | ExprKind::NetVar(_)
                 | ExprKind::DistinctPackets
                 | ExprKind::Heads
+                | ExprKind::Queued(_)
                 | ExprKind::Inputs(_)
                 | ExprKind::Tuple(_)
                 | ExprKind::List(_)

@@ -70,6 +70,9 @@ impl Elaboration<'_> {
         for handler in &t.handlers {
             self.transformer_handler(handler, s.as_ref(), &context, &mut kind.handlers);
         }
+        if s.is_some() && self.transformer.hides_crashes {
+            self.keep_subject(&mut kind);
+        }
         self.program.systems[self.system].members.kinds.push(kind);
     }
 
@@ -110,6 +113,7 @@ impl Elaboration<'_> {
     fn wrapped_field(&self, field: &Field) -> Field {
         let role = match field.role {
             FieldRole::Held(timer) => FieldRole::Held(self.timers[timer as usize]),
+            FieldRole::Armed(timer) => FieldRole::Armed(self.timers[timer as usize]),
             role => role,
         };
         Field { name: format_smolstr!("inner.{}", field.name), role, depth: field.depth + 1, ..field.clone() }

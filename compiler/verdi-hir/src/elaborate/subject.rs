@@ -85,6 +85,10 @@ impl Mapper<'_, '_> {
         if let Some(time) = self.elaboration.time.clone() {
             return self.elaboration.armed_timers(span, node, &time);
         }
+        if self.elaboration.transformer.hides_crashes {
+            return self.elaboration.kept_timers(span, node);
+        }
+
         let timer = self.elaboration.types.timer;
         let ty = Ty::Data(timer, Vec::new());
         let list = |kind| Expr { span, ty: Ty::List(Box::new(ty.clone())), kind };

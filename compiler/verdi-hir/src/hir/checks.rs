@@ -1,6 +1,6 @@
 //! Checks and tests, and the systems that they are about.
 
-use super::{Code, Expect, KindId, NetworkId, Rule, Span, SystemId, TransformerId, Ty};
+use super::{Code, Expect, FieldId, KindId, NetworkId, Rule, Span, SystemId, TransformerId, Ty};
 use smol_str::SmolStr;
 use verdi_core::TransformedSystem;
 pub use verdi_syntax::ast::CheckOrigin;
@@ -214,10 +214,22 @@ pub enum ClaimKind {
     ReachesSettled(SmolStr, Code),
     /// `deadlock free`.
     DeadlockFree,
-    /// `refines S under n`, or `violates refines S under n`.
-    Refines(Subject, Option<NetworkId>, Expect),
+    /// `refines S under n`, or `violates refines S under n`. Without `by { … }`, a `lift` is the mapping.
+    Refines(Subject, Option<NetworkId>, Expect, Option<StateMapping>),
     /// `linearizable as M`.
     Linearizable(Subject),
+}
+
+/// `by { … }`: the state of a specification, in terms of a world of the design.
+#[derive(Clone, Debug, Default)]
+pub struct StateMapping {
+    /// The value of each field. Its parameters are the index of the field's node, and then for each kind of
+    /// the specification its only node or the list of its nodes.
+    pub fields: Vec<(KindId, FieldId, Code)>,
+    /// The most steps of the specification for one step of the design, if that is not 1.
+    pub steps: Option<Code>,
+    /// The domains of the inputs that only the specification has.
+    pub domains: Vec<Domain>,
 }
 
 /// A property that a claim names.

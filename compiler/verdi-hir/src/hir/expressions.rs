@@ -56,6 +56,9 @@ pub enum ExprKind {
     DistinctPackets,
     /// In rules: `packets.heads()`.
     Heads,
+    /// In properties: `packets.queued()`. It pairs each packet of a list with the earlier ones that have the
+    /// same source and destination.
+    Queued(Box<Expr>),
     /// In properties and rules: `timers(n)`, a list.
     Timers(Box<Expr>),
     /// In rules: `inputs(n)`, a list.

@@ -1,8 +1,9 @@
 //! Systems and transformers: kinds of nodes with their state, timers, procs and handlers.
 
-use super::{ExprKind, 
-    Code, Expr, FieldId, FnId, KindId, Monitor, NetworkId, Pattern, ProcId, Proof, Property, PropertyRef,
-    Span, Stmt, StmtKind, Subject, SystemId, TransformerId, Ty, TyParamId, TypeId, Variant, Wait, WaitFor,
+use super::{
+    Code, Expr, ExprKind, FieldId, FnId, KindId, Monitor, NetworkId, Pattern, ProcId, Proof, Property,
+    PropertyRef, Span, Stmt, StmtKind, Subject, SystemId, TransformerId, Ty, TyParamId, TypeId, Variant,
+    Wait, WaitFor,
 };
 use crate::visit::{TreeNode, preorder};
 use cranelift_entity::PrimaryMap;
@@ -118,6 +119,8 @@ pub struct Transformer {
     pub members: Members,
     /// Its `lift`: the subject's state of a node (the parameter), and the subject's packets.
     pub lift: Option<(Code, Option<Code>)>,
+    /// Whether it says `durable inner`, so that its subject never crashes.
+    pub hides_crashes: bool,
 }
 
 impl Transformer {

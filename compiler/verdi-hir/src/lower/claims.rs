@@ -2,6 +2,7 @@
 
 use super::function::FunctionBuilder;
 use super::inputs::Inputs;
+use super::specification::Specification;
 use super::{Lowering, Options};
 use crate::hir::{self, ClaimKind, Code, Expr, ExprKind, PropertyRef};
 use verdi_core::{self as core, Context, Expect, FuncId, PropertyKind, Span};
@@ -28,7 +29,7 @@ impl<'a> Lowering<'a> {
         if !inputs.assumed.is_empty() {
             details.notes.push(format!("these domains are assumed: {}", inputs.assumed.join(", ")));
         }
-        self.properties(check, inputs.callers(), &mut details);
+        self.properties(check, inputs, &mut details);
         self.constraint(check);
         self.bounds(check, options);
         self.core.symmetric.clone_from(&check.symmetric);
@@ -36,15 +37,15 @@ impl<'a> Lowering<'a> {
     }
 
     /// Adds the properties that the claims name, or all of the system's if they name none.
-    fn properties(&mut self, check: &'a hir::Check, callers: u32, details: &mut CheckDetails) {
+    fn properties(&mut self, check: &'a hir::Check, inputs: &Inputs, details: &mut CheckDetails) {
         let names_any = check
             .claims
             .iter()
             .any(|claim| matches!(&claim.kind, ClaimKind::Holds(_) | ClaimKind::Violates(_)));
         for claim in &check.claims {
-            self.claim(check, claim, details);
+            self.claim(check, claim, inputs, details);
         }
-        self.linearizable_claim(check, callers);
+        self.linearizable_claim(check, inputs.callers());
         if !names_any {
             let members = self.members();
             for index in 0..members.properties.len() {
@@ -88,7 +89,13 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    fn claim(&mut self, check: &'a hir::Check, claim: &'a hir::Claim, details: &mut CheckDetails) {
+    fn claim(
+        &mut self,
+        check: &'a hir::Check,
+        claim: &'a hir::Claim,
+        inputs: &Inputs,
+        details: &mut CheckDetails,
+    ) {
         match &claim.kind {
             ClaimKind::Holds(property) => self.property(property, Expect::Holds, claim.span, details),
             ClaimKind::Violates(property) => self.property(property, Expect::Violates, claim.span, details),
@@ -103,11 +110,20 @@ impl<'a> Lowering<'a> {
             ClaimKind::DeadlockFree => {
                 self.built_in_property(PropertyKind::NoDeadlock, Expect::Holds, claim.span)
             }
-            ClaimKind::Refines(subject, Some(network), expect) => {
+            ClaimKind::Refines(subject, Some(network), expect, Some(mapping)) => {
+                let specification = Specification { subject, network: *network, mapping };
+                details.refinements.extend(self.specification(
+                    check,
+                    specification,
+                    inputs,
+                    (*expect, claim.span),
+                ));
+            }
+            ClaimKind::Refines(subject, Some(network), expect, None) => {
                 details.refinements.extend(self.refinement(check, subject, *network, (*expect, claim.span)));
             }
             // The type checker has reported that there is no such network.
-            ClaimKind::Refines(_, None, _) => {}
+            ClaimKind::Refines(_, None, ..) => {}
             // See `linearizable_claim`.
             ClaimKind::Linearizable(_) => {}
         }

@@ -36,6 +36,43 @@ impl<'a> FunctionBuilder<'_, 'a> {
         self.op(span, ty, Op::MapOf, vec![list])
     }
 
+    /// `packets.queued()`.
+    pub(super) fn queued(&mut self, expr: &'a Expr, packets: &'a Expr) -> Operand {
+        let span = expr.span;
+        let ty = self.ty(&expr.ty);
+        let pair_ty = self.element(ty);
+        let packets_ty = self.ty(&packets.ty);
+        let packets = self.expr(packets);
+
+        let result = self.temp(ty);
+        let earlier = self.temp(packets_ty);
+        let push = |builder: &mut Self, list, element| {
+            builder.set(span, list, Rvalue::Op(Op::ListPush, vec![Operand::Local(list), element]));
+        };
+        self.set(span, result, Rvalue::List(Vec::new()));
+        self.set(span, earlier, Rvalue::List(Vec::new()));
+
+        self.for_each(span, packets, |builder, packet| {
+            let ahead = builder.temp(packets_ty);
+            builder.set(span, ahead, Rvalue::List(Vec::new()));
+            builder.for_each(span, Operand::Local(earlier), |builder, other| {
+                builder.scope(span, |builder, next| {
+                    for end in [0, 1] {
+                        let ends = [packet, other].map(|it| builder.get(span, Operand::Local(it), 0, end));
+                        let is_same = builder.test(span, Op::Eq, ends.into());
+                        builder.leave_unless(span, is_same, next);
+                    }
+                    push(builder, ahead, Operand::Local(other));
+                });
+            });
+            let pair = vec![Operand::Local(packet), Operand::Local(ahead)];
+            let pair = builder.assign(span, pair_ty, Rvalue::Make(0, pair));
+            push(builder, result, pair);
+            push(builder, earlier, Operand::Local(packet));
+        });
+        Operand::Local(result)
+    }
+
     /// `max(e for …)` or `min(e for …)`: `op` of the list of all terms.
     pub(super) fn extreme(
         &mut self,

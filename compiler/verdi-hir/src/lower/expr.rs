@@ -44,6 +44,7 @@ impl<'a> FunctionBuilder<'_, 'a> {
                 self.read_world(expr, |_| Ambient::DistinctPackets)
             }
             ExprKind::Heads => self.read_world(expr, |_| Ambient::Heads),
+            ExprKind::Queued(packets) => self.queued(expr, packets),
             ExprKind::Timers(node) => self.read_world(expr, |builder| Ambient::Timers(builder.expr(node))),
             ExprKind::Inputs(node) => self.read_world(expr, |builder| Ambient::Inputs(builder.expr(node))),
             ExprKind::Monitor(position, field) => self.read_monitor(span, *position, *field),

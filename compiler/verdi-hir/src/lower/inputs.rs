@@ -31,6 +31,11 @@ impl Inputs {
         self.callers
     }
 
+    /// The values of the input at a position.
+    pub(super) fn of(&self, input: u32) -> &[Value] {
+        &self.values[input as usize]
+    }
+
     /// The invocations that nodes of a kind can get.
     fn invocations(&self, kind: &hir::Kind) -> Vec<Value> {
         let mut list = Vec::new();
@@ -74,32 +79,42 @@ impl<'a> Lowering<'a> {
                 values.push(Vec::new());
                 continue;
             }
-            let (mut fields, none_drawn) = (Vec::new(), self.forbids_input(check, index as u32));
-            for (field, (label, ty)) in input.fields.iter().enumerate() {
-                let values = domains.get(&(index as u32, field as u32)).cloned();
-                let values = if none_drawn { Some(self.examples(ty)) } else { values };
-                match values.or_else(|| self.enumerate(ty)) {
-                    Some(values) => fields.push(values),
-                    None => self.no_domain(check, input, label),
-                }
+            let none_drawn = self.forbids_input(check, index as u32);
+            values.push(self.input_values(check, index as u32, &domains, none_drawn));
+        }
+        Inputs { assumed, ..Inputs::new(values, callers.unwrap_or(1) as u32) }
+    }
+
+    /// The values of the input at a position, given the domains of some fields. If no rule draws the input,
+    /// examples are enough.
+    pub(super) fn input_values(
+        &mut self,
+        check: &hir::Check,
+        index: u32,
+        domains: &FxHashMap<(u32, u32), Vec<Value>>,
+        none_drawn: bool,
+    ) -> Vec<Value> {
+        let input = &self.members().inputs[index as usize];
+        let mut fields = Vec::new();
+        for (field, (label, ty)) in input.fields.iter().enumerate() {
+            let values = domains.get(&(index, field as u32)).cloned();
+            let values = if none_drawn { Some(self.examples(ty)) } else { values };
+            match values.or_else(|| self.enumerate(ty)) {
+                Some(values) => fields.push(values),
+                None => self.no_domain(check, input, label),
             }
-            let rows = product(&fields);
-            if rows.is_none() && !none_drawn {
-                self.diagnostics.push(
-                    Diagnostic::error(
-                        codes::V0722,
-                        check.span,
-                        format!("`{}` has too many values", input.name),
-                    )
+        }
+
+        let rows = product(&fields);
+        if rows.is_none() && !none_drawn {
+            self.diagnostics.push(
+                Diagnostic::error(codes::V0722, check.span, format!("`{}` has too many values", input.name))
                     .note(format!(
                         "at most {INPUTS_MAX} inputs are explored: give its fields smaller domains"
                     )),
-                );
-            }
-            let rows = rows.unwrap_or_default();
-            values.push(rows.into_iter().map(|row| Value::Data(index as u32, row.into())).collect());
+            );
         }
-        Inputs { assumed, ..Inputs::new(values, callers.unwrap_or(1) as u32) }
+        rows.unwrap_or_default().into_iter().map(|row| Value::Data(index, row.into())).collect()
     }
 
     /// Whether every rule that draws inputs has the bound 0 for the one at a position. Then it does not matter which values that has.
@@ -126,7 +141,7 @@ impl<'a> Lowering<'a> {
     }
 
     /// The values of a domain, each once, in its order.
-    fn domain(&mut self, domain: &'a hir::Domain) -> Option<Vec<Value>> {
+    pub(super) fn domain(&mut self, domain: &'a hir::Domain) -> Option<Vec<Value>> {
         let ty = self.ty(&domain.values.body.ty);
         let limit = format!(
             "a collection has at most {COLLECTION_MAX} elements, and at most {INPUTS_MAX} inputs are explored: \

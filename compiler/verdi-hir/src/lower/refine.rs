@@ -5,10 +5,10 @@ use super::claims::CheckDetails;
 use crate::elaborate::resolve;
 use crate::hir::{self, ClaimKind, PropertyRef, Subject};
 use smol_str::SmolStr;
-use verdi_core::{self as core, Expect, RefinementMapping, Span};
+use verdi_core::{self as core, Expect, Lift, MappingSource, RefinementMapping, Span};
 use verdi_diagnostics::{Diagnostic, codes};
 
-/// A claim that a transformed system refines its subject.
+/// A claim that a system refines another: its subject, or its specification.
 #[derive(Clone, Debug)]
 pub struct Refinement {
     /// The source of the claim.
@@ -22,8 +22,8 @@ pub struct Refinement {
     /// The subject with the invariants that the check claims of the lifted worlds, named as there. They hold of the
     /// lifted worlds if they hold in all worlds of the subject. `None` if there are none.
     pub with_invariants: Option<core::Program>,
-    /// How worlds are lifted to it.
-    pub lift: RefinementMapping,
+    /// How worlds are mapped to it.
+    pub mapping: RefinementMapping,
 }
 
 impl<'a> Lowering<'a> {
@@ -79,24 +79,28 @@ impl<'a> Lowering<'a> {
             return None;
         }
         let members = &self.hir.systems[inner].members;
-        let [own, theirs] = [self.network, network].map(|id| &self.hir.networks[id].vars);
-        let vars = theirs.iter().map(|var| {
-            let same = own.iter().position(|own| own.name == var.name && own.ty == var.ty);
-            same.map(|at| at as u32)
-        });
-        let lift = RefinementMapping {
+        let lift = Lift {
             state,
             packets,
             timers: lifting.timers.clone(),
-            vars: vars.collect(),
             inputs: members.inputs.len() as u32,
             outputs: members.outputs.len() as u32,
             machine: transformer.machine,
             keeps_states: transformer.lifts_inner_state(),
             handlers: self.inner_handler_functions(1).collect(),
         };
+        let mapping =
+            RefinementMapping { vars: self.shared_vars(network), source: MappingSource::Lift(lift) };
         let network = self.hir.networks[network].name.clone();
-        Some(Refinement { span, expect, subject: program, network, with_invariants, lift })
+        Some(Refinement { span, expect, subject: program, network, with_invariants, mapping })
+    }
+
+    /// See [`RefinementMapping::vars`].
+    pub(super) fn shared_vars(&self, network: hir::NetworkId) -> Vec<Option<u32>> {
+        let [own, theirs] = [self.network, network].map(|id| &self.hir.networks[id].vars);
+        let position =
+            |var: &hir::NetVar| own.iter().position(|own| own.name == var.name && own.ty == var.ty);
+        theirs.iter().map(|var| position(var).map(|at| at as u32)).collect()
     }
 
     /// Lowers the subject under its network, without bounds. `properties` are positions of properties, and new names
@@ -159,7 +163,7 @@ impl<'a> Lowering<'a> {
     }
 
     /// Whether the nodes of the subject are the first of the system.
-    fn same_nodes(&self, subject: &core::Program) -> bool {
+    pub(super) fn same_nodes(&self, subject: &core::Program) -> bool {
         subject
             .nodes
             .iter()

@@ -29,7 +29,10 @@ impl Lowering<'_> {
     }
 
     /// The functions that run the handlers `depth` layers further in.
-    pub(super) fn inner_handler_functions(&self, depth: usize) -> impl Iterator<Item = (FuncId, InnerHandler)> {
+    pub(super) fn inner_handler_functions(
+        &self,
+        depth: usize,
+    ) -> impl Iterator<Item = (FuncId, InnerHandler)> {
         let kinds = self.members().kinds.iter();
         let procs =
             kinds.flat_map(|(kind, owner)| owner.procs.iter().map(move |(id, proc)| (kind, id, proc)));

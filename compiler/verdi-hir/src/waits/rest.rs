@@ -317,7 +317,7 @@ pub(super) fn change_exprs(body: &mut Expr, f: impl FnMut(&mut Expr)) {
 }
 
 /// The same for each statement.
-pub(super) fn change_stmts(body: &mut Expr, mut f: impl FnMut(&mut Stmt)) {
+pub(crate) fn change_stmts(body: &mut Expr, mut f: impl FnMut(&mut Stmt)) {
     change_exprs(body, |expr| {
         if let ExprKind::Block(stmts, _) = &mut expr.kind {
             stmts.iter_mut().for_each(&mut f);

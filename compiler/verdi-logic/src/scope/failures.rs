@@ -5,6 +5,7 @@ use crate::induction::{Problem, routes_of};
 use crate::logic::{Term, all, forall, with_store};
 use crate::solver::external::Attempt;
 use crate::solver::refutes;
+use crate::transformer::AnySubject;
 use crate::translate::{Step, Translator, World};
 use verdi_hir::hir::{Code, Kind, KindId};
 
@@ -25,13 +26,15 @@ pub struct Failures<'p> {
     routes: Term,
 }
 
-/// Translates a system and some invariants.
+/// Translates a system and some invariants. If the system is that of a `subject`, its refinement is one more
+/// goal after these.
 ///
 /// # Errors
 /// As [`prove`](crate::prove).
 pub fn with_failures<T>(
     problem: Problem<'_>,
     invariants: &[&Code],
+    subject: Option<&AnySubject>,
     run: impl FnOnce(&Failures<'_>) -> T,
 ) -> Result<T, &'static str> {
     with_store(|| {
@@ -40,8 +43,14 @@ pub fn with_failures<T>(
         let steps: Vec<Step> = [translator.start()].into_iter().chain(translator.steps(&before)).collect();
         let worlds = || [&before].into_iter().chain(steps.iter().map(|step| &step.after));
         let values = worlds().map(|world| invariants.iter().map(|it| translator.holds(it, world)).collect());
-        let (values, routes) =
-            (values.collect(), routes_of(&translator, std::slice::from_ref(&before), &steps)[0]);
+        let mut values: Vec<Vec<Term>> = values.collect();
+        if let Some(subject) = subject {
+            values[0].push(Term::TRUE);
+            for (after, step) in values[1..].iter_mut().zip(&steps) {
+                after.push(subject.corresponds(&mut translator, &before, step));
+            }
+        }
+        let routes = routes_of(&translator, std::slice::from_ref(&before), &steps)[0];
         run(&Failures { translator, before, steps, values, routes })
     })
 }
@@ -60,7 +69,7 @@ impl Failures<'_> {
             (!open.is_empty()).then(|| Condition {
                 formulas: [self.formulas(step, all(open), assumed), self.one_tick_at_most(step)].concat(),
                 before: (step > 0).then_some(&self.before),
-                after: &self.steps[step].after,
+                step: &self.steps[step],
             })
         };
         let conditions: Vec<Condition<'_>> = (0..self.steps.len()).filter_map(condition).collect();

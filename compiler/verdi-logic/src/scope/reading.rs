@@ -6,12 +6,12 @@ use crate::finite::number::VALUE_MAX;
 use crate::finite::unfold::Unfolder;
 use crate::logic::{Head, Term};
 use crate::solver::bit::Bit;
-use crate::translate::{Translator, World, string};
+use crate::translate::{Step, Translator, World, place, string};
 use crate::value::{Part, Value};
 use rustc_hash::FxHashSet;
 use std::collections::BTreeSet;
 use verdi_core::Value as Known;
-use verdi_hir::hir::{Expr, ExprKind, PropertyKind, Ty, Variant};
+use verdi_hir::hir::{Expr, ExprKind, FiredEvent, PropertyKind, Ty, Variant};
 use verdi_hir::lower::substitute;
 use verdi_hir::visit::{TreeNode, preorder};
 
@@ -70,8 +70,18 @@ impl Literals {
         let Some(before) = condition.before else {
             return Some(Example { arguments, before: None, trace: Vec::new(), inputs: Vec::new() });
         };
+        if translator.has_subject() {
+            let inputs = reader.given_inputs(condition.step)?;
+            return Some(Example {
+                arguments,
+                before: Some(reader.world(before)?),
+                trace: Vec::new(),
+                inputs,
+            });
+        }
+
         let (trace, longer) =
-            (reader.list(&before.trace, &Ty::Event)?, reader.list(&condition.after.trace, &Ty::Event)?);
+            (reader.list(&before.trace, &Ty::Event)?, reader.list(&condition.step.after.trace, &Ty::Event)?);
         let input = |event: &Known| match event {
             Known::Data(0, fields) => Some((fields[1].as_caller(), fields[2].clone())),
             _ => None,
@@ -133,7 +143,34 @@ impl Reader<'_, '_, '_> {
         }
         let vars = world.vars.iter().zip(problem.variables());
         let vars = vars.map(|(value, var)| self.value(value, &var.ty)).collect::<Option<_>>()?;
-        Some(Sample { states, vars, packets: self.elements(&world.packets, &Ty::Packet)? })
+        Some(Sample { states, vars, packets: self.packets(world)? })
+    }
+
+    /// The packets of an arbitrary world, in the order of their places if the formulas have these.
+    fn packets(&mut self, world: &World) -> Option<Vec<Known>> {
+        if !self.translator.has_packet_order() {
+            return self.elements(&world.packets, &Ty::Packet);
+        }
+
+        let with_place = |part: &Part| Part {
+            element: Value::tuple([place(part.variables[0]).into(), part.element.clone()]),
+            ..part.clone()
+        };
+        let parts = Vec::from_iter(world.packets.iter().map(with_place));
+        let mut placed = self.elements(&parts, &Ty::Tuple(vec![Ty::Int, Ty::Packet]))?;
+        placed.sort();
+        Some(placed.iter().map(|it| it.fields()[1].clone()).collect())
+    }
+
+    /// The inputs that a step gives to a transformer around any subject, which keeps no history.
+    fn given_inputs(&mut self, step: &Step) -> Option<Vec<(u32, Known)>> {
+        let mut inputs = Vec::new();
+        for event in step.notes.events.iter().filter(|it| it.what == FiredEvent::Input) {
+            if self.solved.value(event.when) == 1 {
+                inputs.push((0, self.value(&event.values[1], &Ty::Input)?));
+            }
+        }
+        Some(inputs)
     }
 
     fn value(&mut self, value: &Value, ty: &Ty) -> Option<Known> {

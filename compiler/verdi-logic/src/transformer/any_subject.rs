@@ -24,7 +24,7 @@ pub(crate) const NODE: u32 = 0;
 pub(crate) const VALUE: u32 = 1;
 
 /// A transformer around any subject, as an ordinary system. It lacks the invariants that read something of the subject.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct AnySubject {
     /// The program with this system and its network.
     pub program: Program,
@@ -32,6 +32,7 @@ pub struct AnySubject {
     pub system: SystemId,
     /// The network, which gives any input at any time.
     pub network: NetworkId,
+    from: NetworkId,
     /// What each input stands for, by position.
     pub(super) inputs: Vec<Input>,
     /// The packets of the subject: the `lift` of the transformer.
@@ -66,7 +67,8 @@ impl AnySubject {
         helpers: fn(&Program, &Members, KindId, &Ty) -> Vec<Code>,
     ) -> Result<Self> {
         let transformer = &program.transformers[id];
-        let allowed = Allowed::between(program, &program.networks[from], &program.networks[to])?;
+        let networks = &program.networks;
+        let allowed = Allowed::between(program, &networks[from], &networks[to], transformer.hides_crashes)?;
         let Some((_, Some(packets))) = &transformer.lift else {
             let what = "a transformer without a `lift` of packets".to_owned();
             return Err(Refusal { span: transformer.span, what });
@@ -135,7 +137,12 @@ impl AnySubject {
         network.rules.push(any_input(span));
         erase.network(&mut network);
         let network = program.networks.push(network);
-        Ok(Self { program, system, network, inputs, packets, allowed })
+        Ok(Self { program, system, network, from, inputs, packets, allowed })
+    }
+
+    /// The network of the subject.
+    pub fn inner_network(&self) -> &Network {
+        &self.program.networks[self.from]
     }
 
     /// The positions of the inputs that stand for something.

@@ -17,6 +17,8 @@ pub(super) struct Allowed {
     pub(super) inputs: bool,
     pub(super) timeouts: bool,
     pub(super) reboots: bool,
+    /// Whether the transformer says `durable inner`, so that crashes and reboots are no steps of the subject.
+    pub(super) hides_crashes: bool,
     /// The rules that lose or repeat a packet, by name.
     pub(super) packet_rules: Vec<(SmolStr, PacketRule)>,
     /// Whether any packet can be lost at any time.
@@ -38,7 +40,12 @@ pub(super) enum Deliveries {
 
 impl Allowed {
     /// Which events of the subject `from` allows whenever `to` does, or why a step under `to` changes more than events can.
-    pub(super) fn between(program: &Program, from: &Network, to: &Network) -> Result<Self> {
+    pub(super) fn between(
+        program: &Program,
+        from: &Network,
+        to: &Network,
+        hides_crashes: bool,
+    ) -> Result<Self> {
         let refuse = |span: Span, what: &str| Err(Refusal { span, what: what.to_owned() });
         if from.packets == PacketStore::Set {
             return refuse(from.span, "a subject whose packets are a `set`");
@@ -50,16 +57,21 @@ impl Allowed {
             return refuse(from.span, "a restriction of `resume` that the transformed system may not obey");
         }
 
-        let mut allowed = Self::by(from);
+        let mut allowed = Self::by(from, hides_crashes);
         for rule in &to.rules {
             let Actions { writes, packets, event, has_others } = actions(rule);
             if has_others {
                 return refuse(rule.span, "a rule with one event or another");
             }
+            if goes_on_after_handler(rule) {
+                return refuse(rule.span, "a rule that does more than set variables after its event");
+            }
             let writes = writes.iter().any(|name| from.vars.iter().any(|var| var.name == *name));
             let twin = from.rules.iter().any(|other| allows(other, rule));
             let is_crash = matches!(event, Some(FiredEvent::Crash | FiredEvent::Reboot));
-            if (writes || event == Some(FiredEvent::Crash)) && !twin {
+            let is_hidden = hides_crashes && is_crash;
+            let changes_subject = writes || event == Some(FiredEvent::Crash) && !is_hidden;
+            if changes_subject && (!twin || is_hidden) {
                 return refuse(
                     rule.span,
                     "a rule that changes the subject in a way that its own network does not",
@@ -90,7 +102,7 @@ impl Allowed {
     }
 
     /// The most that a network allows, before the rules of the other one are compared with its own.
-    fn by(from: &Network) -> Self {
+    fn by(from: &Network, hides_crashes: bool) -> Self {
         let has_queues = from.packets == PacketStore::Fifo;
         let messages = match from.rules.iter().any(|rule| delivers_any(rule, has_queues)) {
             true => Deliveries::Always,
@@ -101,7 +113,8 @@ impl Allowed {
             messages,
             inputs: true,
             timeouts: true,
-            reboots: true,
+            reboots: !hides_crashes,
+            hides_crashes,
             packet_rules: Vec::new(),
             losses: !has_queues && from.rules.iter().any(loses_packets),
             copies: !has_queues && from.rules.iter().any(repeats_packets),
@@ -231,13 +244,11 @@ fn is_plain(rule: &Rule) -> bool {
         _ => false,
     };
     let is_plain_stmt = |stmt: &Stmt| match &stmt.kind {
-        StmtKind::Assign(place, value) => place.path.is_empty() && reads_only_ends(value),
-        StmtKind::Update(place, _, args) => place.path.is_empty() && args.iter().all(reads_only_ends),
         StmtKind::Fire(Fire::Input { invocation: drawn, at } | Fire::Timeout { timer: drawn, at }) => {
             matches!(drawn.kind, ExprKind::Local(_)) && reads_only_ends(at)
         }
         StmtKind::Fire(Fire::Crash(node) | Fire::Reboot(node)) => reads_only_ends(node),
-        _ => false,
+        _ => sets_variable(stmt),
     };
     let body = match &rule.body.body.kind {
         ExprKind::Block(stmts, None) => stmts.iter().all(is_plain_stmt),
@@ -246,6 +257,35 @@ fn is_plain(rule: &Rule) -> bool {
     rule.domains.iter().all(is_plain_domain)
         && rule.guards.iter().all(|guard| reads_only_ends(&guard.body))
         && (body || handles_packet)
+}
+
+/// Whether a statement only changes a variable, to something that no handler affects.
+fn sets_variable(stmt: &Stmt) -> bool {
+    match &stmt.kind {
+        StmtKind::Assign(place, value) => place.path.is_empty() && reads_only_ends(value),
+        StmtKind::Update(place, _, args) => place.path.is_empty() && args.iter().all(reads_only_ends),
+        _ => false,
+    }
+}
+
+/// Whether a rule may look at the world after a handler has run. A proof cuts the handler into pieces, so it
+/// would run the rest of the rule before the handler has sent anything.
+fn goes_on_after_handler(rule: &Rule) -> bool {
+    let fires = |stmt: &Stmt| {
+        let mut found = false;
+        preorder(stmt, |it| found |= matches!(it, TreeNode::Stmt(Stmt { kind: StmtKind::Fire(_), .. })));
+        found
+    };
+
+    let mut goes_on = false;
+    preorder(&rule.body.body, |it| {
+        if let TreeNode::Expr(Expr { kind: ExprKind::Block(stmts, last), .. }) = it
+            && let Some(at) = stmts.iter().position(fires)
+        {
+            goes_on |= last.is_some() || !stmts[at + 1..].iter().all(sets_variable);
+        }
+    });
+    goes_on && event_class(rule).is_some()
 }
 
 /// Whether an expression reads nothing but network variables, nodes, and the sources and destinations of packets.

@@ -43,8 +43,7 @@ impl Change<'_> {
     }
 
     fn additions_fit(&self, allowed: &Allowed, come: &[Part], repeated: Option<Expected>) -> Term {
-        let bare = |it: &Part| Part { element: packet(&it.element), ..it.clone() };
-        let in_flight = Vec::from_iter(self.before.iter().map(bare));
+        let in_flight = packets(self.before);
         let is_copy = |it: &Value| contains(&in_flight, &packet(it));
 
         let is_forwarded = if allowed.losses { Term::TRUE } else { has_all(come, &self.sent) };
@@ -59,7 +58,8 @@ impl Change<'_> {
     }
 
     fn keeps_order(&self, gone: &[Part], come: &[Part]) -> Term {
-        let is_in_its_queue = |it: &Value| all([0, 1].map(|at| ranked(it).field(at).equals(&packet(it).field(at))));
+        let is_in_its_queue =
+            |it: &Value| all([0, 1].map(|at| ranked(it).field(at).equals(&packet(it).field(at))));
         let was_first = |it: &Value| each(self.after, |other| precedes(it, other));
         let is_last = |it: &Value| each(self.before, |other| precedes(other, it));
         each(come, is_in_its_queue) & each(gone, was_first) & each(come, is_last)
@@ -69,6 +69,10 @@ impl Change<'_> {
 /// The source, destination and message of a lifted packet.
 fn packet(lifted: &Value) -> Value {
     lifted.field(1)
+}
+
+fn packets(lifted: &[Part]) -> Vec<Part> {
+    lifted.iter().map(|it| Part { element: packet(&it.element), ..it.clone() }).collect()
 }
 
 /// The tuple from which a `lift` for queues has made a packet. It begins with source, destination and rank.
@@ -102,7 +106,10 @@ fn is_any<'e>(lifted: &Value, expected: impl IntoIterator<Item = &'e Expected>) 
 
 /// That each packet that is expected is among some lifted ones.
 fn has_all(lifted: &[Part], expected: &[Expected]) -> Term {
-    all(expected.iter().map(|(when, fields)| when.implies(!each(lifted, |it| !has_fields(it, fields)))))
+    let packets = packets(lifted);
+    all(expected
+        .iter()
+        .map(|(when, fields)| when.implies(contains(&packets, &Value::tuple(fields.as_slice())))))
 }
 
 /// That there is at most one of some lifted packets.

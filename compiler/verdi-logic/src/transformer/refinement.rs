@@ -16,7 +16,7 @@ use crate::value::{Part, Value};
 use verdi_hir::hir::{EventClass, FiredEvent};
 
 /// The field `sends` of `S.Effects`.
-const SENDS: u32 = 0;
+pub(super) const SENDS: u32 = 0;
 
 impl AnySubject {
     /// Proves invariants of this system, and with them that it [refines](Proof::refines) its subject.
@@ -32,10 +32,11 @@ impl AnySubject {
     }
 
     /// That a step calls the subject as its event allows, sends the messages of that call, and changes no other packet of the subject.
-    fn corresponds(&self, translator: &mut Translator<'_>, before: &World, step: &Step) -> Term {
+    pub(crate) fn corresponds(&self, translator: &mut Translator<'_>, before: &World, step: &Step) -> Term {
         let Notes { calls, loops, .. } = &step.notes;
         let calls = Vec::from_iter(calls.iter().map(|it| it.when));
-        let sends = Vec::from_iter(loops.iter().filter(|it| it.what == Loop::Effects(SENDS)).map(|it| it.when));
+        let sends =
+            Vec::from_iter(loops.iter().filter(|it| it.what == Loop::Effects(SENDS)).map(|it| it.when));
         let called = any(calls.iter().copied());
         let is_orderly = at_most_one(&calls) & at_most_one(&sends) & called.equals(any(sends));
         let (after, may_fault) = translator.lifted(&self.packets, &step.after);
@@ -88,7 +89,9 @@ impl AnySubject {
 
         let calls = |class| any(notes.calls.iter().filter(|it| it.what == class).map(|it| it.when));
         let times_out = any(self.inputs_like(notes, Input::Timeout).map(|it| it.0));
-        let is_told = reboots.implies(calls(EventClass::Reboot)) & times_out.implies(calls(EventClass::Timeout));
+        let sees_reboot = reboots & Term::bool(!self.allowed.hides_crashes);
+        let is_told =
+            sees_reboot.implies(calls(EventClass::Reboot)) & times_out.implies(calls(EventClass::Timeout));
         all(notes.calls.iter().map(fits)) & is_told
     }
 

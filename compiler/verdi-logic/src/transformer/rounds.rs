@@ -14,7 +14,8 @@ use verdi_hir::visit::{TreeNode, preorder};
 pub(crate) fn is_round_loop(source: &Expr, body: &Expr) -> bool {
     let mut delivers = false;
     preorder(body, |it| {
-        delivers |= matches!(it, TreeNode::Expr(Expr { kind: ExprKind::InnerHandler(EventClass::Message, _), .. }));
+        delivers |=
+            matches!(it, TreeNode::Expr(Expr { kind: ExprKind::InnerHandler(EventClass::Message, _), .. }));
     });
     delivers && !matches!(source.kind, ExprKind::EffectsField(..))
 }
@@ -65,7 +66,9 @@ impl<'c> RoundLoop<'c> {
         preorder(&self.body, |it| {
             affects |= match it {
                 TreeNode::Stmt(stmt) => matches!(stmt.kind, StmtKind::Return(_)),
-                TreeNode::Place(place) => matches!(place.root, PlaceRoot::Local(local) if outer.contains(&local)),
+                TreeNode::Place(place) => {
+                    matches!(place.root, PlaceRoot::Local(local) if outer.contains(&local))
+                }
                 TreeNode::Expr(_) | TreeNode::Pattern(_) => false,
             }
         });
@@ -77,14 +80,22 @@ impl<'c> RoundLoop<'c> {
         let span = self.pattern.span;
         let mut parts = vec![self.pattern.clone()];
         for local in self.outer_variables() {
-            parts.push(Pattern { span, ty: self.code.locals[local].ty.clone(), kind: PatternKind::Bind(local) });
+            parts.push(Pattern {
+                span,
+                ty: self.code.locals[local].ty.clone(),
+                kind: PatternKind::Bind(local),
+            });
         }
         let ty = Ty::Tuple(parts.iter().map(|it| it.ty.clone()).collect());
 
         // A `break` ends the round.
         let mut body = self.body.clone();
         for label in self.body.leaves() {
-            body = Expr { span: body.span, ty: Ty::Tuple(Vec::new()), kind: ExprKind::Scope(label, Box::new(body)) };
+            body = Expr {
+                span: body.span,
+                ty: Ty::Tuple(Vec::new()),
+                kind: ExprKind::Scope(label, Box::new(body)),
+            };
         }
         (Code { body, ..self.code.clone() }, Pattern { span, ty, kind: PatternKind::Tuple(parts) })
     }

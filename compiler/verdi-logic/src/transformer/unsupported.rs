@@ -50,8 +50,8 @@ fn unsupported_loop(kind: &Kind) -> Option<Refusal> {
     })
 }
 
-/// Whether the packets of a `lift` come from one set of tuples that begin with two nodes and an `int`. A set is
-/// listed in ascending order, so that is the rank of the packet in its queue.
+/// Whether the packets of a `lift` come from one set of tuples that begin with two nodes and an `int`. A set
+/// is listed in ascending order, so that is the rank of the packet in its queue.
 pub(super) fn has_ranks(packets: &Code) -> bool {
     let ExprKind::Comprehension(_, clauses) = &packets.body.kind else { return false };
     let [(_, source)] = &clauses.binders[..] else { return false };

@@ -88,6 +88,7 @@ impl<'p> Translator<'p> {
             ExprKind::Packets | ExprKind::DistinctPackets | ExprKind::Heads => {
                 self.packet_list(&expr.kind).into()
             }
+            ExprKind::Queued(packets) => self.queued(expr, packets),
             // For rules, `Allowed` says what follows from the missing timers of the subject.
             ExprKind::Timers(_) if self.has_subject() && !self.is_in_rule => {
                 give_up("the timers of any system")

@@ -191,6 +191,11 @@ impl Translator<'_> {
             }
             return;
         }
+
+        let writes = Writes::of(self, body);
+        if writes.sends {
+            self.send_in_loop();
+        }
         let keeps = self.proof().and_then(|proof| proof.annotations.loops.get(&body.span));
         if let (Value::List(list), None, true) =
             (&collection, keeps, self.node.is_some() && !self.has_subject())
@@ -198,7 +203,7 @@ impl Translator<'_> {
         {
             return;
         }
-        let (writes, key) = (Writes::of(self, body), key_of(pattern, source));
+        let key = key_of(pattern, source);
         if writes.fires {
             return self.skip(&writes);
         }

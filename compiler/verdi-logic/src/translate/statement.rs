@@ -3,9 +3,10 @@
 use super::Translator;
 use super::machine::OF_MACHINE;
 use super::operations::Change;
+use super::queues::PartOrder;
 use super::subject::Loop;
-use crate::transformer::is_round_loop;
 use crate::logic::{Term, give_up};
+use crate::transformer::is_round_loop;
 use crate::value::{Part, Value};
 use verdi_core::{Op, Span};
 use verdi_hir::hir::{Expr, ExprKind, Label, Place, PlaceRoot, PlaceStepKind, Stmt, StmtKind, Ty};
@@ -99,6 +100,8 @@ impl Translator<'_> {
             StmtKind::AddPacket(packet) => {
                 let packet = self.expr(packet);
                 self.world.packets.push(Part::single(self.path, packet));
+                // With `ordered`, a copy is queued next to its original.
+                self.world.order = PartOrder::Unknown;
             }
             StmtKind::RemovePacket(packet) => {
                 let packet = self.expr(packet);

@@ -40,11 +40,8 @@ pub(crate) struct Noted<T> {
 }
 
 impl Translator<'_> {
-    /// Whether the system is that of an [`AnySubject`](crate::transformer::AnySubject).
-    pub(super) fn has_subject(&self) -> bool {
-        let (program, system) = (self.problem.program, self.problem.system);
-        system.transformed.is_none()
-            && program.transformers.values().any(|it| !it.machine && it.span == system.span)
+    pub(crate) fn has_subject(&self) -> bool {
+        self.problem.has_subject()
     }
 
     fn noted<T>(&self, what: T, values: Vec<Value>) -> Noted<T> {

@@ -2,6 +2,7 @@
 
 use super::Translator;
 use super::machine::takes_machine_inputs;
+use super::queues::PartOrder;
 use crate::logic::{Family, Sort, Term, all, any, exists, give_up};
 use crate::value::{Case, List, Part, Table, Type, Value};
 use std::cell::OnceCell;
@@ -13,8 +14,9 @@ pub(crate) struct World {
     /// By kind.
     pub(super) nodes: Vec<States>,
     pub(crate) vars: Vec<Value>,
-    /// An element for each copy. The order in queues is not known, and if the network keeps a set, the number of copies means nothing.
+    /// An element for each copy. If the network keeps a set, the number of copies means nothing.
     pub(crate) packets: Vec<Part>,
+    pub(super) order: PartOrder,
     pub(crate) trace: Value,
 }
 
@@ -29,7 +31,13 @@ pub(super) struct States {
 
 impl World {
     pub(crate) fn empty() -> Self {
-        Self { nodes: Vec::new(), vars: Vec::new(), packets: Vec::new(), trace: Value::unit() }
+        Self {
+            nodes: Vec::new(),
+            vars: Vec::new(),
+            packets: Vec::new(),
+            order: PartOrder::Known,
+            trace: Value::unit(),
+        }
     }
 
     pub(super) fn replace(&self, pairs: &[(Term, Term)]) -> Self {
@@ -44,6 +52,7 @@ impl World {
                 .map(|it| it.replace(pairs))
                 .filter(|it| it.guard != Term::FALSE)
                 .collect(),
+            order: self.order,
             trace: self.trace.replace(pairs),
         }
     }
@@ -65,6 +74,7 @@ impl World {
             nodes: yes.nodes.iter().zip(&no.nodes).map(states).collect(),
             vars: yes.vars.iter().zip(&no.vars).map(|(yes, no)| Value::select(condition, yes, no)).collect(),
             packets: packets.into_iter().flatten().collect(),
+            order: yes.order.min(no.order),
             trace: Value::select(condition, &yes.trace, &no.trace),
         }
     }
@@ -109,6 +119,7 @@ impl Translator<'_> {
             nodes: members.kinds.iter().map(states).collect(),
             vars: self.variables.iter().map(|var| any(&var.ty, &var.name, &[])).collect(),
             packets: self.any_packets(),
+            order: PartOrder::Known,
             trace: self.unknown(&self.trace_type(), "trace"),
         }
     }
@@ -192,17 +203,14 @@ impl Translator<'_> {
     /// `packets`, the distinct ones, or the first ones of their queues.
     pub(super) fn packet_list(&self, which: &ExprKind) -> List {
         let (ty, packets) = (self.ty(&Ty::Packet), &self.seen_packets());
-        let is_first = |part: &Part| {
+        let is_first = |(position, part): (usize, &Part)| {
             let part = part.opened();
-            part.only_if(
-                Type::Atom(Sort::Bool)
-                    .unknown("is_first", &[&self.scope[..], &part.variables].concat())
-                    .0
-                    .term(),
-            )
+            let args = [&self.scope[..], &part.variables].concat();
+            let is_first = Type::Atom(Sort::Bool).unknown("is_first", &args).0.term();
+            part.only_if(is_first & self.may_be_first(position, &part))
         };
         let parts = match which {
-            ExprKind::Heads => packets.iter().map(is_first).collect(),
+            ExprKind::Heads => packets.iter().enumerate().map(is_first).collect(),
             ExprKind::Packets if self.problem.network.packets != PacketStore::Set => packets.clone(),
             _ => Table::set_of(&ty, packets).keys(),
         };

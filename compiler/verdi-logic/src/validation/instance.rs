@@ -9,7 +9,7 @@ use crate::agreement::Sample;
 use crate::logic::{Head, Sort, Substitution, Term};
 use crate::solver::work::Work;
 use crate::transformer::{AnySubject, Input, NODE, VALUE, reads_timers};
-use crate::translate::{OF_MACHINE, Translator, World, first_caller, string};
+use crate::translate::{OF_MACHINE, Translator, World, first_caller, place, string};
 use crate::value::{Type, Value};
 use smol_str::SmolStr;
 use verdi_core::{PacketStore, Value as Known};
@@ -258,6 +258,11 @@ impl<'e> Encoding<'e> {
                 (vec![(part.variables[0], Term::int(at))], part.element.clone(), packet.clone())
             };
             model.define_part(part, &[], |_| (0..).zip(&known.packets).map(copy).collect());
+            if self.translator.has_packet_order() {
+                for at in (0..model.copies).map(Term::int) {
+                    model.define_term(place(part.variables[0]), at, &[(part.variables[0], at)]);
+                }
+            }
         }
     }
 

@@ -47,8 +47,13 @@ pub struct IndexedRefinement<'a> {
 impl<'a> IndexedRefinement<'a> {
     /// The relation for the concrete system `indexed`.
     pub fn new(refinement: &'a RefinementMachine<'a>, indexed: &'a IndexedMachine<'a>) -> Self {
-        let reads = [refinement.lift.state, refinement.lift.packets]
-            .map(|func| Footprint::of(refinement.machine.program(), func));
+        let reads = Vec::from_iter(
+            refinement
+                .mapping
+                .functions()
+                .into_iter()
+                .map(|func| Footprint::of(refinement.machine.program(), func)),
+        );
         let packets = reads.iter().any(|reads| reads.reads_packets);
         let trace = reads.iter().any(|reads| reads.reads_trace);
         Self { refinement, indexed, packets, trace, views: RwLock::default() }
@@ -79,8 +84,7 @@ impl StepRelation for IndexedRefinement<'_> {
         if let Some(view) = self.views().get(read.as_slice()) {
             return Ok(*view);
         }
-        let lifted = self.refinement.lifted(&self.indexed.ids_to_world(world))?;
-        let view = self.refinement.id(lifted);
+        let view = self.refinement.view(&self.indexed.ids_to_world(world))?;
         self.views.write().unwrap_or_else(PoisonError::into_inner).insert(read.into(), view);
         Ok(view)
     }
@@ -92,8 +96,8 @@ impl StepRelation for IndexedRefinement<'_> {
     fn events(&self, world: &IndexedWorld, choice: u32) -> u32 {
         let (world, choice) =
             (self.indexed.ids_to_world(world), crate::IndexedModel::choice(self.indexed, choice));
-        let ran = self.refinement.machine.step(&world, &choice).ran;
-        self.refinement.cache().events_id(self.refinement.events(&ran))
+        let events = self.refinement.events(&world, &self.refinement.machine.step(&world, &choice));
+        self.refinement.cache().events_id(events)
     }
 
     fn allows(&self, from: u32, to: u32, events: u32) -> bool {
@@ -106,7 +110,7 @@ impl StepRelation for IndexedRefinement<'_> {
     }
 
     fn allows_initial(&self, view: u32) -> bool {
-        self.refinement.is_initial(view).unwrap_or(false)
+        self.refinement.is_initial(view)
     }
 
     fn bytes(&self) -> u64 {

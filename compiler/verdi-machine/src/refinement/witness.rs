@@ -1,10 +1,11 @@
 //! Steps of the subject that a transformer's calls of `inner` propose.
 //!
 //! Each call is one step. A packet is repeated before its last copy is delivered, if it is needed again.
-//! Missing copies are made after the calls, and surplus packets are lost last. Each of these steps fires a rule
-//! of the subject's network, so a wrong proposal can only fail.
+//! Missing copies are made after the calls, and surplus packets are lost last. Each of these steps fires a
+//! rule of the subject's network, so a wrong proposal can only fail.
 
-use super::{RefinementMachine, Search};
+use super::search::Search;
+use super::{LIFTED_STEPS_MAX, RefinementMachine};
 use crate::{Choice, Event, Model, PacketMove, Step, World};
 use rustc_hash::FxHashSet;
 use verdi_core::Value;
@@ -35,12 +36,12 @@ impl RefinementMachine<'_> {
     /// # Errors
     /// They do not, with the first obstacle if one is known.
     pub(super) fn replay_calls(&self, world: &World, choice: &Choice) -> Result<(), Option<Obstacle>> {
-        if self.lift.machine {
+        if self.mapping.lift().is_none_or(|lift| lift.machine) {
             return Err(None);
         }
         let Step { ran, after: Ok(after), .. } = self.machine.step(world, choice) else { return Err(None) };
         let (Ok(start), Ok(goal)) = (self.lifted(world), self.lifted(&after)) else { return Err(None) };
-        let events = self.events(&ran);
+        let events = self.shared_events(&ran);
 
         let calls = self.calls.of(world, choice);
         let mut reached = vec![(start, 0)];
@@ -57,14 +58,16 @@ impl RefinementMachine<'_> {
 
         let mut obstacle = None;
         for (world, matched) in reached {
-            let is_goal = |it: &World| matched == events.len() && self.subject.key(it) == self.subject.key(&goal);
+            let is_goal =
+                |it: &World| matched == events.len() && self.subject.key(it) == self.subject.key(&goal);
             match self.with_packets_of(world.clone(), &goal) {
                 Ok(last) if is_goal(&last) => return Ok(()),
                 Ok(_) => {}
                 Err(found) => obstacle = obstacle.or(Some(found)),
             }
             // Other steps, such as a crash, count towards the limit.
-            if !calls.is_empty() && self.reaches(world, &self.subject.key(&goal), &events[matched..]) == Search::Found {
+            let search = || self.search(world, &goal, &events[matched..], LIFTED_STEPS_MAX);
+            if !calls.is_empty() && matches!(search(), Search::Found(_)) {
                 return Ok(());
             }
         }
@@ -81,7 +84,12 @@ impl RefinementMachine<'_> {
     }
 
     /// The worlds after each step that does nothing but one call.
-    fn after_call(&self, reached: &[Progress], (node, event): &(u32, Event), events: &[Value]) -> Vec<Progress> {
+    fn after_call(
+        &self,
+        reached: &[Progress],
+        (node, event): &(u32, Event),
+        events: &[Value],
+    ) -> Vec<Progress> {
         let mut seen = FxHashSet::default();
         let mut next = Vec::new();
         for (world, matched) in reached {
@@ -99,7 +107,7 @@ impl RefinementMachine<'_> {
     }
 
     /// Repeats and loses packets until a world has as many copies of each as the goal.
-    fn with_packets_of(&self, mut world: World, goal: &World) -> Result<World, Obstacle> {
+    pub(super) fn with_packets_of(&self, mut world: World, goal: &World) -> Result<World, Obstacle> {
         for packet in goal.packets().iter() {
             if world.copies(packet) < goal.copies(packet) {
                 let repeated = self.after_move(&world, PacketMove::Added(packet.clone()));
@@ -117,7 +125,8 @@ impl RefinementMachine<'_> {
 
     /// The world after the first step that moves one packet, and runs no handler.
     fn after_move(&self, world: &World, wanted: PacketMove) -> Option<World> {
-        let mut steps = self.subject.choices(world).enabled.into_iter().map(|it| self.subject.step(world, &it));
+        let mut steps =
+            self.subject.choices(world).enabled.into_iter().map(|it| self.subject.step(world, &it));
         steps.find(|step| step.ran.is_empty() && step.moved == [wanted.clone()])?.after.ok()
     }
 }

@@ -1,15 +1,21 @@
 //! The instance that an example is a world of.
 
 use crate::arguments::constant;
+use crate::instance::plain_check;
 use crate::subject::Subject;
 use crate::timing::lower_timed;
 use verdi_core::{Micros, Op, Program, Span, Value, show};
 use verdi_hir::hir::{self, Check, ClaimKind, Code, CtorRef, Domain, Expr, ExprKind, PropertyRef, Ty};
-use verdi_hir::lower::{self, substitute};
+use verdi_hir::lower::{self, LoweredCheck, substitute};
 use verdi_logic::scope::Example;
 
 /// The instance with the arguments and inputs of an example. Its first properties are some conditions.
-pub(super) fn lowered(subject: Subject<'_>, example: &Example, conditions: Vec<Code>) -> Option<Program> {
+pub(super) fn lowered(
+    subject: Subject<'_>,
+    example: &Example,
+    conditions: Vec<Code>,
+    probes: Vec<Code>,
+) -> Option<LoweredCheck> {
     let Subject { program, system, .. } = subject;
     let (id, _) = program.systems.iter().find(|(_, it)| std::ptr::eq(*it, system))?;
     let (network, _) = program.networks.iter().find(|(_, it)| std::ptr::eq(*it, subject.network))?;
@@ -40,35 +46,19 @@ pub(super) fn lowered(subject: Subject<'_>, example: &Example, conditions: Vec<C
     // A check that names no property has all those of the system.
     let claims = conditions.chain([ClaimKind::Holds(PropertyRef::NoFault)]);
     let check = Check {
-        row: None,
-        only: None,
-        ordered: Vec::new(),
-        from: None,
-        clocks: None,
-        title: system.name.clone(),
-        span,
-        origin: hir::CheckOrigin::Implicit,
-        subject: hir::Subject::System(id, Vec::new(), args),
-        subject_text: system.name.clone(),
-        network: Some(network),
-        bounds: Vec::new(),
-        packets_max: None,
-        depth_max: None,
         domains,
-        assumed_domains: Vec::new(),
         clients: Some(constant(literals.of(&Value::Int(callers), &Ty::Int)?)),
-        constraints: Vec::new(),
-        symmetric: Vec::new(),
-        reduce: false,
-        proves: Vec::new(),
         claims: claims.map(|kind| hir::Claim { span, kind }).collect(),
+        ..plain_check(system, hir::Subject::System(id, Vec::new(), args), network)
     };
 
     let without = system.members.proof.iter().flat_map(|proof| &proof.without);
     let without = without.map(|at| system.members.inputs[*at as usize].name.clone()).collect();
-    Some(
-        lower_timed(program, &check, subject.time, lower::Options { without, ..lower::Options::default() })?
-            .program,
+    lower_timed(
+        program,
+        &check,
+        subject.time,
+        lower::Options { without, probes, ..lower::Options::default() },
     )
 }
 

@@ -6,24 +6,31 @@ use crate::instance::is_of_limit;
 use crate::structure::Declared;
 use crate::subject::Subject;
 use crate::violation::{Failure, Violation};
+use std::ops::Range;
 use verdi_core::{
     FaultKind, FieldRole, ObserverId, PacketStore, Program, PropertyId, TyId, Value, VarId, show,
 };
 use verdi_hir::hir::Code;
 use verdi_interp::Interp;
 use verdi_logic::scope::Example;
+use verdi_logic::transformer::Runnable;
 use verdi_logic::{time_from_ints, time_to_ints};
-use verdi_machine::{Fired, Machine, Model, NodeState, World};
+use verdi_machine::{Choice, Fired, Machine, Model, NodeState, World};
 
 /// So many simpler worlds are tried.
 const TRIES_MAX: usize = 2_000;
 
-/// That an invariant holds at the start, and after each step from a world with some invariants.
+/// Whether a step from a world is one that is looked for.
+pub(super) type Breaks<'b> = &'b dyn Fn(&World, &Choice) -> bool;
+
+/// The steps from worlds with some invariants.
 pub(super) struct Claim<'c> {
+    /// The system, as the interpreter runs it.
     pub(super) subject: Subject<'c>,
+    /// Given if the system is a transformer around any subject.
+    pub(super) transformer: Option<&'c Runnable<'c>>,
     pub(super) declared: &'c [Declared<'c>],
     /// Positions in `declared`.
-    pub(super) goal: usize,
     pub(super) assumed: &'c [usize],
 }
 
@@ -38,40 +45,34 @@ struct Draft {
 }
 
 impl Claim<'_> {
-    /// The violation, if the interpreter finds one in an example.
-    pub(super) fn refuted_by(&self, example: &Example) -> Option<Violation> {
-        let goal = self.declared[self.goal].code;
+    /// The violation of the invariant at a position, if the interpreter finds one in an example.
+    pub(super) fn refuted_by(&self, position: usize, example: &Example) -> Option<Violation> {
+        let goal = self.declared[position].code;
         let parts: Vec<Code> =
             conjuncts(&goal.body).into_iter().map(|body| Code { body, ..goal.clone() }).collect();
         let (first_part, part_count) = (self.declared.len(), parts.len());
         let mut conditions = Vec::from_iter(self.declared.iter().map(|it| it.code.clone()).chain(parts));
         conditions.extend(self.subject.with_problem(|problem| problem.node_invariants()));
         let of_nodes = first_part + part_count..conditions.len();
-        let machine = Machine::without_keys(Interp::new(lowered(self.subject, example, conditions)?));
+        let lowered = lowered(self.subject, example, conditions, Vec::new())?;
+        let machine = Machine::without_keys(Interp::new(lowered.program));
         let (program, initial) = (machine.program(), machine.initial().ok()?);
         let unit_us = self.subject.time.unit_us;
+
+        let breaks = |world: &World, choice: &Choice| match machine.fire(world, choice) {
+            Fired::World(after) => is_broken(&machine, position, &after),
+            _ => false,
+        };
         let (before, step) = match &example.before {
-            Some(sample) => {
-                let firsts = states_of(&machine, &initial, unit_us);
-                let states = sample.states.iter().zip(&firsts).map(|(own, first)| self.laid_out(own, first));
-                let states = states.chain([sample.vars.clone()]).collect();
-                let trace = if program.keeps_trace { example.trace.clone() } else { Vec::new() };
-                let draft = Draft { states, lists: [sample.packets.clone(), trace], unit_us };
-                let draft = self.in_order(&machine, draft)?;
-
-                // A simpler world keeps the invariants of library nodes that the example has.
-                let world = draft.world(&machine)?;
-                let mut assumed = self.assumed.to_vec();
-                assumed.extend(of_nodes.filter(|at| machine.holds(property(*at), &world) == Ok(true)));
-                let draft = Claim { assumed: &assumed, ..*self }.simplified(&machine, draft, &firsts);
-
-                let (before, choice) = self.breaking_step(&machine, &draft)?;
+            Some(_) => {
+                let (before, choice) = self.simplest_step(&machine, example, of_nodes, &breaks)?;
                 let step = machine.step(&before, &choice);
                 (before, Some(step))
             }
-            None if is_broken(&machine, self.goal, &initial) => (initial.clone(), None),
+            None if is_broken(&machine, position, &initial) => (initial.clone(), None),
             None => return None,
         };
+
         let after = step.as_ref().map_or(Some(&before), |step| step.after.as_ref().ok())?;
         let explanation =
             (first_part..first_part + part_count).find_map(|at| machine.explain(property(at), after))?;
@@ -80,8 +81,7 @@ impl Claim<'_> {
         let bindings = explanation.bindings.iter().filter(|it| !it.name.is_empty());
         let excluding = (0..first_part).filter(|at| step.is_some() && is_broken(&machine, *at, &before));
         // The monitors come first among the declared invariants, and among the observers.
-        let of_monitor =
-            (self.goal < program.observers.len()).then(|| ObserverId::from_u32(self.goal as u32));
+        let of_monitor = (position < program.observers.len()).then(|| ObserverId::from_u32(position as u32));
         let of_monitor = of_monitor.and_then(|it| machine.observer_state(after, it).err());
         let fault =
             explanation.fault.as_ref().or(of_monitor.as_ref().filter(|it| it.kind != FaultKind::Assert));
@@ -97,7 +97,34 @@ impl Claim<'_> {
             excluded_by: excluding.map(|at| self.declared[at].name.clone()).collect(),
             is_partial: false,
         };
-        Some(Shown::new(program, [&initial, &before, after], step.as_ref(), &explanation).violation(failure))
+        let reads = explanation.reads.iter().map(|it| it.source).collect();
+        let shown = Shown::new(program, [&initial, &before, after], step.as_ref(), reads, self.transformer);
+        Some(shown.violation(Some(failure)))
+    }
+
+    /// A world like that of an example but as simple as possible, and a step from it that `breaks` something.
+    /// The world keeps those of the conditions at the positions `kept` that hold in the example.
+    pub(super) fn simplest_step(
+        &self,
+        machine: &Machine,
+        example: &Example,
+        kept: Range<usize>,
+        breaks: Breaks<'_>,
+    ) -> Option<(World, Choice)> {
+        let sample = example.before.as_ref()?;
+        let unit_us = self.subject.time.unit_us;
+        let firsts = states_of(machine, &machine.initial().ok()?, unit_us);
+        let states = sample.states.iter().zip(&firsts).map(|(own, first)| self.laid_out(own, first));
+        let states = states.chain([sample.vars.clone()]).collect();
+        let trace = if machine.program().keeps_trace { example.trace.clone() } else { Vec::new() };
+        let draft = Draft { states, lists: [sample.packets.clone(), trace], unit_us };
+        let draft = self.in_order(machine, draft, breaks)?;
+
+        let world = draft.world(machine)?;
+        let mut assumed = self.assumed.to_vec();
+        assumed.extend(kept.filter(|at| machine.holds(property(*at), &world) == Ok(true)));
+        let draft = Claim { assumed: &assumed, ..*self }.simplified(machine, draft, &firsts, breaks);
+        self.breaking_step(machine, &draft, breaks)
     }
 
     /// The state of a node of an example, as a draft has it. The clock follows the declared fields, and then come as many maps of
@@ -112,20 +139,18 @@ impl Claim<'_> {
         [fields, std::slice::from_ref(clock), &countdowns, timers].concat()
     }
 
-    /// The world of a draft and a step that breaks the invariant, if the world has all that are assumed.
-    fn breaking_step(&self, machine: &Machine, draft: &Draft) -> Option<(World, verdi_machine::Choice)> {
+    /// The world of a draft and a step that `breaks` something, if the world has all that are assumed.
+    fn breaking_step(&self, machine: &Machine, draft: &Draft, breaks: Breaks<'_>) -> Option<(World, Choice)> {
         let world = draft.world(machine)?;
         if !self.assumed.iter().all(|at| machine.holds(property(*at), &world) == Ok(true)) {
             return None;
         }
-        let choice = machine.choices(&world).enabled.into_iter().find(|choice| {
-            matches!(machine.fire(&world, choice), Fired::World(after) if is_broken(machine, self.goal, &after))
-        })?;
+        let choice = machine.choices(&world).enabled.into_iter().find(|choice| breaks(&world, choice))?;
         Some((world, choice))
     }
 
-    /// A draft that has such a step. An example does not say which packets are first in their queues.
-    fn in_order(&self, machine: &Machine, draft: Draft) -> Option<Draft> {
+    /// A draft that has such a step. An example may not say which packets are first in their queues.
+    fn in_order(&self, machine: &Machine, draft: Draft, breaks: Breaks<'_>) -> Option<Draft> {
         let has_queues = machine.program().network.packets == PacketStore::Fifo;
         let rotated = |first: usize| {
             let mut rotated = draft.clone();
@@ -133,18 +158,24 @@ impl Claim<'_> {
             rotated
         };
         let orders = if has_queues { draft.lists[0].len().max(1) } else { 1 };
-        (0..orders).map(rotated).find(|it| self.breaking_step(machine, it).is_some())
+        (0..orders).map(rotated).find(|it| self.breaking_step(machine, it, breaks).is_some())
     }
 
     /// A draft that still has such a step, and is as much like the initial world as possible.
-    fn simplified(&self, machine: &Machine, mut draft: Draft, initial: &[Vec<Value>]) -> Draft {
+    fn simplified(
+        &self,
+        machine: &Machine,
+        mut draft: Draft,
+        initial: &[Vec<Value>],
+        breaks: Breaks<'_>,
+    ) -> Draft {
         let mut tries = 0..TRIES_MAX;
         loop {
             let mut simpler =
                 draft.simpler(machine.program(), initial).into_iter().zip(&mut tries).map(|it| it.0);
-            match simpler
-                .find(|it| !self.subject.work.is_stopped() && self.breaking_step(machine, it).is_some())
-            {
+            match simpler.find(|it| {
+                !self.subject.work.is_stopped() && self.breaking_step(machine, it, breaks).is_some()
+            }) {
                 Some(simpler) => draft = simpler,
                 None => return draft,
             }

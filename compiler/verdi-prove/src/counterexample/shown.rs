@@ -3,7 +3,8 @@
 use crate::violation::{Failure, ShownEvent, ShownPacket, ShownWorld, Violation};
 use smol_str::SmolStr;
 use verdi_core::{Program, Value, show};
-use verdi_machine::{Event, Explanation, Source, Step, World};
+use verdi_logic::transformer::{Happening, Runnable};
+use verdi_machine::{Event, Source, Step, World};
 
 /// Of a node with at most so many fields, all are shown.
 const FIELDS_MAX: usize = 4;
@@ -14,7 +15,9 @@ pub(super) struct Shown<'s> {
     worlds: [&'s World; 3],
     /// `None` at the start.
     step: Option<&'s Step<World>>,
-    explanation: &'s Explanation,
+    /// What the failing part reads.
+    reads: Vec<Source>,
+    transformer: Option<&'s Runnable<'s>>,
     nodes: Vec<u32>,
 }
 
@@ -23,9 +26,10 @@ impl<'s> Shown<'s> {
         program: &'s Program,
         worlds: [&'s World; 3],
         step: Option<&'s Step<World>>,
-        explanation: &'s Explanation,
+        reads: Vec<Source>,
+        transformer: Option<&'s Runnable<'s>>,
     ) -> Self {
-        let mut this = Self { program, worlds, step, explanation, nodes: Vec::new() };
+        let mut this = Self { program, worlds, step, reads, transformer, nodes: Vec::new() };
         this.nodes = (0..worlds[0].node_count()).filter(|node| this.takes_part(*node)).collect();
         this
     }
@@ -53,7 +57,7 @@ impl<'s> Shown<'s> {
     /// Whether the failing part reads it, or it is not as at the start.
     fn matters(&self, source: Source) -> bool {
         let [initial, before, after] = self.worlds.map(|world| self.named(world, source));
-        initial != before || before != after || self.explanation.reads.iter().any(|it| it.source == source)
+        initial != before || before != after || self.reads.contains(&source)
     }
 
     fn is_shown(&self, source: Source) -> bool {
@@ -93,14 +97,15 @@ impl<'s> Shown<'s> {
             .collect()
     }
 
-    pub(super) fn violation(&self, failure: Failure) -> Violation {
+    pub(super) fn violation(&self, failure: Option<Failure>) -> Violation {
         let states = (0..self.worlds[0].node_count()).flat_map(|node| self.sources(node));
         let is_partial = !states.chain(self.globals()).all(|source| self.is_shown(source));
         let (rule, event, step) = match self.step {
             Some(step) => {
                 let rule = self.program.network.rules[step.choice.rule].name.clone();
                 let (event, text) = self.event(step);
-                let step = format!("{rule} {text}").trim_end().to_owned();
+                let is_of_subject = step.ran.first().is_some_and(|ran| self.of_subject(&ran.event).is_some());
+                let step = if is_of_subject { text } else { format!("{rule} {text}").trim_end().to_owned() };
                 (rule, event, step)
             }
             None => ("start".into(), ShownEvent::Start, "start".to_owned()),
@@ -112,7 +117,8 @@ impl<'s> Shown<'s> {
             step,
             event,
             after: self.world(self.worlds[2]),
-            failure: Some(Failure { is_partial, ..failure }),
+            failure: failure.map(|failure| Failure { is_partial, ..failure }),
+            of_subject: None,
         }
     }
 
@@ -138,6 +144,20 @@ impl<'s> Shown<'s> {
         ShownPacket { src: self.position(src), dst: self.position(dst), body }
     }
 
+    /// The words for an input that stands for something which the subject of a transformer gets or does.
+    fn of_subject(&self, event: &Event) -> Option<String> {
+        let Event::Input { body, .. } = event else { return None };
+        let name = |node: &Value| self.program.node_name(node.as_node());
+        Some(match self.transformer?.happening(body) {
+            Happening::Own => return None,
+            Happening::Input(input) => format!("the subject's input {}", name(input)),
+            Happening::Timeout(timer) => format!("the subject's timer {} fires", name(timer)),
+            Happening::Send(body, dst) => format!("the subject sends {} to {}", name(body), name(dst)),
+            Happening::Output => "the subject gives an output".to_owned(),
+            Happening::Round => "a round of the loop".to_owned(),
+        })
+    }
+
     /// The event of a step, and the words for it after the name of the rule.
     fn event(&self, step: &Step<World>) -> (ShownEvent, String) {
         let program = self.program;
@@ -157,7 +177,8 @@ impl<'s> Shown<'s> {
         match &ran.event {
             Event::Input { caller, body } => {
                 let from = if *caller == 0 { String::new() } else { format!(" from caller {caller}") };
-                let input = show(program, program.special.input, body) + &from;
+                let own = || show(program, program.special.input, body) + &from;
+                let input = self.of_subject(&ran.event).unwrap_or_else(own);
                 (ShownEvent::Input(at, input.clone()), format!("{input} at {name}"))
             }
             Event::Message { src, body } => {

@@ -127,13 +127,19 @@ impl<P: Process> Migration<P> {
 
         let history = stored.trace_history::<P>(given, &self.found.lineage);
         let reading = Reading { from: &stored, to: schema, history };
-        let Migrated { process, time, discarded, lineage } =
+        let Migrated { process, time, discarded, lineage }: Migrated<P> =
             match snapshot::migrated_state_in(bytes, &reading, me) {
                 Ok(migrated) => migrated,
                 Err(MigrationError::Misfits(misfits)) => return Ok(Plan::Misfits(misfits)),
                 Err(MigrationError::Damaged) => return Err(damaged()),
                 Err(MigrationError::Fault(fault)) => return Err(JournalError::Fault(fault)),
             };
+
+        if process.has_stored_waits() {
+            let advice = "a handler of the earlier program still waits, and cannot go on in changed code: run the \
+                          earlier program until its handlers have ended, and then stop it with SIGTERM";
+            return Err(JournalError::misfit(disk, advice.to_owned()));
+        }
 
         self.state = Some(Snapshot { at, process, clock: time });
         self.wanted.lineage = lineage;

@@ -60,6 +60,17 @@ impl<'a, S: Service> Operator<'a, S> {
         }
     }
 
+    /// Waits until a node says that it takes part.
+    pub(super) async fn wait_until_in(&self, node: usize) {
+        loop {
+            let all = conditions(&self.introduction, self.cluster, PATIENCE).await;
+            if all.get(node).and_then(Option::as_ref).is_some_and(|status| status.waits_for.is_empty()) {
+                return;
+            }
+            sleep(PAUSE).await;
+        }
+    }
+
     /// Takes the next step, as far as the nodes answer. Returns whether the node is a member again.
     async fn go_on(&self, node: usize) -> bool {
         let mut all = conditions(&self.introduction, self.cluster, PATIENCE).await;

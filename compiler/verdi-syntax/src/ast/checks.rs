@@ -100,10 +100,12 @@ pub enum ClauseKind {
     DeadlockFree,
     /// `refines S under async`, or `violates refines S under async`.
     Refines {
-        /// The subject of the transformer.
+        /// The subject of the transformer, or with `by` any specification.
         subject: Expr,
         /// Its network.
         network: NetworkUse,
+        /// The lines of `by { … }`.
+        mapping: Option<Vec<RefinementLine>>,
         /// Whether the refinement is expected to be violated.
         violates: bool,
     },
@@ -185,6 +187,26 @@ pub enum TestStepKind {
         /// Values for its binders, in order.
         args: Vec<Expr>,
     },
+    /// Could not be parsed.
+    Error,
+}
+
+/// A line of `refines … by { … }`.
+#[derive(Clone, Debug)]
+pub enum RefinementLine {
+    /// `Kind.field = e`, or `Kind[i].field = e`.
+    Field {
+        /// A kind of the specification.
+        kind: Name,
+        /// The variable for the index of its node.
+        index: Option<Name>,
+        /// A field of that kind.
+        field: Name,
+        /// Its value in a world of the design.
+        value: Expr,
+    },
+    /// `steps = n`.
+    Setting(Name, Expr),
     /// Could not be parsed.
     Error,
 }

@@ -50,6 +50,8 @@ pub enum NodeItem {
     Output(Vec<VariantDecl>),
     /// A field of the node's state.
     State(StateDecl),
+    /// `durable inner`: a crash keeps the wrapped node.
+    DurableInner(Span),
     /// A timer.
     Timer(TimerDecl),
     /// `on …`.

@@ -29,7 +29,7 @@ pub(crate) struct ProveArgs {
     /// Prove that a transformer is correct for all systems
     ///
     /// Name a transformer from the standard library, such as `seq_num`, or one that FILE declares.
-    #[arg(long, value_name = "TRANSFORMER", conflicts_with_all = ["under", "only", "write"])]
+    #[arg(long, value_name = "TRANSFORMER", conflicts_with_all = ["under", "only"])]
     generic: Option<String>,
     /// Prove only this invariant
     #[arg(long, value_name = "INVARIANT")]
@@ -105,7 +105,8 @@ pub(crate) fn run(args: &ProveArgs, console: &Console) -> anyhow::Result<Exit> {
         None => prove_all(&session, &options, &mut reporter)?,
     };
     let exit = proofs_exit(&reports);
-    let skipped = if args.generic.is_some() { Vec::new() } else { skipped_claims(&session, &options, &reports) };
+    let skipped =
+        if args.generic.is_some() { Vec::new() } else { skipped_claims(&session, &options, &reports) };
     if args.json {
         let mut object = proofs_json(&session.files, &reports, exit);
         object["skipped"] = skipped_json(&session.files, &skipped);

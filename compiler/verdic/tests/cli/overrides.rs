@@ -179,12 +179,26 @@ fn the_ladder_suggests_nothing_that_fails() {
         "check \"job\" Printing { under async; bound input <= 2; domain Print.pages = [3]; holds once }";
     let ladder = Model::new(forgetful).expect(0, "check --ladder").out;
     assert!(ladder.contains("broken from sync on") && !ladder.contains("try:"), "{ladder}");
+}
 
-    // A crash is in the counterexample, but no transformer keeps volatile state.
+#[test]
+fn the_ladder_suggests_logged_for_state_that_a_crash_resets() {
     let model = Model::new(ONE_JOB);
     model.folder.file("a.verdi", model.folder.read("a.verdi").replace("durable ", ""));
     let ladder = model.expect(0, "check --ladder --bound drop=0 --bound duplicate=0").out;
-    assert!(ladder.contains("broken from crash on") && !ladder.contains("try:"), "{ladder}");
+    assert!(ladder.contains("broken from crash on"), "{ladder}");
+    let command = ladder.lines().find_map(|line| line.strip_prefix("  try: ")).expect("a suggestion");
+    assert_has(command, "logged(Printing)");
+    assert_eq!(follow(command).code, 0);
+}
+
+#[test]
+fn the_ladder_suggests_in_order_for_a_packet_that_is_overtaken() {
+    let model = Model::new(ONE_JOB);
+    let systems = include_str!("../../../../tests/suite/transformers/lib/counting.verdi");
+    let check = "check \"two\" Counting { under sync; bound input <= 2; holds in_turn }";
+    model.folder.file("a.verdi", format!("{systems}{check}"));
+    assert_has(&model.expect(0, "check --ladder").out, "--system \"in_order(Counting)\"");
 }
 
 #[test]
@@ -232,7 +246,8 @@ fn the_bounds_of_a_trial_do_not_hide_the_counterexample() {
     check \"c\" T { under timed }";
     let folder = Folder::new();
     let ladder = verdic(&["check", &folder.file("a.verdi", text), "--ladder"]).out;
-    assert!(ladder.contains("broken in 4") && !ladder.contains("try:"), "{ladder}");
+    assert!(ladder.contains("broken in 4") && !ladder.contains("reliable_durable"), "{ladder}");
+    assert_has(&ladder, "--bound crash=1 --bound timeout=3");
 }
 
 #[test]
@@ -246,7 +261,8 @@ fn a_trial_has_room_for_acknowledgements() {
     check \"c\" T { under async; bound packets <= 1 }";
     let folder = Folder::new();
     let ladder = verdic(&["check", &folder.file("a.verdi", text), "--ladder"]).out;
-    assert!(ladder.contains("broken from crash on") && !ladder.contains("try:"), "{ladder}");
+    assert!(ladder.contains("broken from crash on") && !ladder.contains("reliable_durable"), "{ladder}");
+    assert_has(&ladder, "logged(T)");
 }
 
 #[test]

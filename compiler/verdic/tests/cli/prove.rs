@@ -514,3 +514,29 @@ fn written_invariants_have_the_line_ends_of_their_file() {
     assert!(written.contains("invariant found1_1"), "{written}");
     assert!(!written.replace("\r\n", "").contains('\n'), "{written:?}");
 }
+
+/// A transformer whose proof needs invariants that it does not declare.
+fn dedup() -> String {
+    let text = include_str!("../../../../tests/suite/transformers/own/dedup.verdi");
+    text[text.find("transformer dedup").unwrap()..text.find("check ").unwrap()].to_owned()
+}
+
+#[test]
+fn the_invariants_of_a_transformer_are_found_and_written() {
+    let folder = Folder::new();
+    let file = folder.file("dedup.verdi", dedup());
+    let first = verdic(&["prove", &file, "--generic", "dedup", "--write"]);
+    assert!(first.code == 0 && first.out.contains("that were found"), "{}{}", first.out, first.err);
+
+    let second = verdic(&["prove", &file, "--generic", "dedup"]);
+    assert!(second.code == 0 && second.out.contains("✓ found_1"), "{}{}", second.out, second.err);
+    assert!(!second.out.contains("that were found"), "{}", second.out);
+}
+
+#[test]
+fn a_wrong_transformer_gets_the_step_that_its_subject_cannot_follow() {
+    let folder = Folder::new();
+    let file = folder.file("dedup.verdi", dedup().replace("count += 1", "count += 0"));
+    let ended = verdic(&["prove", &file, "--generic", "dedup", "--solver", "builtin"]);
+    assert!(ended.code != 0 && ended.out.contains("`async` cannot lose"), "{}{}", ended.out, ended.err);
+}

@@ -106,6 +106,13 @@ fn nodes_wait_choose_and_are_explained() {
 }
 
 #[test]
+#[ignore = "long"]
+fn a_logged_handler_goes_on_after_a_crash() {
+    let file = format!("{RELEASE_FILES}/resumed.verdi");
+    passes_as("resumed", &file, "logged(Shop)", include_str!("deployed/resumed.rs"), 1);
+}
+
+#[test]
 fn virtual_time_passes_while_a_node_spins() {
     passes_as(
         "spinning",

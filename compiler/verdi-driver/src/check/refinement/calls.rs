@@ -8,30 +8,41 @@ use verdi_machine::{Choice, Event, Machine, SubjectCalls, World};
 /// Takes steps again in an interpreter that records. Most checks never need it, so it is made on first use.
 pub(super) struct CallRecorder<'a> {
     program: &'a Program,
-    lift: &'a RefinementMapping,
-    recording: OnceLock<Option<Mutex<(Machine, Arc<RecordingInterp>)>>>,
+    mapping: &'a RefinementMapping,
+    recording: OnceLock<Option<Mutex<Recording>>>,
+}
+
+/// A machine, and the interpreter that records its calls.
+struct Recording {
+    machine: Machine,
+    engine: Arc<RecordingInterp>,
 }
 
 impl<'a> CallRecorder<'a> {
-    pub(super) fn new(program: &'a Program, lift: &'a RefinementMapping) -> Self {
-        Self { program, lift, recording: OnceLock::new() }
+    pub(super) fn new(program: &'a Program, mapping: &'a RefinementMapping) -> Self {
+        Self { program, mapping, recording: OnceLock::new() }
     }
 
-    fn make(&self) -> Option<Mutex<(Machine, Arc<RecordingInterp>)>> {
-        let layers = TransformedSystem { handlers: self.lift.handlers.clone(), ..self.program.transformed.clone()? };
+    fn make(&self) -> Option<Mutex<Recording>> {
+        let layers = TransformedSystem {
+            handlers: self.mapping.lift()?.handlers.clone(),
+            ..self.program.transformed.clone()?
+        };
         let engine = Arc::new(RecordingInterp::new(self.program, &layers));
-        Some(Mutex::new((Machine::without_keys(Arc::clone(&engine)), engine)))
+        Some(Mutex::new(Recording { machine: Machine::without_keys(Arc::clone(&engine)), engine }))
     }
 }
 
 impl SubjectCalls for CallRecorder<'_> {
     fn of(&self, world: &World, choice: &Choice) -> Vec<(u32, Event)> {
         let Some(recording) = self.recording.get_or_init(|| self.make()) else { return Vec::new() };
-        let (machine, engine) = &*recording.lock().unwrap_or_else(PoisonError::into_inner);
+        let Recording { machine, engine } = &*recording.lock().unwrap_or_else(PoisonError::into_inner);
 
         let nodes = (0..world.node_count()).map(|node| world.node(node).clone()).collect();
         let vars = Vec::from_iter(self.program.network.vars.keys().map(|var| world.var(var).clone()));
-        let Ok(copy) = machine.any_world(nodes, &world.packets(), &vars, world.trace()) else { return Vec::new() };
+        let Ok(copy) = machine.any_world(nodes, &world.packets(), &vars, world.trace()) else {
+            return Vec::new();
+        };
 
         engine.take();
         machine.step(&copy, choice);

@@ -1,12 +1,12 @@
 //! Explains a step that corresponds to no steps of the subject.
 
-use super::STEPS_MAX;
+use super::specification;
 use crate::results::{Row, Verdict};
 use crate::trace::Ending;
-use verdi_core::{Program, Value, show};
+use verdi_core::{MappingSource, Program, Value, show};
 use verdi_explore::Run;
 use verdi_hir::lower::Refinement;
-use verdi_machine::{Change, Event, Machine, Mismatch, Obstacle, RefinementMachine, World};
+use verdi_machine::{Change, Event, LIFTED_STEPS_MAX, Machine, Mismatch, Obstacle, RefinementMachine, World};
 
 /// The most differences that are listed.
 const CHANGES_MAX: usize = 12;
@@ -20,29 +20,38 @@ pub(crate) fn ending(
     refinement: &Refinement,
 ) -> Ending {
     let (of, network) = (&refinement.subject.name, &refinement.network);
+    let mismatch = last_mismatch(machine, refining, run);
+    if let (MappingSource::Fields(mapping), Some(mismatch)) = (&refinement.mapping.source, &mismatch) {
+        return specification::ending(step, refining.subject(), mapping, mismatch);
+    }
+
     let headline = match run.choices.is_empty() {
         true => format!("the initial world does not correspond to the initial world of {of}"),
-        false if refinement.lift.keeps_states => {
+        false if refinement.mapping.lift().is_some_and(|lift| lift.keeps_states) => {
             format!("{step} does not correspond to steps of {of} under {network}")
         }
         false => {
             format!(
-                "{step} does not correspond to any sequence of up to {STEPS_MAX} steps of {of} under {network}"
+                "{step} does not correspond to any sequence of up to {LIFTED_STEPS_MAX} steps of {of} under {network}"
             )
         }
     };
-    let mismatch = last_mismatch(machine, refining, run);
     let details = mismatch.map(|mismatch| mismatch_details(refining.subject(), &mismatch));
     Ending::new(headline, details.unwrap_or_default())
 }
 
 /// Makes a violation inconclusive if only the limit on the subject's steps may have caused it.
-pub(super) fn weaken_if_doubtful(row: &mut Row, machine: &Machine, refining: &RefinementMachine<'_>, run: &Run) {
+pub(super) fn weaken_if_doubtful(
+    row: &mut Row,
+    machine: &Machine,
+    refining: &RefinementMachine<'_>,
+    run: &Run,
+) {
     if last_mismatch(machine, refining, run).is_some_and(|it| it.is_doubtful) {
         row.verdict = Verdict::Inconclusive;
         row.expected = false;
         row.reason = Some(format!(
-            "a step may need more than {STEPS_MAX} steps of the subject; `state n = n.inner` has no such limit"
+            "a step may need more than {LIFTED_STEPS_MAX} steps of the subject; `state n = n.inner` has no such limit"
         ));
     }
 }
@@ -77,7 +86,10 @@ fn mismatch_details(subject: &Machine, mismatch: &Mismatch) -> Vec<String> {
             );
             lines.extend((more > 0).then(|| format!("  … and {more} more")));
         }
-        None => lines.extend(world_lines(subject, &mismatch.after)),
+        None => {
+            lines.push("the lifted world:".to_owned());
+            lines.extend(world_lines(subject, &mismatch.after));
+        }
     }
     let events = mismatch.events.iter().map(|event| event_text(program, event));
     let events: Vec<String> = events.collect();
@@ -115,10 +127,10 @@ fn call_text(program: &Program, event: &Event) -> String {
     }
 }
 
-/// A lifted world in full.
-fn world_lines(subject: &Machine, world: &World) -> Vec<String> {
+/// A world of the subject in full.
+pub(super) fn world_lines(subject: &Machine, world: &World) -> Vec<String> {
     let program = subject.program();
-    let mut lines = vec!["the lifted world:".to_owned()];
+    let mut lines = Vec::new();
     for node in 0..world.node_count() {
         let kind = program.kind_of(node);
         let fields = kind.fields.iter().map(|(id, field)| {
@@ -130,7 +142,7 @@ fn world_lines(subject: &Machine, world: &World) -> Vec<String> {
     lines
 }
 
-fn change_text(program: &Program, change: &Change) -> String {
+pub(super) fn change_text(program: &Program, change: &Change) -> String {
     match change {
         Change::Field { node, field, ty, from, to } => {
             let name = &program.kind_of(*node).fields[*field].name;

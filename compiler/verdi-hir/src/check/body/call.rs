@@ -123,6 +123,11 @@ impl BodyChecker<'_, '_> {
         if Self::is_packets(&receiver) && self.env.context == Context::Rule && name.text == "heads" {
             return self.heads(span, name, args);
         }
+        if Self::is_packets(&receiver) && self.env.context != Context::Rule && name.text == "queued" {
+            self.call_args("`queued`", span, &[], args);
+            let element = Ty::Tuple(vec![Ty::Packet, receiver.ty.clone()]);
+            return make(span, Ty::List(Box::new(element)), ExprKind::Queued(Box::new(receiver)));
+        }
         if let Some(packets) = self.packets_of_thread(span, &receiver, name, args) {
             return packets;
         }

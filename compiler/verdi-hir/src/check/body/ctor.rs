@@ -199,6 +199,9 @@ impl BodyChecker<'_, '_> {
 
     /// `Role.Leader`: a constructor of a given type; reports if there is none.
     pub(crate) fn qualified(&mut self, qualifier: &ast::Name, name: &ast::Name) -> Option<CtorRef> {
+        if let Some(system) = self.specification_named(qualifier) {
+            return self.specification_ctor(system, name);
+        }
         if qualifier.text == "Event" {
             return match name.text.as_str() {
                 "Input" => Some(CtorRef::Event(0)),
@@ -211,6 +214,7 @@ impl BodyChecker<'_, '_> {
                 }
             };
         }
+
         if let "Message" | "Input" | "Output" = qualifier.text.as_str() {
             let hint = match qualifier.text.as_str() {
                 "Message" => Ty::Message,
@@ -226,6 +230,7 @@ impl BodyChecker<'_, '_> {
             self.checker.refer_to_ctor_or_kind(name.span, self.env.owner, CtorOrKind::Ctor(ctor));
             return Some(ctor);
         }
+
         let Some(id) = self.type_named(&qualifier.text) else {
             let message = format!("there is no type `{}`", qualifier.text);
             let report = Diagnostic::error(codes::V0202, qualifier.span, message);

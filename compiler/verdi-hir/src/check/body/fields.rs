@@ -27,6 +27,9 @@ impl BodyChecker<'_, '_> {
             if let Some(expr) = self.subject_member(span, qualifier, name, None) {
                 return expr;
             }
+            if let Some(nodes) = self.specification_nodes(span, qualifier, name) {
+                return nodes;
+            }
             if is_capital(&qualifier.text) && is_capital(&name.text) {
                 return match self.qualified(qualifier, name) {
                     Some(ctor) => self.construct(span, span, ctor, None, hint),
@@ -99,6 +102,7 @@ impl BodyChecker<'_, '_> {
                 );
                 error(span)
             }
+            ty if self.reads_specification(&ty, name) => error(span),
             ty @ (Ty::Node | Ty::Kind(..) | Ty::Wrapper(..)) => self.node_member(span, receiver, &ty, name),
             Ty::Packet => self.packet_field(span, receiver, name),
             Ty::Effects => self.effects_field(span, receiver, name),

@@ -155,10 +155,20 @@ impl<'a> Checker<'a> {
             claims: Vec::new(),
         };
         let mut once: IndexMap<String, Span> = IndexMap::new();
+        let mut of_specifications = Vec::new();
         for clause in clauses {
             self.said_once(&mut once, clause);
-            self.clause(&scope, &mut check, clause);
+            match self.may_be_of_specification(&scope, clauses, clause) {
+                true => of_specifications.push(*clause),
+                false => self.clause(&scope, &mut check, clause),
+            }
         }
+        for clause in of_specifications {
+            if !self.specification_domain(&scope, &mut check, clause) {
+                self.clause(&scope, &mut check, clause);
+            }
+        }
+
         self.contradictions(&check);
         self.missing_domains(&scope, &mut check, decl, clauses);
         check
@@ -277,32 +287,9 @@ impl<'a> Checker<'a> {
             ClauseKind::DeadlockFree => {
                 check.claims.push(Claim { span: clause.span, kind: ClaimKind::DeadlockFree })
             }
-            ClauseKind::Refines { subject, network, violates } => {
-                let subject = self.subject(scope.module, Owner::Module, subject);
-                let network = self.used_network(scope.module, Owner::Module, network);
+            ClauseKind::Refines { subject, network, mapping, violates } => {
                 let expect = if *violates { Expect::Violates } else { Expect::Holds };
-                let transformed =
-                    scope.system.is_some_and(|id| self.program.systems[id].transformed.is_some());
-                if !transformed && scope.system.is_some() {
-                    let message = "only a transformed system can refine another";
-                    self.report(
-                        Diagnostic::error(codes::V0515, clause.span, message)
-                            .note("apply a transformer, such as `reliable(…)`"),
-                    );
-                }
-                if let Some(clocks) = &scope.clocks {
-                    let report = Diagnostic::error(
-                        codes::V0526,
-                        clause.span,
-                        "a refinement cannot be checked with `clocks`",
-                    );
-                    self.report(
-                        report
-                            .also(clocks.span, "time passes here")
-                            .note("check the properties of the transformed system"),
-                    );
-                }
-                let kind = ClaimKind::Refines(subject, network, expect);
+                let kind = self.refines(scope, clause.span, (subject, network, expect), mapping.as_deref());
                 check.claims.push(Claim { span: clause.span, kind });
             }
             ClauseKind::Linearizable(e) => {

@@ -4,7 +4,7 @@ use super::checks::CheckScope;
 use crate::check::Checker;
 use crate::check::body::infer::subst;
 use crate::check::resolve::suggest::did_you_mean;
-use crate::hir::{Bound, Check, CheckOrigin, Code, Domain, ExprKind, Rule, Ty};
+use crate::hir::{Bound, Check, CheckOrigin, Code, Domain, ExprKind, Rule, SystemId, Ty, TyParamId};
 use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast::{self, ClauseKind};
@@ -18,7 +18,19 @@ impl<'a> Checker<'a> {
         field: &ast::Name,
         values: &ast::Expr,
     ) -> Option<Domain> {
-        let id = scope.system?;
+        self.domain_of_system(scope, (scope.system?, &scope.ty_args), span, (input, field), values)
+    }
+
+    /// A `domain` for an input of any system with its type arguments. The values are those of a check's
+    /// scope.
+    pub(crate) fn domain_of_system(
+        &mut self,
+        scope: &CheckScope,
+        (id, ty_args): (SystemId, &[(TyParamId, Ty)]),
+        span: Span,
+        (input, field): (&ast::Name, &ast::Name),
+        values: &ast::Expr,
+    ) -> Option<Domain> {
         self.offer_domains(id, input, field);
         let at = self.input_named(id, input)? as usize;
         let inputs = &self.program.systems[id].members.inputs;
@@ -30,7 +42,7 @@ impl<'a> Checker<'a> {
             self.report(did_you_mean(report, field.span, &field.text, names.iter().map(SmolStr::as_str)));
             return None;
         };
-        let (ty, declaration) = (subst(&fields[field_at].1, &scope.ty_args), inputs[at].span);
+        let (ty, declaration) = (subst(&fields[field_at].1, ty_args), inputs[at].span);
         self.refer_to_label(field.span, declaration, &field.text);
         let code = self.domain_values(scope, values, &ty)?;
         Some(Domain { input: at as u32, field: field_at as u32, values: code, span })

@@ -100,6 +100,10 @@ fn needs_of_system(program: &Program, system: &System, unmet: &mut Vec<(Transfor
     for body in bodies(members).chain(fns.map(|def| &def.code.body)) {
         forwarded.extend(forwarded_by(body));
     }
+    if program.transformers[transformer].hides_crashes {
+        forwarded.push(Traffic::Event(EventClass::Reboot));
+    }
+
     let mut needs = Vec::new();
     for need in needs_of_system(program, &program.systems[subject], unmet) {
         if forwarded.contains(&need.0) {

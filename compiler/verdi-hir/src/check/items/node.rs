@@ -111,6 +111,7 @@ impl<'a> Checker<'a> {
                 members.kinds[kind].count = Some(code);
             }
         }
+
         self.proc_bodies(module, owner, kind, decl);
         let mut fields: FxHashSet<&str> = FxHashSet::default();
         let mut handlers = Vec::new();
@@ -129,12 +130,14 @@ impl<'a> Checker<'a> {
                 NodeItem::Handler(handler) => handlers.extend(self.handler(module, owner, kind, handler)),
                 NodeItem::Input(_)
                 | NodeItem::Output(_)
+                | NodeItem::DurableInner(_)
                 | NodeItem::Timer(_)
                 | NodeItem::Proc(_)
                 | NodeItem::Fn(_)
                 | NodeItem::Error(_) => {}
             }
         }
+
         self.shadowed_handlers(owner, &handlers);
         if let Some(members) = self.members_mut(owner) {
             members.kinds[kind].handlers = handlers;

@@ -4,8 +4,8 @@ use crate::check::Checker;
 use crate::check::body::summaries::BodyId;
 use crate::check::body::{BodyChecker, Context, Env};
 use crate::check::resolve::owner::Owner;
-use crate::hir::{Code, SubjectTy, TransformerId, Ty};
-use verdi_diagnostics::{Diagnostic, codes};
+use crate::hir::{Code, KindId, SubjectTy, TransformerId, Ty};
+use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast::{self, NodeHead, SystemItem, TypeKind};
 
 impl<'a> Checker<'a> {
@@ -45,6 +45,19 @@ impl<'a> Checker<'a> {
             let message = "a machine has no nodes to wrap: the transformer replicates it with its own nodes";
             self.report(Diagnostic::error(codes::V0413, ty.span, message));
         }
+    }
+
+    /// `durable inner`, in a node of any owner.
+    pub(crate) fn durable_inner(&mut self, owner: Owner, kind: KindId, span: Span) {
+        if let Owner::Transformer(id) = owner
+            && self.program.transformers[id].members.kinds[kind].wraps_subject
+        {
+            self.program.transformers[id].hides_crashes = true;
+            return;
+        }
+        let report =
+            Diagnostic::error(codes::V0413, span, "`durable inner` belongs in a transformer's `node for`");
+        self.report(report.note("to keep a field across crashes, write `durable state name: … = …`"));
     }
 
     pub(crate) fn lift(&mut self, id: TransformerId, module: usize, decl: &'a ast::TransformerDecl) {

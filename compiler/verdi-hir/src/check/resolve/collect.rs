@@ -303,6 +303,7 @@ impl<'a> Checker<'a> {
             to: None,
             members: Members::default(),
             lift: None,
+            hides_crashes: false,
         });
         let known = self.modules[module].transformers.get(&decl.name.text);
         let known = known.map(|id| self.program.transformers[*id].span);

@@ -245,6 +245,7 @@ impl<'a> Checker<'a> {
                     self.union_signatures(&scope, kind, variants, Direction::Output)
                 }
                 NodeItem::State(state) => self.field_signature(&scope, kind, state),
+                NodeItem::DurableInner(span) => self.durable_inner(owner, kind, *span),
                 NodeItem::Timer(timer) => self.timer_signature(owner, kind, timer),
                 NodeItem::Proc(proc) => self.proc_signature(&scope, kind, proc),
                 NodeItem::Handler(handler) => self.call_signature(&scope, kind, handler),

@@ -35,6 +35,7 @@ function kindOf(text: string, before: string, after: string): Token['kind'] {
   if (HARD.has(text)) return 'keyword';
   if (text === 'settled' && isCondition(before, after)) return 'keyword';
   if (text === 'down') return /\bon\s+$/.test(before) ? 'keyword' : 'plain';
+  if (text === 'by') return /\bunder\s/.test(before) && /^\s*\{/.test(after) ? 'keyword' : 'plain';
   if (text === 'at' && !BEGINS_WITH_NODE.test(after)) return 'plain';
   // An arm of a `match` may be a jump, and end with a comma.
   if (/^(?:break|continue)$/.test(text) && /=> *$/.test(before)) return 'keyword';

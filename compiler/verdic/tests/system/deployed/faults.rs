@@ -3,6 +3,7 @@
 use std::fs;
 
 use super::{SYSTEM, shared_target};
+use crate::common::book::texts;
 use crate::common::{root, verdic_in};
 use crate::{Ended, Folder, verdic};
 
@@ -164,4 +165,19 @@ fn invariants_reveal_state_that_should_be_durable() {
         let out = counter.assert_exit_without_machine(code, "simulate", &["--seeds", "10"]);
         assert_eq!(out.contains("never_ahead fails"), code == 1, "{out}");
     }
+}
+
+#[test]
+#[ignore = "long"]
+fn the_composed_system_of_the_book_survives_faults() {
+    let folder = Folder::new();
+    let path = folder.path("mirror");
+    let file = folder.file("mirror.verdi", &texts("spec/src/transforming.md", "verdi,name=mirror")[0]);
+    let runtime = ["--runtime", "compiler/verdi-runtime"];
+    let ended = verdic(&[&["emit", &file, "--system", "Deployed", "--out", &path][..], &runtime].concat());
+    assert_eq!(ended.code, 0, "{}", ended.err);
+
+    let mirror = Store { folder, name: "mirror".to_owned(), path };
+    mirror.assert_exit_without_machine(0, "simulate", &["--seeds", "6"]);
+    mirror.assert_exit_without_machine(0, "torture", &["--minutes", "0.3"]);
 }

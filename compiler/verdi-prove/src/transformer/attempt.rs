@@ -1,0 +1,119 @@
+//! One attempt at the proof of a transformer around any system, and why its open claims have no proof.
+
+use super::{TransformerTask, own_invariants};
+use crate::arguments::Arguments;
+use crate::counterexample::{obstacle_to_refinement, obstacles};
+use crate::exact::{Effort, Query};
+use crate::outcome::{Obstacle, Outcome};
+use crate::signs::signs;
+use crate::structure::invariants;
+use crate::{Subject, Time};
+use smol_str::SmolStr;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use verdi_hir::hir::{NetworkId, Program};
+use verdi_logic::transformer::{AnySubject, Result, Runnable};
+use verdi_logic::{Proof, Verdict};
+
+/// What all attempts at one proof share.
+#[derive(Clone, Copy)]
+pub(super) struct Prover<'p> {
+    pub(super) task: TransformerTask<'p>,
+    /// The networks of the subject and of the transformed system.
+    pub(super) networks: [NetworkId; 2],
+    pub(super) with_conditions: bool,
+}
+
+pub(super) struct Attempt {
+    /// It has the invariants of the transformer, then those that were found, and then its helpers.
+    pub(super) any: Rc<AnySubject>,
+    pub(super) proof: Proof,
+    /// The invariants that were found, in Verdi.
+    pub(super) found: Vec<String>,
+}
+
+impl Attempt {
+    /// The verdict on each invariant, with its name.
+    pub(super) fn verdicts(&self) -> impl Iterator<Item = (&str, &Verdict)> {
+        let declared = invariants(&self.any.program.systems[self.any.system].members);
+        declared.into_iter().map(|it| it.name.as_str()).zip(&self.proof.verdicts)
+    }
+
+    pub(super) fn proves(&self, name: &str) -> bool {
+        self.verdicts().any(|(own, verdict)| own == name && verdict.is_proved())
+    }
+}
+
+impl Prover<'_> {
+    /// The transformer as an ordinary system. `program` may have more invariants than that of the task.
+    pub(super) fn around_any(self, program: &Program) -> Result<AnySubject> {
+        AnySubject::new(program, self.task.transformer, self.networks, signs)
+    }
+
+    pub(super) fn with_subject<T>(self, any: &AnySubject, run: impl FnOnce(Subject<'_>) -> T) -> T {
+        run(Subject {
+            program: &any.program,
+            system: &any.program.systems[any.system],
+            network: &any.program.networks[any.network],
+            arguments: &Arguments::default(),
+            time: Time::default(),
+            work: self.task.work,
+            external: self.task.external,
+        })
+    }
+
+    /// Whether the transformer itself declares an invariant.
+    pub(super) fn declares(self, name: &str) -> bool {
+        own_invariants(&self.task.program.transformers[self.task.transformer]).any(|it| it.name == name)
+    }
+
+    /// `program` is that of the task, with the invariants that were `found`.
+    pub(super) fn attempt(self, program: &Program, found: Vec<String>, effort: Effort) -> Result<Attempt> {
+        let any = Rc::new(self.around_any(program)?);
+        let query = Query { wanted: &|_| false, effort, uses: &[], with_conditions: self.with_conditions };
+        let proof = self.with_subject(&any, |subject| {
+            query.ask_with(subject, &|problem, request| any.prove(problem, request))
+        })?;
+        Ok(Attempt { any, proof, found })
+    }
+
+    /// The outcomes of the invariants by name, and that of the refinement.
+    pub(super) fn outcomes(self, attempt: &Attempt) -> (BTreeMap<SmolStr, Outcome>, Outcome) {
+        let outcome = |name: &str, verdict: &Verdict| match verdict {
+            Verdict::Proved(_) => Outcome::Proved,
+            Verdict::Open(step) => Outcome::Open(
+                step.clone().map(|step| Obstacle::Undecided { invariant: name.into(), step }.into()),
+            ),
+        };
+        let mut outcomes =
+            BTreeMap::from_iter(attempt.verdicts().map(|it| (it.0.into(), outcome(it.0, it.1))));
+        let mut refines = outcome("", &attempt.proof.refines);
+
+        let names = attempt.verdicts().map(|it| it.0);
+        let open = Vec::from_iter(names.filter(|name| self.declares(name) && !attempt.proves(name)));
+        if !self.task.explains || open.is_empty() && attempt.proof.refines.is_proved() {
+            return (outcomes, refines);
+        }
+
+        // A helper without a proof may be false, so no counterexample may assume it.
+        let mut any = AnySubject::clone(&attempt.any);
+        let properties = &mut any.program.systems[any.system].members.properties;
+        properties.retain(|it| self.declares(&it.name) || attempt.proves(&it.name));
+        let runnable = Runnable::new(&any);
+
+        self.with_subject(&any, |subject| {
+            let found = if open.is_empty() { Vec::new() } else { obstacles(subject, Some(&runnable), &open) };
+            for (name, obstacle) in open.iter().zip(found) {
+                if let Some(obstacle) = obstacle {
+                    outcomes.insert(SmolStr::new(name), Outcome::Open(Some(obstacle.into())));
+                }
+            }
+            if !attempt.proof.refines.is_proved()
+                && let Some(obstacle) = obstacle_to_refinement(subject, &runnable)
+            {
+                refines = Outcome::Open(Some(obstacle.into()));
+            }
+        });
+        (outcomes, refines)
+    }
+}
