@@ -186,7 +186,7 @@ impl Model for RefinementMachine<'_> {
 
     fn fire(&self, world: &RefinementWorld, choice: &Choice) -> Fired<RefinementWorld> {
         let step = self.machine.step(&world.world, choice);
-        let events = self.events(&world.world, &step);
+        let events = self.events(&world.world, choice, &step);
         let after = match step.after {
             Err(fault) => return Fired::Fault(fault),
             Ok(after) => after,

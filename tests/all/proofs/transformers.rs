@@ -454,9 +454,16 @@ fn a_transformer_is_proved_whatever_the_rule_for_inputs_is() {
 
 #[test]
 fn a_rule_that_reads_packets_after_its_event_is_refused() {
-    let echo = "deliver p; let back = packet(p.dst, p.src, p.body); if back in packets { packets.add(back) }";
-    let report = prove_own(&FORWARD.replace("deliver p }", &format!("{echo} }}")));
-    assert!(report.refused.is_some_and(|it| it.1.contains("after its event")));
+    let echo = "let back = packet(p.dst, p.src, p.body); if back in packets { packets.add(back) }";
+    for rest in [
+        format!("deliver p; {echo}"),
+        format!("if ({{ deliver p }}) == () {{ {echo} }}"),
+        format!("match ({{ deliver p }}) {{ _ => {{ {echo} }} }}"),
+        "for _ in 0..2 { deliver p }".to_owned(),
+    ] {
+        let report = prove_own(&FORWARD.replace("deliver p }", &format!("{rest} }}")));
+        assert!(report.refused.is_some_and(|it| it.1.contains("after its event")), "{rest}");
+    }
 }
 
 #[test]

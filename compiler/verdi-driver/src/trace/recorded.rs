@@ -1,5 +1,6 @@
 //! An interpreter that records the handlers of a wrapped system.
 
+use rustc_hash::FxHashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use verdi_core::{Context, FieldId, FuncId, InnerHandler, KindId, Program, TransformedSystem, Ty, Value};
 use verdi_interp::{Interp, Tracer};
@@ -9,6 +10,8 @@ use verdi_machine::{Engine, Env, Fault};
 pub(crate) struct RecordingInterp {
     interp: Interp,
     wrapped: TransformedSystem,
+    /// The position of the last statement in each function that runs the handlers of inputs.
+    last_stmts: FxHashMap<FuncId, u32>,
     calls: Mutex<Vec<Call>>,
 }
 
@@ -24,14 +27,21 @@ pub(crate) struct Call {
     pub(crate) defers: bool,
     /// The result; `None` after a fault.
     pub(crate) result: Option<Value>,
+    /// Whether it is for an input that no handler takes. Only then does it run its last statement.
+    pub(crate) is_unhandled: bool,
     /// The fields of the innermost system, each with its value before and after the call.
     pub(crate) fields: Vec<(FieldId, Value, Value)>,
 }
 
 impl RecordingInterp {
     pub(crate) fn new(program: &Program, wrapped: &TransformedSystem) -> Self {
+        let mut last_stmts = FxHashMap::default();
+        for (func, _) in wrapped.handlers.iter().filter(|it| *it.1 == InnerHandler::Input) {
+            last_stmts.insert(*func, program.functions[*func].body.walk().count() as u32 - 1);
+        }
+
         let interp = Interp::new(program.clone());
-        Self { interp, wrapped: wrapped.clone(), calls: Mutex::default() }
+        Self { interp, wrapped: wrapped.clone(), last_stmts, calls: Mutex::default() }
     }
 
     /// The calls since the last time, in order.
@@ -95,7 +105,11 @@ fn defers(program: &Program, apply: FuncId) -> bool {
 }
 
 impl Tracer for Calls<'_> {
-    fn ran(&mut self, _func: FuncId, _stmt: u32) {}
+    fn ran(&mut self, func: FuncId, stmt: u32) {
+        if let Some(call) = self.open.last_mut().filter(|call| call.func == func) {
+            call.is_unhandled = self.engine.last_stmts.get(&func) == Some(&stmt);
+        }
+    }
 
     fn entered(&mut self, _func: FuncId, _stmt: u32) {}
 
@@ -108,7 +122,7 @@ impl Tracer for Calls<'_> {
         let fields = own.map(|(id, _)| (id, env.field(id), env.field(id))).collect();
         let (node, args) = (env.self_node(), args.to_vec());
         let defers = handled == InnerHandler::Apply && defers(self.engine.program(), func);
-        self.open.push(Call { func, handled, node, args, defers, result: None, fields });
+        self.open.push(Call { func, handled, node, args, defers, result: None, is_unhandled: false, fields });
     }
 
     fn returned(&mut self, func: FuncId, value: Option<&Value>, env: &dyn Env) {

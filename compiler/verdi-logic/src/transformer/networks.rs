@@ -5,7 +5,7 @@ use super::{Refusal, Result};
 use smol_str::SmolStr;
 use verdi_core::{Op, PacketStore, Span};
 use verdi_hir::hir::{
-    Code, CtorRef, Effect, EventClass, Expr, ExprKind, Fire, FiredEvent, NetVar, Network, Pattern, Place,
+    Code, Condition, CtorRef, Effect, EventClass, Expr, ExprKind, Fire, FiredEvent, NetVar, Network, Pattern, Place,
     PlaceRoot, Program, Rule, Stmt, StmtKind, Ty,
 };
 use verdi_hir::visit::{TreeNode, VisitorMut, preorder, preorder_with_calls};
@@ -271,21 +271,44 @@ fn sets_variable(stmt: &Stmt) -> bool {
 /// Whether a rule may look at the world after a handler has run. A proof cuts the handler into pieces, so it
 /// would run the rest of the rule before the handler has sent anything.
 fn goes_on_after_handler(rule: &Rule) -> bool {
-    let fires = |stmt: &Stmt| {
-        let mut found = false;
-        preorder(stmt, |it| found |= matches!(it, TreeNode::Stmt(Stmt { kind: StmtKind::Fire(_), .. })));
-        found
-    };
+    event_class(rule).is_some() && !fires_only_at_end(&rule.body.body)
+}
 
-    let mut goes_on = false;
-    preorder(&rule.body.body, |it| {
-        if let TreeNode::Expr(Expr { kind: ExprKind::Block(stmts, last), .. }) = it
-            && let Some(at) = stmts.iter().position(fires)
-        {
-            goes_on |= last.is_some() || !stmts[at + 1..].iter().all(sets_variable);
+/// Whether nothing follows an event of some code, except statements that [set variables](sets_variable).
+fn fires_only_at_end(expr: &Expr) -> bool {
+    match &expr.kind {
+        _ if !fires(expr) => true,
+        ExprKind::Block(stmts, last) => match (stmts.iter().position(fires), last) {
+            (None, Some(last)) => fires_only_at_end(last),
+            (Some(at), None) => {
+                let ends_with_event = match &stmts[at].kind {
+                    StmtKind::Fire(_) => count_events(&stmts[at]) == 1,
+                    StmtKind::Expr(inner) => fires_only_at_end(inner),
+                    _ => false,
+                };
+                ends_with_event && stmts[at + 1..].iter().all(sets_variable)
+            }
+            _ => false,
+        },
+        ExprKind::If(Condition::Expr(test) | Condition::Let(_, test), then, otherwise) => {
+            !fires(&**test) && fires_only_at_end(then) && otherwise.as_deref().is_none_or(fires_only_at_end)
         }
-    });
-    goes_on && event_class(rule).is_some()
+        ExprKind::Match(value, arms) => {
+            !fires(&**value) && arms.iter().all(|arm| fires_only_at_end(&arm.body))
+        }
+        _ => false,
+    }
+}
+
+fn fires<'a>(code: impl Into<TreeNode<'a>>) -> bool {
+    count_events(code) > 0
+}
+
+/// The number of statements in some code that fire an event.
+fn count_events<'a>(code: impl Into<TreeNode<'a>>) -> usize {
+    let mut count = 0;
+    preorder(code, |it| count += usize::from(matches!(it, TreeNode::Stmt(Stmt { kind: StmtKind::Fire(_), .. }))));
+    count
 }
 
 /// Whether an expression reads nothing but network variables, nodes, and the sources and destinations of packets.

@@ -2,7 +2,7 @@
 
 use super::RefinementMachine;
 use crate::machine::event::{input_event, output_event};
-use crate::{Fault, NodeEvent, NodeState, Step, World};
+use crate::{Choice, Fault, NodeEvent, NodeState, Step, World};
 use verdi_core::{FieldMapping, FieldRole, Lift, MappingSource, Value};
 
 impl RefinementMachine<'_> {
@@ -72,15 +72,24 @@ impl RefinementMachine<'_> {
         Ok(nodes)
     }
 
-    /// The [shared events](Self::shared_events) of a concrete step. A wrapper accepts every input, so that of
-    /// a transformed design is no event if it has no effect.
-    pub(super) fn events(&self, before: &World, step: &Step<World>) -> Vec<Value> {
+    /// The [shared events](Self::shared_events) of a concrete step. A wrapper accepts every input, so in a
+    /// transformed design the handlers of the wrapped system decide whether an input is an event. If they do
+    /// not get it, it is one unless the step has no effect.
+    pub(super) fn events(&self, before: &World, choice: &Choice, step: &Step<World>) -> Vec<Value> {
+        let mut events = self.shared_events(&step.ran);
         let is_wrapped = self.mapping.lift().is_none() && self.machine.program().transformed.is_some();
+        if !is_wrapped || !events.iter().any(is_input) {
+            return events;
+        }
+
         let is_idle = |ran: &NodeEvent| {
             let is_unchanged = |after: &World| after.node(ran.node) == before.node(ran.node);
             ran.effects.is_empty() && step.after.as_ref().is_ok_and(is_unchanged)
         };
-        if is_wrapped && step.ran.iter().all(is_idle) { Vec::new() } else { self.shared_events(&step.ran) }
+        if !self.calls.accepts_input(before, choice).unwrap_or_else(|| !step.ran.iter().all(is_idle)) {
+            events.retain(|event| !is_input(event));
+        }
+        events
     }
 
     /// The inputs and outputs at concrete nodes that the subject has too, as values of its event type.
@@ -129,6 +138,10 @@ fn is_taken(ran: &NodeEvent) -> bool {
 fn all_events(ran: &NodeEvent) -> impl Iterator<Item = Value> {
     let outputs = ran.effects.iter().filter_map(|effect| output_event(ran.node, effect));
     input_event(ran.node, &ran.event).into_iter().chain(outputs)
+}
+
+fn is_input(event: &Value) -> bool {
+    event.tag() == 0
 }
 
 /// Which input or output an event has.

@@ -57,7 +57,7 @@ impl RefinementMachine<'_> {
         };
 
         let before = self.lifted(world)?;
-        found.events = self.events(world, &self.machine.step(world, choice));
+        found.events = self.events(world, choice, &self.machine.step(world, choice));
         let search = || self.search(before.clone(), &found.after, &found.events, LIFTED_STEPS_MAX);
         match &self.mapping.source {
             MappingSource::Lift(lift) => {

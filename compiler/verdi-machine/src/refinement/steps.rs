@@ -96,7 +96,7 @@ impl StepRelation for IndexedRefinement<'_> {
     fn events(&self, world: &IndexedWorld, choice: u32) -> u32 {
         let (world, choice) =
             (self.indexed.ids_to_world(world), crate::IndexedModel::choice(self.indexed, choice));
-        let events = self.refinement.events(&world, &self.refinement.machine.step(&world, &choice));
+        let events = self.refinement.events(&world, &choice, &self.refinement.machine.step(&world, &choice));
         self.refinement.cache().events_id(events)
     }
 

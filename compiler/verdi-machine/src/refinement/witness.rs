@@ -14,6 +14,9 @@ use verdi_core::Value;
 pub trait SubjectCalls: Sync {
     /// The events that the step gives to the subject, in order, each with its node.
     fn of(&self, world: &World, choice: &Choice) -> Vec<(u32, Event)>;
+
+    /// Whether a handler of the subject accepts an input in the step. `None` if the subject gets none.
+    fn accepts_input(&self, world: &World, choice: &Choice) -> Option<bool>;
 }
 
 /// Why the calls of a step are no steps of the subject.

@@ -2,7 +2,7 @@
 
 use crate::trace::recorded::{Call, RecordingInterp};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
-use verdi_core::{InnerHandler, Program, RefinementMapping, TransformedSystem};
+use verdi_core::{InnerHandler, Program, RefinementMapping};
 use verdi_machine::{Choice, Event, Machine, SubjectCalls, World};
 
 /// Takes steps again in an interpreter that records. Most checks never need it, so it is made on first use.
@@ -24,17 +24,15 @@ impl<'a> CallRecorder<'a> {
     }
 
     fn make(&self) -> Option<Mutex<Recording>> {
-        let layers = TransformedSystem {
-            handlers: self.mapping.lift()?.handlers.clone(),
-            ..self.program.transformed.clone()?
-        };
+        let mut layers = self.program.transformed.clone()?;
+        if let Some(lift) = self.mapping.lift() {
+            layers.handlers = lift.handlers.clone();
+        }
         let engine = Arc::new(RecordingInterp::new(self.program, &layers));
         Some(Mutex::new(Recording { machine: Machine::without_keys(Arc::clone(&engine)), engine }))
     }
-}
 
-impl SubjectCalls for CallRecorder<'_> {
-    fn of(&self, world: &World, choice: &Choice) -> Vec<(u32, Event)> {
+    fn record(&self, world: &World, choice: &Choice) -> Vec<Call> {
         let Some(recording) = self.recording.get_or_init(|| self.make()) else { return Vec::new() };
         let Recording { machine, engine } = &*recording.lock().unwrap_or_else(PoisonError::into_inner);
 
@@ -46,7 +44,18 @@ impl SubjectCalls for CallRecorder<'_> {
 
         engine.take();
         machine.step(&copy, choice);
-        engine.take().iter().filter_map(|call| Some((call.node, event_of(call)?))).collect()
+        engine.take()
+    }
+}
+
+impl SubjectCalls for CallRecorder<'_> {
+    fn of(&self, world: &World, choice: &Choice) -> Vec<(u32, Event)> {
+        self.record(world, choice).iter().filter_map(|call| Some((call.node, event_of(call)?))).collect()
+    }
+
+    fn accepts_input(&self, world: &World, choice: &Choice) -> Option<bool> {
+        let inputs = self.record(world, choice).into_iter().filter(|it| it.handled == InnerHandler::Input);
+        inputs.map(|call| !call.is_unhandled).max()
     }
 }
 

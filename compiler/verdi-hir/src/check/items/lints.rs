@@ -82,6 +82,14 @@ impl Checker<'_> {
         matches!(owner, Owner::System(id) if self.program.systems[id].transformed.is_some())
     }
 
+    /// Whether a check reads the copy that a transformed system has of the field with this declaration.
+    fn is_read_when_transformed(&self, declaration: Span) -> bool {
+        self.used.fields.iter().filter(|it| self.is_transformed(it.0)).any(|(owner, kind, at)| {
+            let field = self.members(*owner).and_then(|it| it.kinds[*kind].fields.values().nth(*at as usize));
+            field.is_some_and(|field| field.span == declaration)
+        })
+    }
+
     fn is_root(&self, module: usize) -> bool {
         self.sources.get(module).is_some_and(|source| source.root)
     }
@@ -127,8 +135,9 @@ impl Checker<'_> {
                 if field.durability == Durability::Ghost && matches!(owner, Owner::Transformer(_)) {
                     continue;
                 }
-                if !self.used.fields.contains(&(owner, kind_id, index_of(id))) && !field.name.starts_with('_')
-                {
+                let is_read = self.used.fields.contains(&(owner, kind_id, index_of(id)))
+                    || self.is_read_when_transformed(field.span);
+                if !is_read && !field.name.starts_with('_') {
                     found.push(
                         Diagnostic::warning(
                             codes::V0601,

@@ -175,6 +175,7 @@ impl<'a> Checker<'a> {
             return None;
         };
         self.refer(field.span, found.span);
+        self.used.fields.insert((Owner::System(specification.system), id, at.as_u32()));
         if differs_between_systems(&self.program, &subst(&found.ty, &specification.ty_args)) {
             let message = format!("the type of `{}` means something else in the design", field.text);
             let note =
