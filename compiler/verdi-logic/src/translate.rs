@@ -47,7 +47,7 @@ use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 use step::Cases;
-use verdi_core::{Op, Span};
+use verdi_core::Span;
 use verdi_hir::hir::{
     Code, Expr, ExprKind, FieldId, KindId, Label, NetVar, Pattern, PatternKind, ProofClaim, Ty, TyParamId,
 };
@@ -243,7 +243,7 @@ impl<'p> Translator<'p> {
         for kind in problem.system.members.kinds.values() {
             let count = kind.count.as_ref().map(|code| this.call(code, Vec::new(), Vec::new()).term());
             // A proof is for one node or more where a parameter says how many there are.
-            let least = Term::int(kind.count.as_ref().is_some_and(|code| is_parameter(&code.body)).into());
+            let least = Term::int(kind.is_counted_by_parameter().into());
             this.requirements.extend(count.map(|count| least.at_most(count)));
             this.counts.push(count);
         }
@@ -442,13 +442,4 @@ fn requirements_of_proof(problem: Problem<'_>) -> &[Code] {
 /// Whether a type has a type parameter. A proof is for all types, and so for all values of them.
 fn is_generic(ty: &Ty) -> bool {
     matches!(ty, Ty::Param(_)) || ty.parts().any(is_generic)
-}
-
-/// Whether a number is a parameter, or the length of one.
-fn is_parameter(number: &Expr) -> bool {
-    match &number.kind {
-        ExprKind::Param(_) => true,
-        ExprKind::Op(Op::ListLen, args) => is_parameter(&args[0]),
-        _ => false,
-    }
 }

@@ -6,6 +6,8 @@ use verdi_core::Span;
 /// A step that violates a property. Nothing is known of the world before it but that all invariants hold in it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
+    /// The names and values of the parameters that the proof leaves open.
+    pub arguments: Vec<(SmolStr, String)>,
     /// The names of the nodes that matter. Everything else refers to them by position.
     pub nodes: Vec<SmolStr>,
     /// The world before.
@@ -40,8 +42,6 @@ pub struct SubjectStep {
 /// How an invariant fails in the interpreter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Failure {
-    /// The names and values of the parameters that the proof leaves open.
-    pub arguments: Vec<(SmolStr, String)>,
     /// The conjunct that fails.
     pub span: Span,
     /// The names and values of the variables for which it does.

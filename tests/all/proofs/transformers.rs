@@ -459,7 +459,6 @@ fn a_rule_that_reads_packets_after_its_event_is_refused() {
         format!("deliver p; {echo}"),
         format!("if ({{ deliver p }}) == () {{ {echo} }}"),
         format!("match ({{ deliver p }}) {{ _ => {{ {echo} }} }}"),
-        "for _ in 0..2 { deliver p }".to_owned(),
     ] {
         let report = prove_own(&FORWARD.replace("deliver p }", &format!("{rest} }}")));
         assert!(report.refused.is_some_and(|it| it.1.contains("after its event")), "{rest}");

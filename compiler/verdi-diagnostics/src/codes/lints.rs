@@ -48,4 +48,7 @@ let id = 0
 await until job is Some(id)        // after this, `id` is still 0
 await until job is Some(next_id)   // after this, `next_id` is the job
 ```"#;
+    V0613 "order of packets without queues" r#"`packets.queued()` gives the packets that are ahead of each
+packet. Only a network with `packets: fifo` has such an order. Under any other network, the order is arbitrary,
+so the verdict says nothing about the order of deliveries. Check under `sync`, or wrap the system in `in_order`."#;
 }

@@ -1,12 +1,14 @@
 //! Checks whose instance a proof does not cover. A claim of such a check is never called proved.
 
-use super::instances::{has_setting_of, lacks_nodes};
+use super::instances::has_setting_of;
 use super::subject::{Target, claims_to_hold};
 use super::{ProofReport, ProofVerdict, ProveOptions};
+use crate::prepare::prepare;
 use crate::session::Session;
 use smol_str::SmolStr;
 use std::fmt::{self, Display};
 use verdi_hir::hir::{Check, Domain, ExprKind, Program, SystemId, TestStep, TestStepKind, Ty};
+use verdi_hir::lower;
 use verdi_prove::Arguments;
 
 /// Why a proof says nothing of a check.
@@ -42,9 +44,20 @@ impl Uncovered {
         let mut left_out = inputs.filter(|(_, input)| report.limits.without.contains(&input.name));
         match left_out.find(|(at, _)| !never_gives(program, check, *at)) {
             Some((_, input)) => Some(Self::Input(input.name.clone())),
-            None => lacks_nodes(session, check).then_some(Self::NoNodes),
+            None => lacks_assumed_nodes(session, system, check).then_some(Self::NoNodes),
         }
     }
+}
+
+/// Whether a check has no node of a kind for which proofs assume one. They cover an expression that is zero.
+fn lacks_assumed_nodes(session: &Session, system: SystemId, check: &Check) -> bool {
+    let system = &session.program.systems[system];
+    let Ok(prepared) = prepare(session, check, &lower::Options::default()) else { return false };
+    let mut kinds = system.members.kinds.values().zip(prepared.lowered.program.kinds.values());
+    // The proof of a transformer assumes nodes whatever their number is written as.
+    kinds.any(|(declared, lowered)| {
+        lowered.nodes.is_empty() && (declared.is_counted_by_parameter() || system.transformed.is_some())
+    })
 }
 
 /// The checks that a report of a target is taken to speak of.

@@ -227,8 +227,8 @@ fn unprovable_json(unprovable: &Unprovable) -> Value {
 fn violation_text(files: &Files, violation: &Violation, style: &Style) -> String {
     let mut out = String::new();
     let failure = violation.failure.as_ref();
-    if let Some(Failure { arguments, .. }) = failure.filter(|it| !it.arguments.is_empty()) {
-        out.push_str(&labelled("with", &[listed(arguments)], 6, style));
+    if !violation.arguments.is_empty() {
+        out.push_str(&labelled("with", &[listed(&violation.arguments)], 6, style));
     }
     out.push_str(&step_chart(violation, 6, style));
     let mut notes = Vec::new();
@@ -282,8 +282,8 @@ fn violation_json(files: &Files, violation: &Violation) -> Value {
         violation.lines(world).into_iter().chain(vars).collect::<Vec<_>>()
     };
     let mut object = json!({ "before": world(&violation.before), "step": violation.step, "after": world(&violation.after) });
-    if let Some(Failure { arguments, span, bindings, fault, excluded_by, .. }) = &violation.failure {
-        object["arguments"] = named_json(arguments);
+    object["arguments"] = named_json(&violation.arguments);
+    if let Some(Failure { span, bindings, fault, excluded_by, .. }) = &violation.failure {
         object["fails"] = place_json(files, span, &one_line(files.slice(*span)));
         object["bindings"] = named_json(bindings);
         object["fault"] = json!(fault);

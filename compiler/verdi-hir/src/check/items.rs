@@ -19,6 +19,7 @@ pub(super) mod network;
 mod network_arguments;
 mod node;
 mod property;
+mod queues;
 pub(super) mod recursion;
 pub(crate) mod refines;
 mod row_order;

@@ -8,7 +8,7 @@ use super::{
 use crate::visit::{TreeNode, preorder};
 use cranelift_entity::PrimaryMap;
 use smol_str::SmolStr;
-use verdi_core::{Durability, FieldRole, TimerRole};
+use verdi_core::{Durability, FieldRole, Op, TimerRole};
 
 /// A system.
 #[derive(Clone, Debug)]
@@ -327,6 +327,17 @@ pub struct Kind {
     pub procs: PrimaryMap<ProcId, Proc>,
     /// Of a node from a library: the functions that state its invariants. Only proofs read them.
     pub invariants: Vec<FnId>,
+}
+
+impl Kind {
+    /// Whether the number of its nodes is a parameter, or the length of one. Proofs then assume a node.
+    pub fn is_counted_by_parameter(&self) -> bool {
+        let Some(mut number) = self.count.as_ref().map(|code| &code.body) else { return false };
+        while let ExprKind::Op(Op::ListLen, args) = &number.kind {
+            number = &args[0];
+        }
+        matches!(number.kind, ExprKind::Param(_))
+    }
 }
 
 /// A field of a node's or monitor's state.

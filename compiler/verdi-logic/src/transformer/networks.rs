@@ -5,8 +5,8 @@ use super::{Refusal, Result};
 use smol_str::SmolStr;
 use verdi_core::{Op, PacketStore, Span};
 use verdi_hir::hir::{
-    Code, Condition, CtorRef, Effect, EventClass, Expr, ExprKind, Fire, FiredEvent, NetVar, Network, Pattern, Place,
-    PlaceRoot, Program, Rule, Stmt, StmtKind, Ty,
+    Code, Condition, CtorRef, Effect, EventClass, Expr, ExprKind, Fire, FiredEvent, NetVar, Network, Pattern,
+    Place, PlaceRoot, Program, Rule, Stmt, StmtKind, Ty,
 };
 use verdi_hir::visit::{TreeNode, VisitorMut, preorder, preorder_with_calls};
 
@@ -307,7 +307,9 @@ fn fires<'a>(code: impl Into<TreeNode<'a>>) -> bool {
 /// The number of statements in some code that fire an event.
 fn count_events<'a>(code: impl Into<TreeNode<'a>>) -> usize {
     let mut count = 0;
-    preorder(code, |it| count += usize::from(matches!(it, TreeNode::Stmt(Stmt { kind: StmtKind::Fire(_), .. }))));
+    preorder(code, |it| {
+        count += usize::from(matches!(it, TreeNode::Stmt(Stmt { kind: StmtKind::Fire(_), .. })))
+    });
     count
 }
 

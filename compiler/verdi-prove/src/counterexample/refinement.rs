@@ -34,7 +34,12 @@ pub(super) fn misfit_in(claim: &Claim<'_>, example: &Example) -> Option<Violatio
 
     let worlds = [&machine.initial().ok()?, &before, step.after.as_ref().ok()?];
     let shown = Shown::new(machine.program(), worlds, Some(&step), Vec::new(), Some(transformer));
-    Some(Violation { of_subject: Some(replay.described(&change, &misfit)), ..shown.violation(None) })
+    let arguments = claim.open_arguments(machine.program(), example);
+    Some(Violation {
+        arguments,
+        of_subject: Some(replay.described(&change, &misfit)),
+        ..shown.violation(None)
+    })
 }
 
 impl Replay<'_> {

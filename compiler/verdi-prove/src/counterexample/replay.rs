@@ -6,6 +6,7 @@ use crate::instance::is_of_limit;
 use crate::structure::Declared;
 use crate::subject::Subject;
 use crate::violation::{Failure, Violation};
+use smol_str::SmolStr;
 use std::ops::Range;
 use verdi_core::{
     FaultKind, FieldRole, ObserverId, PacketStore, Program, PropertyId, TyId, Value, VarId, show,
@@ -57,7 +58,6 @@ impl Claim<'_> {
         let lowered = lowered(self.subject, example, conditions, Vec::new())?;
         let machine = Machine::without_keys(Interp::new(lowered.program));
         let (program, initial) = (machine.program(), machine.initial().ok()?);
-        let unit_us = self.subject.time.unit_us;
 
         let breaks = |world: &World, choice: &Choice| match machine.fire(world, choice) {
             Fired::World(after) => is_broken(&machine, position, &after),
@@ -76,8 +76,6 @@ impl Claim<'_> {
         let after = step.as_ref().map_or(Some(&before), |step| step.after.as_ref().ok())?;
         let explanation =
             (first_part..first_part + part_count).find_map(|at| machine.explain(property(at), after))?;
-        let params = self.subject.system.params.iter().zip(&example.arguments).enumerate();
-        let arguments = params.filter(|(at, _)| self.subject.arguments.get(*at).is_none());
         let bindings = explanation.bindings.iter().filter(|it| !it.name.is_empty());
         let excluding = (0..first_part).filter(|at| step.is_some() && is_broken(&machine, *at, &before));
         // The monitors come first among the declared invariants, and among the observers.
@@ -86,11 +84,6 @@ impl Claim<'_> {
         let fault =
             explanation.fault.as_ref().or(of_monitor.as_ref().filter(|it| it.kind != FaultKind::Assert));
         let failure = Failure {
-            arguments: arguments
-                .filter_map(|(_, (it, value))| {
-                    Some((it.name.clone(), argument_text(program, &it.ty, value, unit_us)?))
-                })
-                .collect(),
             span: of_monitor.as_ref().map_or(explanation.span, |it| it.span),
             bindings: bindings.map(|it| (it.name.clone(), show(program, it.ty, &it.value))).collect(),
             fault: fault.map(|fault| fault.kind.to_string()),
@@ -99,7 +92,19 @@ impl Claim<'_> {
         };
         let reads = explanation.reads.iter().map(|it| it.source).collect();
         let shown = Shown::new(program, [&initial, &before, after], step.as_ref(), reads, self.transformer);
-        Some(shown.violation(Some(failure)))
+        Some(Violation { arguments: self.open_arguments(program, example), ..shown.violation(Some(failure)) })
+    }
+
+    /// The names and values in an example of the parameters that the proof leaves open.
+    pub(super) fn open_arguments(&self, program: &Program, example: &Example) -> Vec<(SmolStr, String)> {
+        let mut open = Vec::new();
+        for (at, (param, value)) in self.subject.system.params.iter().zip(&example.arguments).enumerate() {
+            if self.subject.arguments.get(at).is_none() {
+                let text = argument_text(program, &param.ty, value, self.subject.time.unit_us);
+                open.extend(text.map(|text| (param.name.clone(), text)));
+            }
+        }
+        open
     }
 
     /// A world like that of an example but as simple as possible, and a step from it that `breaks` something.

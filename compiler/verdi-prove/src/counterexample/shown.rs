@@ -119,6 +119,7 @@ impl<'s> Shown<'s> {
             after: self.world(self.worlds[2]),
             failure: failure.map(|failure| Failure { is_partial, ..failure }),
             of_subject: None,
+            arguments: Vec::new(),
         }
     }
 
