@@ -22,6 +22,9 @@ use verdi_machine::Exhausted;
 /// The most shorter runs that are tried for a difference.
 const SHORTER_MAX: usize = 8;
 
+/// No further one is tried once they have restarted the processes so often.
+const SHORTER_RESTARTS_MAX: u64 = 3;
+
 /// A process that is about to end gets so long to do it, since that explains a difference better.
 const DYING_TIME: Duration = Duration::from_millis(100);
 
@@ -267,7 +270,11 @@ impl<'a, 'w> Campaign<'a, 'w> {
         let counts = (self.tally.runs, self.chooser.covered.clone());
         let previous = std::mem::take(&mut self.previous);
         let mut paths = Vec::new();
+        let starts_max = self.network.starts + SHORTER_RESTARTS_MAX * self.rules.processes().count() as u64;
         for path in self.shorter_runs(&record)? {
+            if self.network.starts >= starts_max {
+                break;
+            }
             let shorter = self.run(Goal::Repeat(path), false);
             if shorter.differs() && shorter.story.len() < record.story.len() {
                 paths.push(shorter.planned);

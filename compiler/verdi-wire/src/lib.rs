@@ -6,7 +6,7 @@
 //!
 //! | module | purpose |
 //! | --- | --- |
-//! | `term`, `lines` | values of the model; requests and answers as lines of text, and patterns for them |
+//! | `lines` | writes values into requests, and sums up lines |
 //! | `protocols` | PostgreSQL, Redis and HTTP as lines, without I/O |
 //! | `rules` | the mapping, for the nodes of one check |
 //! | `network` | all I/O: connections, processes and servers |
@@ -30,7 +30,6 @@ mod rules;
 mod run;
 mod subject;
 mod tally;
-mod term;
 mod uncompared;
 mod watch;
 

@@ -23,12 +23,10 @@ pub(crate) use link::{ExchangeId, LinkId};
 pub(crate) use servers::TICK;
 pub(crate) use start::Restart;
 
-use crate::lines::Line;
 use crate::lines::shape::abbreviated;
 use crate::options::DriveOptions;
 use crate::protocols::{Answer, Codec, Outgoing, Session, http, postgres, redis};
 use crate::rules::{NodeId, Rules};
-use crate::term::Term;
 use crate::watch::{Halt, Watch};
 use address::{Account, Address};
 use anyhow::{Context, anyhow, ensure};
@@ -50,6 +48,8 @@ use std::path::PathBuf;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 use verdi_hir::hir::{Protocol, Role};
+use verdi_lines::Line;
+use verdi_lines::term::Term;
 
 /// The most requests that are remembered of those that have passed since the last step.
 const PASSED_MAX: usize = 10_000;
@@ -117,6 +117,8 @@ pub(crate) struct Hub<'a> {
     undecoded: Option<String>,
     /// Such a value from a run that differed from the model.
     suspect_value: Option<String>,
+    /// The latest unmapped statement of the current run that took the snapshot of a mapped transaction.
+    pub(crate) early_snapshot: Option<(NodeId, String)>,
     history: History,
     search_paths: BTreeMap<LinkId, SearchPath>,
     /// The servers whose database the current run has found, so that it has begun without their reset.
@@ -275,6 +277,7 @@ impl<'a, 'w> Network<'a, 'w> {
             precautions: BTreeSet::new(),
             call_warnings: BTreeMap::new(),
             undecoded: None,
+            early_snapshot: None,
             suspect_value: None,
             history: History::default(),
             search_paths: BTreeMap::new(),

@@ -6,8 +6,8 @@ pub(crate) mod http;
 pub(crate) mod postgres;
 pub(crate) mod redis;
 
-use crate::term::Cell;
 use bytes::BytesMut;
+use verdi_lines::term::Cell;
 
 /// Reads both directions of one connection. The server gets its requests one at a time, in their order.
 pub(crate) trait Codec {
@@ -60,6 +60,8 @@ pub(crate) struct Request {
     pub(crate) bytes: BytesMut,
     /// `None` for the housekeeping of drivers, which no rule sees.
     pub(crate) line: Option<String>,
+    /// A line of SQL with the prefixes of its names.
+    pub(crate) qualified: Option<String>,
     /// The headers of an HTTP request that patterns may match.
     pub(crate) headers: Vec<(String, String)>,
     /// The start of a binary value in its line that could not be decoded.

@@ -16,7 +16,6 @@ use crate::network::{Network, Restart, Seen, TICK};
 use crate::options::DriveOptions;
 use crate::rules::{NodeId, Rules};
 use crate::subject::Subject;
-use crate::term::Term;
 use crate::watch::{DriveReporter, Halt, Watch};
 use section::Section;
 use std::cell::Cell;
@@ -24,6 +23,7 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 use verdi_driver::Error;
 use verdi_hir::hir::LineRule;
+use verdi_lines::term::Term;
 
 /// Each request is sent so often, since the second often takes another branch.
 const ROUNDS: usize = 2;
@@ -33,6 +33,9 @@ const QUIET_TIME: Duration = Duration::from_millis(300);
 
 /// The quiet time if there is a worker. No response shows when a worker is done.
 const WORKER_QUIET_TIME: Duration = Duration::from_millis(1500);
+
+/// How long a worker may pause in its startup, before it waits for work.
+const STARTUP_PAUSE_MAX: Duration = Duration::from_secs(4);
 
 /// The most transitions that are searched for an input. The model may have no bounds yet.
 const TRANSITIONS_MAX: usize = 20_000;
@@ -198,14 +201,31 @@ impl Recording<'_, '_> {
 
         let began = Instant::now();
         let mut last = began;
+        let mut last_new = began;
         while began.elapsed() < self.options.patience && last.elapsed() < quiet_time {
             let is_new = self.take()?;
-            let is_starting = starting.iter().any(|node| !self.has_acted(*node));
+            if is_new {
+                last_new = Instant::now();
+            }
+            let is_starting = starting.iter().any(|node| {
+                !self.has_acted(*node) || last_new.elapsed() < STARTUP_PAUSE_MAX && !self.awaits_work(*node)
+            });
             if is_new || is_starting || self.rules.processes().any(|node| self.network.owes_response(node)) {
                 last = Instant::now();
             }
         }
         Ok(())
+    }
+
+    /// Whether a process is past its startup: it serves HTTP, waits for an answer, polls, or has ended.
+    fn awaits_work(&self, node: NodeId) -> bool {
+        let entries = self.sections.iter().flat_map(|section| &section.entries);
+        let mut own = entries.filter(|entry| entry.sender == node).rev();
+        let polls = own.next().zip(own.next()).is_some_and(|(last, before)| last.place == before.place);
+        polls
+            || self.rules.nodes[node].listens()
+            || self.network.connections_of(node).iter().any(|connection| connection.pending.is_some())
+            || self.network.has_ended(node)
     }
 
     /// Whether a process has sent a request, which may still wait for its answer, or has ended.

@@ -1,9 +1,6 @@
 //! The mapping of a `program`, for the nodes of one check: which line is which call, and what to send.
 
 use crate::lines::fill::Filled;
-use crate::lines::headers::RulePattern;
-use crate::lines::{Dialect, Found, Line};
-use crate::term::Term;
 use smol_str::SmolStr;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -11,6 +8,9 @@ use verdi_core::Program;
 use verdi_hir::hir::{
     self, CtorRef, Hole, KindId, LineRule, LocalId, MappedKind, Mapping, PatternKind, Piece, Protocol, Role,
 };
+use verdi_lines::headers::RulePattern;
+use verdi_lines::term::Term;
+use verdi_lines::{Dialect, Found, Line};
 
 /// The position of a node among all.
 pub(crate) type NodeId = usize;
@@ -279,8 +279,8 @@ impl Scope<'_> {
             (None, _) => false,
         };
         let Some(captures) = pattern.captures(line, &accepts) else { return false };
-        captures.into_iter().all(|(hole, text)| match (hole, self.value(hole)) {
-            (Hole::Generated(_, name), Some(value)) => generated.learn(name, value, text),
+        captures.into_iter().all(|(hole, found)| match (hole, self.value(hole)) {
+            (Hole::Generated(_, name), Some(value)) => generated.learn(name, value, found.text()),
             _ => true,
         })
     }

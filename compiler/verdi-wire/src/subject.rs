@@ -3,7 +3,6 @@
 use crate::model::Graph;
 use crate::options::DriveOptions;
 use crate::rules::{NodeId, Rules};
-use crate::term::Term;
 use crate::watch::Watch;
 use anyhow::{anyhow, bail, ensure};
 use smol_str::SmolStr;
@@ -17,6 +16,7 @@ use verdi_driver::{Error, Session};
 use verdi_hir::hir::{Check, Hole, Mapping, Piece, Program, Protocol, Role, Ty};
 use verdi_hir::known::services::{TRANSACTION, TRANSACTION_FIELDS};
 use verdi_interp::Interp;
+use verdi_lines::term::Term;
 use verdi_machine::Machine;
 
 /// A check, and the program that is compared with it.

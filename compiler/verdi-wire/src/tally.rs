@@ -1,6 +1,5 @@
 //! What all runs have counted, and what a reader should know about the mapping.
 
-use crate::lines::Line;
 use crate::lines::shape::{abbreviated, is_write, shape, summary};
 use crate::network::{Passed, Sighting};
 use crate::protocols::Answer;
@@ -8,6 +7,7 @@ use crate::rules::{NodeId, Rules, first_reading};
 use crate::uncompared::{Member, Skip, Uncompared, Unread};
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_diagnostics::Files;
+use verdi_lines::Line;
 
 /// The most kinds of unchecked lines that are told apart, and the most shapes for each rule.
 const KINDS_MAX: usize = 1000;

@@ -40,6 +40,8 @@ pub(crate) enum Unread {
     /// Its `state` rule has not read the value that a violation depends on.
     AtViolation,
     NoRule,
+    /// It has no rule, and no compared output shows that the process got as far as writing it.
+    NoOutput,
 }
 
 /// Why a `state` rule was skipped.
@@ -94,6 +96,9 @@ impl Uncompared {
             Self::Field(Member { kind, name }, Unread::NoRule) => {
                 format!("add `state {name} = \"…\"` to `{kind}`, or make it `ghost` if only the model has it")
             }
+            Self::Field(Member { kind, .. }, Unread::NoOutput) => {
+                format!("let `{kind}` give an output there, and add `output` rules for its responses")
+            }
             Self::Argument(Member { name, .. }) => format!("name it in braces in `call {name}(…) = \"…\"`"),
             Self::Answer(Member { name, .. }) => format!("give `call {name}` a pattern for each answer"),
             Self::Output(Member { kind, name }) => {
@@ -132,6 +137,9 @@ impl Display for Uncompared {
                 write!(f, "`{field}` could not be read while it had the value that matters")
             }
             Self::Field(field, Unread::NoRule) => write!(f, "no rule reads `{field}`"),
+            Self::Field(field, Unread::NoOutput) => {
+                write!(f, "no compared response shows that the process went on to change `{field}`")
+            }
             Self::Argument(call) => write!(f, "no pattern compares an argument of `{call}`"),
             Self::Answer(call) => write!(f, "no pattern compares the answer of `{call}`"),
             Self::Output(output) => write!(f, "no pattern compares the output `{output}`"),

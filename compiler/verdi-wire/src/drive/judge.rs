@@ -231,6 +231,9 @@ impl Judge<'_, '_, '_> {
             };
             reason += &format!("; {later}{}", facts.join(", "));
         }
+        if is_confirmed {
+            reason += &verdict::trusted(&self.campaign.graph.trusted_fields(property, &record.paths[0]));
+        }
         let expected = row.expected && is_confirmed;
         let row = Row { verdict, expected, reason: Some(reason), trace: Some(trace), ..row };
         self.rows.push((row, Evidence { story: record.story, ..Evidence::default() }));

@@ -2,7 +2,7 @@
 
 use crate::chooser::Coverage;
 use crate::run::Obstacle;
-use crate::uncompared::Uncompared;
+use crate::uncompared::{Member, Uncompared};
 use std::collections::BTreeSet;
 use verdi_core::{Expect, PropertyKind};
 use verdi_driver::numbers::grouped;
@@ -61,6 +61,16 @@ pub(super) fn violation(row: &Row, doubts: &BTreeSet<Uncompared>) -> (Verdict, S
         _ => format!("{} fails in the program", row.property),
     };
     (Verdict::Confirmed, what)
+}
+
+/// What a confirmed violation adds about the bookkeeping fields that it relies on.
+pub(super) fn trusted(fields: &BTreeSet<Member>) -> String {
+    let names = Vec::from_iter(fields.iter().map(|field| format!("`{field}`")));
+    if names.is_empty() {
+        String::new()
+    } else {
+        format!("; inferred from the traffic: {}", names.join(", "))
+    }
 }
 
 /// Why a property is undecided that fails on no transition that can be forced.

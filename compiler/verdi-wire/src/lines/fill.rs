@@ -3,16 +3,14 @@
 //! A text is first taken apart with a mark in place of each value. Only then does each mark get its value, in
 //! the notation of its place.
 
-use super::sql::{self, Token};
-use crate::term::Term;
 use percent_encoding::{AsciiSet, CONTROLS, NON_ALPHANUMERIC, utf8_percent_encode};
 use postgres_protocol::escape::{escape_identifier, escape_literal};
 use serde_json::Value as Json;
 use std::collections::VecDeque;
 use verdi_hir::hir::{Hole, Piece};
-
-/// Stands for a value. Unicode gives this code no character.
-pub(super) const MARK: char = '\u{ffff}';
+use verdi_lines::sql::{self, Token};
+use verdi_lines::term::Term;
+use verdi_lines::{MARK, open_quote};
 
 /// What is escaped in a value of a path or form.
 const IN_VALUES: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
@@ -23,6 +21,9 @@ pub(crate) struct Filled {
     text: String,
     values: Values,
 }
+
+/// Stands for a value in the default of a variable that is set. Unicode gives this code no character.
+const SKIPPED: char = '\u{fffe}';
 
 /// The values that have not been written yet.
 #[derive(Clone, Debug)]
@@ -44,7 +45,8 @@ impl Values {
     fn put(&mut self, part: &str, mut write: impl FnMut(&Term, &str) -> String) -> String {
         let mut out = String::new();
         for (at, sign) in part.char_indices() {
-            match self.0.pop_front_if(|_| sign == MARK) {
+            match self.0.pop_front_if(|_| sign == MARK || sign == SKIPPED) {
+                Some(_) if sign == SKIPPED => {}
                 Some(value) => out.push_str(&write(&value, &part[..at])),
                 None => out.push(sign),
             }
@@ -260,21 +262,6 @@ fn json(value: &Term) -> Json {
     }
 }
 
-/// The quote that is open at the end of a text. Backslashes escape, except in single quotes.
-pub(super) fn open_quote(text: &str, quotes: &[char]) -> Option<char> {
-    let mut open = None;
-    let mut signs = text.chars();
-    while let Some(sign) = signs.next() {
-        match open {
-            Some('"') | None if sign == '\\' => _ = signs.next(),
-            None if quotes.contains(&sign) => open = Some(sign),
-            Some(quote) if quote == sign => open = None,
-            _ => {}
-        }
-    }
-    open
-}
-
 /// A body, and the headers that follow it as `name: value;`.
 fn split_headers(text: &str) -> (&str, Vec<(&str, &str)>) {
     let name_at = |at: usize| {
@@ -296,7 +283,8 @@ fn split_headers(text: &str) -> (&str, Vec<(&str, &str)>) {
     (text[..first].trim_end(), headers.collect())
 }
 
-/// A text with `$NAME` and `${NAME}` replaced from the environment, and the names that are not set. These stay.
+/// A text with `$NAME`, `${NAME}` and `${NAME:-default}` replaced from the environment, and the names that
+/// are not set. These stay.
 pub(crate) fn with_variables(text: &str) -> (String, Vec<&str>) {
     with_escaped_variables(text, str::to_owned)
 }
@@ -314,9 +302,18 @@ fn with_escaped_variables(text: &str, escape: fn(&str) -> String) -> (String, Ve
         let braced = part.strip_prefix('{').and_then(|rest| rest.split_once('}'));
         let end = part.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(part.len());
         let (name, rest) = braced.unwrap_or_else(|| part.split_at(end));
-        match std::env::var(name) {
-            Ok(value) => out.extend([&escape(&value), rest]),
-            Err(_) => {
+        let (name, default) = name.split_once(":-").map_or((name, None), |(name, it)| (name, Some(it)));
+        let value = std::env::var(name).ok().filter(|value| default.is_none() || !value.is_empty());
+        match (value, default) {
+            // The default may have values, whose marks must stay in step with them.
+            (Some(value), _) => {
+                let skipped = default.unwrap_or_default().matches(MARK).map(|_| SKIPPED);
+                out += &escape(&value);
+                out.extend(skipped);
+                out += rest;
+            }
+            (None, Some(default)) => out.extend([default, rest]),
+            (None, None) => {
                 unset.extend(Some(name).filter(|name| !name.is_empty()));
                 out.extend(["$", part]);
             }
@@ -344,6 +341,13 @@ mod tests {
         let mut shell = std::process::Command::new("sh");
         let output = shell.args(["-c", &command]).envs(variables).env("FORMAT", "%s|").output().unwrap();
         assert_eq!(String::from_utf8_lossy(&output.stdout), format!("{AWKWARD}|<{AWKWARD}>|<{AWKWARD}>|"));
+    }
+
+    #[test]
+    fn a_variable_may_have_a_default_with_a_value() {
+        assert_eq!(filled("${VERDI_NOT_SET:-<%>}!").expanded(), format!("<{AWKWARD}>!"));
+        let path = std::env::var("PATH").unwrap();
+        assert_eq!(filled("${PATH:-%} %").expanded(), format!("{path} {AWKWARD}"));
     }
 
     #[test]

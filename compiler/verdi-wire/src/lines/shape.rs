@@ -1,8 +1,8 @@
 //! What reports say about lines: their kinds, without their values.
 
-use super::lua;
-use super::sql::Outline;
 use verdi_hir::hir::Protocol;
+use verdi_lines::lua;
+use verdi_lines::sql::Outline;
 
 /// The commands of Redis that change nothing.
 const REDIS_READS: &[&str] = &[

@@ -18,7 +18,6 @@ mod variants;
 use super::steps::Message;
 use super::{EdgeId, Graph};
 use crate::rules::{NodeId, Rules};
-use crate::term::Term;
 use crate::uncompared::{Member, Uncompared, Unread};
 use crate::watch::Halt;
 use dependence::Dependence;
@@ -27,6 +26,7 @@ use replay::{Influence, Replay, Trial};
 use std::collections::BTreeSet;
 use variants::Variants;
 use verdi_core::{FieldId, PropertyId, PropertyKind, Value};
+use verdi_lines::term::Term;
 use verdi_machine::Source;
 
 /// A `state` rule has read a field after so many transitions of a run.
@@ -76,8 +76,9 @@ impl Graph<'_, '_> {
             suspects.extend(last.filter(|site| !(site.is_noticed() || site.trials.is_empty() && is_read)));
         }
 
+        let is_bookkeeping = |site: &Site| site.is_bookkeeping(&sites, &replay, self.translator.rules);
         let is_derived = |site: &Site| {
-            site.is_shown_by_its_step(&sites) || site.is_bookkeeping(&sites, &replay, self.translator.rules)
+            site.is_shown_by_its_step(&sites) || is_bookkeeping(site) && site.is_attested(&sites, &replay)
         };
         suspects.retain(|site| !is_derived(site));
         let mut doubts: BTreeSet<Uncompared> = suspects.iter().map(|site| site.name.clone()).collect();
@@ -95,6 +96,12 @@ impl Graph<'_, '_> {
             doubts = dependence.doubts()?;
         }
 
+        for site in sites.iter().filter(|site| is_bookkeeping(site)) {
+            if let Some(Uncompared::Field(field, _)) = doubts.take(&site.name) {
+                doubts.insert(Uncompared::Field(field, Unread::NoOutput));
+            }
+        }
+
         // These properties fail only where nothing can go on, which a request that is held does not show.
         let kind = self.machine.program().properties[property].kind;
         if matches!(kind, PropertyKind::NoDeadlock | PropertyKind::SettledInvariant)
@@ -103,6 +110,29 @@ impl Graph<'_, '_> {
             doubts.extend(self.refused_calls(rest).iter().map(|(_, call)| self.translator.guard_of(call)));
         }
         Ok(doubts)
+    }
+
+    /// The fields of processes that a violated property reads, and that no rule does. If the violation is
+    /// confirmed, they are bookkeeping.
+    pub(crate) fn trusted_fields(&self, property: PropertyId, path: &[EdgeId]) -> BTreeSet<Member> {
+        let Some((transition, choices)) = self.violation(path, property) else { return BTreeSet::new() };
+        let earlier: usize = path[..transition].iter().map(|id| self.edges[*id].choices.len()).sum();
+        let replay = Replay::new(self, property, path, &[]);
+        let explanation =
+            replay.world_after(earlier + choices).and_then(|it| replay.machine.explain(property, it));
+
+        let mut fields = BTreeSet::new();
+        for read in explanation.iter().flat_map(|it| &it.reads) {
+            let Source::Field(node, _, field) = read.source else { continue };
+            let node = node as usize;
+            if self.translator.rules.nodes[node].is_process()
+                && self.translator.rules.nodes[node].calls.is_empty()
+                && !self.translator.has_state_rule(node, field)
+            {
+                fields.extend(self.translator.real_field(node, field));
+            }
+        }
+        fields
     }
 
     /// The sites up to a step, in order, without their trials.
@@ -238,6 +268,20 @@ impl Site {
     fn is_shown_by_its_step(&self, sites: &[Self]) -> bool {
         let is_flag = matches!(self.write.value, Value::Bool(_));
         sites.iter().any(|cause| cause.influences(self, |it| it.is_shown && (is_flag || !it.is_skipped)))
+    }
+
+    /// Whether the real process has shown that it got to this write. After an answer, it may have stopped for
+    /// a reason that changes no request, such as a row count. Only its response tells, unless the write
+    /// merely copies that answer.
+    fn is_attested(&self, sites: &[Self], replay: &Replay<'_, '_, '_>) -> bool {
+        let is_copied = |answer: &Self| {
+            answer.is_answer()
+                && replay.arrival(answer.step, &answer.write) == Some(self.step)
+                && answer.influences(self, |it| !it.is_skipped)
+        };
+        self.position.is_none()
+            || replay.is_reported(self.step, self.write.node as usize)
+            || sites.iter().any(is_copied)
     }
 
     /// Whether it belongs to a field that only records the traffic of a process, and that the real process

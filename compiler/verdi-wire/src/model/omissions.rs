@@ -2,10 +2,10 @@
 
 use super::steps::{Call, Message, Translator};
 use crate::rules::NodeId;
-use crate::term::Term;
 use crate::uncompared::{Member, Uncompared, Unread};
 use verdi_core::{Durability, FieldId, FieldRole};
 use verdi_hir::hir::{Hole, LineRule, LocalId, Pattern, PatternKind, Piece};
+use verdi_lines::term::Term;
 use verdi_machine::{Effect, Event, NodeEvent, Step, World};
 
 impl Translator<'_> {

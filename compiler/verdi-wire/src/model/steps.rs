@@ -1,11 +1,11 @@
 //! Steps of the machine in the driver's terms: what it has to do, and what must then be seen.
 
 use crate::rules::{NodeId, Rules};
-use crate::term::Term;
 use anyhow::bail;
 use smol_str::SmolStr;
 use verdi_core::{CtorRole, Program, TimerRole, Value};
 use verdi_hir::hir::{Hole, Piece, Protocol};
+use verdi_lines::term::Term;
 use verdi_machine::{self as machine, Choice, Event, Machine, NodeEvent, PacketMove, Step, World};
 
 /// A request in the model.
@@ -266,6 +266,11 @@ impl Translator<'_> {
     /// The request in a packet, if it has one.
     pub(super) fn request(&self, packet: &Value) -> Option<Call> {
         if let Message::Request(call) = self.packet(packet)? { Some(call) } else { None }
+    }
+
+    /// The answer in a packet, if it has one.
+    pub(super) fn reply(&self, packet: &Value) -> Option<Reply> {
+        if let Message::Answer(reply) = self.packet(packet)? { Some(reply) } else { None }
     }
 
     /// Whether a server has to keep a request waiting while its guard is false.

@@ -6,8 +6,8 @@ use crate::lines::fill::Filled;
 use crate::lines::shape::abbreviated;
 use crate::protocols::{Outgoing, http};
 use crate::rules::NodeId;
-use crate::term::Term;
 use crate::watch::Halt;
+use verdi_lines::term::Term;
 
 /// A request whose answer the model still waits for, although its process has closed the connection.
 pub(crate) struct GivenUp {

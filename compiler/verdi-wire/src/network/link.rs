@@ -11,10 +11,8 @@ mod transaction;
 
 use super::Hub;
 use super::socket::{End, Socket};
-use crate::lines::Line;
 use crate::protocols::{Answer, Codec, Outgoing, Request, Session};
 use crate::rules::NodeId;
-use crate::term::Term;
 use bytes::BytesMut;
 use lingering::Lingering;
 use mio::Token;
@@ -22,6 +20,8 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 use std::time::Instant;
 use transaction::Transaction;
+use verdi_lines::Line;
+use verdi_lines::term::Term;
 
 pub(crate) type LinkId = usize;
 

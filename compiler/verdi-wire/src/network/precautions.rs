@@ -4,10 +4,10 @@ use super::backup::{Backup, Source, redis_databases};
 use super::restore::Saved;
 use super::writes::{Functions, calls, names};
 use super::{Hub, Network};
-use crate::lines::sql::{Token, statements, tokens};
 use crate::rules::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_hir::hir::Protocol;
+use verdi_lines::sql::{Token, statements, tokens};
 
 /// The commands of Redis that reach beyond the database of their connection.
 const CROSSING_COMMANDS: [&str; 4] = ["flushall", "move", "select", "swapdb"];

@@ -5,7 +5,6 @@ use super::link::Link;
 use super::writes::Statements;
 use super::{Hub, Network, TICK};
 use crate::lines::shape::{is_write, summary};
-use crate::lines::sql::Outline;
 use crate::rules::NodeId;
 use crate::watch::Halt;
 use std::collections::BTreeMap;
@@ -13,6 +12,7 @@ use std::io::{self, Write};
 use std::path::PathBuf;
 use std::time::Instant;
 use verdi_hir::hir::Protocol;
+use verdi_lines::sql::Outline;
 
 /// A database that the drive may change.
 pub(super) struct Saved {
@@ -96,6 +96,7 @@ impl Network<'_, '_> {
 
     pub(super) fn end_run(&mut self) {
         self.hub.undecoded = None;
+        self.hub.early_snapshot = None;
         self.follow_scripts();
         if std::mem::take(&mut self.hub.history.is_in_run) {
             for backup in self.saved.iter_mut().filter_map(|saved| saved.backup.as_mut()) {

@@ -5,10 +5,10 @@ use super::address::Account;
 use super::link::Link;
 use super::servers::Query;
 use super::writes::words;
-use crate::lines::sql::{Token, tokens};
 use crate::rules::NodeId;
 use crate::watch::Halt;
 use anyhow::anyhow;
+use verdi_lines::sql::{Token, tokens};
 
 /// What decides the `search_path` of a connection.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]

@@ -7,12 +7,12 @@ use super::{Network, Seen};
 use crate::lines::fill::Filled;
 use crate::protocols::Answer;
 use crate::rules::NodeId;
-use crate::term::Term;
 use crate::watch::Halt;
 use anyhow::{Context, anyhow};
 use std::net::{Ipv4Addr, TcpListener};
 use std::time::{Duration, Instant};
 use verdi_hir::hir::{Hole, Piece, Protocol, Role};
+use verdi_lines::term::Term;
 
 /// How a process is started.
 pub(super) struct Launch {

@@ -74,8 +74,7 @@ impl Http {
         Some(Request {
             bytes: input.split_to(take(&mut self.request_length)),
             line: Some(line),
-            // The pattern `(compressed)` asks for this header.
-            headers: head.headers.0.into_iter().filter(|(name, _)| name == "content-encoding").collect(),
+            headers: head.headers.0,
             ..Request::default()
         })
     }

@@ -12,7 +12,6 @@ pub(crate) use commands::command;
 pub(crate) use scripts::Scripts;
 
 use super::{Answer, Breach, Codec, Outgoing, Request, Session, text_of};
-use crate::lines::as_value;
 use bytes::BytesMut;
 use commands::{Command, CommandReader};
 use connection::{Connection, Effect};
@@ -21,6 +20,7 @@ use scripts::Need;
 use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::rc::Rc;
+use verdi_lines::as_value;
 
 /// Commands that drivers send for themselves. Some have passwords.
 const HOUSEKEEPING: [&str; 10] =
@@ -375,7 +375,7 @@ impl Codec for Redis {
         }
 
         let cells = reply.values.iter().map(|value| value.as_deref().map(text_of)).collect();
-        Ok(Some(Answer { bytes, cells, is_error: reply.is_error(), line: reply.line, ..Answer::default() }))
+        Ok(Some(Answer { bytes, cells, is_error: reply.has_error, line: reply.line, ..Answer::default() }))
     }
 
     fn stream(&mut self, _: &mut BytesMut, out: &mut Outgoing) {

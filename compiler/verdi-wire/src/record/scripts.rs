@@ -1,7 +1,7 @@
 //! Shortens long lines. A script loses its middle, but keeps its keys and what distinguishes it from others.
 
-use crate::lines::{lua, quoted};
 use std::collections::BTreeSet;
+use verdi_lines::{lua, quoted};
 
 /// The most bytes that a line keeps after the keys of its last script.
 const LINE_MAX: usize = 1000;

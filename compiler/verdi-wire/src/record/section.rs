@@ -1,12 +1,12 @@
 //! Collects what passes, and pairs the requests of one round with those of the rounds before.
 
 use super::tokens::{Class, tokens};
-use crate::lines::lua;
 use crate::lines::shape::{shape, verb};
 use crate::model::Call;
 use crate::network::{Passed, Sighting};
 use crate::rules::{NodeId, Rules, first_reading};
 use verdi_hir::hir::Protocol;
+use verdi_lines::lua;
 
 /// The most lines of one kind that a round keeps. A process that polls sends any number.
 const ENTRIES_MAX: usize = 100;

@@ -2,8 +2,8 @@
 
 use super::names::{Confidence, Name, Word};
 use super::tokens::Class;
-use crate::lines::{Dialect, Line, Pattern};
 use verdi_hir::hir::{Hole, Piece};
+use verdi_lines::{Dialect, Line, Pattern};
 
 /// A recorded line, and the words of its short form.
 pub(super) struct Sample<'l> {

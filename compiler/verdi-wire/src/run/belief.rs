@@ -3,9 +3,9 @@
 use crate::model::{Call, Edge, EdgeId, Effect, ROOT, Reply, StateId};
 use crate::network::{ExchangeId, LinkId, Network, Seen, Sighting};
 use crate::rules::{Generated, NodeId, Rules, first_reading};
-use crate::term::Term;
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::{PropertyId, Value};
+use verdi_lines::term::Term;
 
 /// The most ways in which the requests of one step are paired with the calls of a transition.
 /// Six equal requests have so many.

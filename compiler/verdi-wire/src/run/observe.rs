@@ -2,19 +2,22 @@
 
 use super::Run;
 use super::belief::Explanation;
-use crate::lines::Line;
 use crate::model::{Action, EdgeId, Effect, Reply};
 use crate::network::{Seen, Sighting, TICK};
 use crate::rules::NodeId;
 use crate::watch::{Halt, Sides};
 use std::rc::Rc;
 use std::time::{Duration, Instant};
+use verdi_lines::Line;
 
 /// How long a run waits whether a process does more, if the model allows both.
 const DOUBT_TIME: Duration = Duration::from_millis(250);
 
 /// So long after PostgreSQL could have found a deadlock, a statement counts as blocked for good.
 const LOCK_MARGIN: Duration = Duration::from_millis(500);
+
+/// How the answers begin with which Redis ends a blocking command, and PostgreSQL a statement that waits.
+const TIMEOUT_ANSWERS: [&str; 3] = ["nil", "ERROR 55P03", "ERROR 57014"];
 
 impl Run<'_, '_, '_> {
     /// Waits until some of the transitions explain all that is seen, and returns these. Each comes with the position
@@ -32,7 +35,7 @@ impl Run<'_, '_, '_> {
             self.is_pairing_cut |= all.iter().any(|it| it.is_cut);
             all.sort_by_key(|it| (!it.extra.is_empty(), it.missing.len() + it.extra.len()));
             if !all[0].extra.is_empty() {
-                return Err(Halt::Differs(self.sides(&all[0], Vec::new())));
+                return Err(self.contradiction(&all[0]));
             }
             self.refuse_impatience(&all)?;
             let is_whole = |it: &Explanation| it.missing.is_empty() && it.extra.is_empty();
@@ -59,6 +62,28 @@ impl Run<'_, '_, '_> {
                 return Err(Halt::Undecided(Sides { causes, ..sides }));
             }
         }
+    }
+
+    /// What follows from sightings that the model does not have. A request that has waited in its server for
+    /// the rest of the run may have met the server's own timeout, which says nothing about the program.
+    fn contradiction(&mut self, explanation: &Explanation) -> Halt {
+        let expired = explanation.extra.iter().find_map(|at| {
+            let sighting = &self.network.hub.sightings[*at];
+            let Seen::Answer { exchange, .. } = sighting.what else { return None };
+            let claim = explanation.after.claims.iter().find(|claim| claim.exchange == exchange)?;
+            let is_timeout = TIMEOUT_ANSWERS.iter().any(|start| sighting.line.text.starts_with(start));
+            (is_timeout && self.blocked.contains(&exchange)).then(|| claim.call.clone())
+        });
+
+        let mut sides = self.sides(explanation, Vec::new());
+        let Some(call) = expired else { return Halt::Differs(sides) };
+        sides.causes.push(format!(
+            "the timeout of {} of {} ended while the request waited in {}; make that timeout longer than a run",
+            call.request,
+            self.rules.name(call.asker),
+            self.rules.name(call.service)
+        ));
+        Halt::Undecided(sides)
     }
 
     fn explain(&self, belief: usize, id: EdgeId) -> Vec<Explanation> {
@@ -170,7 +195,7 @@ impl Run<'_, '_, '_> {
             let left = time.saturating_sub(began.elapsed());
             let Some(rest) = self.beliefs[0].remainder(self.rules, self.network) else { break };
             if !rest.extra.is_empty() {
-                return Err(Halt::Differs(self.sides(&rest, Vec::new())));
+                return Err(self.contradiction(&rest));
             }
             match late {
                 Some(node) if began.elapsed() > self.options.patience => {

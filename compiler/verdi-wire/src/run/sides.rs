@@ -54,7 +54,7 @@ impl Run<'_, '_, '_> {
             model: if model.is_empty() { "nothing more".to_owned() } else { model.join("; ") },
             program: program.join("; "),
             passed,
-            causes: Vec::new(),
+            causes: Vec::from_iter(self.early_snapshot()),
         }
     }
 

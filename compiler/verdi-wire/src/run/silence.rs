@@ -7,6 +7,7 @@ use crate::model::{Call, Effect};
 use crate::rules::NodeId;
 use verdi_diagnostics::render::clip;
 use verdi_hir::hir::{Piece, Protocol};
+use verdi_lines::Line;
 
 /// The most columns of a request that a cause quotes.
 const QUOTE_MAX: usize = 200;
@@ -53,6 +54,17 @@ impl Run<'_, '_, '_> {
         causes
     }
 
+    /// Names the unmapped statement that has taken the snapshot of a transaction, if there is one.
+    pub(super) fn early_snapshot(&self) -> Option<String> {
+        let (node, statement) = self.network.hub.early_snapshot.as_ref()?;
+        Some(format!(
+            "`{}` of {} took the snapshot of its transaction before the model's `Begin`; give it a rule, and a \
+             call in the model",
+            clip(statement, QUOTE_MAX, false),
+            self.rules.name(*node)
+        ))
+    }
+
     /// How many requests a process has got, and has yet to respond to.
     fn open_requests(&self, node: NodeId) -> usize {
         self.network.open_stimuli(node) + self.network.open_calls(node)
@@ -68,9 +80,11 @@ impl Run<'_, '_, '_> {
     fn contention(&self, node: NodeId, call: Option<&Call>) -> Vec<String> {
         let name = self.rules.name(node);
         let connections = self.network.connections_of(node);
-        let Some(held) = connections.iter().filter(|it| it.is_held).find_map(|it| it.pending.as_ref()) else {
+        let held = connections.iter().filter(|it| it.is_held).filter_map(|it| it.pending.as_deref());
+        let held = Vec::from_iter(held).join("` or `");
+        if held.is_empty() {
             return Vec::new();
-        };
+        }
 
         let is_concurrent = self.open_requests(node) > 1;
         let mut causes = vec![if is_concurrent {
@@ -122,15 +136,14 @@ impl Run<'_, '_, '_> {
         for passed in &self.network.hub.passed {
             if passed.asker == call.asker && passed.service == call.service && passed.rule.is_none() {
                 for rule in self.rules.nodes[call.service].calls.iter().filter(|it| it.source.name == name) {
-                    misses.extend(
-                        lacking_words(&rule.source.line, &passed.line.text).map(|words| (words, passed)),
-                    );
+                    misses
+                        .extend(lacking_words(&rule.source.line, &passed.line).map(|words| (words, passed)));
                 }
             }
         }
 
         let (lacking, passed) = misses.into_iter().min_by_key(|(words, _)| words.len())?;
-        let request = clip(&abbreviated(&passed.line.text, "…"), QUOTE_MAX, false);
+        let request = clip(&abbreviated(passed.line.qualified_text(), "…"), QUOTE_MAX, false);
         let difference = match lacking.first() {
             Some(word) => format!("it lacks `{word}`"),
             None => "a pattern must match the whole line".to_owned(),
@@ -140,7 +153,7 @@ impl Run<'_, '_, '_> {
 }
 
 /// The words of a pattern that a line lacks. `None` if these are more than half of them.
-fn lacking_words<'p>(pattern: &'p [Piece], line: &str) -> Option<Vec<&'p str>> {
+fn lacking_words<'p>(pattern: &'p [Piece], line: &Line) -> Option<Vec<&'p str>> {
     let mut wanted = Vec::new();
     for piece in pattern {
         if let Piece::Text(text) = piece {
@@ -149,7 +162,9 @@ fn lacking_words<'p>(pattern: &'p [Piece], line: &str) -> Option<Vec<&'p str>> {
     }
 
     let count = wanted.len();
-    wanted.retain(|word| !words(line).any(|found| found.eq_ignore_ascii_case(word)));
+    let mut present = Vec::from_iter(words(line.qualified_text()));
+    present.extend(line.header_texts().flat_map(words));
+    wanted.retain(|word| !present.iter().any(|found| found.eq_ignore_ascii_case(word)));
     (count > 0 && 2 * wanted.len() <= count).then_some(wanted)
 }
 

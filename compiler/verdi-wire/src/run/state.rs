@@ -4,11 +4,11 @@ use super::Run;
 use super::belief::Belief;
 use crate::model::Reading;
 use crate::rules::NodeId;
-use crate::term::{Cell, Term, is_optional_string};
 use crate::uncompared::{Member, Skip, Uncompared};
 use crate::watch::{Halt, Sides};
 use verdi_core::show;
 use verdi_hir::hir::Protocol;
+use verdi_lines::term::{Cell, Term, is_optional_string};
 
 impl Run<'_, '_, '_> {
     /// Runs the `state` rules that can run now, and returns what they have read.

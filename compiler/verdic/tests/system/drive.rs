@@ -13,6 +13,7 @@ mod http;
 mod leftovers;
 mod lines;
 mod maps;
+mod misleading;
 mod observed;
 mod packages;
 mod postgres;

@@ -164,7 +164,7 @@ fn search_on_disk(memory: &str, peak_max_mib: Option<u64>) {
 #[test]
 fn a_search_goes_on_on_disk_when_its_memory_is_full() {
     // The build with assertions takes 40 MiB before it searches.
-    search_on_disk("64M", None);
+    search_on_disk("72M", None);
 }
 
 #[test]

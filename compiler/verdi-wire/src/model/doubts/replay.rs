@@ -7,13 +7,13 @@ use super::decisions::Decisions;
 use super::mutator::{Mutation, Mutator, Probe, Target, Write};
 use crate::model::{Call, EdgeId, Effect, Graph, Place, Reply, fails};
 use crate::rules::NodeId;
-use crate::term::Term;
 use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 use verdi_core::{FaultKind, FieldId, FieldRole, PropertyId, TyId, Value};
 use verdi_hir::hir::LineRule;
+use verdi_lines::term::Term;
 use verdi_machine::{Choice, Fault, Machine, Model, NodeEvent, NodeState, World};
 
 /// A step that was replayed.
@@ -204,6 +204,44 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
                 .effects
                 .iter()
                 .any(|it| matches!(it, Effect::Answer(reply) if reply.service == node))
+    }
+
+    /// Whether the thread that a process runs in a step goes on to an output that a rule compares. That is
+    /// not needed before the first answer, and a worker gives no response.
+    pub(super) fn is_reported(&self, step: usize, node: NodeId) -> bool {
+        let rules = self.graph.translator.rules;
+        if !rules.nodes[node].listens()
+            || !(1..=step).any(|at| self.answer_in(at).is_some_and(|it| it.asker == node))
+        {
+            return true;
+        }
+
+        let mut awaited: Vec<&Call> = Vec::new();
+        for at in step..=self.last_forced {
+            let is_own = match self.answer_in(at) {
+                _ if at == step => true,
+                Some(reply) => awaited.iter().any(|call| reply.answers(call)),
+                None => self.choices[at - 1].ticket(self.machine.program()).is_some(),
+            };
+            for effect in self.steps[at].effects.iter().filter(|it| is_own && it.sender() == Some(node)) {
+                match effect {
+                    Effect::Request(call) => awaited.push(call),
+                    Effect::Output { output, .. }
+                        if rules.first_for(node, &rules.nodes[node].mapped.outputs, output).is_some() =>
+                    {
+                        return true;
+                    }
+                    _ => {}
+                }
+            }
+        }
+        false
+    }
+
+    /// The answer that a step takes out of the network.
+    fn answer_in(&self, step: usize) -> Option<Reply> {
+        let mut packets = self.choices[step.checked_sub(1)?].packets(self.machine.program());
+        packets.find_map(|packet| self.graph.translator.reply(packet))
     }
 
     /// The first step after `sent` that takes a message out of the network.

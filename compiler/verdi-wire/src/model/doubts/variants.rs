@@ -1,8 +1,8 @@
 //! Values that a real node might have in place of the model's. Each differs from that in one part.
 
-use crate::term::Term;
 use std::collections::BTreeSet;
 use verdi_core::{Ctor, Program, Ty, TyId, Value, is_hidden};
+use verdi_lines::term::Term;
 
 /// The most numbers, and the most strings, that are borrowed from a run.
 const ATOMS_MAX: usize = 8;

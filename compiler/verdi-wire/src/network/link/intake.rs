@@ -1,15 +1,15 @@
 //! Turns what a client sends into exchanges, and finds their rules.
 
 use super::{Exchange, ExchangeId, Link, Stage, Written};
-use crate::lines::Line;
 use crate::network::socket::MESSAGE_MAX;
 use crate::network::{Hub, Passed, Seen, Sighting};
 use crate::protocols::{Answer, Request};
 use crate::rules::{Rule, first_reading};
-use crate::term::Term;
 use bytes::BytesMut;
 use std::rc::Rc;
 use std::time::Instant;
+use verdi_lines::Line;
+use verdi_lines::term::Term;
 
 impl Link {
     /// Adds a request of the driver. `call` is there if the model plays the asker.
@@ -64,8 +64,13 @@ impl Link {
     /// Finds the rule for a request of a process.
     fn classify(&mut self, request: Request, hub: &mut Hub<'_>) -> anyhow::Result<()> {
         let calls = &hub.rules.nodes[self.service].calls;
-        let line =
-            request.line.clone().map(|text| Rc::new(Line::new(text).with_headers(request.headers.clone())));
+        let line = request.line.clone().map(|text| {
+            Rc::new(
+                Line::new(text)
+                    .with_headers(request.headers.clone())
+                    .with_qualified(request.qualified.clone()),
+            )
+        });
         let mut rule = line.as_ref().and_then(|line| first_reading(calls, line));
         if request.boundaries.is_only_end && !self.predicted.is_mapped() && !hub.is_recording {
             rule = None;
@@ -83,10 +88,18 @@ impl Link {
             });
         }
         if let Some(begin) = self.predicted.apply(&request.boundaries, rule.is_some() && !hub.is_recording) {
+            if let (Some(asker), Some(statement)) = (self.asker(), self.predicted.early_snapshot()) {
+                hub.early_snapshot = Some((asker, statement.to_owned()));
+            }
+
             // The server has had the `BEGIN`, so only the model takes this step.
             let (rule, line) = begin_rule(calls, &begin).unzip();
             let answer = Some(Answer { line: "BEGIN".to_owned(), ..Answer::default() });
             self.push(Request { answer, ..Request::default() }, line, rule, None, hub);
+        }
+
+        if let Some(line) = line.as_ref().filter(|_| rule.is_none()) {
+            self.predicted.pass(&line.text);
         }
 
         if rule.is_some() && request.uses_database {

@@ -1,7 +1,6 @@
 //! Moves the oldest exchange of a link to the server and back, and passes on the end of the connection.
 
 use super::{Exchange, Link, Origin, Stage};
-use crate::lines::Line;
 use crate::lines::fill::Filled;
 use crate::network::socket::{End, MESSAGE_MAX, Socket};
 use crate::network::{Hub, Passed, Seen, Sighting};
@@ -9,6 +8,7 @@ use crate::protocols::{Answer, Breach, Outgoing, http};
 use std::rc::Rc;
 use std::time::Instant;
 use verdi_hir::hir::{Piece, Protocol};
+use verdi_lines::Line;
 
 impl Link {
     /// Answers the first exchange in place of a service that the model plays.
@@ -172,6 +172,9 @@ impl Link {
         }
 
         self.reported.confirm(first.request.boundaries, rule.is_some() && !hub.is_recording, answer.outcome);
+        if let Some(line) = first.request.line.as_ref().filter(|_| rule.is_none()) {
+            self.reported.pass(line);
+        }
         if self.open.is_empty() {
             self.predicted.clone_from(&self.reported);
         }

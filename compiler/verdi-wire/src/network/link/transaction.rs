@@ -2,6 +2,7 @@
 //!
 //! A `BEGIN` does not tell whose transaction it is. So a transaction counts from its first mapped statement.
 
+use crate::lines::shape::verb;
 use crate::protocols::{Boundaries, Outcome};
 
 #[derive(Clone, Debug, Default)]
@@ -9,6 +10,10 @@ pub(super) struct Transaction {
     /// The `BEGIN` of the open transaction, with its modes.
     begin: Option<String>,
     is_mapped: bool,
+    /// Whether the transaction has asked for one snapshot for all its statements.
+    keeps_snapshot: bool,
+    /// The unmapped statement that has taken this snapshot.
+    early_snapshot: Option<String>,
 }
 
 impl Transaction {
@@ -20,11 +25,28 @@ impl Transaction {
         self.is_mapped
     }
 
+    pub(super) fn early_snapshot(&self) -> Option<&str> {
+        self.early_snapshot.as_deref()
+    }
+
+    /// Notes a statement without a rule.
+    pub(super) fn pass(&mut self, line: &str) {
+        if !self.is_open() || self.is_mapped || self.early_snapshot.is_some() {
+            return;
+        }
+        match verb(line).as_str() {
+            "SET" => self.keeps_snapshot |= asks_for_snapshot(line),
+            "SHOW" | "LOCK" | "SAVEPOINT" | "RELEASE" | "COMMIT" | "ROLLBACK" | "END" => {}
+            _ => self.early_snapshot = self.keeps_snapshot.then(|| line.to_owned()),
+        }
+    }
+
     /// Follows a request that succeeds. Returns the `BEGIN` if this is the transaction's first mapped request.
     pub(super) fn apply(&mut self, boundaries: &Boundaries, has_rule: bool) -> Option<String> {
         // Inside a transaction, the server ignores a `BEGIN`.
         if boundaries.begins.is_some() && (boundaries.ends || !self.is_open()) {
-            *self = Self { begin: boundaries.begins.clone(), is_mapped: false };
+            let keeps_snapshot = boundaries.begins.as_deref().is_some_and(asks_for_snapshot);
+            *self = Self { begin: boundaries.begins.clone(), keeps_snapshot, ..Self::default() };
         }
 
         let is_first = has_rule && !boundaries.is_only_end && !self.is_mapped;
@@ -33,6 +55,7 @@ impl Transaction {
 
         if boundaries.ends && boundaries.begins.is_none() {
             self.is_mapped = false;
+            self.early_snapshot = None;
             self.begin.take_if(|_| !boundaries.chains);
         }
         begin
@@ -50,4 +73,10 @@ impl Transaction {
             Some(true) | None => {}
         }
     }
+}
+
+/// Whether a statement selects an isolation level at which the first query fixes what a transaction sees.
+fn asks_for_snapshot(statement: &str) -> bool {
+    let statement = statement.to_uppercase();
+    statement.contains("REPEATABLE READ") || statement.contains("SERIALIZABLE")
 }

@@ -2,10 +2,10 @@
 
 use super::content;
 use super::head::{Headers, RequestHead, ResponseHead};
-use crate::lines::as_value;
 use crate::lines::fill::is_json;
-use crate::lines::headers::COMPRESSED;
 use percent_encoding::percent_decode_str;
+use verdi_lines::as_value;
+use verdi_lines::headers::COMPRESSED;
 
 pub(super) fn request(head: &RequestHead, body: String) -> String {
     let mut shown: Vec<_> = head.headers.0.iter().filter(|(name, _)| !is_hidden(name)).collect();

@@ -6,13 +6,13 @@ use super::frames::{Fields, Frame};
 use super::transactions::{Opening, is_rollback, request_for};
 use super::{own_statement, values};
 use crate::lines::shape::verb;
-use crate::lines::sql::statements;
 use crate::protocols::{Breach, Outgoing, Request};
 use bytes::BytesMut;
 use postgres_protocol::message::frontend;
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
+use verdi_lines::sql::{qualified_statements, statements};
 
 /// The most descriptions of statements that a connection remembers.
 const DESCRIBED_MAX: usize = 1000;
@@ -35,6 +35,8 @@ struct Portal {
     rows: Rows,
     /// Empty once it has run: a further `Execute` only fetches more rows.
     lines: Vec<String>,
+    /// The `lines` with the prefixes of their names.
+    qualified: Vec<String>,
     undecoded: Option<String>,
 }
 
@@ -45,6 +47,8 @@ struct Batch {
     expected: VecDeque<Expected>,
     /// The statements that it runs, once it has an `Execute` or a query.
     lines: Option<Vec<String>>,
+    /// The `lines` with the prefixes of their names.
+    qualified: Vec<String>,
     undecoded: Option<String>,
 }
 
@@ -112,6 +116,7 @@ impl Requests {
             b'Q' => {
                 self.sql = fields.text()?;
                 self.batch.lines = Some(statements(&self.sql, &[]));
+                self.batch.qualified = qualified_statements(&self.sql, &[]);
                 Awaited::Query(Rows::default())
             }
             b'P' => {
@@ -143,6 +148,7 @@ impl Requests {
             b'E' => {
                 let portal = self.portals.entry(fields.text()?).or_default();
                 self.batch.lines = Some(std::mem::take(&mut portal.lines));
+                self.batch.qualified = std::mem::take(&mut portal.qualified);
                 self.batch.undecoded = portal.undecoded.take();
                 self.sql.clone_from(&portal.rows.statement.sql);
                 Awaited::Execute(portal.rows.clone())
@@ -229,15 +235,17 @@ impl Requests {
         let parameters: Vec<String> =
             fields.list(Fields::value)?.into_iter().enumerate().map(shown).collect();
         let lines = statements(&statement.sql, &parameters);
+        let qualified = qualified_statements(&statement.sql, &parameters);
         let verb = lines.first().map(|line| verb(line)).unwrap_or_default();
         let rows = Rows { statement, formats: fields.list(Fields::short)?, verb };
-        Some(Portal { rows, lines, undecoded: undecoded.take() })
+        Some(Portal { rows, lines, qualified, undecoded: undecoded.take() })
     }
 
     fn finish(&mut self) -> (Request, Due) {
         let batch = std::mem::take(&mut self.batch);
         let lines = batch.lines.unwrap_or_default();
-        let mut request = Request { undecoded: batch.undecoded, ..request_for(&lines) };
+        let qualified = request_for(&batch.qualified).line;
+        let mut request = Request { qualified, undecoded: batch.undecoded, ..request_for(&lines) };
 
         let mut messages = VecDeque::new();
         for sql in self.opening.follow(&lines, &self.sql, &request.boundaries, &batch.expected) {

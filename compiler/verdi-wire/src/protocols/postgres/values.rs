@@ -5,12 +5,12 @@ mod times;
 
 use super::domains::Domains;
 use super::frames::Fields;
-use crate::lines::quoted;
 use crate::protocols::{hex, text_of};
-use crate::term::Cell;
 use postgres_protocol::types;
 use std::cell::RefCell;
 use std::fmt::{Display, LowerExp};
+use verdi_lines::quoted;
+use verdi_lines::term::Cell;
 
 // The numbers of types, from `pg_type`.
 const UNKNOWN: u32 = 0;

@@ -2,9 +2,9 @@
 //!
 //! A reply is flattened while it is read, so any size and any nesting take linear time and no recursion.
 
-use crate::lines::as_value;
 use crate::protocols::{Breach, text_of};
 use bytes::BytesMut;
+use verdi_lines::as_value;
 
 /// The first bytes of all types, of a chunk (`;`), and of the end of a streamed aggregate (`.`).
 const KINDS: &[u8] = b"+-:$*_#,(!=%~>|;.";
@@ -19,6 +19,8 @@ pub(super) struct Reply {
     pub(super) values: Vec<Option<Vec<u8>>>,
     /// For an aggregate: where each element begins in `values`.
     starts: Vec<usize>,
+    /// Whether it is or contains an error, as the reply to an `EXEC` may.
+    pub(super) has_error: bool,
 }
 
 impl Reply {
@@ -161,6 +163,7 @@ impl ReplyReader {
                 None => "nil".to_owned(),
             };
             self.begin_element(kind, &shown);
+            self.reply.has_error |= is_error;
             self.reply.values.push(value.filter(|_| !is_error));
         }
         self.end_element();

@@ -3,11 +3,11 @@
 //! Redis cannot be asked for the text. If a rule may depend on a text that no client has sent yet, the
 //! client is told that the server lacks the script, which makes it send the text. The report says so.
 
-use crate::lines::{Dialect, Line, Pattern};
 use crate::protocols::hex;
 use sha1::{Digest, Sha1};
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_hir::hir::Piece;
+use verdi_lines::{Dialect, Line, Pattern};
 
 /// The number of hexadecimal digits of a hash.
 const HASH_LENGTH: usize = 40;

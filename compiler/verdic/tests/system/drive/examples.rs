@@ -53,6 +53,7 @@ fn the_chapter_leads_from_the_recipe_to_the_test_of_its_fix() {
     let model = stage.folder.path("chapter.verdi");
     assert_eq!(crate::verdic(&["new", &model, "--template", "database"]).code, 0);
     let model = stage.folder.read("chapter.verdi");
+    let model = model.replace("state paid", "output Paid; state paid").replace(":= 10", ":= 10; output Paid");
     let mut shown = texts(CHAPTER, "text,driven").into_iter();
     let mut drive = |text: &str, option: &str, code: i32| {
         stage.folder.file("wallet.verdi", text);
@@ -69,6 +70,7 @@ fn the_chapter_leads_from_the_recipe_to_the_test_of_its_fix() {
 
     let rules =
         texts(CHAPTER, "text,printed").into_iter().find(|block| block.contains("call Begin")).unwrap();
+    let program = program.replace("    start =", "    output Paid = \"204\"\n    start =");
     let program = format!("{model}\n{}", program.replace("{}", &format!("{{\n{rules}}}")));
     drive(&program, "--check=insert_first: false", 1);
     drive(&program, "--check=insert_first: true", 1);

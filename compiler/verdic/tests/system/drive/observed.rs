@@ -154,14 +154,16 @@ fn an_answer_is_followed_across_a_wait() {
 #[ignore = "needs python"]
 fn a_rare_answer_could_avoid_the_violation() {
     let model = Model {
-        app: "state good: bool = true; on start { good := await Peer.Take == 4242 }",
+        app: "state good: bool = true; on start { good := await Peer.Take == 4242; output Done }
+              output Done",
+        app_rules: r#"start = "POST /go"; output Done = "200 ...""#,
         property: "invariant safe: App.good",
         paths: "take",
         ..OVERSOLD
     };
     model.assert_needs("the answer of `Peer.Take`", r#" { n = "200 {n}" }"#);
 
-    let app = "on start { let left = await Peer.Take; assert left > 50000 }";
+    let app = "output Done; on start { let left = await Peer.Take; assert left > 50000; output Done }";
     Model { app, property: "", claims: "", ..model }.assert(3, &["no_fault:", "the answer of `Peer.Take`"]);
 }
 
@@ -193,7 +195,8 @@ fn a_total_shows_none_of_its_parts() {
     ] {
         let model = Model {
             peer,
-            app: "state done: bool = false; on start { await Peer.Take; done := true }",
+            app: "output Done; state done: bool = false; on start { await Peer.Take; done := true; output Done }",
+            app_rules: r#"start = "POST /go"; output Done = "200 ...""#,
             property: &format!("invariant safe: App.done ==> {part} >= 0"),
             paths: "take",
             peer_rules: &format!(r#"{} {{ n = "200 {{n}}" }}"#, OVERSOLD.peer_rules),

@@ -51,6 +51,7 @@ def pay(_: Message) -> tuple[int, str]:
         transact()
     except SqlError:
         db.query("ROLLBACK")
+        return 409, ""
     return 200, ""
 
 

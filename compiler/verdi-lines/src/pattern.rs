@@ -2,7 +2,8 @@
 //!
 //! Spaces and quotes do not matter, nor does case outside quotes and values. Quotes only tell the text
 //! `'NULL'` from `NULL`. A value is a string in quotes, or letters without a space or an operator of SQL
-//! between them. Next to `...` it must be a whole one, so that `{n} ...` does not find 10 in `10:30`.
+//! between them, or with brackets around these. Next to `...` it must be a whole one, so that `{n} ...` does
+//! not find 10 in `10:30`.
 
 use super::lua;
 use super::words::{Joint, Line, is_gap, is_word_sign, letters};
@@ -21,21 +22,23 @@ const SKIPPED_MAX: usize = 24;
 const CLOSERS: [char; 7] = [',', ';', '&', '?', ')', ']', '}'];
 const OPENERS: [char; 9] = [',', ';', '&', '?', '(', '[', '{', '=', ':'];
 
+/// A compiled pattern.
 #[derive(Debug)]
-pub(crate) struct Pattern {
+pub struct Pattern {
     items: Vec<Item>,
     dialect: Dialect,
 }
 
 /// The kind of lines that a pattern is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Dialect {
+pub enum Dialect {
+    /// The statements of PostgreSQL.
     Sql,
     /// The answers of PostgreSQL.
     Rows,
     /// The answers of Redis.
     Reply,
-    /// HTTP, and the commands of Redis.
+    /// HTTP, the commands of Redis, and logs.
     Plain,
 }
 
@@ -97,25 +100,28 @@ enum ItemKind {
 }
 
 /// What a hole matches.
-#[derive(Clone, Copy)]
-pub(crate) enum Found<'l> {
+#[derive(Clone, Copy, Debug)]
+pub enum Found<'l> {
     /// The value of a string in quotes.
     Quoted(&'l str),
+    /// Text without quotes around it.
     Bare(&'l str),
 }
 
 impl<'l> Found<'l> {
-    fn text(self) -> &'l str {
+    /// The text, without its quotes.
+    pub fn text(self) -> &'l str {
         let (Self::Quoted(text) | Self::Bare(text)) = self;
         text
     }
 }
 
 /// The holes of a pattern, each with the value that it has matched.
-pub(crate) type Captures<'p, 'l> = Vec<(&'p Hole, &'l str)>;
+pub type Captures<'p, 'l> = Vec<(&'p Hole, Found<'l>)>;
 
 impl Pattern {
-    pub(crate) fn new(template: &[Piece], dialect: Dialect) -> Self {
+    /// Compiles the text of a rule.
+    pub fn new(template: &[Piece], dialect: Dialect) -> Self {
         let mut pattern = Self { items: Vec::new(), dialect };
         let reading = &mut Reading { is_apart: true, quote: None };
         for piece in template {
@@ -188,12 +194,12 @@ impl Pattern {
     }
 
     /// Whether the line has this form, whatever its values are.
-    pub(crate) fn reads(&self, line: &Line) -> bool {
+    pub fn reads(&self, line: &Line) -> bool {
         self.captures(line, &|_, _| true).is_some()
     }
 
     /// The first way to match the line in which each hole `accepts` its value.
-    pub(crate) fn captures<'p, 'l>(
+    pub fn captures<'p, 'l>(
         &'p self,
         line: &'l Line,
         accepts: &dyn Fn(&Hole, Found<'_>) -> bool,
@@ -202,7 +208,7 @@ impl Pattern {
     }
 
     /// A line that has this form. If it is long, `…` replaces the long parts that `...` skips.
-    pub(crate) fn excerpt(&self, line: &Line) -> Option<String> {
+    pub fn excerpt(&self, line: &Line) -> Option<String> {
         let skipped = self.search(line, &|_, _| true)?.skipped;
         let mut text = line.text.clone();
         // Reports shorten a script themselves, and need all of it to find its comments.
@@ -240,6 +246,14 @@ impl Pattern {
     }
 }
 
+/// Whether two characters differ at most in case.
+fn is_same_letter(one: char, other: char) -> bool {
+    if one.is_ascii() && other.is_ascii() {
+        return one.eq_ignore_ascii_case(&other);
+    }
+    one.to_lowercase().eq(other.to_lowercase())
+}
+
 impl Reading {
     fn pass(&mut self, text: &str) {
         for quote in text.chars().filter(|sign| matches!(sign, '\'' | '"')) {
@@ -268,6 +282,10 @@ impl<'p, 'l> Search<'p, 'l, '_> {
     /// Whether the items from `item` on match the letters from `at` on.
     fn matches(&mut self, mut item: usize, mut at: usize) -> bool {
         while let Some(Item { kind, begins_word, null }) = self.items.get(item) {
+            if self.line.after_prefix(at).is_some_and(|after| self.matches(item, after)) {
+                return true;
+            }
+
             let letter = self.line.letters.get(at);
             if begins_word.is_some_and(|wanted| wanted != letter.is_none_or(|letter| letter.begins_word))
                 && !self.ignores_spacing(item, at)
@@ -277,8 +295,7 @@ impl<'p, 'l> Search<'p, 'l, '_> {
             match kind {
                 ItemKind::Any => return self.skips(item, at),
                 ItemKind::Hole(hole) => return self.fills(hole, item, at),
-                ItemKind::Letter(sign)
-                    if letter.is_some_and(|it| it.sign.to_lowercase().eq(sign.to_lowercase())) => {}
+                ItemKind::Letter(sign) if letter.is_some_and(|it| is_same_letter(it.sign, *sign)) => {}
                 ItemKind::Exact(sign) if letter.is_some_and(|it| it.sign == *sign) => {}
                 ItemKind::Letter(_) | ItemKind::Exact(_) => return false,
             }
@@ -319,13 +336,24 @@ impl<'p, 'l> Search<'p, 'l, '_> {
             return false;
         }
         for (end, value) in self.values(item, at) {
-            self.captures.push((hole, value.text()));
+            self.captures.push((hole, value));
             if (self.accepts)(hole, value) && self.matches(item + 1, end) {
                 return true;
             }
             self.captures.pop();
         }
         false
+    }
+
+    /// The end of a value with brackets at a letter, such as `[1, 2]` or `Row("a", 1)`.
+    fn bracketed_end(&self, at: usize) -> Option<usize> {
+        let letters = &self.line.letters;
+        let is_in_name = |position: &usize| {
+            let letter = letters[*position];
+            (letter.sign.is_alphanumeric() || letter.sign == '_') && (*position == at || !letter.is_apart)
+        };
+        let open = (at..letters.len().min(at + VALUE_MAX)).find(|position| !is_in_name(position))?;
+        self.line.after_brackets(open, VALUE_MAX).filter(|_| open == at || !letters[open].is_apart)
     }
 
     /// The values that a hole can take at a letter, each with the letter after it.
@@ -346,6 +374,12 @@ impl<'p, 'l> Search<'p, 'l, '_> {
         });
         if must_close && !values.is_empty() || is_any(item.checked_sub(1)) && is_inside {
             return values;
+        }
+
+        if let Some(end) = self.bracketed_end(at).filter(|end| values.iter().all(|it| it.0 != *end))
+            && (!must_close || letters.get(end).is_none_or(|it| it.is_apart || CLOSERS.contains(&it.sign)))
+        {
+            values.push((end, Found::Bare(line.slice(at..end))));
         }
 
         // A generated value can be an expression, such as `1700000000+60`.
@@ -371,7 +405,7 @@ impl<'p, 'l> Search<'p, 'l, '_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lines::{as_value, quoted};
+    use crate::{as_value, quoted};
     use proptest::prelude::*;
     use proptest::test_runner::RngSeed;
 
@@ -391,7 +425,7 @@ mod tests {
     }
 
     fn sql_has(text: &str, sql: &str, value: &str) -> bool {
-        let line = Line::new(crate::lines::sql::statements(sql, &[]).concat());
+        let line = Line::new(crate::sql::statements(sql, &[]).concat());
         pattern_in(Dialect::Sql, text).captures(&line, &|_, found| found.text() == value).is_some()
     }
 
@@ -487,6 +521,7 @@ mod tests {
         assert!(!has("name = % ...", "name = 'a b' AND c", "a"));
         assert!(!has("at = % ...", "at = 10:30", "10"));
         assert!(!has("... % EX", "SET a@b EX", "b"));
+        assert!(has("ids: % ...", r#"ids: ["a b", "]"], n: [2]"#, r#"["a b", "]"]"#));
         assert!(has("GET lock_%", "GET lock_7", "7"));
         assert!(has("GET 'user:%:name'", "GET user:7:name", "7"));
         assert!(has("(name = %)", "(name = '')", ""));

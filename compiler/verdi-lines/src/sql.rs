@@ -4,9 +4,10 @@ mod lexer;
 mod outline;
 
 use super::quoted;
-pub(crate) use lexer::{Token, tokens};
-pub(super) use lexer::{is_negative, located};
-pub(crate) use outline::Outline;
+pub use lexer::{Token, tokens};
+pub(crate) use lexer::{is_negative, located};
+pub use outline::Outline;
+use verdi_hir::hir::Piece;
 
 fn is_name_sign(sign: char) -> bool {
     sign.is_alphanumeric() || matches!(sign, '_' | '$')
@@ -28,16 +29,61 @@ struct Shown {
 
 /// The statements of a query with their parameters filled in, without needless quotes, table prefixes or
 /// casts, and with the values of an `INSERT` beside their columns.
-pub(crate) fn statements(sql: &str, parameters: &[String]) -> Vec<String> {
+pub fn statements(sql: &str, parameters: &[String]) -> Vec<String> {
+    normalized(sql, parameters, false)
+}
+
+/// Like [`statements`], but names keep their prefixes.
+pub fn qualified_statements(sql: &str, parameters: &[String]) -> Vec<String> {
+    normalized(sql, parameters, true)
+}
+
+/// The text of a pattern in the form of [`qualified_statements`]. `None` if that would lose a hole.
+pub(crate) fn normalized_pattern(template: &[Piece]) -> Option<Vec<Piece>> {
+    // To the lexer, these are names. They are unlike the words of any pattern.
+    const HOLE: &str = "\u{10fffe}";
+    const ANY: &str = "\u{10ffff}";
+
+    let mut sql = String::new();
+    let mut holes = Vec::new();
+    for piece in template {
+        match piece {
+            Piece::Text(text) => sql += &text.replace("...", ANY),
+            Piece::Hole(_) => {
+                sql += HOLE;
+                holes.push(piece.clone());
+            }
+        }
+    }
+
+    let text = qualified_statements(&sql, &[]).join("; ").replace(ANY, "...");
+    // The values of an `INSERT` move behind their columns, which could change the order of holes.
+    let head = &sql[..sql.to_ascii_uppercase().find("VALUES").unwrap_or(0)];
+    let has_column_hole = head.split_once('(').is_some_and(|(_, columns)| columns.contains(HOLE));
+    if text.matches(HOLE).count() != holes.len() || has_column_hole {
+        return None;
+    }
+
+    let mut holes = holes.into_iter();
+    let mut pieces = Vec::new();
+    for words in text.split(HOLE) {
+        pieces.push(Piece::Text(words.to_owned()));
+        pieces.extend(holes.next());
+    }
+    Some(pieces)
+}
+
+fn normalized(sql: &str, parameters: &[String], keeps_prefixes: bool) -> Vec<String> {
     let tokens = tokens(sql);
-    let statements = tokens.split(|token| *token == Token::Sign(';')).map(|tokens| shown(tokens, parameters));
+    let statements = tokens.split(|token| *token == Token::Sign(';'));
+    let statements = statements.map(|tokens| shown(tokens, parameters, keeps_prefixes));
     statements
         .filter(|words| !words.is_empty())
         .map(|words| paired(&words).unwrap_or_else(|| joined(&words)))
         .collect()
 }
 
-fn shown(statement: &[Token], parameters: &[String]) -> Vec<Shown> {
+fn shown(statement: &[Token], parameters: &[String], keeps_prefixes: bool) -> Vec<Shown> {
     let (follows_blank, tokens): (Vec<bool>, Vec<Token>) = statement
         .iter()
         .enumerate()
@@ -58,7 +104,7 @@ fn shown(statement: &[Token], parameters: &[String]) -> Vec<Shown> {
                 rest = after_type(after);
                 continue;
             }
-            (Token::Word(_) | Token::Name(_), [Token::Sign('.'), after @ ..]) => {
+            (Token::Word(_) | Token::Name(_), [Token::Sign('.'), after @ ..]) if !keeps_prefixes => {
                 rest = after;
                 continue;
             }

@@ -9,22 +9,23 @@ const WRITES: &str = "INSERT UPDATE DELETE MERGE TRUNCATE";
 const MASK: Token = Token::Parameter(0);
 
 /// The statements of a line, without blanks, and with [`MASK`] for what varies from one run to the next.
-pub(crate) struct Outline(Vec<Vec<Token>>);
+pub struct Outline(Vec<Vec<Token>>);
 
 impl Outline {
-    pub(crate) fn new(line: &str) -> Self {
+    /// The outline of the statements in a line.
+    pub fn new(line: &str) -> Self {
         let mut tokens = tokens(line);
         tokens.retain(|token| !token.is_blank());
         Self(tokens.split(|token| *token == Token::Sign(';')).map(masked).collect())
     }
 
     /// The statements with `?` for each mask, in uniform spacing.
-    pub(crate) fn shape(&self) -> String {
+    pub fn shape(&self) -> String {
         self.0.iter().map(|statement| spaced(statement)).collect::<Vec<_>>().join("; ")
     }
 
     /// The first write in a few words: `DELETE FROM users`.
-    pub(crate) fn write(&self) -> Option<String> {
+    pub fn write(&self) -> Option<String> {
         let write = self.0.iter().find_map(|statement| Some(&statement[first_write(statement)?..]))?;
         let length = match write {
             // The first column tells most updates of a table apart.
@@ -36,7 +37,7 @@ impl Outline {
     }
 
     /// The first read of a table in a few words: `SELECT … FROM users`.
-    pub(crate) fn read(&self) -> Option<String> {
+    pub fn read(&self) -> Option<String> {
         self.0.iter().find_map(|statement| {
             let verb = statement.iter().find(|it| is_name(it))?;
             let source =

@@ -1,5 +1,11 @@
 //! Values of the model with their names, and how programs spell them.
 
+mod elements;
+mod read;
+
+pub use read::Reader;
+
+use elements::elements;
 use smol_str::SmolStr;
 use std::fmt::{self, Display, Formatter};
 use verdi_core::{Micros, Program, Ty, TyId, Value, is_hidden, show};
@@ -7,24 +13,34 @@ use verdi_hir::known::services::{TRANSACTION, TRANSACTION_FIELDS};
 
 /// A value that needs no program to be compared or shown. It has nothing that the compiler has added.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(crate) enum Term {
+pub enum Term {
+    /// A `bool`.
     Bool(bool),
+    /// An `int`.
     Int(i64),
+    /// A `string`.
     Str(String),
     /// A node, a caller, or the seconds of a duration.
     Word(String),
+    /// A list.
     List(Vec<Term>),
+    /// A set.
     Set(Vec<Term>),
+    /// A map.
     Map(Vec<(Term, Term)>),
+    /// A constructor or a tuple.
     Data(Data),
 }
 
 /// A constructor with its fields. The name of a tuple is empty.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(crate) struct Data {
-    pub(crate) tag: u32,
-    pub(crate) name: SmolStr,
-    pub(crate) fields: Vec<Term>,
+pub struct Data {
+    /// The position of the constructor in its type.
+    pub tag: u32,
+    /// The name of the constructor.
+    pub name: SmolStr,
+    /// The values of its fields.
+    pub fields: Vec<Term>,
     /// Whether its type has no other constructor.
     is_record: bool,
     /// Whether it is a `Transaction` of the library, which stands for a connection.
@@ -32,10 +48,11 @@ pub(crate) struct Data {
 }
 
 /// A cell of a result. `None` is `NULL` or `nil`.
-pub(crate) type Cell = Option<String>;
+pub type Cell = Option<String>;
 
 impl Term {
-    pub(crate) fn of(program: &Program, ty: TyId, value: &Value) -> Self {
+    /// A value of a program.
+    pub fn of(program: &Program, ty: TyId, value: &Value) -> Self {
         let all =
             |ty: &TyId, items: &[Value]| items.iter().map(|item| Self::of(program, *ty, item)).collect();
         match (program.types.get(ty), value) {
@@ -71,7 +88,7 @@ impl Term {
     }
 
     /// `()`.
-    pub(crate) fn unit() -> Self {
+    pub fn unit() -> Self {
         Self::Data(Data {
             tag: 0,
             name: SmolStr::default(),
@@ -82,17 +99,17 @@ impl Term {
     }
 
     /// The name of its constructor; empty if it has none.
-    pub(crate) fn name(&self) -> &str {
+    pub fn name(&self) -> &str {
         if let Self::Data(data) = self { &data.name } else { "" }
     }
 
     /// The fields of its constructor.
-    pub(crate) fn fields(&self) -> &[Self] {
+    pub fn fields(&self) -> &[Self] {
         if let Self::Data(data) = self { &data.fields } else { &[] }
     }
 
     /// The value without `Some` around it; `None` for `None`.
-    pub(crate) fn present(&self) -> Option<&Self> {
+    pub fn present(&self) -> Option<&Self> {
         match (self.name(), self.fields()) {
             ("None", []) => None,
             ("Some", [inner]) => inner.present(),
@@ -101,7 +118,7 @@ impl Term {
     }
 
     /// The handles of transactions that it is or contains.
-    pub(crate) fn transactions(&self) -> Vec<&Self> {
+    pub fn transactions(&self) -> Vec<&Self> {
         if matches!(self, Self::Data(data) if data.is_handle) {
             vec![self]
         } else {
@@ -110,7 +127,7 @@ impl Term {
     }
 
     /// The value as a program gets it, without quotes.
-    pub(crate) fn text(&self) -> String {
+    pub fn text(&self) -> String {
         match self.present() {
             None => "null".to_owned(),
             Some(Self::Str(text)) => text.clone(),
@@ -119,10 +136,11 @@ impl Term {
     }
 
     /// Whether a program that writes this text means this value.
-    pub(crate) fn is_spelled(&self, text: &str) -> bool {
+    pub fn is_spelled(&self, text: &str) -> bool {
         let is_among = |words: &[&str]| words.iter().any(|word| word.eq_ignore_ascii_case(text));
         let Some(term) = self.present() else { return is_among(&["null", "nil", "none"]) };
         match term {
+            Self::List(_) | Self::Set(_) if term.to_string() == text => true,
             Self::Bool(true) => is_among(&["true", "t", "1"]),
             Self::Bool(false) => is_among(&["false", "f", "0"]),
             // PostgreSQL writes a million as `1e+06` if its type is `real`.
@@ -138,27 +156,27 @@ impl Term {
                 elements(text).is_some_and(|cells| cells.len() == items.len() && term.has_rows(&cells))
             }
             Self::Data(data) if data.fields.is_empty() => {
-                data.name.eq_ignore_ascii_case(&text.replace(['_', '-'], ""))
+                is_name_spelled(&data.name, text) || term.to_string() == text
             }
             Self::Map(_) | Self::Data(_) => term.to_string() == text,
         }
     }
 
     /// Like [`Self::is_spelled`], for the text of a string. That is never the absence of a value.
-    pub(crate) fn is_quoted_as(&self, text: &str) -> bool {
+    pub fn is_quoted_as(&self, text: &str) -> bool {
         self.present().is_some_and(|term| term.is_spelled(text))
     }
 
     /// Whether the cells of a result, row after row, are this value. A collection has a row for each element,
     /// and a tuple or record has a cell for each field.
-    pub(crate) fn is_result(&self, cells: &[Cell]) -> bool {
+    pub fn is_result(&self, cells: &[Cell]) -> bool {
         // JSON has no other way to say that there is no value.
         let is_meant = |text: &str| self.present().map_or(text == "null", |term| term.is_spelled(text));
         matches!(cells, [Some(text)] if is_meant(text)) || self.has_rows(cells)
     }
 
     /// Like [`Self::is_result`], but the text of a cell is never the absence of a value.
-    pub(crate) fn has_rows(&self, cells: &[Cell]) -> bool {
+    pub fn has_rows(&self, cells: &[Cell]) -> bool {
         let mut rows: Vec<Vec<&Self>> = match self.present() {
             None => Vec::new(),
             Some(Self::List(items) | Self::Set(items)) => items.iter().map(Self::columns).collect(),
@@ -190,33 +208,9 @@ impl Term {
     }
 }
 
-/// The elements of an array of JSON or of PostgreSQL.
-fn elements(text: &str) -> Option<Vec<Cell>> {
-    let inside = text.strip_prefix(['[', '{'])?.strip_suffix([']', '}'])?;
-    let (open, close) = if text.starts_with('[') { ('[', ']') } else { ('{', '}') };
-
-    let mut depth = 0;
-    let mut is_quoted = false;
-    let mut is_escaped = false;
-    let parts = inside.split(|sign: char| {
-        match sign {
-            _ if is_escaped => is_escaped = false,
-            '"' => is_quoted = !is_quoted,
-            _ if is_quoted => is_escaped = sign == '\\',
-            _ => depth += i32::from(sign == open) - i32::from(sign == close),
-        }
-        sign == ',' && depth == 0 && !is_quoted
-    });
-
-    let cell = |part: &str| match part.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')) {
-        // PostgreSQL does not escape control characters, as JSON does.
-        Some(content) => Some(
-            serde_json::from_str::<String>(part)
-                .unwrap_or_else(|_| content.replace("\\\"", "\"").replace("\\\\", "\\")),
-        ),
-        None => (!part.eq_ignore_ascii_case("null")).then(|| part.to_owned()),
-    };
-    Some(parts.map(str::trim).filter(|part| !part.is_empty()).map(cell).collect())
+/// Whether a text is the name of a constructor in any case, perhaps with `_` or `-` between its words.
+fn is_name_spelled(name: &str, text: &str) -> bool {
+    name.replace('_', "").eq_ignore_ascii_case(&text.replace(['_', '-'], ""))
 }
 
 impl Display for Term {
@@ -242,7 +236,7 @@ impl Display for Term {
 }
 
 /// Whether a type is `Option<string>`.
-pub(crate) fn is_optional_string(program: &Program, ty: TyId) -> bool {
+pub fn is_optional_string(program: &Program, ty: TyId) -> bool {
     let Some((_, data)) = program.types.as_data(ty) else { return false };
     let [none, some] = data.ctors.as_slice() else { return false };
     let has_string = some.fields.iter().any(|(_, field)| matches!(program.types.get(*field), Ty::Str));
@@ -252,6 +246,56 @@ pub(crate) fn is_optional_string(program: &Program, ty: TyId) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::{Dialect, Found, Line, Pattern};
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+    use verdi_hir::hir::{Hole, Piece};
+
+    /// Values of any shape, except for a string alone, which each protocol quotes in its own way.
+    fn compound_terms() -> impl Strategy<Value = Term> {
+        let leaves = prop_oneof![
+            any::<bool>().prop_map(Term::Bool),
+            any::<i64>().prop_map(Term::Int),
+            r#"[a1 '",;.:()\[\]{}\\é\n]{0,6}"#.prop_map(Term::Str),
+            Just(variant("None", vec![])),
+            Just(variant("Half_Open", vec![])),
+        ];
+        let terms = leaves.prop_recursive(3, 12, 3, |inner| {
+            let items = || prop::collection::vec(inner.clone(), 0..3);
+            prop_oneof![
+                items().prop_map(Term::List),
+                items().prop_map(Term::Set),
+                items().prop_map(|fields| variant("Row", fields)),
+                items().prop_map(|fields| variant("", fields)),
+                inner.clone().prop_map(|it| variant("Some", vec![it])),
+                prop::collection::vec((inner.clone(), inner.clone()), 0..3).prop_map(Term::Map),
+            ]
+        });
+        terms.prop_filter("not a string", |term| !matches!(term.present(), Some(Term::Str(_))))
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig {
+            cases: 2000, rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default()
+        })]
+
+        #[test]
+        fn a_pattern_reads_back_each_printed_value(term in compound_terms()) {
+            let text = |words: &str| Piece::Text(words.to_owned());
+            let pattern = Pattern::new(&[text("... is "), Piece::Hole(Hole::Index), text(" ...")], Dialect::Plain);
+            let line = Line::new(format!("it is {} now", term.text()));
+            let accepts = |_: &Hole, found: Found<'_>| term.is_spelled(found.text());
+            prop_assert!(pattern.captures(&line, &accepts).is_some(), "{}", line.text);
+        }
+    }
+
+    #[test]
+    fn a_reply_of_redis_is_a_list() {
+        let list =
+            Term::List(vec![Term::Str("it's, ok".into()), variant("None", vec![]), Term::Str("b".into())]);
+        assert!(list.is_spelled("['it''s, ok', nil, b]"));
+        assert!(Term::List(vec![Term::Str("nil".into())]).is_spelled("{nil}"));
+    }
 
     fn variant(name: &str, fields: Vec<Term>) -> Term {
         Term::Data(Data { tag: 0, name: name.into(), fields, is_record: name.is_empty(), is_handle: false })

@@ -5,7 +5,7 @@ use super::words::strings;
 use std::ops::Range;
 
 /// The scripts of a line: the place of each, with its quotes, and its text.
-pub(crate) fn scripts(line: &str) -> Vec<(Range<usize>, String)> {
+pub fn scripts(line: &str) -> Vec<(Range<usize>, String)> {
     let is_script = |before: &str| {
         let rest = before.strip_suffix("EVAL ").or_else(|| before.strip_suffix("EVAL_RO "));
         rest.is_some_and(|rest| rest.is_empty() || rest.ends_with("; "))
@@ -15,7 +15,7 @@ pub(crate) fn scripts(line: &str) -> Vec<(Range<usize>, String)> {
 
 /// A line with `dots` in place of the comments of each script, and of the middle of a script that has more
 /// than `code_max` bytes of code. With `...`, the result is a pattern that matches the line.
-pub(crate) fn abridged(line: &str, dots: &str, code_max: usize) -> String {
+pub fn abridged(line: &str, dots: &str, code_max: usize) -> String {
     let mut text = line.to_owned();
     for (place, script) in scripts(line).into_iter().rev() {
         let code = without_comments(&script, dots);
@@ -91,7 +91,7 @@ fn string_length(text: &str, quote: char) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lines::{Dialect, Line, Pattern};
+    use crate::{Dialect, Line, Pattern};
     use verdi_hir::hir::Piece;
 
     fn line() -> String {

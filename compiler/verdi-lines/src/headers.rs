@@ -3,29 +3,30 @@
 //! A pattern sees only the headers that it names, as `name: value;` at its end. So `200 {n}` matches whatever
 //! headers a server adds, and `200 ... 7 ...` finds no 7 in a date.
 
-use super::fill::{MARK, open_quote};
-use super::pattern::Captures;
-use super::{Dialect, Found, Line, Pattern};
+use super::sql::normalized_pattern;
+use super::{Captures, Dialect, Found, Line, MARK, Pattern, open_quote};
 use verdi_hir::hir::{Hole, Piece};
 
 /// In a line, a body that cannot be decompressed. In a pattern, any compressed body.
-pub(crate) const COMPRESSED: &str = "(compressed)";
+pub const COMPRESSED: &str = "(compressed)";
 
 /// The headers that belong to a line.
 #[derive(Debug, Default)]
 pub(super) struct Headers {
     /// Each name in lower case, with `name: value;`.
     fields: Vec<(String, Line)>,
-    /// The line without its `location`, if it shows that header.
+    /// The line without the headers that it shows, if there are any.
     start: Option<Box<Line>>,
 }
 
 /// The pattern of a rule or of an answer.
 #[derive(Debug)]
-pub(crate) struct RulePattern {
+pub struct RulePattern {
     whole: Pattern,
     /// The second way to read the pattern, if it names headers.
     parts: Option<Parts>,
+    /// The second way to read a pattern of SQL: normalized as statements are.
+    normalized: Option<Pattern>,
 }
 
 #[derive(Debug)]
@@ -38,22 +39,32 @@ struct Parts {
 
 impl Line {
     /// The names of the headers are in lower case.
-    pub(crate) fn with_headers(mut self, headers: Vec<(String, String)>) -> Self {
+    pub fn with_headers(mut self, headers: Vec<(String, String)>) -> Self {
         for (name, value) in headers {
             let field = format!("{name}: {value};");
-            if let Some(start) = self.text.strip_suffix(field.as_str()).filter(|_| name == "location") {
-                self.headers.start = Some(Box::new(Self::new(start.to_owned())));
-            }
             self.headers.fields.push((name, Self::new(field)));
         }
+
+        let mut start = self.text.as_str();
+        while let Some(shorter) =
+            self.header_texts().find_map(|field| start.strip_suffix(field)?.strip_suffix(' '))
+        {
+            start = shorter;
+        }
+        self.headers.start = (start.len() < self.text.len()).then(|| Box::new(Self::new(start.to_owned())));
         self
     }
 
+    /// Each header as `name: value;`. Some are secret.
+    pub fn header_texts(&self) -> impl Iterator<Item = &str> {
+        self.headers.fields.iter().map(|(_, field)| field.text.as_str())
+    }
+
     /// What a report adds to the text: the headers that one of the patterns names, each after a space.
-    pub(crate) fn headers_named_by(&self, patterns: &[&RulePattern]) -> String {
+    pub fn headers_named_by(&self, patterns: &[&RulePattern]) -> String {
         let mut text = String::new();
         for (name, field) in &self.headers.fields {
-            if patterns.iter().any(|pattern| pattern.names(name)) && !self.text.ends_with(field.text.as_str())
+            if patterns.iter().any(|pattern| pattern.names(name)) && !self.text.contains(field.text.as_str())
             {
                 text.extend([" ", field.text.as_str()]);
             }
@@ -63,8 +74,14 @@ impl Line {
 }
 
 impl RulePattern {
-    pub(crate) fn new(template: &[Piece], dialect: Dialect) -> Self {
-        Self { whole: Pattern::new(template, dialect), parts: Parts::new(template) }
+    /// Compiles the text of a rule.
+    pub fn new(template: &[Piece], dialect: Dialect) -> Self {
+        let normalized = (dialect == Dialect::Sql).then(|| normalized_pattern(template)).flatten();
+        Self {
+            whole: Pattern::new(template, dialect),
+            parts: Parts::new(template),
+            normalized: normalized.map(|pieces| Pattern::new(&pieces, dialect)),
+        }
     }
 
     fn names(&self, header: &str) -> bool {
@@ -72,22 +89,25 @@ impl RulePattern {
     }
 
     /// Whether the line has this form, whatever its values are.
-    pub(crate) fn reads(&self, line: &Line) -> bool {
-        self.whole.reads(line)
-            || self.parts.as_ref().is_some_and(|parts| parts.captures(line, &|_, _| true).is_some())
+    pub fn reads(&self, line: &Line) -> bool {
+        self.captures(line, &|_, _| true).is_some()
     }
 
     /// The first way to match the line and its headers in which each hole `accepts` its value.
-    pub(crate) fn captures<'p, 'l>(
+    pub fn captures<'p, 'l>(
         &'p self,
         line: &'l Line,
         accepts: &dyn Fn(&Hole, Found<'_>) -> bool,
     ) -> Option<Captures<'p, 'l>> {
-        self.whole.captures(line, accepts).or_else(|| self.parts.as_ref()?.captures(line, accepts))
+        let qualified = line.qualified.as_deref().unwrap_or(line);
+        self.whole
+            .captures(line, accepts)
+            .or_else(|| self.parts.as_ref()?.captures(line, accepts))
+            .or_else(|| self.normalized.as_ref()?.captures(qualified, accepts))
     }
 
     /// Like [`Pattern::excerpt`], with the headers that the pattern names.
-    pub(crate) fn excerpt(&self, line: &Line) -> Option<String> {
+    pub fn excerpt(&self, line: &Line) -> Option<String> {
         self.whole.excerpt(line).or_else(|| {
             let parts = self.parts.as_ref().filter(|_| self.reads(line))?;
             let start = parts.start.excerpt(line).unwrap_or_else(|| line.text.clone());
@@ -134,7 +154,11 @@ impl Parts {
             captures.extend(named.find_map(|(_, field)| pattern.captures(field, accepts))?);
         }
 
-        let mut starts = line.headers.start.as_deref().into_iter().chain([line]);
+        // A pattern that names only headers which a request shows must account for all of these.
+        let is_shown =
+            |(name, _): &(String, Pattern)| name != "location" && line.text.contains(&format!(" {name}: "));
+        let start = line.headers.start.as_deref().filter(|_| !self.fields.iter().all(is_shown));
+        let mut starts = start.into_iter().chain([line]);
         captures.extend(starts.find_map(|start| self.start.captures(start, accepts))?);
         Some(captures)
     }
@@ -216,6 +240,44 @@ mod tests {
             assert_eq!(pattern(text).reads(&response(line)), expected, "{text} on {line}");
         }
         assert!(!pattern("200 (compressed)").reads(&Line::new("200 7".to_owned())));
+    }
+
+    #[test]
+    fn a_pattern_sees_the_hidden_headers_of_a_request() {
+        let headers = [("authorization", "Bearer 7"), ("x-a", "1"), ("x-b", "2")];
+        let headers = headers.map(|(name, value)| (name.to_owned(), value.to_owned()));
+        let line = Line::new("GET / x-a: 1; x-b: 2;".to_owned()).with_headers(headers.to_vec());
+        for (text, expected) in [
+            ("GET / authorization: Bearer %;", true),
+            ("GET / x-a: 1; authorization: Bearer 7;", true),
+            ("GET / authorization: Bearer 8;", false),
+            ("GET / ... cookie: ...;", false),
+            ("GET / x-a: 1;", false),
+        ] {
+            assert_eq!(pattern(text).reads(&line), expected, "{text}");
+        }
+    }
+
+    #[test]
+    fn a_pattern_of_sql_is_normalized_and_may_name_prefixes() {
+        let upsert = r#"INSERT INTO "b".t (n) VALUES (1::int) ON CONFLICT (k) DO UPDATE SET n = excluded.n"#;
+        let line = Line::new(crate::sql::statements(upsert, &[]).concat())
+            .with_qualified(Some(crate::sql::qualified_statements(upsert, &[]).concat()));
+        for (text, expected) in [
+            (upsert, true),
+            ("INSERT INTO t (n = %) ... SET n = n", true),
+            ("INSERT INTO t (n) VALUES (%::int) ... SET n = excluded.n", true),
+            ("INSERT INTO %.t ...", true),
+            ("INSERT INTO b.t ... SET n = n", true),
+            ("INSERT INTO a.t ...", false),
+            ("... SET n = t.n", false),
+            ("... SET t.n = excluded.n", false),
+        ] {
+            let pieces =
+                text.split('%').flat_map(|text| [Piece::Hole(Hole::Index), Piece::Text(text.to_owned())]);
+            let pattern = RulePattern::new(&Vec::from_iter(pieces.skip(1)), Dialect::Sql);
+            assert_eq!(pattern.reads(&line), expected, "{text}");
+        }
     }
 
     #[test]

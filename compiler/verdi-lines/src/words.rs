@@ -6,18 +6,23 @@ use std::cell::OnceCell;
 use std::ops::Range;
 
 /// Patterns see only so many bytes of a line.
-pub(crate) const LINE_MAX: usize = 1 << 20;
+const LINE_MAX: usize = 1 << 20;
 
-/// A request or an answer.
+/// A request, an answer, or a line of a log.
 #[derive(Debug)]
-pub(crate) struct Line {
-    pub(crate) text: String,
+pub struct Line {
+    /// What reports show.
+    pub text: String,
     pub(super) letters: Vec<Letter>,
     /// In the order of their first letters. One string may contain others: JSON in SQL does.
     pub(super) strings: Vec<Quoted>,
     pub(super) headers: Headers,
     /// The joint before each letter, once the line has been read as SQL.
     joints: OnceCell<Vec<Option<Joint>>>,
+    /// A statement of SQL with the prefixes of its names, if it has any.
+    pub(super) qualified: Option<Box<Line>>,
+    /// In such a statement: the letters of each prefix with its dot, which a pattern may leave out.
+    prefixes: Vec<Range<usize>>,
 }
 
 /// A place in SQL where a space changes nothing, although it would split a word of another protocol.
@@ -50,13 +55,16 @@ pub(super) struct Quoted {
 }
 
 impl Line {
-    pub(crate) fn new(mut text: String) -> Self {
+    /// Splits a text into letters and strings.
+    pub fn new(mut text: String) -> Self {
         text.truncate(text.floor_char_boundary(LINE_MAX));
         let mut line = Self {
             letters: letters(&text),
             strings: Vec::new(),
             headers: Headers::default(),
             joints: OnceCell::new(),
+            qualified: None,
+            prefixes: Vec::new(),
             text,
         };
         let mut found = Vec::new();
@@ -77,6 +85,57 @@ impl Line {
         };
         line.strings = found.into_iter().map(quoted).collect();
         line
+    }
+
+    /// Adds the form of a statement that has the prefixes of its names, as in `public.users`.
+    pub fn with_qualified(mut self, text: Option<String>) -> Self {
+        let Some(text) = text.filter(|text| *text != self.text) else { return self };
+        let mut line = Self::new(text);
+        for pair in located(&line.text).windows(2) {
+            if let [(start, Token::Word(_) | Token::Name(_)), (dot, Token::Sign('.'))] = pair {
+                let position = |offset: usize| line.letters.partition_point(|letter| letter.at < offset);
+                let letters = position(*start)..position(*dot) + 1;
+                line.prefixes.push(letters);
+            }
+        }
+        self.qualified = Some(Box::new(line));
+        self
+    }
+
+    /// The text with the prefixes of its names.
+    pub fn qualified_text(&self) -> &str {
+        self.qualified.as_ref().map_or(&self.text, |it| &it.text)
+    }
+
+    /// The letter after the prefix that begins at a letter.
+    pub(super) fn after_prefix(&self, at: usize) -> Option<usize> {
+        let found = self.prefixes.binary_search_by_key(&at, |prefix| prefix.start);
+        found.ok().map(|position| self.prefixes[position].end)
+    }
+
+    /// The letter after the bracket that closes the one at a letter, if that is near enough.
+    pub(super) fn after_brackets(&self, open: usize, length_max: usize) -> Option<usize> {
+        let mut depth = 0_usize;
+        let mut at = open;
+        while at < self.letters.len().min(open + length_max) {
+            // Brackets do not count in a string, unless the first one is in that string too.
+            let string_end = self.strings_at(at).map(|it| it.letters.end).max();
+            if let Some(end) = string_end.filter(|end| at > open && *end > at) {
+                at = end;
+                continue;
+            }
+
+            match self.letters[at].sign {
+                '(' | '[' | '{' => depth += 1,
+                ')' | ']' | '}' => depth = depth.saturating_sub(1),
+                _ => {}
+            }
+            at += 1;
+            if depth == 0 {
+                return (at > open + 1).then_some(at);
+            }
+        }
+        None
     }
 
     /// The joint before each letter of a line of SQL.

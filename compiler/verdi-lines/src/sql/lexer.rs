@@ -2,8 +2,10 @@
 
 use squawk_lexer::{LiteralKind, TokenKind, tokenize};
 
+/// A token of SQL.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Token {
+pub enum Token {
+    /// Spaces and line breaks.
     Space,
     /// A comment. One that begins with `--` ends with a line break.
     Comment(String),
@@ -29,11 +31,12 @@ const BEFORE_NUMBERS: &str = "SELECT DISTINCT ALL WHERE HAVING ON AND OR NOT BET
 
 impl Token {
     /// Whether it is one of `keywords`, which are separated by spaces.
-    pub(crate) fn is_among(&self, keywords: &str) -> bool {
+    pub fn is_among(&self, keywords: &str) -> bool {
         matches!(self, Self::Word(word) if keywords.split(' ').any(|it| it.eq_ignore_ascii_case(word)))
     }
 
-    pub(crate) fn is_blank(&self) -> bool {
+    /// Whether it is a space or a comment.
+    pub fn is_blank(&self) -> bool {
         matches!(self, Self::Space | Self::Comment(_))
     }
 
@@ -58,7 +61,7 @@ pub(crate) fn is_negative(tokens: &[Token], at: usize) -> bool {
 }
 
 /// The tokens of any text. What is not closed ends with the text.
-pub(crate) fn tokens(sql: &str) -> Vec<Token> {
+pub fn tokens(sql: &str) -> Vec<Token> {
     located(sql).into_iter().map(|(_, token)| token).collect()
 }
 
