@@ -241,7 +241,7 @@ pub struct CheckReport {
 
 impl CheckReport {
     /// The report of a check in a file under a network, before anything is known.
-    pub(crate) fn new(check: &Check, file: &str, network: &str, options: &CheckOptions) -> Self {
+    pub fn new(check: &Check, file: &str, network: &str, options: &CheckOptions) -> Self {
         let mut options = options.clone();
         if check.origin != CheckOrigin::Written {
             options.system.get_or_insert_with(|| check.declared_subject().to_owned());

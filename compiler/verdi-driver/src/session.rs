@@ -6,6 +6,7 @@ pub mod formatting;
 pub mod fs;
 pub(crate) mod networks;
 mod overrides;
+pub mod programs;
 pub(crate) mod reload;
 mod select;
 pub mod services;

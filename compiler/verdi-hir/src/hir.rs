@@ -34,7 +34,9 @@ pub use expressions::{
 };
 pub use functions::{Code, FnDef, FnRole, Local};
 pub use ids::{FnId, LocalId, NetworkId, ProcId, SystemId, TransformerId, TyParamId, TypeId};
-pub use mappings::{Hole, LineRule, MappedKind, Mapping, Piece, Protocol, Role, Template};
+pub use mappings::{
+    Hole, LineRule, LogRole, LoggedKind, MappedKind, Mapping, Piece, Protocol, Role, Template,
+};
 pub use networks::{NetVar, Network, Rule};
 pub use patterns::{Pattern, PatternKind};
 pub use proofs::{Annotations, Contract, Keeps, Proof, ProofClaim};

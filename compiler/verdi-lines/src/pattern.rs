@@ -321,10 +321,23 @@ impl<'p, 'l> Search<'p, 'l, '_> {
         })
     }
 
+    /// A quick test that an item does not already fail at its first letter.
+    fn may_begin(&self, item: usize, at: usize) -> bool {
+        match (self.items.get(item).map(|it| &it.kind), self.line.letters.get(at)) {
+            (None, letter) => letter.is_none(),
+            (Some(ItemKind::Letter(sign)), Some(letter)) => {
+                is_same_letter(letter.sign, *sign) || self.line.after_prefix(at).is_some()
+            }
+            _ => true,
+        }
+    }
+
     /// Matches `...`, which never skips the sign of a number without its digits.
     fn skips(&mut self, item: usize, at: usize) -> bool {
         let found = (at..self.hopeless_from[item]).find(|end| {
-            (*end == at || self.joint(*end) != Some(Joint::Sign)) && self.matches(item + 1, *end)
+            self.may_begin(item + 1, *end)
+                && (*end == at || self.joint(*end) != Some(Joint::Sign))
+                && self.matches(item + 1, *end)
         });
         self.hopeless_from[item] = self.hopeless_from[item].min(at);
         self.skipped.extend(found.map(|end| at..end));

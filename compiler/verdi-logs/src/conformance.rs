@@ -10,6 +10,7 @@
 
 mod cursor;
 mod explain;
+pub mod foreign;
 mod invariants;
 mod log;
 mod model_run;
@@ -17,6 +18,7 @@ mod render;
 mod scope;
 mod survey;
 
+pub use log::is_emitted_log;
 pub use render::deployed_text;
 pub use scope::scope_lines;
 
@@ -103,6 +105,8 @@ pub struct ConformanceReport {
     pub skipped_for_clocks: Vec<String>,
     /// The invariants that say `settled`, which are not checked: a log does not say what else could happen.
     pub skipped_as_settled: Vec<String>,
+    /// What else a reader must know, if the logs are those of a `program`.
+    pub foreign: Option<foreign::Summary>,
 }
 
 /// An event that the model cannot repeat.

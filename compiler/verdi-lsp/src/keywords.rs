@@ -452,6 +452,9 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
         "Prepares a server or process for each run. Without `reset`, `drive` restores the data of \
          PostgreSQL and Redis.",
     ),
+    ("lines", "lines = \"… {self} …\"", "Says which lines of a log a node has written."),
+    ("receives", "receives = \"… {from} …\"", "Says in which lines of a log the node receives a message."),
+    ("sends", "sends = \"… {to} …\"", "Says in which lines of a log the node has sent a message."),
 ];
 
 /// How a keyword is written, and what that means.

@@ -125,6 +125,11 @@ impl Machine {
         world.nodes[node as usize] = self.tables.interner.state(state);
     }
 
+    /// The number of callers that give inputs.
+    pub fn caller_count(&self) -> u32 {
+        self.tables.callers
+    }
+
     /// Puts a packet in flight whose origin was not recorded.
     pub fn add_packet(&self, world: &mut World, packet: Value) {
         self.put(world, packet);

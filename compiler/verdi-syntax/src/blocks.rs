@@ -181,6 +181,11 @@ impl BlockKind {
                 Tok::KwReset,
                 Tok::KwState,
                 Tok::KwTimeout,
+                Tok::KwMessage,
+                Tok::KwCrash,
+                Tok::KwLines,
+                Tok::KwReceives,
+                Tok::KwSends,
             ],
             Self::Refinement | Self::Answers | Self::Statements | Self::Rules => &[],
         }

@@ -265,7 +265,7 @@ impl Scope<'_> {
             Hole::Parameter(at) => Some(self.rules.parameters[*at].clone()),
             Hole::Index => Some(Term::Int(self.rules.nodes[self.node].index.into())),
             Hole::Chosen => self.chosen.clone(),
-            Hole::Port | Hole::Address { .. } => None,
+            Hole::Port | Hole::Address { .. } | Hole::Writer | Hole::Sender | Hole::Receiver => None,
         }
     }
 

@@ -11,6 +11,7 @@ use verdi_core::PropertyId;
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_driver::fs::FileSystem;
 use verdi_driver::prepare::{lowering_options, prepare};
+use verdi_driver::session::programs::{program_titles, select_titled};
 use verdi_driver::session::{Overrides, Purpose, select_checks};
 use verdi_driver::{Error, Session};
 use verdi_hir::hir::{Check, Hole, Mapping, Piece, Program, Protocol, Role, Ty};
@@ -79,7 +80,7 @@ pub fn subjects<'s>(session: &'s Session, options: &DriveOptions) -> anyhow::Res
             own.len() < 2,
             "the check \"{}\" has several programs; name one with `--program`:\n{}",
             check.title,
-            titles(own)
+            program_titles(&own)
         );
         subjects.extend(own.first().map(|mapping| Subject { session, check, mapping }));
     }
@@ -94,21 +95,10 @@ pub fn subjects<'s>(session: &'s Session, options: &DriveOptions) -> anyhow::Res
 }
 
 fn select_programs<'m>(all: &'m [Mapping], text: Option<&str>) -> anyhow::Result<Vec<&'m Mapping>> {
+    let driven = Vec::from_iter(all.iter().filter(|it| it.logs.is_empty()));
     ensure!(!all.is_empty(), "there is no `program` to drive; `verdic explain V0530` shows one");
-    let Some(text) = text else { return Ok(all.iter().collect()) };
-    let exact: Vec<&Mapping> = all.iter().filter(|it| it.title == text).collect();
-    let partial: Vec<&Mapping> =
-        all.iter().filter(|it| it.title.to_lowercase().contains(&text.to_lowercase())).collect();
-    ensure!(
-        !partial.is_empty(),
-        "no program has a title that contains `{text}`; the programs are\n{}",
-        titles(all)
-    );
-    Ok(if exact.is_empty() { partial } else { exact })
-}
-
-fn titles<'m>(mappings: impl IntoIterator<Item = &'m Mapping>) -> String {
-    mappings.into_iter().map(|it| format!("  {}", it.title)).collect::<Vec<_>>().join("\n")
+    ensure!(!driven.is_empty(), "each `program` here is for logs; check these with `verdic trace check`");
+    select_titled(driven, text)
 }
 
 impl Subject<'_> {

@@ -76,6 +76,11 @@ impl Session {
         Self::open_all(fs, paths, &names).overridden(overrides)
     }
 
+    /// The changes that the session was loaded with.
+    pub fn overrides(&self) -> &Overrides {
+        &self.overrides
+    }
+
     /// The check of a command that needs one system.
     ///
     /// # Errors

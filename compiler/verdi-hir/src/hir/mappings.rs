@@ -14,8 +14,10 @@ pub struct Mapping {
     pub span: Span,
     /// Its model, with aliases followed.
     pub system: SystemId,
-    /// One for each kind of the system, in the order of the kinds.
+    /// One for each kind of the system, in the order of the kinds. Empty if the program has `logs`.
     pub kinds: Vec<MappedKind>,
+    /// The kinds whose nodes write logs. Such a program is for `verdic trace check`, and is not driven.
+    pub logs: Vec<LoggedKind>,
     /// Reads each parameter that a [`Hole::Parameter`] stands for.
     pub parameters: Vec<Code>,
 }
@@ -45,6 +47,42 @@ pub struct MappedKind {
     pub timeouts: Vec<(SmolStr, Template)>,
     /// `timeout t = Call`: timers, and the calls with which the process polls.
     pub polls: Vec<(SmolStr, SmolStr)>,
+}
+
+/// `node Kind is log "names" { … }`.
+#[derive(Clone, Debug)]
+pub struct LoggedKind {
+    /// The kind.
+    pub kind: KindId,
+    /// What the logs call its nodes, if that is written, and where.
+    pub names: Option<(Template, Span)>,
+    /// Its rules, in order.
+    pub rules: Vec<(LogRole, LineRule)>,
+}
+
+/// What a line says that matches a rule of a log. A rule without a model's pattern has no `fields`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LogRole {
+    /// The node takes the input.
+    Input,
+    /// The node's last step had the output.
+    Output,
+    /// The node serves the call, or its last step gave one of the answers.
+    Call,
+    /// The node receives the message, or its last step sent it.
+    Message,
+    /// The timer with the rule's name fires.
+    Timeout,
+    /// The node has restarted.
+    Crash,
+    /// The field with the rule's name has the value of the rule's only variable.
+    State,
+    /// A node of the kind has written the line.
+    Lines,
+    /// The message of the line is received.
+    Receives,
+    /// The message of the line is sent.
+    Sends,
 }
 
 /// What a node of the model is in reality.
@@ -125,6 +163,12 @@ pub enum Hole {
     Index,
     /// `{chosen}`: what the handler of a timer chooses first.
     Chosen,
+    /// `{self}`: the name of the node that has written a line of a log.
+    Writer,
+    /// `{from}`: the name of the sender of a logged message.
+    Sender,
+    /// `{to}`: the name of the receiver of a logged message.
+    Receiver,
     /// `{port}`: the port on which the process is to listen.
     Port,
     /// `{Db}`, `{Replica[1]}` or `{Db.port}`: where the process finds a node.
@@ -136,4 +180,11 @@ pub enum Hole {
         /// Whether the host is left out.
         is_port: bool,
     },
+}
+
+impl Hole {
+    /// The variable whose value or generated name it stands for.
+    pub fn variable(&self) -> Option<LocalId> {
+        if let Self::Variable(local) | Self::Generated(local, _) = self { Some(*local) } else { None }
+    }
 }

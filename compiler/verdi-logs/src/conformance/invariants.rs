@@ -1,6 +1,6 @@
 //! Checks the invariants in the worlds in which the values that they read have changed.
 
-use super::Violation;
+use super::{ConformanceReport, Violation};
 use std::sync::Arc;
 use verdi_core::{FaultKind, FieldRole, FuncId, ObserverKind, Program, PropertyId, PropertyKind};
 use verdi_driver::explain_world;
@@ -39,21 +39,21 @@ pub(super) struct Invariants {
     /// The number of events after which the next check is due.
     next: u64,
     /// The number of worlds in which invariants were checked.
-    pub(super) worlds: u64,
+    worlds: u64,
     /// The number of events before the last check.
     last: u64,
     /// Whether some worlds between two checks were left out.
-    pub(super) is_sampled: bool,
+    is_sampled: bool,
     all: Vec<Invariant>,
-    pub(super) violations: Vec<Violation>,
+    violations: Vec<Violation>,
     /// What could not be checked, and why.
-    pub(super) undecided: Vec<String>,
+    undecided: Vec<String>,
     /// The invariants that read the whole history. It is not kept, because it would grow with every event.
-    pub(super) skipped: Vec<String>,
+    skipped: Vec<String>,
     /// The invariants that read clocks.
-    pub(super) skipped_for_clocks: Vec<String>,
+    skipped_for_clocks: Vec<String>,
     /// The invariants that say `settled`.
-    pub(super) skipped_as_settled: Vec<String>,
+    skipped_as_settled: Vec<String>,
 }
 
 impl Invariants {
@@ -103,9 +103,18 @@ impl Invariants {
         }
     }
 
-    pub(super) fn names(&self) -> Vec<String> {
+    /// Adds what was checked and found to a report.
+    pub(super) fn add_to(mut self, report: &mut ConformanceReport) {
         let properties = &self.machine.program().properties;
-        self.all.iter().map(|invariant| properties[invariant.id].name.to_string()).collect()
+        report.checked = self.all.iter().map(|invariant| properties[invariant.id].name.to_string()).collect();
+        report.invariants = self.all.len();
+        report.is_sampled = self.is_sampled;
+        report.worlds_checked = self.worlds;
+        report.violations.append(&mut self.violations);
+        report.undecided.append(&mut self.undecided);
+        report.skipped_as_settled = self.skipped_as_settled;
+        report.skipped = self.skipped;
+        report.skipped_for_clocks = self.skipped_for_clocks;
     }
 
     /// Marks the invariants that read something which a node's event has changed. If the state before the event is

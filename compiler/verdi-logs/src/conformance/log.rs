@@ -159,6 +159,19 @@ impl<'a> Reader<'a> {
 /// How every event begins.
 const BEGIN: &[u8] = b"{\"node\":";
 
+/// Whether a file begins with an event of an emitted program.
+pub fn is_emitted_log(path: &Path) -> bool {
+    let first_line = || {
+        let file = path.is_file().then(|| File::open(path).ok())??;
+        let mut line = Vec::new();
+        Decoded::new(file).read_until(b'\n', &mut line).ok().map(|_| line)
+    };
+    let is_event =
+        |json: Json| json["n"].is_u64() && (json["outputs"].is_array() || json["fault"].is_string());
+    first_line()
+        .is_some_and(|line| line.starts_with(BEGIN) && first_value(&line).is_ok_and(|it| is_event(it.0)))
+}
+
 /// The value at the beginning of a text, and its length.
 fn first_value(text: &[u8]) -> serde_json::Result<(Json, usize)> {
     let mut values = serde_json::Deserializer::from_slice(text).into_iter();

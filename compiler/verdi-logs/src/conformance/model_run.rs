@@ -59,8 +59,6 @@ impl<'a> ModelRun<'a> {
         let (started, world) = start(machine, &[])?;
         let unknown = vec![true; world.node_count() as usize];
         let invariants = Invariants::new(machine.program(), every);
-        let checked = invariants.names();
-        let report = ConformanceReport { invariants: checked.len(), checked, ..report };
         let undelivered = VecDeque::new();
         Ok(Self {
             session,
@@ -150,13 +148,7 @@ impl<'a> ModelRun<'a> {
         }
         reporter.done();
         self.check_invariants(&place);
-        self.report.is_sampled = self.invariants.is_sampled;
-        self.report.worlds_checked = self.invariants.worlds;
-        self.report.violations.append(&mut self.invariants.violations);
-        self.report.undecided.append(&mut self.invariants.undecided);
-        self.report.skipped_as_settled = self.invariants.skipped_as_settled;
-        self.report.skipped = self.invariants.skipped;
-        self.report.skipped_for_clocks = self.invariants.skipped_for_clocks;
+        self.invariants.add_to(&mut self.report);
         Ok(self.report)
     }
 

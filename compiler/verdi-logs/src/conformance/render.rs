@@ -2,7 +2,7 @@
 
 use super::ConformanceReport;
 use verdi_diagnostics::codes;
-use verdi_diagnostics::render::{Paint, Style};
+use verdi_diagnostics::render::{Paint, Style, printable};
 use verdi_driver::numbers::{amount, grouped};
 
 /// One line for each verdict, with details below.
@@ -14,6 +14,7 @@ pub fn deployed_text(report: &ConformanceReport, style: &Style) -> String {
         style.paint(Paint::Faint, &format!("under {}", report.network))
     );
     let mut line = |paint, verdict: &str, what: &str, details: &[String]| {
+        let what = what.replace('\n', "\n    ");
         out.push_str(&format!("  {} {what}\n", style.paint(paint, &format!("{verdict:<12}"))));
         details.iter().for_each(|detail| out.push_str(&format!("    {detail}\n")));
     };
@@ -24,7 +25,9 @@ pub fn deployed_text(report: &ConformanceReport, style: &Style) -> String {
             &format!("{}: {}", unexplained.place, unexplained.event),
             &unexplained.why,
         );
-        line(Paint::Faint, "", &format!("`verdic explain {}` lists possible causes", codes::V0743), &[]);
+        if report.foreign.is_none() {
+            line(Paint::Faint, "", &format!("`verdic explain {}` lists possible causes", codes::V0743), &[]);
+        }
     }
     for violations in &report.violations {
         let what = format!("{} after {}", violations.property, violations.place);
@@ -36,7 +39,11 @@ pub fn deployed_text(report: &ConformanceReport, style: &Style) -> String {
         line(Paint::Doubt, "not known", reason, &[]);
     }
     if report.unexplained.is_none() && report.undecided.is_empty() {
-        line(Paint::Good, "explained", "every event is possible in the model", &[]);
+        let what = match report.foreign {
+            Some(_) => "a run of the model has every mapped line",
+            None => "every event is possible in the model",
+        };
+        line(Paint::Good, "explained", what, &[]);
     }
     if report.violations.is_empty()
         && report.unexplained.is_none()
@@ -79,6 +86,13 @@ pub fn deployed_text(report: &ConformanceReport, style: &Style) -> String {
             &["`verdic history` compares what clients saw with a machine".to_owned()],
         );
     }
+    if let Some(summary) = &report.foreign {
+        for note in &summary.lines {
+            out.push_str(&format!("  {}\n", style.paint(Paint::Faint, &printable(note))));
+        }
+        return out;
+    }
+
     let mut work =
         vec![format!("{} of {}", amount(report.events, "event"), amount(report.nodes as u64, "node"))];
     if report.undone > 0 {

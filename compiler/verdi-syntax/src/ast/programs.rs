@@ -35,7 +35,8 @@ pub struct MappedNode {
 pub enum NodeRole {
     /// `runs "command"`.
     Runs(Text),
-    /// `is protocol`, with the address of the server if there is one.
+    /// `is protocol`, with the address of the server if there is one, or `is log` with the names of the
+    /// nodes.
     Is(Name, Option<Text>),
 }
 
@@ -69,6 +70,16 @@ pub enum MappingRuleKind {
     Timeout(Name, Text),
     /// `timeout timer = Call`.
     Poll(Name, Name),
+    /// `message P = "…"`.
+    Message(Correspondence),
+    /// `crash = "…"`.
+    Crash(Text),
+    /// `lines = "…"`.
+    Lines(Text),
+    /// `receives = "…"`.
+    Receives(Text),
+    /// `sends = "…"`.
+    Sends(Text),
     /// Could not be parsed.
     Error,
 }

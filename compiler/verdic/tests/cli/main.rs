@@ -26,6 +26,7 @@ mod explain;
 mod extern_machines;
 mod files;
 mod fmt;
+mod foreign_logs;
 mod ghost_control;
 mod guide;
 mod halting;

@@ -1,5 +1,7 @@
 //! `program` items: their nodes, and the rules that map lines of text to calls, inputs and outputs.
 
+mod logs;
+
 use super::template::Setting;
 use crate::check::Checker;
 use crate::check::body::build::{make, unit};
@@ -19,6 +21,9 @@ use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast::{self, MappingRuleKind as Rule};
 
+/// The word after `is` for nodes that write logs.
+const LOG: &str = "log";
+
 impl Checker<'_> {
     /// Checks the `program` items of the files that the user has named. Calls must still be as they are written.
     pub(crate) fn mappings(&mut self) {
@@ -37,6 +42,7 @@ impl Checker<'_> {
         let before = self.diagnostics.len();
         let mut parameters = Vec::new();
         let mut kinds = Vec::new();
+        let mut logs = Vec::new();
         let mut places: IndexMap<KindId, Span> = IndexMap::new();
         for node in decl.nodes.iter().flatten() {
             let Some(kind) = self.mapped_kind(system, &node.kind) else { continue };
@@ -45,15 +51,26 @@ impl Checker<'_> {
                 self.report(report.also(first, "first mapped here"));
             }
             let env = Env::new(module, Owner::System(system), Context::Const);
-            kinds.extend(
-                NodeChecker { checker: self, env, system, kind, parameters: &mut parameters }.node(node),
-            );
+            let checker = NodeChecker { checker: self, env, system, kind, parameters: &mut parameters };
+            match &node.role {
+                ast::NodeRole::Is(role, names) if role.text == LOG => {
+                    logs.push(checker.logged_node(names.as_ref(), &node.rules));
+                }
+                _ => kinds.extend(checker.node(node)),
+            }
         }
+
+        if !logs.is_empty() && !kinds.is_empty() {
+            let message = "this program has both logs and nodes that `drive` runs";
+            let note = "write one program for each; in that for logs, leave out the nodes that log nothing";
+            self.report(Diagnostic::error(codes::V0530, decl.title.1, message).note(note));
+        }
+
         let all = self.program.systems[system].members.kinds.iter();
         let missing: Vec<SmolStr> =
             all.filter(|(kind, _)| !places.contains_key(kind)).map(|(_, kind)| kind.name.clone()).collect();
         let is_sound = self.diagnostics.len() == before && decl.nodes.iter().all(Option::is_some);
-        if let Some(first) = missing.first().filter(|_| is_sound) {
+        if let Some(first) = missing.first().filter(|_| is_sound && logs.is_empty()) {
             let message =
                 format!("this program has no mapping for {}", listed(missing.iter().map(SmolStr::as_str)));
             let note = format!(
@@ -63,7 +80,7 @@ impl Checker<'_> {
             self.report(Diagnostic::error(codes::V0530, decl.title.1, message).note(note));
         }
         kinds.sort_by_key(|mapped| mapped.kind);
-        Some(Mapping { title: decl.title.0.clone(), span: decl.span, system, kinds, parameters })
+        Some(Mapping { title: decl.title.0.clone(), span: decl.span, system, kinds, logs, parameters })
     }
 
     fn modelled_system(&mut self, module: usize, name: &ast::Name) -> Option<SystemId> {
@@ -113,6 +130,7 @@ impl Checker<'_> {
             OfferKind::Timer => (codes::V0212, "timer"),
             OfferKind::Input => (codes::V0405, "input"),
             OfferKind::Output => (codes::V0405, "output"),
+            OfferKind::Message => (codes::V0405, "message"),
             _ => (codes::V0207, "field"),
         };
         let names = || known.iter().map(|(text, _)| text.as_str());
@@ -192,7 +210,7 @@ impl NodeChecker<'_, '_> {
             }
             ast::NodeRole::Is(name, address) => (name, address),
         };
-        let names = Protocol::NAMES.map(|(name, _)| name);
+        let names = [&Protocol::NAMES.map(|(name, _)| name)[..], &[LOG]].concat();
         self.checker.offer_words(name, &names);
         let protocol = Protocol::NAMES.iter().find(|(known, _)| name.text == *known).map(|(_, it)| *it);
         let report = match (protocol, address) {
@@ -222,8 +240,8 @@ impl NodeChecker<'_, '_> {
                     name.span,
                     format!("there is no protocol `{}`", name.text),
                 );
-                did_you_mean(report, name.span, &name.text, names)
-                    .note(format!("there are {}", listed(names)))
+                did_you_mean(report, name.span, &name.text, names.iter().copied())
+                    .note(format!("there are {}", listed(names.iter().copied())))
             }
         };
         self.checker.report(report);
@@ -238,9 +256,14 @@ impl NodeChecker<'_, '_> {
             }
             Rule::Start(text) => mapped.start = Some(self.text(text, Setting::Line, sent)),
             Rule::Reset(text) => mapped.resets.push(self.text(text, Setting::Line, sent)),
-            Rule::Input(input) => {
-                mapped.inputs.extend(self.line_rule(rule.span, OfferKind::Input, input, &[], [sent; 2]))
-            }
+            Rule::Input(input) => mapped.inputs.extend(self.line_rule(
+                rule.span,
+                OfferKind::Input,
+                input,
+                &[],
+                [sent; 2],
+                Setting::Line,
+            )),
             Rule::Output(output) => {
                 mapped.outputs.extend(self.line_rule(
                     rule.span,
@@ -248,6 +271,7 @@ impl NodeChecker<'_, '_> {
                     output,
                     &[],
                     [Use::Free; 2],
+                    Setting::Line,
                 ));
             }
             Rule::Call(request, answers) => {
@@ -258,6 +282,7 @@ impl NodeChecker<'_, '_> {
                     request,
                     answers,
                     [Use::Free, answered],
+                    Setting::Line,
                 ));
             }
             Rule::State(field, query) => {
@@ -276,6 +301,8 @@ impl NodeChecker<'_, '_> {
                 self.checker.one_of(call, &Vec::from_iter(calls), OfferKind::Call, &owner);
                 mapped.polls.push((timer.text.clone(), call.text.clone()));
             }
+            // These are for logs, and were reported.
+            Rule::Message(_) | Rule::Crash(_) | Rule::Lines(_) | Rule::Receives(_) | Rule::Sends(_) => {}
             Rule::Error => {}
         }
     }
@@ -328,6 +355,7 @@ impl NodeChecker<'_, '_> {
         match what {
             OfferKind::Input => among(&members.inputs, &kind.inputs),
             OfferKind::Output => among(&members.outputs, &kind.outputs),
+            OfferKind::Message => members.messages.iter().map(|it| (it.clone(), unit())).collect(),
             _ => {
                 let calls = members.calls.iter().filter(|call| call.kind == self.kind);
                 calls.map(|call| (call.request.clone(), call.result.clone().unwrap_or_else(unit))).collect()
@@ -343,6 +371,7 @@ impl NodeChecker<'_, '_> {
         head: &ast::Correspondence,
         answers: &[ast::Correspondence],
         uses: [Use; 2],
+        setting: Setting,
     ) -> Option<LineRule> {
         let declared = self.declared(what);
         let known: Vec<_> = declared.iter().map(|(it, _)| (it.name.clone(), it.span)).collect();
@@ -369,11 +398,11 @@ impl NodeChecker<'_, '_> {
         let (variant, result) = &declared[self.own(name, &known, what)?];
         let mut body = BodyChecker::new(self.checker, self.env.clone());
         let fields = body.field_patterns(&head.pattern, variant)?;
-        let line = body.used_template(&head.text, Setting::Line, uses[0], self.parameters);
+        let line = body.used_template(&head.text, setting, uses[0], self.parameters);
         let answer = |answer: &ast::Correspondence| {
             body.scoped(|body| {
                 let pattern = body.bind_pattern(&answer.pattern, result, Taint::default());
-                (pattern, body.used_template(&answer.text, Setting::Line, uses[1], self.parameters))
+                (pattern, body.used_template(&answer.text, setting, uses[1], self.parameters))
             })
         };
         let answers = answers.iter().map(answer).collect();
@@ -483,13 +512,16 @@ fn single_subject(rule: &Rule) -> Option<String> {
         Rule::State(name, _) => Some(format!("state {}", name.text)),
         Rule::Timeout(name, _) | Rule::Poll(name, _) => Some(format!("timeout {}", name.text)),
         Rule::Start(_) => Some("start".to_owned()),
-        Rule::Reset(_) | Rule::Input(_) | Rule::Output(_) | Rule::Call(..) | Rule::Error => None,
+        _ => None,
     }
 }
 
 /// Why a node cannot have a rule.
 fn misfit(rule: &Rule, role: &Role) -> Option<&'static str> {
     match (rule, role) {
+        (Rule::Message(_) | Rule::Crash(_) | Rule::Lines(_) | Rule::Receives(_) | Rule::Sends(_), _) => {
+            Some("only a node that `is log` can have this rule")
+        }
         (Rule::Call(..) | Rule::Error, _) | (_, Role::Process(_)) => None,
         (Rule::Env(..) | Rule::Start(_) | Rule::Output(_) | Rule::Poll(..), _) => {
             Some("only a node that `runs` a command can have this rule")

@@ -17,8 +17,24 @@ pub(crate) enum Setting {
     Process,
     /// The command of a timer: `chosen`.
     Timer,
+    /// A line of a log: `self`.
+    Log,
+    /// A line of a log with a message: `self`, `from` and `to`.
+    LoggedMessage,
     /// Any other line.
     Line,
+}
+
+impl Setting {
+    /// The words that are holes only here, apart from those of a process.
+    fn own_names(self) -> &'static [&'static str] {
+        match self {
+            Self::Timer => &["chosen"],
+            Self::Log => &["self"],
+            Self::LoggedMessage => &["self", "from", "to"],
+            Self::Process | Self::Line => &[],
+        }
+    }
 }
 
 /// What stands between the braces of a hole: `#name`, or `name[index].port`.
@@ -119,6 +135,9 @@ impl BodyChecker<'_, '_> {
             _ if written.is_generated => None,
             ("port", Setting::Process) => Some(Hole::Port),
             ("chosen", Setting::Timer) => Some(Hole::Chosen),
+            ("self", Setting::Log | Setting::LoggedMessage) => Some(Hole::Writer),
+            ("from", Setting::LoggedMessage) => Some(Hole::Sender),
+            ("to", Setting::LoggedMessage) => Some(Hole::Receiver),
             ("index", _) => Some(Hole::Index),
             _ => self.parameter(name, place, parameters).or_else(|| self.address(written, place, setting)),
         };
@@ -159,7 +178,7 @@ impl BodyChecker<'_, '_> {
                 let kinds = self.checker.members(self.env.owner).into_iter().flat_map(|it| it.kinds.values());
                 known.extend(kinds.map(|kind| kind.name.clone()));
             }
-            known.extend((setting == Setting::Timer).then(|| "chosen".into()));
+            known.extend(setting.own_names().iter().copied().map(SmolStr::from));
             known.extend(self.checker.value_params(self.env.owner).iter().map(|param| param.name.clone()));
             known.push("index".into());
         }

@@ -15,12 +15,14 @@ const TOKEN = /\/\/.*|"(?:[^"\\]|\\.)*"?|\w+|[^\w"/]+|\//g;
 const USED_AS_NAME = /^(?:[.,()[\]:]|\s*(?:[:=!<>+-]=|[=<>+-]\s))/;
 /** A node follows the keyword `at`. A sign or one of these words follows a variable of that name. */
 const BEGINS_WITH_NODE = /^\s+(?!(?:in|is|not|for|if|when|to|from|at|after|within)\b)[\w(]/;
+/** The place of a word that begins a rule such as `reset = "…"`. */
+const BEFORE_TEXT = { before: /(?:^|[;{])\s*$/, after: /^\s*=(?![=>])/ };
 /** These words of a `program` are common names, so they are keywords only between such texts. */
 const OF_PROGRAMS = new Map([
   ['program', { before: /(?:^|;)\s*$/, after: /^\s*"(?:[^"\\]|\\.)*"\s*for\b/ }],
   ['runs', { before: /\bnode\s+[A-Z]\w*\s+$/, after: /^\s*(?:"|$)/ }],
   ['env', { before: /(?:^|[;{])\s*$/, after: /^\s+\w+\s*=(?![=>])/ }],
-  ['reset', { before: /(?:^|[;{])\s*$/, after: /^\s*=(?![=>])/ }],
+  ...['reset', 'lines', 'receives', 'sends'].map((word) => [word, BEFORE_TEXT] as const),
 ]);
 
 /** Whether the word between two texts is a whole condition of a claim. */

@@ -87,3 +87,20 @@ fn the_buyer_of_the_readme_has_the_bug_of_its_model() {
     stage.folder.file("shop.verdi", parts.concat());
     assert_shows(&stage.assert("shop.verdi", 1, &[]).out, &texts("README.md", "text,driven")[0]);
 }
+
+#[test]
+#[ignore = "needs python"]
+fn the_log_of_the_lease_server_is_explained_unless_it_has_its_bug() {
+    const PAGE: &str = "spec/src/logs.md";
+    let stage = Stage::new();
+    stage.copy(&format!("{EXAMPLES}/../leases"));
+    assert!(stage.folder.read("leases.verdi").contains(&texts(PAGE, "text,program")[0]));
+
+    let model = stage.folder.path("leases.verdi");
+    for ((flag, code), shown) in [("", 0), ("--bug", 1)].into_iter().zip(texts(PAGE, "text,logged")) {
+        let log = stage.program("python3").args(["leases.py", flag]).output().unwrap().stdout;
+        let ended = crate::common::verdic_with(&["trace", "check", &model, "-"], &log);
+        assert_eq!(ended.code, code, "{}{}", ended.out, ended.err);
+        assert_shows(&ended.out, &shown);
+    }
+}

@@ -1,0 +1,184 @@
+//! The steps that no rule maps, and that may therefore happen between any two lines.
+
+use super::state::{State, Successor};
+use super::steps::{Findings, Stepper};
+use super::values::is_irrefutable;
+use std::cell::Cell;
+use verdi_core::{Fire, Operand, PacketStore, Rule, RuleAction, RuleId, StmtKind, Value};
+use verdi_hir::hir::{Check, LogRole};
+use verdi_machine::{Event, Footprint, LoggedEvent, Machine, NodeEvent};
+
+/// The rules that only lose or copy a packet, if the search need not try them at every point.
+///
+/// Where packets have no order and no guard reads them, a packet in flight never prevents a step. So no loss
+/// helps to explain a line, and a copy does no harm: one is made before the last copy of a packet is
+/// delivered.
+pub(super) struct PacketRules(Vec<RuleId>);
+
+impl PacketRules {
+    pub(super) fn of(machine: &Machine, check: &Check) -> Self {
+        let program = machine.program();
+        let network = &program.network;
+        let mut guards = network.rules.values().filter_map(|rule| rule.guard);
+        if network.packets == PacketStore::Fifo
+            || !check.ordered.is_empty()
+            || guards.any(|guard| Footprint::of(program, guard).reads_packets)
+        {
+            return Self(Vec::new());
+        }
+
+        let any_packet = LoggedEvent::packet(0, 0, Value::unit(0));
+        let [lost, copied] = [LoggedEvent::Lost(any_packet.clone()), LoggedEvent::Copied(any_packet)];
+        let is_plain = |id: &RuleId| !Footprint::of(program, network.rules[*id].body).writes_vars;
+        // A guard could allow a copy now, and none at the delivery.
+        let is_unguarded = |id: &RuleId| network.rules[*id].guard.is_none();
+        let rules = machine.rules_for(&lost).chain(machine.rules_for(&copied).filter(is_unguarded));
+        Self(rules.filter(is_plain).collect())
+    }
+}
+
+impl Stepper<'_> {
+    /// Copies a packet that is about to be delivered, if it is the last one and the network can.
+    pub(super) fn with_spare_copy(&self, from: Successor, packet: &Value) -> Successor {
+        let world = &from.state.world;
+        let firing = self.machine.firing_for(world, &LoggedEvent::Copied(packet.clone())).ok().flatten();
+        let firing = firing.filter(|it| self.packet_rules.0.contains(&it.rule) && world.copies(packet) == 1);
+        let choice = firing.and_then(|firing| self.machine.completions(world, firing).pop());
+        choice.and_then(|choice| self.step(&from, choice, None).ok()).map_or(from, |(successor, _)| successor)
+    }
+
+    /// Whether a step of one node can neither prevent nor change a step of another.
+    pub(super) fn are_nodes_independent(&self) -> bool {
+        let program = self.program();
+        let is_local = |rule: &Rule| {
+            let may_crash = program.functions[rule.body].body.fires().any(|it| matches!(it, Fire::Crash(_)));
+            rule.guard.is_none() && !may_crash && !Footprint::of(program, rule.body).writes_vars
+        };
+        program.network.rules.values().all(is_local)
+    }
+
+    /// The rules of the network that may have hidden steps.
+    pub(super) fn hiding_rules(&self) -> Vec<RuleId> {
+        let program = self.program();
+        let is_mapped = |name: &str| {
+            let mut rules = self.rules.kinds.iter().flat_map(|kind| kind.with_role(LogRole::Input));
+            rules.any(|rule| rule.source.name == name && rule.source.fields.iter().all(is_irrefutable))
+        };
+        let are_inputs_mapped =
+            self.values.ctors(program.special.input).iter().all(|it| is_mapped(it.shown_name()));
+        let only_gives_inputs = |id: &RuleId| {
+            let fires = Vec::from_iter(program.functions[program.network.rules[*id].body].body.fires());
+            !fires.is_empty() && fires.iter().all(|fire| matches!(fire, Fire::Input { .. }))
+        };
+
+        let rules = program.network.rules.keys().filter(|id| !self.packet_rules.0.contains(id));
+        rules.filter(|id| !(are_inputs_mapped && only_gives_inputs(id))).collect()
+    }
+
+    /// Whether a state may have hidden steps. This runs no handler.
+    pub(super) fn may_hide(&self, state: &State, rules: &[RuleId]) -> bool {
+        let is_found = Cell::new(false);
+        for rule in rules {
+            self.machine.enabled_where(&state.world, *rule, &|drawn| {
+                is_found.set(is_found.get() || !self.is_logged_firing(*rule, drawn));
+                false
+            });
+        }
+        is_found.get()
+    }
+
+    /// The states after one hidden step.
+    pub(super) fn after_hidden(
+        &self,
+        state: &State,
+        rules: &[RuleId],
+        findings: &mut Findings,
+    ) -> Vec<Successor> {
+        let program = self.program();
+        let mut successors = Vec::new();
+        for rule in rules {
+            let is_delivery = self.only_event(*rule).is_some_and(|fire| matches!(fire, Fire::Deliver(_)));
+            for choice in
+                self.machine.enabled_where(&state.world, *rule, &|it| !self.is_logged_firing(*rule, it))
+            {
+                let mut from = Successor { state: state.clone(), choices: Vec::new(), has_effect: false };
+                if let Some(packet) = choice.packets(program).next().filter(|_| is_delivery) {
+                    from = self.with_spare_copy(from, packet);
+                }
+
+                let Ok((successor, ran)) = self.step(&from, choice, None) else { continue };
+                if !ran.iter().any(|it| self.is_logged(it.node, &it.event)) {
+                    ran.iter().for_each(|it| self.note_samples(it, findings));
+                    successors.push(successor);
+                }
+            }
+        }
+        successors.sort_by_key(|it| !it.has_effect);
+        successors
+    }
+
+    /// Notes the fields of a hidden input that had only sample values.
+    fn note_samples(&self, ran: &NodeEvent, findings: &mut Findings) {
+        let Event::Input { body, .. } = &ran.event else { return };
+        let ctor = self.values.ctor(self.program().special.input, body);
+        for (_, field) in self.sampled.iter().filter(|(input, _)| *input == body.tag()) {
+            findings.sampled.insert(format!("{}.{}", ctor.shown_name(), ctor.fields[*field as usize].0));
+        }
+    }
+
+    /// The event of a rule, if it always has that one.
+    fn only_event(&self, rule: RuleId) -> Option<&Fire> {
+        let program = self.program();
+        let body = &program.functions[program.network.rules[rule].body].body;
+        let is_unconditional =
+            body.stmts.iter().any(|it| matches!(it.kind, StmtKind::Rule(RuleAction::Fire(_))));
+        body.fires().next().filter(|_| is_unconditional && body.fires().count() == 1)
+    }
+
+    /// Whether the values that a rule has drawn show that its step has a line.
+    fn is_logged_firing(&self, rule: RuleId, drawn: &[Value]) -> bool {
+        let value = |operand: &Operand| match operand {
+            Operand::Local(local) => drawn.get(local.as_u32() as usize),
+            _ => None,
+        };
+        let logged = || {
+            Some(match self.only_event(rule)? {
+                Fire::Deliver(packet) => {
+                    let [src, dst, body] = value(packet)?.fields() else { return None };
+                    (dst.as_node(), Event::Message { src: src.as_node(), body: body.clone() })
+                }
+                Fire::Input { invocation, at } => (
+                    value(at)?.as_node(),
+                    Event::Input { caller: 0, body: value(invocation)?.fields()[1].clone() },
+                ),
+                Fire::Timeout { timer, at } => (value(at)?.as_node(), Event::Timeout(value(timer)?.tag())),
+                Fire::Crash(at) => (value(at)?.as_node(), Event::Crash),
+                Fire::Reboot(at) => (value(at)?.as_node(), Event::Reboot),
+            })
+        };
+        logged().is_some_and(|(node, event)| self.is_logged(node, &event))
+    }
+
+    /// Whether a rule maps an event, so that it happens only at a line.
+    fn is_logged(&self, node: u32, event: &Event) -> bool {
+        let program = self.program();
+        let Some(kind) = self.rules.of(node) else { return false };
+        kind.rules.iter().filter(|rule| kind.maps_step(rule)).any(|rule| {
+            let source = rule.source;
+            match (rule.role, event) {
+                (LogRole::Input, Event::Input { body, .. }) => self
+                    .values
+                    .bind_event(&source.name, &source.fields, program.special.input, body)
+                    .is_some(),
+                (LogRole::Message | LogRole::Call, Event::Message { body, .. }) => {
+                    self.bind_message(rule.role, source, body).is_some()
+                }
+                (LogRole::Timeout, Event::Timeout(timer)) => {
+                    program.timers[*timer as usize].name == source.name
+                }
+                (LogRole::Crash, Event::Crash | Event::Reboot) => true,
+                _ => false,
+            }
+        })
+    }
+}

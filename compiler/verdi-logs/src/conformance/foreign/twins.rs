@@ -1,0 +1,76 @@
+//! Nodes that nothing tells apart yet. A line that names none of them need be tried only with the first.
+//!
+//! Two nodes are *twins* in a state if the model treats their kind alike, and exchanging them changes
+//! nothing. Whatever follows from a step of one then follows from the same step of the other, with their
+//! names exchanged. That stops being harmless once a line names either of them.
+
+use super::state::State;
+use super::steps::Skipped;
+use std::collections::BTreeSet;
+use verdi_core::reduce::symmetry;
+use verdi_core::{Program, Value};
+use verdi_machine::{WorldParts, renamed};
+
+/// The groups of interchangeable nodes.
+pub(super) struct Twins(Vec<Vec<u32>>);
+
+impl Twins {
+    pub(super) fn of(program: &Program) -> Self {
+        Self(symmetry(program).into_all_groups(program).into_iter().map(|group| group.nodes).collect())
+    }
+
+    /// The nodes that have an earlier twin, among those that no line has `named`. As a sender, the second
+    /// twin is needed too, because the first may be the writer.
+    pub(super) fn skipped(&self, program: &Program, state: &State, named: &BTreeSet<u32>) -> Skipped {
+        let mut skipped = Skipped::default();
+        let unnamed =
+            |group: &Vec<u32>| Vec::from_iter(group.iter().copied().filter(|it| !named.contains(it)));
+        let groups = Vec::from_iter(self.0.iter().map(unnamed).filter(|group| group.len() > 1));
+        if groups.is_empty() || !state.names.is_empty() {
+            return skipped;
+        }
+
+        let parts = state.world.parts();
+        for group in groups {
+            // The first node of each set of twins, and how many it has.
+            let mut firsts: Vec<(u32, usize)> = Vec::new();
+            for node in group {
+                let Some((_, count)) =
+                    firsts.iter_mut().find(|it| are_twins(program, state, &parts, it.0, node))
+                else {
+                    firsts.push((node, 1));
+                    continue;
+                };
+                *count += 1;
+                skipped.writers.insert(node);
+                skipped.senders.extend((*count > 2).then_some(node));
+            }
+        }
+        skipped
+    }
+}
+
+fn are_twins(program: &Program, state: &State, parts: &WorldParts, one: u32, other: u32) -> bool {
+    let mut renaming = Vec::from_iter(0..parts.nodes.len() as u32);
+    renaming.swap(one as usize, other as usize);
+    let exchanged = |value: &Value| renamed(&renaming, value).unwrap_or_else(|| value.clone());
+    let are_alike = |own: &Value, theirs: &Value| exchanged(own) == *theirs;
+
+    let is_node_alike = |(node, image): (usize, &u32)| {
+        let (own, theirs) = (&parts.nodes[node], &parts.nodes[*image as usize]);
+        let (own_last, their_last) = (&state.last[node], &state.last[*image as usize]);
+        own.armed() == theirs.armed()
+            && program
+                .kind_of(*image)
+                .fields
+                .keys()
+                .all(|field| are_alike(own.field(field), theirs.field(field)))
+            && own_last.is_before_first == their_last.is_before_first
+            && own_last.unreported.is_empty()
+            && own_last.old.is_empty()
+    };
+    let mut others = parts.vars.iter().chain(parts.observers.iter().flatten());
+    renaming.iter().enumerate().all(is_node_alike)
+        && others.all(|value| are_alike(value, value))
+        && parts.packets.iter().all(|it| state.world.copies(&exchanged(it)) == state.world.copies(it))
+}

@@ -1,0 +1,239 @@
+//! Compares the values in a line with those of the model, and reads the values of inputs from a line.
+
+use super::line::Captured;
+use super::rules::{Evidence, Rules};
+use super::state::Names;
+use verdi_core::{Ctor, Program, Ty, TyId, Value, is_hidden, show};
+use verdi_hir::hir::{CtorRef, Hole, LocalId, Pattern, PatternKind};
+use verdi_lines::term::Reader;
+
+/// A part of a value of the model.
+#[derive(Clone, Copy)]
+pub(super) struct Part<'v> {
+    /// The name of its field.
+    pub(super) label: &'v str,
+    pub(super) ty: TyId,
+    pub(super) value: &'v Value,
+}
+
+/// The variables of a rule, with what they stand for.
+pub(super) type Bindings<'v> = Vec<(LocalId, Part<'v>)>;
+
+/// How a line differs from an event of the model.
+pub(super) struct Misfit {
+    /// The number of values that agree.
+    pub(super) agreeing: usize,
+    pub(super) difference: String,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Values<'p> {
+    pub(super) program: &'p Program,
+    pub(super) rules: &'p Rules<'p>,
+}
+
+impl<'p> Values<'p> {
+    fn reader(self) -> Reader<'p> {
+        Reader { program: self.program, node_names: &self.rules.node_names }
+    }
+
+    /// The constructor of a value of a data type.
+    pub(super) fn ctor(self, ty: TyId, value: &Value) -> &'p Ctor {
+        &self.ctors(ty)[value.tag() as usize]
+    }
+
+    pub(super) fn ctors(self, ty: TyId) -> &'p [Ctor] {
+        self.program.types.as_data(ty).map_or(&[], |(_, data)| &data.ctors)
+    }
+
+    /// The fields of a constructor that the source declares.
+    pub(super) fn fields<'v>(self, ty: TyId, value: &'v Value) -> impl Iterator<Item = Part<'v>> + use<'v, 'p>
+    where
+        'p: 'v,
+    {
+        let fields = self.ctor(ty, value).fields.iter().zip(value.fields());
+        fields.filter(|((label, _), _)| !is_hidden(label)).map(|((label, ty), value)| Part {
+            label,
+            ty: *ty,
+            value,
+        })
+    }
+
+    /// The variables of a rule for an input, an output, a message or a call, if its pattern matches that.
+    pub(super) fn bind_event<'v>(
+        self,
+        name: &str,
+        fields: &[Pattern],
+        ty: TyId,
+        event: &'v Value,
+    ) -> Option<Bindings<'v>>
+    where
+        'p: 'v,
+    {
+        let mut bindings = Vec::new();
+        let is_match = self.ctor(ty, event).shown_name() == name
+            && fields
+                .iter()
+                .zip(self.fields(ty, event))
+                .all(|(pattern, part)| self.bind(pattern, part, &mut bindings));
+        is_match.then_some(bindings)
+    }
+
+    /// Whether a pattern matches a value. Its variables are added to the bindings.
+    pub(super) fn bind<'v>(self, pattern: &Pattern, part: Part<'v>, bindings: &mut Bindings<'v>) -> bool
+    where
+        'p: 'v,
+    {
+        match (&pattern.kind, part.value) {
+            (PatternKind::Wildcard, _) => true,
+            (PatternKind::Bind(local), _) => {
+                bindings.push((*local, part));
+                true
+            }
+            (PatternKind::Ctor(CtorRef::Data(_, tag), _), Value::Data(own, _)) if tag != own => false,
+            (PatternKind::Ctor(_, parts) | PatternKind::Tuple(parts), Value::Data(..)) => {
+                let fields =
+                    self.fields(part.ty, part.value).map(|field| Part { label: part.label, ..field });
+                parts.iter().zip(fields).all(|(pattern, field)| self.bind(pattern, field, bindings))
+            }
+            (PatternKind::List(front, rest), Value::List(items)) => {
+                let Ty::List(ty) = *self.program.types.get(part.ty) else { return false };
+                let mut pairs = front.iter().zip(items.iter());
+                (items.len() == front.len() || rest.is_some() && items.len() > front.len())
+                    && pairs.all(|(pattern, value)| self.bind(pattern, Part { ty, value, ..part }, bindings))
+            }
+            (PatternKind::Or(alternatives), _) => alternatives.iter().any(|it| self.bind(it, part, bindings)),
+            _ => literal(pattern).is_some_and(|own| own == *part.value),
+        }
+    }
+
+    /// The generated names after a line, if its values are those of the model. `peer` is the other end of the
+    /// line's message. A variable without a binding is not compared.
+    pub(super) fn compare(
+        self,
+        evidence: &Evidence<'_>,
+        bindings: &Bindings<'_>,
+        peer: Option<u32>,
+        names: &Names,
+    ) -> Result<Names, Misfit> {
+        let peer = peer.map(Value::Node);
+        let node_ty = self.ctors(self.program.special.packet)[0].fields[0].1;
+        let mut names = names.clone();
+        let mut differing = Vec::new();
+        for captured in &evidence.captures {
+            let part = match &captured.hole {
+                Hole::Parameter(at) => {
+                    let (ty, value) = &self.rules.parameters[*at];
+                    Some(Part { label: "a parameter", ty: *ty, value })
+                }
+                Hole::Sender => peer.as_ref().map(|value| Part { label: "from", ty: node_ty, value }),
+                Hole::Receiver => peer.as_ref().map(|value| Part { label: "to", ty: node_ty, value }),
+                // An alternative that has failed may have left a binding before the one that counts.
+                hole => bindings.iter().rfind(|(local, _)| Some(*local) == hole.variable()).map(|it| it.1),
+            };
+            differing.extend(
+                part.filter(|part| !self.agrees(captured, *part, &mut names)).map(|it| (captured, it)),
+            );
+        }
+
+        let Some((captured, part)) = differing.first() else { return Ok(names) };
+        let difference = match &captured.hole {
+            Hole::Generated(..) => format!(
+                "`{}` is {} in the model, which other lines do not call {}",
+                part.label,
+                self.text(part.ty, part.value),
+                captured.text
+            ),
+            _ => format!(
+                "`{}` is {} in the model, but {} in the line",
+                part.label,
+                self.text(part.ty, part.value),
+                captured.text
+            ),
+        };
+        Err(Misfit { agreeing: evidence.captures.len() - differing.len(), difference })
+    }
+
+    fn agrees(self, captured: &Captured, part: Part<'_>, names: &mut Names) -> bool {
+        match &captured.hole {
+            Hole::Generated(_, variable) => names.learn(variable, part.value, &captured.text),
+            _ => self.reader().means(part.ty, part.value, captured.found()),
+        }
+    }
+
+    /// A value for a report. A node has the name that the logs give it.
+    pub(super) fn text(self, ty: TyId, value: &Value) -> String {
+        match value {
+            Value::Node(node) => self.rules.node_names[*node as usize].clone(),
+            _ => verdi_diagnostics::render::clip(&show(self.program, ty, value), 200, false),
+        }
+    }
+
+    /// What a line says about a field of an input.
+    pub(super) fn read(self, pattern: &Pattern, ty: TyId, evidence: &Evidence<'_>, names: &Names) -> Told {
+        let (tag, parts) = match &pattern.kind {
+            PatternKind::Bind(local) => {
+                let captured = evidence.captures.iter().find(|it| it.hole.variable() == Some(*local));
+                return captured.map_or(Told::Nothing, |it| self.read_capture(it, ty, names));
+            }
+            PatternKind::Ctor(CtorRef::Data(_, tag), parts) => (*tag, parts),
+            PatternKind::Tuple(parts) => (0, parts),
+            _ => return literal(pattern).map_or(Told::Nothing, Told::Value),
+        };
+
+        let mut fields = Vec::new();
+        for (pattern, (_, ty)) in parts.iter().zip(&self.ctors(ty)[tag as usize].fields) {
+            match self.read(pattern, *ty, evidence, names) {
+                Told::Value(value) => fields.push(value),
+                Told::NewName(_) => return Told::Nothing,
+                other => return other,
+            }
+        }
+        Told::Value(Value::data(tag, fields))
+    }
+
+    fn read_capture(self, captured: &Captured, ty: TyId, names: &Names) -> Told {
+        let kind = self.program.types.get(ty);
+        if let Hole::Generated(_, variable) = &captured.hole {
+            return match (names.value_of(variable, &captured.text), kind) {
+                (Some(value), _) => Told::Value(value),
+                (None, Ty::Str) => Told::NewName(Value::text(&captured.text)),
+                (None, Ty::Int) => Told::NewName(Value::Int(names.unused_number(variable))),
+                (None, _) => Told::Nothing,
+            };
+        }
+
+        let is_size =
+            matches!(kind, Ty::List(_) | Ty::Set(_) | Ty::Map(..)) && captured.text.parse::<usize>().is_ok();
+        match self.reader().read(ty, captured.found()) {
+            Some(value) => Told::Value(value),
+            None if is_size || *kind == Ty::Caller || self.program.types.is_time(ty) => Told::Nothing,
+            None => Told::Unreadable(captured.text.clone()),
+        }
+    }
+}
+
+/// What a line says about a value.
+pub(super) enum Told {
+    Value(Value),
+    /// It has a generated name that is new. The value is one that has no name yet.
+    NewName(Value),
+    /// Too little to know the value.
+    Nothing,
+    /// This text, which is no value of the type.
+    Unreadable(String),
+}
+
+fn literal(pattern: &Pattern) -> Option<Value> {
+    match &pattern.kind {
+        PatternKind::Int(it) => Some(Value::Int(*it)),
+        PatternKind::Bool(it) => Some(Value::Bool(*it)),
+        PatternKind::Str(it) => Some(Value::text(it)),
+        _ => None,
+    }
+}
+
+/// Whether a pattern matches every value.
+pub(super) fn is_irrefutable(pattern: &Pattern) -> bool {
+    matches!(pattern.kind, PatternKind::Wildcard | PatternKind::Bind(_))
+}
