@@ -21,8 +21,7 @@ fn main() -> io::Result<()> {
 
     let mut examples = sources(&folder)?;
     examples.extend(["buyer.mjs", "checkout", "wallet"].map(|name| folder.join("drive").join(name)));
-    examples.push(folder.join("leases"));
-    examples.extend([events, old_term]);
+    examples.extend([folder.join("leases"), events, old_term]);
     examples.sort_by_key(|path| file_name(path));
 
     let rows = examples.iter().map(|path| example_row(path)).collect::<io::Result<String>>()?;

@@ -58,7 +58,7 @@ pub(crate) fn normalized_pattern(template: &[Piece]) -> Option<Vec<Piece>> {
 
     let text = qualified_statements(&sql, &[]).join("; ").replace(ANY, "...");
     // The values of an `INSERT` move behind their columns, which could change the order of holes.
-    let head = &sql[..sql.to_ascii_uppercase().find("VALUES").unwrap_or(0)];
+    let head = &sql[..sql.to_ascii_uppercase().rfind("VALUES").unwrap_or(0)];
     let has_column_hole = head.split_once('(').is_some_and(|(_, columns)| columns.contains(HOLE));
     if text.matches(HOLE).count() != holes.len() || has_column_hole {
         return None;

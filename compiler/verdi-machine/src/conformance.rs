@@ -85,19 +85,36 @@ impl Machine {
     /// # Errors
     /// The fault of a domain or a guard.
     pub fn firing_for(&self, world: &World, logged: &LoggedEvent) -> Result<Option<Choice>, Fault> {
+        Ok(self.first_firings(world, logged, 1)?.pop())
+    }
+
+    /// Like [`Self::firing_for`], but all such firings.
+    ///
+    /// # Errors
+    /// The fault of a domain or a guard.
+    pub fn firings_for(&self, world: &World, logged: &LoggedEvent) -> Result<Vec<Choice>, Fault> {
+        self.first_firings(world, logged, usize::MAX)
+    }
+
+    fn first_firings(&self, world: &World, logged: &LoggedEvent, count: usize) -> Result<Vec<Choice>, Fault> {
         let program = self.program();
+        let mut found = Vec::new();
         for (id, rule) in &program.network.rules {
             let Some(pins) = logged.matched_by(&program.functions[rule.body].body) else { continue };
             let is_other = |(operand, value): &(Operand, Value)| matches!(operand, Operand::Const(id) if program.consts[*id].value != *value);
             if pins.iter().any(is_other) {
                 continue;
             }
-            let mut draw = Draw { machine: self, world, rule, pins, args: Vec::new() };
-            if draw.next()? {
-                return Ok(Some(Choice { rule: id, args: draw.args }));
+            let wanted = count - found.len();
+            let mut draw =
+                Draw { machine: self, world, rule, pins, args: Vec::new(), found: Vec::new(), wanted };
+            let is_done = draw.next()?;
+            found.extend(draw.found.into_iter().map(|args| Choice { rule: id, args }));
+            if is_done {
+                break;
             }
         }
-        Ok(None)
+        Ok(found)
     }
 
     /// Takes a step in place. Parts that no other world shares are changed without a copy, so the cost does
@@ -143,14 +160,22 @@ struct Draw<'a> {
     rule: &'a Rule,
     pins: Pins,
     args: Vec<Value>,
+    /// The values of the firings so far, and how many are wanted.
+    found: Vec<Vec<Value>>,
+    wanted: usize,
 }
 
 impl Draw<'_> {
-    /// Tries all values of the remaining binders. The recursion is as deep as the rule has binders.
+    /// Tries the values of the remaining binders, and returns whether enough firings are found. The recursion
+    /// is as deep as the rule has binders.
     fn next(&mut self) -> Result<bool, Fault> {
         let at = self.args.len();
         let Some(binder) = self.rule.binders.get(at) else {
-            return self.rule.guard.map_or(Ok(true), |guard| Ok(self.evaluate(guard)?.as_bool()));
+            let is_allowed = self.rule.guard.map_or(Ok(true), |guard| Ok(self.evaluate(guard)?.as_bool()))?;
+            if is_allowed && !self.found.contains(&self.args) {
+                self.found.push(self.args.clone());
+            }
+            return Ok(self.found.len() == self.wanted);
         };
         let is_this =
             |operand: &Operand| matches!(operand, Operand::Local(local) if local.as_u32() as usize == at);
@@ -170,11 +195,9 @@ impl Draw<'_> {
 
     fn with(&mut self, value: Value) -> Result<bool, Fault> {
         self.args.push(value);
-        let found = self.next()?;
-        if !found {
-            self.args.pop();
-        }
-        Ok(found)
+        let is_done = self.next()?;
+        self.args.pop();
+        Ok(is_done)
     }
 
     fn evaluate(&self, func: FuncId) -> Result<Value, Fault> {

@@ -30,10 +30,11 @@
 //!    message`, `per node`, …
 //! 6. `from to at under per as every after extends` are keywords after a token that ends an operand, since two operands
 //!    never follow one another. So is `uses`, in the lines of proofs that can have it, which it also
-//! continues, `runs`    in a `program`, and `by` in a check. 7. `set[`, `map[`, and `count(` with an `in`
-//! among its arguments, are literals and comprehensions. 8. `await`, and the words that go with it, are
-//! keywords before an operand on the same line; see [`waiting`]. 9. At the start of a statement, `spawn` is a
-//! keyword before a name, and `loop` and `while` are keywords if the    statement has a block; see [`loops`].
+//!    continues, `runs` in a `program`, and `by` in a check.
+//! 7. `set[`, `map[`, and `count(` with an `in` among its arguments, are literals and comprehensions.
+//! 8. `await`, and the words that go with it, are keywords before an operand on the same line; see [`waiting`].
+//! 9. At the start of a statement, `spawn` is a keyword before a name, and `loop` and `while` are keywords if the
+//!    statement has a block; see [`loops`].
 //!
 //! The `else` of a `let` becomes a separate token; see [`let_else`].
 

@@ -239,7 +239,7 @@ pub(crate) enum Command {
     /// Replays the run in the program, and shows the first event at which the program differs from the model.
     /// To replay a saved run in the model alone, use `verdic check --replay`.
     Replay(ReplayArgs),
-    /// Check the logs of a deployed system against its model
+    /// Check the logs of a real system against its model
     #[command(subcommand)]
     Trace(TraceCommand),
     /// Check that recorded histories are linearizable

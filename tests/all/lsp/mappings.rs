@@ -54,7 +54,7 @@ fn assert_offers(cases: &[(&str, &str, &[&str])]) {
 fn names_in_rules_are_completed() {
     assert_offers(&[
         ("node Db is", "node D¦ is", &["Db", "Web"]),
-        ("is redis", "is re¦", &["http", "postgres", "redis"]),
+        ("is redis", "is re¦", &["http", "log", "postgres", "redis"]),
         ("input Buy =", "input B¦ =", &["Buy"]),
         ("output Bought =", "output B¦ =", &["Bought"]),
         ("call Take(amount: key) =", "call T¦ =", &["Look", "Take"]),

@@ -25,7 +25,8 @@ impl Reader<'_> {
 
     /// Whether a text stands for a value. A number also stands for a collection of that size.
     pub fn means(self, ty: TyId, value: &Value, found: Found<'_>) -> bool {
-        if let Some(read) = self.read(ty, found) {
+        // Without quotes, `none` may also be a string.
+        if let Some(read) = self.read(ty, found).filter(|read| read == value || *read != Value::none()) {
             return read == *value;
         }
 

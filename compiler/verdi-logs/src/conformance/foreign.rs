@@ -119,7 +119,8 @@ impl<'s> LoggedProgram<'s> {
     /// # Errors
     /// The check is for another system than the program.
     pub fn of(session: &'s Session, title: Option<&str>) -> anyhow::Result<Self> {
-        let (mapping, check) = (selected(session, title)?, session.main_check()?);
+        let mapping = selected(session, title)?;
+        let check = session.main_check()?;
         ensure!(
             session.program.system_of(&check.subject) == Some(mapping.system),
             "the program \"{}\" is for `{}`, so `--system` can only give that system other arguments",
@@ -188,7 +189,8 @@ impl<'s> LoggedProgram<'s> {
         let program = prepared.lowered.program;
         let bounds = program.bounds.iter().filter(|bound| bound.limit == 0).cloned().collect();
         let machine = Machine::without_keys(Interp::new(Program { bounds, ..unbounded(program) }));
-        let rules = Rules::new(self.mapping, &machine, &prepared.lowered.probes)?;
+        let members = &self.session.program.systems[self.mapping.system].members;
+        let rules = Rules::new(self.mapping, members, &machine, &prepared.lowered.probes)?;
         Ok((machine, rules, prepared.network))
     }
 }

@@ -5,7 +5,7 @@ use crate::console::Console;
 use crate::options::{EXIT_CODES, SystemArgs};
 use crate::reporter::ConsoleReporter;
 use crate::watchdog::Watchdog;
-use anyhow::ensure;
+use anyhow::{Context, ensure};
 use clap::{Subcommand, value_parser};
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -162,6 +162,7 @@ fn check_foreign(args: &TraceCheckArgs, console: &Console, session: &Arc<Session
     if let Some(path) = junit_path {
         console.write_report(path, &junit(&session.files, &session.diagnostics, &report))?;
     }
-    write_trace(files, console, session, &report, &|_, _| None)?;
+    write_trace(files, console, session, &report, &|_, _| None)
+        .context("cannot write the run (a page needs one within the bounds and domains of the check)")?;
     Ok(result.exit())
 }

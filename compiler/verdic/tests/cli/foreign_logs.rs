@@ -1,6 +1,7 @@
 //! `verdic trace check` with a `program` whose nodes are logs.
 
 mod generated;
+mod networks;
 
 use crate::common::verdic_with;
 use crate::{Ended, Folder, verdic};
@@ -99,7 +100,11 @@ fn a_field_shows_its_old_value_only_until_it_has_shown_the_new() {
 #[test]
 fn generated_names_stand_for_different_values() {
     assert_ends(COUNTER, "open x7\nopen y8\nclose x7\nopen x7\n", 0, "explained");
-    assert_ends(COUNTER, "open x7\nopen y8\nclose x7\nclose x7\n", 1, "0.log:4");
+    assert_ends(COUNTER, "open x7\nopen y8\nclose x7\nclose x7\n", 3, "0.log:4");
+
+    let domains = "domain Add.n = [1]; domain Open.id = [1]; domain Close.id = [1]";
+    let checked = format!("{COUNTER}\ncheck \"c\" Counter {{ under async; {domains} }}");
+    assert_ends(&checked, "open x7\nopen y8\nclose x7\nclose x7\n", 1, "0.log:4");
 }
 
 #[test]

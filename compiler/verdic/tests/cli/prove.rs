@@ -518,7 +518,8 @@ fn written_invariants_have_the_line_ends_of_their_file() {
 /// A transformer whose proof needs invariants that it does not declare.
 fn dedup() -> String {
     let text = include_str!("../../../../tests/suite/transformers/own/dedup.verdi");
-    text[text.find("transformer dedup").unwrap()..text.find("check ").unwrap()].to_owned()
+    let [start, end] = ["transformer dedup", "check "].map(|word| text.find(word).expect("the file has it"));
+    text[start..end].to_owned()
 }
 
 #[test]

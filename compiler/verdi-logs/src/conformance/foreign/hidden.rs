@@ -2,7 +2,6 @@
 
 use super::state::{State, Successor};
 use super::steps::{Findings, Stepper};
-use super::values::is_irrefutable;
 use std::cell::Cell;
 use verdi_core::{Fire, Operand, PacketStore, Rule, RuleAction, RuleId, StmtKind, Value};
 use verdi_hir::hir::{Check, LogRole};
@@ -10,7 +9,7 @@ use verdi_machine::{Event, Footprint, LoggedEvent, Machine, NodeEvent};
 
 /// The rules that only lose or copy a packet, if the search need not try them at every point.
 ///
-/// Where packets have no order and no guard reads them, a packet in flight never prevents a step. So no loss
+/// Where packets have no order and rules only draw them, a packet in flight never prevents a step. So no loss
 /// helps to explain a line, and a copy does no harm: one is made before the last copy of a packet is
 /// delivered.
 pub(super) struct PacketRules(Vec<RuleId>);
@@ -19,10 +18,14 @@ impl PacketRules {
     pub(super) fn of(machine: &Machine, check: &Check) -> Self {
         let program = machine.program();
         let network = &program.network;
-        let mut guards = network.rules.values().filter_map(|rule| rule.guard);
+        let looks_at_packets = |rule: &Rule| {
+            let other_domains = rule.binders.iter().filter(|it| it.ty != program.special.packet);
+            let mut code = other_domains.map(|it| it.domain).chain(rule.guard).chain([rule.body]);
+            code.any(|func| Footprint::of(program, func).reads_packets)
+        };
         if network.packets == PacketStore::Fifo
             || !check.ordered.is_empty()
-            || guards.any(|guard| Footprint::of(program, guard).reads_packets)
+            || network.rules.values().any(looks_at_packets)
         {
             return Self(Vec::new());
         }
@@ -60,19 +63,13 @@ impl Stepper<'_> {
     /// The rules of the network that may have hidden steps.
     pub(super) fn hiding_rules(&self) -> Vec<RuleId> {
         let program = self.program();
-        let is_mapped = |name: &str| {
-            let mut rules = self.rules.kinds.iter().flat_map(|kind| kind.with_role(LogRole::Input));
-            rules.any(|rule| rule.source.name == name && rule.source.fields.iter().all(is_irrefutable))
-        };
-        let are_inputs_mapped =
-            self.values.ctors(program.special.input).iter().all(|it| is_mapped(it.shown_name()));
         let only_gives_inputs = |id: &RuleId| {
             let fires = Vec::from_iter(program.functions[program.network.rules[*id].body].body.fires());
             !fires.is_empty() && fires.iter().all(|fire| matches!(fire, Fire::Input { .. }))
         };
 
         let rules = program.network.rules.keys().filter(|id| !self.packet_rules.0.contains(id));
-        rules.filter(|id| !(are_inputs_mapped && only_gives_inputs(id))).collect()
+        rules.filter(|id| !(self.rules.maps_all_inputs && only_gives_inputs(id))).collect()
     }
 
     /// Whether a state may have hidden steps. This runs no handler.

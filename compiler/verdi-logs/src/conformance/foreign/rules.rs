@@ -1,12 +1,13 @@
 //! The rules for the nodes of one check, and what they make of a line. No world is known here.
 
 use super::line::{Captured, LinePattern, LogLine};
+use super::values::is_irrefutable;
 use anyhow::anyhow;
 use std::cell::Cell;
 use verdi_core::{FuncId, TyId, Value};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_driver::Error;
-use verdi_hir::hir::{Hole, LineRule, LogRole, LoggedKind, Mapping, Piece};
+use verdi_hir::hir::{Hole, KindId, LineRule, LogRole, LoggedKind, Mapping, Members, Piece};
 use verdi_lines::term::Term;
 use verdi_machine::Machine;
 
@@ -16,6 +17,8 @@ pub(super) struct Rules<'m> {
     pub(super) node_names: Vec<String>,
     /// The types and values of [`Mapping::parameters`].
     pub(super) parameters: Vec<(TyId, Value)>,
+    /// Whether every input of every node has a rule, whatever its values are.
+    pub(super) maps_all_inputs: bool,
 }
 
 pub(super) struct KindRules<'m> {
@@ -53,7 +56,12 @@ pub(super) struct Reading<'r> {
 }
 
 impl<'m> Rules<'m> {
-    pub(super) fn new(mapping: &'m Mapping, machine: &Machine, probes: &[FuncId]) -> Result<Self, Error> {
+    pub(super) fn new(
+        mapping: &'m Mapping,
+        members: &Members,
+        machine: &Machine,
+        probes: &[FuncId],
+    ) -> Result<Self, Error> {
         let program = machine.program();
         let fails = |_| anyhow!("the model has a runtime error at its start; `verdic check` shows it");
         let world = machine.initial_step().1.map_err(fails)?;
@@ -74,7 +82,18 @@ impl<'m> Rules<'m> {
             }
             kinds.push(KindRules { nodes, rules: logged.rules.iter().map(Rule::new).collect() });
         }
-        Ok(Self { kinds, node_names, parameters })
+
+        let is_mapped = |kind: KindId, input: u32| {
+            let mut rules = mapping.logs.iter().filter(|it| it.kind == kind).flat_map(|it| &it.rules);
+            rules.any(|(role, rule)| {
+                *role == LogRole::Input
+                    && rule.name == members.inputs[input as usize].name
+                    && rule.fields.iter().all(is_irrefutable)
+            })
+        };
+        let maps_all_inputs =
+            members.kinds.iter().all(|(id, kind)| kind.inputs.iter().all(|it| is_mapped(id, *it)));
+        Ok(Self { kinds, node_names, parameters, maps_all_inputs })
     }
 
     /// The rules of a node, if it logs.
@@ -92,8 +111,10 @@ impl<'m> Rules<'m> {
         // A name of another kind's node says that the line is not this kind's.
         let is_known = |name: &String| self.node_names.contains(name);
         readings.retain(|it| !it.nodes.is_empty() || !it.writer.as_ref().is_some_and(is_known));
-        if readings.iter().any(|it| it.step.is_some()) {
-            readings.retain(|it| it.step.is_some());
+        // Many lines show a state besides their event, so a `state` rule alone is the last resort.
+        let has_event = |reading: &Reading<'_>| reading.evidence().any(|it| it.rule.role != LogRole::State);
+        if readings.iter().any(has_event) {
+            readings.retain(has_event);
         }
         for evidence in readings.iter().flat_map(Reading::evidence) {
             evidence.rule.is_used.set(true);

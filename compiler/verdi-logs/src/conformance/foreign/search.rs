@@ -52,8 +52,19 @@ struct Task {
 enum Next {
     Hidden,
     Line,
-    /// The next line, also with the nodes that twins stood for.
-    LineWithTwins,
+    /// The next lines without shortcuts: with all twins, and in every order of the logs.
+    EveryLine,
+}
+
+/// The tasks that make up for shortcuts. They are needed only if an assumption of these turns out to be
+/// false.
+#[derive(Default)]
+struct Postponed {
+    tasks: Vec<Task>,
+    /// What the shortcuts have assumed: the number of named nodes, and whether logs can go ahead of others.
+    assumed: (usize, bool),
+    /// Whether some tasks were dropped, because they were too old.
+    is_cut: bool,
 }
 
 /// How a search has ended.
@@ -90,14 +101,11 @@ pub(super) struct Search<'a> {
     /// A parent comes before its children. The first link is the end of the run that is certain.
     links: Vec<Link>,
     tasks: BinaryHeap<Task>,
-    /// The tasks that are needed only if a line names more nodes than so many.
-    postponed: (usize, Vec<Task>),
+    postponed: Postponed,
     /// The fingerprint of each state, with the number of lines that it explains.
     visited: FxHashMap<u128, u64>,
     /// The first link that explains the most lines.
     best: usize,
-    /// Whether one log has gone ahead of the others without trying other orders.
-    has_fixed_order: bool,
     /// Whether some state may have had hidden steps.
     has_hidden_steps: bool,
     serial: u64,
@@ -132,10 +140,9 @@ impl<'a> Search<'a> {
             are_nodes_independent: stepper.are_nodes_independent(),
             links: vec![first],
             tasks: BinaryHeap::new(),
-            postponed: (0, Vec::new()),
+            postponed: Postponed::default(),
             visited: FxHashMap::default(),
             best: 0,
-            has_fixed_order: false,
             has_hidden_steps: false,
             serial: 0,
             stalled: 0,
@@ -175,8 +182,6 @@ impl<'a> Search<'a> {
     }
 
     pub(super) fn finish(mut self) -> Outcome<'a> {
-        self.outcome.is_cut |=
-            self.has_fixed_order && (self.outcome.lines.tally.share_writers || self.has_hidden_steps);
         self.extend_run(self.best);
         self.outcome
     }
@@ -206,10 +211,22 @@ impl<'a> Search<'a> {
     }
 
     fn resume_postponed(&mut self) {
-        let named = self.outcome.lines.tally.named.len();
-        if std::mem::replace(&mut self.postponed.0, named) < named {
-            self.tasks.extend(self.postponed.1.drain(..));
+        let known = (self.outcome.lines.tally.named.len(), self.are_logs_independent());
+        if std::mem::replace(&mut self.postponed.assumed, known) != known {
+            self.tasks.extend(self.postponed.tasks.drain(..));
+            self.outcome.is_cut |= self.postponed.is_cut;
         }
+    }
+
+    /// Whether a closed line that can be taken need not wait for those of other logs. Steps of different
+    /// nodes commute unless one receives what the other sends, and a closed line has found what it receives.
+    /// But another log could enable a hidden step that has to come first.
+    fn are_logs_independent(&self) -> bool {
+        let lines = &self.outcome.lines;
+        lines.file_count() > 1
+            && self.are_nodes_independent
+            && !self.has_hidden_steps
+            && !lines.tally.share_writers
     }
 
     fn try_hidden(&mut self, link: usize) {
@@ -245,19 +262,18 @@ impl<'a> Search<'a> {
             Skipped::default()
         };
 
-        // After hidden steps, a line could have other successors than now.
-        let may_hide = next.len() > 1 && self.has_hidden_steps;
+        let may_go_ahead = what == Next::Line && next.len() > 1 && self.are_logs_independent();
+        let mut has_gone_ahead = false;
         let mut findings = Findings::default();
         let mut found: Vec<(Place, Successor)> = Vec::new();
         for line in &next {
             let successors = stepper.after_line(state, line, &skipped, &mut findings);
-            let goes_first = next.len() > 1 && !successors.is_empty() && !may_hide && self.may_go_first(line);
-            if goes_first {
+            has_gone_ahead = may_go_ahead && !successors.is_empty() && is_closed(line);
+            if has_gone_ahead {
                 found.clear();
             }
             found.extend(successors.into_iter().map(|successor| (line.place, successor)));
-            if goes_first {
-                self.has_fixed_order = true;
+            if has_gone_ahead {
                 break;
             }
         }
@@ -266,9 +282,9 @@ impl<'a> Search<'a> {
         if found.is_empty() && self.links[link].progress() == self.links[self.best].progress() {
             self.note_miss(findings.nearest, &next);
         }
-        if !skipped.writers.is_empty() && next.iter().any(|line| !is_closed(line)) {
-            let task = self.task(link, Next::LineWithTwins);
-            self.postponed.1.push(task);
+        if has_gone_ahead || !skipped.writers.is_empty() && next.iter().any(|line| !is_closed(line)) {
+            let task = self.task(link, Next::EveryLine);
+            self.postponed.tasks.push(task);
             self.outcome.has_alternatives = true;
         }
 
@@ -278,12 +294,6 @@ impl<'a> Search<'a> {
             self.add(link, successor, Some(place), branches);
         }
         Ok(false)
-    }
-
-    /// Whether a line that can be taken need not wait for those of other logs. Steps of different nodes
-    /// commute unless one receives what the other sends, and a closed line has found what it receives.
-    fn may_go_first(&self, line: &MappedLine<'_>) -> bool {
-        is_closed(line) && !self.outcome.lines.tally.share_writers && self.are_nodes_independent
     }
 
     fn note_miss(&mut self, miss: Option<Miss>, next: &[Rc<MappedLine<'a>>]) {
@@ -322,7 +332,7 @@ impl<'a> Search<'a> {
     fn settle(&mut self) {
         let progress = self.links[self.best].progress();
         let is_only = |task: &Task| task.link == self.best && task.what == Next::Line;
-        if self.tasks.len() == 1 && self.tasks.iter().all(is_only) && self.postponed.1.is_empty() {
+        if self.tasks.len() == 1 && self.tasks.iter().all(is_only) && self.postponed.tasks.is_empty() {
             self.restart_at(self.best);
         } else if progress >= self.links[0].progress() + 2 * WINDOW {
             let mut anchor = self.best;
@@ -355,11 +365,12 @@ impl<'a> Search<'a> {
             }
         }
 
-        let count = self.tasks.len() + self.postponed.1.len();
+        let counts = [self.tasks.len(), self.postponed.tasks.len()];
         let kept = |task: Task| Some(Task { link: moved[task.link]?, ..task });
         self.tasks = self.tasks.drain().filter_map(kept).collect();
-        self.postponed.1 = self.postponed.1.drain(..).filter_map(kept).collect();
-        self.outcome.is_cut |= self.tasks.len() + self.postponed.1.len() < count;
+        self.postponed.tasks = self.postponed.tasks.drain(..).filter_map(kept).collect();
+        self.outcome.is_cut |= self.tasks.len() < counts[0];
+        self.postponed.is_cut |= self.postponed.tasks.len() < counts[1];
 
         self.best = moved[self.best].unwrap_or_default();
         let progress = self.links[0].progress();
@@ -372,6 +383,11 @@ impl<'a> Search<'a> {
 /// Whether a line leaves open neither its node nor which message it receives.
 fn is_closed(line: &MappedLine<'_>) -> bool {
     let [reading] = &line.readings[..] else { return false };
+    // All nodes share the generated names.
+    if reading.evidence().flat_map(|it| &it.captures).any(|it| matches!(it.hole, Hole::Generated(..))) {
+        return false;
+    }
+
     let Some(step) =
         reading.step.as_ref().filter(|it| matches!(it.rule.role, LogRole::Message | LogRole::Call))
     else {

@@ -12,6 +12,9 @@ use xxhash_rust::xxh3::Xxh3;
 /// So many generated names are kept in a list, which is cheap to copy, before they join the shared maps.
 const RECENT_MAX: usize = 128;
 
+/// New generated names stand for numbers above this one.
+const FRESH_MIN: i64 = 1_000_000_000;
+
 #[derive(Clone)]
 pub(super) struct State {
     pub(super) world: World,
@@ -93,13 +96,13 @@ impl Names {
             || self.shared.names.contains_key(&(variable.clone(), value.clone()))
     }
 
-    /// A positive number that is larger than those with names.
+    /// A number that is larger than those with names, and than those that the model counts up to.
     pub(super) fn unused_number(&self, variable: &SmolStr) -> i64 {
         let numbers = (variable.clone(), Value::Int(0))..=(variable.clone(), Value::Int(i64::MAX));
         let shared = self.shared.names.range(numbers).next_back().map(|((_, value), _)| value);
         let recent = self.recent.iter().filter(|it| it.0 == *variable).map(|it| &it.1);
         let number = |value: &Value| if let Value::Int(it) = value { *it } else { 0 };
-        recent.chain(shared).map(number).fold(0, i64::max).saturating_add(1)
+        recent.chain(shared).map(number).fold(FRESH_MIN, i64::max).saturating_add(1)
     }
 
     /// Notes that a text names a value. Returns whether names are still equal exactly if their values are.

@@ -200,13 +200,16 @@ impl<'a> Stepper<'a> {
         skipped: &Skipped,
         attempt: &mut Attempt<'_>,
     ) -> Vec<Successor> {
-        let (state, node) = (attempt.state, attempt.node);
+        let state = attempt.state;
+        let node = attempt.node;
         let ty = self.program().special.message;
         let mut successors = Vec::new();
-        for packet in
-            BTreeSet::from_iter(state.world.packets().iter().filter(|it| it.fields()[1].as_node() == node))
-        {
-            let (src, body) = (packet.fields()[0].as_node(), &packet.fields()[2]);
+        let packets = state.world.packets();
+        let mut arriving = Vec::from_iter(packets.iter().filter(|it| it.fields()[1].as_node() == node));
+        arriving.dedup();
+        for packet in arriving {
+            let src = packet.fields()[0].as_node();
+            let body = &packet.fields()[2];
             let Some(bindings) = self.bind_message(step.rule.role, step.rule.source, body) else { continue };
             if skipped.senders.contains(&src) && src != node {
                 continue;
@@ -228,7 +231,7 @@ impl<'a> Stepper<'a> {
                         self.values.text(ty, body),
                         self.program().node_name(src)
                     );
-                    (Some((nearest, None)), vec![misfit.difference])
+                    (Some((nearest, None)), vec![self.values.difference(&misfit)])
                 }),
             }
         }
@@ -262,15 +265,17 @@ impl<'a> Stepper<'a> {
 
     /// Each way in which the node of an attempt takes a logged event.
     fn take(&self, from: Successor, event: &Event, attempt: &mut Attempt<'_>) -> Vec<Successor> {
-        let (node, place) = (attempt.node, attempt.place);
+        let node = attempt.node;
+        let place = attempt.place;
         let program = self.program();
         let mut miss = |why: String| {
             attempt.miss((1, 0), || (Some((event_text(program, node, event), None)), vec![why]))
         };
 
         let world = &from.state.world;
-        let Ok(Some(firing)) = self.machine.firing_for(world, &LoggedEvent::Event(node, event.clone()))
-        else {
+        let firings =
+            self.machine.firings_for(world, &LoggedEvent::Event(node, event.clone())).unwrap_or_default();
+        if firings.is_empty() {
             miss(match event {
                 Event::Timeout(_) => {
                     format!("the timer is not armed, or `{}` fires none", program.network.name)
@@ -278,11 +283,11 @@ impl<'a> Stepper<'a> {
                 _ => format!("no rule of `{}` allows this step here", program.network.name),
             });
             return Vec::new();
-        };
+        }
 
         let needs_handler = matches!(event, Event::Input { .. } | Event::Timeout(_));
         let refusal = || format!("no handler accepts it in this state: {}", self.state_text(node, world));
-        let choices = self.machine.completions(world, firing);
+        let choices = Vec::from_iter(firings.into_iter().flat_map(|it| self.machine.completions(world, it)));
         if choices.is_empty() {
             miss(refusal());
         }
@@ -290,6 +295,9 @@ impl<'a> Stepper<'a> {
         let mut successors = Vec::new();
         for choice in choices {
             match self.step(&from, choice, Some(place)) {
+                Ok((_, ran)) if !ran.iter().any(|it| it.node == node && it.event == *event) => {
+                    miss(format!("a rule of `{}` fires, but without this event", program.network.name));
+                }
                 Ok((_, ran)) if needs_handler && ran.iter().all(|it| it.handler.is_none()) => miss(refusal()),
                 Ok((successor, _)) => successors.push(successor),
                 Err(why) => miss(format!("the handler fails in the model: {why}")),

@@ -86,7 +86,7 @@ fn add_verdict(report: &mut ConformanceReport, outcome: &Outcome<'_>, end: &End)
         _ if line.may_be_cut => "the log ends inside this line, so it may be cut off".to_owned(),
         _ if !outcome.sampled.is_empty() => format!("only some values were tried; {}", advice(outcome)),
         _ if outcome.is_cut => {
-            format!("not all earlier choices were revised, such as those over {} lines back", grouped(WINDOW))
+            format!("choices over {} lines back were not revised", grouped(WINDOW))
         }
         _ => return report.unexplained = Some(UnexplainedEvent { place, event, why }),
     };

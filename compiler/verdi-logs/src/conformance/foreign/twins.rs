@@ -8,7 +8,7 @@ use super::state::State;
 use super::steps::Skipped;
 use std::collections::BTreeSet;
 use verdi_core::reduce::symmetry;
-use verdi_core::{Program, Value};
+use verdi_core::{PacketStore, Program, Value};
 use verdi_machine::{WorldParts, renamed};
 
 /// The groups of interchangeable nodes.
@@ -57,8 +57,10 @@ fn are_twins(program: &Program, state: &State, parts: &WorldParts, one: u32, oth
     let are_alike = |own: &Value, theirs: &Value| exchanged(own) == *theirs;
 
     let is_node_alike = |(node, image): (usize, &u32)| {
-        let (own, theirs) = (&parts.nodes[node], &parts.nodes[*image as usize]);
-        let (own_last, their_last) = (&state.last[node], &state.last[*image as usize]);
+        let own = &parts.nodes[node];
+        let theirs = &parts.nodes[*image as usize];
+        let own_last = &state.last[node];
+        let their_last = &state.last[*image as usize];
         own.armed() == theirs.armed()
             && program
                 .kind_of(*image)
@@ -72,5 +74,17 @@ fn are_twins(program: &Program, state: &State, parts: &WorldParts, one: u32, oth
     let mut others = parts.vars.iter().chain(parts.observers.iter().flatten());
     renaming.iter().enumerate().all(is_node_alike)
         && others.all(|value| are_alike(value, value))
-        && parts.packets.iter().all(|it| state.world.copies(&exchanged(it)) == state.world.copies(it))
+        && in_queues(program, parts.packets.iter().map(exchanged))
+            == in_queues(program, parts.packets.iter().cloned())
+}
+
+/// Packets in an order that depends only on what the network tells apart.
+fn in_queues(program: &Program, packets: impl Iterator<Item = Value>) -> Vec<Value> {
+    let mut packets = Vec::from_iter(packets);
+    if program.network.packets == PacketStore::Fifo {
+        packets.sort_by_key(|packet| [0, 1].map(|end| packet.fields()[end].as_node()));
+    } else {
+        packets.sort();
+    }
+    packets
 }

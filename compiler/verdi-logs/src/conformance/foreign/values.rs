@@ -3,6 +3,7 @@
 use super::line::Captured;
 use super::rules::{Evidence, Rules};
 use super::state::Names;
+use smol_str::SmolStr;
 use verdi_core::{Ctor, Program, Ty, TyId, Value, is_hidden, show};
 use verdi_hir::hir::{CtorRef, Hole, LocalId, Pattern, PatternKind};
 use verdi_lines::term::Reader;
@@ -23,7 +24,10 @@ pub(super) type Bindings<'v> = Vec<(LocalId, Part<'v>)>;
 pub(super) struct Misfit {
     /// The number of values that agree.
     pub(super) agreeing: usize,
-    pub(super) difference: String,
+    /// The first one that does not: the name of its field, and what the model and the line have.
+    label: SmolStr,
+    model: (TyId, Value),
+    line: Captured,
 }
 
 #[derive(Clone, Copy)]
@@ -115,7 +119,7 @@ impl<'p> Values<'p> {
         bindings: &Bindings<'_>,
         peer: Option<u32>,
         names: &Names,
-    ) -> Result<Names, Misfit> {
+    ) -> Result<Names, Box<Misfit>> {
         let peer = peer.map(Value::Node);
         let node_ty = self.ctors(self.program.special.packet)[0].fields[0].1;
         let mut names = names.clone();
@@ -137,21 +141,23 @@ impl<'p> Values<'p> {
         }
 
         let Some((captured, part)) = differing.first() else { return Ok(names) };
-        let difference = match &captured.hole {
-            Hole::Generated(..) => format!(
-                "`{}` is {} in the model, which other lines do not call {}",
-                part.label,
-                self.text(part.ty, part.value),
-                captured.text
-            ),
-            _ => format!(
-                "`{}` is {} in the model, but {} in the line",
-                part.label,
-                self.text(part.ty, part.value),
-                captured.text
-            ),
-        };
-        Err(Misfit { agreeing: evidence.captures.len() - differing.len(), difference })
+        Err(Box::new(Misfit {
+            agreeing: evidence.captures.len() - differing.len(),
+            label: part.label.into(),
+            model: (part.ty, part.value.clone()),
+            line: Captured::clone(captured),
+        }))
+    }
+
+    /// A misfit in words.
+    pub(super) fn difference(self, Misfit { label, model: (ty, value), line, .. }: &Misfit) -> String {
+        let value = self.text(*ty, value);
+        match line.hole {
+            Hole::Generated(..) => {
+                format!("`{label}` is {value} in the model, which other lines do not call {}", line.text)
+            }
+            _ => format!("`{label}` is {value} in the model, but {} in the line", line.text),
+        }
     }
 
     fn agrees(self, captured: &Captured, part: Part<'_>, names: &mut Names) -> bool {

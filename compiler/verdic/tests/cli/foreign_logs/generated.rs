@@ -25,9 +25,12 @@ system Sums {
 check "c" Sums { under async; domain Add.n = [1, 2]; bound input <= 1 }
 "#;
 
-/// Each kind of line: its `event`, its rule, and its fields with their holes. The first three are the
+/// The name of a field in a line, and that of its hole.
+type Field = (&'static str, &'static str);
+
+/// Each kind of line: its `event`, its rule, and its fields. The first three are the
 /// store's.
-const LINES: [(&str, &str, &[(&str, &str)]); 6] = [
+const LINES: [(&str, &str, &[Field]); 6] = [
     ("put", "message Put(n)", &[("peer", "from"), ("n", "n")]),
     ("acked", "message Ack(n)", &[("n", "n")]),
     ("total", "state total", &[]),

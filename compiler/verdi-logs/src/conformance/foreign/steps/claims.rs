@@ -41,7 +41,7 @@ impl Stepper<'_> {
                 Err(misfit) => attempt.miss((rank, 1 + misfit.agreeing), || {
                     (
                         self.nearest(node, last),
-                        vec![format!("it {}", self.effect_text(effect)), misfit.difference],
+                        vec![format!("it {}", self.effect_text(effect)), self.values.difference(&misfit)],
                     )
                 }),
             }
@@ -150,7 +150,8 @@ impl Stepper<'_> {
                 Rc::make_mut(&mut from.state.last[node as usize]).old.retain(|(own, _)| *own != field);
             }
             (Err(misfit), _) => {
-                attempt.miss((rank, 1), || (self.nearest(node, &last), vec![misfit.difference]));
+                attempt
+                    .miss((rank, 1), || (self.nearest(node, &last), vec![self.values.difference(&misfit)]));
                 return None;
             }
         }

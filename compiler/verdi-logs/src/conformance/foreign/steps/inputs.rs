@@ -26,7 +26,7 @@ impl Stepper<'_> {
                 Err(misfit) => {
                     let nearest = || format!("input {}", self.values.text(ty, &body));
                     attempt.miss((0, 1 + misfit.agreeing), || {
-                        (Some((nearest(), None)), vec![misfit.difference])
+                        (Some((nearest(), None)), vec![self.values.difference(&misfit)])
                     });
                     continue;
                 }
@@ -56,6 +56,9 @@ impl Stepper<'_> {
                 Told::Value(value) => vec![value],
                 Told::NewName(value) => {
                     let others = Vec::from_iter(domain().into_iter().filter(|it| *it != value));
+                    if self.sampled.contains(&(tag, at)) {
+                        attempt.findings.sampled.insert(format!("{}.{label}", rule.name));
+                    }
                     [vec![value], others].concat()
                 }
                 Told::Nothing => {

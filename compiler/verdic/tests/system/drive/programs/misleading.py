@@ -77,4 +77,6 @@ def held(_: Message) -> tuple[int, str]:
     return 200, ""
 
 
-serve({f"/{it.__name__}": it for it in [redeem, snapshot, prefix, transaction, read, bearer, pop, push, held]})
+serve(
+    {f"/{it.__name__}": it for it in [redeem, snapshot, prefix, transaction, read, bearer, pop, push, held]}
+)

@@ -1,0 +1,92 @@
+//! Logs that only some firings of a network's rules explain, and shortcuts that must not hide these.
+
+use super::assert_ends;
+
+/// A sender and a receiver, under a network with these rules besides that for inputs.
+fn pings(rules: &str) -> String {
+    format!(
+        r#"
+network own {{
+  packets: bag
+  rule input(n in nodes, i in inputs(n)) {{ input i at n }}
+  {rules}
+}}
+system Pings {{
+  message Ping
+  node A {{
+    input Go
+    timer retry after 1s
+    on input Go {{ send Ping to B; start retry }}
+    on timeout retry {{}}
+  }}
+  node B {{ on message Ping {{}} }}
+}}
+check "c" Pings {{ under own; bound input <= 1 }}
+program "p" for Pings {{
+  node A is log {{ input Go = "go"; timeout retry = "retry" }}
+  node B is log {{ message Ping = "ping" }}
+}}"#
+    )
+}
+
+const DELIVER: &str = "rule deliver(p in packets) { packets.remove(p); deliver p }";
+
+#[test]
+fn a_rule_explains_a_line_only_if_it_has_its_event() {
+    let never = "rule deliver(p in packets) { packets.remove(p); if p.src == p.dst { deliver p } }";
+    assert_ends(&pings(never), "go\nping\n", 1, "without this event");
+}
+
+#[test]
+fn every_firing_for_an_event_is_tried() {
+    assert_ends(&pings(DELIVER), "go\nping\nping\n", 1, "0.log:3");
+    for rules in [
+        format!("{DELIVER}\nrule echo(p in packets) {{ deliver p }}"),
+        format!("{DELIVER}\nrule duplicate(p in packets) {{ packets.add(p) }}"),
+        "rule deliver(p in packets, keep in [false, true]) { if !keep { packets.remove(p) }; deliver p }"
+            .to_owned(),
+    ] {
+        assert_ends(&pings(&rules), "go\nping\nping\n", 0, "explained");
+    }
+}
+
+#[test]
+fn a_loss_is_tried_if_a_rule_looks_at_the_packets() {
+    let rules = "rule drop(p in packets) { packets.remove(p) }
+                 rule timeout(n in nodes, t in timers(n)) { if packets.len() == 0 { timeout t at n } }";
+    assert_ends(&pings(&format!("{DELIVER}\n{rules}")), "go\nretry\n", 0, "without a line: 1 drop");
+}
+
+#[test]
+fn an_input_is_hidden_at_a_kind_without_a_rule_for_it() {
+    let program = pings(DELIVER)
+        .replace("node B { on", "node B { input Go; on input Go {}; on")
+        .replace(r#"input Go = "go"; "#, "")
+        .replace("message Ping = ", r#"input Go = "go"; message Ping = "#);
+    assert_ends(&program, "ping\n", 0, "without a line: 1 input");
+}
+
+#[test]
+fn nodes_whose_queues_differ_in_their_order_are_no_twins() {
+    let program = r#"
+system Lines {
+  message Note(n: int)
+  node Writer[2] {
+    input Write(first: int, second: int)
+    state is_done: bool = false
+    on input Write(first, second) when !is_done {
+      is_done := true
+      send Note(first) to Reader
+      send Note(second) to Reader
+    }
+  }
+  node Reader { on message Note(_) {} }
+}
+check "c" Lines { under sync; domain Write.first = [1]; domain Write.second = [1] }
+program "p" for Lines {
+  node Writer is log { input Write(a, b) = "write {a} {b}" }
+  node Reader is log { message Note(n) = "read {n}" }
+}"#;
+    assert_ends(program, "write 1 2\nwrite 2 1\nread 2\nread 1\n", 0, "explained");
+    assert_ends(program, "write 1 2\nwrite 1 2\nread 2\n", 1, "0.log:3");
+}
