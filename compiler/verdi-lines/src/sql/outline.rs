@@ -8,7 +8,7 @@ const WRITES: &str = "INSERT UPDATE DELETE MERGE TRUNCATE";
 /// Stands for a value or a generated name.
 const MASK: Token = Token::Parameter(0);
 
-/// The statements of a line, without blanks, and with [`MASK`] for what varies from one run to the next.
+/// The statements of a line, without blanks, and with a mask for what varies from one run to the next.
 pub struct Outline(Vec<Vec<Token>>);
 
 impl Outline {

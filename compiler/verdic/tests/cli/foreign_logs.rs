@@ -123,8 +123,8 @@ fn an_open_value_is_unexplained_only_within_a_written_domain() {
 
 #[test]
 fn a_crash_has_a_line_or_is_hidden_only_if_the_network_has_crashes() {
-    let log = "add 2\nopen a\nrestarted\nadd 1\ntotal 1\nclose a\n";
-    assert_ends(COUNTER, log, 1, "0.log:5");
+    let log = "add 2\nrestarted\nadd 1\ntotal 1\n";
+    assert_ends(COUNTER, log, 1, "0.log:4");
     let with_rule = COUNTER.replace("    state total = ", "    crash = \"restarted\"\n    state total = ");
     assert_ends(&with_rule, log, 0, "explained");
 
@@ -207,4 +207,29 @@ fn rules_for_logs_and_for_drives_do_not_mix() {
     let folder = Folder::new();
     let driven = verdic(&["drive", &folder.file("a.verdi", COUNTER)]);
     assert!(driven.code == 2 && driven.err.contains("verdic trace check"), "{}", driven.err);
+}
+
+#[test]
+fn a_new_name_stands_for_a_value_of_the_domain_first() {
+    let program = COUNTER.replace("Server.total < 100", "forall id in Server.open: id > 4 && id < 10");
+    let domains = "domain Add.n = [1]; domain Open.id = [5, 6]; domain Close.id = [5]";
+    let program = format!("{program}\ncheck \"c\" Counter {{ under async; {domains} }}");
+    assert_ends(&program, "open a\nopen b\nopen c\n", 0, "explained");
+}
+
+#[test]
+fn null_is_no_string() {
+    let program = r#"
+system Echo {
+  node Server {
+    input Say(text: Option<string>)
+    output Said(text: Option<string>)
+    on input Say(text) { output Said(text) }
+  }
+}
+program "p" for Echo {
+  node Server is log { input Say(text) = "say: {text};"; output Said(text) = "said: {text};" }
+}"#;
+    assert_ends(program, "{\"say\": null}\n{\"said\": null}\n", 0, "explained");
+    assert_ends(program, "{\"say\": \"null\"}\n{\"said\": null}\n", 1, "0.log:2");
 }

@@ -1,8 +1,9 @@
 //! The shapes of the lines that no rule maps, and a draft rule for each.
 
-use super::line::{Field, LogLine};
+use super::line::{Field, LogLine, is_field_name};
 use indexmap::IndexMap;
 use serde_json::Value as Json;
+use std::sync::LazyLock;
 use verdi_diagnostics::render::clip;
 use verdi_driver::numbers::amount;
 
@@ -12,6 +13,14 @@ const DRAFTS_MAX: usize = 60;
 
 /// The most bytes of a line that its shape depends on.
 const LENGTH_MAX: usize = 2_000;
+
+const HEADER: &str = "\
+// Copy the rules that matter into the `program`. Write the model's name for `_`, and `input`, `output`,
+// `message` or `call` before it. Write `...` for a value that the model lacks.
+";
+
+/// The words that cannot be variables.
+static RESERVED: LazyLock<Vec<&str>> = LazyLock::new(verdi_syntax::reserved_words);
 
 /// Patterns of lines, each with the names in it and the number of its lines.
 #[derive(Default)]
@@ -36,7 +45,8 @@ impl Shapes {
         };
 
         let pattern = parts.join(" ");
-        if self.shapes.len() < SHAPES_MAX || self.shapes.contains_key(&pattern) {
+        let has_room = self.shapes.len() < SHAPES_MAX || self.shapes.contains_key(&pattern);
+        if has_room && !pattern.is_empty() {
             self.shapes.entry(pattern).or_insert((names, 0)).1 += 1;
         }
     }
@@ -55,10 +65,7 @@ impl Shapes {
 
     /// A rule to copy for each shape. `mapped` is the number of the other lines.
     pub(super) fn drafts(&self, mapped: u64) -> String {
-        let mut out = "// Copy the rules that matter into the `program`. Write the model's name for `_`, and `input`,\n\
-                       // `output`, `message` or `call` before it. Write `...` for a value that the model
-                       // lacks.\n"
-            .to_owned();
+        let mut out = HEADER.to_owned();
         if mapped > 0 {
             out += &format!("// The rules already map {}.\n", amount(mapped, "line"));
         }
@@ -84,7 +91,7 @@ impl Shape {
         let mut shape = Self::default();
         let is_own = |field: &&Field| {
             let is_in_array = field.path.split('.').any(|part| part.parse::<usize>().is_ok());
-            !field.value.is_object() && !is_in_array && !field.path.contains([' ', ':', ';', '{', '"'])
+            !field.value.is_object() && !is_in_array && is_field_name(&field.path)
         };
         for field in fields.iter().filter(is_own) {
             let last = field.path.rsplit('.').next().unwrap_or_default();
@@ -133,7 +140,7 @@ impl Shape {
         if name.is_empty() {
             name = "value".to_owned();
         }
-        while self.names.contains(&name) {
+        while self.names.contains(&name) || RESERVED.contains(&name.as_str()) {
             name.push('_');
         }
         self.names.push(name.clone());
@@ -144,7 +151,8 @@ impl Shape {
 /// Whether a text is likely the same in all lines of one statement, and can stand in a pattern as it is.
 fn is_constant(text: &str) -> bool {
     !text.is_empty()
-        && !text.contains(|sign: char| sign.is_ascii_digit() || sign.is_control() || "{};\"'".contains(sign))
+        && !text
+            .contains(|sign: char| sign.is_ascii_digit() || sign.is_control() || "{};\"'\\".contains(sign))
 }
 
 /// Whether a text begins with a date.

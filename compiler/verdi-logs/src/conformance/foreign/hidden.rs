@@ -3,7 +3,7 @@
 use super::state::{State, Successor};
 use super::steps::{Findings, Stepper};
 use std::cell::Cell;
-use verdi_core::{Fire, Operand, PacketStore, Rule, RuleAction, RuleId, StmtKind, Value};
+use verdi_core::{Fire, FuncId, Operand, PacketStore, Program, Rule, RuleAction, RuleId, StmtKind, Value};
 use verdi_hir::hir::{Check, LogRole};
 use verdi_machine::{Event, Footprint, LoggedEvent, Machine, NodeEvent};
 
@@ -18,14 +18,9 @@ impl PacketRules {
     pub(super) fn of(machine: &Machine, check: &Check) -> Self {
         let program = machine.program();
         let network = &program.network;
-        let looks_at_packets = |rule: &Rule| {
-            let other_domains = rule.binders.iter().filter(|it| it.ty != program.special.packet);
-            let mut code = other_domains.map(|it| it.domain).chain(rule.guard).chain([rule.body]);
-            code.any(|func| Footprint::of(program, func).reads_packets)
-        };
         if network.packets == PacketStore::Fifo
             || !check.ordered.is_empty()
-            || network.rules.values().any(looks_at_packets)
+            || network.rules.values().any(|rule| looks_at_packets(program, rule))
         {
             return Self(Vec::new());
         }
@@ -38,6 +33,15 @@ impl PacketRules {
         let rules = machine.rules_for(&lost).chain(machine.rules_for(&copied).filter(is_unguarded));
         Self(rules.filter(is_plain).collect())
     }
+}
+
+/// Whether a rule reads any packet but the one that it delivers, loses or copies.
+fn looks_at_packets(program: &Program, rule: &Rule) -> bool {
+    let reads = |func: &FuncId| Footprint::of(program, *func).reads_packets;
+    let only_delivers = program.functions[rule.body].body.fires().all(|it| matches!(it, Fire::Deliver(_)));
+    let mut drawing = rule.binders.iter().filter(|binder| reads(&binder.domain));
+    let draws_own = drawing.next().is_none_or(|binder| only_delivers && binder.ty == program.special.packet);
+    !draws_own || drawing.next().is_some() || rule.guard.iter().chain([&rule.body]).any(reads)
 }
 
 impl Stepper<'_> {
@@ -55,7 +59,10 @@ impl Stepper<'_> {
         let program = self.program();
         let is_local = |rule: &Rule| {
             let may_crash = program.functions[rule.body].body.fires().any(|it| matches!(it, Fire::Crash(_)));
-            rule.guard.is_none() && !may_crash && !Footprint::of(program, rule.body).writes_vars
+            rule.guard.is_none()
+                && !may_crash
+                && !looks_at_packets(program, rule)
+                && !Footprint::of(program, rule.body).writes_vars
         };
         program.network.rules.values().all(is_local)
     }

@@ -28,6 +28,8 @@ pub(super) struct Captured {
     pub(super) hole: Hole,
     pub(super) text: String,
     is_quoted: bool,
+    /// Whether it is JSON's `null`, which is never a string.
+    pub(super) is_null: bool,
 }
 
 pub(super) struct LinePattern {
@@ -93,6 +95,7 @@ impl Captured {
         Self {
             hole: hole.clone(),
             text: found.text().to_owned(),
+            is_null: false,
             is_quoted: matches!(found, Found::Quoted(_)),
         }
     }
@@ -143,7 +146,12 @@ impl ValuePattern {
     fn captures(&self, value: &Json) -> Option<Vec<Captured>> {
         match (self, value) {
             (Self::Whole(hole), Json::String(text)) => Some(vec![Captured::new(hole, Found::Quoted(text))]),
-            (Self::Whole(hole), _) => Some(vec![Captured::new(hole, Found::Bare(&value.to_string()))]),
+            (Self::Whole(hole), _) => {
+                // JSON writes a large float with an exponent.
+                let whole = value.as_f64().filter(|it| value.is_f64() && it.fract() == 0.0);
+                let text = whole.map_or_else(|| value.to_string(), |it| format!("{it:.0}"));
+                Some(vec![Captured { is_null: value.is_null(), ..Captured::new(hole, Found::Bare(&text)) }])
+            }
             (Self::Words(pattern), _) => all_captures(pattern, &Line::new(value.to_string())),
         }
     }
@@ -152,6 +160,12 @@ impl ValuePattern {
 fn all_captures(pattern: &Pattern, line: &Line) -> Option<Vec<Captured>> {
     let captures = pattern.captures(line, &|_, _| true)?;
     Some(captures.into_iter().map(|(hole, found)| Captured::new(hole, found)).collect())
+}
+
+/// Whether a pattern can name a field in this way.
+pub(super) fn is_field_name(name: &str) -> bool {
+    let is_name_sign = |sign: char| sign.is_alphanumeric() || "_-.@$/".contains(sign);
+    !name.is_empty() && !name.contains("...") && name.chars().all(is_name_sign)
 }
 
 /// The parts of a pattern such as `name: Send...; state.term: {t};`. `None` if it has another form.
@@ -175,8 +189,7 @@ fn field_patterns(template: &[Piece]) -> Option<Vec<(String, ValuePattern)>> {
         let mut ends = rest.match_indices(';').map(|(at, _)| at);
         let end = ends.find(|at| open_quote(&rest[..*at], &['"']).is_none())?;
         let (name, value) = rest[..end].split_once(':')?;
-        let is_name_sign = |sign: char| sign.is_alphanumeric() || "_-.@$/".contains(sign);
-        if name.is_empty() || name.contains("...") || !name.chars().all(is_name_sign) {
+        if !is_field_name(name) {
             return None;
         }
 

@@ -111,10 +111,9 @@ impl<'m> Rules<'m> {
         // A name of another kind's node says that the line is not this kind's.
         let is_known = |name: &String| self.node_names.contains(name);
         readings.retain(|it| !it.nodes.is_empty() || !it.writer.as_ref().is_some_and(is_known));
-        // Many lines show a state besides their event, so a `state` rule alone is the last resort.
-        let has_event = |reading: &Reading<'_>| reading.evidence().any(|it| it.rule.role != LogRole::State);
-        if readings.iter().any(has_event) {
-            readings.retain(has_event);
+        // The line of a step often shows a state too, which must not excuse a step that is impossible.
+        if readings.iter().any(|reading| reading.step.is_some()) {
+            readings.retain(|reading| reading.evidence().any(|it| it.rule.role != LogRole::State));
         }
         for evidence in readings.iter().flat_map(Reading::evidence) {
             evidence.rule.is_used.set(true);

@@ -12,8 +12,8 @@ use xxhash_rust::xxh3::Xxh3;
 /// So many generated names are kept in a list, which is cheap to copy, before they join the shared maps.
 const RECENT_MAX: usize = 128;
 
-/// New generated names stand for numbers above this one.
-const FRESH_MIN: i64 = 1_000_000_000;
+/// No counter of a model is expected to reach this number.
+const LARGE_MIN: i64 = 1_000_000_000;
 
 #[derive(Clone)]
 pub(super) struct State {
@@ -96,13 +96,16 @@ impl Names {
             || self.shared.names.contains_key(&(variable.clone(), value.clone()))
     }
 
-    /// A number that is larger than those with names, and than those that the model counts up to.
-    pub(super) fn unused_number(&self, variable: &SmolStr) -> i64 {
-        let numbers = (variable.clone(), Value::Int(0))..=(variable.clone(), Value::Int(i64::MAX));
-        let shared = self.shared.names.range(numbers).next_back().map(|((_, value), _)| value);
-        let recent = self.recent.iter().filter(|it| it.0 == *variable).map(|it| &it.1);
-        let number = |value: &Value| if let Value::Int(it) = value { *it } else { 0 };
-        recent.chain(shared).map(number).fold(FRESH_MIN, i64::max).saturating_add(1)
+    /// Two numbers without names: the next small one, and one that no counter of the model reaches.
+    pub(super) fn unused_numbers(&self, variable: &SmolStr) -> [i64; 2] {
+        [0..LARGE_MIN, LARGE_MIN..i64::MAX].map(|range| {
+            let keys = (variable.clone(), Value::Int(range.start))..(variable.clone(), Value::Int(range.end));
+            let shared = self.shared.names.range(keys).next_back().map(|((_, value), _)| value);
+            let recent = self.recent.iter().filter(|it| it.0 == *variable).map(|it| &it.1);
+            let number = |value: &Value| if let Value::Int(it) = value { Some(*it) } else { None };
+            let named = recent.chain(shared).filter_map(number).filter(|it| range.contains(it));
+            named.fold(range.start, i64::max) + 1
+        })
     }
 
     /// Notes that a text names a value. Returns whether names are still equal exactly if their values are.

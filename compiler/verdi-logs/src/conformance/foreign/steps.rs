@@ -287,9 +287,14 @@ impl<'a> Stepper<'a> {
 
         let needs_handler = matches!(event, Event::Input { .. } | Event::Timeout(_));
         let refusal = || format!("no handler accepts it in this state: {}", self.state_text(node, world));
+        let overtakes = firings.iter().all(|firing| self.machine.overtakes(world, firing));
         let choices = Vec::from_iter(firings.into_iter().flat_map(|it| self.machine.completions(world, it)));
         if choices.is_empty() {
-            miss(refusal());
+            miss(if overtakes {
+                "an earlier `ordered` message is still in flight".to_owned()
+            } else {
+                refusal()
+            });
         }
 
         let mut successors = Vec::new();

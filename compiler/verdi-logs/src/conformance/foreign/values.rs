@@ -163,8 +163,13 @@ impl<'p> Values<'p> {
     fn agrees(self, captured: &Captured, part: Part<'_>, names: &mut Names) -> bool {
         match &captured.hole {
             Hole::Generated(_, variable) => names.learn(variable, part.value, &captured.text),
+            _ if captured.is_null => self.is_optional(part.ty) && *part.value == Value::none(),
             _ => self.reader().means(part.ty, part.value, captured.found()),
         }
+    }
+
+    fn is_optional(self, ty: TyId) -> bool {
+        matches!(self.ctors(ty), [none, _] if none.name == "None")
     }
 
     /// A value for a report. A node has the name that the logs give it.
@@ -203,15 +208,15 @@ impl<'p> Values<'p> {
         if let Hole::Generated(_, variable) = &captured.hole {
             return match (names.value_of(variable, &captured.text), kind) {
                 (Some(value), _) => Told::Value(value),
-                (None, Ty::Str) => Told::NewName(Value::text(&captured.text)),
-                (None, Ty::Int) => Told::NewName(Value::Int(names.unused_number(variable))),
+                (None, Ty::Str) => Told::NewName(vec![Value::text(&captured.text)]),
+                (None, Ty::Int) => Told::NewName(names.unused_numbers(variable).map(Value::Int).to_vec()),
                 (None, _) => Told::Nothing,
             };
         }
 
         let is_size =
             matches!(kind, Ty::List(_) | Ty::Set(_) | Ty::Map(..)) && captured.text.parse::<usize>().is_ok();
-        match self.reader().read(ty, captured.found()) {
+        match self.reader().read(ty, captured.found()).filter(|_| !captured.is_null || self.is_optional(ty)) {
             Some(value) => Told::Value(value),
             None if is_size || *kind == Ty::Caller || self.program.types.is_time(ty) => Told::Nothing,
             None => Told::Unreadable(captured.text.clone()),
@@ -222,8 +227,8 @@ impl<'p> Values<'p> {
 /// What a line says about a value.
 pub(super) enum Told {
     Value(Value),
-    /// It has a generated name that is new. The value is one that has no name yet.
-    NewName(Value),
+    /// It has a generated name that is new. The values have no names yet, and the likeliest is first.
+    NewName(Vec<Value>),
     /// Too little to know the value.
     Nothing,
     /// This text, which is no value of the type.

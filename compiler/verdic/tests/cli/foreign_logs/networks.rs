@@ -1,6 +1,6 @@
 //! Logs that only some firings of a network's rules explain, and shortcuts that must not hide these.
 
-use super::assert_ends;
+use super::{assert_ends, check};
 
 /// A sender and a receiver, under a network with these rules besides that for inputs.
 fn pings(rules: &str) -> String {
@@ -89,4 +89,12 @@ program "p" for Lines {
 }"#;
     assert_ends(program, "write 1 2\nwrite 2 1\nread 2\nread 1\n", 0, "explained");
     assert_ends(program, "write 1 2\nwrite 1 2\nread 2\n", 1, "0.log:3");
+}
+
+#[test]
+fn a_log_does_not_go_ahead_if_another_step_needs_its_packet() {
+    let rule = "rule timeout(_p in packets, n in nodes, t in timers(n)) { timeout t at n }";
+    let program = pings(&format!("{DELIVER}\n{rule}")).replace("\"ping\"", "\"ping from {from}\"");
+    let ended = check(&program, &[b"go\nretry\n", b"ping from A\n"], &[]);
+    assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
 }

@@ -54,12 +54,16 @@ impl Stepper<'_> {
             let domain = || self.domain(&attempt.state.world, tag, at);
             let values: Vec<Value> = match self.values.read(pattern, *ty, step, &attempt.state.names) {
                 Told::Value(value) => vec![value],
-                Told::NewName(value) => {
-                    let others = Vec::from_iter(domain().into_iter().filter(|it| *it != value));
-                    if self.sampled.contains(&(tag, at)) {
-                        attempt.findings.sampled.insert(format!("{}.{label}", rule.name));
-                    }
-                    [vec![value], others].concat()
+                Told::NewName(fresh) if self.sampled.contains(&(tag, at)) => {
+                    attempt.findings.sampled.insert(format!("{}.{label}", rule.name));
+                    fresh
+                }
+                // A log may have more names than the domain has values.
+                Told::NewName(fresh) => {
+                    let mut values = Vec::from_iter(domain());
+                    let likeliest = fresh.into_iter().next().filter(|it| !values.contains(it));
+                    values.extend(likeliest);
+                    values
                 }
                 Told::Nothing => {
                     let values = Vec::from_iter(domain());
