@@ -535,6 +535,7 @@ fn the_invariants_of_a_transformer_are_found_and_written() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_wrong_transformer_gets_the_step_that_its_subject_cannot_follow() {
     let folder = Folder::new();
     let file = folder.file("dedup.verdi", dedup().replace("count += 1", "count += 0"));

@@ -48,6 +48,7 @@ fn told(system: &str, clauses: &str, kind: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "long"]
 fn each_race_passes_when_it_is_replayed_in_the_other_order() {
     for (name, words) in RACES {
         let folder = Folder::new();

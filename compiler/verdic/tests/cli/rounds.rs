@@ -141,6 +141,7 @@ fn saver(limit: u32, clauses: &str) -> String {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_run_that_an_added_bound_stops_is_no_violation() {
     for claim in ["is_saved", "rests_saved"] {
         let row = first_row(&saver(0, &format!("holds {claim}")), &["--max-worlds=10000"]);

@@ -173,6 +173,9 @@ fn the_composed_system_of_the_book_survives_faults() {
     let folder = Folder::new();
     let path = folder.path("mirror");
     let file = folder.file("mirror.verdi", &texts("spec/src/transforming.md", "verdi,name=mirror")[0]);
+    let proved = verdic(&["prove", &file]);
+    assert!(proved.code == 0 && proved.out.contains("never_goes_back  proved"), "{}", proved.out);
+
     let runtime = ["--runtime", "compiler/verdi-runtime"];
     let ended = verdic(&[&["emit", &file, "--system", "Deployed", "--out", &path][..], &runtime].concat());
     assert_eq!(ended.code, 0, "{}", ended.err);
