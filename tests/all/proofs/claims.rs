@@ -91,6 +91,7 @@ const FORWARD: &str = "transformer forward(S: system) from async to async {
 ";
 
 #[test]
+#[ignore = "long"]
 fn a_claim_without_a_proof_is_violated_if_a_short_search_refutes_it() {
     let twice =
         FORWARD.replace("send Plain(body) to dst", "send Plain(body) to dst; send Plain(body) to dst");

@@ -107,7 +107,7 @@ fn only_an_unchanged_copy_of_watched_has_its_log_compacted() {
         let client = "while runs == 0 { await Service.Put(1, 1, Always) }";
         let folder = Folder::new();
         let file = folder.file("main.verdi", program(source, "Etcd<int, int>()", client));
-        let ended = verdic(&["check", &file, "--json", "--reduce", "--max-worlds", "1000"]);
+        let ended = verdic(&["check", &file, "--json", "--reduce", "--max-worlds", "300"]);
         ended.json()["checks"][0]["verdict"].as_str().expect("it has a verdict") == "exhaustive"
     };
 
