@@ -85,6 +85,49 @@ fn only_a_response_shows_that_a_process_has_counted() {
 
 #[test]
 #[ignore = "needs python, postgresql"]
+fn only_a_response_shows_that_a_process_has_reached_a_mark() {
+    let system = "
+        node Peer = Database<int, int>(ReadCommitted, initial: map[1: 0])
+        node App[2] {
+          state is_done: bool = false
+          on start { if await Peer.Get(1) != None { await Peer.Remove(1); is_done := true } }
+        }
+        invariant once: !(App[0].is_done && App[1].is_done)";
+    let rules = r#"
+        call Get = "SELECT n FROM items" { None = "SELECT 0", Some(n) = "SELECT 1 (n = {n})" }
+        call Remove = "DELETE ..." { true = "DELETE 1 ...", false = "DELETE 0" }
+        state rows = "SELECT id, n FROM items""#;
+    let model =
+        Model { system, claims: "violates once", processes: &[("App", "take", "")], role: POSTGRES, rules };
+    model.assert(&stage_with_an_item(), "", 3, &["? undecided once", "`App.is_done`", "add `output` rules"]);
+}
+
+#[test]
+#[ignore = "needs python, redis"]
+fn a_worker_starts_again_in_each_run() {
+    let stage = Stage::new().with_redis();
+    let model = r#"
+system Jobs {
+  node Queue { on call Ask {} }
+  node Worker[2] { on start { await Queue.Ask } }
+}
+check "a" Jobs { under async }
+program "a" for Jobs {
+  node Worker runs "python3 -S -c 'import resp; resp.Connection().call(\"GET\", \"a\")'" { env REDIS = "{Queue}" }
+  node Queue is redis "$REDIS" { call Ask = "GET a" }
+}"#;
+    stage.folder.file("a.verdi", model);
+
+    let out = stage.assert("a.verdi", 0, &["agrees"]).out;
+    let count = |unit: &str| -> u64 {
+        let before = out.split_once(unit).unwrap().0;
+        before.rsplit(' ').next().unwrap().parse().unwrap()
+    };
+    assert_eq!(count(" process starts"), 2 * count(" runs"), "{out}");
+}
+
+#[test]
+#[ignore = "needs python, postgresql"]
 fn a_pattern_may_name_the_schema() {
     let system = "node Peer { on call Pay {} }\nnode App { on start { await Peer.Pay } }";
     let model =

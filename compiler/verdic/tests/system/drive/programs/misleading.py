@@ -18,6 +18,13 @@ def redeem(_: Message) -> tuple[int, str]:
     return 200 if is_deleted else 409, ""
 
 
+def take(_: Message) -> tuple[int, str]:
+    """Like `redeem`, without a transaction."""
+    db = pg.Connection()
+    is_deleted = db.query("SELECT n FROM items") and db.query("DELETE FROM items RETURNING n")
+    return 200 if is_deleted else 409, ""
+
+
 def snapshot(_: Message) -> tuple[int, str]:
     db = pg.Connection()
     db.query("BEGIN ISOLATION LEVEL REPEATABLE READ")
@@ -78,5 +85,8 @@ def held(_: Message) -> tuple[int, str]:
 
 
 serve(
-    {f"/{it.__name__}": it for it in [redeem, snapshot, prefix, transaction, read, bearer, pop, push, held]}
+    {
+        f"/{it.__name__}": it
+        for it in [redeem, take, snapshot, prefix, transaction, read, bearer, pop, push, held]
+    }
 )
