@@ -4,7 +4,7 @@
 //! headers a server adds, and `200 ... 7 ...` finds no 7 in a date.
 
 use super::sql::normalized_pattern;
-use super::{Captures, Dialect, Found, Line, MARK, Pattern, open_quote};
+use super::{Captures, Dialect, Found, Line, MARK, Pattern, marked, open_quote};
 use verdi_hir::hir::{Hole, Piece};
 
 /// In a line, a body that cannot be decompressed. In a pattern, any compressed body.
@@ -118,17 +118,7 @@ impl RulePattern {
 
 impl Parts {
     fn new(template: &[Piece]) -> Option<Self> {
-        let mut text = String::new();
-        let mut holes = Vec::new();
-        for piece in template {
-            match piece {
-                Piece::Text(words) => text.extend(words.chars().filter(|sign| *sign != MARK)),
-                Piece::Hole(hole) => {
-                    text.push(MARK);
-                    holes.push(hole.clone());
-                }
-            }
-        }
+        let (mut text, mut holes) = marked(template);
 
         let mut fields = Vec::new();
         if text.contains(COMPRESSED) {

@@ -18,8 +18,26 @@ mod words;
 pub use pattern::{Captures, Dialect, Found, Pattern};
 pub use words::Line;
 
+use verdi_hir::hir::{Hole, Piece};
+
 /// Stands for a value in a text. Unicode gives this code no character.
 pub const MARK: char = '\u{ffff}';
+
+/// The text of a template with a [`MARK`] for each hole, and these holes.
+pub fn marked(template: &[Piece]) -> (String, Vec<Hole>) {
+    let mut text = String::new();
+    let mut holes = Vec::new();
+    for piece in template {
+        match piece {
+            Piece::Text(words) => text.extend(words.chars().filter(|sign| *sign != MARK)),
+            Piece::Hole(hole) => {
+                text.push(MARK);
+                holes.push(hole.clone());
+            }
+        }
+    }
+    (text, holes)
+}
 
 /// A text in single quotes, as lines show it.
 pub fn quoted(text: &str) -> String {

@@ -4,7 +4,7 @@ use anyhow::bail;
 use serde_json::Value as Json;
 use std::cell::OnceCell;
 use verdi_hir::hir::{Hole, Piece};
-use verdi_lines::{Dialect, Found, Line, MARK, Pattern, open_quote};
+use verdi_lines::{Dialect, Found, Line, MARK, Pattern, marked, open_quote};
 
 /// So many braces of a line are tried as the start of its JSON.
 const STARTS_MAX: usize = 4;
@@ -170,18 +170,7 @@ pub(super) fn is_field_name(name: &str) -> bool {
 
 /// The parts of a pattern such as `name: Send...; state.term: {t};`. `None` if it has another form.
 fn field_patterns(template: &[Piece]) -> Option<Vec<(String, ValuePattern)>> {
-    let mut text = String::new();
-    let mut holes = Vec::new();
-    for piece in template {
-        match piece {
-            Piece::Text(words) => text.extend(words.chars().filter(|sign| *sign != MARK)),
-            Piece::Hole(hole) => {
-                text.push(MARK);
-                holes.push(hole.clone());
-            }
-        }
-    }
-
+    let (text, holes) = marked(template);
     let mut holes = holes.into_iter();
     let mut fields = Vec::new();
     let mut rest = text.trim();
