@@ -164,6 +164,7 @@ fn a_log_is_read_as_people_have_it() {
     let folder = Folder::new();
     let ended = verdic_with(&["trace", "check", &folder.file("a.verdi", COUNTER), "-"], &compressed);
     assert!(ended.code == 1 && ended.out.contains("stdin:2"), "{}{}", ended.out, ended.err);
+    assert!(ended.out.contains("`stdin` is cut off"), "{}", ended.out);
 }
 
 #[test]

@@ -3,9 +3,11 @@
 use crate::decoded::Decoded;
 use anyhow::Context;
 use flate2::read::MultiGzDecoder;
+use std::cell::Cell;
 use std::fs::File;
 use std::io::{self, BufRead, Read};
 use std::path::Path;
+use std::rc::Rc;
 
 /// The first bytes of a gzip file.
 const GZIP: [u8; 2] = [0x1f, 0x8b];
@@ -18,16 +20,24 @@ pub(super) struct LogFile {
     input: Decoded<UntilCut>,
     /// The number of lines that have been read.
     pub(super) count: u64,
+    /// Whether its compressed data has ended too early.
+    pub(super) is_cut: Rc<Cell<bool>>,
     bytes: Vec<u8>,
 }
 
 /// A stream that ends where a compressed one is cut off.
-struct UntilCut(Box<dyn Read>);
+struct UntilCut {
+    input: Box<dyn Read>,
+    is_cut: Rc<Cell<bool>>,
+}
 
 impl Read for UntilCut {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        match self.0.read(buffer) {
-            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => Ok(0),
+        match self.input.read(buffer) {
+            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {
+                self.is_cut.set(true);
+                Ok(0)
+            }
             result => result,
         }
     }
@@ -48,7 +58,9 @@ impl LogFile {
         let whole = io::Cursor::new(start).chain(raw);
         let plain: Box<dyn Read> =
             if is_compressed { Box::new(MultiGzDecoder::new(whole)) } else { Box::new(whole) };
-        Ok(Self { name, input: Decoded::new(UntilCut(plain)), count: 0, bytes: Vec::new() })
+        let is_cut = Rc::default();
+        let input = Decoded::new(UntilCut { input: plain, is_cut: Rc::clone(&is_cut) });
+        Ok(Self { name, input, count: 0, is_cut, bytes: Vec::new() })
     }
 
     /// The next line, and whether it has its line break.

@@ -73,6 +73,11 @@ impl<'r> Lines<'r> {
         self.logs.len()
     }
 
+    /// The names of the files whose compressed data has ended too early.
+    pub(super) fn cut_files(&self) -> impl Iterator<Item = &str> {
+        self.logs.iter().filter(|log| log.file.is_cut.get()).map(|log| log.file.name.as_str())
+    }
+
     /// `name:line`.
     pub(super) fn place_text(&self, (file, number): Place) -> String {
         format!("{}:{number}", self.logs[file].file.name)

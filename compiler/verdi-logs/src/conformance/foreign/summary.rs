@@ -32,6 +32,9 @@ pub(super) fn completed(
 ) -> ConformanceReport {
     add_verdict(&mut report, &outcome, &end);
     let mut lines = vec![counts(&outcome, matches!(end, End::Explained))];
+    lines.extend(
+        outcome.lines.cut_files().map(|name| format!("`{name}` is cut off: its end was not checked")),
+    );
     let unmapped = &outcome.lines.tally.unmapped;
     if let Some(commonest) = unmapped.commonest() {
         lines.push(format!("passed unchecked: {}, such as `{commonest}`", amount(unmapped.count, "line")));
