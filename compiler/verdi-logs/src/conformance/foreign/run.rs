@@ -9,7 +9,7 @@ use verdi_driver::session::Session;
 use verdi_machine::{Choice, Machine, World};
 
 /// The most steps of a run that is kept to be shown.
-const KEPT_MAX: usize = 100_000;
+pub(super) const KEPT_MAX: usize = 100_000;
 
 pub(super) struct Run<'a> {
     session: &'a Session,

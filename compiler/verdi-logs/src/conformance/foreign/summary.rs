@@ -2,6 +2,7 @@
 
 use super::LoggedProgram;
 use super::rules::{KindRules, Rule};
+use super::run::KEPT_MAX;
 use super::search::{End, Outcome, STALL_MAX, WINDOW};
 use super::steps::Stepper;
 use crate::conformance::{ConformanceReport, UnexplainedEvent};
@@ -44,6 +45,9 @@ pub(super) fn completed(
     }
 
     let Outcome { mut run, has_alternatives, .. } = outcome;
+    if run.choices.as_ref().is_some_and(|choices| choices.len() >= KEPT_MAX) {
+        lines.push(format!("`--out` has only the first {} steps", grouped(KEPT_MAX as u64)));
+    }
     let trace = run.choices.take().map(|choices| trace_of(run.machine, &choices, Layer::default()));
     run.add_to(&mut report);
     if has_alternatives && report.invariants > 0 {
