@@ -179,7 +179,7 @@ impl<'i> Runs<'i> {
             let drawn = weights.iter().position(is_drawn)?;
             weights[drawn] = 0;
 
-            let mut choices = machine.completions(world, firings[drawn].clone());
+            let mut choices = machine.completions(world, firings[drawn].clone()).enabled;
             match choices.len() {
                 0 => {}
                 1 => return choices.pop(),

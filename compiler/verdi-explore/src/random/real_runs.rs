@@ -158,7 +158,7 @@ impl<'a> Walker<'a> {
         let mut firings = self.machine.allowed_firings(world);
         while !firings.is_empty() {
             let at = self.draw_firing(&firings);
-            let completions = self.machine.completions(world, firings.swap_remove(at));
+            let completions = self.machine.completions(world, firings.swap_remove(at)).enabled;
             if completions.is_empty() {
                 continue;
             }

@@ -11,14 +11,9 @@ impl Machine {
 
     /// The enabled firings of a rule whose binders have values that `is_wanted` accepts. The handlers of
     /// other firings are not tried. A rule that the program does not have has no firings.
-    pub fn enabled_where(
-        &self,
-        world: &World,
-        rule: RuleId,
-        is_wanted: &dyn Fn(&[Value]) -> bool,
-    ) -> Vec<Choice> {
+    pub fn rule_choices(&self, world: &World, rule: RuleId, is_wanted: &dyn Fn(&[Value]) -> bool) -> Choices {
         let rules = self.program().network.rules.keys().filter(|id| *id == rule);
-        self.choices_where(world, rules, is_wanted).enabled
+        self.choices_where(world, rules, is_wanted)
     }
 
     /// The firings that the network allows in a world. No handler is tried, so a random run can pick one, and
@@ -30,10 +25,10 @@ impl Machine {
 
     /// The enabled choices of an [allowed firing](Self::allowed_firings). There are none if its handler
     /// refuses the event.
-    pub fn completions(&self, world: &World, firing: Choice) -> Vec<Choice> {
+    pub fn completions(&self, world: &World, firing: Choice) -> Choices {
         let mut choices = Choices::default();
         self.add_completions(world, firing, &mut choices);
-        choices.enabled
+        choices
     }
 
     fn choices_where(

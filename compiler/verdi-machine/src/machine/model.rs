@@ -78,7 +78,7 @@ impl Model for Machine {
         if self.program().start == Some(choice.rule) {
             return Vec::from_iter(self.completed_start(world, choice));
         }
-        self.enabled_where(world, choice.rule, &|drawn| choice.args.starts_with(drawn))
+        self.rule_choices(world, choice.rule, &|drawn| choice.args.starts_with(drawn)).enabled
     }
 
     fn fire(&self, world: &World, choice: &Choice) -> Fired<World> {

@@ -60,7 +60,7 @@ pub(crate) fn matching_choices(
 
     let mut choices = match choice.is_start_or_leap(to.program()) {
         true => to.enabled_like(world, choice),
-        false => to.enabled_where(world, choice.rule, &may_match),
+        false => to.rule_choices(world, choice.rule, &may_match).enabled,
     };
     choices.retain(|other| matching.choices(choice, other));
     choices

@@ -146,7 +146,7 @@ impl<'a> Witness<'a> {
     fn take_like(&mut self, choice: &Choice) {
         let exact = self.exact;
         let program = exact.program();
-        let enabled = exact.enabled_where(&self.last, choice.rule, &|_| true);
+        let enabled = exact.rule_choices(&self.last, choice.rule, &|_| true).enabled;
         let similar = enabled.into_iter().filter(|other| differ_only_in_time(program, choice, other));
         if let Some(step) = similar.min_by_key(|other| !other.chosen(program).eq(choice.chosen(program))) {
             self.take(step);

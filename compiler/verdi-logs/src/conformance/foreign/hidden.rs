@@ -48,9 +48,9 @@ impl Stepper<'_> {
     /// Copies a packet that is about to be delivered, if it is the last one and the network can.
     pub(super) fn with_spare_copy(&self, from: Successor, packet: &Value) -> Successor {
         let world = &from.state.world;
-        let firing = self.machine.firing_for(world, &LoggedEvent::Copied(packet.clone())).ok().flatten();
+        let firing = self.firings_for(world, &LoggedEvent::Copied(packet.clone())).into_iter().next();
         let firing = firing.filter(|it| self.packet_rules.0.contains(&it.rule) && world.copies(packet) == 1);
-        let choice = firing.and_then(|firing| self.machine.completions(world, firing).pop());
+        let choice = firing.and_then(|firing| self.completions(world, firing).pop());
         choice.and_then(|choice| self.step(&from, choice, None).ok()).map_or(from, |(successor, _)| successor)
     }
 
@@ -83,7 +83,7 @@ impl Stepper<'_> {
     pub(super) fn may_hide(&self, state: &State, rules: &[RuleId]) -> bool {
         let is_found = Cell::new(false);
         for rule in rules {
-            self.machine.enabled_where(&state.world, *rule, &|drawn| {
+            self.enabled_where(&state.world, *rule, &|drawn| {
                 is_found.set(is_found.get() || !self.is_logged_firing(*rule, drawn));
                 false
             });
@@ -102,9 +102,7 @@ impl Stepper<'_> {
         let mut successors = Vec::new();
         for rule in rules {
             let is_delivery = self.only_event(*rule).is_some_and(|fire| matches!(fire, Fire::Deliver(_)));
-            for choice in
-                self.machine.enabled_where(&state.world, *rule, &|it| !self.is_logged_firing(*rule, it))
-            {
+            for choice in self.enabled_where(&state.world, *rule, &|it| !self.is_logged_firing(*rule, it)) {
                 let mut from = Successor { state: state.clone(), choices: Vec::new(), has_effect: false };
                 if let Some(packet) = choice.packets(program).next().filter(|_| is_delivery) {
                     from = self.with_spare_copy(from, packet);

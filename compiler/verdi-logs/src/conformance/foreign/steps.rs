@@ -10,12 +10,13 @@ use super::state::{LastStep, State, Successor};
 use super::twins::Twins;
 use super::values::Values;
 use crate::conformance::explain::event_text;
+use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::rc::Rc;
-use verdi_core::{CtorRole, Program, Value};
+use verdi_core::{CtorRole, FaultKind, Program, RuleId, Value};
 use verdi_driver::trace::fault_text;
 use verdi_hir::hir::{Check, LogRole};
-use verdi_machine::{Choice, Effect, Event, LoggedEvent, Machine, NodeEvent, World};
+use verdi_machine::{Choice, Choices, Effect, Event, Fault, LoggedEvent, Machine, NodeEvent, World};
 
 pub(super) struct Stepper<'a> {
     pub(super) machine: &'a Machine,
@@ -25,6 +26,8 @@ pub(super) struct Stepper<'a> {
     pub(super) twins: Twins,
     /// The fields of inputs that have only sample values, as positions of the input and of the field.
     pub(super) sampled: &'a [(u32, u32)],
+    /// The first fault that has left open which steps the model has.
+    pub(super) first_fault: OnceCell<String>,
 }
 
 /// What an attempt at a line has found besides its successors.
@@ -90,11 +93,43 @@ impl<'a> Stepper<'a> {
             packet_rules: PacketRules::of(machine, check),
             twins: Twins::of(machine.program()),
             sampled: &check.assumed_domains,
+            first_fault: OnceCell::new(),
         }
     }
 
     pub(super) fn program(&self) -> &'a Program {
         self.machine.program()
+    }
+
+    /// The enabled choices of a rule whose binders have values that `is_wanted` accepts.
+    pub(super) fn enabled_where(
+        &self,
+        world: &World,
+        rule: RuleId,
+        is_wanted: &dyn Fn(&[Value]) -> bool,
+    ) -> Vec<Choice> {
+        self.enabled(self.machine.rule_choices(world, rule, is_wanted))
+    }
+
+    /// The enabled choices of a firing.
+    pub(super) fn completions(&self, world: &World, firing: Choice) -> Vec<Choice> {
+        self.enabled(self.machine.completions(world, firing))
+    }
+
+    /// The firings that have an event.
+    pub(super) fn firings_for(&self, world: &World, event: &LoggedEvent) -> Vec<Choice> {
+        self.machine.firings_for(world, event).inspect_err(|fault| self.note_fault(fault)).unwrap_or_default()
+    }
+
+    fn enabled(&self, choices: Choices) -> Vec<Choice> {
+        if let Some((_, fault)) = choices.faults.first() {
+            self.note_fault(fault);
+        }
+        choices.enabled
+    }
+
+    fn note_fault(&self, fault: &Fault) {
+        self.first_fault.get_or_init(|| fault_text(fault));
     }
 
     /// The state before any line. If the model has several first worlds, it has yet to choose one.
@@ -273,8 +308,7 @@ impl<'a> Stepper<'a> {
         };
 
         let world = &from.state.world;
-        let firings =
-            self.machine.firings_for(world, &LoggedEvent::Event(node, event.clone())).unwrap_or_default();
+        let firings = self.firings_for(world, &LoggedEvent::Event(node, event.clone()));
         if firings.is_empty() {
             miss(match event {
                 Event::Timeout(_) => {
@@ -288,7 +322,7 @@ impl<'a> Stepper<'a> {
         let needs_handler = matches!(event, Event::Input { .. } | Event::Timeout(_));
         let refusal = || format!("no handler accepts it in this state: {}", self.state_text(node, world));
         let overtakes = firings.iter().all(|firing| self.machine.overtakes(world, firing));
-        let choices = Vec::from_iter(firings.into_iter().flat_map(|it| self.machine.completions(world, it)));
+        let choices = Vec::from_iter(firings.into_iter().flat_map(|it| self.completions(world, it)));
         if choices.is_empty() {
             miss(if overtakes {
                 "an earlier `ordered` message is still in flight".to_owned()
@@ -323,7 +357,13 @@ impl<'a> Stepper<'a> {
     ) -> Result<(Successor, Vec<NodeEvent>), String> {
         let before = &from.state.world;
         let step = self.machine.step(before, &choice);
-        let world = step.after.map_err(|fault| fault_text(&fault))?;
+        let world = step.after.map_err(|fault| {
+            // These are limits of the checker, which a real program does not have.
+            if matches!(fault.kind, FaultKind::TooLarge | FaultKind::OutOfFuel) {
+                self.note_fault(&fault);
+            }
+            fault_text(&fault)
+        })?;
 
         let mut last = from.state.last.clone();
         let mut has_effect = from.has_effect;

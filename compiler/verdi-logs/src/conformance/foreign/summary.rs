@@ -85,9 +85,10 @@ fn add_verdict(report: &mut ConformanceReport, outcome: &Outcome<'_>, end: &End)
 
     let place = lines.place_text(line.place);
     let event = printable(&line.shown).to_string();
-    let doubt = match end {
-        End::Stopped(limit) => format!("the check {}", stopped_by(*limit)),
-        End::Stalled => {
+    let doubt = match (end, outcome.stepper.first_fault.get()) {
+        (End::Stopped(limit), _) => format!("the check {}", stopped_by(*limit)),
+        (_, Some(fault)) => format!("a step of the model could not be computed: {}", printable(fault)),
+        (End::Stalled, _) => {
             format!("the search gave up after {} more states; {}", grouped(STALL_MAX), advice(outcome))
         }
         _ if line.may_be_cut => "the log ends inside this line, so it may be cut off".to_owned(),

@@ -98,3 +98,28 @@ fn a_log_does_not_go_ahead_if_another_step_needs_its_packet() {
     let ended = check(&program, &[b"go\nretry\n", b"ping from A\n"], &[]);
     assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
 }
+
+#[test]
+fn a_fault_of_a_guard_leaves_the_verdict_open() {
+    let faulty = "when [true][packets.len()]";
+    let logged = format!("rule deliver(p in packets) {faulty} {{ packets.remove(p); deliver p }}");
+    let hidden = format!("{DELIVER}\nrule duplicate(p in packets) {faulty} {{ packets.add(p) }}");
+    for rules in [logged, hidden] {
+        assert_ends(&pings(&rules), "go\nping\nping\n", 3, "could not be computed");
+    }
+}
+
+#[test]
+fn a_handler_that_exceeds_a_limit_leaves_the_verdict_open() {
+    let with_body = |body: &str| {
+        pings(DELIVER)
+            .replace("on message Ping {}", &format!("state n: int = 0; on message Ping {{ {body} }}"))
+    };
+    for body in [
+        "choose a in 0..1000; choose b in 0..1000; choose c in 0..1000; n := a + b + c",
+        "for i in 0..50000 { for j in 0..50000 { n := i + j } }",
+    ] {
+        assert_ends(&with_body(body), "go\nping\n", 3, "could not be computed");
+    }
+    assert_ends(&with_body("assert n > 0"), "go\nping\n", 1, "the handler fails in the model");
+}

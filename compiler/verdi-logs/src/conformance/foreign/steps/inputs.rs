@@ -95,7 +95,7 @@ impl Stepper<'_> {
             let Some(at) = rule.binders.iter().position(|it| it.ty == program.special.invocation) else {
                 continue;
             };
-            self.machine.enabled_where(world, id, &|drawn| {
+            self.enabled_where(world, id, &|drawn| {
                 let body = &drawn[at].fields()[1];
                 values
                     .borrow_mut()
