@@ -27,8 +27,8 @@ mod types;
 mod wrapped;
 
 use crate::hir::{
-    Code, Expr, ExprKind, FieldId, FnDef, FnId, FnRole, KindId, Members, ProcId, Program, Subject, System,
-    SystemId, Transformer, TransformerId, Ty, TyParamId, TypeId,
+    Code, CopyOnWrite, Expr, ExprKind, FieldId, FnDef, FnId, FnRole, KindId, Members, ProcId, Program,
+    Subject, System, SystemId, Transformer, TransformerId, Ty, TyParamId, TypeId,
 };
 use rustc_hash::{FxHashMap, FxHashSet};
 use smol_str::format_smolstr;
@@ -72,7 +72,7 @@ pub(crate) fn apply(
         return *known;
     }
     let (t, s) = (program.transformers[transformer].clone(), program.systems[subject].clone());
-    let system = program.systems.push(System {
+    let system = program.systems.push(CopyOnWrite::new(System {
         name: format_smolstr!("{}({})", t.name, s.name),
         span: t.span,
         doc: t.doc.clone(),
@@ -89,7 +89,7 @@ pub(crate) fn apply(
         resume: None,
         down: None,
         announcing: None,
-    });
+    }));
     program.applied.insert(key, system);
     Elaboration {
         types: types::SubjectTypes::declare(program, &s, system),
@@ -126,7 +126,7 @@ enum Origin {
 struct Elaboration<'p> {
     program: &'p mut Program,
     transformer: Transformer,
-    subject: System,
+    subject: CopyOnWrite<System>,
     subject_id: SystemId,
     /// The system that is being made.
     system: SystemId,

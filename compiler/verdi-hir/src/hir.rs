@@ -12,6 +12,7 @@
 //! To read or change a tree of expressions, use [`crate::visit`].
 
 mod checks;
+mod copy_on_write;
 mod expressions;
 mod functions;
 mod ids;
@@ -29,6 +30,7 @@ pub use checks::{
     Beginning, Bound, Check, CheckOrigin, Claim, ClaimKind, Clocks, Counted, Domain, PropertyRef,
     StateMapping, Subject, TableRow, Test, TestStep, TestStepKind, declared_name,
 };
+pub use copy_on_write::CopyOnWrite;
 pub use expressions::{
     Arm, Clauses, Condition, Expr, ExprKind, FoldKind, Label, MachineOp, Quorum, Wait, WaitFor,
 };
@@ -66,7 +68,7 @@ pub struct Program {
     /// Pure functions.
     pub fns: PrimaryMap<FnId, FnDef>,
     /// Systems, declared and made by elaboration.
-    pub systems: PrimaryMap<SystemId, System>,
+    pub systems: PrimaryMap<SystemId, CopyOnWrite<System>>,
     /// Networks, with `extends` and `restrict` already applied. A network with arguments is one of its own.
     pub networks: PrimaryMap<NetworkId, Network>,
     /// Transformers.

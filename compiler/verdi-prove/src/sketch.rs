@@ -65,7 +65,7 @@ impl Sketch {
 
     /// Replaces the proof of a system. The claims in the `last` file become the last invariants.
     pub fn apply(&self, mut program: Program, system: SystemId, network: NetworkId, last: FileId) -> Program {
-        let system = &mut program.systems[system];
+        let system = &mut *program.systems[system];
         let mut proof = system.members.proof.take().unwrap_or_default();
         let vars = &mut program.networks[network].vars;
         vars.append(&mut proof.state);

@@ -47,7 +47,8 @@ impl<'a> Subject<'a> {
     /// The same system in a program that declares the same things.
     pub(crate) fn system_in<'p>(&self, program: &'p hir::Program) -> Option<&'p hir::System> {
         let mut systems = self.program.systems.iter();
-        let (id, _) = systems.find(|(_, system)| std::ptr::eq(*system, self.system))?;
-        program.systems.get(id).filter(|system| system.name == self.system.name)
+        let (id, _) = systems.find(|(_, system)| system.is(self.system))?;
+        let system = program.systems.get(id)?;
+        (system.name == self.system.name).then_some(system)
     }
 }

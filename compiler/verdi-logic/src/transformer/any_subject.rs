@@ -12,9 +12,9 @@ use super::{Refusal, Result};
 use cranelift_entity::PrimaryMap;
 use verdi_core::{CtorRole, Span};
 use verdi_hir::hir::{
-    Code, CtorRef, Event, EventClass, Expr, ExprKind, Fire, Handler, Kind, KindId, Local, LocalId, Members,
-    Network, NetworkId, Param, Pattern, PatternKind, PlaceRoot, Program, Property, PropertyKind, Rule, Stmt,
-    StmtKind, SubjectTy, System, SystemId, Transformer, TransformerId, Ty, Variant,
+    Code, CopyOnWrite, CtorRef, Event, EventClass, Expr, ExprKind, Fire, Handler, Kind, KindId, Local,
+    LocalId, Members, Network, NetworkId, Param, Pattern, PatternKind, PlaceRoot, Program, Property,
+    PropertyKind, Rule, Stmt, StmtKind, SubjectTy, System, SystemId, Transformer, TransformerId, Ty, Variant,
 };
 use verdi_hir::visit::{TreeNode, Visitor, VisitorMut, preorder, preorder_with_calls};
 
@@ -115,7 +115,7 @@ impl AnySubject {
             kind.count = Some(Code { params: Vec::new(), locals: Default::default(), body: count });
             params.push(Param { name: kind.name.clone(), span, ty: Ty::Int, default: None });
         }
-        let system = program.systems.push(System {
+        let system = program.systems.push(CopyOnWrite::new(System {
             name: transformer.name.clone(),
             span,
             doc: String::new(),
@@ -132,7 +132,7 @@ impl AnySubject {
             down: None,
             announcing: None,
             members,
-        });
+        }));
         let mut network = program.networks[to].clone();
         network.rules.push(any_input(span));
         erase.network(&mut network);

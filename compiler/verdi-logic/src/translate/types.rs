@@ -53,7 +53,7 @@ impl Translator<'_> {
             Ty::Str => Type::Atom(string_sort()),
             Ty::Caller => first_caller().ty(),
             Ty::Node => self.node_type(members.kinds.keys()),
-            Ty::Kind(system, kind) if std::ptr::eq(&program.systems[*system], self.problem.system) => {
+            Ty::Kind(system, kind) if program.systems[*system].is(self.problem.system) => {
                 self.node_type([*kind])
             }
             Ty::List(element) => Type::List(of(element).into()),

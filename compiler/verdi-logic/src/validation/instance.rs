@@ -131,7 +131,7 @@ impl<'e> Encoding<'e> {
     /// The subject, if a transformer was translated without it.
     fn inner(&self) -> Option<&'e System> {
         let (_, inner) = self.instance.system.transformed?;
-        self.translator.problem.system.transformed.is_none().then(|| &self.instance.program.systems[inner])
+        self.translator.problem.system.transformed.is_none().then(|| &*self.instance.program.systems[inner])
     }
 
     /// A value of the engine with a number for each value that can only be compared, with a kind and an index

@@ -17,7 +17,7 @@ pub(super) fn lowered(
     probes: Vec<Code>,
 ) -> Option<LoweredCheck> {
     let Subject { program, system, .. } = subject;
-    let (id, _) = program.systems.iter().find(|(_, it)| std::ptr::eq(*it, system))?;
+    let (id, _) = program.systems.iter().find(|(_, it)| it.is(system))?;
     let (network, _) = program.networks.iter().find(|(_, it)| std::ptr::eq(*it, subject.network))?;
     let (span, literals) =
         (system.span, Literals { program, span: system.span, unit_us: subject.time.unit_us });

@@ -246,7 +246,7 @@ impl<'a> Checker<'a> {
     /// Reports `extern` systems that are not machines.
     pub(crate) fn externs(&mut self) {
         let systems = self.program.systems.values().filter(|system| system.external);
-        let refused: Vec<_> = systems.filter_map(elaborate::not_extern).collect();
+        let refused: Vec<_> = systems.filter_map(|system| elaborate::not_extern(system)).collect();
         self.diagnostics.extend(refused);
     }
 

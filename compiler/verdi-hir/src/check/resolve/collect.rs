@@ -5,8 +5,8 @@ use super::scope::{Alias, ModuleScope, OwnerScope, TypeName};
 use crate::check::items::field_defaults::{DeclaredDefault, FieldKey};
 use crate::check::{Checker, Role};
 use crate::hir::{
-    self, Code, FnDef, FnId, FnRole, KindId, Members, Network, NetworkId, System, SystemId, Transformer,
-    TransformerId, Ty, TyParamId, TypeDef, TypeId,
+    self, Code, CopyOnWrite, FnDef, FnId, FnRole, KindId, Members, Network, NetworkId, System, SystemId,
+    Transformer, TransformerId, Ty, TyParamId, TypeDef, TypeId,
 };
 use cranelift_entity::PrimaryMap;
 use indexmap::IndexMap;
@@ -256,7 +256,7 @@ impl<'a> Checker<'a> {
 
     fn collect_system(&mut self, module: usize, decl: &'a ast::SystemDecl) {
         let ty_params = self.ty_params(&decl.type_params);
-        let id = self.program.systems.push(System {
+        let id = self.program.systems.push(CopyOnWrite::new(System {
             name: decl.name.text.clone(),
             span: decl.name.span,
             doc: decl.doc.clone(),
@@ -273,7 +273,7 @@ impl<'a> Checker<'a> {
             down: None,
             announcing: None,
             members: Members::default(),
-        });
+        }));
         let known =
             self.modules[module].systems.get(&decl.name.text).map(|id| self.program.systems[*id].span);
         if self.is_new(known, &decl.name, "system") {
