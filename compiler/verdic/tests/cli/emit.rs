@@ -1,5 +1,7 @@
 //! `emit`, and the commands that run emitted crates.
 
+mod extern_machines;
+
 use crate::{Folder, verdic};
 
 const FILE: &str = "examples/lock_server.verdi";
@@ -65,7 +67,8 @@ fn the_types_of_waits_do_not_have_the_comment_of_their_system() {
 fn a_folder_without_a_crate_is_rejected() {
     let folder = Folder::new();
     let path = folder.path("nothing");
-    for command in ["simulate", "torture"] {
+    let commands: &[&str] = if cfg!(unix) { &["simulate", "torture"] } else { &["simulate"] };
+    for command in commands {
         let ended = verdic(&[command, &path, "--as", "KV"]);
         assert_eq!((ended.code, ended.out.as_str()), (2, ""));
         assert!(ended.err.contains("`verdic emit` writes one"), "{}", ended.err);

@@ -8,7 +8,8 @@ fn the_first_model_shows_a_counterexample() {
     let folder = Folder::new();
     let written = verdic(&["new", &folder.path("models/orders.v2")]);
     let path = folder.path("models/orders.v2.verdi");
-    assert!(written.code == 0 && written.out.contains(&format!("verdic check {path}")), "{}", written.err);
+    let unquoted = written.out.replace('"', "");
+    assert!(written.code == 0 && unquoted.contains(&format!("verdic check {path}")), "{}", written.err);
     let checked = verdic(&["check", &path]);
     assert!(checked.code == 1 && checked.out.contains("nothing_is_lost"), "{}{}", checked.out, checked.err);
     assert_eq!(verdic(&["fmt", "--check", &path]).code, 0);

@@ -1,5 +1,7 @@
 //! `verdic prove`.
 
+mod arguments;
+
 use crate::{Ended, Folder, verdic};
 use serde_json::{Value, json};
 

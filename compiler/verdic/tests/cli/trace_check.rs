@@ -1,5 +1,7 @@
 //! `trace check`: compares the logs of deployed systems with their models.
 
+mod foreign_logs;
+
 use crate::{Folder, verdic};
 
 const FILE: &str = "examples/lock_server.verdi";

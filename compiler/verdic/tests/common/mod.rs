@@ -85,7 +85,7 @@ impl Folder {
     }
 
     pub(crate) fn path(&self, name: &str) -> String {
-        self.0.path().join(name).display().to_string()
+        self.0.path().join(name.replace('/', std::path::MAIN_SEPARATOR_STR)).display().to_string()
     }
 
     /// Writes a file. Returns its path.

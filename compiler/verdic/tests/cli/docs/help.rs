@@ -3,7 +3,7 @@
 use crate::{Folder, verdic};
 use std::process::Command;
 
-const PAGE: &str = include_str!("../../../../spec/src/cli.md");
+const PAGE: &str = include_str!("../../../../../spec/src/cli.md");
 
 /// The help of a command, as a terminal of this width shows it.
 fn help(command: &str, flag: &str, columns: usize) -> String {

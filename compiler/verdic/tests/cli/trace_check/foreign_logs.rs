@@ -204,7 +204,11 @@ fn rules_for_logs_and_for_drives_do_not_mix() {
     assert_ends(&COUNTER.replace("is log {", "is log { reset = \"x\";"), "", 2, "cannot have this rule");
     assert_ends(&COUNTER.replace("now at {total}", "now"), "", 2, "this rule compares nothing");
     assert_ends(&STORE.replace("w{index}", "w"), "", 2, "the number of names is 1");
+}
 
+#[test]
+#[cfg(unix)]
+fn a_drive_refuses_the_rules_of_a_log() {
     let folder = Folder::new();
     let driven = verdic(&["drive", &folder.file("a.verdi", COUNTER)]);
     assert!(driven.code == 2 && driven.err.contains("verdic trace check"), "{}", driven.err);

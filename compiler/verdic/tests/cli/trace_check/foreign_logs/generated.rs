@@ -1,7 +1,7 @@
 //! Logs of random runs of a small protocol, which this file implements without the compiler.
 
 use super::check;
-use crate::histories::Random;
+use crate::history::Random;
 use serde_json::{Value as Json, json};
 
 const CLIENTS: u64 = 3;

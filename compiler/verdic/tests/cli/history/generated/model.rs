@@ -1,6 +1,6 @@
 //! Random histories of the library's machines, and their verdicts by the definition of linearizability.
 
-use crate::histories::Random;
+use crate::history::Random;
 use std::collections::VecDeque;
 
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -195,7 +195,7 @@ fn the_ladder_suggests_logged_for_state_that_a_crash_resets() {
 #[test]
 fn the_ladder_suggests_in_order_for_a_packet_that_is_overtaken() {
     let model = Model::new(ONE_JOB);
-    let systems = include_str!("../../../../tests/suite/transformers/lib/counting.verdi");
+    let systems = include_str!("../../../../../tests/suite/transformers/lib/counting.verdi");
     let check = "check \"two\" Counting { under sync; bound input <= 2; holds in_turn }";
     model.folder.file("a.verdi", format!("{systems}{check}"));
     assert_has(&model.expect(0, "check --ladder").out, "--system \"in_order(Counting)\"");

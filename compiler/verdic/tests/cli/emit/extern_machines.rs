@@ -2,7 +2,7 @@
 
 use crate::{Folder, verdic};
 
-const PAGE: &str = include_str!("../../../../spec/src/deploying/own.md");
+const PAGE: &str = include_str!("../../../../../spec/src/deploying/own.md");
 
 /// The first block of the page with this opening.
 fn block(opening: &str) -> &'static str {

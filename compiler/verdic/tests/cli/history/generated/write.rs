@@ -1,7 +1,7 @@
 //! Writes a history in the forms that people and tools use.
 
 use super::model::{End, Input, Machine, Operation, Output};
-use crate::histories::Random;
+use crate::history::Random;
 use serde_json::{Map, Value as Json, json};
 
 /// What is special about a file. The notation and the encoding are drawn for each.

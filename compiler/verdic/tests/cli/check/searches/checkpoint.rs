@@ -45,7 +45,7 @@ fn a_search_with_choices_can_be_resumed() {
 
 #[test]
 fn searches_with_calls_that_a_release_saved_can_be_resumed() {
-    let folder = "compiler/verdic/tests/cli/checkpoints";
+    let folder = "compiler/verdic/tests/cli/check/searches/checkpoint";
     let program = format!("{folder}/calls.verdi");
     for (name, flags) in
         [("small", &["small"][..]), ("faults", &["faults"]), ("reduced", &["faults", "--reduce"])]
@@ -66,7 +66,7 @@ fn searches_with_calls_that_a_release_saved_can_be_resumed() {
 
 #[test]
 fn searches_that_a_release_saved_in_wide_words_can_be_resumed() {
-    let folder = "compiler/verdic/tests/cli/checkpoints";
+    let folder = "compiler/verdic/tests/cli/check/searches/checkpoint";
     for name in ["bag", "queues"] {
         let check = ["check", &format!("{folder}/wide.verdi"), "--json", "--check", name];
         let rest = verdic(&[&check[..], &["--resume", &format!("{folder}/wide_{name}.saved")]].concat());
@@ -77,7 +77,7 @@ fn searches_that_a_release_saved_in_wide_words_can_be_resumed() {
 
 #[test]
 fn searches_that_a_release_checked_differently_must_start_again() {
-    let folder = "compiler/verdic/tests/cli/checkpoints";
+    let folder = "compiler/verdic/tests/cli/check/searches/checkpoint";
     let program = format!("{folder}/outdated.verdi");
     for (name, why) in [("condition", "checks it differently"), ("deadlock", "may have missed a deadlock")] {
         let check = |flags: &[&str]| verdic(&[&["check", &program, "--check", name], flags].concat());

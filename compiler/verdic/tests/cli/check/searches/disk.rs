@@ -2,9 +2,12 @@
 
 use crate::{Folder, verdic};
 use std::fs;
-use std::path::Path;
-use std::process::{Child, Command, Stdio};
-use std::time::{Duration, Instant};
+#[cfg(unix)]
+use std::{
+    path::Path,
+    process::{Child, Command, Stdio},
+    time::{Duration, Instant},
+};
 
 const TWO_PHASE: &str = "tests/suite/peers/two_phase.verdi";
 
@@ -36,7 +39,7 @@ fn a_search_on_disk_needs_little_memory() {
 fn the_counterexample_is_that_of_a_search_in_memory() {
     let (_folder, kept) = disk_folder();
     let runs = |flags: &[&str]| {
-        let file = "compiler/verdic/tests/cli/disk/two_runs.verdi";
+        let file = "compiler/verdic/tests/cli/check/searches/disk/two_runs.verdi";
         let search = ["check", file, "--symmetry", "off", "--symbolic", "off", "--count-all", "--json"];
         let json = verdic(&[&search, flags].concat()).json();
         json["checks"].as_array().expect("a list").iter().map(|row| row["trace"].clone()).collect::<Vec<_>>()
@@ -93,6 +96,7 @@ fn a_full_disk_makes_the_search_inconclusive() {
 }
 
 /// Starts a long search and waits until it has written a file.
+#[cfg(unix)]
 fn start_long_search(kept: &str) -> Child {
     let search = ["check", TWO_PHASE, "--check", "2pc(10)", "--no-tests", "--memory", "4M", "--disk", kept];
     let child = Command::new(env!("CARGO_BIN_EXE_verdic"))

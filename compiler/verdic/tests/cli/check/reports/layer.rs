@@ -68,7 +68,12 @@ fn printed(args: &[&str]) -> String {
 
 /// The output, without the path of the folder.
 fn printed_in(folder: &Folder, args: &[&str]) -> String {
-    printed(args).replace(&folder.path(""), "")
+    let mut out = printed(args);
+    // Commands have the path in quotes on Windows.
+    for path in args.iter().filter(|arg| arg.starts_with(&folder.path(""))) {
+        out = out.replace(&format!("\"{path}\""), path);
+    }
+    out.replace(&folder.path(""), "")
 }
 
 #[test]

@@ -32,7 +32,8 @@ fn the_report_shows_the_source() {
     assert!(painted.out.contains("\u{1b}[1;31mnever"), "{}", painted.out);
     let narrow = verdic(&["check", &file, "--coverage", "--width", "40", "--ascii"]);
     let text = narrow.out.split("coverage\n").nth(1).expect("it is there");
-    assert!(text.lines().all(|line| line.contains("to repeat:") || line.len() <= 40), "{text}");
+    let is_unbroken = |line: &str| line.contains("to repeat:") || line == file;
+    assert!(text.lines().all(|line| is_unbroken(line) || line.len() <= 40), "{text}");
 }
 
 #[test]

@@ -1,0 +1,14 @@
+//! The searches of `verdic check`, and their reductions.
+
+mod checkpoint;
+mod disk;
+mod endless;
+mod large_searches;
+mod rounds;
+mod shortcuts;
+mod swarm;
+mod symbolic;
+mod symmetry;
+mod waiting;
+mod wide_choices;
+mod zones;
