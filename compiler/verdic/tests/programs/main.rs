@@ -29,6 +29,7 @@ const MEMORY_MAX: &str = "1G";
 fn main() -> ExitCode {
     let mut trials = vec![
         trial("the_folders_have_their_programs", the_folders_have_their_programs),
+        trial("the_buggy_raft_differs_only_by_its_bug", the_buggy_raft_differs_only_by_its_bug),
         trial("every_difference_is_described", expectations::every_difference_is_described),
     ];
     for path in ["examples", "tests/suite"].into_iter().flat_map(programs) {
@@ -105,11 +106,11 @@ fn the_folders_have_their_programs() {
     for (folder, part, count_min) in [
         ("examples", ".verdi", 20),
         ("examples", "_bug", 10),
-        ("tests/suite/applications", ".verdi", 1),
+        ("tests/suite/applications", ".verdi", 15),
         ("tests/suite/contract", ".verdi", 10),
-        ("tests/suite/lang", ".verdi", 1),
-        ("tests/suite/net", ".verdi", 1),
-        ("tests/suite/reductions", ".verdi", 1),
+        ("tests/suite/lang", ".verdi", 130),
+        ("tests/suite/net", ".verdi", 30),
+        ("tests/suite/reductions", ".verdi", 12),
         ("tests/suite/transformers/bugs", ".verdi", 25),
         ("tests/suite/transformers/raft/bugs", ".verdi", 3),
         ("tests/suite/transformers/sessions/bugs", ".verdi", 3),
@@ -117,4 +118,17 @@ fn the_folders_have_their_programs() {
         let count = programs(folder).iter().filter(|path| path.contains(part)).count();
         assert!(count >= count_min, "{folder} has only {count} files with `{part}` in their names");
     }
+}
+
+fn the_buggy_raft_differs_only_by_its_bug() {
+    let library = read("stdlib/transformers/raft.verdi");
+    let (_, raft) = library.split_once("\ntransformer raft(").expect("the library has it");
+    let right = "durable state voted:";
+    assert_eq!(raft.matches(right).count(), 1);
+
+    let buggy = raft.replace(right, "// The bug: this is lost in a crash.\n    state voted:");
+    assert!(
+        read("examples/kv_raft_bug.verdi").contains(&format!("\ntransformer forgetful_raft({buggy}")),
+        "make the change of `raft` in examples/kv_raft_bug.verdi too"
+    );
 }
