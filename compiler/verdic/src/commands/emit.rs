@@ -1,6 +1,7 @@
 //! `verdic emit`.
 
 mod lock;
+mod manifest;
 mod record;
 mod replaced;
 mod unused_code;

@@ -1,6 +1,6 @@
 //! Updates the runtime's entry in the lock file of an emitted crate, so that `cargo build --locked` works.
 
-use super::workspace::manifest;
+use super::manifest::Manifest;
 use std::fs;
 use std::path::Path;
 use verdi_driver::emission::LOCK;
@@ -9,11 +9,9 @@ use verdi_driver::emission::LOCK;
 ///
 /// `None` if nothing changes. A file that is a link, or has several runtimes, is left to Cargo.
 pub(super) fn updated(folder: &Path) -> Option<String> {
-    let own = manifest(folder);
-    let dependency = own.lines().find(|line| line.starts_with("verdi-runtime="))?;
-    let runtime = manifest(&folder.join(string_after(dependency, "path=")?));
-    let name = string_after(&runtime, "\nname=")?;
-    let version = string_after(&runtime, "\nversion=")?;
+    let runtime = Manifest::of(&folder.join(Manifest::of(folder)?.runtime_path()?))?;
+    let name = runtime.package("name")?;
+    let version = runtime.package("version")?;
 
     let path = folder.join(LOCK);
     let old = fs::read_to_string(&path).ok()?;

@@ -1,73 +1,51 @@
 //! Finds the Cargo workspace around an emitted crate.
 //!
-//! Cargo cannot be asked: it may be missing, and it fails while a member has not been emitted yet. So this
-//! reads the usual forms of `members`, of `exclude` and of dependencies with a `path`.
+//! Cargo cannot be asked: it may be missing, and it fails while a member has not been emitted yet.
 
+use super::manifest::{Manifest, RUNTIME, WorkspaceTable};
 use std::collections::BTreeSet;
-use std::fs;
 use std::path::{Path, PathBuf};
 use verdi_driver::emission::Workspace;
 
-/// The workspace above a folder, which must exist.
+/// The workspace above a folder, which must exist. Below a broken manifest, a crate stands alone.
 pub(super) fn around(folder: &Path) -> Workspace {
     let Ok(folder) = folder.canonicalize() else { return Workspace::Foreign };
-    let Some(root) = folder.ancestors().skip(1).find(|above| manifest(above).contains("\n[workspace")) else {
-        return Workspace::Absent;
-    };
+    for root in folder.ancestors().skip(1) {
+        let Some(manifest) = Manifest::of(root) else { return Workspace::Foreign };
+        let Some(table) = &manifest.workspace else { continue };
 
-    let members = members(root);
-    if !members.contains(&folder) {
-        return Workspace::Foreign;
+        let members = members(root, table);
+        if !members.contains(&folder) {
+            return Workspace::Foreign;
+        }
+        let has_runtime = members.iter().any(|member| !member.starts_with(&folder) && is_runtime(member));
+        return Workspace::Member { has_runtime };
     }
-    let mut others = members.iter().filter(|member| !member.starts_with(&folder));
-    Workspace::Member {
-        has_runtime: others.any(|other| manifest(other).contains("\nname=\"verdi-runtime\"")),
-    }
+    Workspace::Absent
 }
 
-/// The manifest in a folder, without comments and without spaces around `=`. All strings have double quotes,
-/// and a line break comes before each line. Empty if there is no manifest.
-pub(super) fn manifest(folder: &Path) -> String {
-    let text = fs::read_to_string(folder.join("Cargo.toml")).unwrap_or_default();
-    let mut plain = String::new();
-    for line in text.lines() {
-        let code = line.split('#').next().unwrap_or_default();
-        plain.push('\n');
-        plain.push_str(&Vec::from_iter(code.split('=').map(str::trim)).join("="));
-    }
-    plain.replace('\'', "\"")
+fn is_runtime(folder: &Path) -> bool {
+    Manifest::of(folder).is_some_and(|manifest| manifest.package("name") == Some(RUNTIME))
 }
 
 /// The folders of the listed members, and of their dependencies below the root, unless they are excluded.
-fn members(root: &Path) -> BTreeSet<PathBuf> {
-    let text = manifest(root);
-    let listed = workspace_list(&text, "members");
-    let excluded = workspace_list(&text, "exclude");
-
+fn members(root: &Path, table: &WorkspaceTable) -> BTreeSet<PathBuf> {
     // As in Cargo, a member that is listed without a wildcard overrides `exclude`.
-    let is_below = |folder: &Path, paths: &[&str]| paths.iter().any(|it| folder.starts_with(root.join(it)));
-    let is_excluded = |folder: &Path| is_below(folder, &excluded) && !is_below(folder, &listed);
+    let is_below = |folder: &Path, paths: &[String]| paths.iter().any(|it| folder.starts_with(root.join(it)));
+    let is_excluded = |folder: &Path| is_below(folder, &table.exclude) && !is_below(folder, &table.members);
 
-    let mut pending: Vec<PathBuf> = listed.iter().flat_map(|pattern| expand(root, pattern)).collect();
+    let mut pending: Vec<PathBuf> = table.members.iter().flat_map(|pattern| expand(root, pattern)).collect();
     pending.push(root.to_owned());
 
     let mut found = BTreeSet::new();
     while let Some(folder) = pending.pop() {
         let Ok(folder) = folder.canonicalize() else { continue };
         if folder.starts_with(root) && !is_excluded(&folder) && found.insert(folder.clone()) {
-            let text = manifest(&folder);
-            let paths = text.split("path=\"").skip(1).filter_map(|rest| rest.split('"').next());
-            pending.extend(paths.map(|path| folder.join(path)));
+            let manifest = Manifest::of(&folder).unwrap_or_default();
+            pending.extend(manifest.dependency_paths().into_iter().map(|path| folder.join(path)));
         }
     }
     found
-}
-
-/// The strings of a list in the table `[workspace]` of a [`manifest`].
-fn workspace_list<'a>(text: &'a str, key: &str) -> Vec<&'a str> {
-    let table = text.split("\n[").find(|table| table.starts_with("workspace]")).unwrap_or_default();
-    let list = table.split_once(&format!("\n{key}=[")).and_then(|(_, rest)| rest.split(']').next());
-    list.unwrap_or_default().split('"').skip(1).step_by(2).collect()
 }
 
 /// The paths that match a pattern, each of whose components may have one `*`.

@@ -206,6 +206,21 @@ fn a_member_with_extern_code_finds_its_runtime() {
 }
 
 #[test]
+fn a_workspace_is_found_in_any_spelling_of_toml() {
+    for (member, manifest) in [
+        ("a#b", "\u{feff}[ workspace ]\r\nmembers = [\"a#b\"] # the only one\r\n"),
+        ("dotted", "workspace.members = ['dotted']"),
+        ("unix", "[workspace]\n[target.'cfg(unix)'.dev-dependencies.unix]\npath = 'unix'"),
+    ] {
+        let folder = Folder::new();
+        folder.file("Cargo.toml", manifest);
+        emit_till(&folder, member, &[]);
+        let emitted = folder.read(&format!("{member}/Cargo.toml"));
+        assert!(!emitted.contains("[workspace]") && !emitted.contains("[profile"), "{manifest}\n{emitted}");
+    }
+}
+
+#[test]
 fn a_crate_that_the_workspace_excludes_is_no_member() {
     let folder = Folder::new();
     folder.file(
