@@ -29,6 +29,5 @@ mod syntax;
 mod values;
 mod zones;
 
-/// The allocator of `verdic`.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+// The tests use the allocator of `verdic`.
+use verdi_allocator as _;

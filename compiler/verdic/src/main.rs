@@ -21,15 +21,10 @@ use std::process::ExitCode;
 use verdi_driver::internal;
 use verdi_driver::report::Exit;
 
-/// Searches and proofs allocate many small values on several threads, and read large tables at random. This allocator is faster at the
-/// first, and uses huge pages for the second.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
-
 fn main() -> ExitCode {
     let args = Args::of_process();
     internal::install_panic_hook(env!("CARGO_PKG_VERSION"));
-    verdi_driver::limits::own_process(|| mimalloc::collect(true));
+    verdi_driver::limits::own_process(verdi_allocator::release_memory);
     if !matches!(args.command, Command::Worker(_) | Command::Drive(_)) {
         reporter::catch_interrupts();
     }

@@ -12,10 +12,12 @@ use crate::measure::must;
 use crate::models::Model;
 use crate::places;
 
-/// Builds `verdic` as users do, and returns its path.
+/// Builds `verdic` as it is packaged, and returns its path.
 pub fn build_verdic() -> Result<PathBuf> {
-    must(cargo().args(["build", "--release", "--quiet", "-p", "verdic"]).current_dir(places::root()))?;
-    Ok(places::target().join("release/verdic"))
+    must(
+        cargo().args(["build", "--profile", "dist", "--quiet", "-p", "verdic"]).current_dir(places::root()),
+    )?;
+    Ok(places::target().join("dist/verdic"))
 }
 
 pub(super) fn cargo() -> Command {
