@@ -1,4 +1,9 @@
 //! What is left of calls and waits in Core, where they are ordinary messages, fields and handlers.
+//!
+//! Calls in a loop have finitely many worlds, because their tickets are released and used again.
+//! `verdi-machine/src/machine/releases.rs` releases tickets in worlds of values.
+//! `verdi-machine/src/indexed/tickets.rs` and `verdi-machine/src/indexed/mover.rs` do the same on ids.
+//! `Tickets` in `verdi-hir/src/waits.rs` says where tickets are numbered instead.
 
 use crate::{
     Ctor, DataRole, Fairness, FieldRole, Fire, KindId, Program, RuleId, Rvalue, StmtKind, TimerRole, Ty,

@@ -7,6 +7,44 @@
 //!
 //! Control flow is structured: [`StmtKind::If`], [`StmtKind::For`], and [`StmtKind::Scope`] with [`StmtKind::Leave`].
 //! So every backend can map it to its own.
+//!
+//! A `Leave` continues after the scope with its label, as in WebAssembly. Quantifiers, comprehensions and
+//! folds become loops.
+//!
+//! # Functions
+//!
+//! A function is a list of typed locals and a block, and `Block::walk` visits all its statements. Its
+//! `Context` limits what it can read and do:
+//!
+//! | context | access |
+//! | --- | --- |
+//! | `Pure` | nothing |
+//! | `Node` | the state, messages, outputs and timers of its own node |
+//! | `Rule` | the network's variables, the packets, and one event |
+//! | `World` | it reads everything and changes nothing |
+//!
+//! What a function does is a `NodeAction` or a `RuleAction`. What it reads of its surroundings is an
+//! `Ambient`. An action assigns no local and does not fault, so most passes treat a whole group of actions
+//! alike. `ir.rs` says which operands each of them has, and which contexts allow it. The verifier enforces
+//! contexts, so engines can rely on them.
+//!
+//! Each kind of node has a dispatch function for each class of event. It tries the handlers in order, and
+//! returns the position of the handler that ran, or -1.
+//!
+//! # Rules
+//!
+//! A rule has binders, a guard and a body. Each binder takes a value from a list, which a `World` function
+//! computes from the earlier binders. A *choice* is a rule with the values of its binders, followed by the
+//! values that its handler chooses. Traces are lists of choices, so every engine can replay them.
+//!
+//! # Limits
+//!
+//! A call has *fuel*. An instruction costs one unit, and an operation that walks through a collection costs
+//! one more for every 128 elements. Adding an element to a comprehension walks nothing. A call that runs out
+//! of fuel faults, so a search never hangs in a handler. All engines charge the same.
+//!
+//! `COLLECTION_MAX` and `NESTING_MAX` in `verdi-values` limit the size of collections and the nesting of
+//! values.
 
 mod build;
 mod calls;

@@ -1,4 +1,16 @@
 //! Time in Core. Instants and durations are data, a clock is a field of its node, and the machine lets time pass.
+//!
+//! Core has no instructions for time. The clock is a hidden field, and so are the countdowns of a node's
+//! timers and waits (`verdi-hir/src/lower/clocks.rs`, `verdi-hir/src/lower/countdowns.rs`). A handler
+//! therefore still depends only on its event and its state. With `delay`, a packet has its age as a fourth
+//! field.
+//!
+//! The rules `tick` and `slip` have no code. The machine decides whether time may pass
+//! (`verdi-machine/src/machine/time.rs`), and ages each part of the world separately
+//! (`verdi-machine/src/machine/aging.rs`). The fast search caches the result by the id of each part
+//! (`verdi-machine/src/indexed/moves/time.rs`).
+//!
+//! `verdi-driver/src/check/time.rs` explains how a search ends although time passes without a bound.
 
 use crate::{
     Ambient, DataStyle, Field, FieldRole, ObserverKind, Program, RuleId, Rvalue, Span, StmtKind, Timer, Ty,

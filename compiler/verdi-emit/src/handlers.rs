@@ -4,6 +4,10 @@
 //! machine, the fingerprint is made from the source, so that it does not depend on the form in which a
 //! version of `verdic` emits it. In any other system it is made from the emitted code, types included,
 //! because it alone decides whether a journal is replayed.
+//!
+//! `canonical.rs` brings emitted code into the form that is hashed, and `shortcuts.rs` says what fingerprints
+//! leave out. `first_state.rs` has the fingerprint of a machine's first state, and `meanings.rs` has the
+//! fingerprints of the functions in requests.
 
 use crate::Emitter;
 use crate::body::UNHANDLED;

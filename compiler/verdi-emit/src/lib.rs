@@ -2,6 +2,68 @@
 //!
 //! The input is HIR and not Core, so that the code keeps the names, nesting and in-place changes of the source. Tests compare its
 //! behaviour with that of Core.
+//!
+//! For that comparison, `verdi_driver::script` writes down what happens to each node in a run of the
+//! interpreter, and `verdi_runtime::replay` repeats it. `tests/all/emitted.rs` does this for the examples and
+//! for much of the suite.
+//!
+//! `dependencies.lock` is the `Cargo.lock` of an emitted crate without its own entry. Renew it when the
+//! dependencies of `verdi-runtime` change.
+//!
+//! # The layers of the runtime
+//!
+//! - A `Process` is the state of a node with its handlers, which only compute and collect their `Effects`.
+//! - A `Node` wraps a process. Events go in and log records come out. Effects are released when the disk has
+//!   the records that they depend on.
+//! - An `Engine` adds the rules around a node: admission, visits of other nodes, the agreement on upgrades
+//!   and on the time, and votes with a log whose end is in doubt.
+//! - A `Conversation` is a client. It decides which requests are sent again
+//!   (`verdi-runtime/src/conversation.rs`).
+//!
+//! None of these has a clock or a network. `serve` and `client` provide real ones and `sim` provides
+//! simulated ones, so a simulation runs the code that is deployed.
+//!
+//! The runtime does not know which requests of a client were applied already. `take` and `is_done` in
+//! `stdlib/transformers/raft.verdi` decide that.
+//!
+//! A request whose guard is false disables its step in the model. An emitted node keeps the request in a
+//! wait, which only emitted nodes reach. Under a transformer, the node puts the event off instead, unless it
+//! is replaying a journal.
+//!
+//! # Stored data
+//!
+//! A data folder records the fingerprint of its handlers. A snapshot records its schema, which
+//! `verdi-runtime/src/schema/` derives from `Deserialize`. A program without a machine never replays the
+//! journal of other handlers. Instead, `verdi-runtime/src/journal/migration.rs` takes the last state from the
+//! snapshot of a clean stop, or from the embedded earlier program, and reads it by name. The folder records
+//! what each migration has renamed and added, so an earlier program can undo the migrations. `takeover.rs`
+//! explains `--upgrade-from`.
+//!
+//! `verdi-runtime/src/maintenance/replacement.rs` brings back a node that has lost its folder. `recovery.rs`
+//! emits what transformers then learn from the other nodes.
+//!
+//! # Compatibility with releases
+//!
+//! A folder that a release wrote may not say which handlers wrote it. The program that opens such a folder
+//! replays it. So the library's `raft` must keep reaching the same states from the same events. Rules about
+//! hosts therefore live in the engine, and use only what the model allows: they drop messages and reboot
+//! nodes.
+//!
+//! The library's services have the same duty. An instance therefore gets the fields, timers and handlers of a
+//! newer feature only if it uses that feature. If a service has gained a `choose`, a replay chooses what the
+//! release did (`replaying` in `verdi-runtime/src/choices.rs`). If a service has gained `on down`, its
+//! requests have another field, which stored requests get by default. `verdi-driver/src/session/unwatched.rs`
+//! follows event logs without that field.
+//!
+//! # The user's code
+//!
+//! An `extern` machine is emitted as a trait that the user implements. Its model is emitted too, and
+//! `verdi_runtime::machine` compares the model with the implementation.
+//!
+//! With `--extern`, the calls of a kind also become a trait (`extern_kinds.rs`). Only `serve` starts a
+//! `Process::implementation`. Its engine diverts requests before they become events, and a thread pool
+//! answers them (`verdi-runtime/src/serve/external.rs`). So no journal has such a request, and neither
+//! recovery nor a simulation can reach the user's code.
 
 mod advice;
 mod applying;

@@ -5,6 +5,12 @@
 //! - `changes` has the options `--rename` and `--discard`, and `stored_names` what they can name.
 //! - `upgrade`, `succession` and `predecessor` emit the three kinds of [`Takeover`].
 //! - `compatibility` compares a crate with one that it overwrites.
+//!
+//! The manifest is the file `src/manifest.json` of an emitted crate.
+//!
+//! `upgrade` serves a program with the same types. `succession` serves one with other types, together with
+//! `verdi-runtime/src/succession.rs`. `predecessor` serves a system without a machine, together with
+//! `verdi-runtime/src/schema/`.
 
 mod changes;
 mod compatibility;

@@ -19,6 +19,56 @@
 //!
 //! Answers, counts and counterexamples are the same for any number of workers. A search begins sequentially and records
 //! the parent of each world, for longer if its check claims that some run exists. If it finds something later, a second, sequential search over a fresh model rebuilds the runs.
+//!
+//! Tests require this search and the reference search to find the same worlds, verdicts and counterexamples.
+//!
+//! # Encodings
+//!
+//! Worlds are packed into 64-bit words as long as they fit, and are records of ids otherwise. A running
+//! search can move from words to records. Packed worlds have *sleep sets*: a step is counted but not taken if
+//! another order of the same steps leads to its world. That changes no count and no counterexample
+//! (`bfs/words/sleep.rs`).
+//!
+//! # Firings
+//!
+//! A handler depends only on its event, the state of its node and the values that it chooses. So a firing is
+//! listed once for its packet, the network's variables and the state of one node. Most steps then take a few
+//! additions. A guard that reads more is one of the firing's `Needs`. `conditions.rs` tests such a guard in
+//! each world, and caches the result by what the guard reads.
+//!
+//! A firing has one *outcome* for each way in which its handler can choose, and none if there is nothing to
+//! choose from. An outcome that ends waits has *releases*, which take tickets out of packets and out of the
+//! states of other nodes. Each worker caches what a release makes of each id (`Mover`). A release cannot be
+//! expressed as an addition to a word, so worlds with tickets are records.
+//!
+//! # World rules
+//!
+//! A rule whose domains or body read more than a firing may is a *world rule*. The model lists its steps for
+//! each world. The first step and ticks are world rules too, and so is the loss or copy of an `ordered`
+//! packet.
+//!
+//! `verdi-machine/src/indexed/moves/` caches what a tick makes of each state and packet. It also caches which
+//! packets a *filter* drops. A filter is a rule that tests each packet separately, and
+//! `verdi-machine/src/indexed/filters.rs` recognizes it. The machine takes all other steps of world rules on
+//! values, in the interpreter. The search skips a world rule whose bound is used up and recorded
+//! (`verdi-machine/src/indexed/spent.rs`).
+//!
+//! # Systems that wait
+//!
+//! The search of a system that waits begins again once it is no longer small, with the reductions of
+//! `reduce/waits.rs`. Each step then has a *role*. A loud step leads to a world that is stored, and a quiet
+//! step only to the steps that depend on it. Several steps thus become one edge, so while parents are
+//! recorded, a world waits for the level of its real distance. The tickets of each stored world are
+//! renumbered.
+//!
+//! Before a world is stored, it takes its *eager* steps and loses its abandoned reads. The graph for liveness
+//! does the same. Such runs have detours, so only the runs that a check expects are kept. For other findings,
+//! the fast search is repeated without eager steps, and the graph is built without reductions.
+//!
+//! # The symbolic search
+//!
+//! The symbolic search may run between two levels, on a model of its own. If it ends first, its outcome is
+//! reported.
 
 mod bit_moves;
 mod counterexamples;

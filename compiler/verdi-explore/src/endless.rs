@@ -15,6 +15,21 @@
 //! | `guard` | tests a pass against real runs |
 //! | `time` | whether time goes on in all worlds that an abstract one stands for |
 //! | `alone` | the abstract search without the fast one, for tests |
+//!
+//! The fast search cannot end on such a model. The abstract search forgets the sizes of piles and renumbers
+//! serials. It stores whole worlds of ids, because fingerprints cannot show that one world covers another.
+//! `verdi-core/src/reduce/piles.rs`, `verdi-core/src/reduce/serials.rs` and
+//! `verdi-core/src/reduce/change_logs.rs` decide what may be forgotten.
+//!
+//! The search begins when a random run finds a loop in which the world grows. It then takes turns with the
+//! fast search, on one thread. If both have a run, the run of the fast search is reported.
+//!
+//! An abstract world may stand for no reachable world. A spurious finding therefore starts a round with
+//! larger piles and gaps. For the same reason, the milestones of abstract worlds are recorded apart from real
+//! ones (`verdi-driver/src/check/search/recording.rs`).
+//!
+//! `liveness/endless.rs` decides liveness with piles. `verdi-driver/src/check/search/endless.rs` makes the
+//! notes of the search.
 
 mod abstraction;
 mod alone;

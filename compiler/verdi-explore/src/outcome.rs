@@ -1,3 +1,8 @@
+//! The result of a search: one `Answer` for each property, and what the search has covered.
+//!
+//! A runtime error hides the worlds behind it, which `ErrorHorizon` records.
+//! `verdi-driver/src/check/verdict.rs` decides what that does to a pass.
+
 use std::time::Duration;
 use verdi_core::{FaultKind, Program, PropertyId, PropertyKind};
 use verdi_machine::{Choice, Exhausted, Fault};

@@ -1,6 +1,20 @@
 //! What goes with what. A caller lists the [`Feature`]s of a model and those that are wanted of its search, and [`Plan::new`] says which of
 //! them are used. Every exclusion is a row of [`EXCLUSIONS`]: a new search or reduction, or a new construct
 //! that one cannot handle, adds a row there.
+//!
+//! Properties of the model, flags, searches and reductions are all features. Each row keeps some features
+//! apart and gives the reason. It also says whether the combination is an error, or one feature is left out.
+//! `Plan::new` applies the rows in order, and has no effects.
+//!
+//! The table is applied twice:
+//!
+//! 1. `verdi-driver/src/check/plan.rs` applies it to the request and the program, and turns each `LeftOut`
+//!    into an error or a note.
+//! 2. `bfs/setups.rs` applies it to the indexed model and to the reductions that were found to be sound. The
+//!    result is a list of `Setup`s, each with its symmetry and its encodings of worlds.
+//!
+//! `bfs/encodings.rs` tries the setups in order until one finishes. A `RestartReason` says why an encoding
+//! was given up.
 
 use Feature::*;
 

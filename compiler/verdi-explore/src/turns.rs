@@ -2,6 +2,19 @@
 //!
 //! Which search is fastest cannot be seen from a model. So each [`Rival`] runs between the levels of the fast
 //! search, for a share of its work. Work is counted and not timed, so the same search wins on every machine.
+//!
+//! The rivals are the symbolic search, the abstract search, zones and rounds. When a rival has won, the fast
+//! search stops with `StopReason::Overtaken`. It also stops when each property has a run, whether its own or
+//! a rival's.
+//!
+//! Each property has one `Answer`. If two searches of a program have findings, `Outcome::absorb` merges them.
+//! A run beats a finding without one, and a pass counts only with the coverage of its own search.
+//!
+//! Zones and the abstract search approximate, so each has a guard for its passes: `verdi-zones/src/guard.rs`
+//! and `endless/guard.rs`. Both guards take random runs of the reference machine from `random/real_runs.rs`,
+//! and require that the search covers every world of these runs.
+//!
+//! `tuning.rs` has the thresholds that select a search or a reduction.
 
 use crate::cache::Tally;
 use crate::progress::Progress;

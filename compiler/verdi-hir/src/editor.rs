@@ -1,4 +1,7 @@
 //! What editors ask about a program: what a name refers to, and what can be written at a place.
+//!
+//! The checker records the uses of names in `check/editor/uses.rs`, and the completions in
+//! `check/editor/offers.rs`. `verdi-lsp/src/lib.rs` lists the editor features that are built on them.
 
 use crate::hir::Local;
 use smol_str::SmolStr;

@@ -7,6 +7,10 @@
 //!   state.
 //! - The subject's messages, timers and states become data types, which the transformer's messages can carry.
 //! - The subject's properties are checked in the lifted world.
+//!
+//! `elaborate/durable.rs` implements `durable inner`. The clock and the timers of a replicated machine are
+//! fields of its state, and only its transformer advances them (`elaborate/timed.rs`,
+//! `elaborate/advance.rs`).
 
 mod advance;
 mod deferred;

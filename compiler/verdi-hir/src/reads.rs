@@ -1,4 +1,7 @@
 //! What inputs may do: change the state, or lead to an output.
+//!
+//! This module decides which inputs are reads. `lower/reads.rs` asserts that decision in every run of a
+//! model.
 
 mod takers;
 

@@ -2,6 +2,8 @@
 //!
 //! Nothing here is trusted. Each claim is proved together with the system before it is used, and one that has
 //! no proof is left out.
+//!
+//! A service states these invariants as its `_invariant_…` functions.
 
 use crate::Problem;
 use crate::logic::{Term, catching};

@@ -2,6 +2,9 @@
 //!
 //! Nothing here is trusted. The translation does not know everything, and a quantifier over the ints is unfolded only for some of them. So an
 //! [`Example`] is a proposal, and the caller has an engine confirm it.
+//!
+//! `verdi-prove/src/counterexample/` runs the example and simplifies it, to show why an invariant has no
+//! proof.
 
 mod failures;
 mod reading;

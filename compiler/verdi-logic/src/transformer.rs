@@ -8,6 +8,11 @@
 //! 3. The subject's network has to allow this step (`networks`).
 //!
 //! A machine has no packets, so less is to be shown of a transformer that takes one (`machine`).
+//!
+//! `translate/subject.rs` translates a transformer around any subject. `translate/machine.rs` translates one
+//! around any machine, for a proof by hand. `transformer/packets.rs` also covers losses, copies and queues.
+//! `verdi-prove/src/transformer/` searches for invariants and counterexamples, on the sample subject of
+//! `transformer/runnable.rs`.
 
 mod any_subject;
 mod machine;

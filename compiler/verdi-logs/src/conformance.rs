@@ -7,6 +7,10 @@
 //! network defines which packets can be lost, repeated or reordered.
 //!
 //! If handlers read their clocks, the model reads what they recorded, and the event with the earliest time goes first.
+//!
+//! The logs of an emitted program name each step exactly, so `conformance/model_run.rs` only repeats them.
+//! The logs of any other program need a search, which `conformance/foreign.rs` describes. Both find the rules
+//! for an event in `verdi-machine/src/conformance.rs`, and they share the invariants and the report.
 
 mod cursor;
 mod explain;

@@ -1,4 +1,8 @@
 //! Enumerates what a step can choose, by running it again for each sequence of elements. Both engines use it.
+//!
+//! They do so in `machine/chooser.rs` and `verdi-jit/src/chooser.rs`. The handler runs once for each value
+//! of a `choose`, but the list of values is made only once (`verdi-core/src/candidates.rs`).
+//! `machine/chooser/cache.rs` caches that list for steps whose values are given.
 
 use crate::Spending;
 use crate::machine::draw::FIRINGS_MAX;

@@ -6,6 +6,9 @@
 //!
 //! A search also computes steps that it does not take, such as those that a bound holds back. The flags are
 //! therefore an over-approximation: a milestone whose flag is not set is in no run that was explored.
+//!
+//! `verdi-driver/src/check/advice/never/` decides which of the milestones that were never reached deserve a
+//! note.
 
 mod premises;
 

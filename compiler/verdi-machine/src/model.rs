@@ -1,3 +1,11 @@
+//! The trait `Model`: a transition system as a search sees it.
+//!
+//! `Model::is_dead` defines a deadlock, and `machine/deadlock.rs` extends the definition to programs with
+//! waits or clocks. The fast search has its own test in `verdi-explore/src/cache/deadlock_check.rs`.
+//!
+//! `Model::may_stand_still` selects the worlds in which time might stop. `verdi-explore/src/standstill.rs`
+//! searches from these worlds to decide whether it does.
+
 use crate::{Effect, Fault, Milestones};
 use std::hash::Hash;
 use verdi_core::{Fairness, Fire, Program, PropertyId, PropertyKind, RuleId, Ty, TyId, Value};

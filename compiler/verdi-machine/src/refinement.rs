@@ -8,6 +8,8 @@
 //!
 //! [`RefinementMachine`] is the concrete system as a [`Model`]. A step without a counterpart leads to a world
 //! that is [broken](RefinementWorld::broken), which violates the only invariant, so any search finds it.
+//!
+//! A mapping that the user writes after `by` is type-checked in `verdi-hir/src/check/items/refines.rs`.
 
 mod first_worlds;
 mod mapping;

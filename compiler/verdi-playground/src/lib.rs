@@ -5,6 +5,16 @@
 //!
 //! Every request contains the program's text, so a new instance can replace one that has trapped. Nothing
 //! here starts a thread or can be interrupted: the page stops a job by ending its Web Worker.
+//!
+//! The playground is a static site. Its editor, in `verdi-page/web/src/playground/`, wraps the debugger of
+//! `verdic explore`. The debugger's questions go to a Web Worker instead of a server, and the same `Api`
+//! answers them there.
+//!
+//! Diagnostics, the debugger and the running job each have a worker with its own instance, so none waits for
+//! another. The page holds all state (`verdi-page/web/src/playground/engine/engine.ts`). It recovers from a
+//! panic or from running out of memory by replacing the worker.
+//!
+//! The debugger, the editor and the book share one highlighter, `verdi-page/web/src/source/tokens.ts`.
 
 mod check;
 mod diagnostics;

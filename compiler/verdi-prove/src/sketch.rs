@@ -2,6 +2,10 @@
 //!
 //! Claims become invariants of the system, and global ghost state becomes variables of the network. Each
 //! open `assert`, `keeps` or `requires` becomes the invariant that a flag is never cleared.
+//!
+//! This system is the *sketch* of the proof, and `verdi-logic/src/translate/sketch.rs` translates it. A
+//! search of the sketch only proposes invariants. `verdi-driver/src/prove/by_hand/completion.rs` checks what
+//! it finds.
 
 use crate::arguments::constant;
 use smol_str::{SmolStr, format_smolstr};

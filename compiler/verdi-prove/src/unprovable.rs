@@ -2,6 +2,10 @@
 //! violates an invariant, no supporting invariant can help, and the search for one can be skipped.
 //!
 //! The runs are random, with fixed seeds. Each drops one assumption of the check, which reports then name.
+//!
+//! If only timing excludes such a run, `verdic prove` points the user to `verdic check`. It does the same for
+//! a system that is too large (`verdi-logic/src/size.rs`), and for claims that it does not try
+//! (`verdi-driver/src/prove/skipped.rs`).
 
 use crate::arguments::constant;
 use crate::instance::{add_texts, evaluate, int, set_numbers, with_slips_only};

@@ -6,6 +6,9 @@
 //! are seeded, so the result is always the same.
 //!
 //! Invariants that only help need no validation: whatever their formulas say, these are proved.
+//!
+//! `verdi-logic/src/validation/` computes the formulas in one world. `verdi-driver/src/prove/validation.rs`
+//! supplies sample subjects for transformers, and reports the result.
 
 mod branches;
 mod constants;

@@ -15,6 +15,15 @@
 //! | `run` | forces transitions and compares; verdicts rest on it |
 //! | `chooser`, `campaign` | which transitions and runs are tried |
 //! | `subject`, `drive`, `record`, `report` | the command and its results |
+//!
+//! The crate has two sides that know nothing of each other. `model` makes a graph of a check. Each transition
+//! of the graph is one action of the driver, with the requests, answers and outputs that must follow.
+//! `network` runs the processes and holds their requests. A `Run` joins the two sides.
+//!
+//! Verdicts rest on `run`, on `verdi-lines`, and on `campaign`, which decides what counts as covered or
+//! confirmed. `uncompared` lists what no run has compared, and `model/doubts.rs` finds what a violation
+//! depends on. `drive/verdict.rs` derives the verdict from both. `chooser` decides what is tried, and when a
+//! transition is given up.
 
 mod campaign;
 mod chooser;

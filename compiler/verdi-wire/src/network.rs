@@ -2,6 +2,11 @@
 //!
 //! It knows the rules, but nothing of the model. One thread does all the work, and only within [`Network::pump`], so
 //! nothing changes while a run looks at what has been seen.
+//!
+//! `network/databases.rs` defers the commands of rules until their database is known, and `pump` then runs
+//! them. No request reaches a database before `network/precautions.rs` has backed it up or warned.
+//! `network/backup/` has its own blocking connections, so dropping a `Network` restores the data on every way
+//! out.
 
 mod activity;
 mod address;

@@ -1,6 +1,13 @@
 //! Cuts the bytes of a connection into requests and answers, and shows each as a line.
 //!
 //! A codec does no I/O, and bytes are passed on as they came. Only `redis::Scripts` knows about rules.
+//!
+//! A `Link` only delays bytes, and a codec decodes a copy of them. Requests in a pipeline are classified
+//! before they run. So the state of a transaction is first predicted, and then corrected by the server's
+//! answer.
+//!
+//! The reader of RESP is our own, because `redis-protocol` refuses some valid replies.
+//! `verdic/tests/system/drive/transparency.rs` compares what clients receive with and without the proxy.
 
 pub(crate) mod http;
 pub(crate) mod postgres;

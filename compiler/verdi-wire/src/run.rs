@@ -1,6 +1,10 @@
 //! One run: do an action, and keep the states of the model that explain what is then seen.
 //!
-//! This is all that a verdict rests on. Which transitions are tried is decided elsewhere.
+//! Verdicts rest on this module. Which transitions are tried is decided elsewhere.
+//!
+//! A run keeps *beliefs*: the states of the model that explain everything so far, each with the real exchange
+//! for each of its calls. It forces an action, and waits until some outcome has all its effects and nothing
+//! contradicts it. Then it asks the servers whether they are at rest.
 
 mod act;
 mod belief;

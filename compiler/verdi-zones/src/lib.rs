@@ -17,6 +17,20 @@
 //! | `skew` | which graphs cover all offsets of the clocks |
 //! | `replay` | turns a path into a run of the machine, and checks it there |
 //! | `guard` | tests a pass against random runs of the machine |
+//!
+//! Handlers and claims run in the interpreter, once for each shape, on terms in place of times. A comparison
+//! of terms is a choice, and the answers along a path are the guard of an edge. Code never sees a zone, so
+//! the edges of a shape serve all of its zones. What a term cannot express is an `Obstacle`, which leaves the
+//! check to the search with ticks.
+//!
+//! Joined zones and ranges of clock offsets over-approximate, so their findings count only after an exact
+//! search has confirmed them. Each run is replayed on the machine. It has *leaps*: steps that stand for many
+//! ticks (`verdi-machine/src/machine/leap.rs`). Reports fold its repeated rounds
+//! (`verdi-driver/src/trace/rounds.rs`).
+//!
+//! Zones take turns with ticks (`verdi-driver/src/check/turns.rs`). They have their own thread, which runs
+//! only while the fast search waits between two levels. Covering one zone by another keeps neither loops nor
+//! disabled steps, so liveness, deadlocks and `settled` stay with ticks.
 
 mod code;
 mod finding;

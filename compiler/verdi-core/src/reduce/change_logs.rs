@@ -3,6 +3,9 @@
 //! If nothing looks into the past, the store only appends to its log, takes the length as the latest version,
 //! and replays the whole log. A counter can then stand for the length, and a replay needs only the last write
 //! of each key that exists. The versions are then only raised by 1, copied and compared.
+//!
+//! Only the program of a search is rewritten. The library, emitted programs and reported runs keep the whole
+//! log.
 
 use crate::{
     Ambient, Block, Context, Field, FieldId, FieldRole, FuncId, FunctionBuilder, HIDDEN, KindId, NodeAction,

@@ -25,6 +25,9 @@
 //! occur in one order of the nodes and not in another. Functions that the system runs are refused then. For properties
 //! it is a proviso of the group, because there only the property would fault, and no run of the system. Most properties have a
 //! `strict` form without provisos.
+//!
+//! `verdi-explore/src/reduce/symmetry.rs` applies the result in a search, as the `SymmetryStrategy` of its
+//! setup says. `verdi-driver/src/check/reductions/` interprets `--symmetry`.
 
 mod analysis;
 mod cases;

@@ -15,6 +15,17 @@
 //! | `findings` | what all rounds have shown, and its place in the result |
 //! | `status` | what the user sees meanwhile |
 //! | `variants` | withholds advice under which a known bug would pass |
+//!
+//! A round is an ordinary check of the program with more bounds, and with a limit on worlds. A round that
+//! reaches the limit is repeated later with a higher one.
+//!
+//! Only `replay` and `findings` can affect a verdict. They accept a run after the interpreter has replayed it
+//! on the check's own program. They accept a pass only from a round that has reached no added bound. That
+//! suffices only for claims about single worlds, because the tests for deadlocks and loops also depend on
+//! steps that the search does not take.
+//!
+//! If a bound holds back an own step in a lasso, the graph is built again with such steps as horizons
+//! (`check/search/liveness/real_loops.rs`). A lasso of that graph is fair without the bound.
 
 mod bounds;
 mod cleared;

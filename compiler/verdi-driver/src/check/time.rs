@@ -2,6 +2,23 @@
 //!
 //! The search counts instants from the slowest clock and forgets old ones. If a result depends on one that is forgotten, it begins again with a longer
 //! memory. What it finds is then run again with all instants, which checks it and gives the times that reports show.
+//!
+//! This applies to checks without `bound tick`. A *site* is a field and a position in its type
+//! (`verdi-core/src/memory.rs`). An instant that is older than the *memory* of its site is replaced by a
+//! bound. Arithmetic carries bounds along, and a comparison asserts that the bounds decide it
+//! (`verdi-hir/src/lower/time.rs`). If the assertion fails, `check/time/memory.rs` replays the run to find
+//! which sites need how much more memory. `check/time/schedule.rs` lets these searches take turns with
+//! searches that have one memory for all sites.
+//!
+//! Some cases differ:
+//!
+//! - A search for deadlocks uses only one memory for all sites.
+//! - A replay closes the cycle of a lasso with one memory, or with the least memory for each site that
+//!   decides the run. Otherwise, tests, random runs and replays forget nothing.
+//! - The search for liveness always shifts instants, and treats `bound tick` as a horizon
+//!   (`check/search/liveness.rs`).
+//! - Nothing may be forgotten where packets or answers are compared without code of the program
+//!   (`verdi-hir/src/lower/forgetting.rs`).
 
 mod memory;
 mod runs;

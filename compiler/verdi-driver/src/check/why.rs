@@ -15,6 +15,9 @@
 //! | `timers` | timers that fire out of order, or cannot fire |
 //! | `services` | steps that a model of a service allows, although the real one may not |
 //! | `words` | the names and the source lines of steps |
+//!
+//! The result is a list of `Reason`s in the `Trace`, from which all reports and the page take it.
+//! `trace/brief.rs` shortens a run for the terminal.
 
 mod engine;
 mod faults;

@@ -2,6 +2,10 @@
 //!
 //! A claim needs a *witness*: something that put it to the test. A handler or a rule needs to run. Witnesses
 //! are [milestones](Milestones) of the main search, so they cost no second search and change no reduction.
+//!
+//! `coverage/points/claims.rs` finds the places of the witnesses, and `coverage/vacuity.rs` warns about
+//! claims that have none. `verdi-machine/src/milestones/premises.rs` records whether the left side of each
+//! `==>` is true after the world has changed.
 
 use super::index::Index;
 use super::points::{FunctionPoint, Points};

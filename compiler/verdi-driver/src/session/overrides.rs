@@ -2,6 +2,10 @@
 //!
 //! The clauses of a check are typed against its system, so a system is replaced in the syntax tree. The text of each flag is a
 //! file of the session, and an error points into the flag or into the user's file.
+//!
+//! `session/overrides/implicit.rs` makes a check for a system that has none.
+//! `verdi-hir/src/check/items/domains.rs` finds the fields of inputs that lack a domain, and
+//! `verdi-hir/src/lower/inputs/samples.rs` supplies values for them.
 
 mod flags;
 mod implicit;

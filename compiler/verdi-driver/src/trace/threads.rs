@@ -2,6 +2,10 @@
 //!
 //! A world has only waits, under tickets that change from one to the next. A handler takes up at most one wait. The
 //! waits that are new after it belong to that thread or to one that the event starts, unless they were spawned.
+//!
+//! Other modules name the rest of a run. `trace/handles.rs` gives handles names such as `t1`, `trace/rows.rs`
+//! joins a call with its answer, and `trace/waiting.rs` says who waits for what. JSON and ITF files keep the
+//! full values.
 
 use super::calls::{Part, has_internals, part_of_call, waits_field};
 use super::printer::ValuePrinter;

@@ -2,6 +2,9 @@
 //!
 //! Each part is a *probe*: code whose parameters are the variables that the quantifiers and patterns around it have
 //! bound. Probes are lowered with the check, so a part means exactly what it means in a property.
+//!
+//! A page that was saved with `--out run.html` has no server. It evaluates a subset of the expressions
+//! itself, in `verdi-page/web/src/saved/`.
 
 use verdi_diagnostics::Span;
 use verdi_hir::hir::{Clauses, Code, Expr, ExprKind, LocalId, Ty};

@@ -1,5 +1,7 @@
 //! Ids of fields and network variables, by which the page matches the changes of steps with the reads of
 //! properties.
+//!
+//! `verdi-page/web/src/chart/relevance.ts` uses the matches to select the changes that the chart shows.
 
 use crate::trace::Trace;
 use serde_json::{Value as Json, json};

@@ -16,6 +16,8 @@
 //!
 //! Nothing but a pass comes from here. After a fair loop, a finding in a settled world, a fault or a horizon,
 //! the graph of all worlds decides.
+//!
+//! `verdi-core/src/reduce/symmetry/cases.rs` analyses how renamings act on the cases of a property.
 
 mod cases;
 pub(super) mod follow;

@@ -5,6 +5,10 @@
 //!
 //! The first questions of each sort are repeated under all of [`renamings`]. After that, the guard concentrates on steps of a new kind, and
 //! samples the rest. This is a test and no proof, because a group has too many renamings to try all.
+//!
+//! Other reductions have their own guards. `verdi-machine/src/indexed/threads/watch.rs` validates lazy steps,
+//! `verdi-zones/src/guard.rs` zones, and `endless/guard.rs` abstract worlds.
+//! `verdi-driver/src/check/second_opinion.rs` compares the result of a reduced search with random runs.
 
 mod compare;
 mod renamings;

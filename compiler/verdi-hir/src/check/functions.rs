@@ -1,4 +1,8 @@
 //! Functions as arguments: their types, and when [`crate::functions`] translates them away.
+//!
+//! The checker lifts each function literal into a `fn`. The translation in the crate's `functions.rs` then
+//! passes the argument to calls and procs as data, and copies each `fn` that receives it.
+//! `check/functions/translation.rs` decides when the translation runs.
 
 mod arguments;
 mod captures;

@@ -1,4 +1,7 @@
 //! What a program needs beyond its handlers if these wait or choose: the rules `resume` and `start`, and the messages of calls.
+//!
+//! The rule `start` is a hidden first step, through which a program can have several initial worlds.
+//! `verdi-machine/src/machine/first_worlds.rs` counts these worlds before the step is taken.
 
 use super::Lowering;
 use super::function::FunctionBuilder;

@@ -7,6 +7,10 @@
 //! | --- | --- | --- |
 //! | released | whether its process is dead | in the step of its crash, which also marks the requests |
 //! | numbered | the number of its process | when the watcher sees a higher number; see [`processes`] |
+//!
+//! Proofs, transformers and emitted code use numbered tickets. `verdi-core/src/calls.rs` defines what a crash
+//! does to packets. `verdi-driver/src/check/replay/processes.rs` replays runs that were saved without the
+//! rule `down`.
 
 mod processes;
 mod threads;

@@ -7,6 +7,8 @@
 //! - [`facts`] repeats after a wait what is known of the variables of its thread.
 //! - A wait also saves the variables that only ghost code needs. They are the last fields of its place, so
 //!   the other fields are those of the system without its proof.
+//!
+//! This rewriting is trusted code: the verdict of a proof rests on it.
 
 mod facts;
 mod loops;

@@ -2,6 +2,11 @@
 //!
 //! The *path* of a wait has its kind, its handler, the procs that lead to it, and what it waits for:
 //! `Db, on call Put, in write, in acquire 2, after condition`. Equal parts are numbered from the second on.
+//!
+//! Stored data names a wait by its path, and reports name it by its line. The identifiers of emitted variants
+//! also contain lines, so `known/released_lines.rs` fixes those lines for the library.
+//! `verdi-driver/src/check/replay/places.rs` finds the waits of a saved trace in a program that was edited
+//! since.
 
 use super::Rewriter;
 use super::split::Cut;

@@ -1,6 +1,9 @@
 //! `spawn f(args)` calls a proc `{ yield; f(args) }` without awaiting it. That proc stores its wait and returns, as a handler does.
 //!
 //! A kind has one such proc for each `f`, so threads with equal arguments are equal wherever they were spawned.
+//!
+//! Every round of a `loop` must wait, which `check/waits/paths.rs` checks. So `waits/split.rs` needs the code
+//! of only one round. A `break` becomes a scope that is left (`check/body/loops.rs`).
 
 use super::Rewriter;
 use super::rest::{Locals, change_exprs, change_stmts, waits};

@@ -2,6 +2,10 @@
 //!
 //! The script has only an unsatisfiable core, because a solver gets lost among quantifiers that it does not need. Leaving out too much can only
 //! make the check fail. The lemmas are trusted, also when they are stated for all values.
+//!
+//! A certificate has such a core if the built-in solver decided its condition in an induction. Otherwise it
+//! has the whole condition. `logic/smtlib.rs` writes its text. `verdi-driver/src/prove/certificates.rs`
+//! writes the files, and implements `--check-with`.
 
 use super::circuit::Answer;
 use super::ground::Ground;

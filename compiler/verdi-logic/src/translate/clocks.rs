@@ -2,6 +2,10 @@
 //!
 //! There are more runs here than in a check: time passes in steps of any length and is never held up, and an armed timer is always due. So a
 //! proof depends on none of `tick`, `delay` and `late`.
+//!
+//! `verdi-prove/src/timing.rs` reads the assumptions about time from a check, and
+//! `verdi-driver/src/prove/clocks.rs` states them in reports. `verdi-infer/src/time.rs` proposes invariants
+//! about instants.
 
 use super::{Translator, World};
 use crate::logic::{Family, Sort, Term, give_up};

@@ -3,6 +3,9 @@
 //! At the end of a step, each monitor gets the input and the outputs of that step, and then runs `on step`. It holds afterwards only if it held
 //! before and nothing of this can fault. The outputs of a loop come in no known order, so each of them meets any values in the fields that one
 //! of them may change.
+//!
+//! `Members::monitor_variables` in `verdi-hir/src/hir/systems.rs` lists the variables that monitors add to a
+//! world.
 
 use super::Translator;
 use super::loops::{ASSIGNED, Writes};

@@ -16,6 +16,9 @@
 //! Take the last world of any run of the system. Order the operations as in `history`, and put each of those reads behind its place, in the order
 //! of their answers. Reads change no state, so this is a run of the machine, and by 2 it has the outputs that were given. If A was answered
 //! before B was requested, the place of A is at most the `since` of B, by 1. So B is later in `history`, or is a read behind A.
+//!
+//! `verdi-hir/src/check/proofs/explains.rs` checks the form of the claim. `translate/errors.rs` finds the
+//! lines that may have runtime errors.
 
 use super::Translator;
 use super::loops::Writes;

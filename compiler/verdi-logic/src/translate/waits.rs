@@ -1,5 +1,14 @@
 //! What is likely to hold of calls and waits because of the way in which they are rewritten. Each of these claims is proved before it is
 //! used, so none has to be true.
+//!
+//! Other modules add to what a proof knows of waits:
+//!
+//! - `verdi-hir/src/waits/unmade.rs` finds the calls that are never made.
+//! - `translate/waiting_loops.rs` handles a `for` that waits.
+//! - `seen_packets` in `translate/world.rs` gives the packets that properties see.
+//! - `translate/step.rs` makes one step for each place of a wait.
+//! - `translate/thread_views.rs` translates `threads(…)`.
+//! - `verdi-infer/src/threads.rs` and `verdi-infer/src/quorums.rs` propose invariants about threads.
 
 use super::{Translator, World};
 use crate::logic::{Sort, Term, all, any, forall};

@@ -12,6 +12,9 @@
 //! | `twins` | nodes that nothing tells apart yet |
 //! | `search`, `run` | the order of the search; the part of the run that is certain |
 //! | `summary`, `drafts` | what was not compared; `--record` |
+//!
+//! The verdict `explained` rests on `steps`. The verdict `unexplained` also rests on the shortcuts of
+//! `hidden` and `twins`, and each of these modules has the argument for its shortcut.
 
 mod drafts;
 mod hidden;

@@ -1,3 +1,8 @@
+//! Decides whether anything can see a packet that no longer has an effect.
+//!
+//! If nothing can, `--collapse dead` may take such packets out of flight. `verdi-explore/src/reduce/dead.rs`
+//! does so during a search, and has the argument.
+
 use super::classes::{Class, ClassifiedRule};
 use super::footprint::Footprint;
 use verdi_core::reduce::Reason;

@@ -3,6 +3,8 @@
 //! No program can read a number, so worlds that differ only in them have the same runs. A [`Renumberer`] makes such
 //! worlds equal: it orders the waits by everything that belongs to them, and counts from 0. Whatever order it
 //! takes, each ticket is replaced everywhere by one other, so a wrong order would only leave more worlds.
+//!
+//! `indexed/numbers/runs.rs` recovers the runs of the model from those of a renumbered search.
 
 mod parts;
 mod runs;

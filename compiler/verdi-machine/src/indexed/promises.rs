@@ -9,6 +9,9 @@
 //! [ends](Ending). Conversely, if a run ends a name again and again, nothing has that name forever, provided
 //! that of equal packets the oldest leaves first. A promise to a single packet or wait is therefore kept by
 //! the steps that take it, and by those that end its name.
+//!
+//! `verdi-explore/src/liveness/labels.rs` records promises on the edges of the liveness graph.
+//! `verdi-driver/src/check/lasso/` checks each lasso again, without reductions.
 
 use super::renaming::all_renamed;
 use super::{IndexedMachine, IndexedWorld, PacketOp, Release, Tickets, Update};

@@ -20,6 +20,9 @@
 //! | `time` | the steps that can change places with a tick |
 //! | `touches` | the fields and timers that the code of a node reads and writes |
 //! | `watch` | compares that with what the code does while a search runs |
+//!
+//! The search takes lazy steps in `verdi-explore/src/bfs/records/lazy.rs`.
+//! `verdi-explore/src/bfs/records/delayed.rs` ensures that it still finds shortest runs.
 
 mod crashes;
 mod eager;

@@ -1,4 +1,8 @@
 //! Enumeration of the values that a rule's binders can have in a world.
+//!
+//! A rule can fire if its binders have values that satisfy its guard, and if the bounds of the check allow
+//! the step. `machine/choices.rs` applies the bounds. In indexed models, `verdi-explore/src/conditions.rs`
+//! tests the guards that read the world.
 
 use crate::Fault;
 use smol_str::format_smolstr;

@@ -1,4 +1,8 @@
 //! The `else` of `let p = e else { … }`.
+//!
+//! This `else` is a token of its own. The type checker turns the statement into an `if let`
+//! (`verdi-hir/src/check/body/let_else.rs`). The names that `await until` binds get a second match after the
+//! wait, if one of them is read (`verdi-hir/src/check/body/until.rs`).
 
 use crate::lexer::ends_operand;
 use crate::token::{Spanned, Tok};

@@ -1,4 +1,7 @@
 //! Looks for what a true pass may hide. The results are warnings and notes; no verdict changes.
+//!
+//! Follow-ups are extra searches. The search for threads that hang is in
+//! `verdi-explore/src/liveness/hangs.rs`.
 
 mod acquiring;
 mod places;

@@ -1,4 +1,7 @@
 //! Decides which constructor or field of the new program stands for one of the earlier program.
+//!
+//! For a machine, `--rename` and `--discard` take effect here, in the emitted code. For any other system they
+//! take effect when a node starts, in `verdi-runtime/src/schema/encoding.rs`.
 
 use super::losses::Losses;
 use crate::takeover::Refusal;

@@ -5,6 +5,9 @@
 //!
 //! Every process numbers the parts of worlds itself. A world is sent with the numbers of its sender, which explains each of them to a receiver
 //! before it uses it there.
+//!
+//! `bfs/levels/link.rs` keeps the processes in step. The crate `verdi-cluster` has the connections between
+//! them.
 
 use super::record::RecordLayout;
 use super::{ExpansionContext, Worker};

@@ -1,4 +1,11 @@
 //! Nodes from a library. One is checked once, as the only node of a system of its own, and copied into each system that has an instance.
+//!
+//! A copy omits the newer calls that its system does not make (`check/items/unused_calls.rs`). It also omits
+//! the code that `is_given` and similar tests rule out (`check/items/given.rs`,
+//! `check/items/idle_handlers.rs`).
+//!
+//! `verdi-driver/src/session/strict.rs` sets `strict` on instances for a second search.
+//! `verdi-driver/src/session/services.rs` handles the copies that users have made of services.
 
 use crate::check::Checker;
 use crate::check::body::infer::subst;

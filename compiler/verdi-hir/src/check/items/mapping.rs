@@ -1,4 +1,8 @@
 //! `program` items: their nodes, and the rules that map lines of text to calls, inputs and outputs.
+//!
+//! A `program` leaves nothing in Core. `check/items/template.rs` checks the names in braces. `verdi-lines`
+//! and `verdi-wire/src/rules.rs` match real lines against the rules, and `verdi-wire/src/lines/` writes
+//! values into requests.
 
 mod logs;
 

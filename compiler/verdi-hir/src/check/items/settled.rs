@@ -3,6 +3,9 @@
 //! Whether a world is settled depends on all that can follow it, so no code computes that. The word may stand
 //! only where it restricts a whole claim to settled worlds. The claim then has a kind of its own, and `true`
 //! for the word.
+//!
+//! `verdi-explore/src/liveness/own_steps.rs` finds the settled worlds as bottom components of the graph.
+//! `verdi-machine/src/settled.rs` decides whether a single world is settled.
 
 use crate::check::body::BodyChecker;
 use crate::check::body::build::{error, make};

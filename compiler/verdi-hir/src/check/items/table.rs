@@ -1,5 +1,9 @@
 //! Checks with `for` or `if`. Each combination of values is an ordinary check, in which the names of `for` stand for literals and the clauses
 //! with a false condition are left out. This needs values, so it begins when the rest of the program is known to have no errors.
+//!
+//! Two other declarations are reduced to ordinary ones. A constant becomes a function
+//! (`check/items/constants.rs`), and a network with arguments becomes a copy of that network
+//! (`check/items/network_arguments.rs`).
 
 use super::lints::unused;
 use crate::check::Checker;

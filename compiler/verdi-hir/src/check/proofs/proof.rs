@@ -1,4 +1,16 @@
 //! The declarations of proofs. They are checked in a second run, so the program of the first one cannot depend on them.
+//!
+//! `check/proofs/ghost_code.rs` checks the ghost code in the same run. The rest of a proof by hand is handled
+//! in other crates:
+//!
+//! - `verdi-logic/src/by_hand.rs` and `verdi-logic/src/by_hand/goals.rs` state its conditions. They use
+//!   `verdi-logic/src/translate/ghost.rs`, `verdi-logic/src/translate/loops.rs` and
+//!   `verdi-logic/src/translate/contracts.rs`.
+//! - `verdi-logic/src/by_hand/search.rs` and `verdi-logic/src/by_hand/hints.rs` decide how solvers are asked.
+//!   They only select among facts.
+//! - `verdi-driver/src/prove/by_hand.rs` reports the result.
+//!
+//! The library's proofs are in `stdlib/proofs/`.
 
 use crate::check::Checker;
 use crate::check::body::summaries::BodyId;

@@ -1,4 +1,12 @@
 //! Calls, waits and choices.
+//!
+//! This module checks their types. The later stages of a call or a wait are elsewhere:
+//!
+//! - The crate's `waits.rs` rewrites them into messages, fields and handlers.
+//! - `lower/waits.rs` adds the rule `resume`.
+//! - `check/waits/threads.rs` checks `threads(…)` in a second run of the checker, and `waits/views.rs`
+//!   defines what it reads.
+//! - `verdi-driver/src/trace/calls.rs` decides what reports say about them.
 
 use crate::build;
 use crate::check::Checker;

@@ -27,6 +27,10 @@
 //! changes anything else, so it can be removed at once, unless the search looks for deadlocks.
 //!
 //! This module decides what depends only on the program. The search decides the rest.
+//!
+//! `verdi-explore/src/reduce/eager/rules.rs` has the conditions for each kind of claim. The fast search takes
+//! eager steps in `verdi-explore/src/bfs/records/eager.rs`, and the search for liveness in
+//! `verdi-explore/src/liveness/build/reduce.rs`.
 
 use super::crashes::{Crashes, disrupts};
 use super::network::{RuleUse, only_moves_its_packet};
