@@ -49,6 +49,7 @@
 mod build;
 mod calls;
 mod candidates;
+mod cold_sort;
 mod ir;
 mod memory;
 mod observers;
@@ -69,6 +70,7 @@ pub use build::FunctionBuilder;
 pub use calls::{Calls, FAIRNESS, HIDDEN, PROCESS, TICKET_PLACE, is_hidden};
 pub use ir::*;
 
+pub use cold_sort::ColdSort;
 pub use memory::{Holder, Memory, Part, Site};
 pub use observers::*;
 pub use ops::*;

@@ -7,7 +7,9 @@ use crate::internal::assert_verified;
 use crate::results::TestOutcome;
 use crate::session::Session;
 use crate::trace::{Builder, Layer, Trace, fault_text, list};
-use verdi_core::{Expect, FuncId, Property, PropertyId, PropertyKind, PropertyPart, RuleId, Span, Value};
+use verdi_core::{
+    ColdSort, Expect, FuncId, Property, PropertyId, PropertyKind, PropertyPart, RuleId, Span, Value,
+};
 use verdi_hir::lower::{LoweredTest, StepKind};
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Fault, Machine, Model, World};
@@ -72,7 +74,7 @@ fn keep_oldest(program: &verdi_core::Program, choices: &mut Vec<&Choice>) {
             (args, Some(verdi_core::ActsOn::PacketDst(at))) => args[at].fields().get(3).cloned(),
             _ => None,
         };
-        choices.sort_by_key(|choice| std::cmp::Reverse(age(choice)));
+        choices.cold_sort_by_key(|choice| std::cmp::Reverse(age(choice)));
         choices.truncate(1);
     }
     let mut seen = std::collections::BTreeSet::new();

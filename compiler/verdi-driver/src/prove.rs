@@ -32,7 +32,7 @@ use subject::{Goal, Target, goal_of, goals};
 use text::{SystemText, arguments_text, one_line};
 use transformed::{Carried, claim_of_parts, prove_transformed};
 use validation::validate_proofs;
-use verdi_core::PacketStore;
+use verdi_core::{ColdSort, PacketStore};
 use verdi_hir::hir::{Check, Members, NetworkId};
 use verdi_prove::{
     ExternalSolvers, SearchOptions, Subject, Timing, Translation, Work, is_within, sizes, uses_packet_order,
@@ -215,7 +215,7 @@ pub fn with_found(session: &Session, reports: &[ProofReport]) -> anyhow::Result<
         };
         texts.push((text, found));
     }
-    texts.sort_by_key(|(text, _)| std::cmp::Reverse((text.file, text.end)));
+    texts.cold_sort_by_key(|(text, _)| std::cmp::Reverse((text.file, text.end)));
     for (text, found) in texts {
         let path = session.files.name(text.file).to_owned();
         let before = files.iter().position(|(known, _)| *known == path);

@@ -12,6 +12,7 @@ use crate::visit::{TreeNode, VisitorMut, preorder};
 use cranelift_entity::PrimaryMap;
 use smol_str::SmolStr;
 use std::collections::BTreeSet;
+use verdi_core::ColdSort;
 
 type Procs = PrimaryMap<ProcId, Proc>;
 
@@ -29,7 +30,7 @@ impl WrittenOrder<'_> {
             return Vec::new();
         }
         let mut written: Vec<(usize, &mut Expr)> = operands.into_iter().enumerate().collect();
-        written.sort_by_key(|(_, operand)| operand.span.start);
+        written.cold_sort_by_key(|(_, operand)| operand.span.start);
         let footprints: Vec<Footprint> =
             written.iter().map(|(_, operand)| Footprint::of(operand, self.procs)).collect();
         if footprints.iter().all(|footprint| footprint.writes.is_empty()) {

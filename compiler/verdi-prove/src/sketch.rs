@@ -9,7 +9,7 @@
 
 use crate::arguments::constant;
 use smol_str::{SmolStr, format_smolstr};
-use verdi_core::{FileId, HIDDEN, Span};
+use verdi_core::{ColdSort, FileId, HIDDEN, Span};
 use verdi_hir::hir::{
     Code, Expr, ExprKind, NetVar, NetworkId, Program, Proof, ProofClaim, Property, PropertyKind, SystemId, Ty,
 };
@@ -88,7 +88,7 @@ impl Sketch {
         // No run can evaluate a lemma for all values of its parameter.
         let mut own =
             Vec::from_iter(proof.claims.iter().filter(|it| !it.is_of_system && it.code.params.is_empty()));
-        own.sort_by_key(|it| it.span.file == last);
+        own.cold_sort_by_key(|it| it.span.file == last);
         added.extend(own.into_iter().map(|it| invariant(&it.name, it.span, it.code.clone())));
 
         // Runs rewrite the waits again, from the members as they are written.

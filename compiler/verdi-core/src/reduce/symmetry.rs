@@ -43,7 +43,8 @@ mod writes;
 
 use super::Reason;
 use crate::{
-    FuncId, KindId, Lift, LocalId, Observer, ObserverKind, Operand, PacketStore, Program, Span, Specification,
+    ColdSort, FuncId, KindId, Lift, LocalId, Observer, ObserverKind, Operand, PacketStore, Program, Span,
+    Specification,
 };
 use analysis::Analysis;
 pub use cases::case_arguments;
@@ -116,7 +117,7 @@ impl Symmetry {
     pub fn into_all_groups(self, program: &Program) -> Vec<Group> {
         let mut groups = self.groups;
         groups.extend(self.refused.iter().filter_map(|refused| refused.unnamed(program)));
-        groups.sort_by_key(|group| group.kind);
+        groups.cold_sort_by_key(|group| group.kind);
         groups
     }
 

@@ -8,7 +8,7 @@ use super::report::{Branch, CoverageReport, Function, FunctionKind, RuleCount, S
 use super::rules::rules;
 use crate::session::Session;
 use std::collections::{BTreeMap, BTreeSet};
-use verdi_core::{FuncId, Program};
+use verdi_core::{ColdSort, FuncId, Program};
 use verdi_diagnostics::Span;
 use verdi_hir::hir;
 use verdi_search::recording::{CountedEvent, Counts};
@@ -183,7 +183,7 @@ impl CoverageCollector {
                 functions.push(Function { kind, name, span: point.span, whole: point.whole, ran });
             }
         }
-        functions.sort_by_key(|function| function.span);
+        functions.cold_sort_by_key(|function| function.span);
         let branches = self.branches();
         CoverageReport {
             files: lines::files(session, &self.regions, &functions, &branches),
@@ -211,7 +211,7 @@ impl CoverageCollector {
             let reached = sides.iter().any(|side| side.taken > 0) || self.ran(point.span);
             branches.push(Branch { word: point.word, span: point.span, sides, reached });
         }
-        branches.sort_by_key(|branch| (branch.span, branch.word));
+        branches.cold_sort_by_key(|branch| (branch.span, branch.word));
         branches
     }
 

@@ -9,7 +9,7 @@ use super::points::Points;
 use super::source::CountSource;
 use smol_str::SmolStr;
 use std::collections::{BTreeMap, BTreeSet};
-use verdi_core::{Context, FuncId, Function, Program, Span};
+use verdi_core::{ColdSort, Context, FuncId, Function, Program, Span};
 use verdi_hir::hir::WaitFor;
 use verdi_machine::StmtId;
 use verdi_search::recording::{Class, Counts, Site, sites};
@@ -71,7 +71,7 @@ impl Index {
             let counters = counts.map(|counts| Counters { counts, base });
             base += index.add_function(func.as_u32(), function, points, counters);
         }
-        index.stmts.sort_by_key(|entry| (entry.site.span, entry.func, entry.position));
+        index.stmts.cold_sort_by_key(|entry| (entry.site.span, entry.func, entry.position));
         index
     }
 

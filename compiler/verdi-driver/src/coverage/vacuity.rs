@@ -8,7 +8,7 @@ use crate::results::{CheckReport, Limit, Verdict};
 use crate::session::Session;
 use crate::trace::Trace;
 use std::collections::BTreeSet;
-use verdi_core::{PropertyKind, Span};
+use verdi_core::{ColdSort, PropertyKind, Span};
 use verdi_diagnostics::{Code, Diagnostic, codes};
 use verdi_hir::hir;
 
@@ -21,7 +21,7 @@ pub(crate) fn warnings(session: &Session, witnesses: &Witnesses, is_thorough: bo
     all.extend(handlers(session, witnesses));
     all.extend(rules(witnesses));
     all.extend(unsupported_handlers(session, witnesses));
-    all.sort_by_key(|warning| warning.code.to_string());
+    all.cold_sort_by_key(|warning| warning.code.to_string());
 
     let mut out = Vec::new();
     for same in all.chunk_by(|one, next| one.code == next.code) {

@@ -15,7 +15,7 @@ use smol_str::SmolStr;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use verdi_core::{
-    Ambient, Clocks, FieldRole, Micros, Program, Property, PropertyKind, Rvalue, SLIP, StmtKind,
+    Ambient, Clocks, ColdSort, FieldRole, Micros, Program, Property, PropertyKind, Rvalue, SLIP, StmtKind,
 };
 
 /// An undecided probe uses up the whole limit of a search. Bisection towards it therefore ends once the
@@ -182,7 +182,7 @@ pub(super) fn measure(climb: Climb<'_>, reporter: &mut dyn Reporter) -> anyhow::
             found.push((id, probe.tolerance(id.as_u32() as usize, property, most)?));
         }
     }
-    found.sort_by_key(|(id, _)| *id);
+    found.cold_sort_by_key(|(id, _)| *id);
     Ok(found.into_iter().map(|(_, tolerance)| tolerance).collect())
 }
 

@@ -3,7 +3,7 @@
 use super::{Certified, Uncovered, Unprovable, clocks};
 use crate::results::Row;
 use smol_str::SmolStr;
-use verdi_core::{PropertyKind, Span};
+use verdi_core::{ColdSort, PropertyKind, Span};
 use verdi_explore::StopReason;
 use verdi_hir::hir::{Check, Members};
 use verdi_prove::{Assumed, Limits, Obstacle, Outcome, Refusal, SearchEnd};
@@ -202,7 +202,7 @@ impl ProofReport {
             let monitors = members.monitors.iter().map(|it| &it.name);
             members.properties.iter().map(|it| &it.name).chain(monitors).position(|it| *it == row.name)
         };
-        self.properties.sort_by_key(|row| position(row).unwrap_or(usize::MAX));
+        self.properties.cold_sort_by_key(|row| position(row).unwrap_or(usize::MAX));
     }
 
     /// Makes everything inconclusive that is proved.

@@ -12,6 +12,7 @@ use super::{Event, Step, Trace};
 use indexmap::IndexMap;
 use std::collections::BTreeSet;
 use std::ops::Range;
+use verdi_core::ColdSort;
 
 /// A run with at most this many events is shown in full. Ticks are not events.
 const SHORT_RUN_EVENTS: usize = 60;
@@ -95,7 +96,7 @@ impl Trace {
         }
 
         let mut activities: Vec<_> = starts.into_iter().map(|((name, _), starts)| (name, starts)).collect();
-        activities.sort_by_key(|(_, starts)| std::cmp::Reverse(starts.len()));
+        activities.cold_sort_by_key(|(_, starts)| std::cmp::Reverse(starts.len()));
         activities
     }
 

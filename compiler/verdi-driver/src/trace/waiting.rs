@@ -4,7 +4,7 @@ use super::calls::{Part, has_internals, part_of_call};
 use super::threads::Thread;
 use super::{Builder, Names};
 use std::collections::BTreeSet;
-use verdi_core::{FileId, Fire, Span, TyId, Value};
+use verdi_core::{ColdSort, FileId, Fire, Span, TyId, Value};
 use verdi_diagnostics::Files;
 use verdi_machine::{Choice, Machine, Model, World};
 use verdi_syntax::one_line;
@@ -49,7 +49,7 @@ pub(crate) fn waiters(
     let is_asked =
         |thread: &Thread| thread.asker.as_ref().is_some_and(|(at, it)| threads.position(*at, it).is_some());
     let mut listed: Vec<&Thread> = threads.waiting.iter().filter(|thread| !is_asked(thread)).collect();
-    listed.sort_by_key(|thread| thread.node);
+    listed.cold_sort_by_key(|thread| thread.node);
     let own = listed.iter().filter(|thread| !has_internals(program.kind_of(thread.node)));
     let home = own.filter_map(|thread| program.wait_spans.get(&thread.wait.place.tag())?.last()).next();
     let (enabled, refused) = (machine.choices(world).enabled, machine.refused(world));

@@ -6,6 +6,7 @@
 //! A page that was saved with `--out run.html` has no server. It evaluates a subset of the expressions
 //! itself, in `verdi-page/web/src/saved/`.
 
+use verdi_core::ColdSort;
 use verdi_diagnostics::Span;
 use verdi_hir::hir::{Clauses, Code, Expr, ExprKind, LocalId, Ty};
 use verdi_hir::visit::Visitor;
@@ -100,7 +101,7 @@ impl Splitter<'_> {
     ) -> Vec<Child> {
         let mut operands: Vec<&Expr> = operands.into_iter().filter(|operand| !is_obvious(operand)).collect();
         // `x in xs` is an operation on `xs`.
-        operands.sort_by_key(|operand| operand.span.start);
+        operands.cold_sort_by_key(|operand| operand.span.start);
         let mut children = Vec::new();
         for operand in operands {
             match (&parent.kind, &operand.kind) {

@@ -6,7 +6,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use serde_json::{Value as Json, json};
 use std::collections::{BTreeMap, VecDeque};
 use std::hash::Hash;
-use verdi_core::{HIDDEN, Value};
+use verdi_core::{ColdSort, HIDDEN, Value};
 use verdi_machine::{Fired, Model, World};
 
 /// The most worlds that are visited. More would hardly change the order of the causes.
@@ -41,10 +41,10 @@ pub fn growth(model: &Walkable) -> Json {
     }
     let mut parts: Vec<(String, usize)> =
         parts.into_iter().map(|(part, values)| (part, values.len())).collect();
-    parts.sort_by(|a, b| (b.1, &a.0).cmp(&(a.1, &b.0)));
+    parts.cold_sort_by(|a, b| (b.1, &a.0).cmp(&(a.1, &b.0)));
     let names = program.network.rules.values().map(|rule| rule.name.trim_start_matches(HIDDEN));
     let mut rules: Vec<(&str, (u64, u64))> = names.zip(rules).filter(|(_, (fired, _))| *fired > 0).collect();
-    rules.sort_by(|a, b| (b.1.1, a.0).cmp(&(a.1.1, b.0)));
+    rules.cold_sort_by(|a, b| (b.1.1, a.0).cmp(&(a.1.1, b.0)));
     json!({
         "worlds": worlds,
         "complete": queue.is_empty(),

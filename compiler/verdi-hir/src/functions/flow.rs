@@ -11,6 +11,7 @@ use indexmap::IndexMap;
 use rustc_hash::FxHashMap;
 use smol_str::SmolStr;
 use std::collections::BTreeSet;
+use verdi_core::ColdSort;
 
 /// A [`Slot`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -139,7 +140,7 @@ impl Flow {
                 found.extend(slots.zip(operands.iter().filter(|it| it.ty.is_function()).cloned()));
             }
         });
-        found.sort_by_key(|(_, argument)| argument.span);
+        found.cold_sort_by_key(|(_, argument)| argument.span);
         found
     }
 
@@ -194,6 +195,6 @@ fn bodies(members: &Members) -> Vec<Body<'_>> {
             bodies.push(Body { routine: Routine::Handler, kind, name, code: &handler.code });
         }
     }
-    bodies.sort_by_key(|body| (body.kind, body.code.body.span));
+    bodies.cold_sort_by_key(|body| (body.kind, body.code.body.span));
     bodies
 }

@@ -3,7 +3,7 @@
 use super::{FnId, KindId, Span, SystemId, Ty, TypeId, WaitFor};
 use smol_str::{SmolStr, format_smolstr};
 use std::collections::BTreeSet;
-use verdi_core::HIDDEN;
+use verdi_core::{ColdSort, HIDDEN};
 
 /// A place at which a thread can wait. A wait in a proc has one for each way in which it is reached.
 #[derive(Clone, Debug)]
@@ -119,7 +119,7 @@ impl WaitPlace {
     pub fn names(&self, count: usize) -> Vec<SmolStr> {
         // A proof must not change what a name means in the properties of its system.
         let mut order = Vec::from_iter((0..count).rev());
-        order.sort_by_key(|at| self.variables[*at].is_ghost);
+        order.cold_sort_by_key(|at| self.variables[*at].is_ghost);
 
         let mut names = vec![SmolStr::default(); count];
         for at in order {

@@ -4,7 +4,7 @@ use super::inputs::Inputs;
 use super::{Evaluate, Lowering};
 use crate::hir::{self, Subject};
 use smol_str::SmolStr;
-use verdi_core::{self as core, Value};
+use verdi_core::{self as core, ColdSort, Value};
 use verdi_diagnostics::Diagnostic;
 
 /// A system with its arguments.
@@ -42,7 +42,7 @@ pub fn lower_system(
     lowering.define_kinds(&inputs);
     let system = lowering.system;
     let mut ty_args: Vec<_> = lowering.ty_args.iter().map(|(param, ty)| (*param, ty.clone())).collect();
-    ty_args.sort_by_key(|(param, _)| *param);
+    ty_args.cold_sort_by_key(|(param, _)| *param);
     let params = lowering.params.iter().map(|id| lowering.core.consts[*id].value.clone()).collect();
     Ok(LoweredSystem { system, ty_args, params, core: lowering.finish()? })
 }

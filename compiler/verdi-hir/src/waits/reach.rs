@@ -6,6 +6,7 @@ use crate::hir::{
 };
 use crate::visit::{TreeNode, preorder_with_calls};
 use std::collections::BTreeSet;
+use verdi_core::ColdSort;
 
 /// What makes further code run.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -53,7 +54,7 @@ pub(crate) fn reached(program: &Program, system: SystemId, check: &Check) -> Vec
             }
         });
     }
-    waits.sort_by_key(|wait| wait.line);
+    waits.cold_sort_by_key(|wait| wait.line);
     waits
 }
 

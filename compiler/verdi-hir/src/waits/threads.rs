@@ -12,7 +12,7 @@ use crate::hir::{Code, Expr, ExprKind, Proc, ProcId, ProcRole, Stmt, StmtKind, W
 use crate::visit::{TreeNode, preorder};
 use smol_str::format_smolstr;
 use std::collections::BTreeMap;
-use verdi_core::{CtorRole, HIDDEN};
+use verdi_core::{ColdSort, CtorRole, HIDDEN};
 
 /// Whether some code has a `spawn`.
 pub(super) fn spawns(code: &Expr) -> bool {
@@ -47,7 +47,7 @@ impl Rewriter<'_> {
             });
         }
         let mut beginners: Vec<(ProcId, (ProcId, u32))> = beginners.into_iter().collect();
-        beginners.sort_by_key(|(_, (beginner, _))| *beginner);
+        beginners.cold_sort_by_key(|(_, (beginner, _))| *beginner);
         for (spawned, (_, line)) in beginners {
             let beginner = self.beginner(spawned, line);
             let name = self.kind.procs[spawned].name.clone();

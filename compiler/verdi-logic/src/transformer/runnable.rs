@@ -7,7 +7,7 @@ use super::any_subject::{AnySubject, Input, NODE};
 use super::packet_rules::PacketRule;
 use super::refinement::SENDS;
 use super::rounds::is_round_loop;
-use verdi_core::{CtorRole, Value};
+use verdi_core::{ColdSort, CtorRole, Value};
 use verdi_hir::hir::{
     Code, CtorRef, EventClass, Expr, ExprKind, KindId, Program, Stmt, StmtKind, Ty, Variant,
 };
@@ -153,7 +153,7 @@ impl<'a> Runnable<'a> {
         }
 
         // The sort is stable, so it keeps the order within each queue.
-        expected.sort_by(|one, other| one.fields()[..2].cmp(&other.fields()[..2]));
+        expected.cold_sort_by(|one, other| one.fields()[..2].cmp(&other.fields()[..2]));
         let mut pairs = expected.iter().zip(&change.after).filter(|_| allowed.has_queues);
         pairs.find(|(expected, found)| expected != found).map(|it| Misfit::Reordered(it.1.clone()))
     }

@@ -2,7 +2,7 @@
 
 use super::recorder::Site;
 use std::collections::{BTreeMap, BTreeSet};
-use verdi_core::Span;
+use verdi_core::{ColdSort, Span};
 use verdi_logic::validation::Translated;
 
 /// The translated code, and whether it was validated.
@@ -20,7 +20,7 @@ pub struct Branches {
 impl Branches {
     /// Adds what has run in an instance. `sites` has each statement of its Core, with whether it has.
     pub(super) fn add(&mut self, translated: &Translated, mut sites: Vec<(Site, bool)>) {
-        sites.sort_by_key(|it| it.0.span);
+        sites.cold_sort_by_key(|it| it.0.span);
         self.translated.extend(&translated.code);
         let code = translated.code.iter().map(|it| (*it, false));
         for (span, is_else) in code.chain(translated.skipped.iter().map(|it| (*it, true))) {
@@ -73,7 +73,7 @@ impl Branches {
     pub fn unvalidated(&self) -> Option<Vec<Span>> {
         self.pieces.values().find(|has_run| **has_run)?;
         let mut missed = Vec::from_iter(self.pieces.iter().filter(|it| !it.1).map(|it| it.0.0));
-        missed.sort_by_key(|it| (it.file, it.start, std::cmp::Reverse(it.end)));
+        missed.cold_sort_by_key(|it| (it.file, it.start, std::cmp::Reverse(it.end)));
         missed.dedup_by(|inner, outer| inner.file == outer.file && inner.end <= outer.end);
         Some(missed)
     }

@@ -7,6 +7,7 @@ use super::template::{Sample, Template};
 use crate::lines::shape::{abbreviated, verb};
 use crate::rules::{NodeId, Rules};
 use std::collections::{BTreeMap, BTreeSet};
+use verdi_core::ColdSort;
 use verdi_hir::hir::Protocol;
 
 /// The most answers that a draft spells out.
@@ -145,7 +146,7 @@ fn answer_templates(protocol: Protocol, samples: &[&Sample<'_>]) -> Vec<Template
     let mut templates: Vec<Template> =
         groups.iter().take(ANSWERS_MAX).map(|(_, group)| Template::of(group)).collect();
     // The first pattern that matches counts, and a name alone would also match `nil`.
-    templates.sort_by_key(|template| template.keeping(|_| false) == Template::any());
+    templates.cold_sort_by_key(|template| template.keeping(|_| false) == Template::any());
     templates.extend((groups.len() > ANSWERS_MAX).then(Template::any));
     templates
 }

@@ -8,6 +8,7 @@ use crate::rules::NodeId;
 use crate::watch::{Halt, Sides};
 use std::rc::Rc;
 use std::time::{Duration, Instant};
+use verdi_core::ColdSort;
 use verdi_lines::Line;
 
 /// How long a run waits whether a process does more, if the model allows both.
@@ -33,7 +34,7 @@ impl Run<'_, '_, '_> {
             let mut all: Vec<Explanation> =
                 candidates.iter().flat_map(|(belief, id)| self.explain(*belief, *id)).collect();
             self.is_pairing_cut |= all.iter().any(|it| it.is_cut);
-            all.sort_by_key(|it| (!it.extra.is_empty(), it.missing.len() + it.extra.len()));
+            all.cold_sort_by_key(|it| (!it.extra.is_empty(), it.missing.len() + it.extra.len()));
             if !all[0].extra.is_empty() {
                 return Err(self.contradiction(&all[0]));
             }

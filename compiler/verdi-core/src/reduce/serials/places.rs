@@ -3,7 +3,7 @@
 //! A place gets its parts when code first uses them. So two values of one type share nothing until they meet,
 //! and recursive types need no special care.
 
-use crate::{Part, Value};
+use crate::{ColdSort, Part, Value};
 use cranelift_entity::{PrimaryMap, entity_impl};
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
@@ -63,7 +63,7 @@ impl Places {
         let mut todo = vec![[a, b]];
         while let Some(pair) = todo.pop() {
             let mut pair = pair.map(|place| self.class(place));
-            pair.sort_by_key(|class| self.classes[*class].rank);
+            pair.cold_sort_by_key(|class| self.classes[*class].rank);
             let [child, parent] = pair;
             if child == parent {
                 continue;

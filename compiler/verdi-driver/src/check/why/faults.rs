@@ -4,7 +4,7 @@ use super::Case;
 use super::rerun::Change;
 use super::words::sent_packets;
 use crate::trace::{Act, Event, Fate, Packet, Reason, ReasonKind, SourceLine, Step};
-use verdi_core::{FieldRole, Timer, TimerRole};
+use verdi_core::{ColdSort, FieldRole, Timer, TimerRole};
 use verdi_machine::StepClass;
 
 /// The most faults that are listed. The latest ones are kept.
@@ -136,7 +136,7 @@ impl Case<'_> {
         // What the property has read comes first.
         let mut reset =
             Vec::from_iter(step.changes.iter().filter(|it| it.node.is_some() && !it.path.starts_with('_')));
-        reset.sort_by_key(|change| !change.source.is_some_and(|source| self.reads.contains(&source)));
+        reset.cold_sort_by_key(|change| !change.source.is_some_and(|source| self.reads.contains(&source)));
         let fields = Vec::from_iter(reset.iter().map(|change| format!("`{}`", change.path)));
         clauses.extend(first_names(&fields).map(|names| format!("resets {names}")));
 

@@ -7,7 +7,7 @@ use super::rerun::Change;
 use crate::trace::{self, Event, Layer, Packet, Reason, ReasonKind, Step, trace_of};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
-use verdi_core::{Durability, Eventuality, PropertyKind};
+use verdi_core::{ColdSort, Durability, Eventuality, PropertyKind};
 use verdi_interp::Interp;
 use verdi_machine::{Choice, Machine, Source};
 
@@ -44,7 +44,9 @@ impl Case<'_> {
         }
 
         let mut pairs = self.concurrent_pairs();
-        pairs.sort_by_key(|pair| (Reverse(pair.relevance), Reverse(pair.first.number), pair.second.number));
+        pairs.cold_sort_by_key(|pair| {
+            (Reverse(pair.relevance), Reverse(pair.first.number), pair.second.number)
+        });
 
         let mut races: Vec<Reason> = Vec::new();
         let mut nodes = BTreeSet::new();

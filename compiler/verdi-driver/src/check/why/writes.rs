@@ -5,6 +5,7 @@
 
 use super::Case;
 use crate::trace::{Reason, ReasonKind, Step, shorten};
+use verdi_core::ColdSort;
 use verdi_machine::Source;
 
 /// The most writes that are shown. The latest ones are kept.
@@ -22,7 +23,7 @@ impl Case<'_> {
         for &source in &self.reads {
             writes.extend(self.deciding_write(source).and_then(|step| self.write_reason(source, step)));
         }
-        writes.sort_by_key(|reason| reason.steps[0]);
+        writes.cold_sort_by_key(|reason| reason.steps[0]);
         writes.split_off(writes.len().saturating_sub(WRITES_MAX))
     }
 

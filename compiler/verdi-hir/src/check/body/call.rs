@@ -11,7 +11,7 @@ use crate::check::resolve::signatures::param_tys;
 use crate::check::resolve::suggest::did_you_mean;
 use crate::hir::{CtorRef, EventClass, Expr, ExprKind, FnId, ProcId, SubjectTy, Ty, TyParamId};
 use smol_str::SmolStr;
-use verdi_core::{Op, Surface};
+use verdi_core::{ColdSort, Op, Surface};
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
 
@@ -234,7 +234,7 @@ impl BodyChecker<'_, '_> {
         // Literals come last, because the other arguments give their parameters types.
         let given = matched.slots.iter().enumerate().filter_map(|(at, arg)| Some((at, (*arg)?)));
         let mut given: Vec<(usize, &ast::Arg)> = given.collect();
-        given.sort_by_key(|(at, arg)| {
+        given.cold_sort_by_key(|(at, arg)| {
             let is_literal = matches!(arg.value.kind, ast::ExprKind::Function(_));
             params[*at].1.is_function().then_some((is_literal, arg.span))
         });

@@ -12,6 +12,7 @@ use crate::editor::{Completion, Offer, OfferKind, Signature};
 use crate::hir::{KindId, NetworkId, SystemId};
 use indexmap::IndexSet;
 use smol_str::SmolStr;
+use verdi_core::ColdSort;
 use verdi_diagnostics::Span;
 use verdi_syntax::ast;
 
@@ -34,7 +35,7 @@ impl Cursor {
     pub(crate) fn finish(self) -> Completion {
         let mut known: IndexSet<(SmolStr, OfferKind)> = IndexSet::new();
         let mut offers = self.offers;
-        offers.sort_by_key(|offer| !offer.fits);
+        offers.cold_sort_by_key(|offer| !offer.fits);
         offers.retain(|offer| is_writable(offer) && known.insert((offer.name.clone(), offer.kind)));
         let signature = self.signature.map(|(_, signature)| signature);
         Completion { offers, signature, names_subject: self.names_subject }

@@ -7,7 +7,7 @@ use crate::editor::{KnownLocal, Names};
 use crate::hir::{FieldId, KindId, SystemId, TyParamId};
 use rustc_hash::FxHashMap;
 use smol_str::SmolStr;
-use verdi_core::Op;
+use verdi_core::{ColdSort, Op};
 use verdi_diagnostics::Span;
 use verdi_syntax::ast;
 
@@ -33,7 +33,7 @@ impl Uses {
         uses.dedup();
         operations.sort_unstable();
         operations.dedup();
-        locals.sort_by_key(|known| known.local.span);
+        locals.cold_sort_by_key(|known| known.local.span);
         locals.dedup_by_key(|known| known.local.span);
         Names { uses, operations, locals }
     }

@@ -9,7 +9,7 @@ use cranelift_entity::{EntityRef, PrimaryMap};
 use indexmap::IndexMap;
 use rustc_hash::FxHashMap;
 use smol_str::SmolStr;
-use verdi_core::Op;
+use verdi_core::{ColdSort, Op};
 use verdi_diagnostics::{Diagnostic, Span, codes};
 
 /// Tells the captures of a literal apart.
@@ -37,7 +37,7 @@ impl BodyChecker<'_, '_> {
 
         let Lifter { locals, captures, .. } = lifter;
         let mut captures: Vec<(LocalId, Expr)> = captures.into_values().collect();
-        captures.sort_by_key(|(param, _)| &locals[*param].name);
+        captures.cold_sort_by_key(|(param, _)| &locals[*param].name);
         let (params, values) = captures.into_iter().unzip();
         (Code { params, locals, body }, values)
     }

@@ -22,6 +22,7 @@ use crate::hir::{
 };
 use indexmap::IndexMap;
 use smol_str::SmolStr;
+use verdi_core::ColdSort;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast::{self, MappingRuleKind as Rule};
 
@@ -83,7 +84,7 @@ impl Checker<'_> {
             );
             self.report(Diagnostic::error(codes::V0530, decl.title.1, message).note(note));
         }
-        kinds.sort_by_key(|mapped| mapped.kind);
+        kinds.cold_sort_by_key(|mapped| mapped.kind);
         Some(Mapping { title: decl.title.0.clone(), span: decl.span, system, kinds, logs, parameters })
     }
 

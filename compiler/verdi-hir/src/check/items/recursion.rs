@@ -8,6 +8,7 @@ use crate::hir::{FnId, KindId, NetworkId, ProcId, Subject};
 use cranelift_entity::SecondaryMap;
 use rustc_hash::{FxHashMap, FxHashSet};
 use smol_str::SmolStr;
+use verdi_core::ColdSort;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 
 impl Checker<'_> {
@@ -182,7 +183,7 @@ impl Checker<'_> {
                 todo.extend(effects.calls.iter().map(|call| call.callee));
             }
         }
-        found.sort_by(|a, b| (&a.name, a.span).cmp(&(&b.name, b.span)));
+        found.cold_sort_by(|a, b| (&a.name, a.span).cmp(&(&b.name, b.span)));
         found.dedup_by(|a, b| a.name == b.name && a.ty == b.ty);
         found
     }

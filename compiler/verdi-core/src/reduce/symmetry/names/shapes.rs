@@ -2,7 +2,7 @@
 //! flow are unified, as in type inference.
 
 use super::Numbering;
-use crate::{DataRole, Program, SpecialTypes, Ty, TyId, Types, Value};
+use crate::{ColdSort, DataRole, Program, SpecialTypes, Ty, TyId, Types, Value};
 use cranelift_entity::{PrimaryMap, entity_impl};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -125,7 +125,7 @@ impl Shapes {
         let mut todo = vec![[one, other]];
         while let Some(pair) = todo.pop() {
             let mut roots = pair.map(|shape| self.root(shape));
-            roots.sort_by_key(|root| self.all[*root].size);
+            roots.cold_sort_by_key(|root| self.all[*root].size);
             let [small, large] = roots;
             if small != large {
                 let size = self.all[small].size;

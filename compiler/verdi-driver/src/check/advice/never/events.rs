@@ -1,7 +1,8 @@
 //! Which events a handler takes, and whether a check lets them happen.
 
 use verdi_core::{
-    Bound, Fire, FuncId, KindId, Op, Operand, Program, RuleId, Rvalue, Selector, Stmt, StmtKind, TyId,
+    Bound, ColdSort, Fire, FuncId, KindId, Op, Operand, Program, RuleId, Rvalue, Selector, Stmt, StmtKind,
+    TyId,
 };
 use verdi_machine::{Milestone, Milestones};
 
@@ -64,7 +65,7 @@ pub(super) fn handlers(milestones: &Milestones) -> Vec<HandlerCode<'_>> {
             }
         }
     }
-    found.sort_by_key(HandlerCode::milestone);
+    found.cold_sort_by_key(HandlerCode::milestone);
     found
 }
 

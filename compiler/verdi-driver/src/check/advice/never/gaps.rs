@@ -11,8 +11,8 @@ use crate::notes::{Cause, Gap, Line, WaitGap};
 use crate::session::Session;
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::{
-    Ambient, Fairness, Fire, KindId, Program, Rule, RuleAction, RuleId, Rvalue, Span, StmtKind, TimerRole,
-    Value,
+    Ambient, ColdSort, Fairness, Fire, KindId, Program, Rule, RuleAction, RuleId, Rvalue, Span, StmtKind,
+    TimerRole, Value,
 };
 use verdi_hir::hir::{self, ExprKind, Wait, WaitFor};
 use verdi_hir::visit::{TreeNode, preorder};
@@ -190,7 +190,7 @@ impl Gaps<'_> {
         });
         let mut found: Vec<Found> = found.collect();
         // A note names only its first gaps, and a wait that is stuck matters more than a branch not taken.
-        found.sort_by_key(|(gap, _)| matches!(gap, Gap::Wait { gap: WaitGap::NeverBegan, .. }));
+        found.cold_sort_by_key(|(gap, _)| matches!(gap, Gap::Wait { gap: WaitGap::NeverBegan, .. }));
         found
     }
 
