@@ -23,7 +23,7 @@ pub(crate) struct ProveArgs {
     /// Files or folders that contain the systems and checks
     #[arg(required_unless_present = "generic", value_name = "FILE")]
     files: Vec<PathBuf>,
-    /// Network to prove the invariants under [default: the networks of the checks that expect no violation]
+    /// Network to prove the invariants under [default: the networks of the checks that expect them to hold]
     #[arg(long, value_name = "NETWORK")]
     under: Option<String>,
     /// Prove that a transformer is correct for all systems

@@ -50,7 +50,11 @@ impl fmt::Display for CheckpointError {
             Self::Unreadable(error) => write!(f, "it cannot be read: {error}"),
             Self::NotACheckpoint => f.write_str("it is not a checkpoint"),
             Self::OtherFormat(form) => {
-                write!(f, "it has checkpoint format {form}, but this version of verdic reads format {FORMAT}")
+                write!(
+                    f,
+                    "it has checkpoint format {form}, but this version of verdic reads format {FORMAT}: \
+                 start again without `--resume`"
+                )
             }
             Self::Damaged => f.write_str("it is damaged: its checksum is wrong"),
             Self::Differs { what, .. } if what == DEADLOCK_REVISION => f.write_str(
