@@ -100,6 +100,15 @@ impl Folder {
     }
 }
 
+/// Programs whose many checks take seconds together. The quick tests only check their types, and
+/// `system::large_models` requires their verdicts.
+pub(crate) const SLOW_PROGRAMS: [&str; 4] = [
+    "tests/suite/lang/services_isolation.verdi",
+    "tests/suite/lang/services_pools.verdi",
+    "tests/suite/lang/services_queries.verdi",
+    "tests/suite/transformers/sessions/once.verdi",
+];
+
 /// A counter. `low` fails after 3 steps, `high` after 30, and `far` after more than a search can reach.
 pub(crate) const COUNTER: &str = r#"
 system Counter {

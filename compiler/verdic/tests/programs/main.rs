@@ -18,7 +18,7 @@ use libtest_mimic::{Arguments, Trial};
 use serde_json::Value;
 use walkdir::WalkDir;
 
-use common::{Ended, root, verdic};
+use common::{Ended, SLOW_PROGRAMS, root, verdic};
 
 /// The most worlds that a check may have. A larger one belongs in `tests/suite/large`.
 const WORLDS_MAX: u64 = 2_000_000;
@@ -53,6 +53,7 @@ fn test_program(path: &str) {
     match parts[..] {
         ["tests", "suite", "errors", subject, _] => errors::assert_stated(path, subject),
         ["tests", "suite", "large", ..] => verdicts::assert_well_typed(path),
+        _ if SLOW_PROGRAMS.contains(&path) => verdicts::assert_well_typed(path),
         // It takes seconds, so a long test of `all::zones` requires its verdicts.
         ["tests", "suite", "zones", "durations", "election.verdi"] => verdicts::assert_well_typed(path),
         ["tests", "suite", "peers", ..] => verdicts::assert_first_check(path),

@@ -1,10 +1,19 @@
 //! The programs of the suite that are too large for the quick tests have their verdicts.
 
-use crate::common::root;
+use crate::common::{SLOW_PROGRAMS, root};
 use crate::verdic;
 
 /// Programs for the symbolic search and for random runs, whose tests check them.
 const CHECKED_ELSEWHERE: [&str; 2] = ["leases.verdi", "raft_everything.verdi"];
+
+#[test]
+fn slow_programs_have_their_verdicts() {
+    for path in SLOW_PROGRAMS {
+        let ended = verdic(&["check", path, "--json", "--workers", "1"]);
+        assert_eq!(ended.code, 0, "see `verdic check {path}`\n{}", ended.err);
+        assert!(!ended.out.contains("This is a bug in verdic"), "see `verdic check {path}`");
+    }
+}
 
 #[test]
 #[ignore = "long"]
