@@ -3,13 +3,15 @@
 use super::state::{State, Successor};
 use super::steps::{Findings, Stepper};
 use std::cell::Cell;
-use verdi_core::{Fire, FuncId, Operand, PacketStore, Program, Rule, RuleAction, RuleId, StmtKind, Value};
+use verdi_core::{
+    Fire, FuncId, Operand, PacketStore, Program, Rule, RuleAction, RuleId, StmtKind, TimerRole, Value,
+};
 use verdi_hir::hir::{Check, LogRole};
 use verdi_machine::{Event, Footprint, LoggedEvent, Machine, NodeEvent};
 
 /// The rules that only lose or copy a packet, if the search need not try them at every point.
 ///
-/// Where packets have no order and rules only draw them, a packet in flight never prevents a step. So no loss
+/// Where packets have no order and rules only deliver, lose or copy them, a packet in flight never prevents a step. So no loss
 /// helps to explain a line, and a copy does no harm: one is made before the last copy of a packet is
 /// delivered.
 pub(super) struct PacketRules(Vec<RuleId>);
@@ -20,7 +22,10 @@ impl PacketRules {
         let network = &program.network;
         if network.packets == PacketStore::Fifo
             || !check.ordered.is_empty()
-            || network.rules.values().any(|rule| looks_at_packets(program, rule))
+            || network
+                .rules
+                .values()
+                .any(|rule| looks_at_packets(program, rule) || !moves_plainly(program, rule))
         {
             return Self(Vec::new());
         }
@@ -29,10 +34,44 @@ impl PacketRules {
         let [lost, copied] = [LoggedEvent::Lost(any_packet.clone()), LoggedEvent::Copied(any_packet)];
         let is_plain = |id: &RuleId| !Footprint::of(program, network.rules[*id].body).writes_vars;
         // A guard could allow a copy now, and none at the delivery.
-        let is_unguarded = |id: &RuleId| network.rules[*id].guard.is_none();
+        let is_unguarded = |id: &RuleId| {
+            let rule = &network.rules[*id];
+            rule.guard.is_none() && rule.binders.iter().all(|it| reads_only_packets(program, it.domain))
+        };
         let rules = machine.rules_for(&lost).chain(machine.rules_for(&copied).filter(is_unguarded));
         Self(rules.filter(is_plain).collect())
     }
+}
+
+/// Whether a rule moves no packet, or always delivers, loses or copies the one that it has drawn.
+fn moves_plainly(program: &Program, rule: &Rule) -> bool {
+    if !Footprint::of(program, rule.body).moves_packets {
+        return true;
+    }
+
+    let mut actions = Vec::new();
+    for stmt in &program.functions[rule.body].body.stmts {
+        match &stmt.kind {
+            StmtKind::Rule(RuleAction::StoreVar(..)) | StmtKind::Assign(..) | StmtKind::Return(_) => {}
+            StmtKind::Rule(action) => actions.push(action),
+            _ => return false,
+        }
+    }
+    let packet = match actions[..] {
+        [RuleAction::AddPacket(packet) | RuleAction::RemovePacket(packet)] => packet,
+        [RuleAction::RemovePacket(packet), RuleAction::Fire(Fire::Deliver(delivered))]
+            if packet == delivered =>
+        {
+            packet
+        }
+        _ => return false,
+    };
+    matches!(packet, Operand::Local(local) if (local.as_u32() as usize) < rule.binders.len())
+}
+
+fn reads_only_packets(program: &Program, func: FuncId) -> bool {
+    let footprint = Footprint::of(program, func);
+    !footprint.reads_vars && !footprint.reads_trace && footprint.states.is_empty()
 }
 
 /// Whether a rule reads any packet but the one that it delivers, loses or copies.
@@ -52,6 +91,16 @@ impl Stepper<'_> {
         let firing = firing.filter(|it| self.packet_rules.0.contains(&it.rule) && world.copies(packet) == 1);
         let choice = firing.and_then(|firing| self.completions(world, firing).pop());
         choice.and_then(|choice| self.step(&from, choice, None).ok()).map_or(from, |(successor, _)| successor)
+    }
+
+    /// Whether some node has `on down`. It may notice a crash before the crashed node logs its restart.
+    fn has_watchers(&self) -> bool {
+        self.program().timers.iter().any(|timer| timer.role == TimerRole::Down)
+    }
+
+    /// Whether a node has crashed, and writes no line before that of its restart.
+    pub(super) fn awaits_restart(&self, state: &State, node: u32) -> bool {
+        state.last[node as usize].event == Event::Crash && self.is_logged(node, &Event::Reboot)
     }
 
     /// Whether a step of one node can neither prevent nor change a step of another.
@@ -178,7 +227,8 @@ impl Stepper<'_> {
                 (LogRole::Timeout, Event::Timeout(timer)) => {
                     program.timers[*timer as usize].name == source.name
                 }
-                (LogRole::Crash, Event::Crash | Event::Reboot) => true,
+                (LogRole::Crash, Event::Crash) => !self.has_watchers(),
+                (LogRole::Crash, Event::Reboot) => true,
                 _ => false,
             }
         })

@@ -32,15 +32,26 @@ pub(super) struct Successor {
     pub(super) has_effect: bool,
 }
 
+/// An output or a message that a line may report.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(super) struct Reportable {
+    /// `None` for an output.
+    pub(super) receiver: Option<u32>,
+    pub(super) body: Value,
+    /// The request that it answers. The line of an answer may repeat the values of its request.
+    pub(super) request: Option<Value>,
+}
+
 /// The last step of a node.
 #[derive(Clone)]
 pub(super) struct LastStep {
     pub(super) event: Event,
     /// Its line, unless it is hidden.
     pub(super) place: Option<Place>,
-    /// The outputs and messages that have rules, and that no line has reported yet. A message has its
-    /// receiver.
-    pub(super) unreported: Vec<(Option<u32>, Value)>,
+    /// The outputs and messages that have rules, and that no line has reported yet.
+    pub(super) unreported: Vec<Reportable>,
+    /// The requests that the node has taken and not answered, with their senders, if it logs answers.
+    pub(super) open_requests: Vec<(u32, Value)>,
     /// The fields with `state` rules that it has changed and whose new values no line has shown, with their
     /// old values.
     pub(super) old: Vec<(FieldId, Value)>,
@@ -55,11 +66,8 @@ impl State {
         let mut hasher = Xxh3::new();
         for (node, last) in parts.nodes.iter().zip(&self.last) {
             node.hash(&mut hasher);
-            (&last.unreported, &last.old, last.is_before_first).hash(&mut hasher);
-            // The line of an answer may repeat the values of its request.
-            if let (Event::Message { body, .. }, false) = (&last.event, last.unreported.is_empty()) {
-                body.hash(&mut hasher);
-            }
+            (&last.unreported, &last.open_requests, &last.old, last.is_before_first).hash(&mut hasher);
+            (last.event == Event::Crash).hash(&mut hasher);
         }
         for observer in &parts.observers {
             observer.as_ref().ok().hash(&mut hasher);

@@ -1,6 +1,7 @@
 //! Where a line leads from a state: each step that it may stand for, if the rest of the line agrees.
 
 mod claims;
+mod effects;
 mod inputs;
 
 use super::hidden::PacketRules;
@@ -16,7 +17,7 @@ use std::rc::Rc;
 use verdi_core::{CtorRole, FaultKind, Program, RuleId, Value};
 use verdi_driver::trace::fault_text;
 use verdi_hir::hir::{Check, LogRole};
-use verdi_machine::{Choice, Choices, Effect, Event, Fault, LoggedEvent, Machine, NodeEvent, World};
+use verdi_machine::{Choice, Choices, Event, Fault, LoggedEvent, Machine, NodeEvent, World};
 
 pub(super) struct Stepper<'a> {
     pub(super) machine: &'a Machine,
@@ -140,15 +141,18 @@ impl<'a> Stepper<'a> {
         let start = |node: u32| {
             let kind = self.rules.of(node);
             let is_before_first = kind.is_some_and(|kind| kind.rules.iter().any(|rule| kind.maps_step(rule)));
-            let unreported =
-                ran.iter().filter(|it| it.node == node).flat_map(|it| self.reportable(it)).collect();
-            Rc::new(LastStep {
+            let mut start = LastStep {
                 event: Event::Start,
                 place: None,
-                unreported,
+                unreported: Vec::new(),
+                open_requests: Vec::new(),
                 old: Vec::new(),
                 is_before_first,
-            })
+            };
+            for own in ran.iter().filter(|it| it.node == node) {
+                self.add_effects(own, &mut start);
+            }
+            Rc::new(start)
         };
         Ok(State { last: (0..world.node_count()).map(start).collect(), world, names: Default::default() })
     }
@@ -170,6 +174,10 @@ impl<'a> Stepper<'a> {
                 Attempt { state, node: 0, place: line.place, findings }.miss((0, 0), || (None, vec![why]));
             }
             for node in reading.nodes.iter().copied().filter(|node| !skipped.writers.contains(node)) {
+                let is_restart = reading.step.as_ref().is_some_and(|it| it.rule.role == LogRole::Crash);
+                if self.awaits_restart(state, node) && !is_restart {
+                    continue;
+                }
                 let attempt = &mut Attempt { state, node, place: line.place, findings };
                 successors.extend(self.after_reading(reading, skipped, attempt));
             }
@@ -218,8 +226,11 @@ impl<'a> Stepper<'a> {
 
     fn after_restart(&self, from: Successor, attempt: &mut Attempt<'_>) -> Vec<Successor> {
         let old = &attempt.state.world;
+        let has_crashed = self.awaits_restart(attempt.state, attempt.node);
+        let crashed = if has_crashed { vec![from] } else { self.take(from, &Event::Crash, attempt) };
+
         let mut successors = Vec::new();
-        for down in self.take(from, &Event::Crash, attempt) {
+        for down in crashed {
             successors.extend(self.take(down, &Event::Reboot, attempt));
         }
         for successor in &mut successors {
@@ -285,12 +296,12 @@ impl<'a> Stepper<'a> {
     }
 
     /// The variables of a `message` or `call` rule, if it is for a message.
-    pub(super) fn bind_message<'v>(
-        &'v self,
+    pub(super) fn bind_message(
+        &self,
         role: LogRole,
         rule: &verdi_hir::hir::LineRule,
-        body: &'v Value,
-    ) -> Option<super::values::Bindings<'v>> {
+        body: &Value,
+    ) -> Option<super::values::Bindings<'a>> {
         let ty = self.program().special.message;
         let wanted = if role == LogRole::Call { CtorRole::Request } else { CtorRole::Plain };
         self.values
@@ -358,8 +369,8 @@ impl<'a> Stepper<'a> {
         let before = &from.state.world;
         let step = self.machine.step(before, &choice);
         let world = step.after.map_err(|fault| {
-            // These are limits of the checker, which a real program does not have.
-            if matches!(fault.kind, FaultKind::TooLarge | FaultKind::OutOfFuel) {
+            // A real program has neither the checker's limits nor the faults of the network's rules.
+            if matches!(fault.kind, FaultKind::TooLarge | FaultKind::OutOfFuel) || step.ran.is_empty() {
                 self.note_fault(&fault);
             }
             fault_text(&fault)
@@ -370,32 +381,21 @@ impl<'a> Stepper<'a> {
         for ran in &step.ran {
             has_effect |= !ran.effects.is_empty() || world.node(ran.node) != before.node(ran.node);
             let own = &mut last[ran.node as usize];
-            *own = Rc::new(LastStep {
+            let mut step = LastStep {
                 event: ran.event.clone(),
                 place,
-                unreported: self.reportable(ran).collect(),
+                unreported: Vec::new(),
+                open_requests: own.open_requests.clone(),
                 old: if place.is_some() { self.changed_fields(ran.node, before, &world) } else { Vec::new() },
                 is_before_first: own.is_before_first && ran.event == Event::Start,
-            });
+            };
+            self.add_effects(ran, &mut step);
+            *own = Rc::new(step);
         }
 
         let state = State { world, last, names: from.state.names.clone() };
         let choices = from.choices.iter().cloned().chain([choice]).collect();
         Ok((Successor { state, choices, has_effect }, step.ran))
-    }
-
-    /// The outputs and messages of a step that a line could report.
-    fn reportable<'e>(&'e self, ran: &'e NodeEvent) -> impl Iterator<Item = (Option<u32>, Value)> + 'e {
-        let kind = self.rules.of(ran.node);
-        let has_outputs = kind.is_some_and(|it| it.with_role(LogRole::Output).next().is_some());
-        let has_sends = kind.is_some_and(|kind| {
-            kind.rules.iter().any(|it| kind.maps_send(it) || !it.source.answers.is_empty())
-        });
-        ran.effects.iter().filter_map(move |effect| match effect {
-            Effect::Output { body, .. } if has_outputs => Some((None, body.clone())),
-            Effect::Send { to, body } if has_sends => Some((Some(*to), body.clone())),
-            _ => None,
-        })
     }
 
     /// The fields with `state` rules that differ between two worlds, with their values in the first.

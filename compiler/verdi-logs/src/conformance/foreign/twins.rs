@@ -9,6 +9,7 @@ use super::steps::Skipped;
 use std::collections::BTreeSet;
 use verdi_core::reduce::symmetry;
 use verdi_core::{PacketStore, Program, Value};
+use verdi_machine::Event;
 use verdi_machine::{WorldParts, renamed};
 
 /// The groups of interchangeable nodes.
@@ -69,6 +70,8 @@ fn are_twins(program: &Program, state: &State, parts: &WorldParts, one: u32, oth
                 .all(|field| are_alike(own.field(field), theirs.field(field)))
             && own_last.is_before_first == their_last.is_before_first
             && own_last.unreported.is_empty()
+            && own_last.open_requests.is_empty()
+            && own_last.event != Event::Crash
             && own_last.old.is_empty()
     };
     let mut others = parts.vars.iter().chain(parts.observers.iter().flatten());

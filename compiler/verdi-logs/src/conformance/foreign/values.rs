@@ -9,12 +9,12 @@ use verdi_hir::hir::{CtorRef, Hole, LocalId, Pattern, PatternKind};
 use verdi_lines::term::Reader;
 
 /// A part of a value of the model.
-#[derive(Clone, Copy)]
+#[derive(Clone)]
 pub(super) struct Part<'v> {
     /// The name of its field.
     pub(super) label: &'v str,
     pub(super) ty: TyId,
-    pub(super) value: &'v Value,
+    pub(super) value: Value,
 }
 
 /// The variables of a rule, with what they stand for.
@@ -51,29 +51,27 @@ impl<'p> Values<'p> {
     }
 
     /// The fields of a constructor that the source declares.
-    pub(super) fn fields<'v>(self, ty: TyId, value: &'v Value) -> impl Iterator<Item = Part<'v>> + use<'v, 'p>
-    where
-        'p: 'v,
-    {
+    pub(super) fn fields<'v>(
+        self,
+        ty: TyId,
+        value: &'v Value,
+    ) -> impl Iterator<Item = Part<'p>> + use<'v, 'p> {
         let fields = self.ctor(ty, value).fields.iter().zip(value.fields());
         fields.filter(|((label, _), _)| !is_hidden(label)).map(|((label, ty), value)| Part {
             label,
             ty: *ty,
-            value,
+            value: value.clone(),
         })
     }
 
     /// The variables of a rule for an input, an output, a message or a call, if its pattern matches that.
-    pub(super) fn bind_event<'v>(
+    pub(super) fn bind_event(
         self,
         name: &str,
         fields: &[Pattern],
         ty: TyId,
-        event: &'v Value,
-    ) -> Option<Bindings<'v>>
-    where
-        'p: 'v,
-    {
+        event: &Value,
+    ) -> Option<Bindings<'p>> {
         let mut bindings = Vec::new();
         let is_match = self.ctor(ty, event).shown_name() == name
             && fields
@@ -84,11 +82,8 @@ impl<'p> Values<'p> {
     }
 
     /// Whether a pattern matches a value. Its variables are added to the bindings.
-    pub(super) fn bind<'v>(self, pattern: &Pattern, part: Part<'v>, bindings: &mut Bindings<'v>) -> bool
-    where
-        'p: 'v,
-    {
-        match (&pattern.kind, part.value) {
+    pub(super) fn bind(self, pattern: &Pattern, part: Part<'p>, bindings: &mut Bindings<'p>) -> bool {
+        match (&pattern.kind, &part.value) {
             (PatternKind::Wildcard, _) => true,
             (PatternKind::Bind(local), _) => {
                 bindings.push((*local, part));
@@ -97,17 +92,26 @@ impl<'p> Values<'p> {
             (PatternKind::Ctor(CtorRef::Data(_, tag), _), Value::Data(own, _)) if tag != own => false,
             (PatternKind::Ctor(_, parts) | PatternKind::Tuple(parts), Value::Data(..)) => {
                 let fields =
-                    self.fields(part.ty, part.value).map(|field| Part { label: part.label, ..field });
+                    self.fields(part.ty, &part.value).map(|field| Part { label: part.label, ..field });
                 parts.iter().zip(fields).all(|(pattern, field)| self.bind(pattern, field, bindings))
             }
             (PatternKind::List(front, rest), Value::List(items)) => {
                 let Ty::List(ty) = *self.program.types.get(part.ty) else { return false };
-                let mut pairs = front.iter().zip(items.iter());
-                (items.len() == front.len() || rest.is_some() && items.len() > front.len())
-                    && pairs.all(|(pattern, value)| self.bind(pattern, Part { ty, value, ..part }, bindings))
+                let Some(tail) = items.get(front.len()..).filter(|tail| rest.is_some() || tail.is_empty())
+                else {
+                    return false;
+                };
+                if let Some(Some(local)) = rest {
+                    bindings.push((*local, Part { value: Value::List(tail.to_vec().into()), ..part }));
+                }
+
+                let mut pairs = front.iter().zip(items.iter().cloned());
+                pairs.all(|(pattern, value)| self.bind(pattern, Part { ty, value, ..part }, bindings))
             }
-            (PatternKind::Or(alternatives), _) => alternatives.iter().any(|it| self.bind(it, part, bindings)),
-            _ => literal(pattern).is_some_and(|own| own == *part.value),
+            (PatternKind::Or(alternatives), _) => {
+                alternatives.iter().any(|it| self.bind(it, part.clone(), bindings))
+            }
+            _ => literal(pattern).is_some_and(|own| own == part.value),
         }
     }
 
@@ -128,15 +132,17 @@ impl<'p> Values<'p> {
             let part = match &captured.hole {
                 Hole::Parameter(at) => {
                     let (ty, value) = &self.rules.parameters[*at];
-                    Some(Part { label: "a parameter", ty: *ty, value })
+                    Some(Part { label: "a parameter", ty: *ty, value: value.clone() })
                 }
-                Hole::Sender => peer.as_ref().map(|value| Part { label: "from", ty: node_ty, value }),
-                Hole::Receiver => peer.as_ref().map(|value| Part { label: "to", ty: node_ty, value }),
+                Hole::Sender => peer.clone().map(|value| Part { label: "from", ty: node_ty, value }),
+                Hole::Receiver => peer.clone().map(|value| Part { label: "to", ty: node_ty, value }),
                 // An alternative that has failed may have left a binding before the one that counts.
-                hole => bindings.iter().rfind(|(local, _)| Some(*local) == hole.variable()).map(|it| it.1),
+                hole => {
+                    bindings.iter().rfind(|(local, _)| Some(*local) == hole.variable()).map(|it| it.1.clone())
+                }
             };
             differing.extend(
-                part.filter(|part| !self.agrees(captured, *part, &mut names)).map(|it| (captured, it)),
+                part.filter(|part| !self.agrees(captured, part, &mut names)).map(|it| (captured, it)),
             );
         }
 
@@ -160,11 +166,11 @@ impl<'p> Values<'p> {
         }
     }
 
-    fn agrees(self, captured: &Captured, part: Part<'_>, names: &mut Names) -> bool {
+    fn agrees(self, captured: &Captured, part: &Part<'_>, names: &mut Names) -> bool {
         match &captured.hole {
-            Hole::Generated(_, variable) => names.learn(variable, part.value, &captured.text),
-            _ if captured.is_null => self.is_optional(part.ty) && *part.value == Value::none(),
-            _ => self.reader().means(part.ty, part.value, captured.found()),
+            Hole::Generated(_, variable) => names.learn(variable, &part.value, &captured.text),
+            _ if captured.is_null => self.is_optional(part.ty) && part.value == Value::none(),
+            _ => self.reader().means(part.ty, &part.value, captured.found()),
         }
     }
 
@@ -182,25 +188,36 @@ impl<'p> Values<'p> {
 
     /// What a line says about a field of an input.
     pub(super) fn read(self, pattern: &Pattern, ty: TyId, evidence: &Evidence<'_>, names: &Names) -> Told {
-        let (tag, parts) = match &pattern.kind {
-            PatternKind::Bind(local) => {
-                let captured = evidence.captures.iter().find(|it| it.hole.variable() == Some(*local));
-                return captured.map_or(Told::Nothing, |it| self.read_capture(it, ty, names));
+        let read_all = |parts: &[Pattern], types: &[TyId], make: &dyn Fn(Vec<Value>) -> Value| {
+            let mut values = Vec::new();
+            let mut is_partial = false;
+            for (part, ty) in parts.iter().zip(types) {
+                match self.read(part, *ty, evidence, names) {
+                    Told::Value(value) => values.push(value),
+                    Told::Unreadable(text) => return Told::Unreadable(text),
+                    Told::NewName(_) | Told::Partial | Told::Nothing => is_partial = true,
+                }
             }
-            PatternKind::Ctor(CtorRef::Data(_, tag), parts) => (*tag, parts),
-            PatternKind::Tuple(parts) => (0, parts),
-            _ => return literal(pattern).map_or(Told::Nothing, Told::Value),
+            if is_partial { Told::Partial } else { Told::Value(make(values)) }
+        };
+        let read_fields = |tag: u32, parts: &[Pattern]| {
+            let types = Vec::from_iter(self.ctors(ty)[tag as usize].fields.iter().map(|(_, ty)| *ty));
+            read_all(parts, &types, &|fields| Value::data(tag, fields))
         };
 
-        let mut fields = Vec::new();
-        for (pattern, (_, ty)) in parts.iter().zip(&self.ctors(ty)[tag as usize].fields) {
-            match self.read(pattern, *ty, evidence, names) {
-                Told::Value(value) => fields.push(value),
-                Told::NewName(_) => return Told::Nothing,
-                other => return other,
+        match (&pattern.kind, self.program.types.get(ty)) {
+            (PatternKind::Wildcard, _) => Told::Nothing,
+            (PatternKind::Bind(local), _) => {
+                let captured = evidence.captures.iter().find(|it| it.hole.variable() == Some(*local));
+                captured.map_or(Told::Nothing, |it| self.read_capture(it, ty, names))
             }
+            (PatternKind::Ctor(CtorRef::Data(_, tag), parts), _) => read_fields(*tag, parts),
+            (PatternKind::Tuple(parts), _) => read_fields(0, parts),
+            (PatternKind::List(parts, None), Ty::List(element)) => {
+                read_all(parts, &vec![*element; parts.len()], &|items| Value::List(items.into()))
+            }
+            _ => literal(pattern).map_or(Told::Partial, Told::Value),
         }
-        Told::Value(Value::data(tag, fields))
     }
 
     fn read_capture(self, captured: &Captured, ty: TyId, names: &Names) -> Told {
@@ -229,6 +246,8 @@ pub(super) enum Told {
     Value(Value),
     /// It has a generated name that is new. The values have no names yet, and the likeliest is first.
     NewName(Vec<Value>),
+    /// It has a shape, or some of its parts are known. No value of its domain need have them.
+    Partial,
     /// Too little to know the value.
     Nothing,
     /// This text, which is no value of the type.

@@ -2,6 +2,7 @@
 
 mod generated;
 mod networks;
+mod patterns;
 
 use crate::common::verdic_with;
 use crate::{Ended, Folder, verdic};

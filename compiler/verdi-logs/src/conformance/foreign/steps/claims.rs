@@ -2,14 +2,13 @@
 
 use super::super::lines::Place;
 use super::super::rules::Evidence;
-use super::super::state::{LastStep, Successor};
+use super::super::state::{LastStep, Reportable, Successor};
 use super::super::values::{Bindings, Part};
 use super::{Attempt, Stepper};
 use crate::conformance::explain::event_text;
 use std::rc::Rc;
 use verdi_core::{CtorRole, TyId, Value};
 use verdi_hir::hir::LogRole;
-use verdi_machine::Event;
 
 impl Stepper<'_> {
     /// Each way in which a claim is true after some steps. `rank` is its position among the parts of the
@@ -29,8 +28,8 @@ impl Stepper<'_> {
         let last = &from.state.last[node as usize];
         let mut successors = Vec::new();
         for (at, effect) in last.unreported.iter().enumerate() {
-            let Some(bindings) = self.bind_effect(claim, last, effect) else { continue };
-            match self.values.compare(claim, &bindings, effect.0, &from.state.names) {
+            let Some(bindings) = self.bind_effect(claim, effect) else { continue };
+            match self.values.compare(claim, &bindings, effect.receiver, &from.state.names) {
                 Ok(_) if last.unreported[..at].contains(effect) => {}
                 Ok(names) => {
                     let mut successor = from.clone();
@@ -58,12 +57,8 @@ impl Stepper<'_> {
     }
 
     /// The variables of a claim, if its rule is for an output or a message of the last step.
-    fn bind_effect<'v>(
-        &'v self,
-        claim: &Evidence<'_>,
-        last: &'v LastStep,
-        (receiver, body): &'v (Option<u32>, Value),
-    ) -> Option<Bindings<'v>> {
+    fn bind_effect(&self, claim: &Evidence<'_>, effect: &Reportable) -> Option<Bindings<'_>> {
+        let Reportable { receiver, body, request } = effect;
         let special = &self.program().special;
         let rule = claim.rule.source;
         match (claim.rule.role, claim.answer, receiver) {
@@ -76,13 +71,7 @@ impl Stepper<'_> {
                     return None;
                 }
 
-                // The request is known only if the step that has taken it gives the answer.
-                let mut bindings = match &last.event {
-                    Event::Message { body, .. } => {
-                        self.bind_message(LogRole::Call, rule, body).unwrap_or_default()
-                    }
-                    _ => Vec::new(),
-                };
+                let mut bindings = self.bind_message(LogRole::Call, rule, request.as_ref()?)?;
                 let value = self.values.fields(special.message, body).next();
                 let pattern = &rule.answers[answer].0;
                 let fits = value.is_none_or(|it| {
@@ -94,7 +83,7 @@ impl Stepper<'_> {
         }
     }
 
-    fn effect_text(&self, (receiver, body): &(Option<u32>, Value)) -> String {
+    fn effect_text(&self, Reportable { receiver, body, .. }: &Reportable) -> String {
         let program = self.program();
         match receiver {
             None => format!("outputs {}", self.values.text(program.special.output, body)),
@@ -137,8 +126,9 @@ impl Stepper<'_> {
 
         let ty: TyId = self.program().kind_of(node).fields[field].ty;
         let compare = |value: &Value| {
-            let part = Part { label: &claim.rule.source.name, ty, value };
-            let bindings = claim.captures.iter().filter_map(|it| Some((it.hole.variable()?, part))).collect();
+            let part = Part { label: &claim.rule.source.name, ty, value: value.clone() };
+            let bindings =
+                claim.captures.iter().filter_map(|it| Some((it.hole.variable()?, part.clone()))).collect();
             self.values.compare(claim, &bindings, None, &from.state.names)
         };
         let old = last.old.iter().find(|(own, _)| *own == field).map(|(_, value)| compare(value));

@@ -65,6 +65,11 @@ impl Stepper<'_> {
                     values.extend(likeliest);
                     values
                 }
+                Told::Partial => {
+                    let values = Vec::from_iter(domain());
+                    attempt.findings.sampled.insert(format!("{}.{label}", rule.name));
+                    values
+                }
                 Told::Nothing => {
                     let values = Vec::from_iter(domain());
                     if values.is_empty() || self.sampled.contains(&(tag, at)) {

@@ -100,11 +100,13 @@ fn a_log_does_not_go_ahead_if_another_step_needs_its_packet() {
 }
 
 #[test]
-fn a_fault_of_a_guard_leaves_the_verdict_open() {
+fn a_fault_of_a_rule_leaves_the_verdict_open() {
     let faulty = "when [true][packets.len()]";
     let logged = format!("rule deliver(p in packets) {faulty} {{ packets.remove(p); deliver p }}");
     let hidden = format!("{DELIVER}\nrule duplicate(p in packets) {faulty} {{ packets.add(p) }}");
-    for rules in [logged, hidden] {
+    let in_body =
+        "rule deliver(p in packets) { packets.remove(p); if [true][packets.len() + 1] { deliver p } }";
+    for rules in [logged, hidden, in_body.to_owned()] {
         assert_ends(&pings(&rules), "go\nping\nping\n", 3, "could not be computed");
     }
 }
@@ -122,4 +124,36 @@ fn a_handler_that_exceeds_a_limit_leaves_the_verdict_open() {
         assert_ends(&with_body(body), "go\nping\n", 3, "could not be computed");
     }
     assert_ends(&with_body("assert n > 0"), "go\nping\n", 1, "the handler fails in the model");
+}
+
+#[test]
+fn a_copy_is_found_whatever_the_shape_of_the_rules() {
+    let copy = "rule copy(p in packets) { packets.add(p) }";
+    for rules in [
+        "rule extra(p in packets, b in [false, true]) { if b { packets.add(p) } }".to_owned(),
+        format!("rule own(p in packets) {{ if p.src == p.dst {{ packets.add(p) }} }}\n{copy}"),
+    ] {
+        assert_ends(&pings(&format!("{DELIVER}\n{rules}")), "go\nping\nping\n", 0, "explained");
+    }
+
+    let moves = "rule move(p in packets) { packets.remove(p); packets.add(packet(p.dst, p.dst, p.body)) }";
+    let program = pings(&format!("{DELIVER}\n{copy}\n{moves}")).replace("\"ping\"", "\"ping {from}\"");
+    assert_ends(&program, "go\nping B\nping A\n", 0, "explained");
+}
+
+#[test]
+fn a_crash_may_be_noticed_before_the_line_of_the_restart() {
+    let program = r#"
+system Sessions {
+  node Db { state downs: int = 0; on call Join {}; on down _c { downs += 1 } }
+  node App { state n: int = 0; on start { await Db.Join } }
+}
+check "c" Sessions { under crash }
+program "p" for Sessions {
+  node App is log { crash = "restart"; state n = "n={n}" }
+  node Db is log { call Join = "join"; crash = "db is back"; state downs = "downs={downs}" }
+}"#;
+    assert_ends(program, "join\nrestart\ndowns=1\n", 0, "explained");
+    assert_ends(program, "join\ndowns=1\nrestart\nn=0\n", 0, "explained");
+    assert_ends(program, "join\ndowns=1\nn=0\n", 1, "0.log:3");
 }
