@@ -3,7 +3,7 @@
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use toml::Value;
 
 /// The name of the runtime's crate, unless a workspace already has one.
@@ -18,7 +18,9 @@ pub(super) struct Manifest {
     pub(super) workspace: Option<WorkspaceTable>,
     package: BTreeMap<String, Value>,
     dependencies: Dependencies,
+    #[serde(alias = "dev_dependencies")]
     dev_dependencies: Dependencies,
+    #[serde(alias = "build_dependencies")]
     build_dependencies: Dependencies,
     /// The dependencies of single platforms.
     target: BTreeMap<String, Manifest>,
@@ -45,22 +47,34 @@ impl Manifest {
 
     /// The folder of the runtime that the crate depends on.
     pub(super) fn runtime_path(&self) -> Option<&str> {
-        self.dependencies.get(RUNTIME)?.get("path")?.as_str()
+        path_of(self.dependencies.get(RUNTIME)?)
     }
 
-    /// The folders of all dependencies that have a `path`. Those that the crate inherits are in the list of
-    /// its workspace.
-    pub(super) fn dependency_paths(&self) -> Vec<&str> {
-        let mut tables = vec![&self.dependencies, &self.dev_dependencies, &self.build_dependencies];
-        tables.extend(self.workspace.as_ref().map(|workspace| &workspace.dependencies));
-
-        let mut paths = Vec::new();
-        for dependency in tables.into_iter().flat_map(Dependencies::values) {
-            paths.extend(dependency.get("path").and_then(Value::as_str));
+    /// The folders of the dependencies that have a `path`. The crate is in `folder`, and may inherit
+    /// dependencies from the workspace in `root`.
+    pub(super) fn dependency_folders(
+        &self,
+        folder: &Path,
+        root: &Path,
+        table: &WorkspaceTable,
+    ) -> Vec<PathBuf> {
+        let mut folders = Vec::new();
+        for (name, dependency) in
+            [&self.dependencies, &self.dev_dependencies, &self.build_dependencies].into_iter().flatten()
+        {
+            let (base, details) = match dependency.get("workspace") {
+                Some(_) => (root, table.dependencies.get(name)),
+                None => (folder, Some(dependency)),
+            };
+            folders.extend(details.and_then(path_of).map(|path| base.join(path)));
         }
         for target in self.target.values() {
-            paths.extend(target.dependency_paths());
+            folders.extend(target.dependency_folders(folder, root, table));
         }
-        paths
+        folders
     }
+}
+
+fn path_of(dependency: &Value) -> Option<&str> {
+    dependency.get("path")?.as_str()
 }

@@ -7,11 +7,15 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use verdi_driver::emission::Workspace;
 
-/// The workspace above a folder, which must exist. Below a broken manifest, a crate stands alone.
+/// The workspace above a folder, which must exist. A broken manifest may be that of a workspace.
 pub(super) fn around(folder: &Path) -> Workspace {
     let Ok(folder) = folder.canonicalize() else { return Workspace::Foreign };
+    let mut otherwise = Workspace::Absent;
     for root in folder.ancestors().skip(1) {
-        let Some(manifest) = Manifest::of(root) else { return Workspace::Foreign };
+        let Some(manifest) = Manifest::of(root) else {
+            otherwise = Workspace::Foreign;
+            continue;
+        };
         let Some(table) = &manifest.workspace else { continue };
 
         let members = members(root, table);
@@ -21,7 +25,7 @@ pub(super) fn around(folder: &Path) -> Workspace {
         let has_runtime = members.iter().any(|member| !member.starts_with(&folder) && is_runtime(member));
         return Workspace::Member { has_runtime };
     }
-    Workspace::Absent
+    otherwise
 }
 
 fn is_runtime(folder: &Path) -> bool {
@@ -42,24 +46,21 @@ fn members(root: &Path, table: &WorkspaceTable) -> BTreeSet<PathBuf> {
         let Ok(folder) = folder.canonicalize() else { continue };
         if folder.starts_with(root) && !is_excluded(&folder) && found.insert(folder.clone()) {
             let manifest = Manifest::of(&folder).unwrap_or_default();
-            pending.extend(manifest.dependency_paths().into_iter().map(|path| folder.join(path)));
+            pending.extend(manifest.dependency_folders(&folder, root, table));
         }
     }
     found
 }
 
-/// The paths that match a pattern, each of whose components may have one `*`.
+/// The paths that match a pattern of `members`.
 fn expand(root: &Path, pattern: &str) -> Vec<PathBuf> {
-    let mut paths = vec![root.to_owned()];
-    for component in pattern.split('/') {
-        paths = match component.split_once('*') {
-            None => paths.iter().map(|path| path.join(component)).collect(),
-            Some((start, end)) => {
-                let fits = |name: &str| name.strip_prefix(start).is_some_and(|rest| rest.ends_with(end));
-                let entries = paths.iter().filter_map(|path| path.read_dir().ok()).flatten().flatten();
-                entries.filter(|it| fits(&it.file_name().to_string_lossy())).map(|it| it.path()).collect()
-            }
-        };
+    let literal_root = glob::Pattern::escape(&root.to_string_lossy());
+    let matches = glob::glob(&Path::new(&literal_root).join(pattern).to_string_lossy());
+    let mut paths = Vec::from_iter(matches.into_iter().flatten().flatten());
+
+    // As in Cargo, a pattern without matches is a plain path.
+    if paths.is_empty() {
+        paths.push(root.join(pattern));
     }
     paths
 }

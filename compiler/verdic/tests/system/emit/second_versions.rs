@@ -209,6 +209,9 @@ fn a_member_with_extern_code_finds_its_runtime() {
 fn a_workspace_is_found_in_any_spelling_of_toml() {
     for (member, manifest) in [
         ("a#b", "\u{feff}[ workspace ]\r\nmembers = [\"a#b\"] # the only one\r\n"),
+        ("old", "[workspace]\n[dev_dependencies]\nold = { path = 'old' }"),
+        ("crates/a/b-gen-1", "[workspace]\nmembers = ['crates/**/[a-z]-gen-*']"),
+        ("kv", "[workspace.dependencies]\nkv.path = 'kv'\n[dependencies]\nkv.workspace = true"),
         ("dotted", "workspace.members = ['dotted']"),
         ("unix", "[workspace]\n[target.'cfg(unix)'.dev-dependencies.unix]\npath = 'unix'"),
     ] {
@@ -232,6 +235,7 @@ fn a_crate_that_the_workspace_excludes_is_no_member() {
         [workspace]
         members = ["crates/*", "emitted/listed"]
         exclude = ["crates/excluded", "./emitted/"]
+        dependencies.unused.path = "unused"
 
         [dependencies]
         used = { path = "emitted/used" }
@@ -243,6 +247,9 @@ fn a_crate_that_the_workspace_excludes_is_no_member() {
         let manifest = folder.read(&format!("{member}/Cargo.toml"));
         assert!(!manifest.contains("[workspace]"), "{manifest}");
     }
+
+    emit_till(&folder, "unused", &[]);
+    assert!(folder.read("unused/Cargo.toml").contains("[workspace]"));
 
     // A dependent crate finds the runtime by its usual name.
     for excluded in ["crates/excluded", "emitted/used"] {
