@@ -9,7 +9,7 @@ use verdi_explore::{
 };
 use verdi_interp::Interp;
 use verdi_machine::{IndexedMachine, Machine, Model};
-use verdi_tests::{agree, endless, models, on_all_cores, sample, seeds, shown};
+use verdi_tests::{agree, endless, models, on_all_cores, root, sample, seeds, shown};
 
 /// Ends an exact search with few worlds in each level, whose worlds become ever larger.
 const DEPTH_MAX: u64 = 40;
@@ -142,6 +142,13 @@ fn no_run_of_a_thousand_generated_systems_is_lost() {
 fn no_run_of_a_small_check_is_lost() {
     let tally = compare_folders(&["examples", "tests/suite/net"], 2_000);
     tally.require(&[(COMPLETE, 5), (PASSES, 5), (RUNS, 5)]);
+}
+
+#[test]
+fn a_world_is_covered_by_one_whose_packets_have_more_serials() {
+    let (title, program) = models::of(&root().join("examples/partition_bug.verdi")).remove(0);
+    let program = unbounded(&program).expect("its timeouts are bounded");
+    compare(&title, &program, 24_000).require(&[(COMPLETE, 1)]);
 }
 
 #[test]

@@ -6,6 +6,9 @@ use crate::{Answer, RealRun, real_runs};
 use verdi_core::PropertyKind;
 use verdi_machine::{IndexedModel, IndexedWorld, Machine, Model, World};
 
+/// The factor by which the store may grow for the test.
+const GROWTH_MAX: u64 = 16;
+
 /// `machine` is the reference machine of the program of `model`, whose worlds the search has stored.
 pub(super) fn covers_real_runs(
     search: &mut AbstractSearch<'_>,
@@ -14,10 +17,46 @@ pub(super) fn covers_real_runs(
     machine: &Machine,
 ) -> bool {
     let runs = real_runs(machine);
-    let mut worlds = runs.iter().flat_map(RealRun::worlds);
-    worlds.all(|world| {
-        is_covered(search, model.inspection().ids_of(world.parts())) && !refutes(machine, world, answers)
-    })
+    let mut has_smaller_worlds = false;
+    for world in runs.iter().flat_map(RealRun::worlds) {
+        let ids = model.inspection().ids_of(world.parts());
+        let mut has_cover = is_covered(search, ids.clone());
+        if !has_cover && !has_smaller_worlds {
+            add_smaller_worlds(search);
+            has_smaller_worlds = true;
+            has_cover = is_covered(search, ids);
+        }
+        if !has_cover || refutes(machine, world, answers) {
+            return false;
+        }
+    }
+    true
+}
+
+/// Stores what becomes of each world without all packets that have some serial.
+///
+/// A stored world also stands for those with fewer packets. But a world that lacks a serial is renumbered in
+/// another way, so the store does not recognize it as covered.
+fn add_smaller_worlds(search: &mut AbstractSearch<'_>) {
+    let AbstractSearch { abstraction, store, .. } = search;
+    if !abstraction.piles.covers() || abstraction.serials.families.is_empty() {
+        return;
+    }
+
+    let len_max = GROWTH_MAX * store.len();
+    let mut id = 0;
+    while u64::from(id) < store.len() && store.len() < len_max {
+        let world = store.world(id);
+        let numbers = if store.is_covered(id) { Vec::new() } else { abstraction.serials.numbers(&world) };
+        for number in numbers {
+            let mut smaller = world.clone();
+            smaller.packets.retain(|packet| !abstraction.serials.is_in_packet(number, *packet));
+            for renumbered in abstraction.apply(smaller).unwrap_or_default() {
+                store.insert(&renumbered, None);
+            }
+        }
+        id += 1;
+    }
 }
 
 /// Whether a world violates an invariant or reaches a goal, although the answer is that no world does.

@@ -139,6 +139,10 @@ impl<'a> Renumbering<'a> {
         numbers
     }
 
+    pub(super) fn is_in_packet(&mut self, number: Number, packet: u32) -> bool {
+        self.part(WorldPart::Packet(packet)).all.contains(&number)
+    }
+
     /// The renumbered worlds that a world stands for. A world without stored wide gaps has one.
     pub(super) fn apply(&mut self, world: &IndexedWorld) -> Result<Vec<IndexedWorld>, Obstacle> {
         let old = self.numbers(world);
