@@ -75,7 +75,7 @@ fn counterexamples_of_generic_refinements_show_the_lifted_worlds() {
     let file = folder.file("careless.verdi", &wrong);
     let ended = verdic(&["check", &file, "--generic", "careless", "--depth", "5"]);
     assert_eq!(ended.code, 1, "{}{}", ended.out, ended.err);
-    assert!(ended.out.contains("the last step does not correspond to any sequence"), "{}", ended.out);
+    assert!(ended.out.contains("the last step does not correspond to steps of Anything"), "{}", ended.out);
     assert!(ended.out.contains("the lifted world changes:"), "{}", ended.out);
     assert!(ended.out.contains("--generic careless"), "{}", ended.out);
     let right = verdic(&["check", "--generic", "ghost"]);

@@ -98,7 +98,10 @@ fn a_reduced_search_can_be_resumed_and_go_on_disk() {
     let (saved, disk) = (folder.path("saved"), folder.path(""));
     let whole = results(&check(&text, &["--symmetry", "off"]));
     assert_eq!(check(&text, &["--max-worlds", "6000", "--checkpoint", &saved]).code, 3);
-    assert_eq!(results(&check(&text, &["--resume", &saved])), whole);
+    // A search with checkpoints has no eager steps, so it stores more worlds.
+    let unbroken = results(&check(&text, &["--checkpoint", &folder.path("unbroken")]));
+    assert_eq!(unbroken.0, whole.0);
+    assert_eq!(results(&check(&text, &["--resume", &saved])), unbroken);
     let refused = check(&text, &["--resume", &saved, "--no-reduce"]);
     assert!(refused.code == 2 && (refused.out + &refused.err).contains("--no-reduce"));
     assert_eq!(results(&check(&text, &["--symmetry", "off", "--disk", &disk, "--memory", "4M"])), whole);
