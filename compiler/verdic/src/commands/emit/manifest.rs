@@ -18,10 +18,13 @@ pub(super) struct Manifest {
     pub(super) workspace: Option<WorkspaceTable>,
     package: BTreeMap<String, Value>,
     dependencies: Dependencies,
-    #[serde(alias = "dev_dependencies")]
     dev_dependencies: Dependencies,
-    #[serde(alias = "build_dependencies")]
     build_dependencies: Dependencies,
+    /// Editions before 2024 also allow these two spellings.
+    #[serde(rename = "dev_dependencies")]
+    old_dev_dependencies: Dependencies,
+    #[serde(rename = "build_dependencies")]
+    old_build_dependencies: Dependencies,
     /// The dependencies of single platforms.
     target: BTreeMap<String, Manifest>,
 }
@@ -59,9 +62,14 @@ impl Manifest {
         table: &WorkspaceTable,
     ) -> Vec<PathBuf> {
         let mut folders = Vec::new();
-        for (name, dependency) in
-            [&self.dependencies, &self.dev_dependencies, &self.build_dependencies].into_iter().flatten()
-        {
+        let tables = [
+            &self.dependencies,
+            &self.dev_dependencies,
+            &self.build_dependencies,
+            &self.old_dev_dependencies,
+            &self.old_build_dependencies,
+        ];
+        for (name, dependency) in tables.into_iter().flatten() {
             let (base, details) = match dependency.get("workspace") {
                 Some(_) => (root, table.dependencies.get(name)),
                 None => (folder, Some(dependency)),

@@ -209,7 +209,7 @@ fn a_member_with_extern_code_finds_its_runtime() {
 fn a_workspace_is_found_in_any_spelling_of_toml() {
     for (member, manifest) in [
         ("a#b", "\u{feff}[ workspace ]\r\nmembers = [\"a#b\"] # the only one\r\n"),
-        ("old", "[workspace]\n[dev_dependencies]\nold = { path = 'old' }"),
+        ("old", "[workspace]\n[dev-dependencies]\n[dev_dependencies]\nold = { path = 'old' }"),
         ("crates/a/b-gen-1", "[workspace]\nmembers = ['crates/**/[a-z]-gen-*']"),
         ("kv", "[workspace.dependencies]\nkv.path = 'kv'\n[dependencies]\nkv.workspace = true"),
         ("dotted", "workspace.members = ['dotted']"),
