@@ -1,7 +1,8 @@
 //! Conformance of recorded runs: finds the firing of a rule that explains a logged event.
 
 use crate::machine::chooser::Chooser;
-use crate::{Choice, Event, Fault, Machine, NodeEvent, World};
+use crate::{Choice, Effect, Event, Fault, Machine, NodeEvent, World};
+use std::sync::Arc;
 use verdi_core::{Block, FieldRole, Fire, FuncId, Operand, Rule, RuleAction, RuleId, StmtKind, Value};
 
 /// An event of a recorded run.
@@ -130,6 +131,26 @@ impl Machine {
     ) -> Result<Vec<NodeEvent>, Fault> {
         let (_, ran, result) = self.run_choosing(world, choice, &mut Chooser::logged(chosen));
         result.map(|()| ran)
+    }
+
+    /// The answer that a step would have sent at once, if the caller of its request had still waited. `before`
+    /// is the world before the step.
+    pub fn unsent_answer(&self, before: &World, ran: &NodeEvent) -> Option<Value> {
+        let calls = self.program().calls.as_ref()?;
+        let Event::Message { src, body } = &ran.event else { return None };
+
+        // A handler only passes its ticket on, so any value will do.
+        let ticket = Value::unit(0);
+        let mut fields = body.fields().to_vec();
+        *fields.last_mut()? = Value::data(1, vec![ticket.clone()]);
+        let event = Event::Message { src: *src, body: Value::data(body.tag(), fields) };
+
+        let state = Arc::new(before.node(ran.node).clone());
+        let reaction = self.react(ran.node, &event, state, &mut Chooser::logged(&ran.chosen)).ok()?;
+        reaction.effects.into_iter().find_map(|effect| match effect {
+            Effect::Send { body, .. } if calls.ticket(&body) == Some(&ticket) => Some(body),
+            _ => None,
+        })
     }
 
     /// Sets the ticket counter of a node, if it has one. A deployed node skips tickets when it reboots.

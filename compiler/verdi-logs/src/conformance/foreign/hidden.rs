@@ -3,9 +3,7 @@
 use super::state::{State, Successor};
 use super::steps::{Findings, Stepper};
 use std::cell::Cell;
-use verdi_core::{
-    Fire, FuncId, Operand, PacketStore, Program, Rule, RuleAction, RuleId, StmtKind, TimerRole, Value,
-};
+use verdi_core::{Fire, FuncId, Operand, PacketStore, Program, Rule, RuleAction, RuleId, StmtKind, Value};
 use verdi_hir::hir::{Check, LogRole};
 use verdi_machine::{Event, Footprint, LoggedEvent, Machine, NodeEvent};
 
@@ -93,9 +91,10 @@ impl Stepper<'_> {
         choice.and_then(|choice| self.step(&from, choice, None).ok()).map_or(from, |(successor, _)| successor)
     }
 
-    /// Whether some node has `on down`. It may notice a crash before the crashed node logs its restart.
-    fn has_watchers(&self) -> bool {
-        self.program().timers.iter().any(|timer| timer.role == TimerRole::Down)
+    /// Whether another node has `on down` for a node. It may notice a crash before the line of the restart.
+    fn is_watched(&self, node: u32) -> bool {
+        let mut pairs = self.program().calls.iter().flat_map(|calls| &calls.watched);
+        pairs.any(|(watched, watcher)| *watched == node && *watcher != node)
     }
 
     /// Whether a node has crashed, and writes no line before that of its restart.
@@ -227,7 +226,7 @@ impl Stepper<'_> {
                 (LogRole::Timeout, Event::Timeout(timer)) => {
                     program.timers[*timer as usize].name == source.name
                 }
-                (LogRole::Crash, Event::Crash) => !self.has_watchers(),
+                (LogRole::Crash, Event::Crash) => !self.is_watched(node),
                 (LogRole::Crash, Event::Reboot) => true,
                 _ => false,
             }

@@ -27,8 +27,8 @@ pub(super) struct Stepper<'a> {
     pub(super) twins: Twins,
     /// The fields of inputs that have only sample values, as positions of the input and of the field.
     pub(super) sampled: &'a [(u32, u32)],
-    /// The first fault that has left open which steps the model has.
-    pub(super) first_fault: OnceCell<String>,
+    /// The first reason why the search may have missed a run.
+    pub(super) doubt: OnceCell<String>,
 }
 
 /// What an attempt at a line has found besides its successors.
@@ -94,7 +94,7 @@ impl<'a> Stepper<'a> {
             packet_rules: PacketRules::of(machine, check),
             twins: Twins::of(machine.program()),
             sampled: &check.assumed_domains,
-            first_fault: OnceCell::new(),
+            doubt: OnceCell::new(),
         }
     }
 
@@ -130,7 +130,8 @@ impl<'a> Stepper<'a> {
     }
 
     fn note_fault(&self, fault: &Fault) {
-        self.first_fault.get_or_init(|| fault_text(fault));
+        self.doubt
+            .get_or_init(|| format!("a step of the model could not be computed: {}", fault_text(fault)));
     }
 
     /// The state before any line. If the model has several first worlds, it has yet to choose one.
@@ -150,7 +151,7 @@ impl<'a> Stepper<'a> {
                 is_before_first,
             };
             for own in ran.iter().filter(|it| it.node == node) {
-                self.add_effects(own, &mut start);
+                self.add_effects(&world, own, &mut start);
             }
             Rc::new(start)
         };
@@ -174,11 +175,18 @@ impl<'a> Stepper<'a> {
                 Attempt { state, node: 0, place: line.place, findings }.miss((0, 0), || (None, vec![why]));
             }
             for node in reading.nodes.iter().copied().filter(|node| !skipped.writers.contains(node)) {
+                let attempt = &mut Attempt { state, node, place: line.place, findings };
                 let is_restart = reading.step.as_ref().is_some_and(|it| it.rule.role == LogRole::Crash);
                 if self.awaits_restart(state, node) && !is_restart {
+                    let name = self.program().node_name(node);
+                    attempt.miss((0, 0), || {
+                        (
+                            None,
+                            vec![format!("{name} must have crashed before, but no line reports its restart")],
+                        )
+                    });
                     continue;
                 }
-                let attempt = &mut Attempt { state, node, place: line.place, findings };
                 successors.extend(self.after_reading(reading, skipped, attempt));
             }
         }
@@ -389,8 +397,9 @@ impl<'a> Stepper<'a> {
                 old: if place.is_some() { self.changed_fields(ran.node, before, &world) } else { Vec::new() },
                 is_before_first: own.is_before_first && ran.event == Event::Start,
             };
-            self.add_effects(ran, &mut step);
+            self.add_effects(before, ran, &mut step);
             *own = Rc::new(step);
+            self.release_requests(ran, &mut last);
         }
 
         let state = State { world, last, names: from.state.names.clone() };

@@ -85,9 +85,9 @@ fn add_verdict(report: &mut ConformanceReport, outcome: &Outcome<'_>, end: &End)
 
     let place = lines.place_text(line.place);
     let event = printable(&line.shown).to_string();
-    let doubt = match (end, outcome.stepper.first_fault.get()) {
+    let doubt = match (end, outcome.stepper.doubt.get()) {
         (End::Stopped(limit), _) => format!("the check {}", stopped_by(*limit)),
-        (_, Some(fault)) => format!("a step of the model could not be computed: {}", printable(fault)),
+        (_, Some(doubt)) => printable(doubt).to_string(),
         (End::Stalled, _) => {
             format!("the search gave up after {} more states; {}", grouped(STALL_MAX), advice(outcome))
         }
@@ -109,7 +109,7 @@ fn advice(outcome: &Outcome<'_>) -> String {
         return "let the lines name their nodes, senders and values, and add rules for the other steps"
             .to_owned();
     }
-    format!("let the lines show {}, or add a check with a `domain`", values.join(", "))
+    format!("let the lines show {}, or give a check a `domain` with all values", values.join(", "))
 }
 
 fn counts(outcome: &Outcome<'_>, is_explained: bool) -> String {

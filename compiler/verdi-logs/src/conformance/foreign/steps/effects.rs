@@ -1,27 +1,35 @@
 //! What later lines may report about a step: its outputs, its messages and its answers.
+//!
+//! A real server answers a call even if its caller has stopped waiting. The model does not send that answer,
+//! so it is computed separately. That is possible only if the handler does not wait.
 
 use super::super::state::{LastStep, Reportable};
 use super::Stepper;
+use std::rc::Rc;
 use verdi_core::{CtorRole, Value};
 use verdi_hir::hir::LogRole;
-use verdi_machine::{Effect, Event, NodeEvent};
+use verdi_machine::{Effect, Event, NodeEvent, World};
 
 impl Stepper<'_> {
     /// Notes the effects of an event that have rules, and keeps each request until its answer.
-    pub(super) fn add_effects(&self, ran: &NodeEvent, step: &mut LastStep) {
+    pub(super) fn add_effects(&self, before: &World, ran: &NodeEvent, step: &mut LastStep) {
         let Some(kind) = self.rules.of(ran.node) else { return };
         let has_outputs = kind.with_role(LogRole::Output).next().is_some();
         let has_sends = kind.rules.iter().any(|it| kind.maps_send(it) || !it.source.answers.is_empty());
 
         match &ran.event {
             Event::Crash => step.open_requests.clear(),
-            Event::Message { src, body } if self.ticket(body).is_some() && !self.is_answer(body) => {
-                let name = self.values.ctor(self.program().special.message, body).shown_name();
-                if kind
-                    .with_role(LogRole::Call)
-                    .any(|it| it.source.name == name && !it.source.answers.is_empty())
-                {
+            Event::Message { src, body } if self.has_logged_answer(ran.node, body) => {
+                if self.ticket(body).is_some() {
                     step.open_requests.push((*src, body.clone()));
+                } else if let Some(answer) = self.machine.unsent_answer(before, ran) {
+                    step.unreported.push(Reportable {
+                        receiver: Some(*src),
+                        body: answer,
+                        request: Some(body.clone()),
+                    });
+                } else {
+                    self.note_lost_answer(body);
                 }
             }
             _ => {}
@@ -33,8 +41,10 @@ impl Stepper<'_> {
                 Effect::Send { to, body } if has_sends => (Some(*to), body),
                 _ => continue,
             };
+            let is_answer = receiver.is_some()
+                && matches!(self.values.ctor(self.program().special.message, body).role, CtorRole::Answer(_));
             let is_answered = |(sender, request): &(u32, Value)| {
-                Some(*sender) == receiver && self.is_answer(body) && self.ticket(request) == self.ticket(body)
+                is_answer && Some(*sender) == receiver && self.ticket(request) == body.fields().last()
             };
             let request =
                 step.open_requests.iter().position(is_answered).map(|at| step.open_requests.remove(at).1);
@@ -42,16 +52,39 @@ impl Stepper<'_> {
         }
     }
 
-    fn is_answer(&self, message: &Value) -> bool {
-        matches!(self.values.ctor(self.program().special.message, message).role, CtorRole::Answer(_))
+    /// Forgets the requests for which the node of an event has stopped waiting. Their tickets are used again.
+    pub(super) fn release_requests(&self, ran: &NodeEvent, last: &mut [Rc<LastStep>]) {
+        for effect in &ran.effects {
+            let Effect::Release { peer, ticket } = effect else { continue };
+            let is_released = |(sender, request): &(u32, Value)| {
+                *sender == ran.node && ticket.as_ref().is_none_or(|it| self.ticket(request) == Some(it))
+            };
+
+            let server = &mut last[*peer as usize];
+            if let Some((_, request)) = server.open_requests.iter().find(|it| is_released(it)) {
+                self.note_lost_answer(request);
+                Rc::make_mut(server).open_requests.retain(|it| !is_released(it));
+            }
+        }
     }
 
-    /// The ticket of a request or an answer. It is the last field, which is optional in a request.
-    fn ticket<'v>(&self, message: &'v Value) -> Option<&'v Value> {
-        match self.values.ctor(self.program().special.message, message).role {
-            CtorRole::Request => message.fields().last()?.fields().first(),
-            CtorRole::Answer(_) => message.fields().last(),
-            _ => None,
-        }
+    fn note_lost_answer(&self, request: &Value) {
+        let name = self.values.ctor(self.program().special.message, request).shown_name();
+        self.doubt.get_or_init(|| {
+            format!("the caller of a `{name}` may have stopped waiting, and the model then has no answer to compare")
+        });
+    }
+
+    /// Whether a message is a request, and the node has a rule for its answer.
+    fn has_logged_answer(&self, node: u32, message: &Value) -> bool {
+        let ctor = self.values.ctor(self.program().special.message, message);
+        let mut calls = self.rules.of(node).into_iter().flat_map(|kind| kind.with_role(LogRole::Call));
+        ctor.role == CtorRole::Request
+            && calls.any(|it| it.source.name == ctor.shown_name() && !it.source.answers.is_empty())
+    }
+
+    /// The ticket of a request whose caller waits. It is the last field, which is optional.
+    fn ticket<'v>(&self, request: &'v Value) -> Option<&'v Value> {
+        request.fields().last()?.fields().first()
     }
 }

@@ -2,11 +2,12 @@
 
 use super::super::rules::Evidence;
 use super::super::state::{State, Successor};
-use super::super::values::Told;
+use super::super::values::{Part, Told};
 use super::{Attempt, Stepper};
 use std::cell::RefCell;
 use std::collections::BTreeSet;
-use verdi_core::Value;
+use verdi_core::{TyId, Value};
+use verdi_hir::hir::Pattern;
 use verdi_machine::{Event, World};
 
 impl Stepper<'_> {
@@ -65,14 +66,11 @@ impl Stepper<'_> {
                     values.extend(likeliest);
                     values
                 }
-                Told::Partial => {
+                told @ (Told::Partial | Told::Nothing) => {
                     let values = Vec::from_iter(domain());
-                    attempt.findings.sampled.insert(format!("{}.{label}", rule.name));
-                    values
-                }
-                Told::Nothing => {
-                    let values = Vec::from_iter(domain());
-                    if values.is_empty() || self.sampled.contains(&(tag, at)) {
+                    let is_told =
+                        matches!(told, Told::Partial) && self.needs_more_than(&values, pattern, *ty, step);
+                    if is_told || values.is_empty() || self.sampled.contains(&(tag, at)) {
                         attempt.findings.sampled.insert(format!("{}.{label}", rule.name));
                     }
                     values
@@ -90,6 +88,20 @@ impl Stepper<'_> {
             combinations = combinations.iter().flat_map(extended).collect();
         }
         combinations.into_iter().map(|fields| Value::data(tag, fields)).collect()
+    }
+
+    /// Whether a line may mean a value outside a domain: it shows a part of the value, or its pattern matches
+    /// nothing in the domain.
+    fn needs_more_than(&self, domain: &[Value], pattern: &Pattern, ty: TyId, step: &Evidence<'_>) -> bool {
+        for value in domain {
+            let mut bindings = Vec::new();
+            if self.values.bind(pattern, Part { label: "", ty, value: value.clone() }, &mut bindings) {
+                return bindings
+                    .iter()
+                    .any(|(local, _)| step.captures.iter().any(|it| it.hole.variable() == Some(*local)));
+            }
+        }
+        true
     }
 
     /// The values that the check gives a field of an input.

@@ -36,6 +36,27 @@ fn an_answer_is_compared_with_its_request_after_a_wait() {
 }
 
 #[test]
+fn an_answer_may_come_after_its_caller_has_timed_out() {
+    let timed = |body: &str| {
+        let program = server(body, r#"call Get(k) = "get {k}" { v = "got {k} {v}" }"#);
+        program
+            .replace("under async", "under timed")
+            .replace("await Db.Get(k)", "await Db.Get(k) within 1s; output Done")
+            .replace("input Go(k: int);", "input Go(k: int); output Done;")
+            .replace(r#""go {k}""#, r#""go {k}"; output Done = "done""#)
+    };
+    assert_ends(&timed("k"), "go 1\ndone\nget 1\ngot 1 1\n", 0, "explained");
+    assert_ends(&timed("k"), "go 1\ndone\nget 1\ngot 1 7\n", 1, "0.log:4");
+    assert_ends(&timed("yield; k"), "go 1\ndone\nget 1\ngot 1 1\n", 3, "stopped waiting");
+
+    // The second call has the ticket of the first.
+    let retried = "go 1\nget 1\ndone\ngo 2\nget 2\n";
+    let second_only = timed("await until k == 2; k");
+    assert_ends(&second_only, &format!("{retried}got 2 2\n"), 0, "explained");
+    assert_ends(&second_only, &format!("{retried}got 1 2\n"), 3, "0.log:6");
+}
+
+#[test]
 fn the_rest_of_a_list_is_compared() {
     let program = r#"
 system S { node A { input Go; output Out(v: List<int>); on input Go { output Out([1, 2, 3]) } } }
@@ -50,6 +71,7 @@ fn a_value_inside_an_input_may_be_outside_the_domain() {
         ("List<int>", "[[1]]", r#"Put([x]) = "put {x}""#, 0),
         ("Option<int>", "[Some(1)]", r#"Put(Some(x)) = "put {#x}""#, 3),
         ("(int, int)", "[(1, 1)]", r#"Put((x, _)) = "put {x}""#, 3),
+        ("Option<int>", "[Some(1)]", r#"Put(Some(_)) = "put ...""#, 0),
     ] {
         let program = format!(
             r#"
