@@ -199,7 +199,7 @@ type Change = (&'static str, &'static [(&'static str, &'static str)]);
 const UNDER_ASYNC: (&str, &str) = ("from crash to crash", "from async to async");
 
 /// Changes that make a transformer wrong.
-const MISTAKES: [Change; 35] = [
+const MISTAKES: [Change; 36] = [
     (
         "ghost",
         &[
@@ -298,13 +298,16 @@ const MISTAKES: [Change; 35] = [
     ("in_order", &[("if number == expected", "if number >= expected")]),
     ("in_order", &[("next[dst] := number + 1", "next[dst] := number")]),
     ("in_order", &[("to timed {", "to flaky {")]),
+    // It hands over an early message while its sender is cut off.
+    ("in_order", &[("from timed_sync to timed", "from split to split")]),
     ("logged", &[("    durable inner\n", "")]),
     ("logged", &[("to restarts", "to crash")]),
     ("logged", &[("on start {", "on reboot { emit(inner.reboot()) }\non start {")]),
     ("ghost", &[("send Carried(body) to dst", "send Carried(body) to dst\nsend Carried(body) to self")]),
 ];
 
-/// One crashes nodes whose timers expire, and the other repeats the packets of nodes with a timer.
+/// The first crashes nodes whose timers expire, the second repeats the packets of nodes with a timer, and the
+/// third cuts nodes off.
 const UPSET: &str = "
 network upset extends async {
   var late: bool = false
@@ -312,6 +315,11 @@ network upset extends async {
 }
 network jittery extends async {
   rule duplicate(p in packets, _t in timers(p.src)) { packets.add(p) }
+}
+network split extends timed {
+  var far: Set<Node> = set[]
+  rule cut(n in nodes) { far.insert(n) }
+  restrict deliver(p) when (p.src in far) == (p.dst in far)
 }
 ";
 
