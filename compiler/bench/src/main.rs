@@ -115,7 +115,7 @@ struct Instructions {
 
 #[derive(Args)]
 struct Places {
-    /// The verdic to run; a release build of this tree unless said
+    /// The verdic to run [default: a build of this tree]
     #[arg(long, value_name = "PATH")]
     verdic: Option<PathBuf>,
     /// TLC's archive, `tla2tools.jar`
@@ -124,10 +124,15 @@ struct Places {
 }
 
 impl Places {
+    /// The tools, with `verdic` as it is packaged.
     fn setup(self) -> Result<Setup> {
+        self.setup_with("optimized")
+    }
+
+    fn setup_with(self, profile: &str) -> Result<Setup> {
         let verdic = match self.verdic {
             Some(path) => path.canonicalize().with_context(|| path.display().to_string())?,
-            None => build_verdic()?,
+            None => build_verdic(profile)?,
         };
         let tla2tools = self.tla2tools.unwrap_or_else(|| places::scratch().join("tla2tools.jar"));
         Ok(Setup { verdic, tla2tools: std::path::absolute(tla2tools)? })
@@ -216,7 +221,7 @@ fn count_instructions(options: Instructions) -> Result<ExitCode> {
         writeln!(stdout(), "skipped: valgrind is not installed")?;
         return Ok(ExitCode::SUCCESS);
     }
-    let costs = instructions::measure(&options.places.setup()?)?;
+    let costs = instructions::measure(&options.places.setup_with("release")?)?;
     if options.record {
         instructions::record(&costs)?;
     }

@@ -12,12 +12,12 @@ use crate::measure::must;
 use crate::models::Model;
 use crate::places;
 
-/// Builds `verdic` as it is packaged, and returns its path.
-pub fn build_verdic() -> Result<PathBuf> {
+/// Builds `verdic` with a profile of Cargo, and returns its path.
+pub fn build_verdic(profile: &str) -> Result<PathBuf> {
     must(
-        cargo().args(["build", "--profile", "dist", "--quiet", "-p", "verdic"]).current_dir(places::root()),
+        cargo().args(["build", "--profile", profile, "--quiet", "-p", "verdic"]).current_dir(places::root()),
     )?;
-    Ok(places::target().join("dist/verdic"))
+    Ok(places::target().join(profile).join("verdic"))
 }
 
 pub(super) fn cargo() -> Command {
