@@ -1,7 +1,7 @@
 //! A stable sort that is compiled only once.
 //!
-//! The standard library's sort is compiled anew for each closure, which takes a fifth of a second. Code outside
-//! the loops of searches and solvers uses this one.
+//! The standard library's sort is compiled anew for each closure, which slows the build. Code outside the
+//! loops of searches and solvers uses this one.
 
 use std::cmp::Ordering;
 

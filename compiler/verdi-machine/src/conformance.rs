@@ -133,8 +133,8 @@ impl Machine {
         result.map(|()| ran)
     }
 
-    /// The answer that a step would have sent at once, if the caller of its request had still waited. `before`
-    /// is the world before the step.
+    /// The answer that a step would have sent at once, if the caller of its request had still waited.
+    /// `before` is the world before the step.
     pub fn unsent_answer(&self, before: &World, ran: &NodeEvent) -> Option<Value> {
         let calls = self.program().calls.as_ref()?;
         let Event::Message { src, body } = &ran.event else { return None };

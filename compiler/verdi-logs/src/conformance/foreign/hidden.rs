@@ -9,9 +9,9 @@ use verdi_machine::{Event, Footprint, LoggedEvent, Machine, NodeEvent};
 
 /// The rules that only lose or copy a packet, if the search need not try them at every point.
 ///
-/// Where packets have no order and rules only deliver, lose or copy them, a packet in flight never prevents a step. So no loss
-/// helps to explain a line, and a copy does no harm: one is made before the last copy of a packet is
-/// delivered.
+/// Where packets have no order and rules only deliver, lose or copy them, a packet in flight never prevents a
+/// step. So no loss helps to explain a line, and a copy does no harm: one is made before the last copy of a
+/// packet is delivered.
 pub(super) struct PacketRules(Vec<RuleId>);
 
 impl PacketRules {
