@@ -2,6 +2,7 @@
 
 use verdi_core::DataRole;
 use verdi_core::*;
+use verdi_driver::internal::on_large_stack;
 use verdi_interp::Interp;
 use verdi_jit::Jit;
 use verdi_machine::{Engine, Env, Fault};
@@ -14,7 +15,11 @@ impl Env for Nothing {}
 /// Calls a function in both engines. Returns the result, and whether the native engine came to the end of the call.
 fn call(program: &Program, func: FuncId, args: &[Value]) -> (Result<Option<Value>, Fault>, bool) {
     verify(program).unwrap_or_else(|errors| panic!("{}", errors[0]));
-    let (interp, jit) = (Interp::new(program.clone()), Jit::new(program.clone()));
+    // A copy recurses as deep as the blocks nest, and tests are not optimized.
+    let copy = || on_large_stack(|| program.clone()).expect("a copy does not panic");
+    let interp = Interp::new(copy());
+    let jit = Jit::new(copy());
+
     let expected = interp.call(func, args, &mut Nothing);
     assert_eq!(jit.call(func, args, &mut Nothing), expected);
     let natively = jit.call_natively(func, args, &mut Nothing);
