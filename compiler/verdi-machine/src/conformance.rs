@@ -136,19 +136,20 @@ impl Machine {
     /// The answer that a step would have sent at once, if the caller of its request had still waited.
     /// `before` is the world before the step.
     pub fn unsent_answer(&self, before: &World, ran: &NodeEvent) -> Option<Value> {
-        let calls = self.program().calls.as_ref()?;
         let Event::Message { src, body } = &ran.event else { return None };
 
         // A handler only passes its ticket on, so any value will do.
-        let ticket = Value::unit(0);
         let mut fields = body.fields().to_vec();
-        *fields.last_mut()? = Value::data(1, vec![ticket.clone()]);
+        *fields.last_mut()? = Value::data(1, vec![Value::unit(0)]);
         let event = Event::Message { src: *src, body: Value::data(body.tag(), fields) };
 
         let state = Arc::new(before.node(ran.node).clone());
         let reaction = self.react(ran.node, &event, state, &mut Chooser::logged(&ran.chosen)).ok()?;
-        reaction.effects.into_iter().find_map(|effect| match effect {
-            Effect::Send { body, .. } if calls.ticket(&body) == Some(&ticket) => Some(body),
+
+        // The step may answer other calls too. The constructor of an answer follows that of its request.
+        let mut added = reaction.effects.into_iter().filter(|effect| !ran.effects.contains(effect));
+        added.find_map(|effect| match effect {
+            Effect::Send { body: answer, .. } if answer.tag() == body.tag() + 1 => Some(answer),
             _ => None,
         })
     }

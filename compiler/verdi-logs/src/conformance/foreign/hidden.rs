@@ -3,7 +3,9 @@
 use super::state::{State, Successor};
 use super::steps::{Findings, Stepper};
 use std::cell::Cell;
-use verdi_core::{Fire, FuncId, Operand, PacketStore, Program, Rule, RuleAction, RuleId, StmtKind, Value};
+use verdi_core::{
+    Fire, FuncId, Operand, PacketStore, Program, Rule, RuleAction, RuleId, StmtKind, TimerRole, Value,
+};
 use verdi_hir::hir::{Check, LogRole};
 use verdi_machine::{Event, Footprint, LoggedEvent, Machine, NodeEvent};
 
@@ -91,10 +93,16 @@ impl Stepper<'_> {
         choice.and_then(|choice| self.step(&from, choice, None).ok()).map_or(from, |(successor, _)| successor)
     }
 
-    /// Whether another node has `on down` for a node. It may notice a crash before the line of the restart.
+    /// Whether another node may notice the crash of a node with `on down`, before the line of the restart.
     fn is_watched(&self, node: u32) -> bool {
-        let mut pairs = self.program().calls.iter().flat_map(|calls| &calls.watched);
-        pairs.any(|(watched, watcher)| *watched == node && *watcher != node)
+        let program = self.program();
+        match &program.calls {
+            Some(calls) => {
+                calls.watched.iter().any(|(watched, watcher)| *watched == node && *watcher != node)
+            }
+            // A program whose tickets are numbered does not list its watchers.
+            None => program.timers.iter().any(|timer| timer.role == TimerRole::Down),
+        }
     }
 
     /// Whether a node has crashed, and writes no line before that of its restart.

@@ -53,6 +53,13 @@ program "both" for Store {
   }
 }"#;
 
+/// A network that can keep packets, so that tickets are numbered.
+const KEEPS: &str = "
+network keeps extends crash {
+  var held: List<Packet> = []
+  rule hold(p in packets) when false { packets.remove(p); held.push(p) }
+}";
+
 fn check(program: &str, logs: &[&[u8]], options: &[&str]) -> Ended {
     let folder = Folder::new();
     let mut args = vec!["trace".to_owned(), "check".to_owned(), folder.file("a.verdi", program)];

@@ -77,13 +77,14 @@ impl Stepper<'_> {
 
     /// Whether a message is a request, and the node has a rule for its answer.
     fn has_logged_answer(&self, node: u32, message: &Value) -> bool {
-        let ctor = self.values.ctor(self.program().special.message, message);
         let mut calls = self.rules.of(node).into_iter().flat_map(|kind| kind.with_role(LogRole::Call));
-        ctor.role == CtorRole::Request
-            && calls.any(|it| it.source.name == ctor.shown_name() && !it.source.answers.is_empty())
+        calls.any(|it| {
+            !it.source.answers.is_empty() && self.bind_message(it.role, it.source, message).is_some()
+        })
     }
 
     /// The ticket of a request whose caller waits. It is the last field, which is optional.
+    /// A program whose tickets are numbered has no [`verdi_core::Calls`] that could find it.
     fn ticket<'v>(&self, request: &'v Value) -> Option<&'v Value> {
         request.fields().last()?.fields().first()
     }

@@ -1,6 +1,6 @@
 //! Logs that only some firings of a network's rules explain, and shortcuts that must not hide these.
 
-use super::{assert_ends, check};
+use super::{KEEPS, assert_ends, check};
 
 /// A sender and a receiver, under a network with these rules besides that for inputs.
 fn pings(rules: &str) -> String {
@@ -156,4 +156,8 @@ program "p" for Sessions {
     assert_ends(program, "join\nrestart\ndowns=1\n", 0, "explained");
     assert_ends(program, "join\ndowns=1\nrestart\nn=0\n", 0, "explained");
     assert_ends(program, "join\ndowns=1\nn=0\n", 1, "0.log:3");
+
+    let numbered = format!("{KEEPS}{}", program.replace("under crash", "under keeps"));
+    assert_ends(&numbered, "join\ndowns=1\nrestart\nn=0\n", 0, "explained");
+    assert_ends(&numbered, "join\ndowns=1\n", 0, "explained");
 }

@@ -1,6 +1,6 @@
 //! Every value that a rule's pattern binds is compared, or read.
 
-use super::assert_ends;
+use super::{KEEPS, assert_ends};
 
 /// A server with the body of its call `Get(k)`, and its rules.
 fn server(body: &str, rules: &str) -> String {
@@ -54,6 +54,26 @@ fn an_answer_may_come_after_its_caller_has_timed_out() {
     let second_only = timed("await until k == 2; k");
     assert_ends(&second_only, &format!("{retried}got 2 2\n"), 0, "explained");
     assert_ends(&second_only, &format!("{retried}got 1 2\n"), 3, "0.log:6");
+}
+
+#[test]
+fn an_answer_without_a_waiting_caller_is_told_from_other_messages() {
+    let program = server("send Note to App; k", r#"call Get(k) = "get {k}" { v = "got {v}" }"#)
+        .replace("await Db.Get(k)", "await 0 of [Db].Get(k)")
+        .replace("node App { input", "message Note; node App { on message Note {}; input");
+
+    for program in [format!("{KEEPS}{}", program.replace("under async", "under keeps")), program] {
+        assert_ends(&program, "go 1\nget 1\ngot 1\n", 0, "explained");
+        assert_ends(&program, "go 1\nget 1\ngot 7\n", 1, "0.log:3");
+    }
+}
+
+#[test]
+fn a_lost_answer_that_no_rule_maps_leaves_no_doubt() {
+    let rules = r#"call Get(1) = "get one" { v = "got {v}" }; call Get(2) = "get two""#;
+    let program =
+        server("if k == 2 { yield }; k", rules).replace("await Db.Get(k)", "await 0 of [Db].Get(k)");
+    assert_ends(&program, "go 2\nget two\ngo 1\nget one\ngot 7\n", 1, "0.log:5");
 }
 
 #[test]
