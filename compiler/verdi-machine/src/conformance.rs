@@ -48,8 +48,8 @@ impl LoggedEvent {
         }
     }
 
-    /// The same for the body of a rule; `None` if the rule cannot cause this event.
-    fn matched_by(&self, body: &Block) -> Option<Pins> {
+    /// The same for each statement of a rule's body that can cause this event.
+    fn matched_by(&self, body: &Block) -> Vec<Pins> {
         let fires: Vec<&Fire> = body.fires().collect();
         let (mut adds, mut removes) = (Vec::new(), Vec::new());
         for stmt in body.walk() {
@@ -61,11 +61,11 @@ impl LoggedEvent {
             }
         }
         match (self, fires.as_slice(), adds.as_slice(), removes.as_slice()) {
-            (Self::Event(..), fires, ..) => fires.iter().find_map(|fire| self.fired_by(fire)),
+            (Self::Event(..), fires, ..) => fires.iter().filter_map(|fire| self.fired_by(fire)).collect(),
             (Self::Copied(packet), [], [moved], []) | (Self::Lost(packet), [], [], [moved]) => {
-                Some(vec![(*moved, packet.clone())])
+                vec![vec![(*moved, packet.clone())]]
             }
-            _ => None,
+            _ => Vec::new(),
         }
     }
 }
@@ -76,7 +76,7 @@ impl Machine {
         let program = self.program();
         let rules = program.network.rules.iter();
         rules
-            .filter(|(_, rule)| logged.matched_by(&program.functions[rule.body].body).is_some())
+            .filter(|(_, rule)| !logged.matched_by(&program.functions[rule.body].body).is_empty())
             .map(|(id, _)| id)
     }
 
@@ -99,23 +99,51 @@ impl Machine {
 
     fn first_firings(&self, world: &World, logged: &LoggedEvent, count: usize) -> Result<Vec<Choice>, Fault> {
         let program = self.program();
+        let is_other = |(operand, value): &(Operand, Value)| matches!(operand, Operand::Const(id) if program.consts[*id].value != *value);
         let mut found = Vec::new();
         for (id, rule) in &program.network.rules {
-            let Some(pins) = logged.matched_by(&program.functions[rule.body].body) else { continue };
-            let is_other = |(operand, value): &(Operand, Value)| matches!(operand, Operand::Const(id) if program.consts[*id].value != *value);
-            if pins.iter().any(is_other) {
-                continue;
-            }
             let wanted = count - found.len();
-            let mut draw =
-                Draw { machine: self, world, rule, pins, args: Vec::new(), found: Vec::new(), wanted };
-            let is_done = draw.next()?;
+            let mut draw = Draw {
+                machine: self,
+                world,
+                rule,
+                pins: Vec::new(),
+                args: Vec::new(),
+                found: Vec::new(),
+                wanted,
+            };
+            for pins in logged.matched_by(&program.functions[rule.body].body) {
+                if draw.found.len() < wanted && !pins.iter().any(is_other) {
+                    draw.pins = pins;
+                    draw.next()?;
+                }
+            }
             found.extend(draw.found.into_iter().map(|args| Choice { rule: id, args }));
-            if is_done {
+            if found.len() == count {
                 break;
             }
         }
         Ok(found)
+    }
+
+    /// Whether the values that a rule draws determine its event. A firing of another rule may turn out to
+    /// have another event than the logged one, or none.
+    pub fn has_drawn_event(&self, rule: RuleId) -> bool {
+        let rule = &self.program().network.rules[rule];
+        let is_drawn = |operand: &Operand| match operand {
+            Operand::Local(local) => (local.as_u32() as usize) < rule.binders.len(),
+            Operand::Const(_) => true,
+        };
+
+        self.program().functions[rule.body].body.stmts.iter().any(|stmt| {
+            let StmtKind::Rule(RuleAction::Fire(fire)) = &stmt.kind else { return false };
+            match fire {
+                Fire::Deliver(only) | Fire::Crash(only) | Fire::Reboot(only) => is_drawn(only),
+                Fire::Input { invocation: what, at } | Fire::Timeout { timer: what, at } => {
+                    is_drawn(what) && is_drawn(at)
+                }
+            }
+        })
     }
 
     /// Takes a step in place. Parts that no other world shares are changed without a copy, so the cost does

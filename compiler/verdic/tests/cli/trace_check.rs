@@ -49,6 +49,31 @@ fn a_duplicate_needs_a_network_that_duplicates() {
 }
 
 #[test]
+fn a_rule_whose_event_is_not_drawn_must_have_the_logged_one() {
+    let folder = Folder::new();
+    let first = log_without_duplicate(&folder);
+    let source = std::fs::read_to_string(format!("../../{FILE}")).expect("the example is there");
+
+    for (delivery, code) in [
+        ("if is_late { deliver p }", 0),
+        ("deliver packet(p.src, p.dst, p.body)", 0),
+        ("deliver packet(p.dst, p.dst, p.body)", 1),
+    ] {
+        let network = format!(
+            "network own {{
+               packets: bag
+               rule input(n in nodes, i in inputs(n)) {{ input i at n }}
+               rule deliver(p in packets, is_late in [false, true]) {{ packets.remove(p); {delivery} }}
+             }}"
+        );
+        let file = folder.file("own.verdi", format!("{source}\n{network}"));
+        let options = ["--system", "LockServ(clients: 2)", "--under", "own"];
+        let ended = verdic(&[&["trace", "check", &file], &options[..], &[SERVER, &first, SECOND]].concat());
+        assert_eq!(ended.code, code, "{delivery}\n{}{}", ended.out, ended.err);
+    }
+}
+
+#[test]
 fn differences_in_the_effects_of_handlers_are_found() {
     let folder = Folder::new();
     let first = std::fs::read_to_string(log_without_duplicate(&folder)).expect("it was written");

@@ -3,9 +3,7 @@
 use super::state::{State, Successor};
 use super::steps::{Findings, Stepper};
 use std::cell::Cell;
-use verdi_core::{
-    Fire, FuncId, Operand, PacketStore, Program, Rule, RuleAction, RuleId, StmtKind, TimerRole, Value,
-};
+use verdi_core::{Fire, FuncId, Operand, PacketStore, Program, Rule, RuleAction, RuleId, StmtKind, Value};
 use verdi_hir::hir::{Check, LogRole};
 use verdi_machine::{Event, Footprint, LoggedEvent, Machine, NodeEvent};
 
@@ -91,18 +89,6 @@ impl Stepper<'_> {
         let firing = firing.filter(|it| self.packet_rules.0.contains(&it.rule) && world.copies(packet) == 1);
         let choice = firing.and_then(|firing| self.completions(world, firing).pop());
         choice.and_then(|choice| self.step(&from, choice, None).ok()).map_or(from, |(successor, _)| successor)
-    }
-
-    /// Whether another node may notice the crash of a node with `on down`, before the line of the restart.
-    fn is_watched(&self, node: u32) -> bool {
-        let program = self.program();
-        match &program.calls {
-            Some(calls) => {
-                calls.watched.iter().any(|(watched, watcher)| *watched == node && *watcher != node)
-            }
-            // A program whose tickets are numbered does not list its watchers.
-            None => program.timers.iter().any(|timer| timer.role == TimerRole::Down),
-        }
     }
 
     /// Whether a node has crashed, and writes no line before that of its restart.
@@ -234,7 +220,8 @@ impl Stepper<'_> {
                 (LogRole::Timeout, Event::Timeout(timer)) => {
                     program.timers[*timer as usize].name == source.name
                 }
-                (LogRole::Crash, Event::Crash) => !self.is_watched(node),
+                // A watcher may notice a crash before the line of the restart.
+                (LogRole::Crash, Event::Crash) => !self.rules.watched.contains(&node),
                 (LogRole::Crash, Event::Reboot) => true,
                 _ => false,
             }

@@ -4,7 +4,8 @@ use super::line::{Captured, LinePattern, LogLine};
 use super::values::is_irrefutable;
 use anyhow::anyhow;
 use std::cell::Cell;
-use verdi_core::{FuncId, TyId, Value};
+use std::collections::BTreeSet;
+use verdi_core::{FuncId, Program, TyId, Value};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_driver::Error;
 use verdi_hir::hir::{Hole, KindId, LineRule, LogRole, LoggedKind, Mapping, Members, Piece};
@@ -19,6 +20,8 @@ pub(super) struct Rules<'m> {
     pub(super) parameters: Vec<(TyId, Value)>,
     /// Whether every input of every node has a rule, whatever its values are.
     pub(super) maps_all_inputs: bool,
+    /// The nodes for which another node has `on down`.
+    pub(super) watched: BTreeSet<u32>,
 }
 
 pub(super) struct KindRules<'m> {
@@ -93,7 +96,7 @@ impl<'m> Rules<'m> {
         };
         let maps_all_inputs =
             members.kinds.iter().all(|(id, kind)| kind.inputs.iter().all(|it| is_mapped(id, *it)));
-        Ok(Self { kinds, node_names, parameters, maps_all_inputs })
+        Ok(Self { kinds, node_names, parameters, maps_all_inputs, watched: watched_nodes(members, program) })
     }
 
     /// The rules of a node, if it logs.
@@ -120,6 +123,16 @@ impl<'m> Rules<'m> {
         }
         Ok(readings)
     }
+}
+
+fn watched_nodes(members: &Members, program: &Program) -> BTreeSet<u32> {
+    let mut watched = BTreeSet::new();
+    for (watcher, watching) in &program.nodes {
+        let Some(kinds) = members.watchers.get(&watching.kind) else { continue };
+        let others = program.nodes.iter().filter(|(id, node)| *id != watcher && kinds.contains(&node.kind));
+        watched.extend(others.map(|(id, _)| id.as_u32()));
+    }
+    watched
 }
 
 /// The names after `is log`, for so many nodes. There are none if the logs use those of the model.

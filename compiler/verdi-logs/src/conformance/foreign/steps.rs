@@ -3,6 +3,7 @@
 mod claims;
 mod effects;
 mod inputs;
+mod receipts;
 
 use super::hidden::PacketRules;
 use super::lines::{MappedLine, Place};
@@ -14,7 +15,7 @@ use crate::conformance::explain::event_text;
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::rc::Rc;
-use verdi_core::{CtorRole, FaultKind, Program, RuleId, Value};
+use verdi_core::{FaultKind, Program, RuleId, Value};
 use verdi_driver::trace::fault_text;
 use verdi_hir::hir::{Check, LogRole};
 use verdi_machine::{Choice, Choices, Event, Fault, LoggedEvent, Machine, NodeEvent, World};
@@ -24,6 +25,8 @@ pub(super) struct Stepper<'a> {
     pub(super) rules: &'a Rules<'a>,
     pub(super) values: Values<'a>,
     pub(super) packet_rules: PacketRules,
+    /// The rules that may deliver a packet that is not in flight.
+    indirect_deliveries: Vec<RuleId>,
     pub(super) twins: Twins,
     /// The fields of inputs that have only sample values, as positions of the input and of the field.
     pub(super) sampled: &'a [(u32, u32)],
@@ -92,6 +95,7 @@ impl<'a> Stepper<'a> {
             rules,
             values: Values { program: machine.program(), rules },
             packet_rules: PacketRules::of(machine, check),
+            indirect_deliveries: receipts::indirect_deliveries(machine.program()),
             twins: Twins::of(machine.program()),
             sampled: &check.assumed_domains,
             doubt: OnceCell::new(),
@@ -246,75 +250,6 @@ impl<'a> Stepper<'a> {
             Rc::make_mut(&mut successor.state.last[attempt.node as usize]).old = changed;
         }
         successors
-    }
-
-    fn after_receipt(
-        &self,
-        step: &Evidence<'_>,
-        skipped: &Skipped,
-        attempt: &mut Attempt<'_>,
-    ) -> Vec<Successor> {
-        let state = attempt.state;
-        let node = attempt.node;
-        let ty = self.program().special.message;
-        let mut successors = Vec::new();
-        let packets = state.world.packets();
-        let mut arriving = Vec::from_iter(packets.iter().filter(|it| it.fields()[1].as_node() == node));
-        arriving.dedup();
-        for packet in arriving {
-            let src = packet.fields()[0].as_node();
-            let body = &packet.fields()[2];
-            let Some(bindings) = self.bind_message(step.rule.role, step.rule.source, body) else { continue };
-            if skipped.senders.contains(&src) && src != node {
-                continue;
-            }
-
-            match self.values.compare(step, &bindings, Some(src), &state.names) {
-                Ok(names) => {
-                    let from = Successor {
-                        state: State { names, ..state.clone() },
-                        choices: Vec::new(),
-                        has_effect: false,
-                    };
-                    let event = Event::Message { src, body: body.clone() };
-                    successors.extend(self.take(self.with_spare_copy(from, packet), &event, attempt));
-                }
-                Err(misfit) => attempt.miss_waiting(true, (0, 1 + misfit.agreeing), || {
-                    let nearest = format!(
-                        "deliver {} from {}",
-                        self.values.text(ty, body),
-                        self.program().node_name(src)
-                    );
-                    (Some((nearest, None)), vec![self.values.difference(&misfit)])
-                }),
-            }
-        }
-
-        if successors.is_empty() {
-            let why = || {
-                format!(
-                    "no such `{}` is in flight to {}",
-                    step.rule.source.name,
-                    self.program().node_name(node)
-                )
-            };
-            attempt.miss_waiting(true, (0, 0), || (None, vec![why()]));
-        }
-        successors
-    }
-
-    /// The variables of a `message` or `call` rule, if it is for a message.
-    pub(super) fn bind_message(
-        &self,
-        role: LogRole,
-        rule: &verdi_hir::hir::LineRule,
-        body: &Value,
-    ) -> Option<super::values::Bindings<'a>> {
-        let ty = self.program().special.message;
-        let wanted = if role == LogRole::Call { CtorRole::Request } else { CtorRole::Plain };
-        self.values
-            .bind_event(&rule.name, &rule.fields, ty, body)
-            .filter(|_| self.values.ctor(ty, body).role == wanted)
     }
 
     /// Each way in which the node of an attempt takes a logged event.

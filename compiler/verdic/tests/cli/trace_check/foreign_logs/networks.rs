@@ -161,3 +161,53 @@ program "p" for Sessions {
     assert_ends(&numbered, "join\ndowns=1\nrestart\nn=0\n", 0, "explained");
     assert_ends(&numbered, "join\ndowns=1\n", 0, "explained");
 }
+
+#[test]
+fn a_node_that_nobody_watches_crashes_only_at_its_lines() {
+    let program = r#"
+network suspects extends keeps { restrict timeout(_n, _t) when !down.is_empty() }
+system Sessions {
+  node Db {
+    timer suspect after 1s
+    on start { start suspect }
+    on timeout suspect {}
+    on call Join {}
+    on down _c {}
+  }
+  node App { input Go; on input Go { await Db.Join } }
+  node Idle {}
+}
+check "c" Sessions { under suspects }
+program "p" for Sessions {
+  node App is log { input Go = "go"; crash = "app is back" }
+  node Db is log { call Join = "join"; timeout suspect = "suspect"; crash = "db is back" }
+  node Idle is log { crash = "idle is back" }
+}"#;
+    let program = format!("{KEEPS}{program}");
+    assert_ends(&program, "suspect\napp is back\ngo\n", 0, "explained");
+    assert_ends(&program, "suspect\ngo\n", 1, "0.log:2");
+}
+
+#[test]
+fn a_packet_may_be_delivered_although_it_is_not_in_flight() {
+    let hold = "var held: Set<Packet> = set[]
+                rule hold(p in packets) { packets.remove(p); held.insert(p) }";
+    for rules in [
+        format!("{hold}\nrule release(p in held) {{ held.remove(p); deliver p }}"),
+        "rule turn(p in packets) { packets.remove(p); deliver packet(p.dst, p.dst, p.body) }".to_owned(),
+    ] {
+        assert_ends(&pings(&rules), "go\nping\n", 0, "explained");
+        assert_ends(&pings(&rules), "go\nping\nping\n", 1, "0.log:3");
+    }
+}
+
+#[test]
+fn every_branch_of_a_rule_is_tried_for_an_event() {
+    let rule = "rule either(p in packets, q in [packet(p.dst, p.dst, p.body)]) {
+                  packets.remove(p)
+                  if p.src == p.dst { deliver p } else { deliver q }
+                }";
+    let program = pings(rule).replace("\"ping\"", "\"ping {from}\"");
+    assert_ends(&program, "go\nping B\n", 0, "explained");
+    assert_ends(&program, "go\nping A\n", 1, "0.log:2");
+}

@@ -1,0 +1,113 @@
+//! The messages and requests whose receipt a line may stand for.
+
+use super::super::rules::Evidence;
+use super::super::state::{State, Successor};
+use super::super::values::Bindings;
+use super::{Attempt, Skipped, Stepper};
+use verdi_core::{Ambient, CtorRole, Fire, Operand, Program, Rule, RuleId, Rvalue, Value};
+use verdi_hir::hir::{LineRule, LogRole};
+use verdi_machine::{Event, LoggedEvent, World};
+
+/// The rules that may deliver a packet that the network has kept in a variable, or has made.
+pub(super) fn indirect_deliveries(program: &Program) -> Vec<RuleId> {
+    let is_indirect = |rule: &Rule| {
+        let mut fires = program.functions[rule.body].body.fires();
+        fires.any(|fire| matches!(fire, Fire::Deliver(packet) if !is_in_flight(program, rule, packet)))
+    };
+    program.network.rules.iter().filter(|(_, rule)| is_indirect(rule)).map(|(id, _)| id).collect()
+}
+
+/// Whether an operand of a rule is a binder that is drawn from the packets in flight.
+fn is_in_flight(program: &Program, rule: &Rule, packet: &Operand) -> bool {
+    let Operand::Local(local) = packet else { return false };
+    let Some(binder) = rule.binders.get(local.as_u32() as usize) else { return false };
+    let drawn = program.functions[binder.domain].sole_value();
+    matches!(drawn, Some(Rvalue::Read(Ambient::Packets | Ambient::DistinctPackets | Ambient::Heads)))
+}
+
+impl<'a> Stepper<'a> {
+    pub(super) fn after_receipt(
+        &self,
+        step: &Evidence<'_>,
+        skipped: &Skipped,
+        attempt: &mut Attempt<'_>,
+    ) -> Vec<Successor> {
+        let state = attempt.state;
+        let node = attempt.node;
+        let ty = self.program().special.message;
+        let mut successors = Vec::new();
+        for packet in &self.arriving(&state.world, node) {
+            let src = packet.fields()[0].as_node();
+            let body = &packet.fields()[2];
+            let Some(bindings) = self.bind_message(step.rule.role, step.rule.source, body) else { continue };
+            if skipped.senders.contains(&src) && src != node {
+                continue;
+            }
+
+            match self.values.compare(step, &bindings, Some(src), &state.names) {
+                Ok(names) => {
+                    let from = Successor {
+                        state: State { names, ..state.clone() },
+                        choices: Vec::new(),
+                        has_effect: false,
+                    };
+                    let event = Event::Message { src, body: body.clone() };
+                    successors.extend(self.take(self.with_spare_copy(from, packet), &event, attempt));
+                }
+                Err(misfit) => attempt.miss_waiting(true, (0, 1 + misfit.agreeing), || {
+                    let nearest = format!(
+                        "deliver {} from {}",
+                        self.values.text(ty, body),
+                        self.program().node_name(src)
+                    );
+                    (Some((nearest, None)), vec![self.values.difference(&misfit)])
+                }),
+            }
+        }
+
+        if successors.is_empty() {
+            let why = || {
+                format!(
+                    "no such `{}` is in flight to {}",
+                    step.rule.source.name,
+                    self.program().node_name(node)
+                )
+            };
+            attempt.miss_waiting(true, (0, 0), || (None, vec![why()]));
+        }
+        successors
+    }
+
+    /// The variables of a `message` or `call` rule, if it is for a message.
+    pub(in super::super) fn bind_message(
+        &self,
+        role: LogRole,
+        rule: &LineRule,
+        body: &Value,
+    ) -> Option<Bindings<'a>> {
+        let ty = self.program().special.message;
+        let wanted = if role == LogRole::Call { CtorRole::Request } else { CtorRole::Plain };
+        self.values
+            .bind_event(&rule.name, &rule.fields, ty, body)
+            .filter(|_| self.values.ctor(ty, body).role == wanted)
+    }
+
+    /// The packets that a node may receive next.
+    fn arriving(&self, world: &World, node: u32) -> Vec<Value> {
+        let packets = world.packets();
+        let mut arriving =
+            Vec::from_iter(packets.iter().filter(|it| it.fields()[1].as_node() == node).cloned());
+        arriving.dedup();
+
+        let choices =
+            self.indirect_deliveries.iter().flat_map(|it| self.enabled_where(world, *it, &|_| true));
+        for ran in choices.flat_map(|choice| self.machine.step(world, &choice).ran) {
+            let Event::Message { src, body } = ran.event else { continue };
+            let packet = LoggedEvent::packet(src, node, body);
+            if ran.node == node && !arriving.contains(&packet) {
+                arriving.push(packet);
+            }
+        }
+        arriving
+    }
+}
