@@ -33,7 +33,7 @@ mod waiting;
 pub(crate) use build::is_ignored;
 pub use build::{Builder, trace_of};
 pub(crate) use calls::has_internals;
-pub use choice::{choice_args, choice_from};
+pub use choice::{choice_args, choice_from, rule_name};
 pub(crate) use choice::{choosing, describe, list};
 pub(crate) use describe::shorten;
 pub use itf::{trace_itf, value_to_itf};

@@ -1,9 +1,10 @@
 //! Conformance of recorded runs: finds the firing of a rule that explains a logged event.
 
+use crate::env::{RuleEnv, delivery, input};
 use crate::machine::chooser::Chooser;
 use crate::{Choice, Effect, Event, Fault, Machine, NodeEvent, World};
 use std::sync::Arc;
-use verdi_core::{Block, FieldRole, Fire, FuncId, Operand, Rule, RuleAction, RuleId, StmtKind, Value};
+use verdi_core::{Block, FieldRole, Fire, FuncId, Operand, RuleAction, RuleId, StmtKind, Value};
 
 /// An event of a recorded run.
 #[derive(Clone, Debug)]
@@ -97,52 +98,66 @@ impl Machine {
         self.first_firings(world, logged, usize::MAX)
     }
 
-    fn first_firings(&self, world: &World, logged: &LoggedEvent, count: usize) -> Result<Vec<Choice>, Fault> {
+    fn first_firings(
+        &self,
+        world: &World,
+        logged: &LoggedEvent,
+        wanted: usize,
+    ) -> Result<Vec<Choice>, Fault> {
         let program = self.program();
         let is_other = |(operand, value): &(Operand, Value)| matches!(operand, Operand::Const(id) if program.consts[*id].value != *value);
         let mut found = Vec::new();
-        for (id, rule) in &program.network.rules {
-            let wanted = count - found.len();
-            let mut draw = Draw {
-                machine: self,
-                world,
-                rule,
-                pins: Vec::new(),
-                args: Vec::new(),
-                found: Vec::new(),
-                wanted,
-            };
-            for pins in logged.matched_by(&program.functions[rule.body].body) {
-                if draw.found.len() < wanted && !pins.iter().any(is_other) {
-                    draw.pins = pins;
-                    draw.next()?;
+        for (rule, source) in &program.network.rules {
+            for pins in logged.matched_by(&program.functions[source.body].body) {
+                let firing = Choice { rule, args: Vec::new() };
+                let mut draw = Draw { machine: self, world, logged, pins, firing, found: &mut found, wanted };
+                if !draw.pins.iter().any(is_other) && draw.next()? {
+                    return Ok(found);
                 }
-            }
-            found.extend(draw.found.into_iter().map(|args| Choice { rule: id, args }));
-            if found.len() == count {
-                break;
             }
         }
         Ok(found)
     }
 
-    /// Whether the values that a rule draws determine its event. A firing of another rule may turn out to
-    /// have another event than the logged one, or none.
-    pub fn has_drawn_event(&self, rule: RuleId) -> bool {
-        let rule = &self.program().network.rules[rule];
-        let is_drawn = |operand: &Operand| match operand {
-            Operand::Local(local) => (local.as_u32() as usize) < rule.binders.len(),
-            Operand::Const(_) => true,
+    /// The event of a firing and its node, if it has one. No handler runs.
+    ///
+    /// # Errors
+    /// The fault of the rule before its event.
+    pub fn event_of(&self, world: &World, firing: &Choice) -> Result<Option<(u32, Event)>, Fault> {
+        if let Some(event) = self.drawn_event(firing) {
+            return Ok(Some(event));
+        }
+
+        let program = self.program();
+        let mut scratch = world.clone();
+        let mut chooser = Chooser::logged(&[]);
+        let mut env = RuleEnv::new(self, &mut scratch, &mut chooser, false).without_handlers();
+        let result =
+            self.engine().call(program.network.rules[firing.rule].body, firing.drawn(program), &mut env);
+        match env.finish().1.pop() {
+            Some(ran) => Ok(Some((ran.node, ran.event))),
+            None => result.map(|_| None),
+        }
+    }
+
+    /// The event of a firing, if it is in no branch and has only drawn operands.
+    fn drawn_event(&self, firing: &Choice) -> Option<(u32, Event)> {
+        let program = self.program();
+        let drawn = |operand: &Operand| match operand {
+            Operand::Local(local) => firing.drawn(program).get(local.as_u32() as usize),
+            Operand::Const(id) => Some(&program.consts[*id].value),
         };
 
-        self.program().functions[rule.body].body.stmts.iter().any(|stmt| {
-            let StmtKind::Rule(RuleAction::Fire(fire)) = &stmt.kind else { return false };
-            match fire {
-                Fire::Deliver(only) | Fire::Crash(only) | Fire::Reboot(only) => is_drawn(only),
-                Fire::Input { invocation: what, at } | Fire::Timeout { timer: what, at } => {
-                    is_drawn(what) && is_drawn(at)
-                }
-            }
+        let body = &program.functions[program.network.rules[firing.rule].body].body;
+        body.stmts.iter().find_map(|stmt| {
+            let StmtKind::Rule(RuleAction::Fire(fire)) = &stmt.kind else { return None };
+            Some(match fire {
+                Fire::Deliver(packet) => delivery(drawn(packet)?),
+                Fire::Input { invocation, at } => (drawn(at)?.as_node(), input(drawn(invocation)?)),
+                Fire::Timeout { timer, at } => (drawn(at)?.as_node(), Event::Timeout(drawn(timer)?.tag())),
+                Fire::Crash(at) => (drawn(at)?.as_node(), Event::Crash),
+                Fire::Reboot(at) => (drawn(at)?.as_node(), Event::Reboot),
+            })
         })
     }
 
@@ -207,11 +222,12 @@ impl Machine {
 struct Draw<'a> {
     machine: &'a Machine,
     world: &'a World,
-    rule: &'a Rule,
+    logged: &'a LoggedEvent,
     pins: Pins,
-    args: Vec<Value>,
-    /// The values of the firings so far, and how many are wanted.
-    found: Vec<Vec<Value>>,
+    /// The rule, and the values of its first binders.
+    firing: Choice,
+    /// The firings so far, and how many are wanted.
+    found: &'a mut Vec<Choice>,
     wanted: usize,
 }
 
@@ -219,11 +235,12 @@ impl Draw<'_> {
     /// Tries the values of the remaining binders, and returns whether enough firings are found. The recursion
     /// is as deep as the rule has binders.
     fn next(&mut self) -> Result<bool, Fault> {
-        let at = self.args.len();
-        let Some(binder) = self.rule.binders.get(at) else {
-            let is_allowed = self.rule.guard.map_or(Ok(true), |guard| Ok(self.evaluate(guard)?.as_bool()))?;
-            if is_allowed && !self.found.contains(&self.args) {
-                self.found.push(self.args.clone());
+        let rule = &self.machine.program().network.rules[self.firing.rule];
+        let at = self.firing.args.len();
+        let Some(binder) = rule.binders.get(at) else {
+            let is_allowed = rule.guard.map_or(Ok(true), |guard| Ok(self.evaluate(guard)?.as_bool()))?;
+            if is_allowed && self.may_have_event() && !self.found.contains(&self.firing) {
+                self.found.push(self.firing.clone());
             }
             return Ok(self.found.len() == self.wanted);
         };
@@ -243,14 +260,23 @@ impl Draw<'_> {
         Ok(false)
     }
 
+    /// Whether the firing has the logged event. One with a fault counts, so that its step reports the fault.
+    fn may_have_event(&self) -> bool {
+        let LoggedEvent::Event(node, event) = self.logged else { return true };
+        match self.machine.event_of(self.world, &self.firing) {
+            Ok(own) => own.is_some_and(|(at, own)| at == *node && own == *event),
+            Err(_) => true,
+        }
+    }
+
     fn with(&mut self, value: Value) -> Result<bool, Fault> {
-        self.args.push(value);
+        self.firing.args.push(value);
         let is_done = self.next()?;
-        self.args.pop();
+        self.firing.args.pop();
         Ok(is_done)
     }
 
     fn evaluate(&self, func: FuncId) -> Result<Value, Fault> {
-        self.machine.evaluate(self.world, func, &self.args)
+        self.machine.evaluate(self.world, func, &self.firing.args)
     }
 }

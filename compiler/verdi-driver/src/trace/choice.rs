@@ -46,7 +46,7 @@ fn choosing_after(first: Option<String>, printer: ValuePrinter<'_>, choice: &Cho
 }
 
 /// The name of a rule in reports.
-pub(crate) fn rule_name(program: &Program, rule: RuleId) -> &str {
+pub fn rule_name(program: &Program, rule: RuleId) -> &str {
     program.network.rules[rule].name.trim_start_matches(verdi_core::HIDDEN)
 }
 

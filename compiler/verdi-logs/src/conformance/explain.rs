@@ -3,10 +3,10 @@
 use super::UnexplainedEvent;
 use super::cursor::Cursor;
 use super::log::{HandlerResult, LogEntry};
-use verdi_core::{Program, TyId, Value, show};
+use verdi_core::{Fire, Program, Rule, TyId, Value, is_hidden, show};
 use verdi_diagnostics::render::clip;
 use verdi_driver::numbers::amount;
-use verdi_machine::{Effect, Event, LoggedEvent, Machine, World};
+use verdi_machine::{Effect, Event, Footprint, LoggedEvent, Machine, World};
 
 /// The maximum length of a value, in characters.
 const VALUE_CHARS: usize = 160;
@@ -96,6 +96,28 @@ pub(super) fn stuck_event(
         entry = sender;
     }
     Some(UnexplainedEvent::new(machine.program(), entry, not_possible(machine, world, entry)))
+}
+
+/// Why another run may allow an event at which the logs are stuck. The check follows one run: it takes
+/// the first rule for each event, and no step between the events but copies and losses.
+pub(super) fn doubt(program: &Program, stuck: &UnexplainedEvent) -> Option<String> {
+    let fires = |rule: &Rule| program.functions[rule.body].body.fires();
+    let is_silent =
+        |rule: &&Rule| fires(rule).next().is_none() && Footprint::of(program, rule.body).writes_vars;
+    let delivers = |rule: &&Rule| fires(rule).any(|fire| matches!(fire, Fire::Deliver(_)));
+
+    let own =
+        program.network.rules.iter().filter(|(id, it)| program.start != Some(*id) && !is_hidden(&it.name));
+    let own = Vec::from_iter(own.map(|(_, rule)| rule));
+    let untried =
+        own.iter().copied().find(is_silent).or_else(|| own.iter().copied().filter(delivers).nth(1))?;
+
+    let UnexplainedEvent { place, event, why } = stuck;
+    Some(format!(
+        "{place}: {event}: {}; a run with other steps of the rule `{}` may allow it",
+        why.join("; "),
+        untried.name
+    ))
 }
 
 fn not_possible(machine: &Machine, world: &World, entry: &LogEntry) -> Vec<String> {

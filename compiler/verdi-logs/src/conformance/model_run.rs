@@ -124,7 +124,12 @@ impl<'a> ModelRun<'a> {
                 }
             }
             if !moved && self.report.unexplained.is_none() {
-                self.report.unexplained = explain::stuck_event(self.machine, &self.world, &cursors);
+                let stuck = explain::stuck_event(self.machine, &self.world, &cursors);
+                if let Some(doubt) = stuck.as_ref().and_then(|it| explain::doubt(self.program(), it)) {
+                    self.report.undecided.push(doubt);
+                    break;
+                }
+                self.report.unexplained = stuck;
             }
             if self.processed.is_multiple_of(64) {
                 reporter.progress(
@@ -387,28 +392,7 @@ fn fire(
 ) -> Result<Option<NodeEvent>, Fault> {
     let logged = LoggedEvent::Event(node, event.clone());
     let Some(choice) = machine.firing_for(world, &logged)? else { return Ok(None) };
-    if machine.has_drawn_event(choice.rule) {
-        return Ok(machine.advance(world, &choice, chosen)?.pop());
-    }
-
-    // Only its step shows which event a firing of such a rule has.
-    let is_logged = |ran: &NodeEvent| ran.node == node && ran.event == *event;
-    let mut faulty = None;
-    for choice in machine.firings_for(world, &logged)? {
-        let mut after = world.clone();
-        match machine.advance(&mut after, &choice, chosen) {
-            Ok(mut ran) if ran.iter().any(is_logged) => {
-                *world = after;
-                return Ok(ran.pop());
-            }
-            Ok(_) => {}
-            Err(fault) => faulty = faulty.or(Some((after, fault))),
-        }
-    }
-
-    let Some((after, fault)) = faulty else { return Ok(None) };
-    *world = after;
-    Err(fault)
+    Ok(machine.advance(world, &choice, chosen)?.pop())
 }
 
 /// The events of the start and the first world.

@@ -11,6 +11,8 @@ pub(crate) struct RuleEnv<'a, 'c> {
     world: &'a mut World,
     /// Whether the rule may mean any copy of a packet that keeps its order. One that delivers means the first.
     picks_copies: bool,
+    /// Whether an event runs its handler, or is only recorded.
+    runs_handlers: bool,
     /// The variables, once one of them was written.
     written: Option<Vec<Value>>,
     moved: Vec<PacketMove>,
@@ -32,11 +34,16 @@ impl<'a, 'c> RuleEnv<'a, 'c> {
             machine,
             world,
             picks_copies,
+            runs_handlers: true,
             written: None,
             moved: Vec::new(),
             ran: Vec::new(),
             new_requests: RefCell::default(),
         }
+    }
+
+    pub(crate) fn without_handlers(self) -> Self {
+        Self { runs_handlers: false, ..self }
     }
 
     /// Stores the written variables in the world. Returns the packets that the rule moved and the events at
@@ -89,17 +96,18 @@ impl<'a, 'c> RuleEnv<'a, 'c> {
     fn run_event(&mut self, node: u32, event: Event) -> Result<(), Fault> {
         // The ghost code of a proof may write variables, too.
         self.store_written();
+        let unhandled =
+            |event| NodeEvent { node, event, handler: None, effects: Vec::new(), chosen: Vec::new() };
+        if !self.runs_handlers {
+            self.ran.push(unhandled(event));
+            return Ok(());
+        }
+
         match self.machine.run_event(self.world, node, event.clone(), self.chooser) {
             Ok(ran) => self.ran.push(ran),
             Err(fault) => {
                 // A report names the event whose handler faulted.
-                self.ran.push(NodeEvent {
-                    node,
-                    event,
-                    handler: None,
-                    effects: Vec::new(),
-                    chosen: Vec::new(),
-                });
+                self.ran.push(unhandled(event));
                 return Err(fault);
             }
         }

@@ -49,19 +49,23 @@ fn a_duplicate_needs_a_network_that_duplicates() {
 }
 
 #[test]
-fn a_rule_whose_event_is_not_drawn_must_have_the_logged_one() {
+fn a_firing_of_an_own_rule_must_have_the_logged_event() {
     let folder = Folder::new();
     let first = log_without_duplicate(&folder);
     let source = std::fs::read_to_string(format!("../../{FILE}")).expect("the example is there");
 
-    for (delivery, code) in [
-        ("if is_late { deliver p }", 0),
-        ("deliver packet(p.src, p.dst, p.body)", 0),
-        ("deliver packet(p.dst, p.dst, p.body)", 1),
+    for (delivery, other_rule, code) in [
+        ("if is_late { deliver p }", "", 0),
+        ("deliver packet(p.src, p.dst, p.body)", "", 0),
+        ("deliver packet(p.dst, p.dst, p.body)", "", 1),
+        ("if is_open { deliver p }", "", 1),
+        ("if is_open { deliver p }", "rule open(b in [true]) { is_open := b }", 3),
     ] {
         let network = format!(
             "network own {{
                packets: bag
+               var is_open: bool = false
+               {other_rule}
                rule input(n in nodes, i in inputs(n)) {{ input i at n }}
                rule deliver(p in packets, is_late in [false, true]) {{ packets.remove(p); {delivery} }}
              }}"

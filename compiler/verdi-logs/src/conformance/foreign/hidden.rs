@@ -11,7 +11,7 @@ use verdi_machine::{Event, Footprint, LoggedEvent, Machine, NodeEvent};
 ///
 /// Where packets have no order and rules only deliver, lose or copy them, a packet in flight never prevents a
 /// step. So no loss helps to explain a line, and a copy does no harm: one is made before the last copy of a
-/// packet is delivered.
+/// packet is delivered, or drawn by another step.
 pub(super) struct PacketRules(Vec<RuleId>);
 
 impl PacketRules {
@@ -82,7 +82,7 @@ fn looks_at_packets(program: &Program, rule: &Rule) -> bool {
 }
 
 impl Stepper<'_> {
-    /// Copies a packet that is about to be delivered, if it is the last one and the network can.
+    /// Copies a packet that a step is about to draw, if it is the last one and the network can.
     pub(super) fn with_spare_copy(&self, from: Successor, packet: &Value) -> Successor {
         let world = &from.state.world;
         let firing = self.firings_for(world, &LoggedEvent::Copied(packet.clone())).into_iter().next();
@@ -143,10 +143,9 @@ impl Stepper<'_> {
         let program = self.program();
         let mut successors = Vec::new();
         for rule in rules {
-            let is_delivery = self.only_event(*rule).is_some_and(|fire| matches!(fire, Fire::Deliver(_)));
             for choice in self.enabled_where(&state.world, *rule, &|it| !self.is_logged_firing(*rule, it)) {
                 let mut from = Successor { state: state.clone(), choices: Vec::new(), has_effect: false };
-                if let Some(packet) = choice.packets(program).next().filter(|_| is_delivery) {
+                if let Some(packet) = choice.packets(program).next() {
                     from = self.with_spare_copy(from, packet);
                 }
 

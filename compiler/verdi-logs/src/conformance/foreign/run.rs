@@ -6,6 +6,7 @@ use crate::conformance::ConformanceReport;
 use crate::conformance::invariants::Invariants;
 use std::collections::BTreeMap;
 use verdi_driver::session::Session;
+use verdi_driver::trace::rule_name;
 use verdi_machine::{Choice, Machine, World};
 
 /// The most steps of a run that is kept to be shown.
@@ -48,7 +49,7 @@ impl<'a> Run<'a> {
         let program = self.machine.program();
         let is_start = |choice: &&Choice| program.start == Some(choice.rule);
         if let Some(choice) = successor.choices.last().filter(|it| place.is_none() && !is_start(it)) {
-            *self.hidden.entry(program.network.rules[choice.rule].name.to_string()).or_default() += 1;
+            *self.hidden.entry(rule_name(program, choice.rule).to_owned()).or_default() += 1;
         }
         self.steps += u64::from(!successor.choices.is_empty());
         if let Some(kept) = self.choices.as_mut().filter(|it| it.len() < KEPT_MAX) {

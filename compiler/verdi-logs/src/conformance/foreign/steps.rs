@@ -288,9 +288,6 @@ impl<'a> Stepper<'a> {
         let mut successors = Vec::new();
         for choice in choices {
             match self.step(&from, choice, Some(place)) {
-                Ok((_, ran)) if !ran.iter().any(|it| it.node == node && it.event == *event) => {
-                    miss(format!("a rule of `{}` fires, but without this event", program.network.name));
-                }
                 Ok((_, ran)) if needs_handler && ran.iter().all(|it| it.handler.is_none()) => miss(refusal()),
                 Ok((successor, _)) => successors.push(successor),
                 Err(why) => miss(format!("the handler fails in the model: {why}")),

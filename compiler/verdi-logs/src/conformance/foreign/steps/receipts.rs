@@ -4,9 +4,11 @@ use super::super::rules::Evidence;
 use super::super::state::{State, Successor};
 use super::super::values::Bindings;
 use super::{Attempt, Skipped, Stepper};
+use std::cell::RefCell;
+use std::collections::BTreeSet;
 use verdi_core::{Ambient, CtorRole, Fire, Operand, Program, Rule, RuleId, Rvalue, Value};
 use verdi_hir::hir::{LineRule, LogRole};
-use verdi_machine::{Event, LoggedEvent, World};
+use verdi_machine::{Choice, Event, LoggedEvent, World};
 
 /// The rules that may deliver a packet that the network has kept in a variable, or has made.
 pub(super) fn indirect_deliveries(program: &Program) -> Vec<RuleId> {
@@ -99,15 +101,25 @@ impl<'a> Stepper<'a> {
             Vec::from_iter(packets.iter().filter(|it| it.fields()[1].as_node() == node).cloned());
         arriving.dedup();
 
-        let choices =
-            self.indirect_deliveries.iter().flat_map(|it| self.enabled_where(world, *it, &|_| true));
-        for ran in choices.flat_map(|choice| self.machine.step(world, &choice).ran) {
-            let Event::Message { src, body } = ran.event else { continue };
-            let packet = LoggedEvent::packet(src, node, body);
-            if ran.node == node && !arriving.contains(&packet) {
-                arriving.push(packet);
-            }
+        let others = RefCell::new(BTreeSet::new());
+        for &rule in &self.indirect_deliveries {
+            self.enabled_where(world, rule, &|drawn| {
+                match self.machine.event_of(world, &Choice { rule, args: drawn.to_vec() }) {
+                    Ok(Some((at, Event::Message { src, body }))) if at == node => {
+                        others.borrow_mut().insert(LoggedEvent::packet(src, node, body));
+                    }
+                    Ok(_) => {}
+                    Err(fault) => self.note_fault(&fault),
+                }
+                false
+            });
         }
+
+        let mut others = others.into_inner();
+        for packet in &arriving {
+            others.remove(packet);
+        }
+        arriving.extend(others);
         arriving
     }
 }

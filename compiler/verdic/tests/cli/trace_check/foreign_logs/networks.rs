@@ -34,7 +34,7 @@ const DELIVER: &str = "rule deliver(p in packets) { packets.remove(p); deliver p
 #[test]
 fn a_rule_explains_a_line_only_if_it_has_its_event() {
     let never = "rule deliver(p in packets) { packets.remove(p); if p.src == p.dst { deliver p } }";
-    assert_ends(&pings(never), "go\nping\n", 1, "without this event");
+    assert_ends(&pings(never), "go\nping\n", 1, "no rule of `own` allows this step");
 }
 
 #[test]
@@ -199,6 +199,13 @@ fn a_packet_may_be_delivered_although_it_is_not_in_flight() {
         assert_ends(&pings(&rules), "go\nping\n", 0, "explained");
         assert_ends(&pings(&rules), "go\nping\nping\n", 1, "0.log:3");
     }
+
+    let copied = format!(
+        "{hold}
+         rule release(p in held) {{ held.remove(p); deliver p }}
+         rule copy(p in packets) {{ packets.add(p) }}"
+    );
+    assert_ends(&pings(&copied), "go\nping\nping\n", 0, "explained");
 }
 
 #[test]
