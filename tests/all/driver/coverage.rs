@@ -132,6 +132,19 @@ fn lines_are_counted_by_distinct_runs() {
 }
 
 #[test]
+fn the_rules_that_the_compiler_adds_are_counted_apart() {
+    let text = r#"system Sessions {
+      node Db { on call Join { await until false }; on down _c {} }
+      node App { input Go; on input Go { await Db.Join } }
+    }
+    check "c" Sessions { under crash; without duplicate; bound input <= 1; bound crash <= 1 }"#;
+    let (_, report) = covered(text);
+    let state = |name: &str| report.rules.iter().find(|rule| rule.name == name).map(|rule| rule.state);
+    assert_eq!(state("down"), Some(RuleState::Fired));
+    assert_eq!(state("resume"), Some(RuleState::NeverEnabled));
+}
+
+#[test]
 fn a_step_that_is_not_enabled_counts_for_nothing() {
     let text = r#"system Idle {
       node A {

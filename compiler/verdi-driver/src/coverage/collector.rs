@@ -41,7 +41,8 @@ pub struct CoverageCollector {
     /// How often each function ran; `None` if no check contains it.
     functions: Vec<Option<u64>>,
     branches: Vec<Vec<Option<u64>>>,
-    rules: BTreeMap<(String, Span), RuleCount>,
+    /// The rules by network, place and name. Those that the compiler adds share their place.
+    rules: BTreeMap<(String, Span, String), RuleCount>,
     traffic: BTreeMap<Span, Traffic>,
     partial: Vec<String>,
 }
@@ -101,7 +102,7 @@ impl CoverageCollector {
 
     fn add_rules(&mut self, program: &Program, explored: Exploration<'_>) {
         for count in rules(program, explored.counts()) {
-            let key = (count.network.clone(), count.span);
+            let key = (count.network.clone(), count.span, count.name.clone());
             let (fired, state) = (count.fired, count.state);
             let known = self.rules.entry(key).or_insert_with(|| RuleCount {
                 bounds: Vec::new(),

@@ -3,7 +3,7 @@
 use super::report::{RuleCount, RuleState};
 use crate::check::verdict::bound_text;
 use std::collections::BTreeSet;
-use verdi_core::{Fire, Program, Rule, RuleId, TimerRole};
+use verdi_core::{Fire, Program, Rule, RuleId, TimerRole, is_hidden};
 use verdi_hir::hir;
 use verdi_search::recording::Counts;
 
@@ -30,9 +30,10 @@ pub(super) fn trigger(event: &hir::Event) -> Trigger {
     }
 }
 
-/// The rules of a program, apart from its hidden first step. Without counts, none was ever enabled.
+/// The rules of a program, apart from the hidden ones. Without counts, none was ever enabled.
 pub(super) fn rules(program: &Program, counts: Option<&Counts>) -> Vec<RuleCount> {
-    let rules = program.network.rules.iter().filter(|(id, _)| program.start != Some(*id));
+    let rules =
+        program.network.rules.iter().filter(|(id, it)| program.start != Some(*id) && !is_hidden(&it.name));
     rules.map(|(id, rule)| rule_count(program, counts, id, rule)).collect()
 }
 
