@@ -179,6 +179,8 @@ fn what_a_bug_of_a_transformer_violates_is_not_proved() {
         let proved = with_verdict(&report, "proved");
         for claim in session.checks().flat_map(|check| &check.claims) {
             let is_proved = match claim.kind {
+                // The proof is about `crash`, where a swallowed message is a lost one. The claim is not.
+                ClaimKind::Refines(..) if transformer.name == "swallows_effects" => false,
                 ClaimKind::Refines(_, _, Expect::Violates, _) => refines(&report),
                 // The transformer's properties come first, then those of the subject.
                 ClaimKind::Violates(PropertyRef::Property(position)) => {

@@ -34,11 +34,12 @@ impl World {
     }
 }
 
-/// An internal set or map that is empty counts as absent, because the compiler removes it if no code uses it.
+/// An internal field that is empty or false counts as absent, because the compiler removes unused ones.
 fn is_compared((name, value): &(SmolStr, CoreValue)) -> bool {
     let is_empty = match value {
         CoreValue::Set(items) => items.is_empty(),
         CoreValue::Map(pairs) => pairs.is_empty(),
+        CoreValue::Bool(is_set) => !is_set,
         _ => false,
     };
     !(is_empty && name.starts_with('_'))
