@@ -444,6 +444,7 @@ fn emitted_operations_and_corner_cases_do_what_the_interpreter_does() {
     batch.add_file("tests/suite/lang/emitted/clashes.verdi", 8);
     batch.add_file("tests/suite/lang/emitted/literals.verdi", 40);
     batch.add_file("tests/suite/lang/emitted/guards.verdi", 8);
+    batch.add_file("tests/suite/lang/services_eviction.verdi", 8);
     batch.add_file("compiler/verdic/tests/system/deployed/clocks.verdi", 100);
     batch.run();
 }

@@ -84,6 +84,8 @@ pub struct Options {
     /// `resume` tests the conditions of all threads of a node before it chooses one, as emitted code does.
     /// Logs and scripts identify the chosen thread by its position among the threads that are ready.
     pub tests_all_conditions: bool,
+    /// Handlers do not declare their fairness. That is a choice of their step, which logs do not record.
+    pub ignores_fairness: bool,
     /// Is called before each function is lowered. It may abandon the work by unwinding the stack.
     pub poll: Option<fn()>,
 }
@@ -152,7 +154,7 @@ pub fn lower_check(
     lowering.define_surroundings(network, &check.ordered);
     lowering.without.clone_from(&options.without);
     lowering.replaced_bounds.clone_from(&options.bounds);
-    let lost_fairness = lowering.note_liveness(check);
+    let lost_fairness = if options.ignores_fairness { None } else { lowering.note_liveness(check) };
     lowering.refuse_disorder(check.span);
     let inputs = lowering.check_inputs(check);
     lowering.define_kinds(&inputs);

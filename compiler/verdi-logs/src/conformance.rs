@@ -211,6 +211,7 @@ fn follow_logs(
         recorded_clocks: true,
         keeps_requests: true,
         tests_all_conditions: true,
+        ignores_fairness: true,
         ..lowering
     };
     let prepared = prepare(session, check, &lowering)?;

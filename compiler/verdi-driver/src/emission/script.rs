@@ -88,6 +88,7 @@ pub fn of_choices(machine: &Machine, choices: impl IntoIterator<Item = Choice>) 
         let step = machine.step(&world, &choice);
         let Ok(after) = step.after else { break };
         let mut ran = step.ran;
+        remove_fairness(machine.program(), &choice, &mut ran);
         if !machine.has_started(&world) && machine.program().clocks.is_some() {
             // The initial values of a node read its first clock, even if it has no `on start`.
             for node in 0..after.node_count() {
@@ -106,6 +107,15 @@ pub fn of_choices(machine: &Machine, choices: impl IntoIterator<Item = Choice>) 
         world = after;
     }
     all.iter().map(|line| format!("{line}\n")).collect()
+}
+
+/// Removes the choice by which a handler declares its fairness. Emitted handlers do not make it.
+fn remove_fairness(program: &Program, choice: &Choice, ran: &mut [NodeEvent]) {
+    let mut chosen = choice.chosen(program);
+    for ran in ran {
+        ran.chosen
+            .retain(|_| chosen.next().is_none_or(|(ty, value)| program.fairness_in(ty, value).is_none()));
+    }
 }
 
 /// The lines for a step that led to the world `after`.

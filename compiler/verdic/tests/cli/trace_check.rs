@@ -223,6 +223,31 @@ fn invariants_say_if_worlds_were_left_out() {
 }
 
 #[test]
+fn the_fairness_of_a_handler_is_no_logged_choice() {
+    let folder = Folder::new();
+    let program = r#"
+system Coin {
+  node A {
+    output Side(n: int)
+    timer toss after 1s
+    state is_done: bool = false
+    on start { start toss }
+    unfair on timeout toss { choose n in [4, 5]; is_done := true; output Side(n) }
+  }
+  liveness ends: eventually A.is_done
+}
+check "c" Coin { under timed; violates ends }"#;
+    let file = folder.file("coin.verdi", program);
+
+    let start = r#"{"node":"A","n":1,"event":"Start","sent":0,"outputs":[]}"#;
+    let toss = r#"{"node":"A","n":2,"event":{"Timeout":"toss"},"chose":[1],"sent":0,"outputs":[[0,{"Side":{"n":5}}]]}"#;
+    for (toss, code) in [(toss.to_owned(), 0), (toss.replace("[1]", "[0]"), 1)] {
+        let ended = verdic(&["trace", "check", &file, &folder.file("a.jsonl", format!("{start}\n{toss}\n"))]);
+        assert_eq!(ended.code, code, "{}{}", ended.out, ended.err);
+    }
+}
+
+#[test]
 fn handlers_read_the_clock_that_was_recorded() {
     let folder = Folder::new();
     let check = |woke_us: u32| {
