@@ -81,6 +81,12 @@ impl Function {
             _ => None,
         }
     }
+
+    /// Whether it only returns the packets in flight, or the first one of each queue.
+    pub fn lists_packets(&self) -> bool {
+        use crate::Ambient::{DistinctPackets, Heads, Packets};
+        matches!(self.sole_value(), Some(Rvalue::Read(Packets | DistinctPackets | Heads)))
+    }
 }
 
 impl Stmt {

@@ -18,7 +18,9 @@ pub mod foreign;
 mod invariants;
 mod log;
 mod model_run;
+mod other_runs;
 mod render;
+mod rule_shapes;
 mod scope;
 mod survey;
 

@@ -1,10 +1,11 @@
 //! Conformance of recorded runs: finds the firing of a rule that explains a logged event.
 
-use crate::env::{RuleEnv, delivery, input};
+use crate::env::{RuleEnv, WorldEnv, delivery, input};
 use crate::machine::chooser::Chooser;
+use crate::machine::result;
 use crate::{Choice, Effect, Event, Fault, Machine, NodeEvent, World};
 use std::sync::Arc;
-use verdi_core::{Block, FieldRole, Fire, FuncId, Operand, RuleAction, RuleId, StmtKind, Value};
+use verdi_core::{Block, FieldRole, Fire, FuncId, Operand, RuleAction, RuleId, Stmt, StmtKind, Value};
 
 /// An event of a recorded run.
 #[derive(Clone, Debug)]
@@ -15,6 +16,15 @@ pub enum LoggedEvent {
     Copied(Value),
     /// The network dropped a copy of a packet.
     Lost(Value),
+}
+
+/// A fault in a step, by the code that has it.
+#[derive(Clone, Debug)]
+pub enum StepFault {
+    /// The network's rule has the fault.
+    InRule(Fault),
+    /// The handler of the event has the fault.
+    InHandler(Fault),
 }
 
 /// Operands of a rule's statements, with the values that the logged event requires for them.
@@ -81,8 +91,8 @@ impl Machine {
             .map(|(id, _)| id)
     }
 
-    /// A firing that causes the event in this world, if there is one. Bounds are ignored, and every input is
-    /// allowed: both only keep searches small.
+    /// A firing that causes the event in this world, if there is one. Bounds are ignored, and so are the
+    /// domains of inputs: both only keep searches small.
     ///
     /// # Errors
     /// The fault of a domain or a guard.
@@ -124,7 +134,7 @@ impl Machine {
     /// # Errors
     /// The fault of the rule before its event.
     pub fn event_of(&self, world: &World, firing: &Choice) -> Result<Option<(u32, Event)>, Fault> {
-        if let Some(event) = self.drawn_event(firing) {
+        if let Some(event) = self.drawn_event(firing.rule, firing.drawn(self.program())) {
             return Ok(Some(event));
         }
 
@@ -140,16 +150,19 @@ impl Machine {
         }
     }
 
-    /// The event of a firing, if it is in no branch and has only drawn operands.
-    fn drawn_event(&self, firing: &Choice) -> Option<(u32, Event)> {
+    /// The event of a rule that has drawn these values, if it always happens and has no other operands.
+    pub fn drawn_event(&self, rule: RuleId, values: &[Value]) -> Option<(u32, Event)> {
         let program = self.program();
         let drawn = |operand: &Operand| match operand {
-            Operand::Local(local) => firing.drawn(program).get(local.as_u32() as usize),
+            Operand::Local(local) => values.get(local.as_u32() as usize),
             Operand::Const(id) => Some(&program.consts[*id].value),
         };
 
-        let body = &program.functions[program.network.rules[firing.rule].body].body;
-        body.stmts.iter().find_map(|stmt| {
+        let body = &program.functions[program.network.rules[rule].body].body;
+        let may_return = |stmt: &Stmt| {
+            stmt.blocks().flat_map(Block::walk).any(|inner| matches!(inner.kind, StmtKind::Return(_)))
+        };
+        body.stmts.iter().take_while(|stmt| !may_return(stmt)).find_map(|stmt| {
             let StmtKind::Rule(RuleAction::Fire(fire)) = &stmt.kind else { return None };
             Some(match fire {
                 Fire::Deliver(packet) => delivery(drawn(packet)?),
@@ -165,15 +178,20 @@ impl Machine {
     /// not depend on the size of the state. The handler chooses the elements at the positions `chosen`.
     ///
     /// # Errors
-    /// The fault of the handler. The state of its node is then the initial one.
+    /// The fault of the rule or the handler. The step is then half done, and the node of a failed handler has
+    /// its initial state.
     pub fn advance(
         &self,
         world: &mut World,
         choice: &Choice,
         chosen: &[u32],
-    ) -> Result<Vec<NodeEvent>, Fault> {
+    ) -> Result<Vec<NodeEvent>, StepFault> {
         let (_, ran, result) = self.run_choosing(world, choice, &mut Chooser::logged(chosen));
-        result.map(|()| ran)
+        let Err(fault) = result else { return Ok(ran) };
+
+        // The event of a handler that failed is recorded without its handler.
+        let has_handler_failed = ran.last().is_some_and(|event| event.handler.is_none());
+        Err(if has_handler_failed { StepFault::InHandler(fault) } else { StepFault::InRule(fault) })
     }
 
     /// The answer that a step would have sent at once, if the caller of its request had still waited.
@@ -247,11 +265,14 @@ impl Draw<'_> {
         let is_this =
             |operand: &Operand| matches!(operand, Operand::Local(local) if local.as_u32() as usize == at);
         let pinned = self.pins.iter().find(|(operand, _)| is_this(operand)).map(|(_, value)| value.clone());
-        if let Some(input) = pinned.clone().filter(|_| binder.ty == self.machine.program().special.invocation)
+        let mut env = WorldEnv::new(&self.machine.tables, self.world);
+        if let Some(input) =
+            pinned.as_ref().filter(|_| binder.ty == self.machine.program().special.invocation)
         {
-            return self.with(input);
+            env = env.with_input(input);
         }
-        let domain = self.evaluate(binder.domain)?;
+
+        let domain = result(self.machine.engine(), binder.domain, &self.firing.args, &mut env)?;
         for value in domain.as_list().iter().filter(|value| pinned.as_ref().is_none_or(|pin| *value == pin)) {
             if self.with(value.clone())? {
                 return Ok(true);

@@ -67,7 +67,7 @@ impl Machine {
     /// Explains why a property does not hold in a world; `None` if it holds.
     pub fn explain(&self, property: PropertyId, world: &World) -> Option<Explanation> {
         for (at, part) in self.program().properties[property].parts.iter().enumerate() {
-            let mut recorder = Recorder::new(WorldEnv { tables: &self.tables, world });
+            let mut recorder = Recorder::new(WorldEnv::new(&self.tables, world));
             let fault = match self.engine().call(part.func, &[], &mut recorder) {
                 Ok(Some(Value::Bool(true)) | None) => continue,
                 Ok(Some(_)) => None,
@@ -99,13 +99,13 @@ impl Machine {
 
     /// Lends the environment in which World functions read a world, so that a caller can trace them.
     pub fn with_env<T>(&self, world: &World, evaluate: impl FnOnce(&mut dyn Env) -> T) -> T {
-        evaluate(&mut WorldEnv { tables: &self.tables, world })
+        evaluate(&mut WorldEnv::new(&self.tables, world))
     }
 
     /// The reads that decide a part of a property in a world, whether the part is true or false.
     pub fn part_reads(&self, property: PropertyId, part: usize, world: &World) -> Vec<Read> {
         let func = self.program().properties[property].parts[part].func;
-        let mut recorder = Recorder::new(WorldEnv { tables: &self.tables, world });
+        let mut recorder = Recorder::new(WorldEnv::new(&self.tables, world));
         // The reads before a fault count too.
         let _ = self.engine().call(func, &[], &mut recorder);
         recorder.finish().1

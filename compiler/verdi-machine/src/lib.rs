@@ -35,7 +35,7 @@ mod world;
 
 pub use alternatives::{Alternatives, TooManyAlternatives};
 pub use budget::{Budget, Exhausted, MemoryLimit, Meter, Spending};
-pub use conformance::LoggedEvent;
+pub use conformance::{LoggedEvent, StepFault};
 pub use diff::Change;
 pub use engine::{Effect, Engine, Env, Fault};
 pub use explain::{Binding, Explanation, Read, Source};

@@ -152,7 +152,7 @@ impl Machine {
     /// # Errors
     /// The fault that ended the function.
     pub fn evaluate(&self, world: &World, func: FuncId, args: &[Value]) -> Result<Value, Fault> {
-        let mut env = WorldEnv { tables: &self.tables, world };
+        let mut env = WorldEnv::new(&self.tables, world);
         result(&*self.engine, func, args, &mut env)
     }
 

@@ -6,8 +6,8 @@ mod quantifiers;
 use super::facts::{Facts, facts};
 use super::monotone::{Change, Monotonicity};
 use crate::{
-    Ambient, Block, Context, Fire, FuncId, PacketStore, Program, Property, PropertyKind, Rule, RuleAction,
-    Rvalue, Stmt, StmtKind,
+    Block, Context, Fire, FuncId, PacketStore, Program, Property, PropertyKind, Rule, RuleAction, Stmt,
+    StmtKind,
 };
 use cranelift_entity::SecondaryMap;
 use quantifiers::ignores_copies;
@@ -65,10 +65,7 @@ impl Analysis<'_> {
     }
 
     fn of_rule(&self, rule: &Rule) -> PacketUse {
-        let is_all_packets = |domain: &FuncId| {
-            let drawn = self.program.functions[*domain].sole_value();
-            matches!(drawn, Some(Rvalue::Read(Ambient::Packets | Ambient::DistinctPackets | Ambient::Heads)))
-        };
+        let is_all_packets = |domain: &FuncId| self.program.functions[*domain].lists_packets();
         let (packet_domains, other_domains): (Vec<FuncId>, Vec<FuncId>) =
             rule.binders.iter().map(|binder| binder.domain).partition(is_all_packets);
         let mut code = other_domains.into_iter().chain(rule.guard).chain([rule.body]);

@@ -21,9 +21,9 @@ system Register {
 }
 ```
 
-A system of several nodes is not a machine. Neither is one that sends messages, uses timers, or gives outputs
-at start: its answers would depend on more than its state and the input. Name the one-node system that defines
-what your system is meant to do.
+A system of several nodes is not a machine. Neither is one that sends messages, uses timers, reads `now`, or gives
+outputs at start: its answers would depend on more than its state and the input. Name the one-node system that
+defines what your system is meant to do.
 "#;
     V0741 "unreadable history" r#"
 `verdic history` reads JSON, EDN and logs of Jepsen, and detects which of them a file is

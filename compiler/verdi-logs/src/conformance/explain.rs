@@ -1,12 +1,12 @@
 //! Explains why the model cannot repeat an event.
 
-use super::UnexplainedEvent;
 use super::cursor::Cursor;
 use super::log::{HandlerResult, LogEntry};
-use verdi_core::{Fire, Program, Rule, TyId, Value, is_hidden, show};
+use super::{UnexplainedEvent, other_runs};
+use verdi_core::{Program, Rule, TyId, Value, show};
 use verdi_diagnostics::render::clip;
 use verdi_driver::numbers::amount;
-use verdi_machine::{Effect, Event, Footprint, LoggedEvent, Machine, World};
+use verdi_machine::{Effect, Event, LoggedEvent, Machine, World};
 
 /// The maximum length of a value, in characters.
 const VALUE_CHARS: usize = 160;
@@ -77,13 +77,64 @@ pub(super) fn difference(
     }
 }
 
-/// The event that all logs wait for, as far as it can be determined.
-pub(super) fn stuck_event(
-    machine: &Machine,
+/// Why the next event of a log cannot happen in a world.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Obstacle {
+    /// No rule of the network has such an event.
+    NoRule,
+    /// The timer is not armed.
+    NotArmed,
+    /// The packet is not in flight.
+    NotInFlight,
+    /// The rules that have such an event do not allow it.
+    Refused,
+}
+
+impl Obstacle {
+    fn of(machine: &Machine, world: &World, entry: &LogEntry) -> Self {
+        let has_rule =
+            |event: Event| machine.rules_for(&LoggedEvent::Event(entry.node, event)).next().is_some();
+        if !has_rule(entry.event.clone()) || entry.event == Event::Reboot && !has_rule(Event::Crash) {
+            return Self::NoRule;
+        }
+
+        match &entry.event {
+            Event::Message { src, body }
+                if world.copies(&LoggedEvent::packet(*src, entry.node, body.clone())) == 0 =>
+            {
+                Self::NotInFlight
+            }
+            Event::Timeout(timer) if !world.node(entry.node).armed().contains(timer) => Self::NotArmed,
+            _ => Self::Refused,
+        }
+    }
+}
+
+/// The event that all logs wait for, and a rule whose other steps might allow it.
+pub(super) fn stuck_event<'a>(
+    machine: &'a Machine,
     world: &World,
     cursors: &[Cursor<'_>],
-) -> Option<UnexplainedEvent> {
+) -> Option<(UnexplainedEvent, Option<&'a Rule>)> {
+    let program = machine.program();
     let stuck: Vec<&LogEntry> = cursors.iter().filter_map(|cursor| cursor.next.as_ref()).collect();
+    let entry = first_cause(&stuck)?;
+
+    let obstacle = Obstacle::of(machine, world, entry);
+    let untried = match obstacle {
+        Obstacle::NoRule | Obstacle::NotArmed => None,
+        Obstacle::NotInFlight | Obstacle::Refused => {
+            let obstacles = Vec::from_iter(stuck.iter().map(|entry| Obstacle::of(machine, world, entry)));
+            other_runs::untried_rule(program, &obstacles)
+        }
+    };
+
+    let why = obstacle_text(program, world, entry, obstacle);
+    Some((UnexplainedEvent::new(program, entry, why), untried))
+}
+
+/// The stuck event that the others wait for, as far as it can be determined.
+fn first_cause<'a>(stuck: &[&'a LogEntry]) -> Option<&'a LogEntry> {
     let mut passed = Vec::new();
     let mut entry =
         *stuck.iter().find(|entry| !matches!(entry.event, Event::Message { .. })).or(stuck.first())?;
@@ -95,54 +146,17 @@ pub(super) fn stuck_event(
         passed.push(src);
         entry = sender;
     }
-    Some(UnexplainedEvent::new(machine.program(), entry, not_possible(machine, world, entry)))
+    Some(entry)
 }
 
-/// Why another run may allow an event at which the logs are stuck. The check follows one run: it takes
-/// the first rule for each event, and no step between the events but copies and losses.
-pub(super) fn doubt(program: &Program, stuck: &UnexplainedEvent) -> Option<String> {
-    let fires = |rule: &Rule| program.functions[rule.body].body.fires();
-    let is_silent =
-        |rule: &&Rule| fires(rule).next().is_none() && Footprint::of(program, rule.body).writes_vars;
-    let delivers = |rule: &&Rule| fires(rule).any(|fire| matches!(fire, Fire::Deliver(_)));
-
-    let own =
-        program.network.rules.iter().filter(|(id, it)| program.start != Some(*id) && !is_hidden(&it.name));
-    let own = Vec::from_iter(own.map(|(_, rule)| rule));
-    let untried =
-        own.iter().copied().find(is_silent).or_else(|| own.iter().copied().filter(delivers).nth(1))?;
-
-    let UnexplainedEvent { place, event, why } = stuck;
-    Some(format!(
-        "{place}: {event}: {}; a run with other steps of the rule `{}` may allow it",
-        why.join("; "),
-        untried.name
-    ))
-}
-
-fn not_possible(machine: &Machine, world: &World, entry: &LogEntry) -> Vec<String> {
-    let program = machine.program();
+fn obstacle_text(program: &Program, world: &World, entry: &LogEntry, obstacle: Obstacle) -> Vec<String> {
     let (network, at) = (&program.network.name, program.node_name(entry.node));
-    let events = match &entry.event {
-        Event::Reboot => vec![Event::Crash, Event::Reboot],
-        event => vec![event.clone()],
-    };
-    if events
-        .into_iter()
-        .any(|event| machine.rules_for(&LoggedEvent::Event(entry.node, event)).next().is_none())
-    {
-        return vec![format!(
+    match (obstacle, &entry.event) {
+        (Obstacle::NoRule, _) => vec![format!(
             "no rule of `{network}` can ever cause this event: select another network with `--under`"
-        )];
-    }
-    match &entry.event {
-        Event::Message { src, body } => {
+        )],
+        (Obstacle::NotInFlight, Event::Message { src, .. }) => {
             let source = program.node_name(*src);
-            if world.copies(&LoggedEvent::packet(*src, entry.node, body.clone())) > 0 {
-                return vec![format!(
-                    "the message is in flight, but no rule of `{network}` can deliver it yet"
-                )];
-            }
             let mut why = vec![format!("no such message is in flight from {source} to {at}")];
             let packets = world.packets();
             let ends = [Value::Node(*src), Value::Node(entry.node)];
@@ -156,8 +170,11 @@ fn not_possible(machine: &Machine, world: &World, entry: &LogEntry) -> Vec<Strin
             }
             why
         }
-        Event::Timeout(timer) if !world.node(entry.node).armed().contains(timer) => {
+        (Obstacle::NotArmed, Event::Timeout(timer)) => {
             vec![format!("{} is not armed at {at}", program.timers[*timer as usize].name)]
+        }
+        (_, Event::Message { .. }) => {
+            vec![format!("the message is in flight, but no rule of `{network}` can deliver it yet")]
         }
         _ => vec![format!("no rule of `{network}` can cause this event here")],
     }

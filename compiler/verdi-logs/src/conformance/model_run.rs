@@ -15,7 +15,7 @@ use verdi_driver::limits::stopped_by;
 use verdi_driver::session::Session;
 use verdi_driver::trace::{Ending, fault_text};
 use verdi_explore::Stats;
-use verdi_machine::{Effect, Event, Fault, LoggedEvent, Machine, Meter, NodeEvent, World};
+use verdi_machine::{Effect, Event, Fault, LoggedEvent, Machine, Meter, NodeEvent, StepFault, World};
 
 /// The most packets in flight that never arrive. If the network can lose packets, the oldest are lost.
 const UNDELIVERED_MAX: usize = 100;
@@ -46,6 +46,8 @@ enum EventResult {
     /// It is not possible yet.
     Postponed,
     Unexplained(Vec<String>),
+    /// A rule of the network has a fault, so the run cannot go on.
+    RuleFailed(Fault),
 }
 
 impl<'a> ModelRun<'a> {
@@ -113,6 +115,14 @@ impl<'a> ModelRun<'a> {
                         self.report.unexplained = Some(UnexplainedEvent::new(self.program(), &entry, why));
                         break;
                     }
+                    EventResult::RuleFailed(fault) => {
+                        let why = format!("a rule of the network fails: {}", fault_text(&fault));
+                        let event = UnexplainedEvent::new(self.program(), &entry, vec![why]);
+                        self.report.undecided.push(event.one_line());
+
+                        // The step is half done, so invariants say nothing about this world.
+                        return Ok(self.finish(reporter));
+                    }
                 }
                 self.advance(cursor)?;
                 (place, self.processed) = (entry.place, self.processed + 1);
@@ -125,11 +135,12 @@ impl<'a> ModelRun<'a> {
             }
             if !moved && self.report.unexplained.is_none() {
                 let stuck = explain::stuck_event(self.machine, &self.world, &cursors);
-                if let Some(doubt) = stuck.as_ref().and_then(|it| explain::doubt(self.program(), it)) {
-                    self.report.undecided.push(doubt);
+                if let Some((event, Some(untried))) = &stuck {
+                    let doubt = format!("a run with other steps of the rule `{}` may allow it", untried.name);
+                    self.report.undecided.push(format!("{}; {doubt}", event.one_line()));
                     break;
                 }
-                self.report.unexplained = stuck;
+                self.report.unexplained = stuck.map(|(event, _)| event);
             }
             if self.processed.is_multiple_of(64) {
                 reporter.progress(
@@ -151,10 +162,14 @@ impl<'a> ModelRun<'a> {
                 break;
             }
         }
-        reporter.done();
         self.check_invariants(&place);
+        Ok(self.finish(reporter))
+    }
+
+    fn finish(mut self, reporter: &mut dyn Reporter) -> ConformanceReport {
+        reporter.done();
         self.invariants.add_to(&mut self.report);
-        Ok(self.report)
+        self.report
     }
 
     fn check_invariants(&mut self, place: &str) {
@@ -212,7 +227,8 @@ impl<'a> ModelRun<'a> {
         let ran = match self.perform(entry) {
             Ok(Some(ran)) => ran,
             Ok(None) => return EventResult::Postponed,
-            Err(fault) => return self.faulted(entry, &fault, before),
+            Err(StepFault::InRule(fault)) => return EventResult::RuleFailed(fault),
+            Err(StepFault::InHandler(fault)) => return self.faulted(entry, &fault, before),
         };
         if let Some(why) = explain::difference(self.program(), &ran.effects, &entry.result) {
             return EventResult::Unexplained(why);
@@ -264,7 +280,7 @@ impl<'a> ModelRun<'a> {
     }
 
     /// Performs an event in the model. `None` if no rule allows it yet.
-    fn perform(&mut self, entry: &LogEntry) -> Result<Option<NodeEvent>, Fault> {
+    fn perform(&mut self, entry: &LogEntry) -> Result<Option<NodeEvent>, StepFault> {
         let (node, event, chosen) = (entry.node, &entry.event, &entry.chosen[..]);
         match event {
             Event::Start => {
@@ -298,7 +314,8 @@ impl<'a> ModelRun<'a> {
                 return Ok(ran);
             }
             Event::Message { src, body } => {
-                self.make_deliverable(&LoggedEvent::packet(*src, node, body.clone()), *src)?
+                let packet = LoggedEvent::packet(*src, node, body.clone());
+                self.make_deliverable(&packet, *src).map_err(StepFault::InRule)?;
             }
             Event::Input { .. } | Event::Timeout(_) | Event::Crash => {}
         }
@@ -389,9 +406,11 @@ fn fire(
     world: &mut World,
     (node, event): (u32, &Event),
     chosen: &[u32],
-) -> Result<Option<NodeEvent>, Fault> {
+) -> Result<Option<NodeEvent>, StepFault> {
     let logged = LoggedEvent::Event(node, event.clone());
-    let Some(choice) = machine.firing_for(world, &logged)? else { return Ok(None) };
+    let Some(choice) = machine.firing_for(world, &logged).map_err(StepFault::InRule)? else {
+        return Ok(None);
+    };
     Ok(machine.advance(world, &choice, chosen)?.pop())
 }
 
@@ -410,5 +429,9 @@ impl UnexplainedEvent {
             event: explain::event_text(program, entry.node, &entry.event),
             why,
         }
+    }
+
+    fn one_line(&self) -> String {
+        format!("{}: {}: {}", self.place, self.event, self.why.join("; "))
     }
 }

@@ -3,8 +3,21 @@ use verdi_core::{FieldId, KindId, ObserverId, Value, VarId};
 
 /// The environment of properties, guards and domains, which read a world.
 pub(crate) struct WorldEnv<'a> {
-    pub(crate) tables: &'a Tables,
-    pub(crate) world: &'a World,
+    tables: &'a Tables,
+    world: &'a World,
+    /// The only invocation that `inputs(n)` offers, if a log names it.
+    logged_input: Option<&'a Value>,
+}
+
+impl<'a> WorldEnv<'a> {
+    pub(crate) fn new(tables: &'a Tables, world: &'a World) -> Self {
+        Self { tables, world, logged_input: None }
+    }
+
+    /// Offers one invocation instead of the inputs of the search, which have only sample values.
+    pub(crate) fn with_input(self, invocation: &'a Value) -> Self {
+        Self { logged_input: Some(invocation), ..self }
+    }
 }
 
 impl Env for WorldEnv<'_> {
@@ -17,7 +30,10 @@ impl Env for WorldEnv<'_> {
     }
 
     fn inputs(&self, node: u32) -> Value {
-        self.tables.available_inputs(node, &self.world.observers.value)
+        match self.logged_input {
+            Some(invocation) => Value::list(vec![invocation.clone()]),
+            None => self.tables.available_inputs(node, &self.world.observers.value),
+        }
     }
 
     fn var(&self, var: VarId) -> Value {

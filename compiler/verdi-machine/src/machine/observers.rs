@@ -56,7 +56,7 @@ impl Machine {
         if self.program().observers.is_empty() {
             return;
         }
-        let mut env = WorldEnv { tables: &self.tables, world };
+        let mut env = WorldEnv::new(&self.tables, world);
         let states = self.after_step(&world.observers.value, events(ran), is_step, &mut env);
         world.observers = self.tables.interner.observers(states);
     }

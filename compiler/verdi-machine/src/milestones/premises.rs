@@ -140,7 +140,7 @@ impl Machine {
         let has_changed = self.has_started(world) && (fields.is_empty() || !initial.contains(&fields));
         if has_changed {
             // The search reports a runtime error of the claim.
-            let _ = premises.engine.call(part, &[], &mut WorldEnv { tables: &self.tables, world });
+            let _ = premises.engine.call(part, &[], &mut WorldEnv::new(&self.tables, world));
         }
         has_changed
     }

@@ -1,6 +1,7 @@
 //! `trace check`: compares the logs of deployed systems with their models.
 
 mod foreign_logs;
+mod own_networks;
 
 use crate::{Folder, verdic};
 
@@ -46,35 +47,6 @@ fn a_duplicate_needs_a_network_that_duplicates() {
     assert_eq!(lax.code, 1, "{}{}", lax.out, lax.err);
     assert!(lax.out.contains("violated     mutual_exclusion"), "{}", lax.out);
     assert!(!lax.out.contains("unexplained"), "{}", lax.out);
-}
-
-#[test]
-fn a_firing_of_an_own_rule_must_have_the_logged_event() {
-    let folder = Folder::new();
-    let first = log_without_duplicate(&folder);
-    let source = std::fs::read_to_string(format!("../../{FILE}")).expect("the example is there");
-
-    for (delivery, other_rule, code) in [
-        ("if is_late { deliver p }", "", 0),
-        ("deliver packet(p.src, p.dst, p.body)", "", 0),
-        ("deliver packet(p.dst, p.dst, p.body)", "", 1),
-        ("if is_open { deliver p }", "", 1),
-        ("if is_open { deliver p }", "rule open(b in [true]) { is_open := b }", 3),
-    ] {
-        let network = format!(
-            "network own {{
-               packets: bag
-               var is_open: bool = false
-               {other_rule}
-               rule input(n in nodes, i in inputs(n)) {{ input i at n }}
-               rule deliver(p in packets, is_late in [false, true]) {{ packets.remove(p); {delivery} }}
-             }}"
-        );
-        let file = folder.file("own.verdi", format!("{source}\n{network}"));
-        let options = ["--system", "LockServ(clients: 2)", "--under", "own"];
-        let ended = verdic(&[&["trace", "check", &file], &options[..], &[SERVER, &first, SECOND]].concat());
-        assert_eq!(ended.code, code, "{delivery}\n{}{}", ended.out, ended.err);
-    }
 }
 
 #[test]

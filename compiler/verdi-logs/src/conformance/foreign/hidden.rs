@@ -2,8 +2,9 @@
 
 use super::state::{State, Successor};
 use super::steps::{Findings, Stepper};
+use crate::conformance::rule_shapes::{is_unguarded, looks_at_packets, moves_plainly};
 use std::cell::Cell;
-use verdi_core::{Fire, FuncId, Operand, PacketStore, Program, Rule, RuleAction, RuleId, StmtKind, Value};
+use verdi_core::{Fire, PacketStore, Rule, RuleId, Value};
 use verdi_hir::hir::{Check, LogRole};
 use verdi_machine::{Event, Footprint, LoggedEvent, Machine, NodeEvent};
 
@@ -32,53 +33,10 @@ impl PacketRules {
         let [lost, copied] = [LoggedEvent::Lost(any_packet.clone()), LoggedEvent::Copied(any_packet)];
         let is_plain = |id: &RuleId| !Footprint::of(program, network.rules[*id].body).writes_vars;
         // A guard could allow a copy now, and none at the delivery.
-        let is_unguarded = |id: &RuleId| {
-            let rule = &network.rules[*id];
-            rule.guard.is_none() && rule.binders.iter().all(|it| reads_only_packets(program, it.domain))
-        };
+        let is_unguarded = |id: &RuleId| is_unguarded(program, &network.rules[*id]);
         let rules = machine.rules_for(&lost).chain(machine.rules_for(&copied).filter(is_unguarded));
         Self(rules.filter(is_plain).collect())
     }
-}
-
-/// Whether a rule moves no packet, or always delivers, loses or copies the one that it has drawn.
-fn moves_plainly(program: &Program, rule: &Rule) -> bool {
-    if !Footprint::of(program, rule.body).moves_packets {
-        return true;
-    }
-
-    let mut actions = Vec::new();
-    for stmt in &program.functions[rule.body].body.stmts {
-        match &stmt.kind {
-            StmtKind::Rule(RuleAction::StoreVar(..)) | StmtKind::Assign(..) | StmtKind::Return(_) => {}
-            StmtKind::Rule(action) => actions.push(action),
-            _ => return false,
-        }
-    }
-    let packet = match actions[..] {
-        [RuleAction::AddPacket(packet) | RuleAction::RemovePacket(packet)] => packet,
-        [RuleAction::RemovePacket(packet), RuleAction::Fire(Fire::Deliver(delivered))]
-            if packet == delivered =>
-        {
-            packet
-        }
-        _ => return false,
-    };
-    matches!(packet, Operand::Local(local) if (local.as_u32() as usize) < rule.binders.len())
-}
-
-fn reads_only_packets(program: &Program, func: FuncId) -> bool {
-    let footprint = Footprint::of(program, func);
-    !footprint.reads_vars && !footprint.reads_trace && footprint.states.is_empty()
-}
-
-/// Whether a rule reads any packet but the one that it delivers, loses or copies.
-fn looks_at_packets(program: &Program, rule: &Rule) -> bool {
-    let reads = |func: &FuncId| Footprint::of(program, *func).reads_packets;
-    let only_delivers = program.functions[rule.body].body.fires().all(|it| matches!(it, Fire::Deliver(_)));
-    let mut drawing = rule.binders.iter().filter(|binder| reads(&binder.domain));
-    let draws_own = drawing.next().is_none_or(|binder| only_delivers && binder.ty == program.special.packet);
-    !draws_own || drawing.next().is_some() || rule.guard.iter().chain([&rule.body]).any(reads)
 }
 
 impl Stepper<'_> {
@@ -169,37 +127,9 @@ impl Stepper<'_> {
         }
     }
 
-    /// The event of a rule, if it always has that one.
-    fn only_event(&self, rule: RuleId) -> Option<&Fire> {
-        let program = self.program();
-        let body = &program.functions[program.network.rules[rule].body].body;
-        let is_unconditional =
-            body.stmts.iter().any(|it| matches!(it.kind, StmtKind::Rule(RuleAction::Fire(_))));
-        body.fires().next().filter(|_| is_unconditional && body.fires().count() == 1)
-    }
-
     /// Whether the values that a rule has drawn show that its step has a line.
     fn is_logged_firing(&self, rule: RuleId, drawn: &[Value]) -> bool {
-        let value = |operand: &Operand| match operand {
-            Operand::Local(local) => drawn.get(local.as_u32() as usize),
-            _ => None,
-        };
-        let logged = || {
-            Some(match self.only_event(rule)? {
-                Fire::Deliver(packet) => {
-                    let [src, dst, body] = value(packet)?.fields() else { return None };
-                    (dst.as_node(), Event::Message { src: src.as_node(), body: body.clone() })
-                }
-                Fire::Input { invocation, at } => (
-                    value(at)?.as_node(),
-                    Event::Input { caller: 0, body: value(invocation)?.fields()[1].clone() },
-                ),
-                Fire::Timeout { timer, at } => (value(at)?.as_node(), Event::Timeout(value(timer)?.tag())),
-                Fire::Crash(at) => (value(at)?.as_node(), Event::Crash),
-                Fire::Reboot(at) => (value(at)?.as_node(), Event::Reboot),
-            })
-        };
-        logged().is_some_and(|(node, event)| self.is_logged(node, &event))
+        self.machine.drawn_event(rule, drawn).is_some_and(|(node, event)| self.is_logged(node, &event))
     }
 
     /// Whether a rule maps an event, so that it happens only at a line.

@@ -4,27 +4,17 @@ use super::super::rules::Evidence;
 use super::super::state::{State, Successor};
 use super::super::values::Bindings;
 use super::{Attempt, Skipped, Stepper};
+use crate::conformance::rule_shapes::delivers_indirectly;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
-use verdi_core::{Ambient, CtorRole, Fire, Operand, Program, Rule, RuleId, Rvalue, Value};
+use verdi_core::{CtorRole, Program, RuleId, Value};
 use verdi_hir::hir::{LineRule, LogRole};
 use verdi_machine::{Choice, Event, LoggedEvent, World};
 
 /// The rules that may deliver a packet that the network has kept in a variable, or has made.
 pub(super) fn indirect_deliveries(program: &Program) -> Vec<RuleId> {
-    let is_indirect = |rule: &Rule| {
-        let mut fires = program.functions[rule.body].body.fires();
-        fires.any(|fire| matches!(fire, Fire::Deliver(packet) if !is_in_flight(program, rule, packet)))
-    };
-    program.network.rules.iter().filter(|(_, rule)| is_indirect(rule)).map(|(id, _)| id).collect()
-}
-
-/// Whether an operand of a rule is a binder that is drawn from the packets in flight.
-fn is_in_flight(program: &Program, rule: &Rule, packet: &Operand) -> bool {
-    let Operand::Local(local) = packet else { return false };
-    let Some(binder) = rule.binders.get(local.as_u32() as usize) else { return false };
-    let drawn = program.functions[binder.domain].sole_value();
-    matches!(drawn, Some(Rvalue::Read(Ambient::Packets | Ambient::DistinctPackets | Ambient::Heads)))
+    let rules = program.network.rules.iter();
+    rules.filter(|(_, rule)| delivers_indirectly(program, rule)).map(|(id, _)| id).collect()
 }
 
 impl<'a> Stepper<'a> {
