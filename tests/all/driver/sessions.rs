@@ -409,9 +409,9 @@ system Grid {
   node Cell[7] {
     input Step
     state n: int = 0
-    on input Step when n < 6 { n := n + 1 }
+    on input Step when n < 7 { n := n + 1 }
   }
-  invariant not_all: !forall c in Cell: c.n == 6
+  invariant not_all: !forall c in Cell: c.n == 7
 }
 check "corner" Grid {
   under sync
@@ -442,14 +442,17 @@ fn a_violation_is_told_though_its_run_is_not_found_in_time() {
     let mut watch = Impatient::default();
     let options = CheckOptions { symmetry: SymmetryUse::Off, ..CheckOptions::default() };
     let found = check_all(&session, &options, &mut watch).unwrap();
-    assert_eq!(watch.0.as_deref(), Some("corner: `not_all` is violated; reconstructing the run"));
     let [row] = found.report.checks[0].rows.as_slice() else { panic!("{:?}", found.report.checks) };
-    assert_eq!((row.verdict, row.expected, row.trace.is_none()), (Verdict::Violated, false, true));
+    assert_eq!((row.verdict, row.expected, found.report.exit()), (Verdict::Violated, false, Exit::Failed));
+
+    // A fast computer may find the run before the first report of progress is due.
+    assert_eq!(row.trace.is_some(), watch.0.is_none());
+    let Some(title) = watch.0 else { return };
+    assert_eq!(title, "corner: `not_all` is violated; reconstructing the run");
     assert_eq!(
         row.reason.as_deref(),
         Some("the search was interrupted before it found a run that shows this")
     );
-    assert_eq!(found.report.exit(), Exit::Failed);
 }
 
 /// A transformer in a system with type parameters.
