@@ -41,9 +41,8 @@ impl LoggedEvent {
         let Self::Event(node, event) = self else { return None };
         let at = |operand: &Operand| (*operand, Value::Node(*node));
         match (fire, event) {
-            (Fire::Input { invocation, at: place }, Event::Input { caller, body }) => {
-                let sent = Value::data(0, vec![Value::Caller(*caller), body.clone()]);
-                Some(vec![(*invocation, sent), at(place)])
+            (Fire::Input { invocation: sent, at: place }, Event::Input { caller, body }) => {
+                Some(vec![(*sent, invocation(*caller, body)), at(place)])
             }
             (Fire::Deliver(packet), Event::Message { src, body }) => {
                 Some(vec![(*packet, Self::packet(*src, *node, body.clone()))])
@@ -79,6 +78,11 @@ impl LoggedEvent {
             _ => Vec::new(),
         }
     }
+}
+
+/// An input with its caller, as `inputs(n)` has it.
+fn invocation(caller: u32, body: &Value) -> Value {
+    Value::data(0, vec![Value::Caller(caller), body.clone()])
 }
 
 impl Machine {
@@ -186,12 +190,13 @@ impl Machine {
         choice: &Choice,
         chosen: &[u32],
     ) -> Result<Vec<NodeEvent>, StepFault> {
-        let (_, ran, result) = self.run_choosing(world, choice, &mut Chooser::logged(chosen));
-        let Err(fault) = result else { return Ok(ran) };
-
-        // The event of a handler that failed is recorded without its handler.
-        let has_handler_failed = ran.last().is_some_and(|event| event.handler.is_none());
-        Err(if has_handler_failed { StepFault::InHandler(fault) } else { StepFault::InRule(fault) })
+        let mut chooser = Chooser::logged(chosen);
+        let (_, ran, result) = self.run_choosing(world, choice, &mut chooser);
+        match result {
+            Ok(()) => Ok(ran),
+            Err(fault) if chooser.has_handler_failed => Err(StepFault::InHandler(fault)),
+            Err(fault) => Err(StepFault::InRule(fault)),
+        }
     }
 
     /// The answer that a step would have sent at once, if the caller of its request had still waited.
@@ -265,14 +270,7 @@ impl Draw<'_> {
         let is_this =
             |operand: &Operand| matches!(operand, Operand::Local(local) if local.as_u32() as usize == at);
         let pinned = self.pins.iter().find(|(operand, _)| is_this(operand)).map(|(_, value)| value.clone());
-        let mut env = WorldEnv::new(&self.machine.tables, self.world);
-        if let Some(input) =
-            pinned.as_ref().filter(|_| binder.ty == self.machine.program().special.invocation)
-        {
-            env = env.with_input(input);
-        }
-
-        let domain = result(self.machine.engine(), binder.domain, &self.firing.args, &mut env)?;
+        let domain = self.evaluate(binder.domain)?;
         for value in domain.as_list().iter().filter(|value| pinned.as_ref().is_none_or(|pin| *value == pin)) {
             if self.with(value.clone())? {
                 return Ok(true);
@@ -298,6 +296,10 @@ impl Draw<'_> {
     }
 
     fn evaluate(&self, func: FuncId) -> Result<Value, Fault> {
-        self.machine.evaluate(self.world, func, &self.firing.args)
+        let mut env = WorldEnv::new(&self.machine.tables, self.world);
+        if let LoggedEvent::Event(_, Event::Input { caller, body }) = self.logged {
+            env = env.with_input(invocation(*caller, body));
+        }
+        result(self.machine.engine(), func, &self.firing.args, &mut env)
     }
 }

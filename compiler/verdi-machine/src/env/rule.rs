@@ -108,6 +108,7 @@ impl<'a, 'c> RuleEnv<'a, 'c> {
             Err(fault) => {
                 // A report names the event whose handler faulted.
                 self.ran.push(unhandled(event));
+                self.chooser.has_handler_failed = true;
                 return Err(fault);
             }
         }

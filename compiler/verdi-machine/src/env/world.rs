@@ -6,7 +6,7 @@ pub(crate) struct WorldEnv<'a> {
     tables: &'a Tables,
     world: &'a World,
     /// The only invocation that `inputs(n)` offers, if a log names it.
-    logged_input: Option<&'a Value>,
+    logged_input: Option<Value>,
 }
 
 impl<'a> WorldEnv<'a> {
@@ -15,7 +15,7 @@ impl<'a> WorldEnv<'a> {
     }
 
     /// Offers one invocation instead of the inputs of the search, which have only sample values.
-    pub(crate) fn with_input(self, invocation: &'a Value) -> Self {
+    pub(crate) fn with_input(self, invocation: Value) -> Self {
         Self { logged_input: Some(invocation), ..self }
     }
 }
@@ -30,7 +30,7 @@ impl Env for WorldEnv<'_> {
     }
 
     fn inputs(&self, node: u32) -> Value {
-        match self.logged_input {
+        match &self.logged_input {
             Some(invocation) => Value::list(vec![invocation.clone()]),
             None => self.tables.available_inputs(node, &self.world.observers.value),
         }

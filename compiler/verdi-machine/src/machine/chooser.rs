@@ -32,6 +32,8 @@ pub(crate) struct Chooser<'a> {
     pub(super) positions: Vec<u32>,
     /// See [`crate::Env::is_trial`].
     pub(crate) is_trial: bool,
+    /// Whether the handler that it answered has ended in a fault.
+    pub(crate) has_handler_failed: bool,
 }
 
 impl<'a> Chooser<'a> {

@@ -109,6 +109,8 @@ fn the_domain_of_a_binder_is_a_condition_like_a_guard() {
     for (inputs, rule, code) in [
         ("if is_open { [] } else { inputs(n) }", DELIVER, 0),
         ("if is_open { inputs(n) } else { [] }", DELIVER, 1),
+        ("[j for j in inputs(n) if j in inputs(n)]", DELIVER, 0),
+        ("inputs(n)", &format!("{DELIVER}\n restrict input(n, i) when i in inputs(n)"), 0),
         ("inputs(n)", alone, 3),
     ] {
         let ended = check_with(&folder, "bag", inputs, rule, &first);
@@ -120,4 +122,21 @@ fn the_domain_of_a_binder_is_a_condition_like_a_guard() {
 fn a_set_of_packets_may_merge_other_packets_in_another_run() {
     let ended = check_with(&Folder::new(), "set", "inputs(n)", DELIVER, FIRST);
     assert_eq!(ended.code, 3, "{}{}", ended.out, ended.err);
+}
+
+#[test]
+fn a_fault_after_an_event_without_a_handler_is_that_of_the_rule() {
+    let folder = Folder::new();
+    let start = r#"{"node":"Client[0]","n":1,"at":1000,"event":"Start","sent":0,"outputs":[]}"#;
+    let reboot = r#"{"node":"Client[0]","n":2,"at":2000,"event":"Reboot","sent":0,"outputs":[]}"#;
+    let first = folder.file("client-0.jsonl", format!("{start}\n{reboot}\n"));
+
+    let rules = format!(
+        "{DELIVER}
+         rule crash(n in nodes, k in [0]) {{ crash n; is_open := 1 / k > 0 }}
+         rule reboot(n in nodes) {{ reboot n }}"
+    );
+    let ended = check_under(&folder, &rules, &first);
+    assert_eq!(ended.code, 3, "{}{}", ended.out, ended.err);
+    assert!(ended.out.contains("a rule of the network fails"), "{}", ended.out);
 }
