@@ -4,6 +4,7 @@
 //! digits of a row. No statement gives a row a parent with a higher key.
 
 use crate::servers::postgres::Postgres;
+use crate::services::differences::is_known_to_differ;
 use crate::services::programs::{Script, all_overlaps, overlaps, random_runs, run_script};
 use crate::services::replay::{assert_agrees, assert_rejects, find_difference};
 use crate::services::schedules::{Failure, Run, Scheduler, Setup, Step, assert_has_step};
@@ -214,6 +215,37 @@ fn a_single_statement_frees_its_locks_before_it_is_retried() {
 
     assert_rejects(Setup::new(ReadCommitted, Orphaning), &run);
     assert_agrees(Setup::new(RepeatableRead, Orphaning), &[run]);
+}
+
+/// This simplifies a run of PostgreSQL, where session 2 waits for session 0 before it waits for session 1.
+#[test]
+fn the_model_finds_a_deadlock_through_a_shared_key_earlier_with_the_same_answers() {
+    let steps = [
+        (0, Begin, Answer::Done, vec![]),
+        (1, Begin, Answer::Done, vec![]),
+        (2, Begin, Answer::Done, vec![]),
+        (0, Replace(2, 200, 201), Answer::Value(Some(201)), vec![]),
+        (2, Delete(1), Answer::Changed(true), vec![]),
+        (2, ReadLocked(2, ForUpdate), Answer::Failed, vec![2]),
+        (1, ReadLocked(2, ForKeyShare), Answer::Value(Some(200)), vec![2]),
+        (1, Insert(5, 1022), Answer::Failed, vec![2, 1]),
+        (0, Delete(2), Answer::Changed(true), vec![2]),
+        (0, Commit, Answer::Done, vec![]),
+    ];
+    let steps = steps.map(|(session, statement, answer, blocked)| Step {
+        blocked,
+        ..Step::new(session, statement, answer)
+    });
+    let mut run = Run { steps: steps.into(), raced: true };
+    let victim = 7;
+    run.steps[victim].failure = Some(Failure::Deadlock);
+
+    let setup = Setup::new(RepeatableRead, Cascading);
+    assert_rejects(setup, &run);
+    assert!(is_known_to_differ(setup, &run));
+
+    run.steps[victim].blocked = vec![2];
+    assert_agrees(setup, &[run]);
 }
 
 #[test]

@@ -75,8 +75,8 @@ fn is_query(statement: Statement) -> bool {
 }
 
 /// Whether a deadlock was found only after a third transaction had ended, or had joined the cycle while it
-/// held a shared lock. PostgreSQL waits for the holders of such a lock one at a time, and the model for all
-/// at once.
+/// or another one held a shared lock. PostgreSQL waits for the holders of a row's locks one at a time, and
+/// the model for all at once.
 fn may_find_deadlock_late(run: &Run) -> bool {
     run.steps.iter().enumerate().any(|(at, victim)| {
         let waited = run.steps[at..].iter().take_while(|step| step.blocked.contains(&victim.session)).count();
@@ -87,8 +87,11 @@ fn may_find_deadlock_late(run: &Run) -> bool {
         let earlier = &run.steps[..at + waited];
         let third = &run.steps[at + waited];
         let has_ended = matches!(third.statement, Commit | Rollback) || third.failure.is_some();
-        let shares = !third.statement.is_single()
-            && earlier.iter().any(|step| step.session == third.session && shares_lock(step.statement));
+        let may_share_with_third = |step: &Step| match step.session == third.session {
+            true => shares_lock(step.statement),
+            false => shares_key(step.statement),
+        };
+        let shares = !third.statement.is_single() && earlier.iter().any(may_share_with_third);
         earlier.last().is_some_and(|step| step.blocked.len() > 1) && (has_ended || shares)
     })
 }
