@@ -148,6 +148,18 @@ impl ConformanceReport {
             Exit::Inconclusive
         }
     }
+
+    /// Withdraws the verdict on the events if a rule depends on inputs other than the logged one.
+    fn doubt_counted_inputs(&mut self, program: &Program) {
+        let mut rules = program.network.rules.values();
+        let Some(rule) = rules.find(|rule| rule_shapes::counts_inputs(program, rule)) else { return };
+
+        self.undecided.extend(self.unexplained.take().map(|event| event.one_line()));
+        self.undecided.push(format!(
+            "the rule `{}` counts or picks from `inputs(n)`, but only the logged input is known",
+            rule.name
+        ));
+    }
 }
 
 /// Checks logs against the system of a check, with all invariants of the system. `logs` need not include the older

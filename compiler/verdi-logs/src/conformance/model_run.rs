@@ -169,6 +169,7 @@ impl<'a> ModelRun<'a> {
     fn finish(mut self, reporter: &mut dyn Reporter) -> ConformanceReport {
         reporter.done();
         self.invariants.add_to(&mut self.report);
+        self.report.doubt_counted_inputs(self.machine.program());
         self.report
     }
 
@@ -431,7 +432,7 @@ impl UnexplainedEvent {
         }
     }
 
-    fn one_line(&self) -> String {
+    pub(super) fn one_line(&self) -> String {
         format!("{}: {}: {}", self.place, self.event, self.why.join("; "))
     }
 }

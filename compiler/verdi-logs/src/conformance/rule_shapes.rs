@@ -1,6 +1,6 @@
 //! What the text of a network's rule shows about its steps.
 
-use verdi_core::{Fire, FuncId, Operand, Program, Rule, RuleAction, StmtKind};
+use verdi_core::{Fire, FuncId, Op, Operand, Program, Rule, RuleAction, Rvalue, StmtKind, Ty};
 use verdi_machine::Footprint;
 
 /// Whether a rule moves no packet, or always delivers, loses or copies the one that it has drawn.
@@ -60,4 +60,24 @@ pub(super) fn looks_at_packets(program: &Program, rule: &Rule) -> bool {
     let draws_own =
         drawing.next().is_none_or(|binder| only_delivers && program.functions[binder.domain].lists_packets());
     !draws_own || drawing.next().is_some() || rule.guard.iter().chain([&rule.body]).any(reads)
+}
+
+/// Whether a rule counts a list of inputs, or picks some of them by their positions.
+pub(super) fn counts_inputs(program: &Program, rule: &Rule) -> bool {
+    let inputs = Ty::List(program.special.invocation);
+    let functions = rule.binders.iter().map(|binder| binder.domain).chain(rule.guard).chain([rule.body]);
+
+    for function in functions.map(|func| &program.functions[func]) {
+        for stmt in function.body.walk() {
+            let StmtKind::Assign(_, Rvalue::Op(op, args)) = &stmt.kind else { continue };
+            let Some(Operand::Local(list)) = args.first() else { continue };
+
+            let ignores_positions =
+                matches!(op, Op::ListIsEmpty | Op::ListContains | Op::ListConcat | Op::ListPush);
+            if *program.types.get(function.locals[*list].ty) == inputs && !ignores_positions {
+                return true;
+            }
+        }
+    }
+    false
 }

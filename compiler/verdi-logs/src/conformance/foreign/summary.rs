@@ -32,6 +32,8 @@ pub(super) fn completed(
     end: End,
 ) -> ConformanceReport {
     add_verdict(&mut report, &outcome, &end);
+    report.doubt_counted_inputs(outcome.run.machine.program());
+
     let mut lines = vec![counts(&outcome, matches!(end, End::Explained))];
     lines.extend(
         outcome.lines.cut_files().map(|name| format!("`{name}` is cut off: its end was not checked")),

@@ -111,6 +111,8 @@ fn the_domain_of_a_binder_is_a_condition_like_a_guard() {
         ("if is_open { inputs(n) } else { [] }", DELIVER, 1),
         ("[j for j in inputs(n) if j in inputs(n)]", DELIVER, 0),
         ("inputs(n)", &format!("{DELIVER}\n restrict input(n, i) when i in inputs(n)"), 0),
+        ("if inputs(n).len() > 1 { inputs(n) } else { [] }", DELIVER, 3),
+        ("inputs(n).reverse().take(1)", DELIVER, 3),
         ("inputs(n)", alone, 3),
     ] {
         let ended = check_with(&folder, "bag", inputs, rule, &first);

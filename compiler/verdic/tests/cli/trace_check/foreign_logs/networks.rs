@@ -38,6 +38,12 @@ fn a_rule_explains_a_line_only_if_it_has_its_event() {
 }
 
 #[test]
+fn a_rule_that_counts_inputs_leaves_the_verdict_open() {
+    let rules = format!("{DELIVER}\nrestrict input(n, i) when inputs(n).len() > 1");
+    assert_ends(&pings(&rules), "go\nping\n", 3, "only the logged input is known");
+}
+
+#[test]
 fn every_firing_for_an_event_is_tried() {
     assert_ends(&pings(DELIVER), "go\nping\nping\n", 1, "0.log:3");
     for rules in [
