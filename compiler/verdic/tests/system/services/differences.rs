@@ -75,7 +75,7 @@ fn is_query(statement: Statement) -> bool {
 }
 
 /// Whether a deadlock was found only after a third transaction had ended, or had joined the cycle while it
-/// or another one held a shared lock. PostgreSQL waits for the holders of a row's locks one at a time, and
+/// or a waiting one held a shared lock. PostgreSQL waits for the holders of a row's locks one at a time, and
 /// the model for all at once.
 fn may_find_deadlock_late(run: &Run) -> bool {
     run.steps.iter().enumerate().any(|(at, victim)| {
@@ -86,13 +86,14 @@ fn may_find_deadlock_late(run: &Run) -> bool {
 
         let earlier = &run.steps[..at + waited];
         let third = &run.steps[at + waited];
+        let waiters = &earlier[earlier.len() - 1].blocked;
         let has_ended = matches!(third.statement, Commit | Rollback) || third.failure.is_some();
         let may_share_with_third = |step: &Step| match step.session == third.session {
             true => shares_lock(step.statement),
-            false => shares_key(step.statement),
+            false => waiters.contains(&step.session) && !step.waits() && shares_key(step.statement),
         };
         let shares = !third.statement.is_single() && earlier.iter().any(may_share_with_third);
-        earlier.last().is_some_and(|step| step.blocked.len() > 1) && (has_ended || shares)
+        waiters.len() > 1 && (has_ended || shares)
     })
 }
 
