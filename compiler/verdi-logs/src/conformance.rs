@@ -150,13 +150,13 @@ impl ConformanceReport {
     }
 
     /// Withdraws the verdict on the events if a rule depends on inputs other than the logged one.
-    fn doubt_counted_inputs(&mut self, program: &Program) {
+    fn doubt_other_inputs(&mut self, program: &Program) {
         let mut rules = program.network.rules.values();
-        let Some(rule) = rules.find(|rule| rule_shapes::counts_inputs(program, rule)) else { return };
+        let Some(rule) = rules.find(|rule| rule_shapes::looks_at_inputs(program, rule)) else { return };
 
         self.undecided.extend(self.unexplained.take().map(|event| event.one_line()));
         self.undecided.push(format!(
-            "the rule `{}` counts or picks from `inputs(n)`, but only the logged input is known",
+            "the rule `{}` looks at the list `inputs(n)`, but only the logged input is known",
             rule.name
         ));
     }

@@ -169,7 +169,7 @@ impl<'a> ModelRun<'a> {
     fn finish(mut self, reporter: &mut dyn Reporter) -> ConformanceReport {
         reporter.done();
         self.invariants.add_to(&mut self.report);
-        self.report.doubt_counted_inputs(self.machine.program());
+        self.report.doubt_other_inputs(self.machine.program());
         self.report
     }
 

@@ -1,6 +1,6 @@
 //! What the text of a network's rule shows about its steps.
 
-use verdi_core::{Fire, FuncId, Op, Operand, Program, Rule, RuleAction, Rvalue, StmtKind, Ty};
+use verdi_core::{Fire, FuncId, Operand, Program, Rule, RuleAction, Rvalue, StmtKind, Ty};
 use verdi_machine::Footprint;
 
 /// Whether a rule moves no packet, or always delivers, loses or copies the one that it has drawn.
@@ -62,19 +62,26 @@ pub(super) fn looks_at_packets(program: &Program, rule: &Rule) -> bool {
     !draws_own || drawing.next().is_some() || rule.guard.iter().chain([&rule.body]).any(reads)
 }
 
-/// Whether a rule counts a list of inputs, or picks some of them by their positions.
-pub(super) fn counts_inputs(program: &Program, rule: &Rule) -> bool {
-    let inputs = Ty::List(program.special.invocation);
+/// Whether a rule does more with `inputs(n)` than draw the input that it gives.
+pub(super) fn looks_at_inputs(program: &Program, rule: &Rule) -> bool {
+    let invocation = program.special.invocation;
+    let gives_input = program.functions[rule.body].body.fires().any(|it| matches!(it, Fire::Input { .. }));
+    let drawn = rule.binders.iter().filter(|binder| binder.ty == invocation).count();
+    if drawn > usize::from(gives_input) {
+        return true;
+    }
+
     let functions = rule.binders.iter().map(|binder| binder.domain).chain(rule.guard).chain([rule.body]);
-
     for function in functions.map(|func| &program.functions[func]) {
-        for stmt in function.body.walk() {
-            let StmtKind::Assign(_, Rvalue::Op(op, args)) = &stmt.kind else { continue };
-            let Some(Operand::Local(list)) = args.first() else { continue };
+        let is_list_of_inputs = |operand: &Operand| match operand {
+            Operand::Local(local) => *program.types.get(function.locals[*local].ty) == Ty::List(invocation),
+            Operand::Const(_) => false,
+        };
 
-            let ignores_positions =
-                matches!(op, Op::ListIsEmpty | Op::ListContains | Op::ListConcat | Op::ListPush);
-            if *program.types.get(function.locals[*list].ty) == inputs && !ignores_positions {
+        for stmt in function.body.walk() {
+            let only_passes_on =
+                matches!(stmt.kind, StmtKind::Assign(_, Rvalue::Use(_)) | StmtKind::Return(_));
+            if !only_passes_on && stmt.operands().iter().any(is_list_of_inputs) {
                 return true;
             }
         }

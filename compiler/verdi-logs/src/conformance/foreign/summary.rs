@@ -32,7 +32,7 @@ pub(super) fn completed(
     end: End,
 ) -> ConformanceReport {
     add_verdict(&mut report, &outcome, &end);
-    report.doubt_counted_inputs(outcome.run.machine.program());
+    report.doubt_other_inputs(outcome.run.machine.program());
 
     let mut lines = vec![counts(&outcome, matches!(end, End::Explained))];
     lines.extend(

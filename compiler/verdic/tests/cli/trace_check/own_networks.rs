@@ -109,8 +109,9 @@ fn the_domain_of_a_binder_is_a_condition_like_a_guard() {
     for (inputs, rule, code) in [
         ("if is_open { [] } else { inputs(n) }", DELIVER, 0),
         ("if is_open { inputs(n) } else { [] }", DELIVER, 1),
-        ("[j for j in inputs(n) if j in inputs(n)]", DELIVER, 0),
-        ("inputs(n)", &format!("{DELIVER}\n restrict input(n, i) when i in inputs(n)"), 0),
+        ("[j for j in inputs(n) if exists k in inputs(n): k != j]", DELIVER, 3),
+        ("inputs(n)", &format!("{DELIVER}\n restrict deliver(p) when !inputs(p.src).is_empty()"), 3),
+        ("inputs(n)", "rule deliver(p in packets, _i in inputs(p.src)) { packets.remove(p); deliver p }", 3),
         ("if inputs(n).len() > 1 { inputs(n) } else { [] }", DELIVER, 3),
         ("inputs(n).reverse().take(1)", DELIVER, 3),
         ("inputs(n)", alone, 3),
