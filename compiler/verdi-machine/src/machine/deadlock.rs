@@ -21,8 +21,8 @@ use crate::{Choice, Choices, Footprint, NodeState, World};
 use lookahead::StillnessCache;
 use std::sync::Arc;
 use verdi_core::{
-    Ambient, CtorRole, FieldRole, Fire, FuncId, Operand, PacketStore, Program, Rule, RuleAction, RuleId,
-    Rvalue, Stmt, StmtKind, Ty, Value,
+    CtorRole, FieldRole, Fire, FuncId, Operand, PacketStore, Program, Rule, RuleAction, RuleId, Stmt,
+    StmtKind, Ty, Value,
 };
 
 /// What the test for deadlocks keeps between worlds.
@@ -185,10 +185,7 @@ fn reads_other_packets(program: &Program, rule: &Rule) -> bool {
     let readers: Vec<FuncId> = functions.filter(|func| Footprint::of(program, *func).reads_packets).collect();
     match readers[..] {
         [] => false,
-        [reader] => !matches!(
-            program.functions[reader].sole_value(),
-            Some(Rvalue::Read(Ambient::Packets | Ambient::DistinctPackets | Ambient::Heads))
-        ),
+        [reader] => !program.functions[reader].lists_packets(),
         _ => true,
     }
 }
