@@ -32,8 +32,7 @@ pub(super) fn trigger(event: &hir::Event) -> Trigger {
 
 /// The rules of a program, apart from the hidden ones. Without counts, none was ever enabled.
 pub(super) fn rules(program: &Program, counts: Option<&Counts>) -> Vec<RuleCount> {
-    let rules =
-        program.network.rules.iter().filter(|(id, it)| program.start != Some(*id) && !is_hidden(&it.name));
+    let rules = program.network.rules.iter().filter(|(_, rule)| !is_hidden(&rule.name));
     rules.map(|(id, rule)| rule_count(program, counts, id, rule)).collect()
 }
 
