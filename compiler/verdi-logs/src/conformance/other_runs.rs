@@ -5,7 +5,7 @@
 //! runs differ only in the packets that the network adds or keeps, and in what the conditions of rules read.
 
 use super::explain::Obstacle;
-use super::rule_shapes::{delivers_indirectly, is_unguarded, looks_at_packets, moves_plainly};
+use super::rule_shapes::{delivers_indirectly, functions_of, is_unguarded, looks_at_packets, moves_plainly};
 use verdi_core::{Fire, PacketStore, Program, Rule, RuleAction, StmtKind, is_hidden};
 use verdi_machine::{Footprint, NodeRef};
 
@@ -54,9 +54,8 @@ fn makes_order_matter(program: &Program, rule: &Rule) -> bool {
         NodeRef::Param(param) => body.fires.iter().eq([&Some(*param)]),
         NodeRef::Node(_) => false,
     };
-    let mut functions = rule.binders.iter().map(|binder| binder.domain).chain(rule.guard).chain([rule.body]);
-    let reads_other_nodes =
-        functions.any(|func| Footprint::of(program, func).states.iter().any(|(node, _)| !has_event_at(node)));
+    let reads_other_nodes = functions_of(rule)
+        .any(|func| Footprint::of(program, func).states.iter().any(|(node, _)| !has_event_at(node)));
 
     body.writes_vars || changes_queues || reads_other_nodes || looks_at_packets(program, rule)
 }

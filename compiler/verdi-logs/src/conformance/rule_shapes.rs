@@ -3,6 +3,11 @@
 use verdi_core::{Fire, FuncId, Operand, Program, Rule, RuleAction, Rvalue, StmtKind, Ty};
 use verdi_machine::Footprint;
 
+/// The domains, the guard and the body of a rule.
+pub(super) fn functions_of(rule: &Rule) -> impl Iterator<Item = FuncId> {
+    rule.binders.iter().map(|binder| binder.domain).chain(rule.guard).chain([rule.body])
+}
+
 /// Whether a rule moves no packet, or always delivers, loses or copies the one that it has drawn.
 pub(super) fn moves_plainly(program: &Program, rule: &Rule) -> bool {
     if !Footprint::of(program, rule.body).moves_packets {
@@ -71,8 +76,7 @@ pub(super) fn looks_at_inputs(program: &Program, rule: &Rule) -> bool {
         return true;
     }
 
-    let functions = rule.binders.iter().map(|binder| binder.domain).chain(rule.guard).chain([rule.body]);
-    for function in functions.map(|func| &program.functions[func]) {
+    for function in functions_of(rule).map(|func| &program.functions[func]) {
         let is_list_of_inputs = |operand: &Operand| match operand {
             Operand::Local(local) => *program.types.get(function.locals[*local].ty) == Ty::List(invocation),
             Operand::Const(_) => false,
