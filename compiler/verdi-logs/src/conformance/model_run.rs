@@ -134,13 +134,8 @@ impl<'a> ModelRun<'a> {
                 }
             }
             if !moved && self.report.unexplained.is_none() {
-                let stuck = explain::stuck_event(self.machine, &self.world, &cursors);
-                if let Some((event, Some(untried))) = &stuck {
-                    let doubt = format!("a run with other steps of the rule `{}` may allow it", untried.name);
-                    self.report.undecided.push(format!("{}; {doubt}", event.one_line()));
-                    break;
-                }
-                self.report.unexplained = stuck.map(|(event, _)| event);
+                self.report_stuck(&cursors);
+                break;
             }
             if self.processed.is_multiple_of(64) {
                 reporter.progress(
@@ -164,6 +159,18 @@ impl<'a> ModelRun<'a> {
         }
         self.check_invariants(&place);
         Ok(self.finish(reporter))
+    }
+
+    /// Reports the event that all logs wait for. It is unexplained unless another run might allow it.
+    fn report_stuck(&mut self, cursors: &[Cursor<'_>]) {
+        let Some((event, untried)) = explain::stuck_event(self.machine, &self.world, cursors) else { return };
+        match untried {
+            Some(rule) => {
+                let doubt = format!("a run with other steps of the rule `{}` may allow it", rule.name);
+                self.report.undecided.push(format!("{}; {doubt}", event.one_line()));
+            }
+            None => self.report.unexplained = Some(event),
+        }
     }
 
     fn finish(mut self, reporter: &mut dyn Reporter) -> ConformanceReport {
