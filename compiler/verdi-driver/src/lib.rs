@@ -50,7 +50,7 @@ pub use commands::CommandResult;
 pub use emission::script;
 pub use error::Error;
 pub use reporter::{Reporter, SilentReporter};
-pub use session::{Session, formatting, fs, stdlib};
+pub use session::{Session, formatting, fs, saving, stdlib};
 pub use verdi_hir::hir::Check;
 #[cfg(not(target_family = "wasm"))]
 pub use verdi_jit::print_clif;

@@ -8,6 +8,7 @@ pub(crate) mod networks;
 mod overrides;
 pub mod programs;
 pub(crate) mod reload;
+pub mod saving;
 mod select;
 pub mod services;
 pub mod stamps;

@@ -2,7 +2,6 @@
 
 use crate::options::{Color, OutputArgs, Show};
 use crate::shell::prepare_terminal;
-use anyhow::Context;
 use std::io::{self, ErrorKind, Write};
 use std::path::Path;
 use std::sync::OnceLock;
@@ -75,7 +74,7 @@ impl Console {
     /// Writes a report to the file that the command line names, or to standard output for `-`.
     pub(crate) fn write_report(&self, path: &Path, text: &str) -> anyhow::Result<()> {
         if !is_stdout(path) {
-            return write_file(path, text);
+            return verdi_driver::saving::save(path, text);
         }
         if self.out_is_terminal {
             self.out_unchanged(&guarded(text, &Style::PLAIN, false));
@@ -167,11 +166,6 @@ fn guarded(text: &str, style: &Style, has_progress: bool) -> String {
 /// Whether the name of a report stands for standard output.
 pub(crate) fn is_stdout(path: &Path) -> bool {
     path.as_os_str() == "-"
-}
-
-/// Writes a file that the command line names.
-pub(crate) fn write_file(path: &Path, text: &str) -> anyhow::Result<()> {
-    std::fs::write(path, text).with_context(|| format!("cannot write `{}`", path.display()))
 }
 
 fn color(flag: Color, is_terminal: bool) -> bool {

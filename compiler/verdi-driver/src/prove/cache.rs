@@ -38,7 +38,7 @@ impl Cache {
     pub(super) fn write(&self, found: &[String]) -> anyhow::Result<()> {
         let folder = self.0.parent().unwrap_or(Path::new("."));
         let text: String = found.iter().map(|line| format!("{line}\n")).collect();
-        let written = std::fs::create_dir_all(folder).and_then(|()| std::fs::write(&self.0, text));
-        written.with_context(|| format!("cannot write `{}`", self.0.display()))
+        std::fs::create_dir_all(folder).with_context(|| format!("cannot write `{}`", self.0.display()))?;
+        crate::saving::save(&self.0, &text)
     }
 }

@@ -62,7 +62,7 @@ struct Certificates {
     /// The first parts of the files' names, in lower case.
     stems: BTreeSet<String>,
     files: BTreeSet<String>,
-    error: Option<std::io::Error>,
+    error: Option<anyhow::Error>,
 }
 
 impl Certificates {
@@ -92,7 +92,7 @@ impl Certificates {
         for (number, Condition { title, script }) in conditions.iter().enumerate() {
             let name = format!("{stem}.{number:02}.smt2");
             let text = format!("; `{invariant}` holds {title}\n; The expected answer is `unsat`.\n{script}");
-            match std::fs::write(self.folder.join(&name), text) {
+            match crate::saving::save(&self.folder.join(&name), &text) {
                 Ok(()) => drop(self.files.insert(name)),
                 Err(error) => self.error = Some(error),
             }
@@ -112,7 +112,7 @@ impl Certificates {
     /// Lets the solver check all files. `None` if nothing was proved, or if it is stopped.
     fn finish(self, watch: &Watch<'_>) -> anyhow::Result<Option<Certified>> {
         if let Some(error) = self.error {
-            return Err(error).with_context(|| format!("cannot write to `{}`", self.folder.display()));
+            return Err(error);
         }
         if let Some(solver) = &self.solver {
             for file in &self.files {

@@ -1,8 +1,5 @@
-//! `verdic fmt`: formats files in place, or reports which are not formatted.
+//! `verdic fmt`: the formatted text of a file.
 
-use anyhow::Context;
-use std::io::Write;
-use std::path::Path;
 use verdi_diagnostics::{Diagnostic, FileId, Files};
 
 /// The result of formatting a file.
@@ -10,8 +7,13 @@ use verdi_diagnostics::{Diagnostic, FileId, Files};
 pub enum Formatted {
     /// The file is already formatted.
     Same,
-    /// The formatted text, which differs from the file.
-    Different(String),
+    /// The formatted text differs from the file.
+    Different {
+        /// The text of the file.
+        old: String,
+        /// The formatted text.
+        new: String,
+    },
     /// The file has errors, so it was not formatted.
     Refused(Files, Vec<Diagnostic>),
 }
@@ -28,29 +30,12 @@ pub fn format_text(name: &str, bytes: &[u8]) -> Formatted {
     };
     match verdi_syntax::format(&text) {
         Ok(formatted) if formatted.as_bytes() == bytes => Formatted::Same,
-        Ok(formatted) => Formatted::Different(formatted),
+        Ok(new) => Formatted::Different { old: text.into_owned(), new },
         Err(diagnostics) => {
             files.add(name, text);
             Formatted::Refused(files, diagnostics)
         }
     }
-}
-
-/// Replaces the text of a file atomically: a concurrent reader sees the old text or the new one. Symbolic links and
-/// permissions are preserved.
-///
-/// # Errors
-/// The file cannot be written.
-pub fn replace(path: &Path, text: &str) -> anyhow::Result<()> {
-    let wrong = || format!("cannot write `{}`", path.display());
-    let real = path.canonicalize().with_context(wrong)?;
-    let directory = real.parent().unwrap_or(Path::new("."));
-    let mut file = tempfile::NamedTempFile::new_in(directory).with_context(wrong)?;
-    file.write_all(text.as_bytes()).with_context(wrong)?;
-    let permissions = std::fs::metadata(&real).with_context(wrong)?.permissions();
-    file.as_file().set_permissions(permissions).with_context(wrong)?;
-    file.persist(&real).map_err(|error| error.error).with_context(wrong)?;
-    Ok(())
 }
 
 #[cfg(test)]
@@ -61,16 +46,5 @@ mod tests {
     fn a_file_with_errors_is_refused() {
         assert!(matches!(format_text("a.verdi", b"system {"), Formatted::Refused(..)));
         assert!(matches!(format_text("a.verdi", b"\xff\xfe"), Formatted::Refused(..)));
-    }
-
-    #[test]
-    fn files_are_replaced_and_keep_their_permissions() {
-        let directory = tempfile::tempdir().unwrap();
-        let path = directory.path().join("a.verdi");
-        std::fs::write(&path, "old").unwrap();
-        replace(&path, "new").unwrap();
-        assert_eq!(std::fs::read_to_string(&path).unwrap(), "new");
-        assert_eq!(std::fs::read_dir(directory.path()).unwrap().count(), 1);
-        assert!(replace(&directory.path().join("none"), "x").is_err());
     }
 }

@@ -193,7 +193,7 @@ fn write(path: &Path, text: &str) -> anyhow::Result<()> {
     let name = path.display();
     let folder = path.parent().map_or(Ok(()), fs::create_dir_all);
     folder.with_context(|| format!("cannot create the folder of `{name}`"))?;
-    fs::write(path, text).with_context(|| format!("cannot write `{name}`"))
+    verdi_driver::saving::save(path, text)
 }
 
 /// Formats a file with `rustfmt`, if it is installed; the text is readable without. `rustfmt` gets the text

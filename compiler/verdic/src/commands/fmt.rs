@@ -4,9 +4,10 @@ use crate::console::Console;
 use crate::files::programs;
 use anyhow::Context;
 use std::path::{Path, PathBuf};
-use verdi_driver::formatting::{Formatted, format_text, replace};
+use verdi_driver::formatting::{Formatted, format_text};
 use verdi_driver::fs::{Disk, FileSystem, read_source};
 use verdi_driver::report::Exit;
+use verdi_driver::saving::save_source;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct FmtArgs {
@@ -45,12 +46,12 @@ fn format_file(path: &Path, args: &FmtArgs, console: &Console) -> anyhow::Result
     match format_text(&name, &bytes) {
         Formatted::Same if is_stdin && !args.check => console.out_unchanged(&String::from_utf8_lossy(&bytes)),
         Formatted::Same => {}
-        Formatted::Different(_) if args.check => {
+        Formatted::Different { .. } if args.check => {
             console.out(&format!("{name}\n"));
             return Ok(Exit::Failed);
         }
-        Formatted::Different(text) if is_stdin => console.out_unchanged(&text),
-        Formatted::Different(text) => replace(path, &text)?,
+        Formatted::Different { new, .. } if is_stdin => console.out_unchanged(&new),
+        Formatted::Different { old, new } => save_source(path, &old, &new)?,
         Formatted::Refused(files, diagnostics) => {
             console.diagnostics(&files, &diagnostics);
             return Ok(Exit::BadInput);

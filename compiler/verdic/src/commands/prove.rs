@@ -1,6 +1,6 @@
 //! `verdic prove`.
 
-use crate::console::{Console, write_file};
+use crate::console::Console;
 use crate::options::EXIT_CODES;
 use crate::reporter::ConsoleReporter;
 use crate::watchdog::Watchdog;
@@ -10,10 +10,12 @@ use verdi_driver::fs::Disk;
 use verdi_driver::numbers::parse_size;
 use verdi_driver::options::seconds;
 use verdi_driver::prove::{
-    ProveOptions, SolverChoice, proofs_exit, prove_all, prove_generic, skipped_claims, with_found,
+    ProofReport, ProveOptions, SolverChoice, proofs_exit, prove_all, prove_generic, skipped_claims,
+    with_found,
 };
 use verdi_driver::render::{proofs_json, proofs_text, skipped_json, skipped_text};
 use verdi_driver::report::Exit;
+use verdi_driver::saving::save_source;
 use verdi_driver::session::Overrides;
 use verdi_driver::{Session, generic};
 
@@ -116,10 +118,22 @@ pub(crate) fn run(args: &ProveArgs, console: &Console) -> anyhow::Result<Exit> {
         console.out(&skipped_text(&skipped, &console.style));
     }
     if args.write {
-        for (path, text) in with_found(&session, &reports)? {
-            write_file(path.as_ref(), &text)?;
-            console.err(&format!("added the discovered invariants to `{path}`\n"));
-        }
+        write_found(&session, &reports, console)?;
     }
     Ok(exit)
+}
+
+/// Adds the discovered invariants to their files.
+fn write_found(session: &Session, reports: &[ProofReport], console: &Console) -> anyhow::Result<()> {
+    let changed = with_found(session, reports)?;
+    for file in session.files.ids() {
+        let path = session.files.name(file);
+        let Some((_, text)) = changed.iter().find(|(name, _)| name == path) else { continue };
+
+        save_source(path.as_ref(), session.files.text(file), text).map_err(|error| {
+            anyhow::anyhow!("{error:#}; copy the invariants from the report, or prove again")
+        })?;
+        console.err(&format!("added the discovered invariants to `{path}`\n"));
+    }
+    Ok(())
 }

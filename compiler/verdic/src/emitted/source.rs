@@ -18,8 +18,7 @@ pub(crate) fn record(folder: &Path, source: &Path) -> anyhow::Result<()> {
     // A crate that was emitted on Windows may be tested on Linux.
     let relative = relative.to_string_lossy().replace(MAIN_SEPARATOR, "/");
 
-    let path = folder.join(NAME);
-    fs::write(&path, format!("{relative}\n")).with_context(|| format!("cannot write `{}`", path.display()))
+    verdi_driver::saving::save(&folder.join(NAME), &format!("{relative}\n"))
 }
 
 /// The source of the crate in a folder.

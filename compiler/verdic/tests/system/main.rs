@@ -23,6 +23,8 @@ mod large_programs;
 #[cfg(target_os = "linux")]
 mod limits;
 #[cfg(target_os = "linux")]
+mod lost_files;
+#[cfg(target_os = "linux")]
 mod lost_output;
 #[cfg(unix)]
 mod ports;
