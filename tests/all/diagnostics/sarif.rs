@@ -140,3 +140,27 @@ fn columns_are_one_based_and_count_characters() {
     assert_eq!([&region["startLine"], &region["startColumn"], &region["endColumn"]], [2, 15, 16]);
     assert_eq!(log["runs"][0]["columnKind"], "unicodeCodePoints");
 }
+
+#[test]
+fn a_long_run_is_cut_in_the_middle() {
+    let mut files = Files::new();
+    let span = Span::new(files.add("a.verdi", TEXT), 0, 2);
+    let finding = Finding {
+        rule: "violated",
+        rule_title: "a property is violated",
+        severity: Severity::Error,
+        message: "small is violated".into(),
+        span,
+        steps: (0..=10_000)
+            .map(|number| FindingStep { text: format!("step {number}"), span: None })
+            .collect(),
+        reasons: Vec::new(),
+    };
+    let log = sarif(&files, &[], &[finding], "0.1.0", Path::new("/"));
+
+    let steps =
+        log["runs"][0]["results"][0]["codeFlows"][0]["threadFlows"][0]["locations"].as_array().unwrap();
+    let text = |at: usize| steps[at]["location"]["message"]["text"].as_str().unwrap();
+    assert_eq!(steps.len(), 1000);
+    assert_eq!([text(0), text(499), text(999)], ["step 0", "9002 steps are left out", "step 10000"]);
+}

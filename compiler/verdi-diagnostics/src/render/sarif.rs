@@ -89,6 +89,20 @@ fn rule(id: &str, title: &str, help: &str) -> Value {
 
 const DESCRIPTION_CHARS_MAX: usize = 1000;
 
+/// GitHub rejects a log in which a result has more than 10,000 steps, and shows only so many.
+const STEPS_MAX: usize = 1000;
+
+/// The steps of a counterexample. One step stands for the middle of a long run.
+fn abridged(steps: &[FindingStep]) -> Vec<FindingStep> {
+    if steps.len() <= STEPS_MAX {
+        return steps.to_vec();
+    }
+    let head = &steps[..STEPS_MAX / 2 - 1];
+    let tail = &steps[steps.len() - STEPS_MAX / 2..];
+    let text = format!("{} steps are left out", steps.len() - head.len() - tail.len());
+    [head, &[FindingStep { text, span: None }], tail].concat()
+}
+
 /// A message of plain text. Even there, SARIF reads `{0}` as a placeholder (section 3.11.5) and `[a](b)` as a link (3.11.6).
 /// Brackets are escaped only if they could be misread: not every viewer removes the backslashes from `Client\[0\]`.
 fn message(text: &str) -> Value {
@@ -163,8 +177,7 @@ impl Log<'_> {
                 span: step.span.unwrap_or(finding.span),
                 text: step.text.clone(),
             };
-            let steps: Vec<Value> = finding
-                .steps
+            let steps: Vec<Value> = abridged(&finding.steps)
                 .iter()
                 .map(|step| object!({ "location": self.location(&place(step)) }))
                 .collect();
