@@ -5,6 +5,7 @@
 
 use super::sql::normalized_pattern;
 use super::{Captures, Dialect, Found, Line, MARK, Pattern, marked, open_quote};
+use std::ops::Range;
 use verdi_hir::hir::{Hole, Piece};
 
 /// In a line, a body that cannot be decompressed. In a pattern, any compressed body.
@@ -60,16 +61,31 @@ impl Line {
         self.headers.fields.iter().map(|(_, field)| field.text.as_str())
     }
 
-    /// What a report adds to the text: the headers that one of the patterns names, each after a space.
-    pub fn headers_named_by(&self, patterns: &[&RulePattern]) -> String {
-        let mut text = String::new();
-        for (name, field) in &self.headers.fields {
-            if patterns.iter().any(|pattern| pattern.names(name)) && !self.text.contains(field.text.as_str())
-            {
-                text.extend([" ", field.text.as_str()]);
-            }
-        }
-        text
+    /// The text without the headers at its end.
+    pub fn without_headers(&self) -> &str {
+        self.headers.start.as_ref().map_or(&self.text, |start| &start.text)
+    }
+
+    /// The headers at the end of the text, in its order: each name, with `name: value;`.
+    pub fn headers_in_text(&self) -> impl Iterator<Item = (&str, &Self)> {
+        let mut rest = &self.text[self.without_headers().len()..];
+        std::iter::from_fn(move || {
+            let text = rest.strip_prefix(' ')?;
+            let fields = self.headers.fields.iter().filter(|(_, field)| text.starts_with(&field.text));
+            let (name, field) = fields.max_by_key(|(_, field)| field.text.len())?;
+            rest = &text[field.text.len()..];
+            Some((name.as_str(), field))
+        })
+    }
+
+    /// The headers that only a pattern which names them can see.
+    pub fn other_headers(&self) -> impl Iterator<Item = (&str, &Self)> {
+        let is_other = |field: &Self| self.headers_in_text().all(|(_, shown)| shown.text != field.text);
+        self.headers
+            .fields
+            .iter()
+            .map(|(name, field)| (name.as_str(), field))
+            .filter(move |it| is_other(it.1))
     }
 }
 
@@ -84,8 +100,10 @@ impl RulePattern {
         }
     }
 
-    fn names(&self, header: &str) -> bool {
-        self.parts.iter().flat_map(|parts| &parts.fields).any(|(name, _)| name == header)
+    /// Its patterns for `name: value;`.
+    pub fn header(&self, name: &str) -> impl Iterator<Item = &Pattern> {
+        let fields = self.parts.iter().flat_map(|parts| &parts.fields);
+        fields.filter(move |(known, _)| known == name).map(|(_, pattern)| pattern)
     }
 
     /// Whether the line has this form, whatever its values are.
@@ -99,19 +117,18 @@ impl RulePattern {
         line: &'l Line,
         accepts: &dyn Fn(&Hole, Found<'_>) -> bool,
     ) -> Option<Captures<'p, 'l>> {
-        let qualified = line.qualified.as_deref().unwrap_or(line);
         self.whole
             .captures(line, accepts)
             .or_else(|| self.parts.as_ref()?.captures(line, accepts))
-            .or_else(|| self.normalized.as_ref()?.captures(qualified, accepts))
+            .or_else(|| self.normalized.as_ref()?.captures(line.qualified(), accepts))
     }
 
-    /// Like [`Pattern::excerpt`], with the headers that the pattern names.
-    pub fn excerpt(&self, line: &Line) -> Option<String> {
-        self.whole.excerpt(line).or_else(|| {
-            let parts = self.parts.as_ref().filter(|_| self.reads(line))?;
-            let start = parts.start.excerpt(line).unwrap_or_else(|| line.text.clone());
-            Some(format!("{start}{}", line.headers_named_by(&[self])))
+    /// Like [`Pattern::skipped`]. `None` also if only the normal form of the pattern matches.
+    pub fn skipped(&self, line: &Line) -> Option<Vec<Range<usize>>> {
+        self.whole.skipped(line).or_else(|| {
+            let pattern = &self.parts.as_ref()?.start;
+            let mut starts = line.headers.start.as_deref().into_iter().chain([line]);
+            starts.find_map(|start| pattern.skipped(start))
         })
     }
 }
@@ -271,8 +288,10 @@ mod tests {
     }
 
     #[test]
-    fn an_excerpt_has_only_the_named_headers() {
-        assert_eq!(pattern("200 % etag: %;").excerpt(&response("200 7")).unwrap(), "200 7 etag: \"3\";");
-        assert_eq!(pattern("200 ...").excerpt(&response("200 7")).unwrap(), "200 7");
+    fn a_line_tells_its_headers_from_its_start() {
+        let line = response("302 moved location: http://a/b;");
+        assert_eq!(line.without_headers(), "302 moved");
+        assert_eq!(Vec::from_iter(line.headers_in_text().map(|(name, _)| name)), ["location"]);
+        assert_eq!(line.other_headers().count(), 5);
     }
 }

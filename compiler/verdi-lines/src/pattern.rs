@@ -5,7 +5,6 @@
 //! between them, or with brackets around these. Next to `...` it must be a whole one, so that `{n} ...` does
 //! not find 10 in `10:30`.
 
-use super::lua;
 use super::words::{Joint, Line, is_gap, is_word_sign, letters};
 use rustc_hash::FxHashSet;
 use std::ops::Range;
@@ -13,10 +12,6 @@ use verdi_hir::hir::{Hole, Piece};
 
 /// The most letters of a value without quotes.
 const VALUE_MAX: usize = 4096;
-
-/// An excerpt keeps lines of so many bytes whole, and so many skipped letters of longer ones.
-const SHORT_LINE_MAX: usize = 70;
-const SKIPPED_MAX: usize = 24;
 
 /// Marks that may follow a whole value, and those that may precede one.
 const CLOSERS: [char; 7] = [',', ';', '&', '?', ')', ']', '}'];
@@ -207,24 +202,14 @@ impl Pattern {
         self.search(line, accepts).map(|search| search.captures)
     }
 
-    /// A line that has this form. If it is long, `…` replaces the long parts that `...` skips.
-    pub fn excerpt(&self, line: &Line) -> Option<String> {
-        let skipped = self.search(line, &|_, _| true)?.skipped;
-        let mut text = line.text.clone();
-        // Reports shorten a script themselves, and need all of it to find its comments.
-        if !lua::scripts(&text).is_empty() {
-            return Some(text);
-        }
-
-        // The parts are in order from the last to the first.
-        for letters in skipped.into_iter().filter(|it| it.len() > SKIPPED_MAX) {
+    /// The bytes that `...` skips, in a line that has this form.
+    pub fn skipped(&self, line: &Line) -> Option<Vec<Range<usize>>> {
+        let mut parts = Vec::new();
+        for letters in self.search(line, &|_, _| true)?.skipped.into_iter().filter(|it| !it.is_empty()) {
             let start = line.letters[letters.start].at;
-            // What is skipped at the end does not keep a reader from seeing the rest.
-            if line.text.len() > SHORT_LINE_MAX && letters.end < line.letters.len() {
-                text.replace_range(start..start + line.slice(letters).len(), "…");
-            }
+            parts.push(start..start + line.slice(letters).len());
         }
-        Some(text)
+        Some(parts)
     }
 
     fn search<'p, 'l, 'a>(
@@ -542,12 +527,10 @@ mod tests {
     }
 
     #[test]
-    fn an_excerpt_keeps_what_the_pattern_is_about() {
-        let line = Line::new(format!("SELECT 1 ({}is_closed = 'f', n = 1)", "a = 1, ".repeat(20)));
-        assert_eq!(
-            pattern("SELECT 1 (... is_closed = % ...)").excerpt(&line).unwrap(),
-            "SELECT 1 (… is_closed = 'f', n = 1)"
-        );
+    fn skipped_parts_leave_out_what_the_pattern_is_about() {
+        let line = Line::new("SELECT 1 (é = 1, is_closed = 'f', n = 1)".to_owned());
+        let parts = pattern("SELECT 1 (... is_closed = % ...)").skipped(&line).unwrap();
+        assert_eq!(Vec::from_iter(parts.into_iter().map(|part| &line.text[part])), [", n = 1", "é = 1,"]);
     }
 
     #[test]

@@ -4,8 +4,8 @@ mod lexer;
 mod outline;
 
 use super::quoted;
-pub use lexer::{Token, tokens};
-pub(crate) use lexer::{is_negative, located};
+pub(crate) use lexer::is_negative;
+pub use lexer::{Token, located, tokens};
 pub use outline::Outline;
 use verdi_hir::hir::Piece;
 

@@ -102,9 +102,9 @@ impl Line {
         self
     }
 
-    /// The text with the prefixes of its names.
-    pub fn qualified_text(&self) -> &str {
-        self.qualified.as_ref().map_or(&self.text, |it| &it.text)
+    /// The line with the prefixes of its names.
+    pub fn qualified(&self) -> &Self {
+        self.qualified.as_deref().unwrap_or(self)
     }
 
     /// The letter after the prefix that begins at a letter.

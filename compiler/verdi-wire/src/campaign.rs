@@ -4,7 +4,7 @@ mod confirm;
 mod late;
 
 use crate::chooser::{Chooser, Course, Coverage, Goal};
-use crate::model::{EdgeId, Graph, ROOT, Reading};
+use crate::model::{EdgeId, Graph, ROOT, Reading, Uncommitted};
 use crate::network::{Network, Seen};
 use crate::options::DriveOptions;
 use crate::rules::{NodeId, Rules};
@@ -40,6 +40,7 @@ pub(crate) struct Record {
     /// What its processes have printed, if it has halted and that may tell why.
     pub(crate) outputs: Vec<String>,
     readings: Vec<Reading>,
+    uncommitted: Vec<Uncommitted>,
     /// What the `state` rules have read right after a violation, if they have run there.
     pub(crate) facts_at_violation: Option<Vec<String>>,
     /// Whether `paths` may lack the way that the program has really gone.
@@ -172,14 +173,18 @@ impl<'a, 'w> Campaign<'a, 'w> {
                 return record;
             }
             if !is_spoiled && !self.network.fall_back_to_restarts() {
-                if let Some(error) = self.network.hub.missed_reset() {
+                if let Some(error) = self.network.hub.tls_error().or_else(|| self.network.hub.missed_reset())
+                {
                     record.end = Err(Halt::Failed(match record.end {
                         Err(Halt::Failed(cause)) => cause.context(error),
                         _ => error,
                     }));
                 }
-                if matches!(record.end, Err(Halt::Differs(_))) {
-                    self.network.hub.note_difference();
+                if let Err(Halt::Differs(sides)) = &mut record.end
+                    && let Some(cause) = self.network.own_blame(&sides.program)
+                {
+                    sides.causes.push(cause);
+                    record.end = Err(Halt::Undecided(std::mem::take(sides)));
                 }
                 return record;
             }
@@ -222,6 +227,11 @@ impl<'a, 'w> Campaign<'a, 'w> {
             }
             run.end()
         });
+        let mut uncommitted = Vec::new();
+        match run.uncommitted() {
+            Ok(writes) => uncommitted = writes,
+            Err(halt) => end = end.and(Err(halt)),
+        }
 
         let paths = run
             .paths()
@@ -257,7 +267,17 @@ impl<'a, 'w> Campaign<'a, 'w> {
             }
         }
         self.tally.runs += u64::from(!matches!(end, Err(Halt::Stopped(_))));
-        Record { story, planned, paths, end, outputs, readings, facts_at_violation, is_pairing_cut }
+        Record {
+            story,
+            planned,
+            paths,
+            end,
+            outputs,
+            readings,
+            uncommitted,
+            facts_at_violation,
+            is_pairing_cut,
+        }
     }
 
     /// Looks for a shorter run with the difference of a record, and repeats that in fresh processes.

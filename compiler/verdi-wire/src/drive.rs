@@ -67,22 +67,19 @@ pub fn drive(
         Err(Halt::Failed(error)) => return Err(error.into()),
         Err(Halt::Differs(_) | Halt::Undecided(_)) => unreachable!("a run keeps these in its record"),
     }
-    judge.campaign.network.close();
-    let Judge { campaign, rows, .. } = judge;
+    let Judge { mut campaign, rows, .. } = judge;
+    let restore_error = campaign.network.close().err();
+    let network_warnings = campaign.network.warnings();
 
     let coverage = campaign.coverage();
     let Campaign { graph, network, tally, .. } = &campaign;
     let is_complete = graph.is_complete();
     let mut warnings = tally.warnings(&instance.rules, &subject.session.files);
-    warnings.extend(network.warnings());
-    let undecided = report.rows.iter().filter(|row| row.verdict == Verdict::Inconclusive);
-    warnings.extend(undecided.map(|row| {
-        format!("whether the model has `{}` was not decided; `verdic check` says why", row.property)
-    }));
+    warnings.extend(network_warnings);
 
-    let false_claims =
-        report.rows.iter().filter_map(verdict::false_claim).map(|row| (row, Evidence::default()));
-    let (rows, evidence) = rows.into_iter().chain(false_claims).unzip();
+    let open_claims =
+        report.rows.iter().filter_map(verdict::open_claim).map(|row| (row, Evidence::default()));
+    let (rows, evidence) = rows.into_iter().chain(open_claims).unzip();
     report.rows = rows;
     add_reasons(subject.session, instance.machine.program(), &mut report.rows);
     report.notes.clear();
@@ -112,6 +109,7 @@ pub fn drive(
         unchecked: tally.unchecked.iter().cloned().collect(),
         uncompared: campaign.uncompared(),
         warnings,
+        restore_error,
     })
 }
 

@@ -6,10 +6,10 @@
 //!
 //! | module | purpose |
 //! | --- | --- |
-//! | `lines` | writes values into requests, and sums up lines |
+//! | `lines` | writes values into requests, and decides what reports show of lines |
 //! | `protocols` | PostgreSQL, Redis and HTTP as lines, without I/O |
 //! | `rules` | the mapping, for the nodes of one check |
-//! | `network` | all I/O: connections, processes and servers |
+//! | `network` | all I/O: connections, processes, servers and their backups |
 //! | `model` | the transitions that can be forced, and what a violation depends on |
 //! | `uncompared` | what no run has compared |
 //! | `run` | forces transitions and compares; verdicts rest on it |
@@ -44,7 +44,7 @@ mod watch;
 
 pub use drive::drive;
 pub use options::{DriveOptions, Timeouts};
-pub use record::record;
+pub use record::{Recorded, record};
 pub use report::Driven;
 pub use subject::{Subject, load, subjects};
 pub use watch::DriveReporter;

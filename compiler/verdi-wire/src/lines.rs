@@ -1,4 +1,7 @@
-//! How values are written into requests, and how reports sum up lines. `verdi-lines` matches them.
+//! What the driver writes into lines, and what its reports say about them. `verdi-lines` matches them.
 
 pub(crate) mod fill;
+pub(crate) mod secrets;
 pub(crate) mod shape;
+pub(crate) mod shown;
+pub(crate) mod values;

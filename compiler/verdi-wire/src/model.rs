@@ -12,7 +12,7 @@ mod omissions;
 mod steps;
 mod witness;
 
-pub(crate) use doubts::Reading;
+pub(crate) use doubts::{Reading, Uncommitted};
 pub(crate) use steps::{Action, Call, Effect, Reply};
 
 use crate::rules::{NodeId, Rules};

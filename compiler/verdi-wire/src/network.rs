@@ -4,19 +4,21 @@
 //! nothing changes while a run looks at what has been seen.
 //!
 //! `network/databases.rs` defers the commands of rules until their database is known, and `pump` then runs
-//! them. No request reaches a database before `network/precautions.rs` has backed it up or warned.
+//! them. No request reaches a database before `network/precautions.rs` has had it backed up.
 //! `network/backup/` has its own blocking connections, so dropping a `Network` restores the data on every way
 //! out.
 
 mod activity;
 mod address;
 mod backup;
+mod commits;
 mod control;
 mod databases;
 mod link;
 mod precautions;
 mod process;
 mod restore;
+mod saved;
 mod search_path;
 mod servers;
 mod socket;
@@ -24,25 +26,27 @@ mod spares;
 mod start;
 mod writes;
 
+pub(crate) use commits::{Fate, Write};
 pub(crate) use link::{ExchangeId, LinkId};
 pub(crate) use servers::TICK;
 pub(crate) use start::Restart;
 
-use crate::lines::shape::abbreviated;
 use crate::options::DriveOptions;
 use crate::protocols::{Answer, Codec, Outgoing, Session, http, postgres, redis};
 use crate::rules::{NodeId, Rules};
 use crate::watch::{Halt, Watch};
 use address::{Account, Address};
-use anyhow::{Context, anyhow, ensure};
-use backup::Monitor;
+use anyhow::{Context, anyhow, bail, ensure};
+use backup::{Logins, Monitor, Visitors};
+use commits::Commits;
 use databases::Target;
 use link::{Link, Origin};
 use mio::net::TcpListener;
 use mio::{Events, Interest, Poll, Token};
-use precautions::{CallWarnings, Precaution};
+use precautions::{CallPrecautions, Precaution};
 use process::{Orphanage, Process};
-use restore::{History, Saved};
+use restore::History;
+use saved::Saved;
 use search_path::{SearchPath, Settings};
 use socket::Socket;
 use std::cell::RefCell;
@@ -83,12 +87,12 @@ pub(crate) enum Seen {
     },
     Answer {
         exchange: ExchangeId,
+        /// The rule of its request.
+        rule: Option<usize>,
         is_error: bool,
     },
     /// That of a process to the input of a caller, or to the request of `start` or of a timer.
-    Response {
-        caller: Option<u32>,
-    },
+    Response { caller: Option<u32> },
     /// A process that serves nothing has done its work and ended. This stays until it is started again.
     End,
 }
@@ -117,14 +121,15 @@ pub(crate) struct Hub<'a> {
     databases: BTreeMap<NodeId, Target>,
     /// The precautions that have been taken, each with its server and database.
     precautions: BTreeSet<(NodeId, String, Precaution)>,
-    call_warnings: BTreeMap<(NodeId, String), CallWarnings>,
+    call_precautions: BTreeMap<(NodeId, String), CallPrecautions>,
     /// The latest binary value in a mapped line of the current run that could not be decoded.
     undecoded: Option<String>,
-    /// Such a value from a run that differed from the model.
-    suspect_value: Option<String>,
     /// The latest unmapped statement of the current run that took the snapshot of a mapped transaction.
     pub(crate) early_snapshot: Option<(NodeId, String)>,
     history: History,
+    pub(crate) commits: Commits,
+    /// For each process that has hung up when a server had no TLS: the error, or `None` once it does without.
+    tls_errors: BTreeMap<(NodeId, NodeId), Option<String>>,
     search_paths: BTreeMap<LinkId, SearchPath>,
     /// The servers whose database the current run has found, so that it has begun without their reset.
     late_resets: BTreeSet<NodeId>,
@@ -168,10 +173,14 @@ pub(crate) struct Network<'a, 'w> {
     /// The settings of processes that have been compared with the driver's, by server.
     compared_settings: BTreeSet<(NodeId, Settings)>,
     saved: Vec<Saved>,
+    own_logins: Logins,
+    visitors: Visitors,
     /// One for each server and database whose scripts have not left it so far.
     monitors: Vec<(NodeId, String, Monitor)>,
     /// The servers for which a `state` rule was skipped, because their database was not known yet.
     unread: BTreeSet<NodeId>,
+    /// Whether each function may write that a mapped statement has called, by server and name.
+    writers: BTreeMap<(NodeId, String), bool>,
     /// The scripts of each server of Redis.
     scripts: BTreeMap<NodeId, Rc<RefCell<redis::Scripts>>>,
     /// What a server last said when it refused a process.
@@ -201,11 +210,13 @@ impl Sighting {
 
     pub(crate) fn describe(&self, rules: &Rules) -> String {
         let from = rules.name(self.from);
-        let headers = rules.nodes[self.from].named_headers(&self.line);
         match (self.to, &self.what) {
-            (Some(to), _) => format!("{}{headers}", travelling(rules, self.from, to, &self.line)),
+            (Some(to), Seen::Answer { rule, .. }) => {
+                format!("{from} → {}: {}", rules.name(to), rules.show_answer(self.from, *rule, &self.line))
+            }
+            (Some(to), _) => travelling(rules, self.from, to, &self.line),
             (None, Seen::End) => format!("{from} has ended"),
-            (None, _) => format!("{from} responds {}{headers}", self.line.text),
+            (None, _) => format!("{from} responds {}", rules.show_response(self.from, &self.line)),
         }
     }
 }
@@ -227,9 +238,9 @@ fn scripts(rules: &Rules, is_recording: bool) -> BTreeMap<NodeId, Rc<RefCell<red
         .collect()
 }
 
-/// A line on its way from one node to another.
+/// A request on its way from one node to another.
 fn travelling(rules: &Rules, from: NodeId, to: NodeId, line: &Line) -> String {
-    format!("{} → {}: {}", rules.name(from), rules.name(to), abbreviated(&line.text, "…"))
+    format!("{} → {}: {}", rules.name(from), rules.name(to), rules.show_request(to, line))
 }
 
 impl Hub<'_> {
@@ -243,6 +254,11 @@ impl Hub<'_> {
         if self.passed.len() > PASSED_MAX {
             self.passed.pop_front();
         }
+    }
+
+    /// The error for a process that has asked for TLS, and has not gone on without it.
+    pub(crate) fn tls_error(&self) -> Option<anyhow::Error> {
+        self.tls_errors.values().flatten().next().map(|text| anyhow!("{text}"))
     }
 
     fn unreachable(&self, server: NodeId, error: &io::Error) -> anyhow::Error {
@@ -280,10 +296,11 @@ impl<'a, 'w> Network<'a, 'w> {
             is_recording: options.record,
             databases: BTreeMap::new(),
             precautions: BTreeSet::new(),
-            call_warnings: BTreeMap::new(),
+            call_precautions: BTreeMap::new(),
             undecoded: None,
             early_snapshot: None,
-            suspect_value: None,
+            commits: Commits::default(),
+            tls_errors: BTreeMap::new(),
             history: History::default(),
             search_paths: BTreeMap::new(),
             late_resets: BTreeSet::new(),
@@ -312,8 +329,11 @@ impl<'a, 'w> Network<'a, 'w> {
             logins: BTreeMap::new(),
             compared_settings: BTreeSet::new(),
             saved: Vec::new(),
+            own_logins: Logins::default(),
+            visitors: Visitors::default(),
             monitors: Vec::new(),
             unread: BTreeSet::new(),
+            writers: BTreeMap::new(),
             scripts: scripts(rules, options.record),
             refusal: None,
             starting: Vec::new(),
@@ -331,19 +351,24 @@ impl<'a, 'w> Network<'a, 'w> {
 
     /// Like [`Self::pump`], but starts no deferred commands. A query waits with it, so that queries never nest.
     fn move_bytes(&mut self, time: Duration, waits_for: impl FnOnce() -> String) -> Result<(), Halt> {
-        const EVENTS_MAX: usize = 1024;
         self.watch.tick(waits_for)?;
+        self.serve_events(time)?;
+        self.notice_ends().map_err(Halt::from)
+    }
+
+    fn serve_events(&mut self, time: Duration) -> anyhow::Result<()> {
+        const EVENTS_MAX: usize = 1024;
         let mut events = Events::with_capacity(EVENTS_MAX);
         match self.hub.poll.poll(&mut events, Some(time)) {
             Err(error) if error.kind() != ErrorKind::Interrupted => {
-                return Err(anyhow!("cannot wait for connections: {error}").into());
+                bail!("cannot wait for connections: {error}")
             }
             _ => {}
         }
         for Token(id) in events.iter().map(mio::event::Event::token) {
             if id < self.ports.len() { self.accept(id)? } else { self.advance(id)? }
         }
-        self.notice_ends().map_err(Halt::from)
+        Ok(())
     }
 
     fn notice_ends(&mut self) -> anyhow::Result<()> {
@@ -428,6 +453,9 @@ impl<'a, 'w> Network<'a, 'w> {
         if self.hub.rules.nodes[service].protocol() != Protocol::Http {
             link.connect(&self.hub).map_err(|error| self.hub.unreachable(service, &error))?;
         }
+        if self.hub.rules.nodes[service].protocol() == Protocol::Redis {
+            self.own_logins.count(Protocol::Redis, self.servers[&service].socket, redis::DEFAULT_DATABASE);
+        }
         self.links.insert(id, link);
         Ok(id)
     }
@@ -436,6 +464,12 @@ impl<'a, 'w> Network<'a, 'w> {
         let Some(link) = self.links.get_mut(&id) else { return Ok(()) };
         link.advance(&mut self.hub)?;
 
+        if let Some(database) = link.take_new_login() {
+            self.own_logins.count(Protocol::Postgres, self.servers[&link.service].socket, &database);
+        }
+        if let Some(asker) = link.asker().filter(|_| link.session().is_some_and(|it| it.user.is_some())) {
+            self.hub.tls_errors.insert((asker, link.service), None);
+        }
         if let Some(login) = link.login()
             && !matches!(self.hub.databases.get(&link.service), Some(Target::Known(_)))
         {
@@ -444,7 +478,8 @@ impl<'a, 'w> Network<'a, 'w> {
         if let Some(refusal) =
             link.session().and_then(|session| session.refusal.as_ref()).filter(|_| link.asker().is_some())
         {
-            self.refusal = Some(format!("`{}` replied: {refusal}", self.hub.rules.name(link.service)));
+            let shown = self.hub.rules.show_answer(link.service, None, &Line::new(refusal.clone()));
+            self.refusal = Some(format!("`{}` replied: {shown}", self.hub.rules.name(link.service)));
         }
 
         // A process may give up a poll that no timer has asked for yet.
@@ -466,7 +501,7 @@ impl<'a, 'w> Network<'a, 'w> {
             let output = process.output();
             if !output.is_empty() && process.status().is_some() == has_any_ended {
                 lines.push(format!("`{}` printed:", self.hub.rules.name(*node)));
-                lines.extend(output.into_iter().map(|line| format!("  {line}")));
+                lines.extend(output.iter().map(|line| format!("  {}", self.hub.rules.secrets.scrub(line))));
             }
         }
         lines

@@ -41,6 +41,9 @@ pub struct DriveOptions {
     /// Allow a server outside loopback, whose data will be overwritten
     #[arg(long = "allow-server", value_name = "HOST:PORT")]
     pub allowed_servers: Vec<String>,
+    /// Go on even if a database cannot be backed up, or a change cannot be undone
+    #[arg(long)]
+    pub allow_data_loss: bool,
 }
 
 /// How a process is made to give up a call.
@@ -86,6 +89,7 @@ impl DriveOptions {
             patience,
             restart,
             allowed_servers,
+            allow_data_loss,
         } = self;
         let mut words: Vec<String> =
             ["verdic", "drive"].iter().chain(files).map(|word| quote(word)).collect();
@@ -101,6 +105,7 @@ impl DriveOptions {
         flag("patience", (patience.as_secs_f64() != 10.0).then(|| patience.as_secs_f64().to_string()));
         allowed_servers.iter().for_each(|server| flag("allow-server", Some(server.clone())));
         words.extend(restart.then(|| "--restart".to_owned()));
+        words.extend(allow_data_loss.then(|| "--allow-data-loss".to_owned()));
         words.join(" ")
     }
 }

@@ -51,6 +51,11 @@ pub(crate) trait Codec {
         None
     }
 
+    /// The database in which the server will run the oldest request that it has yet to get.
+    fn next_database(&self) -> Option<&str> {
+        self.session()?.database.as_deref()
+    }
+
     /// Has the server run statements, without a word to the client. It is not ready until it has.
     fn interject(&mut self, _statements: &[&str], _out: &mut Outgoing) {}
 }
@@ -67,6 +72,8 @@ pub(crate) struct Request {
     pub(crate) bytes: BytesMut,
     /// `None` for the housekeeping of drivers, which no rule sees.
     pub(crate) line: Option<String>,
+    /// All its statements of SQL, in order.
+    pub(crate) statements: Vec<String>,
     /// A line of SQL with the prefixes of its names.
     pub(crate) qualified: Option<String>,
     /// The headers of an HTTP request that patterns may match.
@@ -116,6 +123,8 @@ pub(crate) struct Answer {
     pub(crate) headers: Vec<(String, String)>,
     /// The start of a binary value in its line that could not be decoded.
     pub(crate) undecoded: Option<String>,
+    /// The command tags of the statements of SQL that have succeeded, such as `UPDATE 1`.
+    pub(crate) tags: Vec<String>,
     pub(crate) outcome: Outcome,
     pub(crate) is_error: bool,
     /// Whether the connection ends with it.

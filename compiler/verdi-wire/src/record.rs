@@ -1,6 +1,7 @@
 //! `--record`: sends each input, holds nothing, and writes what passes as draft rules.
 
 mod drafts;
+mod masks;
 mod names;
 mod scripts;
 mod section;
@@ -49,6 +50,14 @@ struct Recording<'a, 'w> {
     sections: Vec<Section>,
 }
 
+/// The result of a recording.
+pub struct Recorded {
+    /// The draft rules.
+    pub drafts: String,
+    /// Why a database is not as it was before the recording.
+    pub restore_error: Option<anyhow::Error>,
+}
+
 /// Runs the program of a check, and returns draft rules for what it has sent.
 ///
 /// # Errors
@@ -57,7 +66,7 @@ pub fn record(
     subject: Subject<'_>,
     options: &DriveOptions,
     reporter: &mut dyn DriveReporter,
-) -> Result<String, Error> {
+) -> Result<Recorded, Error> {
     let instance = subject.instance(options)?;
     let (watch, rules) = (Watch::new(reporter, None), &instance.rules);
     let network = Network::open(rules, subject.folder(), options, &watch)?;
@@ -68,13 +77,15 @@ pub fn record(
         options,
         sections: Vec::new(),
     };
-    match recording.make() {
+    let made = recording.make();
+    match recording.network.hub.tls_error().map_or(made, |error| Err(error.into())) {
         Err(Halt::Failed(error)) => Err(failure(&error, &[], &recording.network.outputs()).into()),
         _ => {
             for warning in recording.network.warnings() {
                 watch.advise(&warning);
             }
-            Ok(text::render(&recording.sections, rules))
+            let restore_error = recording.network.close().err();
+            Ok(Recorded { drafts: text::render(&recording.sections, rules), restore_error })
         }
     }
 }

@@ -28,7 +28,10 @@ pub struct Driven {
     pub(crate) timeouts: Option<Timeouts>,
     pub(crate) unchecked: Vec<String>,
     pub(crate) uncompared: BTreeSet<Uncompared>,
+    /// The lines of a warning after its first are commands.
     pub(crate) warnings: Vec<String>,
+    /// Why a database is not as it was before the drive.
+    pub restore_error: Option<anyhow::Error>,
 }
 
 /// The run that shows a verdict, as it has happened.
@@ -112,9 +115,11 @@ impl Driven {
                 lines.extend(labelled("not compared:", Paint::Faint, &texts.join("; "), style));
             }
         }
-        self.warnings
-            .iter()
-            .for_each(|warning| lines.extend(labelled("warning:", Paint::Doubt, warning, style)));
+        for warning in &self.warnings {
+            let mut parts = warning.lines();
+            lines.extend(labelled("warning:", Paint::Doubt, parts.next().unwrap_or_default(), style));
+            lines.extend(parts.map(|command| format!("  {command}")));
+        }
         lines.push(format!("  {} {}", style.paint(Paint::Faint, "to repeat:"), report.again));
         heading(&report.name, &subject, style) + &lines.join("\n") + "\n"
     }

@@ -1,6 +1,8 @@
 //! The mapping of a `program`, for the nodes of one check: which line is which call, and what to send.
 
 use crate::lines::fill::Filled;
+use crate::lines::secrets::Secrets;
+use crate::lines::shown::Candidate;
 use smol_str::SmolStr;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -22,6 +24,7 @@ pub(crate) struct Rules {
     pub(crate) nodes: Vec<Node>,
     /// The values of [`Mapping::parameters`].
     parameters: Vec<Term>,
+    pub(crate) secrets: Secrets,
 }
 
 pub(crate) struct Node {
@@ -67,7 +70,9 @@ impl Rules {
                 mapped,
             }
         };
-        Self { nodes: program.nodes.values().map(node).collect(), parameters }
+        let text = |text: std::ffi::OsString| text.to_string_lossy().into_owned();
+        let secrets = Secrets::new(std::env::vars_os().map(|(name, value)| (text(name), text(value))));
+        Self { nodes: program.nodes.values().map(node).collect(), parameters, secrets }
     }
 
     pub(crate) fn name(&self, node: NodeId) -> &str {
@@ -140,13 +145,6 @@ impl Node {
         self.mapped.polls.iter().any(|(_, polled)| polled == call)
     }
 
-    /// The headers of a response of this node that its rules name, each after a space.
-    pub(crate) fn named_headers(&self, response: &Line) -> String {
-        let answers = self.calls.iter().flat_map(|rule| &rule.answers);
-        let patterns: Vec<_> = answers.chain(self.outputs.iter().map(|rule| &rule.line)).collect();
-        response.headers_named_by(&patterns)
-    }
-
     /// The command that fires a timer.
     pub(crate) fn command_of(&self, timer: &str) -> Option<&[Piece]> {
         self.mapped.timeouts.iter().find(|(name, _)| name == timer).map(|(_, command)| &command[..])
@@ -174,14 +172,13 @@ impl Rule {
         scope.fits(&self.line, line, generated)
     }
 
-    /// A line of the rule, without the long parts that its pattern skips.
-    pub(crate) fn excerpt(&self, line: &Line) -> Option<String> {
-        self.line.excerpt(line)
+    /// Its pattern for a request, or for an output.
+    pub(crate) fn request_pattern(&self) -> Candidate<'_> {
+        (&self.line, &self.source.line)
     }
 
-    /// An answer, without the long parts that its pattern skips.
-    pub(crate) fn answer_excerpt(&self, line: &Line) -> Option<String> {
-        self.answers.iter().find_map(|answer| answer.excerpt(line))
+    pub(crate) fn answer_patterns(&self) -> impl Iterator<Item = Candidate<'_>> {
+        self.answers.iter().zip(&self.source.answers).map(|(pattern, (_, text))| (pattern, text.as_slice()))
     }
 
     pub(crate) fn reads_answer(&self, line: &Line) -> bool {

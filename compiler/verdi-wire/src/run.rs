@@ -8,6 +8,7 @@
 
 mod act;
 mod belief;
+mod commits;
 mod observe;
 mod sides;
 mod silence;
@@ -135,6 +136,7 @@ impl<'r, 'a, 'w> Run<'r, 'a, 'w> {
             released: None,
             lines: Vec::new(),
         });
+        self.network.hub.commits.transition = self.planned.len();
         self.planned.push(id);
         let told = self.act(id)?;
         self.story.last_mut().into_iter().for_each(|scene| scene.lines.clone_from(&told));
@@ -229,8 +231,10 @@ impl<'r, 'a, 'w> Run<'r, 'a, 'w> {
 
     /// Compares the `state` rules, and returns what they have read. Nothing more may come meanwhile.
     pub(crate) fn end(&mut self) -> Result<Vec<String>, Halt> {
+        self.await_commits()?;
         let facts = self.compare_state()?;
         self.linger(Duration::ZERO, None)?;
+        self.refuse_lost_writes()?;
         Ok(facts)
     }
 

@@ -43,7 +43,7 @@ impl Tally {
         {
             return;
         }
-        let summary = summary(protocol, &passed.line.text);
+        let summary = rules.secrets.scrub(&summary(protocol, &passed.line.text));
         if self.unchecked.len() < KINDS_MAX && is_write(protocol, &passed.line.text) {
             self.writes.insert(summary.clone());
         }

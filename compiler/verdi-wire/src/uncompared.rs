@@ -42,6 +42,8 @@ pub(crate) enum Unread {
     NoRule,
     /// It has no rule, and no compared output shows that the process got as far as writing it.
     NoOutput,
+    /// It has its value from a write that the server has not kept.
+    Uncommitted,
 }
 
 /// Why a `state` rule was skipped.
@@ -99,6 +101,9 @@ impl Uncompared {
             Self::Field(Member { kind, .. }, Unread::NoOutput) => {
                 format!("let `{kind}` give an output there, and add `output` rules for its responses")
             }
+            Self::Field(_, Unread::Uncommitted) => {
+                "let the model's writes take effect at the commit".to_owned()
+            }
             Self::Argument(Member { name, .. }) => format!("name it in braces in `call {name}(…) = \"…\"`"),
             Self::Answer(Member { name, .. }) => format!("give `call {name}` a pattern for each answer"),
             Self::Output(Member { kind, name }) => {
@@ -139,6 +144,9 @@ impl Display for Uncompared {
             Self::Field(field, Unread::NoRule) => write!(f, "no rule reads `{field}`"),
             Self::Field(field, Unread::NoOutput) => {
                 write!(f, "no compared response shows that the process went on to change `{field}`")
+            }
+            Self::Field(field, Unread::Uncommitted) => {
+                write!(f, "`{field}` has its value from a write that was not committed")
             }
             Self::Argument(call) => write!(f, "no pattern compares an argument of `{call}`"),
             Self::Answer(call) => write!(f, "no pattern compares the answer of `{call}`"),

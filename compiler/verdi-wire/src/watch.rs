@@ -9,7 +9,7 @@ use verdi_machine::Exhausted;
 
 /// Shows the progress of a drive, and the warnings that cannot wait for its report.
 pub trait DriveReporter: Reporter {
-    /// Shows at once that data will not be restored, or has not been.
+    /// Shows at once that data may be lost, or has not been restored.
     fn warn_of_data(&mut self, text: &str);
 }
 

@@ -69,7 +69,7 @@ pub fn tokens(sql: &str) -> Vec<Token> {
 type Lexeme<'s> = (TokenKind, &'s str);
 
 /// Like [`tokens`], with the offset of each token.
-pub(crate) fn located(sql: &str) -> Vec<(usize, Token)> {
+pub fn located(sql: &str) -> Vec<(usize, Token)> {
     let mut offsets = Vec::new();
     let mut lexemes: Vec<Lexeme<'_>> = Vec::new();
     let mut offset = 0;

@@ -41,6 +41,7 @@ impl Campaign<'_, '_> {
         let mut doubts = BTreeSet::from_iter(record.is_pairing_cut.then_some(Uncompared::Pairings));
         for path in BTreeSet::from_iter(&record.paths) {
             doubts.extend(self.graph.doubts(property, path, &record.readings)?);
+            doubts.extend(self.graph.uncommitted_fields(property, path, &record.uncommitted));
         }
         Ok(Some(doubts))
     }

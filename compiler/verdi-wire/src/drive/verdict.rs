@@ -92,9 +92,13 @@ pub(super) fn earlier_violation(property: &str, doubts: &BTreeSet<Uncompared>) -
     }
 }
 
-/// The row for a claim of the check that the model refutes without a counterexample.
-pub(super) fn false_claim(row: &Row) -> Option<Row> {
-    if row.expected || matches!(row.verdict, Verdict::Violated | Verdict::Inconclusive) {
+/// The row for a claim of the check that the model leaves undecided, or refutes without a counterexample.
+pub(super) fn open_claim(row: &Row) -> Option<Row> {
+    if row.verdict == Verdict::Inconclusive {
+        let reason = "the model was not decided; `verdic check` says why".to_owned();
+        return Some(Row { reason: Some(reason), trace: None, ..row.clone() });
+    }
+    if row.expected || row.verdict == Verdict::Violated {
         return None;
     }
     let claim = match row.expect {

@@ -1,5 +1,6 @@
 //! What reports say about lines: their kinds, without their values.
 
+use super::values::is_name;
 use verdi_hir::hir::Protocol;
 use verdi_lines::lua;
 use verdi_lines::sql::Outline;
@@ -58,17 +59,12 @@ pub(crate) fn verb(line: &str) -> String {
 
 /// A line without its values. Lines from the same place of a program have the same shape.
 pub(crate) fn shape(protocol: Protocol, line: &str) -> String {
-    let without_digits =
-        |word: &str| if word.contains(|c: char| c.is_ascii_digit()) { "…" } else { word }.to_owned();
     match protocol {
         Protocol::Postgres => Outline::new(line).shape(),
         Protocol::Redis => verb(line),
         Protocol::Http => {
             let path = line.split([' ', '?']).nth(1).unwrap_or_default();
-            let is_version = |part: &str| part.len() == 2 && part.starts_with('v');
-            let parts = path
-                .split('/')
-                .map(|part| if is_version(part) { part.to_owned() } else { without_digits(part) });
+            let parts = path.split('/').map(|part| if is_name(part) { part } else { "…" });
             format!("{} {}", verb(line), parts.collect::<Vec<_>>().join("/"))
         }
     }

@@ -13,7 +13,10 @@ mod decisions;
 mod dependence;
 mod mutator;
 mod replay;
+mod uncommitted;
 mod variants;
+
+pub(crate) use uncommitted::Uncommitted;
 
 use super::steps::Message;
 use super::{EdgeId, Graph};
@@ -56,11 +59,9 @@ impl Graph<'_, '_> {
         path: &[EdgeId],
         readings: &[Reading],
     ) -> Result<BTreeSet<Uncompared>, Halt> {
-        let Some((transition, choices)) = self.violation(path, property) else {
+        let Some(violation) = self.violating_step(path, property) else {
             unreachable!("only a violation is doubted")
         };
-        let earlier: usize = path[..transition].iter().map(|id| self.edges[*id].choices.len()).sum();
-        let violation = earlier + choices;
         let replay = Replay::new(self, property, path, readings);
         let mut sites = self.sites(&replay, violation.min(replay.last_forced));
         self.mutate(&replay, &mut sites)?;
@@ -78,7 +79,8 @@ impl Graph<'_, '_> {
 
         let is_bookkeeping = |site: &Site| site.is_bookkeeping(&sites, &replay, self.translator.rules);
         let is_derived = |site: &Site| {
-            site.is_shown_by_its_step(&sites) || is_bookkeeping(site) && site.is_attested(&sites, &replay)
+            site.is_shown_by_its_step(&sites)
+                || (site.is_ghost() || is_bookkeeping(site)) && site.is_attested(&sites, &replay)
         };
         suspects.retain(|site| !is_derived(site));
         let mut doubts: BTreeSet<Uncompared> = suspects.iter().map(|site| site.name.clone()).collect();
@@ -115,17 +117,17 @@ impl Graph<'_, '_> {
     /// The fields of processes that a violated property reads, and that no rule does. If the violation is
     /// confirmed, they are bookkeeping.
     pub(crate) fn trusted_fields(&self, property: PropertyId, path: &[EdgeId]) -> BTreeSet<Member> {
-        let Some((transition, choices)) = self.violation(path, property) else { return BTreeSet::new() };
-        let earlier: usize = path[..transition].iter().map(|id| self.edges[*id].choices.len()).sum();
+        let Some(violation) = self.violating_step(path, property) else { return BTreeSet::new() };
         let replay = Replay::new(self, property, path, &[]);
-        let explanation =
-            replay.world_after(earlier + choices).and_then(|it| replay.machine.explain(property, it));
+        let explanation = replay.world_after(violation).and_then(|it| replay.machine.explain(property, it));
 
         let mut fields = BTreeSet::new();
         for read in explanation.iter().flat_map(|it| &it.reads) {
             let Source::Field(node, _, field) = read.source else { continue };
             let node = node as usize;
-            if self.translator.rules.nodes[node].is_process()
+            if self.translator.is_ghost_of_process(node, field) {
+                fields.insert(self.translator.member(node, field));
+            } else if self.translator.rules.nodes[node].is_process()
                 && self.translator.rules.nodes[node].calls.is_empty()
                 && !self.translator.has_state_rule(node, field)
             {
@@ -133,6 +135,16 @@ impl Graph<'_, '_> {
             }
         }
         fields
+    }
+
+    /// The number of the step at which a property first fails on a path.
+    fn violating_step(&self, path: &[EdgeId], property: PropertyId) -> Option<usize> {
+        let (transition, choices) = self.violation(path, property)?;
+        Some(self.steps_before(path, transition) + choices)
+    }
+
+    fn steps_before(&self, path: &[EdgeId], transition: usize) -> usize {
+        path.iter().take(transition).map(|id| self.edges[*id].choices.len()).sum()
     }
 
     /// The sites up to a step, in order, without their trials.
@@ -172,6 +184,9 @@ impl Graph<'_, '_> {
         let nodes = &self.translator.rules.nodes;
         let id = write.node as usize;
         match write.target {
+            Target::Field(field) if self.translator.is_ghost_of_process(id, field) => {
+                Some(Uncompared::Field(self.translator.member(id, field), Unread::NoOutput))
+            }
             Target::Field(field) => {
                 let member = self.translator.real_field(id, field)?;
                 let has_rule = self.translator.has_state_rule(id, field);
@@ -253,6 +268,11 @@ impl Site {
         matches!(self.name, Uncompared::Answer(_))
     }
 
+    /// Whether it belongs to ghost state of a process, which no rule can read.
+    fn is_ghost(&self) -> bool {
+        matches!(self.name, Uncompared::Field(_, Unread::NoOutput))
+    }
+
     fn is_noticed(&self) -> bool {
         self.trials.iter().any(|trial| trial.refuted_at.is_some())
     }
@@ -280,6 +300,7 @@ impl Site {
                 && answer.influences(self, |it| !it.is_skipped)
         };
         self.position.is_none()
+            || self.is_ghost() && !replay.ends_wait(self.step)
             || replay.is_reported(self.step, self.write.node as usize)
             || sites.iter().any(is_copied)
     }

@@ -13,8 +13,19 @@ impl Translator<'_> {
     pub(super) fn real_field(&self, node: NodeId, field: FieldId) -> Option<Member> {
         let info = &self.program.kind_of(node as u32).fields[field];
         let is_declared = info.role == FieldRole::Plain && info.durability != Durability::Ghost;
-        (is_declared && !self.rules.nodes[node].is_played())
-            .then(|| Member::new(self.program, node, &info.name))
+        (is_declared && !self.rules.nodes[node].is_played()).then(|| self.member(node, field))
+    }
+
+    /// Whether a field is ghost state of a process. It then records what the real process is taken to have done.
+    pub(super) fn is_ghost_of_process(&self, node: NodeId, field: FieldId) -> bool {
+        let info = &self.program.kind_of(node as u32).fields[field];
+        info.role == FieldRole::Plain
+            && info.durability == Durability::Ghost
+            && self.rules.nodes[node].is_process()
+    }
+
+    pub(super) fn member(&self, node: NodeId, field: FieldId) -> Member {
+        Member::new(self.program, node, &self.program.kind_of(node as u32).fields[field].name)
     }
 
     pub(super) fn has_state_rule(&self, node: NodeId, field: FieldId) -> bool {

@@ -1,18 +1,36 @@
-//! A copy of one database in memory, and the way back to it.
+//! A copy of one database, and the way back to it.
 //!
 //! A backup has a blocking connection of its own. So it carries any bytes, and still works when the drive has
 //! been interrupted or its links are broken.
+//!
+//! | module | purpose |
+//! | --- | --- |
+//! | `postgres`, `redis` | read the data, and put it back |
+//! | `claim` | keeps other drives away, and the copy on disk in case this drive is killed |
+//! | `clients` | notices other clients of a database |
+//! | `salvage` | saves what those clients may have written, before it is removed |
+//! | `files` | where these files are |
 
+mod claim;
+mod clients;
+mod files;
 mod postgres;
 mod redis;
+mod salvage;
 
+pub(super) use claim::{Claim, Occupied};
+pub(super) use clients::{Logins, Visitors};
+pub(super) use postgres::{databases as postgres_databases, has_objects};
 pub(super) use redis::{Monitor, databases as redis_databases};
+pub(super) use salvage::Salvage;
 
 use super::address::Account;
 use super::writes::{Changes, Functions};
 use anyhow::{Result, ensure};
 use std::net::{SocketAddr, TcpStream};
+use std::path::Path;
 use std::time::Duration;
+use verdi_driver::options::quote;
 use verdi_hir::hir::Protocol;
 
 /// The most bytes that are copied from one database.
@@ -23,18 +41,27 @@ const LOGIN_TIME: Duration = Duration::from_secs(5);
 const ANSWER_TIME: Duration = Duration::from_secs(60);
 
 /// A backup knows two states: the *original* from before the drive, and the *start* of each run.
+///
+/// The methods get a `salvage` if other clients may be writing. They then save all that is not part of the
+/// original, before they or a `reset` remove it.
 pub(super) trait Backup {
     /// Takes the present state as the start.
     fn mark_start(&mut self) -> Result<()>;
 
     /// Goes back to the start while processes run. Returns false instead if the schema has changed.
-    fn rewind(&mut self) -> Result<bool>;
+    fn rewind(&mut self, salvage: Option<&mut Salvage>) -> Result<bool>;
 
-    /// Goes back to the original while no process runs. Returns what stays different, in words.
-    fn restore(&mut self, is_final: bool) -> Result<Option<String>>;
+    /// Prepares for the `reset` rules, which take the place of [`Self::rewind`].
+    fn before_reset(&mut self, salvage: Option<&mut Salvage>) -> Result<()>;
 
-    /// The original data as input for the server's own client, and the command of that client.
-    fn script(&self) -> (Vec<u8>, &'static str);
+    /// Goes back to the original while no process runs. Fails if rows or keys cannot be put back.
+    fn restore(&mut self, is_final: bool, salvage: Option<&mut Salvage>) -> Result<Restored>;
+
+    /// The original data as input for the server's own client.
+    fn script(&self) -> Vec<u8>;
+
+    /// Whether the original has the data of an earlier [`Self::script`], so that nobody needs that script.
+    fn has_data_of(&self, script: &[u8]) -> bool;
 
     /// Ends the processes of the server that may still work for closed connections. If one may be left,
     /// [`Self::restore`] says so.
@@ -42,6 +69,16 @@ pub(super) trait Backup {
 
     /// Whether the original has a table, a schema or another object of this name.
     fn has_object(&self, _name: &str) -> bool {
+        false
+    }
+
+    /// Whether the original has anything but empty schemas.
+    fn has_objects(&self) -> bool {
+        false
+    }
+
+    /// Whether the original has a table of this name whose rows are on another server.
+    fn has_foreign_table(&self, _name: &str) -> bool {
         false
     }
 
@@ -62,21 +99,63 @@ pub(super) trait Backup {
     }
 }
 
+/// What stays different after the data is restored.
+#[derive(Default)]
+pub(super) struct Restored {
+    /// The definitions that have changed, in words.
+    pub(super) differences: Option<String>,
+    /// The constraints that old rows no longer satisfy, so that they are now `NOT VALID`.
+    pub(super) invalidated: Vec<String>,
+}
+
 /// How to reach a database.
+#[derive(Clone)]
 pub(super) struct Source {
+    pub(super) protocol: Protocol,
     pub(super) socket: SocketAddr,
     pub(super) account: Account,
     pub(super) database: String,
     pub(super) patience: Duration,
+    pub(super) logins: Logins,
 }
 
 impl Source {
+    fn is_redis(&self) -> bool {
+        self.protocol == Protocol::Redis
+    }
+
     /// Copies the database. Fails if the copy could not be put back.
-    pub(super) fn back_up(self, protocol: Protocol) -> Result<Box<dyn Backup>> {
-        if protocol == Protocol::Redis {
-            Ok(Box::new(redis::RedisBackup::take(self)?))
+    pub(super) fn back_up(&self) -> Result<Box<dyn Backup>> {
+        if self.is_redis() {
+            Ok(Box::new(redis::RedisBackup::take(self.clone())?))
         } else {
-            Ok(Box::new(postgres::PostgresBackup::take(self)?))
+            Ok(Box::new(postgres::PostgresBackup::take(self.clone())?))
+        }
+    }
+
+    pub(super) fn can_log_in(&self) -> bool {
+        if self.is_redis() { redis::can_log_in(self) } else { postgres::can_log_in(self) }
+    }
+
+    /// Whether the database is known to have no rows or keys.
+    pub(super) fn is_empty(&self) -> bool {
+        let is_empty = if self.is_redis() { redis::is_empty(self) } else { postgres::is_empty(self) };
+        is_empty.unwrap_or(false)
+    }
+
+    /// The command with which a user loads a script into the database.
+    pub(super) fn load_command(&self, script: &Path) -> String {
+        let server = format!("-h {} -p {}", self.socket.ip(), self.socket.port());
+        let script = quote(&script.to_string_lossy());
+        let user = |flag: &str| self.account.user.as_ref().map(|user| format!(" {flag} {}", quote(user)));
+        if self.is_redis() {
+            format!("redis-cli {server}{} --pipe < {script}", user("--user").unwrap_or_default())
+        } else {
+            format!(
+                "psql -X {server}{} -d {} -f {script}",
+                user("-U").unwrap_or_default(),
+                quote(&self.database)
+            )
         }
     }
 

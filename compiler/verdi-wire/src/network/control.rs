@@ -3,7 +3,6 @@
 use super::link::{Exchange, Link, Origin, Written};
 use super::{ExchangeId, LinkId, Network, Seen, travelling};
 use crate::lines::fill::Filled;
-use crate::lines::shape::abbreviated;
 use crate::protocols::{Outgoing, http};
 use crate::rules::NodeId;
 use crate::watch::Halt;
@@ -94,7 +93,8 @@ impl Network<'_, '_> {
     pub(crate) fn given_up(&self) -> impl Iterator<Item = GivenUp> {
         self.links.values().filter_map(|link| {
             let exchange = link.open.iter().find(|it| it.is_awaited()).filter(|_| link.has_given_up())?;
-            let (asker, line) = (link.asker()?, abbreviated(&exchange.line.as_ref()?.text, "…"));
+            let asker = link.asker()?;
+            let line = self.hub.rules.show_request(link.service, exchange.line.as_ref()?);
             let (name, seconds) = (self.hub.rules.name(asker), exchange.since.elapsed().as_secs_f64());
             Some(GivenUp {
                 asker,

@@ -51,9 +51,10 @@ impl Hub<'_> {
         let exchange = link.waiting()?;
         let database = exchange.database.clone()?;
 
-        let line = exchange.line.as_ref().map_or("", |line| line.text.as_str());
-        if let Some(precaution) = self.next_precaution(link.service, &database, line) {
-            return Some((database, Demand::Precaution(precaution)));
+        let line = exchange.line.as_ref().map_or("", |line| line.qualified().text.as_str());
+        let real = link.next_database()?;
+        if let Some(precaution) = self.next_precaution(link.service, real, line) {
+            return Some((real.to_owned(), Demand::Precaution(precaution)));
         }
 
         let Target::Pending(pending) = self.databases.get(&link.service)? else { return None };
@@ -77,11 +78,6 @@ impl Hub<'_> {
         {
             pending.visited.extend(exchange.database.clone());
         }
-    }
-
-    /// Notes that the current run differs from the model.
-    pub(crate) fn note_difference(&mut self) {
-        self.suspect_value = self.undecoded.take().or(self.suspect_value.take());
     }
 
     /// The error for a run that has failed after it used a database without its reset. The failure may be no fault of the program.
@@ -232,7 +228,7 @@ impl Network<'_, '_> {
             self.links.values().find_map(|link| Some((link.service, self.hub.demand(link)?)))
         {
             match demand {
-                Demand::Precaution(precaution) => self.take_precaution(server, &database, precaution),
+                Demand::Precaution(precaution) => self.take_precaution(server, &database, precaution)?,
                 Demand::Settle { options } => {
                     self.adopt_options(server, &database, options);
                     self.settle(server, database)?;
@@ -289,12 +285,21 @@ impl Network<'_, '_> {
         Ok(())
     }
 
+    /// Why the driver itself may be to blame for a difference, whose real side is `program`.
+    pub(crate) fn own_blame(&self, program: &str) -> Option<String> {
+        if let Some(value) = self.hub.undecoded.as_ref().filter(|value| program.contains(value.as_str())) {
+            return Some(format!(
+                "the binary value `{value}` was not decoded; cast it to `text` or to its base type in the statement"
+            ));
+        }
+        let (server, _) = self.scripts.iter().find(|(_, scripts)| scripts.borrow().unsent().is_some())?;
+        Some(format!("`drive` has told the program that `{}` lacks a script", self.hub.rules.name(*server)))
+    }
+
     /// Says which rules were left out for lack of a database, and which tables have changed without a rule.
-    pub(crate) fn warnings(&self) -> Vec<String> {
+    pub(crate) fn warnings(&mut self) -> Vec<String> {
         let mut warnings = self.hub.history.warnings.clone();
-        warnings.extend(self.hub.suspect_value.iter().map(|value| {
-            format!("the binary value `{value}` was not decoded, which may explain the difference; cast it to `text` or to its base type in the statement")
-        }));
+        warnings.append(&mut self.hub.history.data_warnings);
         for (server, scripts) in &self.scripts {
             warnings.extend(scripts.borrow().warning(self.hub.rules.name(*server)));
         }

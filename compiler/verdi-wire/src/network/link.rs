@@ -71,6 +71,8 @@ pub(super) struct Link {
     predicted: Transaction,
     /// Whether the next statement has to fail, because its transaction was aborted.
     is_doomed: bool,
+    /// Whether [`Self::take_new_login`] has returned its login.
+    is_counted: bool,
     /// Whether the client has closed the connection itself, or at least its sending half.
     pub(super) has_hung_up: bool,
     /// Whether the server keeps the connection without its client, until the run ends.
@@ -135,6 +137,7 @@ impl Link {
             reported: Transaction::default(),
             predicted: Transaction::default(),
             is_doomed: false,
+            is_counted: false,
             has_hung_up: false,
             is_kept: false,
             end: None,
@@ -153,6 +156,24 @@ impl Link {
     /// The session of a process that has logged in to a database.
     pub(super) fn login(&self) -> Option<&Session> {
         self.session().filter(|session| session.has_logged_in && self.asker().is_some())
+    }
+
+    /// Whether PostgreSQL has been asked for a login, and has yet to grant or refuse it.
+    pub(super) fn is_logging_in(&self) -> bool {
+        let is_pending = |it: &Session| it.user.is_some() && !it.has_logged_in && it.refusal.is_none();
+        self.session().is_some_and(is_pending) && !self.has_lost_server()
+    }
+
+    /// The database of PostgreSQL, the first time that this is asked after the login.
+    pub(super) fn take_new_login(&mut self) -> Option<String> {
+        let session = self.codec.session().filter(|it| it.backend.is_some() && it.has_logged_in)?;
+        let is_new = !std::mem::replace(&mut self.is_counted, true);
+        session.database.as_ref().filter(|_| is_new).cloned()
+    }
+
+    /// The database in which the first exchange will run. A `SELECT` of Redis that was sent before it may have failed.
+    pub(super) fn next_database(&self) -> Option<&str> {
+        self.codec.next_database()
     }
 
     /// The database for which the latest request was sent.
@@ -189,6 +210,10 @@ impl Link {
     pub(super) fn is_held_up(&self) -> bool {
         let first = self.open.iter().find(|it| it.is_mapped);
         first.is_some_and(|first| !first.holds_request && matches!(first.stage, Stage::Waiting))
+    }
+
+    pub(super) fn has_lost_server(&self) -> bool {
+        self.server.as_ref().is_none_or(|server| server.end.is_some())
     }
 
     /// Whether nothing more can happen on it.

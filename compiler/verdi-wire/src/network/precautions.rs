@@ -1,13 +1,13 @@
-//! What has to happen before a request may reach a database: a backup, or else a warning.
+//! What has to happen before a request may reach a database: a backup, and a check that it can be undone.
 
-use super::backup::{Backup, Source, redis_databases};
-use super::restore::Saved;
-use super::writes::{Functions, calls, names};
+use super::backup::{Backup, Claim, has_objects, postgres_databases};
+use super::writes::{Functions, calls, names, targets, words};
 use super::{Hub, Network};
 use crate::rules::NodeId;
+use anyhow::Result;
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_hir::hir::Protocol;
-use verdi_lines::sql::{Token, statements, tokens};
+use verdi_lines::sql::{Token, qualified_statements, tokens};
 
 /// The commands of Redis that reach beyond the database of their connection.
 const CROSSING_COMMANDS: [&str; 4] = ["flushall", "move", "select", "swapdb"];
@@ -16,6 +16,9 @@ const CROSSING_COMMANDS: [&str; 4] = ["flushall", "move", "select", "swapdb"];
 const LASTING_ACTIONS: &str =
     "alter attach detach disable drop enable inherit owner primary rename validate value";
 
+/// The words that may stand between the verb of a statement and its object, besides the object's kind.
+const OPTIONAL_WORDS: [&str; 6] = ["if", "exists", "only", "materialized", "concurrently", "foreign"];
+
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Precaution {
     BackUp,
@@ -23,21 +26,27 @@ pub(super) enum Precaution {
     BackUpAll,
     /// Copy every database of the server, in case a script leaves its own.
     WatchScripts,
-    /// Warn if an object of this name is older than the drive, because the request alters or drops it.
-    WarnOfObject(String),
-    /// Warn that the request drops this database.
-    WarnOfDatabase(String),
+    /// Stop if an object of this name is older than the drive, because the request alters or drops it.
+    ProtectObject(String),
+    /// Stop if any object is older than the drive, because the request drops all objects of a user.
+    ProtectAllObjects,
+    /// Stop if the table of this name, to which the request writes, has its rows on another server.
+    ProtectForeignTable(String),
+    /// Stop unless the database of this name, which the request drops, is empty.
+    ProtectDatabase(String),
 }
 
-/// The precautions for a call of each stored function that alters or drops something.
-pub(super) type CallWarnings = BTreeMap<String, BTreeSet<Precaution>>;
+/// The precautions for a call of each stored function.
+pub(super) type CallPrecautions = BTreeMap<String, BTreeSet<Precaution>>;
+
+const MIGRATE_FIRST: &str = "run migrations before you start `drive`, or use an empty database";
 
 impl Hub<'_> {
     /// The first precaution for a request that has not been taken.
     pub(super) fn next_precaution(&self, server: NodeId, database: &str, line: &str) -> Option<Precaution> {
         let mut needed = precautions(self.rules.nodes[server].protocol(), line);
-        if let Some(warnings) = self.call_warnings.get(&(server, database.to_owned())) {
-            needed.extend(calls(line).filter_map(|name| warnings.get(&name)).flatten().cloned());
+        if let Some(of_calls) = self.call_precautions.get(&(server, database.to_owned())) {
+            needed.extend(calls(line).filter_map(|name| of_calls.get(&name)).flatten().cloned());
         }
         needed.into_iter().find(|it| !self.precautions.contains(&(server, database.to_owned(), it.clone())))
     }
@@ -47,7 +56,7 @@ impl Hub<'_> {
 fn precautions(protocol: Protocol, line: &str) -> Vec<Precaution> {
     let mut needed = vec![Precaution::BackUp];
     if protocol != Protocol::Redis {
-        needed.extend(schema_warnings(line));
+        needed.extend(sql_precautions(line));
     } else if crosses_databases(line) {
         needed.push(Precaution::BackUpAll);
     } else if commands(line).any(|command| ["eval", "evalsha", "fcall"].contains(&verb(command).as_str())) {
@@ -71,54 +80,56 @@ pub(super) fn crosses_databases(line: &str) -> bool {
     })
 }
 
-fn schema_warnings(line: &str) -> Vec<Precaution> {
-    let mut warnings = Vec::new();
-    for statement in statements(line, &[]) {
+fn sql_precautions(line: &str) -> Vec<Precaution> {
+    let mut needed = Vec::from_iter(targets(line).into_iter().map(Precaution::ProtectForeignTable));
+    for statement in qualified_statements(line, &[]) {
         let words = keywords(&statement);
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
-        warnings.extend(statement_warnings(&words));
+        needed.extend(statement_precautions(&words));
 
-        // The backup does not know a new function, so its calls will have no warning.
+        // The backup does not know a new function, so its calls will not be looked at.
         if let ["do", ..]
         | ["create", "function" | "procedure", ..]
         | ["create", "or", "replace", "function" | "procedure", ..] = words.as_slice()
         {
             for token in tokens(&statement) {
                 let Token::Text(code) = token else { continue };
-                warnings.extend(code_warnings(&code));
+                needed.extend(code_precautions(&code));
             }
         }
     }
-    warnings
+    needed
 }
 
 /// In a block or a function, a statement may follow any word, or stand in a string.
-fn code_warnings(code: &str) -> BTreeSet<Precaution> {
-    let mut warnings = BTreeSet::new();
+fn code_precautions(code: &str) -> BTreeSet<Precaution> {
+    let mut needed = BTreeSet::from_iter(targets(code).into_iter().map(Precaution::ProtectForeignTable));
     for words in code.split(';').map(keywords) {
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
-        warnings.extend((0..words.len()).flat_map(|at| statement_warnings(&words[at..])));
+        needed.extend((0..words.len()).flat_map(|at| statement_precautions(&words[at..])));
     }
-    warnings
+    needed
 }
 
-fn call_warnings(functions: &Functions) -> CallWarnings {
-    let all = functions.names().map(|name| (name.clone(), code_warnings(&functions.code_of(name))));
-    all.filter(|(_, warnings)| !warnings.is_empty()).collect()
+fn call_precautions(functions: &Functions) -> CallPrecautions {
+    let all = functions.names().map(|name| (name.clone(), code_precautions(&functions.code_of(name))));
+    all.filter(|(_, needed)| !needed.is_empty()).collect()
 }
 
-/// The words of a statement, without the optional ones that precede the name of its object.
+/// The words of a statement with their schemas, without the optional ones that precede the name of its object.
 fn keywords(statement: &str) -> Vec<String> {
-    let mut words = names(statement);
-    words.retain(|word| !["if", "exists", "only", "materialized", "concurrently"].contains(&word.as_str()));
+    let mut words: Vec<String> = words(statement).map(|word| word.replace('"', "").to_lowercase()).collect();
+    words.retain(|word| !OPTIONAL_WORDS.contains(&word.as_str()));
     words
 }
 
-fn statement_warnings(words: &[&str]) -> Vec<Precaution> {
+fn statement_precautions(words: &[&str]) -> Vec<Precaution> {
     let is_lasting = |word: &&str| LASTING_ACTIONS.split(' ').any(|action| action == *word);
     let objects: &[&str] = match words {
-        ["drop", "database", name, ..] => return vec![Precaution::WarnOfDatabase((*name).to_owned())],
-        ["drop", "table" | "schema" | "view" | "index" | "sequence" | "type", objects @ ..] => objects,
+        ["drop", "database", name, ..] => return vec![Precaution::ProtectDatabase((*name).to_owned())],
+        ["drop", "owned", ..] => return vec![Precaution::ProtectAllObjects],
+        ["drop", "table" | "schema" | "view" | "index" | "sequence" | "type", objects @ ..]
+        | ["drop", "function" | "procedure" | "domain" | "extension", objects @ ..] => objects,
         ["drop" | "refresh", _, name, ..]
         | ["create", "or", "replace", _, name, ..]
         | ["alter", _, _, "attach", "partition", name, ..]
@@ -126,113 +137,85 @@ fn statement_warnings(words: &[&str]) -> Vec<Precaution> {
         ["alter", _, name, actions @ ..] if actions.iter().any(is_lasting) => std::slice::from_ref(name),
         _ => &[],
     };
-    objects.iter().map(|name| Precaution::WarnOfObject((*name).to_owned())).collect()
+    objects.iter().map(|name| Precaution::ProtectObject((*name).to_owned())).collect()
 }
 
 impl Network<'_, '_> {
-    /// Backs up the databases that the `program` names, since a process may also reach them directly.
-    pub(super) fn back_up_named(&mut self) {
-        for server in self.servers.keys().copied().collect::<Vec<_>>() {
-            let protocol = self.hub.rules.nodes[server].protocol();
-            let named = self.written_account(server).database.filter(|_| protocol != Protocol::Http);
-            let Some(database) = named else { continue };
-
-            // A process may have yet to create the database, or to show its user. The first use tries again.
-            if self.saved_at(server, &database).is_none()
-                && let Ok(backup) = self.source(server, &database).back_up(protocol)
-            {
-                self.saved.push(Saved {
-                    server,
-                    database: database.clone(),
-                    backup: Some(backup),
-                    rewinds: false,
-                    is_spare: false,
-                });
-                self.take_precaution(server, &database, Precaution::BackUp);
-            }
-        }
-    }
-
-    /// Takes a precaution, unless it has been taken.
-    pub(super) fn take_precaution(&mut self, server: NodeId, database: &str, precaution: Precaution) {
-        if !self.hub.precautions.insert((server, database.to_owned(), precaution.clone())) {
-            return;
+    /// Takes a precaution, unless it has been taken. After an error, the request must not go on.
+    pub(super) fn take_precaution(
+        &mut self,
+        server: NodeId,
+        database: &str,
+        precaution: Precaution,
+    ) -> Result<()> {
+        let key = (server, database.to_owned(), precaution);
+        if self.hub.precautions.contains(&key) {
+            return Ok(());
         }
 
-        let name = self.hub.rules.name(server);
-        match precaution {
+        let place = format!("the database `{database}` of `{}`", self.hub.rules.name(server));
+        let backup = self.backup_of(server, database);
+        match &key.2 {
             Precaution::BackUp => {
-                self.back_up(server, database);
+                self.back_up(server, database)?;
                 if let Some(functions) = self.backup_of(server, database).and_then(Backup::functions) {
-                    let warnings = call_warnings(functions);
-                    self.hub.call_warnings.insert((server, database.to_owned()), warnings);
+                    let needed = call_precautions(functions);
+                    self.hub.call_precautions.insert((server, database.to_owned()), needed);
                 }
             }
-            Precaution::BackUpAll => match redis_databases(&self.source(server, database)) {
-                Ok(all) => {
-                    for (other, _) in all {
-                        self.take_precaution(server, &other, Precaution::BackUp);
-                    }
-                }
-                Err(error) => {
-                    self.watch.warn(&format!("`drive` cannot restore the databases of `{name}`: {error:#}"));
-                }
-            },
-            Precaution::WatchScripts => self.watch_scripts(server, database),
-            Precaution::WarnOfObject(object) => {
-                if self.backup_of(server, database).is_some_and(|backup| backup.has_object(&object)) {
-                    self.watch.warn(&format!(
-                        "a statement is about to alter or drop `{object}` in the database `{database}` of `{name}`; `drive` can restore the rows of tables, but not definitions or views"
-                    ));
-                }
+            Precaution::BackUpAll => {
+                let all = self.redis_databases(server, database)?;
+                self.back_up_each(server, all.into_iter().map(|(other, _)| other).collect())?;
             }
-            Precaution::WarnOfDatabase(dropped) => self.watch.warn(&format!(
-                "a statement is about to drop the database `{dropped}` of `{name}`, which `drive` cannot undo"
-            )),
+            Precaution::WatchScripts => self.watch_scripts(server, database)?,
+            Precaution::ProtectObject(object) if backup.is_some_and(|it| it.has_object(object)) => {
+                let danger =
+                    format!("a statement alters or drops `{object}` in {place}, which `drive` cannot undo");
+                self.risk(&danger, MIGRATE_FIRST)?;
+            }
+            Precaution::ProtectAllObjects if backup.is_some_and(Backup::has_objects) => {
+                let danger = format!("a statement drops the objects in {place}, which `drive` cannot undo");
+                self.risk(&danger, MIGRATE_FIRST)?;
+            }
+            Precaution::ProtectForeignTable(table)
+                if backup.is_some_and(|it| it.has_foreign_table(table)) =>
+            {
+                let danger = format!(
+                    "a statement writes to the foreign table `{table}` in {place}, which has no backup"
+                );
+                self.risk(&danger, "use an ordinary table for the test")?;
+            }
+            Precaution::ProtectDatabase(dropped) => self.protect_database(server, database, dropped)?,
+            Precaution::ProtectObject(_)
+            | Precaution::ProtectAllObjects
+            | Precaution::ProtectForeignTable(_) => {}
         }
+        self.hub.precautions.insert(key);
+        Ok(())
     }
 
-    fn back_up(&mut self, server: NodeId, database: &str) {
-        let rules = self.hub.rules;
-        let rewinds = rules.nodes[server].mapped.resets.is_empty();
-        if let Some(at) = self.saved_at(server, database) {
-            self.saved[at].rewinds |= rewinds;
-            self.saved[at].is_spare = false;
-            return;
+    /// Prepares for a `DROP DATABASE`. Of its name, only the first word is known, in lower case.
+    fn protect_database(&mut self, server: NodeId, database: &str, word: &str) -> Result<()> {
+        let mut dropped = postgres_databases(&self.source(server, database))?;
+        dropped.retain(|name| names(name).first() == names(word).first());
+
+        for name in dropped {
+            let source = self.source(server, &name);
+            let backup = self.backup_of(server, &name);
+            if backup.map_or_else(|| has_objects(&source).unwrap_or(true), Backup::has_objects) {
+                let server = self.hub.rules.name(server);
+                let danger = format!(
+                    "a statement drops the database `{name}` of `{server}`, which `drive` cannot undo"
+                );
+                self.risk(&danger, "drop it yourself first")?;
+            } else if let Some(at) = self.saved_at(server, &name) {
+                // Its successor gets a backup of its own.
+                self.saved.remove(at).claim.as_mut().map_or(Ok(()), Claim::remove)?;
+                self.visitors.forget(&source);
+                self.hub.precautions.retain(|(_, other, _)| *other != name);
+            }
         }
-
-        let backup = self.source(server, database).back_up(rules.nodes[server].protocol());
-        if let Err(error) = &backup {
-            let name = rules.name(server);
-            let runs = if rewinds { ", even between runs unless you add a `reset`" } else { "" };
-            self.watch.warn(&format!(
-                "`drive` cannot restore the database `{database}` of `{name}`: {error:#}; changes will stay{runs}"
-            ));
-        }
-        self.saved.push(Saved {
-            server,
-            database: database.to_owned(),
-            backup: backup.ok(),
-            rewinds,
-            is_spare: false,
-        });
-    }
-
-    /// The position of a database among those that are saved. Nodes at one address share their databases.
-    pub(super) fn saved_at(&self, server: NodeId, database: &str) -> Option<usize> {
-        let addresses = &self.hub.addresses;
-        self.saved.iter().position(|it| addresses[it.server] == addresses[server] && it.database == database)
-    }
-
-    fn backup_of(&self, server: NodeId, database: &str) -> Option<&dyn Backup> {
-        self.saved[self.saved_at(server, database)?].backup.as_deref()
-    }
-
-    pub(super) fn source(&self, server: NodeId, database: &str) -> Source {
-        let mut account = self.accounts.get(&server).cloned().unwrap_or_else(|| self.likely_account(server));
-        account.user = account.user.or_else(|| self.logins.get(&server)?.user.clone());
-        let socket = self.servers[&server].socket;
-        Source { socket, account, database: database.to_owned(), patience: self.options.patience }
+        Ok(())
     }
 }
 
@@ -248,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn lasting_changes_have_a_warning() {
+    fn lasting_changes_are_found() {
         for line in [
             "/* reset */ DROP TABLE old",
             "DO $$ BEGIN\nDROP TABLE old; END $$",
@@ -258,9 +241,10 @@ mod tests {
             "ALTER TABLE old ADD PRIMARY KEY (n)",
             "ALTER TABLE parts ATTACH PARTITION old DEFAULT",
         ] {
-            assert!(schema_warnings(line).contains(&Precaution::WarnOfObject("old".to_owned())), "{line}");
+            assert!(sql_precautions(line).contains(&Precaution::ProtectObject("old".to_owned())), "{line}");
         }
-        assert!(schema_warnings("SELECT 'a; DROP TABLE old'; ALTER TABLE old ADD m int").is_empty());
+        assert!(sql_precautions("SELECT 'a; DROP TABLE old'; ALTER TABLE old ADD m int").is_empty());
+        assert!(sql_precautions("DROP TABLE \"A\".old") == [Precaution::ProtectObject("a.old".to_owned())]);
     }
 
     #[test]

@@ -1,31 +1,29 @@
 //! When data is put back: between runs where a server has no `reset`, and always at the end.
 
-use super::backup::{Backup, is_conflict};
+use super::backup::{Backup, Salvage, is_conflict};
+use super::commits::Commits;
 use super::link::Link;
-use super::writes::Statements;
+use super::saved::Saved;
+use super::writes::{Statements, names};
 use super::{Hub, Network, TICK};
 use crate::lines::shape::{is_write, summary};
 use crate::rules::NodeId;
 use crate::watch::Halt;
-use std::collections::BTreeMap;
-use std::io::{self, Write};
-use std::path::PathBuf;
-use std::time::Instant;
+use anyhow::anyhow;
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::SocketAddr;
+use std::time::{Duration, Instant};
 use verdi_hir::hir::Protocol;
 use verdi_lines::sql::Outline;
 
-/// A database that the drive may change.
-pub(super) struct Saved {
-    /// The first node through which it was used.
-    pub(super) server: NodeId,
-    pub(super) database: String,
-    /// `None` if it cannot be restored. The user has been warned then.
-    pub(super) backup: Option<Box<dyn Backup>>,
-    /// Whether it is restored before each run.
-    pub(super) rewinds: bool,
-    /// Whether it was only copied in case a script reaches it. It is not restored then.
-    pub(super) is_spare: bool,
-}
+/// How long a login that has begun is waited for.
+const LOGIN_TIME: Duration = Duration::from_millis(500);
+
+/// The words of the statements that create objects or prepared transactions.
+const DEFINING_WORDS: [&str; 3] = ["create", "alter", "prepare"];
+
+/// Something to do with a backup. It gets a salvage if other clients may have written.
+type Work<T> = fn(&mut dyn Backup, Option<&mut Salvage>) -> anyhow::Result<T>;
 
 /// What the runs have done to data.
 #[derive(Default)]
@@ -43,6 +41,10 @@ pub(super) struct History {
     pub(super) needs_restarts: bool,
     /// The warnings about writes, once the network is closed.
     pub(super) warnings: Vec<String>,
+    /// The warnings about data that is not as it was. They are shown even if the drive has no report.
+    pub(super) data_warnings: Vec<String>,
+    /// The words of all statements that may have created an object.
+    pub(super) defined: BTreeSet<String>,
 }
 
 struct Unmapped {
@@ -63,6 +65,10 @@ impl Hub<'_> {
     pub(super) fn note_request(&mut self, server: NodeId, line: &str, unmapped_from: Option<NodeId>) {
         let node = &self.rules.nodes[server];
         let history = &mut self.history;
+        let words = names(line);
+        if words.iter().any(|word| DEFINING_WORDS.contains(&word.as_str())) {
+            history.defined.extend(words);
+        }
         if !history.is_in_run {
             return;
         }
@@ -87,6 +93,7 @@ impl Hub<'_> {
 impl Network<'_, '_> {
     /// Begins to watch what a run changes.
     pub(super) fn begin_run(&mut self) {
+        self.hub.commits = Commits::default();
         self.hub.history.runs += 1;
         self.hub.history.is_in_run = true;
         for backup in self.saved.iter_mut().filter_map(|saved| saved.backup.as_mut()) {
@@ -94,22 +101,23 @@ impl Network<'_, '_> {
         }
     }
 
-    pub(super) fn end_run(&mut self) {
+    pub(super) fn end_run(&mut self) -> anyhow::Result<()> {
         self.hub.undecoded = None;
         self.hub.early_snapshot = None;
-        self.follow_scripts();
+        let followed = self.follow_scripts();
         if std::mem::take(&mut self.hub.history.is_in_run) {
             for backup in self.saved.iter_mut().filter_map(|saved| saved.backup.as_mut()) {
                 backup.end_run();
             }
         }
+        followed
     }
 
     /// Undoes the last run in databases without a `reset`. If no process is left, undoes their starts too.
     pub(super) fn rewind(&mut self) -> Result<(), Halt> {
         self.hub.history.has_rewound = false;
         if !self.processes.is_empty() {
-            let rewound = self.for_each_rewinding(|backup| backup.rewind())?;
+            let rewound = self.for_each_backup(true, |backup, salvage| backup.rewind(salvage))?;
             if !rewound.contains(&false) {
                 self.hub.history.has_rewound = !rewound.is_empty();
                 return Ok(());
@@ -121,52 +129,60 @@ impl Network<'_, '_> {
             }
             self.close_links(|link| link.asker().is_some())?;
         }
-        self.for_each_rewinding(|backup| backup.restore(false)).map(drop)
+        self.for_each_backup(true, |backup, salvage| backup.restore(false, salvage)).map(drop)
+    }
+
+    /// Prepares the other databases for their `reset` rules.
+    pub(super) fn before_resets(&mut self) -> Result<(), Halt> {
+        self.for_each_backup(false, |backup, salvage| backup.before_reset(salvage)).map(drop)
     }
 
     /// Makes what processes have written while they started part of the state in which runs begin.
     pub(super) fn mark_start(&mut self) -> Result<(), Halt> {
-        self.follow_scripts();
+        self.follow_scripts()?;
         if self.hub.history.runs == 0 {
             let with_reset = self.saved.iter_mut().filter(|saved| !saved.rewinds && !saved.is_spare);
             for backup in with_reset.filter_map(|saved| saved.backup.as_mut()) {
                 // With a `reset`, the start is only the fallback after a migration. If it is missing, the
-                // original rows come back, and `close` warns of the altered schema.
+                // original rows come back, and `close` reports the altered schema.
                 let _ = backup.mark_start();
             }
         }
-        self.for_each_rewinding(|backup| backup.mark_start()).map(drop)
+        self.for_each_backup(true, |backup, _| backup.mark_start()).map(drop)
     }
 
-    /// Works on each database that is restored between runs. One for which that fails is left to itself.
-    fn for_each_rewinding<T>(
-        &mut self,
-        work: fn(&mut dyn Backup) -> anyhow::Result<T>,
-    ) -> Result<Vec<T>, Halt> {
+    /// Works on each database that is restored between runs if `rewinds`, or else on each other one.
+    fn for_each_backup<T>(&mut self, rewinds: bool, work: Work<T>) -> Result<Vec<T>, Halt> {
         let began = Instant::now();
         let mut results = Vec::new();
         let mut at = 0;
-        while let Some(saved) = self.saved.get_mut(at) {
-            let rewinds = saved.rewinds;
-            match saved.backup.as_mut().filter(|_| rewinds).map(|backup| work(backup.as_mut())) {
-                None => {}
-                Some(Ok(result)) => results.push(result),
-                Some(Err(error)) if is_conflict(&error) && began.elapsed() < self.options.patience => {
+        while at < self.saved.len() {
+            match self.work_on(at, rewinds, work) {
+                Ok(result) => results.extend(result),
+                Err(error) if is_conflict(&error) && began.elapsed() < self.options.patience => {
                     self.idle(TICK)?;
                     continue;
                 }
-                Some(Err(error)) => {
-                    saved.rewinds = false;
-                    self.watch.warn(&format!(
-                        "`drive` cannot restore the database `{}` of `{}` between runs: {error:#}; add a `reset`",
-                        saved.database,
-                        self.hub.rules.name(saved.server)
-                    ));
+                Err(error) => {
+                    let name = self.database_name(&self.saved[at]);
+                    let advice = if rewinds { "; add a `reset`" } else { "" };
+                    return Err(anyhow!("`drive` cannot prepare {name} for a run: {error:#}{advice}").into());
                 }
             }
             at += 1;
         }
         Ok(results)
+    }
+
+    fn work_on<T>(&mut self, at: usize, rewinds: bool, work: Work<T>) -> anyhow::Result<Option<T>> {
+        let saved = &mut self.saved[at];
+        if saved.rewinds != rewinds || saved.is_spare {
+            return Ok(None);
+        }
+        let Some((backup, salvage)) = saved.parts(&mut self.visitors, &self.hub.history) else {
+            return Ok(None);
+        };
+        work(backup, salvage).map(Some)
     }
 
     /// Called after a run has failed. If a process may have missed data that it writes only once, such as a
@@ -195,36 +211,35 @@ impl Network<'_, '_> {
     }
 
     /// Ends the processes, and puts all data back. [`Self::warnings`] then also covers the changed tables.
-    pub(crate) fn close(&mut self) {
+    ///
+    /// # Errors
+    /// Some data is not back.
+    pub(crate) fn close(&mut self) -> anyhow::Result<()> {
         self.end_writers();
-        self.end_run();
+        let mut errors = Vec::from_iter(self.end_run().err());
         self.monitors.clear();
-        self.saved.retain(|saved| !saved.is_spare);
 
-        for Saved { server, database, backup, .. } in std::mem::take(&mut self.saved) {
-            let Some(mut backup) = backup else { continue };
-            let name = self.hub.rules.name(server);
-            let changes = backup.changes();
-            if let Some(problem) = backup.restore(true).unwrap_or_else(|error| Some(format!("{error:#}"))) {
-                let (script, client) = backup.script();
-                let rescue = match write_rescue_file(&script) {
-                    Ok(path) => format!("is in {}, as input for `{client}`", path.display()),
-                    Err(error) => format!("could not be written to a file: {error}"),
-                };
-                self.watch.warn(&format!(
-                    "the database `{database}` of `{name}` was not fully restored: {problem}; its earlier \
-                     data {rescue}"
-                ));
-            }
+        for mut saved in std::mem::take(&mut self.saved) {
+            self.warn_of_hidden_writes(&mut saved);
+            errors.extend(self.release(saved).err());
+        }
+        let texts: Vec<String> = errors.iter().map(|error| format!("{error:#}")).collect();
+        anyhow::ensure!(texts.is_empty(), "{}", texts.join("\n"));
+        Ok(())
+    }
 
-            let history = &mut self.hub.history;
-            history.warnings.extend(history.statements.warnings(&changes));
-            if let Some(error) = changes.error {
-                history.warnings.push(format!(
-                    "`drive` may have missed writes of triggers, cascades and functions, because it could \
-                     not watch the database `{database}` of `{name}` in every run: {error}"
-                ));
-            }
+    fn warn_of_hidden_writes(&mut self, saved: &mut Saved) {
+        let name = self.database_name(saved);
+        let Some(backup) = &mut saved.backup else { return };
+        let changes = backup.changes();
+
+        let history = &mut self.hub.history;
+        history.warnings.extend(history.statements.warnings(&changes));
+        if let Some(error) = changes.error {
+            history.warnings.push(format!(
+                "`drive` may have missed writes of triggers, cascades and functions, because it could not \
+                 watch {name} in every run: {error}"
+            ));
         }
     }
 
@@ -232,15 +247,32 @@ impl Network<'_, '_> {
     fn end_writers(&mut self) {
         self.processes.clear();
         drop(self.orphanage.take());
+        if !std::thread::panicking() {
+            self.await_logins();
+        }
 
-        let addresses = &self.hub.addresses;
-        let backend = |link: Link| Some((addresses[link.service], link.session()?.backend?));
-        let backends: Vec<_> = std::mem::take(&mut self.links).into_values().filter_map(backend).collect();
-        for saved in &mut self.saved {
-            let own = backends.iter().filter(|(address, _)| *address == addresses[saved.server]);
-            let own: Vec<i32> = own.map(|(_, backend)| *backend).collect();
+        let backends: Vec<_> = self.saved.iter().map(|saved| self.backends_at(saved.source.socket)).collect();
+        self.links.clear();
+        for (saved, own) in self.saved.iter_mut().zip(backends) {
             if let Some(backup) = &mut saved.backup {
                 backup.end_backends(&own);
+            }
+        }
+    }
+
+    /// The processes with which a server of PostgreSQL serves the links.
+    pub(super) fn backends_at(&self, socket: SocketAddr) -> Vec<i32> {
+        let links = self.links.values().filter(|link| self.hub.addresses[link.service] == Some(socket));
+        links.filter_map(|link| link.session()?.backend).collect()
+    }
+
+    /// Lets the logins finish that have begun. Otherwise, the server may count one that the driver does not.
+    pub(super) fn await_logins(&mut self) {
+        let began = Instant::now();
+        while self.links.values().any(Link::is_logging_in) && began.elapsed() < LOGIN_TIME {
+            // After an error, a login may look like that of another client, which only costs a file.
+            if self.serve_events(TICK).is_err() {
+                break;
             }
         }
     }
@@ -249,24 +281,12 @@ impl Network<'_, '_> {
 /// Data is put back on every way out, also after an error or a panic.
 impl Drop for Network<'_, '_> {
     fn drop(&mut self) {
-        self.close();
-    }
-}
-
-/// Writes a new file in the folder for temporary files, which only its owner may read.
-fn write_rescue_file(content: &[u8]) -> io::Result<PathBuf> {
-    let mut options = std::fs::File::options();
-    options.write(true).create_new(true);
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-
-    let mut number = 0;
-    loop {
-        number += 1;
-        let path = std::env::temp_dir().join(format!("verdic-backup-{number}"));
-        match options.open(&path) {
-            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
-            file => return file?.write_all(content).map(|()| path),
+        let closed = self.close();
+        for warning in &self.hub.history.data_warnings {
+            self.watch.warn(warning);
+        }
+        if let Err(error) = closed {
+            self.watch.warn(&format!("{error:#}"));
         }
     }
 }

@@ -4,7 +4,6 @@ use super::address::Account;
 use super::link::{Link, Origin};
 use super::{LinkId, Network};
 use crate::lines::fill::Filled;
-use crate::lines::shape::abbreviated;
 use crate::protocols::postgres::{self, Login, Postgres};
 use crate::protocols::{Answer, Codec, Outgoing, http, redis};
 use crate::rules::NodeId;
@@ -118,7 +117,7 @@ impl Network<'_, '_> {
     pub(super) fn query(&mut self, server: NodeId, database: &str, query: &Query) -> Result<Answer, Halt> {
         let link = self.session(server, database)?;
         while let Some(precaution) = self.hub.next_precaution(server, database, &query.shown) {
-            self.take_precaution(server, database, precaution);
+            self.take_precaution(server, database, precaution)?;
         }
         self.query_on(link, query)
     }
@@ -129,7 +128,7 @@ impl Network<'_, '_> {
     }
 
     /// Runs a query about the connections of processes. It touches no data, so any database serves.
-    fn inspect(&mut self, server: NodeId, query: &Query) -> Result<Answer, Halt> {
+    pub(super) fn inspect(&mut self, server: NodeId, query: &Query) -> Result<Answer, Halt> {
         let database = self.hub.database(server).or_else(|| self.logins.get(&server)?.database.clone());
         // Before the first login, no process can have a lock or wait for one.
         let Some(database) = database else { return Ok(Answer::default()) };
@@ -151,7 +150,8 @@ impl Network<'_, '_> {
             }
             match link.answer.take() {
                 Some(answer) if answer.is_error => {
-                    return Err(anyhow!("`{name}` answered `{shown}` with: {}", answer.line).into());
+                    let line = self.hub.rules.secrets.scrub(&answer.line);
+                    return Err(anyhow!("`{name}` answered `{shown}` with: {line}").into());
                 }
                 Some(answer) => return Ok(answer),
                 None if began.elapsed() > self.options.patience => {
@@ -298,7 +298,7 @@ impl Network<'_, '_> {
                 let line = sent
                     .line
                     .as_ref()
-                    .map_or_else(|| "statement".to_owned(), |line| abbreviated(&line.text, "…"));
+                    .map_or_else(|| "statement".to_owned(), |line| rules.show_request(service, line));
                 let text = format!(
                     "{} waits for a lock in {}{line}",
                     rules.name(asker),
@@ -329,12 +329,14 @@ impl Network<'_, '_> {
         }
         if let Some(link) = self.links.get_mut(&id).filter(|link| link.sent().is_none()) {
             link.abort();
+            self.hub.commits.abort(id);
         }
         Ok(self.advance(id)?)
     }
 
     /// Closes links, and waits until PostgreSQL has rolled back what they have left.
     pub(super) fn close_links(&mut self, is_meant: impl Fn(&Link) -> bool) -> Result<(), Halt> {
+        self.await_logins();
         let closed: Vec<Link> =
             self.links.extract_if(.., |_, link| is_meant(link)).map(|(_, link)| link).collect();
         self.hub

@@ -4,77 +4,79 @@
 //! the copies are put back only if the server reports that a script has left its database.
 
 use super::Network;
-use super::backup::{Monitor, redis_databases};
+use super::backup::{Monitor, Occupied, redis_databases};
 use super::precautions::{Precaution, crosses_databases};
-use super::restore::Saved;
+use super::saved::Saved;
 use crate::rules::NodeId;
-use verdi_hir::hir::Protocol;
+use anyhow::{Context, Result};
 
 impl Network<'_, '_> {
     /// Prepares for the first script in a database.
-    pub(super) fn watch_scripts(&mut self, server: NodeId, database: &str) {
-        let source = self.source(server, database);
-        let mut failed = Vec::new();
-        let mut cause = None;
-        for (other, _) in redis_databases(&source).unwrap_or_default() {
+    pub(super) fn watch_scripts(&mut self, server: NodeId, database: &str) -> Result<()> {
+        for (other, has_keys) in self.redis_databases(server, database)? {
             if self.saved_at(server, &other).is_some() {
                 continue;
             }
-            match self.source(server, &other).back_up(Protocol::Redis) {
-                Ok(backup) => {
-                    let backup = Some(backup);
-                    self.saved.push(Saved {
-                        server,
-                        database: other,
-                        backup,
-                        rewinds: false,
-                        is_spare: true,
-                    });
-                }
-                Err(error) => {
-                    failed.push(other);
-                    cause = Some(error);
+
+            // An empty one is not claimed, so that drives can use the databases of a server side by side.
+            let mut spare = Saved::new(server, self.source(server, &other));
+            if !has_keys {
+                spare.backup = spare.source.back_up().ok();
+            }
+            self.saved.push(spare);
+            if has_keys && let Err(error) = self.secure(self.saved.len() - 1, false) {
+                self.saved.pop();
+                // The other drive has a backup.
+                if !error.is::<Occupied>() {
+                    return Err(error).context("a script can change any database of its server");
                 }
             }
         }
-        if let Some(error) = cause {
-            self.watch.warn(&format!(
-                "if a script changes database {} of `{}`, `drive` cannot restore it: {error:#}",
-                failed.join(", "),
-                self.hub.rules.name(server)
-            ));
-        }
 
-        match Monitor::start(&source) {
+        match Monitor::start(&self.source(server, database)) {
             Ok(monitor) => self.monitors.push((server, database.to_owned(), monitor)),
-            Err(error) => self.stop_watching_scripts(server, database, &error),
+            Err(_) => self.stop_watching_scripts(server)?,
         }
+        Ok(())
     }
 
     /// Turns the spare copies of a server into backups if a script has left its database.
-    pub(super) fn follow_scripts(&mut self) {
+    pub(super) fn follow_scripts(&mut self) -> Result<()> {
+        let mut result = Ok(());
         for (server, database, mut monitor) in std::mem::take(&mut self.monitors) {
             match monitor.has_script_run(crosses_databases) {
                 Ok(false) => self.monitors.push((server, database, monitor)),
-                Ok(true) => self.take_precaution(server, &database, Precaution::BackUpAll),
-                Err(error) => self.stop_watching_scripts(server, &database, &error),
+                Ok(true) => {
+                    result = result.and(self.take_precaution(server, &database, Precaution::BackUpAll))
+                }
+                Err(_) => result = result.and(self.stop_watching_scripts(server)),
             }
         }
+        result
     }
 
     /// Assumes that scripts change all databases.
-    fn stop_watching_scripts(&mut self, server: NodeId, database: &str, cause: &anyhow::Error) {
-        let mut spares = redis_databases(&self.source(server, database)).unwrap_or_default();
-        spares.retain(|(other, _)| self.saved_at(server, other).is_some_and(|at| self.saved[at].is_spare));
-        if spares.iter().any(|(_, has_keys)| *has_keys) {
-            self.watch.warn(&format!(
-                "`drive` cannot watch scripts ({cause:#}), so it will restore all databases of `{}`; that undoes what other clients write there meanwhile",
-                self.hub.rules.name(server)
-            ));
-        }
+    fn stop_watching_scripts(&mut self, server: NodeId) -> Result<()> {
+        let socket = self.servers[&server].socket;
+        let spares = self.saved.iter().filter(|it| it.is_spare && it.source.socket == socket);
+        self.back_up_each(server, spares.map(|it| it.source.database.clone()).collect())
+    }
 
-        for (other, _) in spares {
-            self.take_precaution(server, &other, Precaution::BackUp);
+    /// Goes on after an error, because a script may have changed any of the databases already.
+    pub(super) fn back_up_each(&mut self, server: NodeId, databases: Vec<String>) -> Result<()> {
+        let mut result = Ok(());
+        for database in databases {
+            result = result.and(self.take_precaution(server, &database, Precaution::BackUp));
         }
+        result
+    }
+
+    /// The databases of a server, each with whether it may have keys.
+    pub(super) fn redis_databases(&self, server: NodeId, database: &str) -> Result<Vec<(String, bool)>> {
+        redis_databases(&self.source(server, database)).or_else(|error| {
+            let name = self.hub.rules.name(server);
+            let danger = format!("`drive` cannot back up the databases of `{name}`: {error:#}");
+            self.risk(&danger, "give it a login in the server's address").map(|()| Vec::new())
+        })
     }
 }

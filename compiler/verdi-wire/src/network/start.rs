@@ -156,9 +156,9 @@ impl Network<'_, '_> {
         self.links.values_mut().for_each(|link| link.is_kept = false);
 
         rules.processes().try_for_each(|node| self.await_start(node))?;
-        self.end_run();
+        self.end_run()?;
         if self.hub.history.runs == 0 {
-            self.back_up_named();
+            self.back_up_named()?;
         } else {
             self.rewind()?;
         }
@@ -175,6 +175,7 @@ impl Network<'_, '_> {
         if !absent.is_empty() {
             self.mark_start()?;
         }
+        self.before_resets()?;
 
         for (id, node) in rules.nodes.iter().enumerate().filter(|(id, _)| !restart.self_starting.contains(id))
         {

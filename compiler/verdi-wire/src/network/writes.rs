@@ -83,6 +83,11 @@ impl Changes {
 }
 
 impl Functions {
+    /// The functions and procedures that may write, with their bodies. A body must not read as a `CREATE`.
+    pub(super) const QUERY: &str = "
+        SELECT proname, CASE prosrc WHEN '' THEN ltrim(pg_get_functiondef(oid), 'CREATE') ELSE prosrc END
+        FROM pg_proc WHERE oid >= 16384 AND provolatile = 'v' AND prokind IN ('f', 'p')";
+
     pub(super) fn new(names_and_bodies: Vec<[String; 2]>) -> Self {
         let mut functions = Self::default();
         for [name, body] in names_and_bodies {
@@ -124,6 +129,12 @@ pub(super) fn names(text: &str) -> Vec<String> {
     words(text).map(bare).collect()
 }
 
+/// Whether a word of a statement may stand for an object, whose name has its schema.
+pub(super) fn is_name_of(word: &str, object: &str) -> bool {
+    let schema = |name: &str| name.rsplit('.').nth(1).map(bare);
+    bare(word) == bare(object) && schema(word).is_none_or(|own| Some(own) == schema(object))
+}
+
 fn bare(word: &str) -> String {
     word.rsplit('.').next().unwrap_or(word).trim_matches('"').to_lowercase()
 }
@@ -137,7 +148,7 @@ pub(super) fn calls(sql: &str) -> impl Iterator<Item = String> {
 }
 
 /// The names that stand where statements have the tables that they write to.
-fn targets(sql: &str) -> BTreeSet<String> {
+pub(super) fn targets(sql: &str) -> BTreeSet<String> {
     let mut found = BTreeSet::new();
     for statement in sql.split(';') {
         let mut names = names(statement);

@@ -7,6 +7,7 @@ mod answers;
 mod domains;
 mod frames;
 mod greeting;
+mod portions;
 mod requests;
 mod transactions;
 mod values;

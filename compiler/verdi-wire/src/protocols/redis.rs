@@ -366,6 +366,8 @@ impl Codec for Redis {
             Expected::Existence(_) | Expected::Reply | Expected::Nothing => {}
         }
 
+        // The server has run no command of the transaction, because a watched key has changed.
+        let is_aborted = effect == Effect::Exec && reply.line == "nil";
         let has_effect = effect != Effect::None;
         if self.confirmed.complete(effect, &reply) {
             bytes.unsplit(reply.bytes.split());
@@ -375,7 +377,13 @@ impl Codec for Redis {
         }
 
         let cells = reply.values.iter().map(|value| value.as_deref().map(text_of)).collect();
-        Ok(Some(Answer { bytes, cells, is_error: reply.has_error, line: reply.line, ..Answer::default() }))
+        Ok(Some(Answer {
+            bytes,
+            cells,
+            is_error: reply.has_error || is_aborted,
+            line: reply.line,
+            ..Answer::default()
+        }))
     }
 
     fn stream(&mut self, _: &mut BytesMut, out: &mut Outgoing) {
@@ -392,6 +400,10 @@ impl Codec for Redis {
 
     fn session(&self) -> Option<&Session> {
         Some(&self.session)
+    }
+
+    fn next_database(&self) -> Option<&str> {
+        Some(self.confirmed.database())
     }
 }
 

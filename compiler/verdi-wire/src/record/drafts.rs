@@ -1,5 +1,6 @@
 //! Turns what has passed into draft rules.
 
+use super::masks::mark_secrets;
 use super::names::{Confidence, Context, Name, Names, Word};
 use super::scripts::Scripts;
 use super::section::{Entry, Kind, Section};
@@ -56,7 +57,7 @@ impl Draft<'_> {
 
 /// The drafts of all sections, in order.
 pub(super) fn drafts<'s>(sections: &'s [Section], rules: &Rules) -> Vec<Draft<'s>> {
-    let named = name_entries(sections);
+    let named = name_entries(sections, rules);
 
     let mut drafts: Vec<Draft<'s>> = Vec::new();
     let mut answers: BTreeMap<usize, Vec<&Sample<'s>>> = BTreeMap::new();
@@ -96,7 +97,7 @@ pub(super) fn drafts<'s>(sections: &'s [Section], rules: &Rules) -> Vec<Draft<'s
 }
 
 /// The entries of each section.
-fn name_entries(sections: &[Section]) -> Vec<Vec<NamedEntry<'_>>> {
+fn name_entries<'s>(sections: &'s [Section], rules: &Rules) -> Vec<Vec<NamedEntry<'s>>> {
     let scripts = Scripts::of(sections.iter().flat_map(|it| &it.entries).map(|entry| entry.line.as_str()));
     let mut names = Names::default();
     let mut all = Vec::new();
@@ -107,7 +108,10 @@ fn name_entries(sections: &[Section]) -> Vec<Vec<NamedEntry<'_>>> {
                 let place = format!("{} {is_answer} {}", entry.place.occurrence, entry.place.kind.shape);
                 let context =
                     Context { place: &place, request: &entry.line, is_answer, stimulus: &section.stimulus };
-                names.read(&scripts.shorten(text), context)
+                let short = scripts.shorten(text);
+                let mut words = names.read(&short, context);
+                mark_secrets(&mut words, &short, entry, is_answer, rules);
+                words
             };
 
             let is_query = verb(&entry.line) == "SELECT";

@@ -13,6 +13,8 @@ pub(super) struct Word {
     pub(super) text: String,
     pub(super) class: Class,
     pub(super) name: Option<(Name, Confidence)>,
+    /// Whether a draft must not have its text.
+    pub(super) is_secret: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -68,7 +70,7 @@ impl Names {
                 }
                 None => self.known_value(&token, context),
             };
-            words.push(Word { text: token.text.to_owned(), class: token.class, name });
+            words.push(Word { text: token.text.to_owned(), class: token.class, name, is_secret: false });
         }
         words
     }

@@ -5,8 +5,9 @@ use crate::lines::shape::{shape, verb};
 use crate::model::Call;
 use crate::network::{Passed, Sighting};
 use crate::rules::{NodeId, Rules, first_reading};
+use std::ops::Range;
 use verdi_hir::hir::Protocol;
-use verdi_lines::lua;
+use verdi_lines::{Line, lua};
 
 /// The most lines of one kind that a round keeps. A process that polls sends any number.
 const ENTRIES_MAX: usize = 100;
@@ -50,6 +51,8 @@ pub(super) struct Entry {
     pub(super) place: Place,
     pub(super) sender: NodeId,
     pub(super) line: String,
+    /// The places of the headers in the line, each with its name.
+    pub(super) headers: Vec<(String, Range<usize>)>,
     pub(super) answer: Option<String>,
 }
 
@@ -78,7 +81,7 @@ impl Section {
         };
 
         let is_new = self.places.iter().all(|place| place.kind != kind);
-        self.add(kind, passed.asker, line, Some(passed.answer.clone()));
+        self.add(kind, passed.asker, &passed.line, Some(passed.answer.clone()));
         is_new
     }
 
@@ -89,10 +92,10 @@ impl Section {
             shape: verb(&response.line.text),
             rule: first_reading(&rules.nodes[response.from].outputs, &response.line),
         };
-        self.add(kind, response.from, &response.line.text, None);
+        self.add(kind, response.from, &response.line, None);
     }
 
-    fn add(&mut self, kind: Kind, sender: NodeId, line: &str, answer: Option<String>) {
+    fn add(&mut self, kind: Kind, sender: NodeId, line: &Line, answer: Option<String>) {
         let round = &self.entries[self.round_start.unwrap_or(0)..];
         let earlier = round.iter().filter(|entry| entry.place.kind == kind).count();
         if earlier >= ENTRIES_MAX {
@@ -106,7 +109,15 @@ impl Section {
             let at = if is_ordered { previous.map_or(0, |at| at + 1) } else { self.places.len() };
             self.places.insert(at, place.clone());
         }
-        self.entries.push(Entry { place, sender, line: line.to_owned(), answer });
+
+        let mut headers = Vec::new();
+        let mut end = line.without_headers().len();
+        for (name, field) in line.headers_in_text() {
+            let start = end + " ".len();
+            end = start + field.text.len();
+            headers.push((name.to_owned(), start..end));
+        }
+        self.entries.push(Entry { place, sender, line: line.text.clone(), headers, answer });
     }
 }
 

@@ -153,7 +153,7 @@ fn generalize(words: &[&Word]) -> Option<Part> {
 
     Some(if names.len() == words.len() && names.iter().all(|name| *name == names[0]) {
         Part::Named(names[0].clone())
-    } else if varies || first.class == Class::Skipped {
+    } else if varies || first.class == Class::Skipped || words.iter().any(|word| word.is_secret) {
         Part::Any
     } else {
         Part::Text(first.text.clone())

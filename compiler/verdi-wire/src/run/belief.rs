@@ -211,7 +211,7 @@ impl Belief {
                     place: Place::InFlight,
                 });
             }
-            (Effect::Answer(reply), Seen::Answer { exchange, is_error }) => {
+            (Effect::Answer(reply), Seen::Answer { exchange, is_error, .. }) => {
                 let Some(claim) = self.answered_by(reply).filter(|claim| claim.exchange == *exchange) else {
                     return false;
                 };

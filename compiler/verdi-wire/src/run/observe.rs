@@ -3,13 +3,11 @@
 use super::Run;
 use super::belief::Explanation;
 use crate::model::{Action, EdgeId, Effect, Reply};
-use crate::network::{Seen, Sighting, TICK};
+use crate::network::{Seen, TICK};
 use crate::rules::NodeId;
 use crate::watch::{Halt, Sides};
-use std::rc::Rc;
 use std::time::{Duration, Instant};
 use verdi_core::ColdSort;
-use verdi_lines::Line;
 
 /// How long a run waits whether a process does more, if the model allows both.
 const DOUBT_TIME: Duration = Duration::from_millis(250);
@@ -161,18 +159,8 @@ impl Run<'_, '_, '_> {
 
     /// Adds what a transition explains to the story of its step.
     pub(super) fn tell(&mut self, explanation: &Explanation) {
-        let describe = |sighting: &Sighting| {
-            let claim =
-                explanation.after.claims.iter().find(|claim| Some(claim.exchange) == sighting.exchange());
-            let rule = claim.map(|claim| &self.rules.nodes[claim.call.service].calls[claim.rule]);
-            let excerpt = rule.and_then(|rule| match sighting.what {
-                Seen::Request { .. } => rule.excerpt(&sighting.line),
-                _ => rule.answer_excerpt(&sighting.line),
-            });
-            let line = excerpt.map_or_else(|| Rc::clone(&sighting.line), |text| Rc::new(Line::new(text)));
-            Sighting { line, ..sighting.clone() }.describe(self.rules)
-        };
-        let seen = explanation.explained.iter().map(|at| describe(&self.network.hub.sightings[*at]));
+        let seen =
+            explanation.explained.iter().map(|at| self.network.hub.sightings[*at].describe(self.rules));
         if let Some(scene) = self.story.last_mut() {
             scene.headline = self.graph.edges[explanation.edge].describe(self.rules);
             scene.lines.extend(seen);

@@ -2,7 +2,6 @@
 
 use super::Run;
 use super::belief::Explanation;
-use crate::lines::shape::abbreviated;
 use crate::model::{Call, Effect};
 use crate::rules::NodeId;
 use verdi_diagnostics::render::clip;
@@ -143,7 +142,8 @@ impl Run<'_, '_, '_> {
         }
 
         let (lacking, passed) = misses.into_iter().min_by_key(|(words, _)| words.len())?;
-        let request = clip(&abbreviated(passed.line.qualified_text(), "…"), QUOTE_MAX, false);
+        let request = self.rules.show_request(call.service, passed.line.qualified());
+        let request = clip(&request, QUOTE_MAX, false);
         let difference = match lacking.first() {
             Some(word) => format!("it lacks `{word}`"),
             None => "a pattern must match the whole line".to_owned(),
@@ -162,7 +162,7 @@ fn lacking_words<'p>(pattern: &'p [Piece], line: &Line) -> Option<Vec<&'p str>> 
     }
 
     let count = wanted.len();
-    let mut present = Vec::from_iter(words(line.qualified_text()));
+    let mut present = Vec::from_iter(words(&line.qualified().text));
     present.extend(line.header_texts().flat_map(words));
     wanted.retain(|word| !present.iter().any(|found| found.eq_ignore_ascii_case(word)));
     (count > 0 && 2 * wanted.len() <= count).then_some(wanted)

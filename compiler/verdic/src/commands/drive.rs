@@ -11,7 +11,7 @@ use verdi_driver::Session;
 use verdi_driver::fs::Disk;
 use verdi_driver::render::{json_text, junit, report_json};
 use verdi_driver::report::{CheckReport, Exit, Report, Row};
-use verdi_wire::{DriveOptions, Driven, drive, load, record, subjects};
+use verdi_wire::{DriveOptions, Driven, Recorded, drive, load, record, subjects};
 
 #[derive(Debug, clap::Args)]
 #[command(after_long_help = EXIT_CODES)]
@@ -85,9 +85,9 @@ fn drive_all(args: &DriveArgs, console: &Console) -> anyhow::Result<Exit> {
     let mut reporter = ConsoleReporter::new(console, false).quiet(args.no_progress);
     if args.options.record {
         return match record(subjects[0], &args.options, &mut reporter) {
-            Ok(drafts) => {
+            Ok(Recorded { drafts, restore_error }) => {
                 console.out(&drafts);
-                Ok(Exit::AsExpected)
+                restore_error.map_or(Ok(Exit::AsExpected), Err)
             }
             Err(error) => console.reject(&session.files, error),
         };
@@ -111,11 +111,16 @@ fn drive_all(args: &DriveArgs, console: &Console) -> anyhow::Result<Exit> {
                 diagnostics.extend(errors);
             }
         }
-        if is_interrupted() {
+        if is_interrupted() || restore_error(&results).is_some() {
             break;
         }
     }
     finish(reports, console, &session, diagnostics, &results)
+}
+
+/// A database that is not restored ends the command, so only the last result can have this error.
+fn restore_error(results: &[Driven]) -> Option<&anyhow::Error> {
+    results.last()?.restore_error.as_ref()
 }
 
 /// Prints and writes the reports, and decides on the exit code.
@@ -129,11 +134,19 @@ fn finish(
     let report =
         Report { checks: results.iter().map(|driven| driven.report.clone()).collect(), ..Report::default() };
     let has_errors = diagnostics.iter().any(Diagnostic::is_error);
-    let exit = if has_errors { Exit::BadInput } else { report.exit() };
+    let restore_error = restore_error(results);
+    let exit = if has_errors || restore_error.is_some() { Exit::BadInput } else { report.exit() };
+    if let Some(error) = restore_error {
+        console.error(error);
+    }
+
     if args.json {
         let mut object = report_json(&session.files, &diagnostics, &report, exit);
         let mut entries = object["checks"].as_array_mut().into_iter().flatten();
         results.iter().for_each(|driven| driven.extend_json(entries.by_ref()));
+        if let Some(error) = restore_error {
+            object["error"] = format!("{error:#}").into();
+        }
         console.out(&format!("{}\n", json_text(&object)));
     }
     let wire = |check: &CheckReport, row: &Row| {

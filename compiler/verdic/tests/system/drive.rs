@@ -5,6 +5,7 @@
 //! the long and soak tests.
 
 mod apps;
+mod commits;
 mod databases;
 mod examples;
 mod failures;
@@ -12,6 +13,7 @@ mod http;
 #[cfg(target_os = "linux")]
 mod leftovers;
 mod lines;
+mod losses;
 mod maps;
 mod misleading;
 mod observed;
@@ -21,6 +23,7 @@ mod recording;
 mod redis;
 mod reports;
 mod restoring;
+mod secrets;
 mod silence;
 mod stage;
 mod subtle;

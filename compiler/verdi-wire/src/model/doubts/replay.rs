@@ -197,16 +197,14 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
 
     /// Whether a node takes or answers a call in a step.
     pub(super) fn serves_call(&self, step: usize, node: NodeId) -> bool {
-        let program = self.machine.program();
-        let mut packets = step.checked_sub(1).into_iter().flat_map(|at| self.choices[at].packets(program));
-        packets.any(|it| self.graph.translator.request(it).is_some_and(|call| call.service == node))
+        self.request_in(step).is_some_and(|call| call.service == node)
             || self.steps[step]
                 .effects
                 .iter()
                 .any(|it| matches!(it, Effect::Answer(reply) if reply.service == node))
     }
 
-    /// Whether the thread that a process runs in a step goes on to an output that a rule compares. That is
+    /// Whether the thread that a process runs in a step goes on to a response that a rule compares. That is
     /// not needed before the first answer, and a worker gives no response.
     pub(super) fn is_reported(&self, step: usize, node: NodeId) -> bool {
         let rules = self.graph.translator.rules;
@@ -216,6 +214,9 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
             return true;
         }
 
+        let compares_answers = |call: &str| {
+            rules.nodes[node].mapped.calls.iter().any(|rule| rule.name == call && !rule.answers.is_empty())
+        };
         let mut awaited: Vec<&Call> = Vec::new();
         for at in step..=self.last_forced {
             let is_own = match self.answer_in(at) {
@@ -226,6 +227,7 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
             for effect in self.steps[at].effects.iter().filter(|it| is_own && it.sender() == Some(node)) {
                 match effect {
                     Effect::Request(call) => awaited.push(call),
+                    Effect::Answer(reply) if compares_answers(&reply.call) => return true,
                     Effect::Output { output, .. }
                         if rules.first_for(node, &rules.nodes[node].mapped.outputs, output).is_some() =>
                     {
@@ -236,6 +238,19 @@ impl<'g, 'a, 'w> Replay<'g, 'a, 'w> {
             }
         }
         false
+    }
+
+    /// Whether a step continues a handler that has waited.
+    pub(super) fn ends_wait(&self, step: usize) -> bool {
+        step > 0
+            && (self.answer_in(step).is_some()
+                || self.choices[step - 1].ticket(self.machine.program()).is_some())
+    }
+
+    /// The request that a step takes out of the network.
+    pub(super) fn request_in(&self, step: usize) -> Option<Call> {
+        let mut packets = self.choices[step.checked_sub(1)?].packets(self.machine.program());
+        packets.find_map(|packet| self.graph.translator.request(packet))
     }
 
     /// The answer that a step takes out of the network.

@@ -5,16 +5,20 @@
 
 mod catalog;
 mod client;
+mod inspection;
+mod scripts;
 mod snapshot;
 
 pub(super) use client::ServerError;
+pub(super) use inspection::{Activity, can_log_in, is_empty};
+pub(in crate::network) use inspection::{databases, has_objects};
 
-use super::{Backup, Source};
-use crate::network::writes::{Changes, Functions, names};
-use anyhow::{Result, ensure};
-use catalog::{Catalog, Schema, Stamps, stamps};
+use super::{Backup, Restored, Salvage, Source};
+use crate::network::writes::{Changes, Functions, is_name_of, names, words};
+use anyhow::{Result, bail, ensure};
+use catalog::{Catalog, Object, Schema, Stamps, stamps};
 use client::Client;
-use snapshot::{Removal, Snapshot};
+use snapshot::{Checks, Removal, Snapshot};
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
@@ -25,6 +29,10 @@ const WATCHED_RUNS_MIN: u64 = 20;
 /// A statement for each prepared transaction, which ends it.
 const ROLLBACKS: &str =
     "SELECT format('ROLLBACK PREPARED %L', gid) FROM pg_prepared_xacts WHERE database = current_database()";
+
+/// The constraints that old rows need not satisfy.
+const UNVALIDATED: &str =
+    "SELECT (pg_identify_object(tableoid, oid, 0)).identity FROM pg_constraint WHERE NOT convalidated";
 
 /// For times at which no lock can belong to a process that waits for the proxy.
 const WAIT_FOR_LOCKS: &str = "lock_timeout = '5s'";
@@ -37,6 +45,8 @@ pub(super) struct PostgresBackup {
     functions: Functions,
     /// The result of [`ROLLBACKS`] before the drive. Those transactions stay.
     prepared: Vec<String>,
+    /// The result of [`UNVALIDATED`] before the drive.
+    unvalidated: Vec<String>,
     /// The stamps at the beginning of the current run, if that is watched.
     before_run: Option<Stamps>,
     runs: u64,
@@ -62,28 +72,39 @@ impl Connection {
         Ok(result)
     }
 
+    /// Does some work that writes rows back, and again without checks if one of them refuses an old row.
+    fn writing<T>(&mut self, mut work: impl FnMut(&mut Client, Checks) -> Result<T>) -> Result<T> {
+        match self.with(|client| work(client, Checks::Keep)) {
+            Err(error) if error.downcast_ref().is_some_and(ServerError::is_refusal) => {
+                self.with(|client| work(client, Checks::Suspend))
+            }
+            result => result,
+        }
+    }
+
     /// Gives each relation its own transaction, so that one which refuses its rows costs the others nothing.
-    /// Returns the refusals, in words.
-    fn write_separately(&mut self, snapshot: &mut Snapshot) -> Result<Option<String>> {
-        let Catalog { stamp, relations } = self.with(Catalog::read)?;
+    fn write_separately(&mut self, snapshot: &mut Snapshot) -> Result<()> {
+        let Catalog { stamp, relations, obstacles } = self.with(Catalog::read)?;
         let mut refusals = Vec::new();
         for relation in relations {
             let name = relation.name.clone();
-            let mut catalog = Catalog { stamp: stamp.clone(), relations: vec![relation] };
-            let written = self.with(|client| {
+            let mut catalog =
+                Catalog { stamp: stamp.clone(), relations: vec![relation], obstacles: obstacles.clone() };
+            let written = self.writing(|client, checks| {
                 client.run(&format!("BEGIN; SET LOCAL {WAIT_FOR_LOCKS}"))?;
-                snapshot.write(client, &mut catalog, Removal::Delete)
+                snapshot.write(client, &mut catalog, Removal::Delete, checks)
             });
             refusals.extend(
                 written.err().map(|error| format!("the old rows of {name} cannot be restored ({error:#})")),
             );
         }
-        Ok((!refusals.is_empty()).then(|| refusals.join(", ")))
+        ensure!(refusals.is_empty(), "{}", refusals.join(", "));
+        Ok(())
     }
 }
 
 impl PostgresBackup {
-    /// Leaves no connection open, because a process may drop and create its database while it starts.
+    /// Leaves no connection open, because a process may drop and create an empty database while it starts.
     pub(super) fn take(source: Source) -> Result<Self> {
         let mut client = Client::connect(&source)?;
         client.run(&format!("SET {WAIT_FOR_LOCKS}"))?;
@@ -94,6 +115,7 @@ impl PostgresBackup {
             start: original.clone(),
             functions: catalog::functions(&mut client)?,
             prepared: client.column(ROLLBACKS)?,
+            unvalidated: client.column(UNVALIDATED)?,
             before_run: Some(original.stamps.clone()),
             original,
             runs: 0,
@@ -103,11 +125,69 @@ impl PostgresBackup {
         })
     }
 
-    fn roll_back_prepared(&mut self) -> Result<()> {
+    /// Those of other clients stay.
+    fn roll_back_prepared(&mut self, salvage: Option<&Salvage>) -> Result<()> {
         self.connection.with(|client| {
-            let rollbacks = client.column(ROLLBACKS)?;
-            rollbacks.iter().filter(|it| !self.prepared.contains(it)).try_for_each(|it| client.run(it))
+            for rollback in client.column(ROLLBACKS)? {
+                let name = rollback.trim_start_matches("ROLLBACK PREPARED ");
+                if !self.prepared.contains(&rollback) && salvage.is_none_or(|it| it.was_defined(name)) {
+                    client.run(&rollback)?;
+                }
+            }
+            Ok(())
         })
+    }
+
+    /// Counts the new objects that no statement of the drive has named as part of the original. So they stay.
+    fn adopt_foreign_objects(&mut self, present: &Schema, salvage: &mut Salvage) {
+        for object in present.without(&self.original.schema) {
+            let is_new = self.original.schema.0.iter().all(|old| old.name != object.name);
+            if is_new && !salvage.was_defined(&object.subject) {
+                salvage.kept.insert(object.subject.clone());
+                self.original.schema.0.push(object.clone());
+                self.start.schema.0.push(object.clone());
+            }
+        }
+    }
+
+    /// Writes back the original, or the start, in one transaction if possible.
+    fn write_back(
+        &mut self,
+        is_start: bool,
+        present: &Schema,
+        mut salvage: Option<&mut Salvage>,
+    ) -> Result<()> {
+        let original = self.original.clone();
+        let snapshot = if is_start { &mut self.start } else { &mut self.original };
+        let is_intact = snapshot.schema.is_part_of(present);
+        // `TRUNCATE` would also remove the rows that have come since the salvage.
+        let first_removal = if salvage.is_some() { Removal::Delete } else { Removal::Truncate };
+
+        let mut is_salvaged = salvage.is_none();
+        let mut attempt = |drops_newer: bool, removal: Removal| {
+            self.connection.writing(|client, checks| {
+                client.run(&format!("BEGIN; SET LOCAL {WAIT_FOR_LOCKS}"))?;
+                if let Some(salvage) = &mut salvage {
+                    let catalog = Catalog::read(client)?;
+                    scripts::salvage_rows(client, &catalog, &original, salvage)?;
+                    is_salvaged = true;
+                }
+                if drops_newer {
+                    snapshot.drop_newer(client, present)?;
+                }
+                let mut catalog = Catalog::read(client)?;
+                snapshot.write(client, &mut catalog, removal, checks)
+            })
+        };
+        // Each fallback needs fewer rights and locks.
+        let written = attempt(is_intact, first_removal)
+            .or_else(|_| attempt(is_intact, Removal::Delete))
+            .or_else(|_| attempt(false, Removal::Delete));
+
+        if written.is_err() && !is_intact && is_salvaged {
+            return self.connection.write_separately(snapshot);
+        }
+        written
     }
 
     fn read_stamps(&mut self) -> Option<Stamps> {
@@ -153,53 +233,52 @@ impl Backup for PostgresBackup {
         Ok(())
     }
 
-    fn rewind(&mut self) -> Result<bool> {
-        self.roll_back_prepared()?;
-        self.connection.with(|client| {
-            self.catalog.refresh(client)?;
-            if self.catalog.stamp != self.start.schema_stamp {
-                let present = Schema::read(client)?;
-                if !present.is_part_of(&self.start.schema) || !self.start.schema.is_part_of(&present) {
-                    return Ok(false);
-                }
+    fn rewind(&mut self, mut salvage: Option<&mut Salvage>) -> Result<bool> {
+        self.roll_back_prepared(salvage.as_deref())?;
+        self.connection.with(|client| self.catalog.refresh(client))?;
+        if self.catalog.stamp != self.start.schema_stamp {
+            let present = self.connection.with(Schema::read)?;
+            if let Some(salvage) = &mut salvage {
+                self.adopt_foreign_objects(&present, salvage);
             }
+            if !present.is_part_of(&self.start.schema) || !self.start.schema.is_part_of(&present) {
+                return Ok(false);
+            }
+        }
+
+        self.connection.writing(|client, checks| {
             client.run("BEGIN; SET LOCAL synchronous_commit = off")?;
-            self.start.write(client, &mut self.catalog, Removal::Delete).map(|()| true)
+            if let Some(salvage) = &mut salvage {
+                scripts::salvage_rows(client, &self.catalog, &self.original, salvage)?;
+            }
+            self.start.write(client, &mut self.catalog, Removal::Delete, checks).map(|()| true)
         })
     }
 
-    fn restore(&mut self, _: bool) -> Result<Option<String>> {
-        self.roll_back_prepared()?;
+    fn before_reset(&mut self, salvage: Option<&mut Salvage>) -> Result<()> {
+        self.roll_back_prepared(salvage.as_deref())?;
+        let Some(salvage) = salvage else { return Ok(()) };
+        self.connection.with(|client| {
+            self.catalog.refresh(client)?;
+            scripts::salvage_rows(client, &self.catalog, &self.original, salvage)
+        })
+    }
+
+    fn restore(&mut self, _: bool, mut salvage: Option<&mut Salvage>) -> Result<Restored> {
+        self.roll_back_prepared(salvage.as_deref())?;
         let present = self.read_schema()?;
+        if let Some(salvage) = &mut salvage {
+            self.adopt_foreign_objects(&present, salvage);
+        }
 
         // A migration that cannot be undone keeps its rows too, such as the record that it has run. A start
         // that empties tables is no migration, and the old rows matter more.
         let is_migrated = !self.original.schema.is_part_of(&present)
             && !self.original.schema.is_part_of(&self.start.schema)
             && !self.original.has_table_emptied_in(&self.start);
-        let snapshot = if is_migrated { &mut self.start } else { &mut self.original };
-        let is_intact = snapshot.schema.is_part_of(&present);
-
-        let mut attempt = |drops_newer: bool, removal: Removal| {
-            self.connection.with(|client| {
-                client.run(&format!("BEGIN; SET LOCAL {WAIT_FOR_LOCKS}"))?;
-                if drops_newer {
-                    snapshot.drop_newer(client, &present)?;
-                }
-                let mut catalog = Catalog::read(client)?;
-                snapshot.write(client, &mut catalog, removal)
-            })
-        };
-        // Each fallback needs fewer rights and locks.
-        let written = attempt(is_intact, Removal::Truncate)
-            .or_else(|_| attempt(is_intact, Removal::Delete))
-            .or_else(|_| attempt(false, Removal::Delete));
-        if written.is_err() && !is_intact {
-            if let Some(refusals) = self.connection.write_separately(snapshot)? {
-                return Ok(Some(refusals));
-            }
-        } else {
-            written?;
+        self.write_back(is_migrated, &present, salvage)?;
+        if let Some(error) = &self.backend_error {
+            bail!("a statement of the program may still change it ({error:#})");
         }
 
         let rest = if is_migrated {
@@ -207,15 +286,17 @@ impl Backup for PostgresBackup {
         } else {
             "rows were restored in the tables whose columns did not change"
         };
-        let mut problems = Vec::from_iter(self.differences()?.map(|it| format!("{it}; {rest}")));
-        if let Some(error) = &self.backend_error {
-            problems.push(format!("a statement of the program may still change it ({error:#})"));
-        }
-        Ok((!problems.is_empty()).then(|| problems.join("; ")))
+        let mut invalidated = self.connection.with(|client| client.column(UNVALIDATED))?;
+        invalidated.retain(|name| !self.unvalidated.contains(name));
+        Ok(Restored { differences: self.differences()?.map(|it| format!("{it}; {rest}")), invalidated })
     }
 
-    fn script(&self) -> (Vec<u8>, &'static str) {
-        (self.original.script(), "psql")
+    fn script(&self) -> Vec<u8> {
+        scripts::rescue(&self.original)
+    }
+
+    fn has_data_of(&self, script: &[u8]) -> bool {
+        scripts::has_data_of(&self.original, script)
     }
 
     fn end_backends(&mut self, backends: &[i32]) {
@@ -239,7 +320,21 @@ impl Backup for PostgresBackup {
     }
 
     fn has_object(&self, name: &str) -> bool {
-        self.original.schema.0.iter().any(|object| names(&object.name).iter().skip(1).any(|it| it == name))
+        // A statement names the table of a column.
+        let is_meant = |object: &Object| {
+            !object.name.starts_with("table column ")
+                && words(&object.name).skip(1).any(|it| is_name_of(name, it))
+        };
+        self.has_objects() && self.original.schema.0.iter().any(is_meant)
+    }
+
+    fn has_objects(&self) -> bool {
+        self.original.schema.has_objects()
+    }
+
+    fn has_foreign_table(&self, name: &str) -> bool {
+        let tables = self.original.schema.0.iter().filter(|it| it.name.starts_with("foreign table "));
+        tables.flat_map(|table| names(&table.subject)).any(|table| table == name)
     }
 
     fn functions(&self) -> Option<&Functions> {

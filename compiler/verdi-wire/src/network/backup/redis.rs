@@ -1,16 +1,16 @@
 //! The keys of one database of Redis, as `DUMP` gives them, with their expiries.
 
-use super::{Backup, Source, check_size};
-use anyhow::{Context, Result, bail, ensure};
+mod client;
+
+use super::clients::{Census, ClientList};
+use super::{Backup, Restored, Salvage, Source, check_size};
+use anyhow::{Context, Result, ensure};
+use client::{Client, command, read_reply};
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::{BufRead, BufReader, Read, Write};
-use std::net::TcpStream;
 use std::rc::Rc;
+use std::time::Duration;
 
 type Keys = BTreeMap<Vec<u8>, Entry>;
-
-/// The values of a reply without their nesting, or its error. `nil` has none.
-type Reply = Result<Vec<Vec<u8>>>;
 
 struct Entry {
     dump: Vec<u8>,
@@ -41,11 +41,15 @@ impl RedisBackup {
     }
 
     /// Each run gets the time that keys had left, so that none expires from one run to the next.
-    fn put_back(&self, saved: &Keys, is_final: bool) -> Result<()> {
+    fn put_back(&self, saved: &Keys, is_final: bool, salvage: Option<&mut Salvage>) -> Result<()> {
         let mut client = Client::connect(&self.source)?;
         let mut commands = Vec::new();
         let mut unchanged = BTreeSet::new();
+        let mut additions = Vec::new();
         client.scan(|key, now| {
+            if salvage.is_some() && self.is_addition(&key, &now) {
+                additions.push((key.clone(), now.dump.clone()));
+            }
             match saved.get(&key) {
                 None => commands.push(command(&[b"DEL", &key])),
                 Some(old) if old.dump != now.dump || old.expiry_ms != now.expiry_ms => {}
@@ -59,11 +63,31 @@ impl RedisBackup {
         let changed = saved.iter().filter(|(key, _)| !unchanged.contains(*key));
         commands.extend(changed.map(|(key, entry)| entry.restore_command(key, is_final)));
 
+        if let Some(salvage) = salvage {
+            self.salvage_keys(&additions, salvage)?;
+        }
         client.call(&[b"MULTI"])?;
         for reply in client.pipeline(&commands)? {
             reply?;
         }
         client.call(&[b"EXEC"]).map(drop)
+    }
+
+    fn is_addition(&self, key: &[u8], entry: &Entry) -> bool {
+        self.original.get(key).is_none_or(|old| old.dump != entry.dump)
+    }
+
+    /// Saves keys with their dumps. Each value gets a new key, so that loading the file overwrites nothing.
+    fn salvage_keys(&self, additions: &[(Vec<u8>, Vec<u8>)], salvage: &mut Salvage) -> Result<()> {
+        salvage.begin();
+        let mut script = Vec::new();
+        for (key, dump) in additions {
+            if let Some(number) = salvage.add(&[key, dump]) {
+                let name = [format!("verdic_saved:{number}:").as_bytes(), key].concat();
+                script.extend(command(&[b"RESTORE", &name, b"0", dump]));
+            }
+        }
+        salvage.write(&command(&[b"SELECT", self.source.database.as_bytes()]), &script)
     }
 }
 
@@ -73,18 +97,47 @@ impl Backup for RedisBackup {
         Ok(())
     }
 
-    fn rewind(&mut self) -> Result<bool> {
-        self.put_back(&self.start, false).map(|()| true)
+    fn rewind(&mut self, salvage: Option<&mut Salvage>) -> Result<bool> {
+        self.put_back(&self.start, false, salvage).map(|()| true)
     }
 
-    fn restore(&mut self, is_final: bool) -> Result<Option<String>> {
-        self.put_back(&self.original, is_final).map(|()| None)
+    fn before_reset(&mut self, salvage: Option<&mut Salvage>) -> Result<()> {
+        let Some(salvage) = salvage else { return Ok(()) };
+        let mut additions = Vec::new();
+        Client::connect(&self.source)?.scan(|key, now| {
+            if self.is_addition(&key, &now) {
+                additions.push((key, now.dump));
+            }
+            Ok(())
+        })?;
+        self.salvage_keys(&additions, salvage)
     }
 
-    fn script(&self) -> (Vec<u8>, &'static str) {
+    fn restore(&mut self, is_final: bool, salvage: Option<&mut Salvage>) -> Result<Restored> {
+        self.put_back(&self.original, is_final, salvage).map(|()| Restored::default())
+    }
+
+    fn script(&self) -> Vec<u8> {
         let mut script = command(&[b"SELECT", self.source.database.as_bytes()]);
+        script.extend(command(&[b"FLUSHDB"]));
         script.extend(self.original.iter().flat_map(|(key, entry)| entry.restore_command(key, true)));
-        (script, "redis-cli --pipe")
+        script
+    }
+
+    fn has_data_of(&self, mut script: &[u8]) -> bool {
+        let now_ms = now_ms();
+        let mut count = 0;
+        while !script.is_empty() {
+            let Ok(Ok(words)) = read_reply(&mut script) else { return false };
+            let [_restore, key, expiry, dump, ..] = words.as_slice() else { continue };
+            let expiry_ms = String::from_utf8_lossy(expiry).parse::<u64>().unwrap_or(0);
+            match self.original.get(key) {
+                Some(entry) if entry.dump == *dump && entry.expiry_ms == expiry_ms => count += 1,
+                None if (1..=now_ms).contains(&expiry_ms) => {}
+                _ => return false,
+            }
+        }
+        count == self.original.len()
     }
 }
 
@@ -107,6 +160,56 @@ pub(in crate::network) fn databases(source: &Source) -> Result<Vec<(String, bool
         Some((number, !client.call(&[b"RANDOMKEY"]).is_ok_and(|keys| keys.is_empty())))
     };
     Ok((0..u16::MAX).map(|number| number.to_string()).map_while(describe).collect())
+}
+
+pub(super) fn can_log_in(source: &Source) -> bool {
+    Client::connect(source).is_ok()
+}
+
+pub(super) fn is_empty(source: &Source) -> Result<bool> {
+    Ok(Client::connect(source)?.call(&[b"DBSIZE"])? == [b"0"])
+}
+
+/// A connection that asks about the other connections of its server.
+pub(super) struct Activity(Client);
+
+impl Activity {
+    pub(super) fn connect(source: &Source) -> Result<Self> {
+        Client::connect(source).map(Self)
+    }
+
+    fn text(&mut self, words: &[&[u8]]) -> Result<String> {
+        Ok(String::from_utf8_lossy(&self.0.call(words)?.concat()).into_owned())
+    }
+}
+
+impl ClientList for Activity {
+    fn set_name(&mut self, name: &str) -> Result<()> {
+        self.0.call(&[b"CLIENT", b"SETNAME", name.as_bytes()]).map(drop)
+    }
+
+    fn count_named(&mut self, name: &str) -> Result<usize> {
+        Ok(self.text(&[b"CLIENT", b"LIST"])?.matches(&format!(" name={name} ")).count())
+    }
+
+    fn census(&mut self) -> Result<Census> {
+        let stats = self.text(&[b"INFO", b"stats"])?;
+        let logins = stats.lines().find_map(|line| line.strip_prefix("total_connections_received:"));
+        let logins = logins.context("the server does not count its connections")?.parse()?;
+
+        let own = self.text(&[b"CLIENT", b"ID"])?;
+        let mut idle_times = BTreeMap::new();
+        for client in self.text(&[b"CLIENT", b"LIST"])?.lines() {
+            let field =
+                |name: &str| client.split(' ').find_map(|it| it.strip_prefix(name)).unwrap_or_default();
+            if field("id=") != own && !field("flags=").contains('S') {
+                // The server subtracts whole seconds, so the time may be up to one second too long.
+                let idle = Duration::from_secs(field("idle=").parse::<u64>()?.saturating_sub(1));
+                idle_times.insert(field("id=").parse()?, idle);
+            }
+        }
+        Ok(Census { logins, idle_times })
+    }
 }
 
 /// A connection on which the server reports every command that it runs.
@@ -134,24 +237,7 @@ impl Monitor {
     }
 }
 
-struct Client(BufReader<TcpStream>);
-
 impl Client {
-    fn connect(source: &Source) -> Result<Self> {
-        let stream = source.connect()?;
-        // There is a connection for each run. Closed ones must not use up the ports.
-        socket2::SockRef::from(&stream).set_linger(Some(std::time::Duration::ZERO))?;
-
-        let mut client = Self(BufReader::new(stream));
-        if let Some(password) = &source.account.password {
-            let words = ["AUTH"].into_iter().chain(source.account.user.as_deref()).chain([password.as_str()]);
-            client.call(&words.map(str::as_bytes).collect::<Vec<_>>())?;
-        }
-        client.call(&[b"SELECT", source.database.as_bytes()])?;
-        client.0.get_ref().set_read_timeout(Some(source.answer_time()))?;
-        Ok(client)
-    }
-
     fn read_keys(&mut self) -> Result<Keys> {
         let mut keys = Keys::new();
         let mut size = 0;
@@ -173,8 +259,8 @@ impl Client {
 
             let questions =
                 keys.iter().flat_map(|key| QUESTIONS.map(|name| command(&[name.as_bytes(), key])));
-            self.0.get_mut().write_all(&questions.collect::<Vec<_>>().concat())?;
-            let now_ms = u64::try_from(std::time::UNIX_EPOCH.elapsed()?.as_millis())?;
+            self.send(&questions.collect::<Vec<_>>())?;
+            let now_ms = now_ms();
             for key in keys {
                 let left_ms = milliseconds(&self.reply()??);
                 let expiry_ms = match self.reply()? {
@@ -192,43 +278,6 @@ impl Client {
             }
         }
     }
-
-    fn call(&mut self, words: &[&[u8]]) -> Reply {
-        self.0.get_mut().write_all(&command(words))?;
-        self.reply()?
-    }
-
-    fn pipeline(&mut self, commands: &[Vec<u8>]) -> Result<Vec<Reply>> {
-        self.0.get_mut().write_all(&commands.concat())?;
-        commands.iter().map(|_| self.reply()).collect()
-    }
-
-    /// Reads a reply of RESP2. The outer error is one of the connection.
-    fn reply(&mut self) -> Result<Reply> {
-        let mut values = Vec::new();
-        let mut error = None;
-        let mut missing: usize = 1;
-        while missing > 0 {
-            missing -= 1;
-            let mut line = String::new();
-            self.0.read_line(&mut line).context("the server does not answer")?;
-            let (kind, rest) = line.trim_end().split_at_checked(1).context("the connection has ended")?;
-            match (kind, rest.parse::<usize>()) {
-                ("+" | ":", _) => values.push(rest.as_bytes().to_vec()),
-                ("-", _) => error = Some(anyhow::Error::msg(rest.to_owned())),
-                ("*", Ok(count)) => missing = missing.saturating_add(count),
-                ("$", Ok(length)) => {
-                    let mut value = Vec::new();
-                    self.0.by_ref().take(length as u64).read_to_end(&mut value)?;
-                    self.0.read_exact(&mut [0; 2])?;
-                    values.push(value);
-                }
-                ("*" | "$", Err(_)) => {}
-                _ => bail!("the server does not speak the Redis protocol"),
-            }
-        }
-        Ok(error.map_or(Ok(values), Err))
-    }
 }
 
 /// A time in a reply. It is 0 only for a key without an expiry, for which Redis answers a negative number.
@@ -237,7 +286,6 @@ fn milliseconds(values: &[Vec<u8>]) -> u64 {
     number.map_or(0, |number| number.max(1))
 }
 
-/// The type of `words` lets literals of any length stand side by side.
-fn command(words: &[&[u8]]) -> Vec<u8> {
-    crate::protocols::redis::command(words).into()
+fn now_ms() -> u64 {
+    std::time::UNIX_EPOCH.elapsed().map_or(0, |time| time.as_millis() as u64)
 }

@@ -30,7 +30,9 @@ impl Link {
                 "{sender} requires TLS, which `drive` cannot inspect; turn it off for the test, as with \
                  {without_tls}"
             ),
-            Breach::Garbled(bytes) => anyhow!("{sender} has sent \"{bytes}\", which is not {name}"),
+            Breach::Garbled(bytes) => {
+                anyhow!("{sender} has sent \"{}\", which is not {name}", hub.rules.secrets.scrub(bytes))
+            }
         }
     }
 

@@ -44,7 +44,11 @@ impl Link {
 
         if client.end.is_some() {
             self.has_hung_up = true;
-            self.codec.hang_up().map_err(|it| self.breach(&it, true, hub))?;
+            // Some clients connect again without TLS.
+            if let (Err(breach), Some(asker)) = (self.codec.hang_up(), self.asker()) {
+                let error = self.breach(&breach, true, hub).to_string();
+                hub.tls_errors.entry((asker, self.service)).or_insert(Some(error));
+            }
         }
         self.client = Some(client);
         Ok(())
@@ -89,7 +93,8 @@ impl Link {
         }
         if let Some(begin) = self.predicted.apply(&request.boundaries, rule.is_some() && !hub.is_recording) {
             if let (Some(asker), Some(statement)) = (self.asker(), self.predicted.early_snapshot()) {
-                hub.early_snapshot = Some((asker, statement.to_owned()));
+                let shown = hub.rules.show_request(self.service, &Line::new(statement.to_owned()));
+                hub.early_snapshot = Some((asker, shown));
             }
 
             // The server has had the `BEGIN`, so only the model takes this step.

@@ -2,6 +2,7 @@
 
 use super::{Exchange, Link, Origin, Stage};
 use crate::lines::fill::Filled;
+use crate::network::commits::Sender;
 use crate::network::socket::{End, MESSAGE_MAX, Socket};
 use crate::network::{Hub, Passed, Seen, Sighting};
 use crate::protocols::{Answer, Breach, Outgoing, http};
@@ -142,9 +143,14 @@ impl Link {
 
         let to = self.asker();
         let first = &mut self.open[0];
+        if let Some(asker) = to.filter(|_| hub.rules.nodes[self.service].protocol() == Protocol::Postgres) {
+            let sender = Sender { link: self.id, asker, service: self.service };
+            hub.commits.follow(sender, &first.request.statements, first.is_mapped, &answer);
+        }
+
         let what = match self.origin {
             Origin::Node(_) if first.is_mapped && !first.is_abandoned => {
-                Some(Seen::Answer { exchange: first.id, is_error: answer.is_error })
+                Some(Seen::Answer { exchange: first.id, rule: first.rule, is_error: answer.is_error })
             }
             Origin::Stimulus { caller } => Some(Seen::Response { caller }),
             Origin::Node(_) | Origin::Driver => None,

@@ -33,7 +33,7 @@ pub(super) fn body(headers: &Headers, bytes: Vec<u8>) -> String {
     fields.join("&")
 }
 
-/// Headers that say nothing about what a request does, or that are secret. Lines leave them out.
+/// Headers that say nothing about what a request does. Lines leave them out, so patterns need not skip them.
 fn is_hidden(name: &str) -> bool {
     const NAMES: [&str; 8] =
         ["host", "connection", "keep-alive", "expect", "transfer-encoding", "te", "cookie", "authorization"];

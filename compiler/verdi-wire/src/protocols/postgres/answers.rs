@@ -2,6 +2,7 @@
 
 use super::domains::Domains;
 use super::frames::{Fields, Frame};
+use super::portions::Portion;
 use super::requests::Statement;
 use super::values;
 use crate::protocols::{Answer, Breach};
@@ -29,7 +30,8 @@ pub(super) type Columns = Vec<(String, u32)>;
 pub(super) struct Rows {
     pub(super) statement: Rc<Statement>,
     pub(super) formats: Vec<u16>,
-    pub(super) verb: String,
+    /// Only the `Execute` of a write has one.
+    pub(super) portion: Option<Portion>,
 }
 
 /// A message that the server answers.
@@ -118,7 +120,12 @@ impl Answering {
 
             let Some(frame) = Frame::take(input)? else { return Ok(None) };
             if next.is_for_client || frame.tag() == b'E' || frame.is_asynchronous() {
-                self.answer.bytes.extend_from_slice(frame.bytes());
+                match &next.awaited {
+                    Awaited::Execute(Rows { portion: Some(portion), .. }) => {
+                        portion.relay(&frame, &mut self.answer.bytes)
+                    }
+                    _ => self.answer.bytes.extend_from_slice(frame.bytes()),
+                }
                 self.show(&frame, &mut next.awaited).ok_or_else(|| frame.garbled())?;
             } else if let Awaited::Domains(domains) = &next.awaited {
                 domains.read(&frame);
@@ -186,12 +193,12 @@ impl Answering {
                 self.answer.outcome.has_begun |= BEGIN_TAGS.contains(&tag.as_str());
                 self.answer.outcome.has_ended |= END_TAGS.contains(&tag.as_str());
                 self.tags.push(tag.replace("INSERT 0 ", "INSERT "));
+                self.answer.tags.push(tag);
             }
-            // The client has asked for only some rows.
-            (b's', Awaited::Execute(rows)) => {
-                let verb =
-                    Some(rows.verb.as_str()).filter(|verb| ["INSERT", "UPDATE", "DELETE"].contains(verb));
-                self.tags.push(format!("{} {}", verb.unwrap_or("SELECT"), self.rows.len()));
+            // The client has asked for only some rows of a query, and the server has computed no more.
+            (b's', _) => {
+                self.tags.push(format!("SELECT {}", self.rows.len()));
+                self.answer.tags.push("SELECT".to_owned());
             }
             (b't', Awaited::Describe(statement)) => {
                 statement.types.replace(fields.list(Fields::long)?);

@@ -3,15 +3,17 @@
 use super::answers::{Awaited, Columns, Due, Expected, Rows};
 use super::domains::{self, Domains};
 use super::frames::{Fields, Frame};
+use super::portions::{ALL_ROWS, Portion};
 use super::transactions::{Opening, is_rollback, request_for};
 use super::{own_statement, values};
-use crate::lines::shape::verb;
+use crate::lines::shape::{is_write, verb};
 use crate::protocols::{Breach, Outgoing, Request};
 use bytes::BytesMut;
 use postgres_protocol::message::frontend;
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
+use verdi_hir::hir::Protocol;
 use verdi_lines::sql::{qualified_statements, statements};
 
 /// The most descriptions of statements that a connection remembers.
@@ -90,6 +92,12 @@ impl Requests {
                 self.ask_for_domains(statement);
             }
             self.batch.bytes.extend_from_slice(frame.bytes());
+            if let Some(Awaited::Execute(Rows { portion: Some(Portion { limit: Some(_), .. }), .. })) =
+                &awaited
+            {
+                self.batch.bytes.truncate(self.batch.bytes.len() - ALL_ROWS.len());
+                self.batch.bytes.extend_from_slice(&ALL_ROWS);
+            }
             self.batch.expected.extend(awaited.map(Expected::of_client));
 
             // In the extended protocol, the server buffers the result of a `COPY`.
@@ -147,6 +155,11 @@ impl Requests {
             }
             b'E' => {
                 let portal = self.portals.entry(fields.text()?).or_default();
+                if let Some(portion) = &mut portal.rows.portion {
+                    portion.limit =
+                        usize::try_from(fields.long()?.cast_signed()).ok().filter(|limit| *limit > 0);
+                    portion.is_resumed = portal.lines.is_empty();
+                }
                 self.batch.lines = Some(std::mem::take(&mut portal.lines));
                 self.batch.qualified = std::mem::take(&mut portal.qualified);
                 self.batch.undecoded = portal.undecoded.take();
@@ -236,8 +249,9 @@ impl Requests {
             fields.list(Fields::value)?.into_iter().enumerate().map(shown).collect();
         let lines = statements(&statement.sql, &parameters);
         let qualified = qualified_statements(&statement.sql, &parameters);
-        let verb = lines.first().map(|line| verb(line)).unwrap_or_default();
-        let rows = Rows { statement, formats: fields.list(Fields::short)?, verb };
+        let writes = lines.iter().any(|line| is_write(Protocol::Postgres, line) && verb(line) != "EXPLAIN");
+        let rows =
+            Rows { statement, formats: fields.list(Fields::short)?, portion: writes.then(Portion::default) };
         Some(Portal { rows, lines, qualified, undecoded: undecoded.take() })
     }
 
@@ -255,6 +269,7 @@ impl Requests {
         request.bytes.unsplit(batch.bytes);
 
         let rollbacks = lines.iter().filter(|line| is_rollback(line)).count();
+        request.statements = lines;
         (request, Due { messages, rollbacks })
     }
 }

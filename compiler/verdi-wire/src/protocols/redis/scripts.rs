@@ -119,9 +119,14 @@ impl Scripts {
         unmatched
     }
 
+    /// The hash of a script that was reported missing, and that no client has sent since.
+    pub(crate) fn unsent(&self) -> Option<&String> {
+        self.denied.iter().find(|hash| self.text(hash).is_none())
+    }
+
     /// Says which answers were not those of the server.
     pub(crate) fn warning(&self, server: &str) -> Option<String> {
-        let unsent = self.denied.iter().find(|hash| self.text(hash).is_none());
+        let unsent = self.unsent();
         let hash = unsent.or(self.denied.first())?;
         let others = match self.denied.len() - 1 {
             0 => String::new(),

@@ -3,8 +3,8 @@
 use super::stage::{Stage, assert_ends};
 use crate::Ended;
 
-const POSTGRES: &str = "late.verdi --program postgres";
-const REDIS: &str = "late.verdi --program redis";
+const POSTGRES: &str = "late.verdi --program postgres --allow-data-loss";
+const REDIS: &str = "late.verdi --program redis --allow-data-loss";
 
 /// Runs Python with the clients of the programs, and returns what it prints.
 fn python(stage: &Stage, code: &str) -> String {
@@ -34,11 +34,16 @@ fn with_postgres() -> Stage {
     stage.set("PGUSER", "app");
     stage.set("PGDATABASE", "dev");
 
-    stage.administer("REVOKE SET ON PARAMETER session_replication_role FROM app");
+    stage.administer("CREATE ROLE keeper LOGIN");
     stage.create_database("dev");
     stage.create_database("test");
     for database in ["app", "dev", "test"] {
-        sql(&stage, database, "CREATE TABLE items AS SELECT 7 n");
+        sql(&stage, database, "CREATE TABLE items AS SELECT 7 n; GRANT CREATE ON SCHEMA public TO keeper");
+        stage.postgres_tool(
+            "psql",
+            &format!("{database}?user=keeper"),
+            &["-Xc", "CREATE TABLE private AS SELECT 1"],
+        );
     }
     stage
 }

@@ -7,7 +7,7 @@ use super::stage::Stage;
 fn the_notation_of_values_and_statements_does_not_matter() {
     let stage = Stage::new().with_postgres(None);
     stage.assert("lines.verdi --check formats", 0, &["✓ agrees"]);
-    stage.assert("VARIANT=money lines.verdi --check formats", 1, &["0064` was not decoded"]);
+    stage.assert("VARIANT=money lines.verdi --check formats", 3, &["0064` was not decoded"]);
     stage.assert(
         "lines.verdi --check statements",
         0,

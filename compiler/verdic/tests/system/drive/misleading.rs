@@ -157,7 +157,7 @@ fn a_difference_names_the_statement_that_took_the_snapshot() {
         call UpdateWhere = "UPDATE ..." { Ok(rows) = "UPDATE {rows}", Aborted = "ERROR 40001 ..." }
         call Commit = "COMMIT" { true = "COMMIT", false = "ROLLBACK" }"#;
     let model = Model { system, claims: "", processes: &[("App", "snapshot", "")], role: POSTGRES, rules };
-    let cause = "likely cause: `SELECT set_config('app.tenant', 'a', true)` of App[";
+    let cause = "likely cause: `SELECT set_config('…', '…', true)` of App[";
     model.assert(&stage_with_an_item(), "", 1, &["differs", cause, "took the snapshot"]);
 }
 

@@ -96,6 +96,28 @@ fn a_field_of_a_service_needs_a_state_rule_or_a_compared_answer() {
 
 #[test]
 #[ignore = "needs python"]
+fn ghost_state_of_a_process_needs_a_response_after_an_answer() {
+    for (fields, body, property) in [
+        ("", "paid := true", "!App.paid"),
+        ("ghost state twice: bool = false;", "paid := true; await Peer.Ask; twice := paid", "!App.twice"),
+    ] {
+        let app = format!(
+            "output Done; ghost state paid: bool = false; {fields} on start {{ await Peer.Ask; {body}; output Done }}"
+        );
+        let model = Model {
+            app: &app,
+            property: &format!("invariant safe: {property}"),
+            claims: "violates safe",
+            paths: if fields.is_empty() { "ask" } else { "ask,ask" },
+            ..ASKING
+        };
+        model.assert(3, &["no compared response shows that the process went on to change `App.paid`"]);
+        Model { app_rules: r#"start = "POST /go"; output Done = "200""#, ..model }.assert(0, CONFIRMED);
+    }
+}
+
+#[test]
+#[ignore = "needs python"]
 fn a_copy_of_an_answer_needs_its_pattern() {
     let model = Model {
         app: "state left: int = 1; on start { left := await Peer.Take }",

@@ -34,7 +34,7 @@ fn a_state_is_compared_at_the_end_of_a_run() {
         "VARIANT=no_expiry limiter.verdi --check windows",
         1,
         &[
-            "MULTI; INCR hits; EXPIRE misses 3600; EXEC",
+            "MULTI; INCR hits; EXPIRE misses …; EXEC",
             "the model: Redis.expires is true the program: its query reads false",
         ],
     );
@@ -115,5 +115,5 @@ fn a_script_is_reported_missing_only_if_a_rule_needs_its_text() {
 
     stage.assert("VARIANT=reloads cached.verdi --program text", 0, &["agrees", "then sent the text"]);
     stage.assert("VARIANT=checks cached.verdi --program text", 0, &["agrees", "then sent the text"]);
-    stage.assert("cached.verdi --program text", 1, &["lacks the script", "has not sent the text"]);
+    stage.assert("cached.verdi --program text", 3, &["lacks the script", "has not sent the text"]);
 }

@@ -81,7 +81,7 @@ fn each_format_has_both_sides_of_a_difference() {
     assert!(stage.folder.read("a.xml").contains("message=\"conformance: differs\""));
     for name in ["a.xml", "a.html"] {
         let text = stage.folder.read(name);
-        assert!(text.contains("Shop outputs Failed") && text.contains("POST /charges amount=700"), "{name}");
+        assert!(text.contains("Shop outputs Failed") && text.contains("POST /charges amount=…"), "{name}");
     }
 }
 

@@ -9,11 +9,11 @@ use super::stage::{Stage, assert_ends};
 use crate::Ended;
 use crate::servers::PATIENCE;
 
-const POSTGRES: &str = "changes.verdi --program postgres";
-const REDIS: &str = "changes.verdi --program redis";
+pub(super) const POSTGRES: &str = "changes.verdi --program postgres";
+pub(super) const REDIS: &str = "changes.verdi --program redis";
 
 /// Lists the keys of all databases, with their values and expiries.
-const DUMP_REDIS: &str = "local all = {}
+pub(super) const DUMP_REDIS: &str = "local all = {}
     for db = 0, 15 do
       redis.call('SELECT', db)
       for _, key in ipairs(redis.call('KEYS', '*')) do
@@ -24,17 +24,17 @@ const DUMP_REDIS: &str = "local all = {}
     table.sort(all)
     return all";
 
-fn with_postgres() -> Stage {
+pub(super) fn with_postgres() -> Stage {
     let stage = Stage::new().with_postgres(None);
     sql(&stage, "CREATE TABLE counter AS SELECT 7 n");
     stage
 }
 
-fn sql(stage: &Stage, sql: &str) -> String {
+pub(super) fn sql(stage: &Stage, sql: &str) -> String {
     stage.postgres_tool("psql", "app", &["-XAtc", sql]).trim().to_owned()
 }
 
-fn redis(stage: &Stage, command: &[&str]) -> String {
+pub(super) fn redis(stage: &Stage, command: &[&str]) -> String {
     let code = "import resp, sys; print(resp.Connection().call(*sys.argv[1:]))";
     let output = stage.program("python3").args(["-S", "-c", code]).args(command).output();
     let ended = Ended::from(output.expect("it is installed"));
@@ -42,33 +42,50 @@ fn redis(stage: &Stage, command: &[&str]) -> String {
     ended.out
 }
 
-fn start(stage: &Stage, line: &str, variables: &[(&str, &str)]) -> Child {
+pub(super) fn start(stage: &Stage, line: &str, variables: &[(&str, &str)]) -> Child {
     let mut drive = stage.drive(line);
-    drive.env("TMPDIR", stage.folder.0.path()).envs(variables.iter().copied());
+    drive.envs(variables.iter().copied());
     drive.spawn().expect("the binary was built for this test")
 }
 
 /// The drive must agree, without a warning about data.
 #[track_caller]
-fn assert_agrees(stage: &Stage, line: &str, variables: &[(&str, &str)]) -> Ended {
+pub(super) fn assert_agrees(stage: &Stage, line: &str, variables: &[(&str, &str)]) -> Ended {
     let ended = assert_ends(start(stage, line, variables), 0, &["✓ agrees"]);
     assert!(!ended.err.contains("warning"), "{}", ended.err);
+    assert!(
+        variables.iter().any(|it| it.0 == "OTHER_CLIENT") || !ended.says("another client"),
+        "{}",
+        ended.out
+    );
     ended
 }
 
-fn add_reset(stage: &Stage, reset: &str) {
+pub(super) fn add_reset(stage: &Stage, reset: &str) {
     let rules = format!("reset = \"{reset}\"\n    call Add =");
     stage.folder.file("changes.verdi", stage.folder.read("changes.verdi").replace("call Add =", &rules));
 }
 
-/// Sends signals to a drive once its process has changed data.
-fn stop(stage: &Stage, line: &str, signals: &[Signal]) {
-    let child = stage.start(&format!("VARIANT=silent {line}"));
+/// Waits until something is true.
+#[track_caller]
+pub(super) fn await_that(mut is_true: impl FnMut() -> bool) {
     let began = Instant::now();
-    while std::fs::remove_file(stage.folder.path("changed")).is_err() {
-        assert!(began.elapsed() < PATIENCE, "the process has changed nothing");
+    while !is_true() {
+        assert!(began.elapsed() < PATIENCE, "it has not happened");
         std::thread::sleep(Duration::from_millis(10));
     }
+}
+
+/// Starts a drive, and waits until its process has changed data. The process then does nothing more.
+pub(super) fn start_silent(stage: &Stage, line: &str) -> Child {
+    let child = stage.start(&format!("VARIANT=silent {line}"));
+    await_that(|| std::fs::remove_file(stage.folder.path("changed")).is_ok());
+    child
+}
+
+/// Sends signals to a drive once its process has changed data.
+fn stop(stage: &Stage, line: &str, signals: &[Signal]) {
+    let child = start_silent(stage, line);
     for signal in signals {
         kill_process(Pid::from_child(&child), *signal).expect("nobody has waited for it");
         std::thread::sleep(Duration::from_millis(2));
@@ -79,22 +96,46 @@ fn stop(stage: &Stage, line: &str, signals: &[Signal]) {
 #[test]
 #[ignore = "needs python, postgresql"]
 fn the_dump_of_postgres_is_unchanged_however_a_drive_ends() {
+    assert_dump_is_unchanged(with_postgres());
+}
+
+#[test]
+#[ignore = "needs python, postgresql"]
+fn an_owner_needs_no_further_rights() {
     let mut stage = with_postgres();
+    stage.administer("REVOKE SET ON PARAMETER session_replication_role FROM app");
+    assert_dump_is_unchanged(stage);
+}
+
+fn assert_dump_is_unchanged(mut stage: Stage) {
     sql(&stage, &stage.folder.read("changes.sql"));
     stage.set("IN_RUN", "SELECT change_all()");
     let before = stage.dump_postgres("app");
 
     // The function refreshes a materialized view, whose old rows might have been stale.
-    let ended = stage.assert(POSTGRES, 0, &["✓ agrees", "about to alter or drop `counted`"]);
+    stage.assert(POSTGRES, 2, &["a statement alters or drops `counted`", "--allow-data-loss"]);
+    let line = &format!("{POSTGRES} --allow-data-loss");
+    let ended = stage.assert(line, 0, &["✓ agrees", "alters or drops `counted`"]);
     assert_eq!(ended.err.matches("warning").count(), 1, "{}", ended.err);
     assert_eq!(stage.dump_postgres("app"), before);
 
     let prepared = "SELECT change_all() | BEGIN | DELETE FROM pets | PREPARE TRANSACTION 'left'";
-    assert_ends(start(&stage, POSTGRES, &[("VARIANT", "dies"), ("IN_RUN", prepared)]), 2, &["exited"]);
-    assert_ends(start(&stage, POSTGRES, &[("IN_RUN", "UPDATE counter SET n = 0")]), 1, &["differs"]);
-    stage.assert(&format!("{POSTGRES} --record"), 0, &["change_all"]);
-    stop(&stage, POSTGRES, &[Signal::INT, Signal::INT, Signal::HUP]);
+    assert_ends(start(&stage, line, &[("VARIANT", "dies"), ("IN_RUN", prepared)]), 2, &["exited"]);
+    assert_ends(start(&stage, line, &[("IN_RUN", "UPDATE counter SET n = 0")]), 1, &["differs"]);
+    stage.assert(&format!("{line} --record"), 0, &["change_all"]);
+    stop(&stage, line, &[Signal::INT, Signal::INT, Signal::HUP]);
     assert_eq!(stage.dump_postgres("app"), before);
+
+    let mut killed = start_silent(&stage, line);
+    killed.kill().and_then(|()| killed.wait()).expect("it runs");
+    super::losses::follow_advice(&stage, &stage.assert(line, 2, &["an earlier `drive`"]));
+    assert_eq!(sorted(&stage.dump_postgres("app")), sorted(&before));
+}
+
+fn sorted(text: &str) -> Vec<&str> {
+    let mut lines: Vec<&str> = text.lines().collect();
+    lines.sort_unstable();
+    lines
 }
 
 #[test]
@@ -135,7 +176,7 @@ fn the_dump_of_redis_is_unchanged_however_a_drive_ends() {
     assert_agrees(&stage, REDIS, &[("IN_RUN", script.as_str())]);
     assert_agrees(&stage, REDIS, &[("IN_RUN", "EVAL redis.call('SEL'..'ECT',9);redis.call('INCR','n') 0")]);
     redis(&stage, &["ACL", "SETUSER", "default", "-monitor"]);
-    assert_ends(start(&stage, REDIS, &[("IN_RUN", script.as_str())]), 0, &["will restore all databases"]);
+    assert_agrees(&stage, REDIS, &[("IN_RUN", script.as_str())]);
     stop(&stage, REDIS, &[Signal::TERM]);
     assert_eq!(dump(), before);
 
@@ -145,7 +186,8 @@ fn the_dump_of_redis_is_unchanged_however_a_drive_ends() {
     assert_eq!(dump(), before);
 
     redis(&stage, &["ACL", "SETUSER", "default", "-restore"]);
-    stage.assert(REDIS, 0, &["warning: `drive` cannot restore the database `0` of `Store`: NOPERM"]);
+    stage.assert(REDIS, 2, &["`drive` cannot back up the database `0` of `Store`: NOPERM"]);
+    assert_eq!(dump(), before);
 }
 
 #[test]
@@ -171,38 +213,6 @@ fn what_a_process_sets_up_is_there_in_each_run_and_gone_afterwards() {
         assert_agrees(&stage, POSTGRES, &[variable]);
         assert_eq!(stage.dump_postgres("app"), before, "{variable:?}");
     }
-}
-
-#[test]
-#[ignore = "needs python, postgresql"]
-fn what_cannot_be_restored_has_a_warning() {
-    let mut stage = with_postgres();
-    sql(&stage, "CREATE TABLE old AS SELECT 42 n");
-
-    let warnings = ["is about to alter or drop `old`", "has altered or dropped table public.old"];
-    assert_ends(start(&stage, POSTGRES, &[("AT_START", "ALTER TABLE old RENAME TO new")]), 0, &warnings);
-    assert_eq!(sql(&stage, "SELECT * FROM counter, new"), "7|42");
-    sql(&stage, "CREATE TABLE old (n int)");
-    stage.postgres_tool("psql", "app", &["-Xf", "verdic-backup-1"]);
-    assert_eq!(sql(&stage, "TABLE old"), "42");
-
-    let recreation =
-        [("AT_START", "DROP TABLE old; CREATE TABLE old (n int DEFAULT 1); INSERT INTO old VALUES (1)")];
-    assert_ends(start(&stage, POSTGRES, &recreation), 0, &["rows were restored"]);
-    assert_eq!(sql(&stage, "TABLE old"), "42");
-
-    let other_type = [("AT_START", "DROP TABLE old; CREATE TABLE old (n date)")];
-    assert_ends(start(&stage, POSTGRES, &other_type), 0, &["the old rows of public.old cannot be restored"]);
-    assert_eq!(sql(&stage, "TABLE counter"), "7");
-
-    sql(&stage, "CREATE FUNCTION wipe() RETURNS void LANGUAGE sql AS 'DROP TABLE old'");
-    sql(&stage, "CREATE PROCEDURE tidy() LANGUAGE sql AS 'SELECT wipe()'");
-    assert_ends(start(&stage, POSTGRES, &[("AT_START", "CALL tidy()")]), 0, &warnings);
-
-    stage.administer("REVOKE SET ON PARAMETER session_replication_role FROM app");
-    add_reset(&stage, "UPDATE counter SET n = 7");
-    let ended = stage.assert(&format!("{POSTGRES} --json --no-progress"), 0, &[]);
-    assert!(ended.err.starts_with("warning: `drive` cannot restore the database `app`"), "{}", ended.err);
 }
 
 #[test]
@@ -268,11 +278,7 @@ fn restoring_waits_for_a_statement_that_it_may_not_end() {
     let url = format!("postgres://keeper@127.0.0.1:{}/app", stage.postgres_port());
     let slow_write = "UPDATE counter SET n = 0; SELECT pg_sleep(3)";
     let child = start(&stage, POSTGRES, &[("PG", url.as_str()), ("IN_RUN", slow_write)]);
-    let began = Instant::now();
-    while sql(&stage, "SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'").is_empty() {
-        assert!(began.elapsed() < PATIENCE, "the statement has not begun");
-        std::thread::sleep(Duration::from_millis(50));
-    }
+    await_that(|| !sql(&stage, "SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'").is_empty());
     kill_process(Pid::from_child(&child), Signal::INT).expect("nobody has waited for it");
     assert_ends(child, 3, &["was interrupted"]);
 

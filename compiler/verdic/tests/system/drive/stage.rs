@@ -33,6 +33,7 @@ impl Stage {
         let path = std::env::join_paths(first.into_iter().chain(std::env::split_paths(&others)));
         let environment = vec![
             ("PATH", path.expect("no folder has a colon")),
+            ("XDG_STATE_HOME", folder.path("state").into()),
             ("VARIANT", OsString::new()),
             ("PASSWORD", OsString::new()),
         ];
@@ -145,6 +146,36 @@ impl Stage {
         }
         command.stdout(Stdio::piped()).stderr(Stdio::piped());
         command
+    }
+
+    /// Writes `a.verdi`, in which `Web` runs `snippet.py` once. `rules` has the role and the rules of `Db`.
+    pub(super) fn write_snippet_model(&self, service: &str, calls: &str, property: &str, rules: &str) {
+        let text = format!(
+            r#"system S {{
+              node Db {{ {service} }}
+              node Web {{ on start {{ {calls} }} }}
+              {property}
+            }}
+            check "a" S {{ under async }}
+            program "a" for S {{
+              node Web runs "python3 -S snippet.py {{port}}" {{
+                env DB = "{{Db}}"; env REDIS = "{{Db}}"; start = "POST /run"
+              }}
+              node Db is {rules}
+            }}"#
+        );
+        self.folder.file("a.verdi", text);
+    }
+
+    /// Drives `a.verdi` with some statements of Python. It must end as [`assert_ends`] says.
+    #[track_caller]
+    pub(super) fn assert_snippet(&self, flags: &str, snippet: &str, code: i32, parts: &[&str]) -> Ended {
+        let mut drive = self.drive(format!("a.verdi {flags}").trim_end());
+        assert_ends(
+            drive.env("CODE", snippet).spawn().expect("the binary was built for this test"),
+            code,
+            parts,
+        )
     }
 
     /// Runs `verdic drive` with a line as for [`Self::start`]. It must end as [`assert_ends`] says.

@@ -26,7 +26,12 @@ pub(super) fn assert_transparent(stage: &Stage, script: &str, protocol: &str, po
             .replace("PATTERN", pattern);
         stage.folder.file("filled.verdi", model);
         stage.folder.file("transcript.txt", "");
-        stage.assert("filled.verdi", 0, &["agrees"]);
+        // Some conversations with PostgreSQL lose a write on purpose, which is reported after the whole run.
+        if protocol == "postgres" && count > 0 {
+            stage.assert("filled.verdi", 3, &["Script responds 200", "a later error has undone it"]);
+        } else {
+            stage.assert("filled.verdi", 0, &["agrees"]);
+        }
 
         let driven = stage.folder.read("transcript.txt");
         for (driven, direct) in driven.split("\n# ").zip(direct.split("\n# ")) {

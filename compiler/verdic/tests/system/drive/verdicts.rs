@@ -41,10 +41,10 @@ fn the_mended_program_agrees_with_all_losses_and_timeouts() {
 fn a_difference_has_its_shortest_run_and_both_sides() {
     let stage = Stage::new();
     let run = "and again in fresh processes \
-               1 input Buy at Shop → Shop: POST /buy Shop → Bank: POST /charges amount=700 \
+               1 input Buy at Shop → Shop: POST /buy Shop → Bank: POST /charges amount=… \
                2 timeout within at Shop the connection is reset \
                the model: Shop outputs Failed \
-               the program: Shop → Bank: POST /charges amount=700";
+               the program: Shop → Bank: POST /charges amount=…";
     stage.assert("VARIANT=keyless checkout.verdi --check single", 1, &["✗ differs", run]);
 }
 
@@ -56,7 +56,7 @@ fn keys_are_equal_exactly_if_they_are_in_the_model() {
     stage.assert(
         "VARIANT=keyless checkout.verdi --check mended",
         1,
-        &["amount=700 (the rule for Charge", "POST /buy the model: Shop calls Bank.Charge(Some(1))"],
+        &["amount=… (the rule for Charge", "POST /buy the model: Shop calls Bank.Charge(Some(1))"],
     );
     stage.assert(
         "VARIANT=new_keys checkout.verdi --check mended",

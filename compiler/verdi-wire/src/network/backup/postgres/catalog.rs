@@ -3,13 +3,22 @@
 use super::client::Client;
 use crate::network::writes::{Changes, Functions};
 use anyhow::Result;
+use postgres_protocol::escape::escape_literal;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Its result changes when relations, columns or functions come or go, but not with `TRUNCATE`.
+/// Its result changes when relations, columns, constraints, triggers or functions come or go, but not with `TRUNCATE`.
 const SCHEMA_STAMP: &str = "
     SELECT sum(hashtext((oid, relname, relnatts, relchecks, relispopulated)::text))
     FROM pg_class WHERE oid >= 16384 AND relpersistence <> 't';
+    SELECT sum(hashtext((conrelid, conname, convalidated)::text)) FROM pg_constraint WHERE oid >= 16384;
+    SELECT sum(hashtext((tgrelid, tgname, tgenabled)::text)) FROM pg_trigger WHERE NOT tgisinternal;
     SELECT count(*) FROM pg_proc WHERE oid >= 16384";
+
+/// What would change or refuse rows that are put back, with the fields of [`Obstacle`].
+pub(super) const OBSTACLES: &str = include_str!("obstacles.sql");
+
+/// The name of the relation that stands for all large objects.
+pub(super) const LARGE_OBJECTS: &str = "large objects";
 
 /// The names through which a statement can write to each table: its own, and those of its parents and views.
 const ALIASES: &str = "
@@ -21,11 +30,6 @@ const ALIASES: &str = "
       ) edges (below, above) ON below = alias)
     SELECT (pg_identify_object(pg_class.tableoid, relation, 0)).identity, relname
     FROM aliases JOIN pg_class ON oid = alias";
-
-/// The functions and procedures that may write, with their bodies. A body must not read as a `CREATE`.
-const FUNCTIONS: &str = "
-    SELECT proname, CASE prosrc WHEN '' THEN ltrim(pg_get_functiondef(oid), 'CREATE') ELSE prosrc END
-    FROM pg_proc WHERE oid >= 16384 AND provolatile = 'v' AND prokind IN ('f', 'p')";
 
 /// For each relation, a text that changes with its data. A table's has the transactions that wrote its rows.
 pub(super) type Stamps = BTreeMap<String, String>;
@@ -40,9 +44,25 @@ pub(super) struct Relation {
     stamp_query: String,
     /// Its result is SQL that restores the present data. A table has none.
     pub(super) script_query: Option<String>,
-    /// The statements before and after rows are put back.
+}
+
+/// A trigger, a rule or a constraint that must be out of the way while the rows of a table are put back.
+#[derive(Clone)]
+pub(super) struct Obstacle {
+    /// It is empty for the constraint of a domain, which any table may use.
+    table: String,
+    /// Whether the user may run the two statements.
+    pub(super) is_allowed: bool,
+    /// Whether it is a check that all rows have passed once. Only one such as `expires > now()` refuses them.
+    pub(super) is_valid_check: bool,
     pub(super) suspend: String,
     pub(super) resume: String,
+}
+
+impl Obstacle {
+    pub(super) fn affects(&self, relation: &Relation) -> bool {
+        self.table == relation.name || self.table.is_empty() && relation.script_query.is_none()
+    }
 }
 
 #[derive(Default)]
@@ -50,27 +70,27 @@ pub(super) struct Catalog {
     pub(super) stamp: Vec<String>,
     /// They are in the order in which they are restored.
     pub(super) relations: Vec<Relation>,
+    pub(super) obstacles: Vec<Obstacle>,
 }
 
 impl Catalog {
     pub(super) fn read(client: &mut Client) -> Result<Self> {
         let stamp = client.column(SCHEMA_STAMP)?;
         let mut relations = Vec::new();
-        for row in client.rows::<7>(include_str!("relations.sql"))? {
-            let [name, is_writable, columns, stamp_query, script_query, suspend, resume] = row;
+        for row in client.rows::<5>(include_str!("relations.sql"))? {
+            let [name, is_writable, columns, stamp_query, script_query] = row;
             let is_writable = is_writable == "t";
             let script_query = Some(script_query).filter(|query| !query.is_empty());
-            relations.push(Relation {
-                name,
-                is_writable,
-                columns,
-                stamp_query,
-                script_query,
-                suspend,
-                resume,
-            });
+            relations.push(Relation { name, is_writable, columns, stamp_query, script_query });
         }
-        Ok(Self { stamp, relations })
+
+        let mut obstacles = Vec::new();
+        for [table, is_allowed, is_valid_check, suspend, resume] in client.rows::<5>(OBSTACLES)? {
+            let is_allowed = is_allowed == "t";
+            let is_valid_check = is_valid_check == "t";
+            obstacles.push(Obstacle { table, is_allowed, is_valid_check, suspend, resume });
+        }
+        Ok(Self { stamp, relations, obstacles })
     }
 
     /// Reads the catalog again if the schema has changed.
@@ -98,6 +118,8 @@ pub(super) struct Object {
     definition: String,
     /// The statement that drops it.
     pub(super) removal: String,
+    /// The name that a statement which creates it has. For a part of a table, that is the table.
+    pub(super) subject: String,
 }
 
 #[derive(Clone)]
@@ -105,8 +127,16 @@ pub(super) struct Schema(pub(super) Vec<Object>);
 
 impl Schema {
     pub(super) fn read(client: &mut Client) -> Result<Self> {
-        let rows = client.rows::<3>(include_str!("objects.sql"))?.into_iter();
-        Ok(Self(rows.map(|[name, definition, removal]| Object { name, definition, removal }).collect()))
+        let mut objects = Vec::new();
+        for [name, definition, removal, subject] in client.rows::<4>(include_str!("objects.sql"))? {
+            objects.push(Object { name, definition, removal, subject });
+        }
+        Ok(Self(objects))
+    }
+
+    /// Whether it has anything but empty schemas.
+    pub(super) fn has_objects(&self) -> bool {
+        self.0.iter().any(|object| !object.name.starts_with("schema "))
     }
 
     /// The objects that another schema lacks, or defines differently.
@@ -121,7 +151,7 @@ impl Schema {
 }
 
 pub(super) fn functions(client: &mut Client) -> Result<Functions> {
-    client.rows::<2>(FUNCTIONS).map(Functions::new)
+    client.rows::<2>(Functions::QUERY).map(Functions::new)
 }
 
 /// Describes the tables among some relations that have changed.
@@ -152,4 +182,14 @@ pub(super) fn truncated_with(client: &mut Client, tables: &[&str]) -> Result<BTr
         names.join(", ")
     );
     Ok(client.rows::<2>(&sql)?.into_iter().map(|[name, kind]| (name, kind == "p")).collect())
+}
+
+/// A query for the names and types of the columns of a table, as one text. It is `NULL` if the table is missing.
+pub(super) fn layout_query(table: &str) -> String {
+    format!(
+        "SELECT array_agg((attname, typname, atttypmod, attgenerated) ORDER BY attname)::text
+         FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
+         WHERE attrelid = to_regclass({}) AND NOT attisdropped",
+        escape_literal(table)
+    )
 }

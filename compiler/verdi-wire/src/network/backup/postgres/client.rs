@@ -12,12 +12,15 @@ use std::fmt;
 use std::io::{ErrorKind, Read, Write};
 use std::net::TcpStream;
 
-/// With these settings, values survive as text, and rows come completely and in their order.
-const SETTINGS: &str = "SET extra_float_digits = 3; SET DateStyle = ISO; SET IntervalStyle = postgres;
+/// With these settings, values survive as text, and rows come completely and in their order. If the user may
+/// act as a replica, triggers, rules and foreign keys stay quiet. Otherwise `obstacles.sql` lists them.
+pub(super) const SETTINGS: &str =
+    "SET extra_float_digits = 3; SET DateStyle = ISO; SET IntervalStyle = postgres;
     SET xmloption = content; SET array_nulls = on; SET standard_conforming_strings = on;
     SET row_security = off; SET synchronize_seqscans = off; SET client_min_messages = error; SET jit = off;
     SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0; SET lock_timeout = '100ms';
-    SET default_transaction_read_only = off; SET default_transaction_isolation = 'repeatable read'";
+    SET default_transaction_read_only = off; SET default_transaction_isolation = 'repeatable read';
+    DO 'BEGIN SET session_replication_role = replica; EXCEPTION WHEN insufficient_privilege THEN END'";
 
 const CHUNK_SIZE: usize = 1 << 14;
 
@@ -45,6 +48,11 @@ impl ServerError {
     /// Whether it is a lock timeout, a serialization failure or a deadlock.
     pub(in crate::network::backup) fn is_conflict(&self) -> bool {
         ["55P03", "40001", "40P01"].contains(&self.code.as_str())
+    }
+
+    /// Whether a constraint may have refused a row: by its result, or by an error in its expression.
+    pub(super) fn is_refusal(&self) -> bool {
+        ["22", "23", "P0"].iter().any(|class| self.code.starts_with(class))
     }
 }
 
@@ -90,10 +98,9 @@ impl Client {
                 .map_err(|_| anyhow!("the server does not speak the PostgreSQL protocol"))?;
         }
 
+        source.logins.count(source.protocol, source.socket, &source.database);
         client.stream.set_read_timeout(Some(source.answer_time()))?;
         client.run(SETTINGS)?;
-        // Triggers, rules and foreign keys stay quiet.
-        client.run("SET session_replication_role = replica").context("its user is not a superuser")?;
         Ok(client)
     }
 

@@ -1,4 +1,5 @@
--- The objects of the schema, containers first: the name, the definition, and the statement that drops each.
+-- The objects of the schema, containers first: the name, the definition, the statement that drops each, and the
+-- name that a statement which creates it has. For a part of a table, that is the name of the table.
 -- Those of PostgreSQL itself have ids below 16384.
 WITH objects (rank, catalog, id, part, definition, removal) AS (
   SELECT 1, tableoid, oid, 0, extversion, NULL FROM pg_extension
@@ -6,7 +7,7 @@ WITH objects (rank, catalog, id, part, definition, removal) AS (
   UNION ALL SELECT CASE WHEN relkind IN ('r', 'p') THEN 3 ELSE 4 END, tableoid, oid, 0,
       concat(pg_get_indexdef(oid), pg_get_viewdef(oid), pg_get_expr(relpartbound, oid), relrowsecurity), NULL
     FROM pg_class WHERE oid >= 16384
-  UNION ALL SELECT 5, tableoid, oid, 0, pg_get_constraintdef(oid),
+  UNION ALL SELECT 5, tableoid, oid, 0, regexp_replace(pg_get_constraintdef(oid), ' NOT VALID$', ''),
       format('ALTER TABLE IF EXISTS %s DROP CONSTRAINT IF EXISTS %I CASCADE', conrelid::regclass, conname)
     FROM pg_constraint WHERE conrelid >= 16384 AND conislocal AND contype NOT IN ('t', 'n')
   UNION ALL SELECT 6, c.tableoid, c.oid, attnum,
@@ -29,7 +30,13 @@ WITH objects (rank, catalog, id, part, definition, removal) AS (
   UNION ALL SELECT 7, tableoid, oid, 0, '', NULL FROM pg_ts_config
   UNION ALL SELECT 7, tableoid, oid, 0, '', NULL FROM pg_ts_dict
 )
-SELECT type || ' ' || identity, definition, coalesce(removal, format('DROP %s IF EXISTS %s CASCADE', type, identity))
+SELECT type || ' ' || identity, definition, coalesce(removal, format('DROP %s IF EXISTS %s CASCADE', type, identity)),
+  coalesce(
+    (SELECT min(relname) FROM pg_depend JOIN pg_class c ON (refclassid, refobjid) = (c.tableoid, c.oid)
+      WHERE (classid, objid) = (catalog, id) AND deptype = 'a' AND part = 0),
+    (SELECT relname FROM pg_class WHERE (tableoid, oid) = (catalog, id)),
+    name,
+    split_part(identity, '(', 1))
 FROM objects, pg_identify_object(catalog, id, part)
 WHERE (id >= 16384 OR catalog = 'pg_namespace'::regclass) AND identity !~ '\mpg_(toast|temp)[a-z_0-9]*\.'
   -- A part of another object comes and goes with that.

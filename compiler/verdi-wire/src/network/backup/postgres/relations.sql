@@ -8,24 +8,8 @@ WITH relations AS (
     END AS is_writable
   FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
   WHERE c.oid >= 16384 AND relkind IN ('r', 'S', 'm') AND relpersistence <> 't'
-),
--- What would change or refuse rows even under `session_replication_role = replica`.
-obstacles (relation, suspend, resume) AS (
-  SELECT tgrelid, format('DISABLE TRIGGER %I', tgname),
-    format('ENABLE %s TRIGGER %I', CASE tgenabled WHEN 'A' THEN 'ALWAYS' ELSE 'REPLICA' END, tgname)
-  FROM pg_trigger WHERE tgenabled IN ('A', 'R')
-  UNION ALL
-  SELECT ev_class, format('DISABLE RULE %I', rulename),
-    format('ENABLE %s RULE %I', CASE ev_enabled WHEN 'A' THEN 'ALWAYS' ELSE 'REPLICA' END, rulename)
-  FROM pg_rewrite WHERE ev_enabled IN ('A', 'R')
-  UNION ALL
-  SELECT conrelid, format('DROP CONSTRAINT %I', conname),
-    format('ADD CONSTRAINT %I %s; COMMENT ON CONSTRAINT %1$I ON %3$s IS %4$L',
-      conname, pg_get_constraintdef(oid), conrelid::regclass, obj_description(oid, 'pg_constraint'))
-  FROM pg_constraint WHERE contype = 'c' AND NOT convalidated AND coninhcount = 0
 )
-SELECT name,
-  is_writable AND (pg_has_role(relowner, 'USAGE') OR oid NOT IN (SELECT relation FROM obstacles)),
+SELECT name, is_writable,
   (SELECT string_agg(quote_ident(attname), ', ' ORDER BY attnum) FROM pg_attribute
     WHERE attrelid = r.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = ''),
   CASE
@@ -42,9 +26,7 @@ SELECT name,
         WHERE seqrelid = r.oid AND seqcache > 1 AND pg_has_role(relowner, 'USAGE')), name)
     WHEN 'm' THEN format('SELECT %L',
       format('REFRESH MATERIALIZED VIEW %s WITH %s DATA;', name, CASE WHEN NOT relispopulated THEN 'NO' END))
-  END,
-  (SELECT string_agg(format('ALTER TABLE %s %s;', name, suspend), '') FROM obstacles WHERE relation = r.oid),
-  (SELECT string_agg(format('ALTER TABLE %s %s;', name, resume), '') FROM obstacles WHERE relation = r.oid)
+  END
 FROM relations r
 WHERE is_writable OR NOT EXISTS (
   SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = r.oid AND deptype = 'e')
@@ -58,5 +40,4 @@ SELECT 'large objects', true, '',
     SELECT format('SELECT lo_create(%s) WHERE NOT EXISTS (SELECT FROM pg_largeobject_metadata WHERE oid = %1$s);
         SELECT lo_truncate(lo_open(%1$s, x''20000''::int), 0), lo_put(%1$s, 0, %2$L);
         ALTER LARGE OBJECT %1$s OWNER TO %3$s;', oid, lo_get(oid), lomowner::regrole)
-      FROM pg_largeobject_metadata$$,
-  '', ''
+      FROM pg_largeobject_metadata$$

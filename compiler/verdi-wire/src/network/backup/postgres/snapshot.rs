@@ -1,10 +1,10 @@
 //! The data of a database at one time: how it is read, and how it is written back.
 
-use super::catalog::{Catalog, Relation, Schema, Stamps, stamps, truncated_with};
+use super::catalog::{Catalog, Obstacle, Relation, Schema, Stamps, layout_query, stamps, truncated_with};
 use super::client::Client;
 use crate::network::backup::{SIZE_MAX, check_size};
-use anyhow::{Context, Result, ensure};
-use rustc_hash::FxHashMap;
+use anyhow::{Context, Result, bail, ensure};
+use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -23,11 +23,21 @@ pub(super) enum Removal {
     Delete,
 }
 
-enum Data {
+/// What becomes of the checks that all rows have passed once.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Checks {
+    Keep,
+    /// They are dropped and added again, as `NOT VALID` if a row no longer passes.
+    Suspend,
+}
+
+pub(super) enum Data {
     /// The text of `COPY`.
     Rows {
         columns: String,
         text: Vec<u8>,
+        /// The result of [`layout_query`].
+        layout: String,
     },
     Script(String),
 }
@@ -39,11 +49,11 @@ pub(super) struct Snapshot {
     /// The stamps from the last time at which the database had this data.
     pub(super) stamps: Stamps,
     pub(super) size: usize,
-    data: Rc<BTreeMap<String, Data>>,
+    pub(super) data: Rc<BTreeMap<String, Data>>,
     /// A table that is dropped and created again gets another id.
     ids: BTreeMap<String, String>,
     /// That of the server, so that no text is converted.
-    encoding: String,
+    pub(super) encoding: String,
 }
 
 impl Snapshot {
@@ -54,8 +64,14 @@ impl Snapshot {
 
         let mut data = BTreeMap::new();
         let mut size = 0;
-        for Relation { name, columns, is_writable, script_query, .. } in &catalog.relations {
+        for relation in &catalog.relations {
+            let Relation { name, columns, is_writable, script_query, .. } = relation;
             ensure!(*is_writable, "its user may not rewrite `{name}`");
+            let is_stuck = |it: &&Obstacle| !it.is_allowed && !it.is_valid_check && it.affects(relation);
+            if let Some(Obstacle { suspend, .. }) = catalog.obstacles.iter().find(is_stuck) {
+                bail!("to rewrite `{name}`, its user would have to run `{}`", suspend.trim_end_matches(';'));
+            }
+
             if let Some(query) = script_query {
                 let script = client.column(query)?.concat();
                 size += script.len();
@@ -63,7 +79,8 @@ impl Snapshot {
             } else {
                 let text = client.copy_out(&format!("COPY {name} TO STDOUT (ENCODING '{encoding}')"))?;
                 size += text.len();
-                data.insert(name.clone(), Data::Rows { columns: columns.clone(), text });
+                let layout = client.column(&layout_query(name))?.concat();
+                data.insert(name.clone(), Data::Rows { columns: columns.clone(), text, layout });
             }
             check_size(size)?;
         }
@@ -101,6 +118,7 @@ impl Snapshot {
         client: &mut Client,
         catalog: &mut Catalog,
         removal: Removal,
+        checks: Checks,
     ) -> Result<()> {
         let mut relations: Vec<&Relation> = catalog.relations.iter().filter(|it| self.fits(it)).collect();
         let present = stamps(client, relations.iter().copied())?;
@@ -114,18 +132,21 @@ impl Snapshot {
         }
         relations.retain(|it| has_changed(it) || truncated.contains_key(&it.name));
 
-        client.run(&relations.iter().map(|it| it.suspend.as_str()).collect::<String>())?;
+        let obstacles = obstacles_of(catalog, &relations, checks);
+        client.run(&obstacles.iter().map(|it| it.suspend.as_str()).collect::<String>())?;
         truncate(client, &truncated, &relations)?;
         for Relation { name, .. } in relations.iter().copied() {
             match &self.data[name] {
                 Data::Script(script) => client.run(script)?,
-                Data::Rows { columns, text } if removal == Removal::Truncate => {
+                Data::Rows { columns, text, .. } if removal == Removal::Truncate => {
                     client.copy_in(&self.copy_statement(name, columns), text)?;
                 }
-                Data::Rows { columns, text } => self.replace_rows(client, name, columns, text)?,
+                Data::Rows { columns, text, .. } => self.replace_rows(client, name, columns, text)?,
             }
         }
-        client.run(&relations.iter().map(|it| it.resume.as_str()).collect::<String>())?;
+        // A table with deferred checks cannot be altered.
+        let resumes: String = obstacles.iter().map(|it| it.resume.as_str()).collect();
+        client.run(&format!("SET CONSTRAINTS ALL IMMEDIATE; {resumes}"))?;
 
         // A materialized view that has been emptied or filled has another query for its stamp.
         let names: Vec<String> = relations.iter().map(|it| it.name.clone()).collect();
@@ -163,30 +184,23 @@ impl Snapshot {
         client.copy_in(&format!("{delete}; {copy}"), &missing)
     }
 
-    fn copy_statement(&self, table: &str, columns: &str) -> String {
+    pub(super) fn copy_statement(&self, table: &str, columns: &str) -> String {
         let list = if columns.is_empty() { String::new() } else { format!(" ({columns})") };
         format!("COPY {table}{list} FROM STDIN (ENCODING '{}')", self.encoding)
     }
+}
 
-    /// The data as input for `psql`.
-    pub(super) fn script(&self) -> Vec<u8> {
-        let mut script =
-            b"\\set ON_ERROR_STOP on\nBEGIN;\nSET session_replication_role = replica;\n".to_vec();
-        let mut rest = String::new();
-        for (name, data) in self.data.iter() {
-            match data {
-                Data::Rows { columns, text } => {
-                    let head = format!("DELETE FROM ONLY {name};\n{};\n", self.copy_statement(name, columns));
-                    script.extend_from_slice(head.as_bytes());
-                    script.extend_from_slice(text);
-                    script.extend_from_slice(b"\\.\n");
-                }
-                Data::Script(statements) => rest.extend([statements.as_str(), "\n"]),
-            }
+/// What is suspended while some relations are written, each once.
+fn obstacles_of<'c>(catalog: &'c Catalog, relations: &[&Relation], checks: Checks) -> Vec<&'c Obstacle> {
+    let mut seen = FxHashSet::default();
+    let mut found = Vec::new();
+    for obstacle in &catalog.obstacles {
+        let is_needed = !obstacle.is_valid_check || checks == Checks::Suspend && obstacle.is_allowed;
+        if is_needed && relations.iter().any(|it| obstacle.affects(it)) && seen.insert(&obstacle.suspend) {
+            found.push(obstacle);
         }
-        script.extend_from_slice(format!("{rest}COMMIT;\n").as_bytes());
-        script
     }
+    found
 }
 
 /// Empties the result of [`truncated_with`], if all its rows are among those that will be `written`.
@@ -223,7 +237,7 @@ fn difference(saved: &[u8], present: &[u8]) -> Result<(Vec<String>, Vec<u8>)> {
     Ok((surplus, rows(saved).filter(|row| take(row)).flatten().copied().collect()))
 }
 
-fn rows(text: &[u8]) -> impl Iterator<Item = &[u8]> {
+pub(super) fn rows(text: &[u8]) -> impl Iterator<Item = &[u8]> {
     text.split_inclusive(|byte| *byte == b'\n')
 }
 

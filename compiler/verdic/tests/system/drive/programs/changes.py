@@ -1,5 +1,6 @@
 """Changes data as the variables say: `AT_START`, `ONCE` at the first request, and `IN_RUN` at each."""
 
+import itertools
 import os
 import sys
 import threading
@@ -9,6 +10,7 @@ import resp
 from web import VARIANT, Message, connect, serve
 
 IS_REDIS = sys.argv[2] == "redis"
+OFFERS = itertools.count(1001)
 
 
 def run(requests: str) -> None:
@@ -27,13 +29,21 @@ def run(requests: str) -> None:
             database.query(sql)
 
 
+def write_directly(address: str) -> None:
+    """Acts as a client that does not go through the proxy."""
+    if IS_REDIS:
+        with connect(f"127.0.0.1:{address}") as direct:
+            direct.sendall(b"SELECT 3\r\nSET other 1\r\nQUIT\r\n")
+            direct.makefile().read()
+    else:
+        pg.Connection(address=address).query(f"INSERT INTO offers VALUES ({next(OFFERS)})")
+
+
 def add(_: Message) -> tuple[int, str]:
     run(os.environ.pop("ONCE", ""))
     run(os.environ.get("IN_RUN", ""))
-    if port := os.environ.get("OTHER_CLIENT"):
-        with connect(f"127.0.0.1:{port}") as direct:
-            direct.sendall(b"SELECT 3\r\nSET other 1\r\nQUIT\r\n")
-            direct.makefile().read()
+    if address := os.environ.get("OTHER_CLIENT"):
+        write_directly(address)
     if VARIANT == "silent":
         open("changed", "w").close()
         threading.Event().wait()

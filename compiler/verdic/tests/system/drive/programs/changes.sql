@@ -17,6 +17,13 @@ CREATE TABLE first_pets PARTITION OF pets FOR VALUES IN (500);
 CREATE TABLE other_pets PARTITION OF pets DEFAULT;
 INSERT INTO pets VALUES (500), (3), (3);
 
+CREATE DOMAIN code AS int CHECK (VALUE > 0);
+CREATE TABLE tags (id code PRIMARY KEY DEFERRABLE, owner int REFERENCES owners);
+CREATE TABLE links (id int PRIMARY KEY, next int CONSTRAINT "a link" REFERENCES links ON DELETE RESTRICT);
+COMMENT ON CONSTRAINT "a link" ON links IS 'it''s a ring';
+INSERT INTO tags VALUES (1, 2);
+INSERT INTO links VALUES (1, 2), (2, 1);
+
 CREATE TABLE parent ();
 CREATE TABLE child (n int) INHERITS (parent);
 INSERT INTO parent DEFAULT VALUES;
@@ -27,6 +34,7 @@ CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql
   AS 'BEGIN INSERT INTO audit DEFAULT VALUES; RETURN NULL; END';
 CREATE TRIGGER noted AFTER INSERT OR UPDATE OR DELETE OR TRUNCATE ON counter EXECUTE FUNCTION note();
 ALTER TABLE counter ENABLE ALWAYS TRIGGER noted;
+CREATE TRIGGER linked AFTER INSERT OR DELETE OR TRUNCATE ON links EXECUTE FUNCTION note();
 CREATE RULE kept AS ON DELETE TO counter DO INSTEAD NOTHING;
 ALTER TABLE counter ENABLE ALWAYS RULE kept;
 
@@ -39,6 +47,8 @@ CREATE FUNCTION change_all() RETURNS void LANGUAGE sql AS $$
   DELETE FROM owners WHERE id IN (1, 500);
   UPDATE owners SET note = 'new' WHERE id = 900;
   DELETE FROM parent;
+  UPDATE tags SET id = id + 1;
+  UPDATE links SET next = id;
   REFRESH MATERIALIZED VIEW counted;
   SELECT lo_put(70001, 1, 'longer'), lo_create(0);
   SELECT lo_unlink(oid) FROM pg_largeobject_metadata WHERE oid = 70002;

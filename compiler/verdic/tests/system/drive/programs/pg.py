@@ -46,10 +46,10 @@ def cells(row: bytes) -> list[str]:
 
 
 class Connection:
-    """It goes to `DB`, as the user `app`. Each method returns the rows that have come, or raises an error."""
+    """It goes to `DB` by default, as the user `app`. Each method returns the rows, or raises an error."""
 
-    def __init__(self, database: str = "app", options: str = "") -> None:
-        self.socket = connect(os.environ["DB"])
+    def __init__(self, database: str = "app", options: str = "", address: str = "") -> None:
+        self.socket = connect(address or os.environ["DB"])
         self.stream = self.socket.makefile("rb")
         login = b"".join(map(text, ["user", "app", "database", database, "options", options, ""]))
         self.socket.sendall(message(b"", struct.pack("!i", 3 << 16) + login))

@@ -139,6 +139,18 @@ def suspended_portal() -> None:
     client.leave()
 
 
+def write_in_portions() -> None:
+    client = log_in()
+    insert = parse("INSERT INTO t AS held SELECT generate_series(1, 4) RETURNING n") + message(b"B", bytes(8))
+    for first, later in (1, []), (1, [2, 2, 2]), (2, [2, 2]), (3, [0, 0]), (4, [1]), (5, [1]), (0, [1]):
+        executes = [message(b"E", text("") + struct.pack("!i", limit)) for limit in [first, *later]]
+        client.ask(insert + b"".join(executes) + SYNC)
+        client.ask(query("BEGIN"))
+        client.ask(insert + executes[0] + SYNC)
+        client.ask(b"".join(executes[1:]) + SYNC + query("COMMIT"), "ZZ")
+    client.leave()
+
+
 def other_encoding() -> None:
     client = log_in()
     client.ask(query("SET client_encoding = LATIN1"))
@@ -173,6 +185,7 @@ play(
         copies,
         pipelines,
         suspended_portal,
+        write_in_portions,
         other_encoding,
         work_before_a_statement_is_prepared,
     ]

@@ -1,0 +1,217 @@
+//! Finds likely secrets where no rule says what to show: in drafts, and in what processes print.
+//!
+//! These are heuristics. Reports do not rest on them, because they show only what the rules name.
+
+use super::values::{Value, is_trivial};
+use std::ops::Range;
+
+/// The parts of names that suggest a secret.
+const SECRET_PARTS: [&str; 22] = [
+    "apikey",
+    "auth",
+    "authorization",
+    "bearer",
+    "cookie",
+    "credential",
+    "credentials",
+    "cvc",
+    "cvv",
+    "digest",
+    "hash",
+    "hmac",
+    "jwt",
+    "otp",
+    "pass",
+    "pin",
+    "private",
+    "pwd",
+    "salt",
+    "session",
+    "sig",
+    "signature",
+];
+
+/// These also count inside a longer part, as in `PGPASSWORD`.
+const SECRET_STEMS: [&str; 5] = ["password", "passwd", "passphrase", "secret", "token"];
+
+/// The kinds of keys that are no secrets.
+const PUBLIC_KEYS: [&str; 9] =
+    ["cache", "foreign", "idempotency", "job", "lock", "partition", "primary", "routing", "unique"];
+
+/// Shorter values of variables would be found by accident.
+const VARIABLE_MIN: usize = 6;
+const SECRET_VARIABLE_MIN: usize = 4;
+
+/// The values of the environment, which the processes inherit.
+pub(crate) struct Secrets {
+    /// Each with whether it is a plain word in a variable with a harmless name, such as the name of a user.
+    variables: Vec<(String, bool)>,
+}
+
+impl Secrets {
+    pub(crate) fn new(environment: impl Iterator<Item = (String, String)>) -> Self {
+        let mut variables = Vec::new();
+        for (name, value) in environment {
+            variables.extend(url_passwords(&value).map(|password| (value[password].to_owned(), true)));
+            let is_path = value.starts_with('/') && (name == "PWD" || !suggests_secret(&name));
+            if is_path {
+                continue;
+            }
+
+            if suggests_secret(&name) && value.len() >= SECRET_VARIABLE_MIN {
+                variables.push((value, false));
+            } else if value.len() >= VARIABLE_MIN && !value.contains(char::is_whitespace) {
+                let is_word = value.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_');
+                variables.push((value, is_word));
+            }
+        }
+        variables.retain(|(value, _)| value.len() >= SECRET_VARIABLE_MIN && !is_trivial(value));
+        Self { variables }
+    }
+
+    /// Whether a text contains the value of a variable that is more than a plain word.
+    pub(crate) fn is_in(&self, text: &str) -> bool {
+        self.variables.iter().any(|(value, is_word)| !is_word && text.contains(value.as_str()))
+    }
+
+    /// The parts of a line that a draft must not show, given its values.
+    pub(crate) fn among(&self, line: &str, values: &[Value<'_>]) -> Vec<Range<usize>> {
+        let mut found = Vec::new();
+        for Value { range, label, is_name } in values {
+            let text = &line[range.clone()];
+            let is_variable =
+                self.is_in(text) || !is_name && self.variables.iter().any(|(value, _)| value == text);
+            let is_labelled =
+                label.is_some_and(|label| is_secret_label(label, &line[..range.start])) && !is_name;
+            if is_variable || is_labelled && !is_trivial(text) {
+                found.push(range.clone());
+            } else {
+                found.extend(
+                    self.in_text(text).into_iter().map(|it| range.start + it.start..range.start + it.end),
+                );
+            }
+        }
+        found
+    }
+
+    /// Any text, with `…` for its likely secrets.
+    pub(crate) fn scrub(&self, text: &str) -> String {
+        masked(text, self.in_text(text))
+    }
+
+    fn in_text(&self, text: &str) -> Vec<Range<usize>> {
+        let mut found = Vec::from_iter(url_passwords(text));
+        for (value, _) in self.variables.iter().filter(|(_, is_word)| !is_word) {
+            found.extend(text.match_indices(value.as_str()).map(|(at, _)| at..at + value.len()));
+        }
+
+        let mut start = 0;
+        for word in text.split(|sign: char| !sign.is_ascii_alphanumeric() && sign != '_' && sign != '-') {
+            let end = start + word.len();
+            found.extend(value_after(text, start..end).filter(|value| !is_trivial(&text[value.clone()])));
+            start = end + text[end..].chars().next().map_or(0, char::len_utf8);
+        }
+        found
+    }
+}
+
+/// A text with `…` in place of some of its parts, which may overlap.
+pub(crate) fn masked(text: &str, mut parts: Vec<Range<usize>>) -> String {
+    parts.retain(|part| !part.is_empty());
+    parts.sort_by_key(|part| part.start);
+
+    let mut out = String::new();
+    let mut end = 0;
+    for (at, part) in parts.into_iter().enumerate() {
+        if at == 0 || part.start > end {
+            out.extend([&text[end..part.start], "…"]);
+        }
+        end = end.max(part.end);
+    }
+    out + &text[end..]
+}
+
+/// Whether the name of a variable, a column, a field or a header suggests a secret.
+pub(crate) fn suggests_secret(name: &str) -> bool {
+    let mut spaced = String::new();
+    for (at, sign) in name.char_indices() {
+        if sign.is_uppercase() && name[..at].ends_with(char::is_lowercase) {
+            spaced.push(' ');
+        }
+        spaced.push(sign.to_ascii_lowercase());
+    }
+
+    let parts: Vec<&str> =
+        spaced.split(|sign: char| !sign.is_alphanumeric()).filter(|it| !it.is_empty()).collect();
+    let is_secret =
+        |part: &&str| SECRET_PARTS.contains(part) || SECRET_STEMS.iter().any(|stem| part.contains(stem));
+    parts.iter().any(is_secret) || matches!(parts[..], [.., kind, "key"] if !PUBLIC_KEYS.contains(&kind))
+}
+
+/// `key` and `code` are secret in a query or a form, but common as columns. `before` ends at the value.
+fn is_secret_label(label: &str, before: &str) -> bool {
+    suggests_secret(label)
+        || ["key=", "code="].iter().any(|field| before.trim_end_matches('\'').ends_with(field))
+}
+
+/// The value that follows a word, if the word suggests a secret: `token=a`, `"token": "a"` or `Bearer a`.
+fn value_after(text: &str, word: Range<usize>) -> Option<Range<usize>> {
+    let name = &text[word.clone()];
+    let rest = &text[word.end..];
+    let value = match name {
+        "" => return None,
+        "Bearer" | "Basic" => rest.strip_prefix(' ')?,
+        _ => rest
+            .trim_start_matches(['"', '\'', '\\', ' '])
+            .strip_prefix(['=', ':'])?
+            .trim_start_matches(['>', ' ']),
+    };
+    let start = text.len() - value.len();
+    if name != "Basic" && !is_secret_label(name, &text[..start]) {
+        return None;
+    }
+
+    let bare = value.trim_start_matches(['"', '\'', '\\']);
+    let quotes = &value[..value.len() - bare.len()];
+    let length = match quotes {
+        "" => bare.find(|sign: char| sign.is_whitespace() || "&,;)]}'\"".contains(sign)),
+        _ => bare.find(quotes),
+    };
+    let start = start + quotes.len();
+    Some(start..start + length.unwrap_or(bare.len()))
+}
+
+/// The passwords in `scheme://user:password@host`.
+fn url_passwords(text: &str) -> impl Iterator<Item = Range<usize>> {
+    text.match_indices("://").filter_map(|(at, scheme_end)| {
+        let start = at + scheme_end.len();
+        let authority = text[start..].split(|sign: char| sign.is_whitespace() || sign == '/').next()?;
+        let (login, _) = authority.rsplit_once('@')?;
+        Some(start + login.find(':')? + 1..start + login.len())
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn output_loses_its_likely_secrets() {
+        let variables =
+            [("A", "hunter22"), ("PGPASSWORD", "word"), ("USER", "postgres"), ("PWD", "/srv/app")];
+        let secrets =
+            Secrets::new(variables.into_iter().map(|(name, value)| (name.to_owned(), value.to_owned())));
+        for (text, expected) in [
+            ("postgres in /srv/app: é hunter22, word", "postgres in /srv/app: é …, …"),
+            ("401 for http://a:b@c/d?key=e&page=300", "401 for http://a:…@c/d?key=…&page=300"),
+            (
+                r#"{"apiKey": "a b", 'lock_key': 'c', token: 1}"#,
+                r#"{"apiKey": "…", 'lock_key': 'c', token: 1}"#,
+            ),
+            ("Authorization: Basic YTpi", "Authorization: … …"),
+            ("KeyError: 'author'", "KeyError: 'author'"),
+        ] {
+            assert_eq!(secrets.scrub(text), expected);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+//! No report has a value that the rules neither name nor compare, and no draft has a likely secret.
+
+use super::restoring::sql;
+use super::stage::Stage;
+
+/// Drives `a.verdi` in every format. The text must have `shown`, and nothing may have the word `SECRET`.
+#[track_caller]
+fn assert_keeps_secrets(stage: &Stage, snippet: &str, code: i32, shown: &str) {
+    let files = ["a.xml", "a.html", "a.svg", "a.json"];
+    let text = stage.assert_snippet("--junit a.xml --out a.html --chart a.svg", snippet, code, &[shown]);
+    let json = stage.assert_snippet("--json --out a.json", snippet, code, &[]);
+
+    let reports =
+        [text.out, text.err, json.out, json.err].into_iter().chain(files.map(|name| stage.folder.read(name)));
+    for report in reports {
+        assert!(!report.contains("SECRET-"), "{}", &report[..report.floor_char_boundary(3000)]);
+    }
+}
+
+#[track_caller]
+fn assert_drafts(stage: &Stage, snippet: &str, shown: &str) {
+    let drafts = stage.assert_snippet("--record", snippet, 0, &[shown]);
+    assert!(!drafts.out.contains("SECRET-"), "{}", drafts.out);
+}
+
+#[test]
+#[ignore = "needs python"]
+fn credentials_of_http_stay_out() {
+    let mut stage = Stage::new();
+    stage.set("SETTING", "SECRET-variable");
+    let snippet = "send = lambda path, body: web.post(os.environ['DB'], path, body, **{'x-vault': 'SECRET-header'})\n\
+        send('/hooks/' + os.environ['SETTING'], '{\"a\": {\"apiKey\": \"SECRET-json\"}}')\n\
+        send('/charges?key=SECRET-query', 'amount=800&client_secret=SECRET-form')";
+    let service = "state total: int = 0; on call Charge(n: int) { total += n }";
+    let rules = r#"http { call Charge(n) = "POST /charges ... amount={n} ..." }"#;
+
+    let request = "POST /charges?key=… amount=800&client_secret=… x-vault: …;";
+    stage.write_snippet_model(service, "await Db.Charge(700)", "", rules);
+    assert_keeps_secrets(&stage, snippet, 1, request);
+    stage.write_snippet_model(service, "await Db.Charge(800)", "invariant free: Db.total == 0", rules);
+    assert_keeps_secrets(&stage, snippet, 1, request);
+    assert_drafts(&stage, snippet, "amount=800&client_secret=...");
+}
+
+#[test]
+#[ignore = "needs python, postgresql"]
+fn columns_that_no_rule_names_stay_out() {
+    let stage = Stage::new().with_postgres(None);
+    sql(&stage, "CREATE TABLE users AS SELECT 'ann' AS name, 500 logins, 'SECRET-hash' password_hash");
+    let snippet = "attempt(pg.Connection(), \"UPDATE users SET password_hash = 'SECRET-new'\", \"SELECT * FROM users\")";
+
+    // The first answer matches with another value, and the second does not match.
+    for answer in ["SELECT 1 (... logins = {n}, ...)", "SELECT 1 (logins = {n})"] {
+        let rules = format!(r#"postgres "$PG" {{ call Find = "SELECT * FROM users" {{ n = "{answer}" }} }}"#);
+        stage.write_snippet_model("on call Find: int { 0 }", "let _ = await Db.Find", "", &rules);
+        assert_keeps_secrets(&stage, snippet, 1, "SELECT 1 (name = '…', logins = 500, password_hash = '…')");
+    }
+    assert_drafts(&stage, snippet, "(name = 'ann', logins = 500, password_hash = '...')");
+}
+
+#[test]
+#[ignore = "needs python, redis"]
+fn values_of_redis_and_the_output_of_a_process_stay_out() {
+    let mut stage = Stage::new().with_redis();
+    stage.set("SETTING", "SECRET-variable");
+    let commands = "redis = resp.Connection(); redis.call('HSET', 'user:ann', 'token', 'SECRET-field'); \
+        redis.call('HGETALL', 'user:ann')";
+    let rules = r#"redis "$REDIS" { call Set = "HSET ..."; call Find = "HGETALL ..." { _ = "[]" } }"#;
+    stage.write_snippet_model("on call Set {}; on call Find {}", "await Db.Set; await Db.Find", "", rules);
+
+    assert_keeps_secrets(&stage, commands, 1, "Web → Db: HSET user:ann … …");
+    assert_drafts(&stage, commands, "HSET user:ann token ...");
+
+    let crash =
+        "print('no access for', os.environ['SETTING'], 'with password=SECRET-word', flush=True); os._exit(1)";
+    stage.assert_snippet("", crash, 2, &["no access for … with password=…"]);
+}
