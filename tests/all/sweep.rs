@@ -4,6 +4,7 @@
 //! comparison of one search, and the tests of what only that search does.
 
 mod checkpoints;
+mod claims;
 mod disk;
 mod endless;
 mod engines;

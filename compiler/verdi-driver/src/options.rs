@@ -318,6 +318,9 @@ pub struct CheckOptions {
     /// The layers of a transformed system that traces show.
     #[arg(skip)]
     pub layer: Layer,
+    /// Replaces [`verdi_explore::Options::large_from`], so that tests can take the paths of large searches.
+    #[arg(skip)]
+    pub large_from: Option<u64>,
 }
 
 /// A positive number of seconds, or of the unit after it.

@@ -53,6 +53,7 @@ use fair::FairComponents;
 use graph::{EvaluatedGraph, Graph};
 use pending::{Obligation, is_vacuous};
 use reduced::reductions::{self, Reductions};
+use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use suspects::{OBLIGATIONS_MAX, Suspects};
 use verdi_core::{Eventuality, Fairness, PropertyId, PropertyKind};
@@ -61,8 +62,8 @@ use verdi_machine::{Choice, IndexedModel, Predicate, Promise};
 /// The results for the properties of infinite runs and of settled worlds.
 #[derive(Clone, Debug, Default)]
 pub struct LivenessOutcome {
-    /// An answer for each of them, by id.
-    pub answers: Vec<(PropertyId, Answer)>,
+    /// An answer for each of them.
+    pub answers: BTreeMap<PropertyId, Answer>,
     /// Properties that hold, but not under one of the [doubts](LivenessQuestion::doubts).
     pub doubted: Vec<Doubted>,
     /// Whether the search has met a result that depends on a forgotten instant. With a horizon of ticks, it then
@@ -194,11 +195,10 @@ fn refute_others(
         }
 
         let mut others = outcome.answers;
-        others.retain(|(id, _)| proved.answers.iter().all(|(known, _)| known != id));
-        let are_refuted = others.iter().all(|(_, it)| matches!(it, Answer::Lasso(_) | Answer::Found(_)));
+        others.retain(|id, _| !proved.answers.contains_key(id));
+        let are_refuted = others.values().all(|it| matches!(it, Answer::Lasso(_) | Answer::Found(_)));
         if are_refuted || is_last || evaluated.stopped != Some(StopReason::Worlds) {
             proved.answers.extend(others);
-            proved.answers.sort_by_key(|(id, _)| *id);
             proved.stats = outcome.stats;
             break;
         }
@@ -218,7 +218,7 @@ fn decide(
     let is_own = |property: PropertyId| model.shape().properties[property.as_u32() as usize].needs_graph();
     let may_fault = |predicate: &Predicate| predicate.faults && predicate.property.is_some_and(is_own);
     let mut outcome = LivenessOutcome {
-        answers: Vec::new(),
+        answers: BTreeMap::new(),
         doubted: Vec::new(),
         has_forgotten: evaluated.has_forgotten,
         vacuous: Vec::new(),
@@ -246,7 +246,7 @@ fn decide(
         if !trigger && answer == Answer::NotFound {
             outcome.vacuous.push(property);
         }
-        outcome.answers.push((property, answer));
+        outcome.answers.insert(property, answer);
     }
     outcome.doubted = doubted(model, question.doubts, evaluated, &outcome.answers, progress);
 
@@ -262,7 +262,7 @@ fn doubted(
     model: &dyn IndexedModel,
     doubts: &[Doubt<'_>],
     evaluated: &mut EvaluatedGraph,
-    answers: &[(PropertyId, Answer)],
+    answers: &BTreeMap<PropertyId, Answer>,
     progress: &mut Progress<'_>,
 ) -> Vec<Doubted> {
     let assumed = evaluated.graph.labels.fairness.clone();
@@ -271,7 +271,7 @@ fn doubted(
         if !evaluated.graph.labels.doubt(&assumed, doubt) {
             continue;
         }
-        for &(property, _) in answers.iter().filter(|(_, answer)| *answer == Answer::NotFound) {
+        for (&property, _) in answers.iter().filter(|(_, answer)| **answer == Answer::NotFound) {
             if let Some((Answer::Lasso(lasso), _)) = answer(model, evaluated, Some(doubt), property, progress)
             {
                 let repeated = lasso.choices[lasso.back..].to_vec();

@@ -1,5 +1,6 @@
 //! A graph with piles proves only liveness properties that hold.
 
+use super::reduced_liveness::first_answer;
 use verdi_core::{Expect, Program};
 use verdi_explore::{Answer, EndlessGraph, Go, LivenessOutcome, LivenessQuestion, Options, explore_liveness};
 use verdi_interp::Interp;
@@ -63,7 +64,7 @@ fn counter(property: &str, check: &str) -> LivenessOutcome {
 
 #[test]
 fn nothing_is_proved_beyond_a_horizon() {
-    assert_eq!(counter(ENDS, "Counter(9) { under timed }").answers[0].1, Answer::NotFound);
+    assert_eq!(*first_answer(&counter(ENDS, "Counter(9) { under timed }")), Answer::NotFound);
 
     for (property, check) in [
         (ENDS, "Counter(2) { under timed }"),
@@ -73,7 +74,7 @@ fn nothing_is_proved_beyond_a_horizon() {
         (ENDS, "Counter(9) { under timed; clocks(delay: 1s); bound deliver <= 2 }"),
         ("eventually 6 / (Main.count - 2) == 6", "Counter(9) { under timed }"),
     ] {
-        assert_ne!(counter(property, check).answers[0].1, Answer::NotFound, "{property} in {check}");
+        assert_ne!(*first_answer(&counter(property, check)), Answer::NotFound, "{property} in {check}");
     }
 }
 
@@ -88,13 +89,13 @@ fn a_pass_knows_whether_it_is_vacuous() {
         counter(&format!("Main.gifts == {count} ~> Main.count == 3"), "Counter(9) { under timed }")
     };
     let real = gifts(0);
-    assert!(real.answers[0].1 == Answer::NotFound && real.vacuous.is_empty() && real.awaited.len() == 1);
+    assert!(*first_answer(&real) == Answer::NotFound && real.vacuous.is_empty() && real.awaited.len() == 1);
 
     let vacuous = gifts(12);
-    assert!(vacuous.answers[0].1 == Answer::NotFound && vacuous.vacuous.len() == 1);
+    assert!(*first_answer(&vacuous) == Answer::NotFound && vacuous.vacuous.len() == 1);
 
     // Only a pile has an eleventh gift.
-    assert_ne!(gifts(11).answers[0].1, Answer::NotFound);
+    assert_ne!(*first_answer(&gifts(11)), Answer::NotFound);
 }
 
 #[test]
@@ -114,8 +115,8 @@ fn generated_systems_get_no_wrong_pass() {
         }
 
         let mut passes = search_with_piles(&program, 8).answers;
-        passes.retain(|(_, answer)| *answer == Answer::NotFound);
-        assert!(passes.iter().all(|pass| exact.answers.contains(pass)), "{text}");
+        passes.retain(|_, answer| *answer == Answer::NotFound);
+        assert!(passes.iter().all(|(id, pass)| exact.answers.get(id) == Some(pass)), "{text}");
         passes.len()
     });
     assert_reached("passes", passes.iter().sum(), 1);

@@ -36,6 +36,10 @@ fn search(machine: &Machine, options: &Options) -> LivenessOutcome {
     explore_liveness(&model, question, options, &mut |_| Go::On)
 }
 
+pub(super) fn first_answer(outcome: &LivenessOutcome) -> &Answer {
+    outcome.answers.values().next().expect("the check has a claim about infinite runs")
+}
+
 /// Searches a program with one property in three ways. `None` if it is too large.
 fn compare(text: &str, program: &Program) -> Option<Compared> {
     let machine = Machine::new(Interp::new(program.clone()));
@@ -44,18 +48,18 @@ fn compare(text: &str, program: &Program) -> Option<Compared> {
     if all.stats.distinct > WORLDS_MAX.into() {
         return None;
     }
-    assert_ne!(all.answers[0].1, Answer::Unknown(Unknown::Stopped(StopReason::Worlds)));
+    assert_ne!(*first_answer(&all), Answer::Unknown(Unknown::Stopped(StopReason::Worlds)));
     let groups = reduce::symmetry(program).into_all_groups(program).into_iter();
     let interchangeable = groups.filter(|group| group.provisos.is_empty()).map(|group| group.nodes).collect();
     let swapping = Options { interchangeable, ..plain.clone() };
     let [eager, both] = [&plain, &swapping].map(|options| search(&machine, options));
-    let holds = all.answers[0].1 == Answer::NotFound;
+    let holds = *first_answer(&all) == Answer::NotFound;
     // A false alarm changes no verdict, but costs the search of all worlds. Eager steps may cause one.
     let is_provable = holds && !all.has_forgotten && !swapping.interchangeable.is_empty() && !program.waits();
     assert!(both.is_reduced || !is_provable, "the reduced graph has a false alarm:\n{text}");
     let result = |outcome: &LivenessOutcome| {
         // Of equally short lassos, a search may find any.
-        let answer = Some(outcome.answers[0].1.clone()).filter(|it| !matches!(it, Answer::Lasso(_)));
+        let answer = Some(first_answer(outcome).clone()).filter(|it| !matches!(it, Answer::Lasso(_)));
         (
             answer,
             outcome.doubted.len(),

@@ -123,6 +123,7 @@ impl Request {
             checkpoint_every,
             resume,
             layer,
+            large_from,
         } = options.clone();
         let workers = workers.unwrap_or_else(|| std::thread::available_parallelism().map_or(1, usize::from));
         let memory_max = memory.unwrap_or_else(default_limit);
@@ -162,6 +163,7 @@ impl Request {
             budget: budget(time, memory, workers, reporter),
             workers,
             count_all,
+            large_from: large_from.unwrap_or(Options::default().large_from),
             ..Options::default()
         };
         let storage =

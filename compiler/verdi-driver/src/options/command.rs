@@ -42,6 +42,7 @@ impl CheckOptions {
             checkpoint_every: _,
             resume: _,
             coverage: _,
+            large_from: _,
             layer,
         } = self;
         let mut line = CommandLine("verdic check".to_owned());

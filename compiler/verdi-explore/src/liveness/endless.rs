@@ -86,7 +86,7 @@ pub(super) fn explore(
     drop(exact);
 
     // Larger parts are searched only for a run that the check claims, or up to a limit that was asked for.
-    let is_sought = |(id, answer): &(PropertyId, Answer)| {
+    let is_sought = |(id, answer): (&PropertyId, &Answer)| {
         let property = &endless.program.properties[*id];
         let claims_run = property.expect != Expect::Holds || property.kind.is_reach();
         *answer == OPEN && (claims_run || options.worlds_max.is_some())
@@ -123,7 +123,7 @@ fn add_passes(
         return;
     }
     let ignores_copies = |id: PropertyId| uses.properties[id.as_u32() as usize] != PacketUse::Count;
-    let is_candidate = |(id, answer): &(PropertyId, Answer)| *answer == OPEN && ignores_copies(*id);
+    let is_candidate = |(id, answer): (&PropertyId, &Answer)| *answer == OPEN && ignores_copies(*id);
 
     let mut work = Work(WORK_MAX.max(options.worlds_max.unwrap_or(0).saturating_mul(WORK_PER_ALLOWED_WORLD)));
     for refinements in 0..=REFINEMENTS_MAX {
@@ -134,11 +134,11 @@ fn add_passes(
         let Some(piled) = PiledGraph::of(model, piles, options, &mut work, progress) else { continue };
 
         // No property has faulted in this graph.
-        if outcome.answers.iter().all(|(id, _)| ignores_copies(*id)) {
+        if outcome.answers.keys().all(|id| ignores_copies(*id)) {
             outcome.stopped = None;
         }
 
-        for (id, answer) in outcome.answers.iter_mut().filter(|it| is_candidate(it)) {
+        for (id, answer) in outcome.answers.iter_mut().filter(|(id, answer)| is_candidate((id, answer))) {
             // The report says whether a pass is vacuous. That is known if the part of the real worlds agrees
             // with their over-approximation.
             let kind = program.properties[*id].kind;
@@ -159,9 +159,9 @@ fn add_passes(
 
 /// Adds what a larger part of the exact graph says of the open properties.
 fn add_findings(outcome: &mut LivenessOutcome, larger: LivenessOutcome) {
-    for (known, new) in outcome.answers.iter_mut().zip(larger.answers) {
-        if known.1 == OPEN {
-            *known = new;
+    for (id, answer) in larger.answers {
+        if outcome.answers.get(&id) == Some(&OPEN) {
+            outcome.answers.insert(id, answer);
         }
     }
     if larger.settling.worlds >= outcome.settling.worlds {
@@ -177,7 +177,7 @@ fn add_findings(outcome: &mut LivenessOutcome, larger: LivenessOutcome) {
 
 /// Gives another reason in place of a limit on worlds that nobody has asked for.
 fn restate_stop(outcome: &mut LivenessOutcome, reason: StopReason) {
-    for (_, answer) in outcome.answers.iter_mut().filter(|(_, answer)| *answer == OPEN) {
+    for answer in outcome.answers.values_mut().filter(|answer| **answer == OPEN) {
         *answer = Answer::Unknown(Unknown::Stopped(reason));
     }
     if outcome.stopped == Some(StopReason::Worlds) {

@@ -83,7 +83,7 @@ pub(super) fn prove<'a>(
     };
     if question.keeps_worlds {
         settled::decide(model, &evaluated, &mut outcome, progress);
-        outcome.answers.retain(|(_, answer)| *answer == Answer::NotFound);
+        outcome.answers.retain(|_, answer| *answer == Answer::NotFound);
     }
 
     outcome.stats = Stats { elapsed: progress.elapsed(), ..evaluated.stats };

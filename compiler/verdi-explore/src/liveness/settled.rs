@@ -57,7 +57,7 @@ pub(super) fn decide(
             (None, None) if tally.undecided[at] => Answer::Unknown(Unknown::Faults),
             (None, None) => Answer::NotFound,
         };
-        outcome.answers.push((PropertyId::from_u32(at as u32), answer));
+        outcome.answers.insert(PropertyId::from_u32(at as u32), answer);
     }
 }
 

@@ -143,7 +143,7 @@ pub(super) fn decide(
     let has_settled_world = result.settling.worlds > 0;
     let unsettled_by = unsettled_by(program, machine.program(), outcome, &result.settling);
 
-    reductions.restore_numbers(result.answers.iter_mut().map(|(_, answer)| answer), result.fault.as_mut());
+    reductions.restore_numbers(result.answers.values_mut(), result.fault.as_mut());
     let mut notes = merge(program, outcome, result);
 
     let mut answers = live.iter().map(|id| &outcome.answers[id.as_u32() as usize]);

@@ -61,11 +61,11 @@ fn avoid_bounds(
     let Ok(second) = options.budget.spend(search) else { return Vec::new() };
 
     let mut without_real_loop = Vec::new();
-    for ((id, known), (_, found)) in result.answers.iter_mut().zip(second.answers) {
+    for (id, found) in second.answers {
         match found {
-            _ if !suspects.contains(id) => {}
-            Answer::Lasso(_) => *known = found,
-            Answer::NotFound | Answer::Unknown(Unknown::Leaves) => without_real_loop.push(*id),
+            _ if !suspects.contains(&id) => {}
+            Answer::Lasso(_) => _ = result.answers.insert(id, found),
+            Answer::NotFound | Answer::Unknown(Unknown::Leaves) => without_real_loop.push(id),
             Answer::Found(_) | Answer::Untraced | Answer::Unknown(_) => {}
         }
     }
