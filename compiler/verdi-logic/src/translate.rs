@@ -76,6 +76,9 @@ pub(crate) struct Translator<'p> {
     path: Term,
     /// The variables of the quantifiers and loops around it.
     scope: Vec<Term>,
+    /// How many quantifiers and loops around it run their rounds in no known order. One over a filtered list
+    /// of known elements adds no variable to the scope.
+    unordered_loops: usize,
     /// What the innermost of these loops assigns.
     changing: Option<Vec<Slot>>,
     faults: Faults,
@@ -197,6 +200,7 @@ impl<'p> Translator<'p> {
             frame: Frame::new(0, Vec::new()),
             path: Term::TRUE,
             scope: Vec::new(),
+            unordered_loops: 0,
             changing: None,
             faults: Faults::NONE,
             cases: Cases::default(),
@@ -348,7 +352,7 @@ impl<'p> Translator<'p> {
         let (facts, events) = (self.known.facts.len(), self.known.events.unordered.len());
         self.path = path & part.guard;
         self.scope.extend(&part.variables);
-        let result = run(self);
+        let result = self.in_unordered_loop(run);
         self.scope.truncate(depth);
         self.path = path;
         self.faults =
@@ -359,6 +363,20 @@ impl<'p> Translator<'p> {
             more.variables.extend(&part.variables);
         }
         result
+    }
+
+    /// Runs code that stands for any round of a loop, whatever rounds come before it.
+    fn in_unordered_loop<T>(&mut self, run: impl FnOnce(&mut Self) -> T) -> T {
+        self.unordered_loops += 1;
+        let result = run(self);
+        self.unordered_loops -= 1;
+        result
+    }
+
+    /// Whether the current code may run several times at its node in one step, or in another order than it is
+    /// translated in. The start is a loop over the nodes, which does not count.
+    fn is_in_unordered_loop(&self) -> bool {
+        self.unordered_loops > usize::from(self.is_start)
     }
 
     /// Runs code in a frame of its own, and returns its result.

@@ -68,8 +68,8 @@ fn is_small((_, text): &(String, String)) -> bool {
 #[test]
 fn the_translation_of_deep_bugs_is_accepted() {
     let texts = [files(&["tests/proofs/deep"]), shard(files(&["tests/proofs/exact"]))].concat();
-    // That of `index_in_function` is refused.
-    assert_eq!(accept(&texts), texts.len() - 1);
+    // Those of `index_in_function` and `order_of_rounds` are refused.
+    assert_eq!(accept(&texts), texts.len() - 2);
 }
 
 /// A random walk meets only some handlers, whereas the validation looks for a run of each branch.

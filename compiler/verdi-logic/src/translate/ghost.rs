@@ -243,7 +243,7 @@ impl<'p> Translator<'p> {
 
     /// Whether the current code runs at most once in a step, and the world is complete.
     pub(super) fn may_cut(&self) -> bool {
-        self.scope.is_empty() && self.changing.is_none() && !self.is_start && !self.is_sketch()
+        self.scope.is_empty() && !self.is_in_unordered_loop() && !self.is_start && !self.is_sketch()
     }
 
     /// Adds the obligation that the invariants hold here, and goes on in a world of which only they are known, as far as some code may have

@@ -59,8 +59,9 @@ impl<'p> Translator<'p> {
     /// Notes an input or an output.
     pub(super) fn note_for_monitors(&mut self, event: &Value) {
         if self.monitors().next().is_some() {
+            let is_once = self.scope.is_empty() && !self.is_in_unordered_loop();
             let Events { ordered, unordered } = &mut self.known.events;
-            let is_ordered = self.scope.is_empty() && self.changing.is_none() && unordered.is_empty();
+            let is_ordered = is_once && unordered.is_empty();
             if is_ordered { ordered } else { unordered }.push(Part::single(self.path, event.clone()));
         }
     }

@@ -45,7 +45,7 @@ impl Translator<'_> {
     }
 
     fn noted<T>(&self, what: T, values: Vec<Value>) -> Noted<T> {
-        if self.scope.len() > usize::from(self.is_start) {
+        if self.is_in_unordered_loop() {
             give_up("a handler of the subject or its effects in a loop");
         }
         if self.is_after(|it| it == Loop::Rounds) {
