@@ -50,6 +50,7 @@ mod build;
 mod calls;
 mod candidates;
 mod cold_sort;
+mod conversion;
 mod ir;
 mod memory;
 mod observers;
@@ -71,6 +72,7 @@ pub use calls::{Calls, FAIRNESS, HIDDEN, PROCESS, TICKET_PLACE, is_hidden};
 pub use ir::*;
 
 pub use cold_sort::ColdSort;
+pub use conversion::{Conversion, CtorConversion, TypeConversion};
 pub use memory::{Holder, Memory, Part, Site};
 pub use observers::*;
 pub use ops::*;

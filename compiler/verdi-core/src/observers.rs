@@ -1,6 +1,6 @@
 //! Observers: monitors and linearizability checks, which follow a run without taking part in it.
 
-use crate::{FuncId, Program, PropertyId, Span, TyId};
+use crate::{Conversion, FuncId, Program, PropertyId, Span, TyId};
 use cranelift_entity::entity_impl;
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
@@ -55,10 +55,10 @@ pub struct Monitor {
 pub struct Specification {
     /// The machine, a program of one node that sends nothing.
     pub machine: Arc<Program>,
-    /// For each constructor of the input type, that of the machine's input; `None` for inputs that are no operations.
-    pub inputs: Vec<Option<u32>>,
-    /// For each constructor of the output type, that of the machine's output; `None` for outputs that are no answers.
-    pub outputs: Vec<Option<u32>>,
+    /// The inputs that are operations, as the machine gets them.
+    pub inputs: Conversion,
+    /// The outputs that are answers, as the machine gives them.
+    pub outputs: Conversion,
 }
 
 impl Observer {

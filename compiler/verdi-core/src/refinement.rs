@@ -2,7 +2,7 @@
 //!
 //! A mapping assigns a world of an abstract system, the *subject*, to each world of a concrete one.
 
-use crate::{FieldId, FuncId, InnerHandler, KindId, Value};
+use crate::{Conversion, FieldId, FuncId, InnerHandler, KindId, Value};
 use std::collections::BTreeMap;
 
 /// Maps the worlds of a system to worlds of its subject.
@@ -55,10 +55,10 @@ pub struct FieldMapping {
     pub fields: BTreeMap<(KindId, FieldId), FuncId>,
     /// For each kind of the specification, its only node or the list of its nodes.
     pub nodes: Vec<Value>,
-    /// The inputs that both systems declare: from the design's constructor to the specification's.
-    pub inputs: BTreeMap<u32, u32>,
+    /// The inputs that both systems declare, from the design's form to the specification's.
+    pub inputs: Conversion,
     /// The outputs that both declare, in the same form.
-    pub outputs: BTreeMap<u32, u32>,
+    pub outputs: Conversion,
     /// The most steps of the specification for one step of the design.
     pub steps: usize,
 }

@@ -93,7 +93,8 @@ pub(crate) fn run(
     }
 
     let decide = |claim| {
-        let result = budget.spend(|| refinement::decide(&program, claim, request, reporter, &report));
+        let result =
+            budget.spend(|| refinement::decide(&program, claim, request, &session.files, reporter, &report));
         result.unwrap_or_else(|limit| refinement::stopped(claim, limit.into()))
     };
     let refinements: Vec<_> = lowered.refinements.iter().map(decide).collect();

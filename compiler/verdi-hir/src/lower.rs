@@ -18,6 +18,7 @@ mod choose;
 mod claims;
 mod clocks;
 mod collect;
+mod conversion;
 mod countdowns;
 mod expr;
 mod forgetting;

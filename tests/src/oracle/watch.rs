@@ -69,7 +69,7 @@ pub(super) fn allowed(program: &Program, inputs: Value, history: &[Value]) -> Va
         |caller: u32| all.iter().any(|operation| operation.caller == caller && operation.answer.is_none());
     let allowed = inputs.as_list().iter().filter(|invocation| {
         let [caller, body] = [0, 1].map(|field| &invocation.fields()[field]);
-        specification.inputs[body.tag() as usize].is_none() || !is_open(caller.as_caller())
+        !specification.inputs.is_shared(body) || !is_open(caller.as_caller())
     });
     Value::list(allowed.cloned().collect())
 }
@@ -86,13 +86,10 @@ fn operations(specification: &Specification, history: &[Value]) -> Vec<Operation
     let mut found: Vec<Operation> = Vec::new();
     for (at, event) in history.iter().enumerate() {
         let (caller, body) = (event.fields()[1].as_caller(), &event.fields()[2]);
-        let of = |tags: &[Option<u32>]| {
-            tags[body.tag() as usize].map(|tag| Value::data(tag, body.fields().to_vec()))
-        };
         if event.tag() == 0 {
-            let input = of(&specification.inputs);
+            let input = specification.inputs.apply(body);
             found.extend(input.map(|input| Operation { caller, input, asked: at, answer: None }));
-        } else if let Some(answer) = of(&specification.outputs) {
+        } else if let Some(answer) = specification.outputs.apply(body) {
             let open = found.iter_mut().find(|known| known.caller == caller && known.answer.is_none());
             if let Some(open) = open {
                 open.answer = Some((at, answer));

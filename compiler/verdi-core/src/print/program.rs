@@ -167,7 +167,13 @@ impl Program {
             }
             ObserverKind::Linearizable(specification) => {
                 let Specification { machine, inputs, outputs } = specification;
-                writeln!(f, "\n{} of {property}, inputs {inputs:?}, outputs {outputs:?}, as", observer.name)?;
+                let how = if inputs.moves_fields() || outputs.moves_fields() { "by name as" } else { "as" };
+                let [inputs, outputs] = [inputs, outputs].map(|it| Vec::from_iter(it.tags()));
+                writeln!(
+                    f,
+                    "\n{} of {property}, inputs {inputs:?}, outputs {outputs:?}, {how}",
+                    observer.name
+                )?;
                 let text = machine.to_string();
                 text.lines().try_for_each(|line| writeln!(f, "  | {line}"))
             }

@@ -284,9 +284,9 @@ impl ProgramCheck<'_> {
     /// Whether a node may occur in the inputs or outputs of operations.
     fn operations_name_nodes(&self, specification: &Specification) -> bool {
         let program = self.analysis.program;
-        let fields = |ty, wanted: &[Option<u32>]| {
+        let fields = |ty, wanted: &crate::Conversion| {
             let ctors = program.types.as_data(ty).map_or(&[][..], |(_, data)| &data.ctors);
-            let operations = ctors.iter().zip(wanted).filter(|(_, wanted)| wanted.is_some());
+            let operations = ctors.iter().zip(wanted.tags()).filter(|(_, wanted)| wanted.is_some());
             operations.flat_map(|(ctor, _)| ctor.fields.iter().map(|(_, ty)| *ty)).collect::<Vec<_>>()
         };
         let inputs = fields(program.special.input, &specification.inputs);

@@ -193,13 +193,13 @@ impl<'a> Verifier<'a> {
         let one = machine.nodes.len() == 1 && machine.observers.is_empty();
         self.check(one, || format!("the machine of `{name}` is not one node, or is watched itself"));
         let count = |program: &Program, ty| program.types.as_data(ty).map_or(0, |(_, data)| data.ctors.len());
-        for (list, ours, theirs) in [
+        for (conversion, ours, theirs) in [
             (&specification.inputs, self.program.special.input, machine.special.input),
             (&specification.outputs, self.program.special.output, machine.special.output),
         ] {
             let (ours, theirs) = (count(self.program, ours), count(machine, theirs));
-            let known = list.iter().flatten().all(|ctor| (*ctor as usize) < theirs);
-            self.check(list.len() == ours && known, || {
+            let known = conversion.tags().flatten().all(|ctor| (ctor as usize) < theirs);
+            self.check(conversion.tags().count() == ours && known, || {
                 format!("the inputs or outputs of the machine of `{name}` are not matched")
             });
         }

@@ -164,5 +164,6 @@ the kind has several nodes. The expression reads the design, as an invariant doe
 constructor of the specification. `steps = n` lets one step of the design be up to `n` steps of the specification.
 
 A specification has no timers, calls or waits. Inputs and outputs that both systems declare must have the same
-fields, and these cannot be nodes."#;
+fields, and these cannot be nodes. Fields are matched by name. Those whose names differ are matched in order, unless
+two of them have the same type."#;
 }

@@ -75,7 +75,7 @@ check that `seq_num(S)` refines `S`."#;
 
     V0729 "operations do not match the machine" r#"`linearizable as Register` checks the answers that clients
 get against a machine, a system of one node. Inputs and outputs of the system are matched with those of the
-machine by name, and must then have the same fields:
+machine by name. Their fields must then have the same types, and are matched by name too:
 
 ```verdi
 check "one register" Replicas {

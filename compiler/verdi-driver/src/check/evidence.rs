@@ -24,14 +24,15 @@ pub(crate) fn trace_for(
     layer: Layer,
 ) -> Trace {
     let mut trace = trace_of(machine, &run.choices, layer);
-    trace.ending = match &run.fault {
-        Some((fault, site)) => Ending::new(
-            fault_headline(machine.program(), run, *site, &fault_text(fault)),
-            vec![place(files, fault.span)],
-        ),
-        None => explain_run(machine, files, property, run).unwrap_or_default(),
-    };
+    let ending = fault_ending(machine.program(), files, run);
+    trace.ending = ending.or_else(|| explain_run(machine, files, property, run)).unwrap_or_default();
     trace
+}
+
+/// Explains the runtime error in which a run ends. `None` if it has none.
+pub(super) fn fault_ending(program: &Program, files: &Files, run: &Run) -> Option<Ending> {
+    let (fault, site) = run.fault.as_ref()?;
+    Some(Ending::new(fault_headline(program, run, *site, &fault_text(fault)), vec![place(files, fault.span)]))
 }
 
 /// Explains the last world of a run, with the operations of clients that led to it. `None` if a step faults.

@@ -11,6 +11,7 @@ mod specification;
 
 pub(crate) use mismatch::ending;
 
+use super::evidence::{fault_ending, place};
 use super::plan;
 use super::reductions::worthwhile;
 use super::request::Request;
@@ -19,12 +20,15 @@ use crate::internal::assert_verified;
 use crate::notes::{Note, ProofNote, stop_reason};
 use crate::reporter::Reporter;
 use crate::results::{CheckReport, Limit, Row, Verdict, Work};
-use crate::trace::{Layer, trace_of};
+use crate::trace::{Ending, Layer, Trace, fault_text, trace_of};
 use smol_str::{SmolStr, format_smolstr};
 use std::sync::Arc;
 use verdi_core::reduce::symmetry_of_refinement;
 use verdi_core::{Expect, FieldRole, MappingSource, Program, Property, PropertyId, PropertyKind};
-use verdi_explore::{Answer, Coverage, Feature, Go, Options, Order, Outcome, Plan, Run, Stats, StopReason};
+use verdi_diagnostics::Files;
+use verdi_explore::{
+    Answer, Coverage, FaultSite, Feature, Go, Options, Order, Outcome, Plan, Run, Stats, StopReason,
+};
 use verdi_hir::lower::Refinement;
 use verdi_interp::Interp;
 use verdi_machine::{Fired, Machine, Model, RefinementMachine, RefinementWorld};
@@ -37,6 +41,8 @@ const NO_FAULT: u32 = 1;
 /// The result for a refinement claim.
 pub(super) struct RefinementResult {
     row: Row,
+    /// The run to a runtime error of the system or of the mapping, if the search has met one.
+    fault: Option<Trace>,
     notes: Vec<Note>,
     limits: Vec<Limit>,
     work: Work,
@@ -49,6 +55,7 @@ pub(super) fn decide(
     program: &Program,
     refinement: &Refinement,
     request: &Request,
+    files: &Files,
     reporter: &mut dyn Reporter,
     report: &CheckReport,
 ) -> RefinementResult {
@@ -67,11 +74,12 @@ pub(super) fn decide(
     let outcome = find_mismatch(&refining, &machine, &program, refinement, &plan, request, &mut progress);
     let refines = PropertyId::from_u32(REFINES);
     let PropertyVerdict { mut verdict, mut expected, mut reason } = verdict_of(&program, &outcome, refines);
-    let has_fault = matches!(outcome.answers[NO_FAULT as usize], Answer::Found(_));
-    if verdict != Verdict::Violated && has_fault {
+    let faulting = outcome.answers[NO_FAULT as usize].run();
+    let fault = faulting.and_then(|run| trace_of_fault(&machine, files, run, request.layer));
+    if verdict != Verdict::Violated && fault.is_some() {
         verdict = Verdict::Inconclusive;
         expected = false;
-        reason = Some("a step has a runtime error: see `no_fault`".to_owned());
+        reason = Some("a run ends in a runtime error: see `no_fault`".to_owned());
     }
     let trace = match &outcome.answers[REFINES as usize] {
         Answer::Found(run) => {
@@ -109,7 +117,7 @@ pub(super) fn decide(
         carried = invariants;
     }
     reporter.done();
-    RefinementResult { row, notes, limits, work: Work::of(&outcome.stats), carried }
+    RefinementResult { row, fault, notes, limits, work: Work::of(&outcome.stats), carried }
 }
 
 /// The result for a claim whose search was abandoned.
@@ -120,6 +128,7 @@ pub(super) fn stopped(refinement: &Refinement, reason: StopReason) -> Refinement
     };
     RefinementResult {
         row,
+        fault: None,
         notes: Vec::new(),
         limits: Vec::new(),
         work: Work::default(),
@@ -127,26 +136,67 @@ pub(super) fn stopped(refinement: &Refinement, reason: StopReason) -> Refinement
     }
 }
 
-/// The row for a refinement claim that a replayed run violates, with the run up to the violation.
-pub(super) fn replay(machine: &Machine, refinement: &Refinement, run: &Run, layer: Layer) -> Option<Row> {
+/// Adds a row for a refinement claim that a replayed run violates, or for the runtime error of its mapping.
+pub(super) fn replay(
+    machine: &Machine,
+    refinement: &Refinement,
+    run: &Run,
+    files: &Files,
+    layer: Layer,
+    rows: &mut Vec<Row>,
+) {
     let subject_machine = Machine::new(Interp::new(refinement.subject.clone()));
     let refining = refining(machine, &subject_machine, refinement);
 
-    let mut world = refining.initial().ok()?;
+    let mut reached = refining.initial();
     let mut length = 0;
-    while !world.broken {
-        let Fired::World(after) = refining.fire(&world, run.choices.get(length)?) else { return None };
-        world = after;
+    while let Some(world) = reached.as_ref().ok().filter(|world| !world.broken) {
+        reached = match run.choices.get(length).map(|choice| refining.fire(world, choice)) {
+            Some(Fired::World(after)) => Ok(after),
+            Some(Fired::Fault(fault)) => Err(fault),
+            Some(Fired::TooManyPackets) | None => return,
+        };
         length += 1;
     }
 
-    let prefix = Run { choices: run.choices[..length].to_vec(), fault: None };
+    let fault = reached.err().map(|fault| (fault, FaultSite::Step));
+    let prefix = Run { choices: run.choices[..length].to_vec(), fault };
+    if let Some(trace) = trace_of_fault(machine, files, &prefix, layer) {
+        return add_fault(machine.program(), trace, rows);
+    }
+
     let mut trace = trace_of(machine, &prefix.choices, layer);
     trace.ending = ending("the last step", machine, &refining, &prefix, refinement);
     let expected = refinement.expect == Expect::Violates;
     let mut row = Row { trace: Some(trace), ..Row::new(&claim(refinement), Verdict::Violated, expected) };
     mismatch::weaken_if_doubtful(&mut row, machine, &refining, &prefix);
-    Some(row)
+    rows.push(row);
+}
+
+/// The trace of a run that ends in a runtime error. `None` if it has none.
+fn trace_of_fault(machine: &Machine, files: &Files, run: &Run, layer: Layer) -> Option<Trace> {
+    let (fault, site) = run.fault.as_ref()?;
+    let is_of_mapping = *site == FaultSite::Step && machine.replay(&run.choices).is_ok();
+
+    let mut trace = trace_of(machine, &run.choices, layer);
+    trace.ending = if is_of_mapping {
+        let headline = format!("the refinement mapping has a runtime error here: {}", fault_text(fault));
+        Ending::new(headline, vec![place(files, fault.span)])
+    } else {
+        fault_ending(machine.program(), files, run)?
+    };
+    Some(trace)
+}
+
+/// Lets a run violate the `no_fault` of a program, unless the rows have such a run already.
+fn add_fault(program: &Program, trace: Trace, rows: &mut Vec<Row>) {
+    for property in program.properties.values().filter(|it| it.kind == PropertyKind::NoFault) {
+        rows.retain(|row| row.kind != Some(PropertyKind::NoFault) || row.verdict == Verdict::Violated);
+        if rows.iter().all(|row| row.kind != Some(PropertyKind::NoFault)) {
+            let row = Row::new(property, Verdict::Violated, property.expect == Expect::Violates);
+            rows.push(Row { trace: Some(trace.clone()), ..row });
+        }
+    }
 }
 
 /// The world at the end of a run. `None` if the first world or a step fails.
@@ -195,7 +245,7 @@ impl RefinementResult {
         }
     }
 
-    /// Adds the claim itself to a report, and the reason to the rows of carried invariants.
+    /// Adds the claim and its runtime error to a report, and the reason to the rows of carried invariants.
     pub(super) fn add_to_report(self, program: &Program, report: &mut CheckReport) {
         for row in &mut report.rows {
             let mut properties = program.properties.values();
@@ -208,6 +258,9 @@ impl RefinementResult {
             self.limits.into_iter().filter(|limit| !report.limits.contains(limit)).collect();
         report.limits.extend(new);
         report.rows.push(self.row);
+        if let Some(trace) = self.fault {
+            add_fault(program, trace, &mut report.rows);
+        }
         report.notes.extend(self.notes);
     }
 }
@@ -235,11 +288,17 @@ fn find_mismatch(
         if matches!(outcome.coverage, Coverage::Stopped(StopReason::Asymmetry(_))) {
             outcome = search_with(Vec::new());
         }
-        let Answer::Found(run) = &mut outcome.answers[REFINES as usize] else { return outcome };
-        append_violating_step(refining, run);
+        if let Answer::Found(run) = &mut outcome.answers[REFINES as usize] {
+            append_violating_step(refining, run);
+        }
+        if let Answer::Found(run) = &mut outcome.answers[NO_FAULT as usize] {
+            append_faulting_step(refining, run);
+        }
+
         // The fast search has also checked the steps of the worlds at the bound on depth. A run that needs such a step
         // is not within the bound, so the reference search decides.
-        if program.depth_max.is_none_or(|most| run.choices.len() as u64 <= most) {
+        let mut runs = outcome.answers.iter().filter_map(Answer::run);
+        if runs.all(|run| program.depth_max.is_none_or(|most| run.choices.len() as u64 <= most)) {
             return outcome;
         }
     }
@@ -256,6 +315,24 @@ fn append_violating_step(refining: &RefinementMachine<'_>, run: &mut Run) {
     let Some(world) = last_world(refining, run) else { return };
     let violates = |choice: &_| matches!(refining.fire(&world, choice), Fired::World(after) if after.broken);
     run.choices.extend(refining.choices(&world).enabled.into_iter().find(violates));
+}
+
+/// Appends the step after which the mapping has a runtime error. To the fast search, that is an error of the
+/// claim in the world before it.
+fn append_faulting_step(refining: &RefinementMachine<'_>, run: &mut Run) {
+    let Some((_, FaultSite::Property(_))) = run.fault else { return };
+    let Some(world) = last_world(refining, run) else {
+        run.fault = run.fault.take().map(|(fault, _)| (fault, FaultSite::Step));
+        return;
+    };
+
+    for choice in refining.choices(&world).enabled {
+        if let Fired::Fault(fault) = refining.fire(&world, &choice) {
+            run.choices.push(choice);
+            run.fault = Some((fault, FaultSite::Step));
+            return;
+        }
+    }
 }
 
 /// The program with two properties only: the refinement claim and `no_fault`.

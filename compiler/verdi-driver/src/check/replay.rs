@@ -18,7 +18,7 @@ use crate::Error;
 use crate::notes::{Note, SetupNote};
 use crate::options::CheckOptions;
 use crate::reporter::Reporter;
-use crate::results::{CheckReport, Row, Work};
+use crate::results::{CheckReport, Work};
 use crate::session::{Session, select_checks};
 use crate::trace::{choice_from, describe, fault_text};
 use anyhow::{anyhow, bail};
@@ -198,9 +198,10 @@ pub fn replay(
     let ReplayedRun { machine, run, network, refinements } = replay_steps(session, check, file, &lowering)?;
     reporter.done();
 
-    let claims = refinements.iter();
-    let mut rows: Vec<Row> =
-        claims.filter_map(|claim| refinement::replay(&machine, claim, &run, options.layer)).collect();
+    let mut rows = Vec::new();
+    for claim in &refinements {
+        refinement::replay(&machine, claim, &run, &session.files, options.layer, &mut rows);
+    }
     let back = file.back.map(|back| back + machine.program().uncounted_steps());
     Judge::new(&machine, &session.files, &run, back, options.layer).add_rows(check, &mut rows);
     add_reasons(session, machine.program(), &mut rows);

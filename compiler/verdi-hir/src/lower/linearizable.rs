@@ -1,9 +1,10 @@
 //! `linearizable as M`. Inputs and outputs of the system are those of the machine with the same names and fields.
 
+use super::conversion::{Common, match_events};
 use super::{Lowering, lower_machine};
 use crate::hir::{Subject, Variant};
 use smol_str::SmolStr;
-use verdi_core::{self as core, Expect, ObserverKind, Program, PropertyKind, Span, Ty, TyId};
+use verdi_core::{self as core, Conversion, Expect, ObserverKind, Program, PropertyKind, Span, TyId};
 use verdi_diagnostics::{Diagnostic, codes};
 
 /// The name of the property.
@@ -34,8 +35,9 @@ impl<'a> Lowering<'a> {
         let inputs = self.match_variants(&machine, tys, (&own.inputs, &members.inputs), span);
         let tys = (special.0.output, special.1.output);
         let outputs = self.match_variants(&machine, tys, (&own.outputs, &members.outputs), span);
-        for (what, list) in [("input", &inputs), ("output", &outputs)] {
-            if list.iter().all(Option::is_none) {
+        let sides = [("input", &own.inputs, &members.inputs), ("output", &own.outputs, &members.outputs)];
+        for (what, own, others) in sides {
+            if own.iter().all(|variant| others.iter().all(|other| other.name != variant.name)) {
                 let message = format!("the system has no {what} in common with `{name}`");
                 let report = Diagnostic::error(codes::V0729, span, message);
                 self.diagnostics.push(report.note(format!("{what}s are matched by their names and fields")));
@@ -47,69 +49,31 @@ impl<'a> Lowering<'a> {
         self.core.observers.push(core::Observer { name: NAME.into(), span, property, kind });
     }
 
-    /// For each constructor of the system, the machine's of the same name. Reports those whose fields differ.
+    /// Matches each constructor of the system with the machine's of the same name. Reports those whose fields
+    /// differ.
     fn match_variants(
         &mut self,
         machine: &Program,
         (ours, theirs): (TyId, TyId),
         (own, others): (&[Variant], &[Variant]),
         span: Span,
-    ) -> Vec<Option<u32>> {
-        // A system that replicates the machine has its inputs first. Then an input inside a field is also one of the
-        // machine.
+    ) -> Conversion {
+        // A system that replicates the machine has its inputs first.
         let replicates =
             others.iter().zip(own).filter(|(other, own)| other.name == own.name).count() == others.len();
-        let equal = replicates.then_some((ours, theirs));
-        let mut matched = Vec::with_capacity(own.len());
-        for (at, variant) in own.iter().enumerate() {
-            let found = others.iter().position(|other| other.name == variant.name);
-            if let Some(other) = found {
-                let fields = |program: &Program, ty, at: usize| -> Vec<TyId> {
-                    let data = program.types.as_data(ty);
-                    data.map(|(_, data)| data.ctors[at].fields.iter().map(|(_, ty)| *ty).collect())
-                        .unwrap_or_default()
-                };
-                let (a, b) = (fields(&self.core, ours, at), fields(machine, theirs, other));
-                let mut known = equal.into_iter().collect();
-                let same = a.len() == b.len()
-                    && a.iter().zip(&b).all(|(a, b)| same((&self.core, *a), (machine, *b), &mut known));
-                if !same {
-                    let message = format!("`{}` has different fields in the machine", variant.name);
-                    self.diagnostics.push(
-                        Diagnostic::error(codes::V0729, span, message)
-                            .also(variant.span, "in the system")
-                            .also(others[other].span, "in the machine"),
-                    );
-                }
-            }
-            matched.push(found.map(|other| other as u32));
-        }
-        matched
-    }
-}
+        let common = Common { nested_events: replicates, ..Common::default() };
+        let (conversion, mismatches) = match_events((&self.core, ours), (machine, theirs), common);
 
-/// Whether types of two programs have the same values. Types with nodes never do. `known` are pairs that are assumed
-/// to be equal, for recursive types.
-fn same((ours, a): (&Program, TyId), (theirs, b): (&Program, TyId), known: &mut Vec<(TyId, TyId)>) -> bool {
-    if known.contains(&(a, b)) {
-        return true;
-    }
-    known.push((a, b));
-    let mut same = |a: TyId, b: TyId| same((ours, a), (theirs, b), known);
-    match (ours.types.get(a), theirs.types.get(b)) {
-        (Ty::Bool, Ty::Bool) | (Ty::Int, Ty::Int) | (Ty::Str, Ty::Str) | (Ty::Caller, Ty::Caller) => true,
-        (Ty::List(a), Ty::List(b)) | (Ty::Set(a), Ty::Set(b)) => same(*a, *b),
-        (Ty::Map(a, x), Ty::Map(b, y)) => same(*a, *b) && same(*x, *y),
-        (Ty::Data(a), Ty::Data(b)) => {
-            let (a, b) = (&ours.types.data(*a).ctors, &theirs.types.data(*b).ctors);
-            a.len() == b.len()
-                && a.iter().zip(b).all(|(a, b)| {
-                    let fields = a.fields.iter().zip(&b.fields);
-                    a.name == b.name
-                        && a.fields.len() == b.fields.len()
-                        && fields.into_iter().all(|((_, a), (_, b))| same(*a, *b))
-                })
+        for mismatch in mismatches {
+            let variant = &own[mismatch.own];
+            let message = format!("`{}` has different fields in the machine", variant.name);
+            self.diagnostics.push(
+                Diagnostic::error(codes::V0729, span, message)
+                    .also(variant.span, "in the system")
+                    .also(others[mismatch.theirs].span, "in the machine")
+                    .note("give its fields the same names and types in both"),
+            );
         }
-        _ => false,
+        conversion
     }
 }

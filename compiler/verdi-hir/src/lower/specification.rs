@@ -2,14 +2,16 @@
 //! a function of the design.
 
 use super::Lowering;
+use super::conversion::{Common, Mismatch, match_events};
 use super::inputs::Inputs;
 use super::refine::Refinement;
 use crate::check::differs_between_systems;
 use crate::elaborate::resolve;
 use crate::hir::{self, StateMapping, Subject, Variant};
 use rustc_hash::FxHashMap;
-use std::collections::BTreeMap;
-use verdi_core::{self as core, Expect, FieldMapping, MappingSource, RefinementMapping, Span, Value};
+use verdi_core::{
+    self as core, Conversion, Expect, FieldMapping, MappingSource, RefinementMapping, Span, TyId, Value,
+};
 use verdi_diagnostics::{Diagnostic, codes};
 
 /// The most steps of the specification that `steps` may allow. The search for them grows exponentially.
@@ -37,9 +39,10 @@ impl<'a> Lowering<'a> {
         let mut lowered = lowered.map_err(|errors| self.diagnostics.extend(errors)).ok()?;
         lowered.define_surroundings(network, &[]);
 
-        let [own, theirs] = [self.members(), lowered.members()];
-        let shared_inputs = self.shared_variants(&own.inputs, (&lowered, &theirs.inputs), span);
-        let shared_outputs = self.shared_variants(&own.outputs, (&lowered, &theirs.outputs), span);
+        let shared_inputs =
+            self.shared_variants(&lowered, |it| (&it.members().inputs, it.core.special.input), span);
+        let shared_outputs =
+            self.shared_variants(&lowered, |it| (&it.members().outputs, it.core.special.output), span);
         let values = self.specification_inputs(check, (&mut lowered, mapping), &shared_inputs, inputs);
         lowered.define_kinds(&Inputs::new(values, inputs.callers()));
         lowered.define_start();
@@ -66,38 +69,38 @@ impl<'a> Lowering<'a> {
         Some(Refinement { span, expect, subject: program, network, with_invariants: None, mapping })
     }
 
-    /// The inputs or outputs that have the same name in both systems: from the design's position to the
-    /// other.
+    /// Matches the inputs or outputs that have the same name in both systems. `side` selects which.
     fn shared_variants(
         &mut self,
-        own: &[Variant],
-        (specification, theirs): (&Self, &[Variant]),
+        specification: &Self,
+        side: fn(&Self) -> (&'a [Variant], TyId),
         span: Span,
-    ) -> BTreeMap<u32, u32> {
-        let mut shared = BTreeMap::new();
-        for (at, variant) in (0..).zip(own) {
-            let Some((other, twin)) = (0..).zip(theirs).find(|(_, it)| it.name == variant.name) else {
-                continue;
-            };
-            let own_types = self.field_types(variant);
-            if own_types == specification.field_types(twin)
-                && !own_types.iter().any(|ty| differs_between_systems(self.hir, ty))
-            {
-                shared.insert(at, other);
-                continue;
-            }
+    ) -> Conversion {
+        let (own, own_ty) = side(self);
+        let (theirs, their_ty) = side(specification);
+        let common = Common { nodes: self.system == specification.system, ..Common::default() };
+        let (conversion, mut mismatches) =
+            match_events((&self.core, own_ty), (&specification.core, their_ty), common);
 
+        for (at, tag) in conversion.tags().enumerate() {
+            let mut types = own[at].fields.iter().map(|(_, ty)| super::substitute(ty, &self.ty_args));
+            if let Some(tag) = tag
+                && types.any(|ty| differs_between_systems(self.hir, &ty))
+            {
+                mismatches.push(Mismatch { own: at, theirs: tag as usize });
+            }
+        }
+        for mismatch in mismatches {
+            let variant = &own[mismatch.own];
             let message =
                 format!("the fields of `{}` differ between the design and its specification", variant.name);
             let report = Diagnostic::error(codes::V0533, span, message).also(variant.span, "in the design");
-            let note = "a shared input or output has the same types in both, and no nodes; rename one that is not shared";
-            self.diagnostics.push(report.also(twin.span, "in the specification").note(note));
+            let note = "a shared input or output has fields of the same names and types in both, and no nodes; \
+                        rename one that is not shared";
+            self.diagnostics
+                .push(report.also(theirs[mismatch.theirs].span, "in the specification").note(note));
         }
-        shared
-    }
-
-    fn field_types(&self, variant: &Variant) -> Vec<hir::Ty> {
-        variant.fields.iter().map(|(_, ty)| super::substitute(ty, &self.ty_args)).collect()
+        conversion
     }
 
     /// The values of each input of the specification. A shared one has those of the design.
@@ -105,7 +108,7 @@ impl<'a> Lowering<'a> {
         &mut self,
         check: &hir::Check,
         (specification, mapping): (&mut Self, &'a StateMapping),
-        shared: &BTreeMap<u32, u32>,
+        shared: &Conversion,
         inputs: &Inputs,
     ) -> Vec<Vec<Value>> {
         let mut domains = FxHashMap::default();
@@ -115,9 +118,8 @@ impl<'a> Lowering<'a> {
 
         let mut values = Vec::new();
         for input in 0..specification.members().inputs.len() as u32 {
-            let renamed = |value: &Value| Value::data(input, value.fields().to_vec());
-            values.push(match shared.iter().find(|(_, theirs)| **theirs == input) {
-                Some((own, _)) => inputs.of(*own).iter().map(renamed).collect(),
+            values.push(match shared.tags().position(|theirs| theirs == Some(input)) {
+                Some(own) => inputs.of(own as u32).iter().filter_map(|value| shared.apply(value)).collect(),
                 None => specification.input_values(check, input, &domains, false),
             });
         }

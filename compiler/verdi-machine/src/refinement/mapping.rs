@@ -98,13 +98,13 @@ impl RefinementMachine<'_> {
             MappingSource::Lift(lift) if lift.machine => Vec::new(),
             MappingSource::Lift(lift) => {
                 let is_shared =
-                    |event: &Value| constructor(event) < [lift.inputs, lift.outputs][event.tag() as usize];
+                    |event: &Value| body(event).tag() < [lift.inputs, lift.outputs][event.tag() as usize];
                 ran.iter().flat_map(all_events).filter(is_shared).collect()
             }
             MappingSource::Fields(mapping) => {
                 let renamed = |event: Value| {
                     let shared = [&mapping.inputs, &mapping.outputs][event.tag() as usize];
-                    Some(without_node(&event, *shared.get(&constructor(&event))?))
+                    Some(without_node(&event, shared.apply(body(&event))?))
                 };
                 ran.iter().filter(|it| is_taken(it)).flat_map(all_events).filter_map(renamed).collect()
             }
@@ -119,10 +119,10 @@ impl RefinementMachine<'_> {
             MappingSource::Fields(mapping) => {
                 let is_shared = |event: &Value| {
                     let shared = [&mapping.inputs, &mapping.outputs][event.tag() as usize];
-                    shared.values().any(|theirs| *theirs == constructor(event))
+                    shared.tags().any(|theirs| theirs == Some(body(event).tag()))
                 };
                 let events = ran.iter().filter(|it| is_taken(it)).flat_map(all_events);
-                events.filter(is_shared).map(|event| without_node(&event, constructor(&event))).collect()
+                events.filter(is_shared).map(|event| without_node(&event, body(&event).clone())).collect()
             }
         }
     }
@@ -144,16 +144,12 @@ fn is_input(event: &Value) -> bool {
     event.tag() == 0
 }
 
-/// Which input or output an event has.
-fn constructor(event: &Value) -> u32 {
-    event.fields()[2].tag()
+/// The input or output of an event.
+fn body(event: &Value) -> &Value {
+    &event.fields()[2]
 }
 
-/// An event at the first node, whose body has some constructor. The nodes of two systems are not compared.
-fn without_node(event: &Value, constructor: u32) -> Value {
-    let [_, caller, body] = event.fields() else { unreachable!("an event has three fields") };
-    Value::data(
-        event.tag(),
-        vec![Value::Node(0), caller.clone(), Value::data(constructor, body.fields().to_vec())],
-    )
+/// An event at the first node, with some body. The nodes of two systems are not compared.
+fn without_node(event: &Value, body: Value) -> Value {
+    Value::data(event.tag(), vec![Value::Node(0), event.fields()[1].clone(), body])
 }

@@ -8,5 +8,6 @@ mod overrides;
 mod replays;
 mod reports;
 mod searches;
+mod specifications;
 mod time;
 mod traces;

@@ -135,7 +135,7 @@ impl<'a> OperationLog<'a> {
     fn add(&mut self, step: Option<usize>, event: &NodeEvent) {
         let program = self.machine.program();
         if let Event::Input { caller, body } = &event.event
-            && self.specification.inputs[body.tag() as usize].is_some()
+            && self.specification.inputs.is_shared(body)
         {
             let input = show(program, program.special.input, body);
             let input = format!("{input} at {}", program.node_name(event.node));
@@ -147,7 +147,7 @@ impl<'a> OperationLog<'a> {
         }
         for effect in &event.effects {
             if let Effect::Output { to, body } = effect
-                && self.specification.outputs[body.tag() as usize].is_some()
+                && self.specification.outputs.is_shared(body)
                 && let Some(at) = self.open.remove(&to.unwrap_or(0))
             {
                 self.operations[at].answer = Some((show(program, program.special.output, body), step));

@@ -50,10 +50,14 @@ pub(super) fn notes(refining: &RefinementMachine<'_>, mapping: &FieldMapping) ->
     let specification = program.name.to_string();
     let mut shared = Vec::new();
     shared.extend(
-        mapping.inputs.values().map(|input| constructor_name(program, program.special.input, *input)),
+        mapping.inputs.tags().flatten().map(|input| constructor_name(program, program.special.input, input)),
     );
     shared.extend(
-        mapping.outputs.values().map(|output| constructor_name(program, program.special.output, *output)),
+        mapping
+            .outputs
+            .tags()
+            .flatten()
+            .map(|output| constructor_name(program, program.special.output, output)),
     );
     let mut notes = vec![ProofNote::SharedEvents { specification: specification.clone(), shared }];
 

@@ -79,6 +79,12 @@ impl<'a> Judge<'a> {
 
         let mut open = Vec::new();
         for (id, property) in &program.properties {
+            // A refinement may have met the runtime error already.
+            if property.kind == PropertyKind::NoFault
+                && rows.iter().any(|row| row.kind == Some(property.kind))
+            {
+                continue;
+            }
             if let Some((verdict, trace)) = self.finding(id) {
                 let expected = (verdict == Verdict::Violated) == (property.expect == Expect::Violates);
                 rows.push(Row { trace: Some(trace), ..Row::new(property, verdict, expected) });

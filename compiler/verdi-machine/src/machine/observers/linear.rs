@@ -82,7 +82,7 @@ impl LinearizableObserver {
     /// The caller of an invocation, if it is an operation of the specification.
     pub(super) fn operation_of(&self, invocation: &Value) -> Option<u32> {
         let [caller, body] = [0, 1].map(|field| &invocation.fields()[field]);
-        self.specification.inputs[body.tag() as usize].map(|_| caller.as_caller())
+        self.specification.inputs.is_shared(body).then(|| caller.as_caller())
     }
 
     /// The state after an event.
@@ -91,10 +91,9 @@ impl LinearizableObserver {
         let caller = caller.as_caller();
         let Specification { inputs, outputs, .. } = &self.specification;
         let is_input = event.tag() == INPUT;
-        let Some(tag) = (if is_input { inputs } else { outputs })[body.tag() as usize] else {
+        let Some(body) = (if is_input { inputs } else { outputs }).apply(body) else {
             return Ok(state.clone());
         };
-        let body = Value::Data(tag, body.fields().into());
         let configurations = state.as_set().iter().map(Configuration::of);
         if is_input {
             if let Some(milestones) = &self.milestones
