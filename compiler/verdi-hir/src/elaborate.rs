@@ -393,3 +393,21 @@ impl Elaboration<'_> {
         })
     }
 }
+
+impl Program {
+    /// What a kind of a transformed system is made of: a kind of the transformer, and the kind of the subject
+    /// that it wraps. `None` if the system is not transformed.
+    pub(crate) fn origin_of_kind(&self, system: SystemId, kind: KindId) -> Option<(KindId, Option<KindId>)> {
+        let (transformer, subject) = self.systems[system].transformed?;
+        let mut origins = Vec::new();
+        for (own, declared) in &self.transformers[transformer].members.kinds {
+            if declared.wraps_subject {
+                origins
+                    .extend(self.systems[subject].members.kinds.keys().map(|wrapped| (own, Some(wrapped))));
+            } else {
+                origins.push((own, None));
+            }
+        }
+        origins.get(kind.as_u32() as usize).copied()
+    }
+}

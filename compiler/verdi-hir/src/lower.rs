@@ -14,6 +14,7 @@ use verdi_diagnostics::{Diagnostic, codes};
 mod beginning;
 mod bounds;
 mod branch;
+mod callers;
 mod choose;
 mod claims;
 mod clocks;
@@ -37,6 +38,7 @@ mod requirements;
 mod specification;
 mod steps;
 mod stmt;
+mod stored_threads;
 mod subject;
 mod symmetric;
 mod time;
@@ -75,6 +77,9 @@ pub struct Options {
     pub clocks: ClockArguments,
     /// An armed timer or a wait is always due, even with `clocks`, as it is in a proof.
     pub ignores_durations: bool,
+    /// Nodes have no field that says whether they are up, as in a proof. Stored threads then run while their
+    /// node is down.
+    pub ignores_downtime: bool,
     /// Further code that reads the world, such as the expressions that a user types into a debugger.
     pub probes: Vec<hir::Code>,
     /// Every node has a clock that is set from outside, as a deployed one recorded it. The check must have no `clocks`.
@@ -150,6 +155,7 @@ pub fn lower_check(
     lowering.define_clocks(check.clocks.as_ref(), options.clocks, slips);
     (lowering.time.is_real, lowering.time.is_recorded) = (options.recorded_clocks, options.recorded_clocks);
     lowering.time.ignores_durations = options.ignores_durations;
+    lowering.ignores_downtime = options.ignores_downtime || options.keeps_requests;
     lowering.keeps_requests = options.keeps_requests;
     lowering.tests_all_conditions = options.tests_all_conditions;
     lowering.define_surroundings(network, &check.ordered);
@@ -278,6 +284,8 @@ struct Lowering<'a> {
     names: FxHashMap<SmolStr, u32>,
     /// Whether the check has a liveness property, or one that says `settled`.
     has_liveness: bool,
+    /// See [`Options::ignores_downtime`].
+    ignores_downtime: bool,
     /// See [`Options::keeps_requests`].
     keeps_requests: bool,
     /// See [`Options::tests_all_conditions`].
@@ -343,6 +351,7 @@ impl<'a> Lowering<'a> {
             monitors: Default::default(),
             names: FxHashMap::default(),
             has_liveness: false,
+            ignores_downtime: false,
             keeps_requests: false,
             tests_all_conditions: false,
             poll: None,

@@ -269,3 +269,25 @@ check \"c\" Lonely { under async }";
     assert_eq!(with_verdict(&report, "proved"), ["natural"]);
     assert_eq!(report.notes[0], "Nothing of Lonely was compared with the interpreter.");
 }
+
+/// The validation makes requests from any node.
+#[test]
+fn a_caller_of_the_wrong_kind_is_not_stored() {
+    let reports = prove_text(
+        "system Auction(bidders: int = 2) {
+           node House {
+             state leader: Option<Bidder> = None
+             on call Bid from b: Bidder { leader := Some(b) }
+           }
+           node Bidder[bidders] {
+             input Enter
+             state offer: int = 0
+             on input Enter when offer == 0 { offer := 7; await House.Bid }
+           }
+           invariant leader_can_pay: House.leader is Some(b) ==> b.offer <= 10
+           invariant covered: forall b in Bidder: b.offer <= 10
+         }
+         check \"auction\" Auction { under async }",
+    );
+    assert_eq!(with_verdict(&reports[0], "proved"), ["leader_can_pay", "covered"]);
+}

@@ -187,8 +187,10 @@ fn state(program: &Program, node: u32, state: &NodeState) -> Json {
     let kind = program.kind_of(node);
     let (mut volatile, mut durable) = (Map::new(), Map::new());
     volatile.insert("self".into(), program.node_name(node).into());
-    for (id, field) in
-        kind.fields.iter().filter(|(_, it)| it.role != FieldRole::Clock && !it.role.holds_countdowns())
+    for (id, field) in kind
+        .fields
+        .iter()
+        .filter(|(_, it)| !matches!(it.role, FieldRole::Clock | FieldRole::Up) && !it.role.holds_countdowns())
     {
         let value = || to_plain(program, field.ty, state.field(id));
         match field.durability {

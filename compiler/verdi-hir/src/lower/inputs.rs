@@ -1,5 +1,6 @@
 //! The inputs that nodes can get. Their fields have all values of their type, or those of a `domain`.
 
+mod declared;
 mod samples;
 
 use super::{Lowering, subject};
@@ -97,10 +98,15 @@ impl<'a> Lowering<'a> {
         let input = &self.members().inputs[index as usize];
         let mut fields = Vec::new();
         for (field, (label, ty)) in input.fields.iter().enumerate() {
-            let values = domains.get(&(index, field as u32)).cloned();
-            let values = if none_drawn { Some(self.examples(ty)) } else { values };
-            match values.or_else(|| self.enumerate(ty)) {
-                Some(values) => fields.push(values),
+            if let Some(values) = domains.get(&(index, field as u32)).filter(|_| !none_drawn) {
+                fields.push(values.clone());
+                continue;
+            }
+            match if none_drawn { Some(self.examples(ty)) } else { self.enumerate(ty) } {
+                Some(mut values) => {
+                    self.retain_declared(index, field, &mut values);
+                    fields.push(values);
+                }
                 None => self.no_domain(check, input, label),
             }
         }

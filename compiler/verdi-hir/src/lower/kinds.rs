@@ -8,8 +8,8 @@ use crate::hir::{self, Event, EventClass, Expr, FnRole, PatternKind, ProcRole};
 use crate::known::services;
 use std::collections::BTreeMap;
 use verdi_core::{
-    self as core, Context, CtorRole, FuncId, FunctionRole, KindId, Op, Operand, PacketStore, Rvalue, Span,
-    StmtKind, TyId, Value,
+    self as core, Context, CtorRole, FieldRole, FuncId, FunctionRole, KindId, Op, Operand, PacketStore,
+    Rvalue, Span, StmtKind, TyId, Value,
 };
 
 /// The most handlers in each of the functions that replace a larger one.
@@ -27,6 +27,7 @@ impl<'a> Lowering<'a> {
         for (id, kind) in self.members().kinds.iter() {
             self.fields(id, kind);
             self.clock_fields(id, kind);
+            self.add_up_field(id, kind);
             self.core.kinds[id].handlers = kind
                 .handlers
                 .iter()
@@ -91,11 +92,13 @@ impl<'a> Lowering<'a> {
     }
 
     /// The function that runs the first handler that takes an event. It returns the position of that handler, or -1.
-    /// `None` if no handler is of this class.
+    /// `None` if such an event does nothing.
     fn dispatch(&mut self, id: KindId, kind: &'a hir::Kind, class: EventClass) -> Option<FuncId> {
         let handlers: Vec<_> =
             kind.handlers.iter().enumerate().filter(|(_, h)| h.event.class() == class).collect();
-        if handlers.is_empty() {
+        if handlers.is_empty()
+            && !(brings_up(class) && self.core.kinds[id].own_field(FieldRole::Up).is_some())
+        {
             return None;
         }
         let name = format!("{}.{}", kind.name, class.name());
@@ -120,8 +123,12 @@ impl<'a> Lowering<'a> {
             EventClass::Message => &[("source", special.node), ("message", special.message)],
             EventClass::Timeout => &[("timer", special.timer)],
         };
+        let span = self.members().kinds[id].span;
         let mut builder = FunctionBuilder::new(self, Context::Node(id));
         let params = params.iter().map(|(name, ty)| Operand::Local(builder.param(name, *ty))).collect();
+        if brings_up(class) {
+            builder.note_up(span);
+        }
         (builder, params)
     }
 
@@ -198,7 +205,18 @@ impl<'a> Lowering<'a> {
         let proc = &owner.procs[id];
         let result = proc.result.as_ref().map(|ty| self.ty(ty));
         let name = format!("{}.{}", owner.name, proc.name);
-        let func = self.add_function(&name, Context::Node(kind), &proc.code, result);
+        let takes_requests = proc.role == ProcRole::Handlers(EventClass::Message)
+            && owner.procs.values().all(|other| other.depth <= proc.depth);
+
+        let mut builder = FunctionBuilder::new(self, Context::Node(kind));
+        builder.enter_with_params(&proc.code);
+        if takes_requests {
+            let [message, source] = [0, 1].map(|at| Operand::Local(builder.variable(proc.code.params[at])));
+            builder.assert_caller(source, message);
+        }
+        builder.code_body(&proc.code, result);
+        let func = builder.finish(&name, proc.code.body.span, result);
+
         // For the code that follows a wait, this is the wait. Coverage tells such code by it.
         self.core.functions[func].span = proc.span;
         self.core.functions[func].role = match proc.role {
@@ -209,6 +227,11 @@ impl<'a> Lowering<'a> {
         self.procs.insert((kind, id), func);
         func
     }
+}
+
+/// Whether a node is up after an event of a class, even if no handler takes it.
+fn brings_up(class: EventClass) -> bool {
+    matches!(class, EventClass::Start | EventClass::Reboot)
 }
 
 /// Sorts handlers by the constructor of the message or input that they take, if that is only one. Handlers that can take the same event
@@ -276,6 +299,9 @@ impl<'a> FunctionBuilder<'_, 'a> {
                         builder.leave_unless(span, is, next);
                     }
                     builder.pattern(pattern, params[1], Some(next));
+                    if builder.lowering.request_of(handler).is_some() {
+                        builder.assert_caller(params[0], params[1]);
+                    }
                 }
                 Event::Timeout(Some(timer)) => {
                     let wanted = builder.timer(*timer);
@@ -285,9 +311,11 @@ impl<'a> FunctionBuilder<'_, 'a> {
             if let Some(guard) = &handler.guard {
                 builder.condition(guard, next);
             }
+
             if let Some(fairness) = handler.fairness.filter(|_| builder.lowering.has_liveness) {
                 builder.declare_fairness(span, fairness, position);
             }
+            builder.follow_crashes(handler);
             builder.returns = Some(builder.int(position as i64));
             builder.expr(&handler.code.body);
             if !builder.ended() {

@@ -122,6 +122,8 @@ impl<'a> Lowering<'a> {
                 return None;
             }
         };
+        // A lifted node has only the fields that the transformer can see.
+        lowered.ignores_downtime = true;
         lowered.define_surroundings(network, &[]);
         let theirs = lowered.params.iter().map(|id| &lowered.core.consts[*id].value);
         let ours = self.params.iter().map(|id| &self.core.consts[*id].value);

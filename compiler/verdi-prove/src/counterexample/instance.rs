@@ -58,7 +58,7 @@ pub(super) fn lowered(
         program,
         &check,
         subject.time,
-        lower::Options { without, probes, ..lower::Options::default() },
+        lower::Options { without, probes, ignores_downtime: true, ..lower::Options::default() },
     )
 }
 

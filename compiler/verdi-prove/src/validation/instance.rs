@@ -62,7 +62,12 @@ impl<'s> SmallInstance<'s> {
             clocks: check.clocks.filter(|_| claimed.time.clocks.is_some()),
             ..check
         };
-        let options = lower::Options { network: Some(claimed.network), probes, ..lower::Options::default() };
+        let options = lower::Options {
+            network: Some(claimed.network),
+            probes,
+            ignores_downtime: true,
+            ..lower::Options::default()
+        };
         let LoweredCheck { mut program, probes, .. } =
             lower_timed(claimed.program, &check, claimed.time, options)?;
         let counts = Vec::from_iter(program.kinds.values().map(|kind| kind.nodes.len()));

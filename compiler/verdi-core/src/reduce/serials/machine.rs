@@ -109,7 +109,11 @@ impl Flow<'_> {
                     }
                     FieldRole::Plain | FieldRole::Internal | FieldRole::Held(_) => {}
                     FieldRole::Waits | FieldRole::Replies | FieldRole::Armed(_) | FieldRole::Durations => {}
-                    FieldRole::Crashed | FieldRole::Running | FieldRole::Process | FieldRole::Processes => {}
+                    FieldRole::Crashed
+                    | FieldRole::Running
+                    | FieldRole::Up
+                    | FieldRole::Process
+                    | FieldRole::Processes => {}
                 }
             }
         }

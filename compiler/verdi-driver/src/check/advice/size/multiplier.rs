@@ -73,7 +73,7 @@ pub(crate) fn describe_field(kind: &str, field: &Field) -> String {
         FieldRole::Crashed | FieldRole::Notices | FieldRole::Processes => {
             format!("the crashes that `{kind}` has yet to handle")
         }
-        FieldRole::Running | FieldRole::Process => format!("the restarts of `{kind}`"),
+        FieldRole::Running | FieldRole::Up | FieldRole::Process => format!("the restarts of `{kind}`"),
         FieldRole::Internal => format!("the internal state of `{kind}`"),
     }
 }
