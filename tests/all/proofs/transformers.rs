@@ -16,8 +16,9 @@ fn prove_transformer(files: &[PathBuf], name: &str) -> ProofReport {
 fn prove_transformer_within(files: &[PathBuf], name: &str, work_max: Option<u64>) -> ProofReport {
     let session = generic::load(files, name).unwrap();
     assert!(!session.has_errors(), "{name}: {:?}", session.diagnostics);
-    // The search for invariants would take seconds for each mistake.
-    let options = ProveOptions { work_max, skips_completion: true, ..builtin() };
+    // The search for invariants would take seconds for each mistake, and one for runs would hide a wrong
+    // proof.
+    let options = ProveOptions { work_max, skips_completion: true, skips_search: true, ..builtin() };
     let report = prove_generic(&session, name, &options, &mut SilentReporter).unwrap();
     // A wrong proof that random runs refute is withdrawn, and would look like none.
     assert!(!report.shows_bug() && report.stopped.is_none(), "{name}: {report:?}");

@@ -7,11 +7,11 @@ use std::path::{Path, PathBuf};
 use verdi_core::Fairness;
 use verdi_hir::hir::{NetworkId, Program, Rule, Transformer, Ty};
 
-/// The name of the file that contains the generated check.
+/// The name of the file that contains the generated checks.
 const FILE: &str = "generic.verdi";
 
-/// Loads a check that a transformer, applied to the most general system or machine, refines it under the networks that
-/// the transformer names. The transformer is in the library or in `files`.
+/// Loads the checks that a transformer, applied to the most general system or machine, refines it under the
+/// networks that the transformer names. The transformer is in the library or in `files`.
 ///
 /// # Errors
 /// There is no such transformer, or it does not say what it refines.
@@ -81,28 +81,40 @@ fn with(others: &dyn FileSystem, text: String, files: &[PathBuf], needed: &[&str
 /// The rule that fires timers. It is fair, but needs a bound: it may fire forever.
 const TIMEOUT: &str = "timeout";
 
-/// The text of the check.
+/// The text of the checks. Packets of the start and of inputs together would be too many worlds, so each have
+/// their own check.
 fn text(
     program: &Program,
     transformer: &Transformer,
-    (from, to): (NetworkId, NetworkId),
+    networks: (NetworkId, NetworkId),
     subject: &str,
 ) -> String {
-    let (name, mut text) = (&transformer.name, String::new());
-    let (from, to) = (&program.networks[from], &program.networks[to]);
-    let _ = writeln!(text, "check \"{name} around the most general system\" {name}({subject}) {{");
-    let (of_inputs, mut bounded): (Vec<&Rule>, Vec<&Rule>) =
-        to.rules.iter().partition(|rule| rule.binders.iter().any(|(_, ty)| *ty == Ty::Invocation));
+    let (from, to) = networks;
+    let (of_inputs, mut bounded): (Vec<&Rule>, Vec<&Rule>) = program.networks[to]
+        .rules
+        .iter()
+        .partition(|rule| rule.binders.iter().any(|(_, ty)| *ty == Ty::Invocation));
     bounded.retain(|rule| rule.fairness == Fairness::None || rule.name == TIMEOUT);
+
     // With two inputs, one can overtake the other. If the network has several kinds of faults, that would be too many
     // worlds.
     let inputs = if bounded.len() > 1 { 1 } else { 2 };
-    let _ = writeln!(text, "  under {}", to.name);
-    for (rule, limit) in of_inputs.iter().map(|it| (it, inputs)).chain(bounded.iter().map(|it| (it, 1))) {
-        let _ = writeln!(text, "  bound {} <= {limit}", rule.name);
+    let mut checks = vec![("around", subject.to_owned(), inputs)];
+    if !transformer.machine {
+        checks.push(("at the start of", format!("{subject}(greets: true)"), 0));
     }
-    text += &empty_domains(transformer);
-    let _ = writeln!(text, "  refines {subject} under {}\n}}", from.name);
+
+    let name = &transformer.name;
+    let mut text = String::new();
+    for (place, subject, inputs) in checks {
+        let _ = writeln!(text, "check \"{name} {place} the most general system\" {name}({subject}) {{");
+        let _ = writeln!(text, "  under {}", program.networks[to].name);
+        for (rule, limit) in of_inputs.iter().map(|it| (it, inputs)).chain(bounded.iter().map(|it| (it, 1))) {
+            let _ = writeln!(text, "  bound {} <= {limit}", rule.name);
+        }
+        text += &empty_domains(transformer);
+        let _ = writeln!(text, "  refines {subject} under {}\n}}", program.networks[from].name);
+    }
     text
 }
 

@@ -51,11 +51,9 @@ impl CheckOptions {
                 files.iter().for_each(|file| line.word(&quote(&file.display().to_string())));
                 line.flag("generic", Some(quote(name)));
             }
-            None => {
-                line.word(&quote(file));
-                line.flag("check", Some(quote(check)));
-            }
+            None => line.word(&quote(file)),
         }
+        line.flag("check", Some(quote(check)));
         line.flag("system", system.as_deref().map(quote));
         line.flag("under", under.as_deref().map(quote));
         bounds.iter().for_each(|bound| line.flag("bound", Some(quote(&bound.to_string()))));

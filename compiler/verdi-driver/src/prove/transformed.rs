@@ -2,7 +2,7 @@
 
 use super::certificates::{Certified, with_certificates};
 use super::clocks::is_timeless;
-use super::instances::test_proofs;
+use super::instances::{refute_refinement, test_proofs};
 use super::solvers::with_solvers;
 use super::subject::{Target, inner_subject};
 use super::text::SystemText;
@@ -367,7 +367,7 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
         (claim_name(&transformer.subject, from), format_smolstr!("linearizable as {}", transformer.subject));
     report.properties.extend(linearizable.map(|outcome| row((of_answers.clone(), outcome))));
     report.properties.push(row((of_states.clone(), refines)));
-    // The session has one check: that of the transformer around the most general system.
+    // The first check of the session is that of the transformer around the most general system.
     if let Some(check) = session.checks().next()
         && let Some(system) = program.system_of(&check.subject)
     {
@@ -379,6 +379,9 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
         if super::by_hand::covers_arguments(prover, id, &check.subject) {
             test_proofs(session, target, watch, &mut report);
         }
+    }
+    if !transformer.machine && !prover.options.skips_search {
+        refute_refinement(session, &of_states, watch, &mut report);
     }
     let subjects = match (transformer.machine, proof.timers) {
         (true, _) => "state machine without a clock or timers",

@@ -70,7 +70,7 @@ struct SubjectArgs {
     #[arg(
         long,
         value_name = "TRANSFORMER",
-        conflicts_with_all = ["ladder", "check", "system", "history"],
+        conflicts_with_all = ["ladder", "system", "history"],
         hide_short_help = true
     )]
     generic: Option<String>,

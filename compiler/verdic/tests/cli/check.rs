@@ -1,5 +1,6 @@
 //! `verdic check`.
 
+mod generic;
 mod ladder;
 mod leaps;
 mod liveness;
