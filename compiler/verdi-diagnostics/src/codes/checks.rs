@@ -154,7 +154,8 @@ for `index`, the position of the node in its kind. A command and its `env` can a
 Braces around anything but a name are text. To write a name in braces as text, split it: `"{" ++ "print}"`."#;
     V0532 "the threads of a halted node keep running" r#"The network withholds packets, and inputs or timeouts, from some nodes
 without crashing them. It does not restrict `resume`, the rule that begins spawned threads and ends `yield`
-and `await until`. So these threads keep running, and a check may pass only because they finish their work.
+and `await until`. So these threads would keep running, as would `on down`, and a check could pass only because
+they finish their work.
 
 Add a restriction such as `restrict resume(n) when n not in halted`. If the threads should keep running, write
 `restrict resume(n) when true`."#;

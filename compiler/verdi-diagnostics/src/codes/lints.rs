@@ -50,5 +50,6 @@ await until job is Some(next_id)   // after this, `next_id` is the job
 ```"#;
     V0613 "order of packets without queues" r#"`packets.queued()` gives the packets that are ahead of each
 packet. Only a network with `packets: fifo` has such an order. Under any other network, the order is arbitrary,
-so the verdict says nothing about the order of deliveries. Check under `sync`, or wrap the system in `in_order`."#;
+so a verdict would say nothing about the order of deliveries. Check under `sync`, wrap the system in `in_order`,
+or name the other properties of the check with `holds`."#;
 }

@@ -178,3 +178,16 @@ fn a_machine_cannot_know_its_node_anywhere() {
         assert!(ended.code == 2 && ended.err.contains("V0515"), "{}", ended.err);
     }
 }
+
+#[test]
+fn an_invariant_about_queues_is_no_obstacle() {
+    let text = "system Notes {
+      message Note
+      node Desk { on start { send Note to self }; on message Note {} }
+      invariant alone: forall (_, ahead) in packets.queued(): ahead.is_empty()
+    }";
+    let folder = Folder::new();
+    let file = folder.file("a.verdi", text);
+    let ended = verdic(&["emit", &file, "--out", &file.replace("a.verdi", "notes")]);
+    assert_eq!(ended.code, 0, "{}", ended.err);
+}

@@ -1,9 +1,9 @@
-//! The warning about a network that halts nodes but lets their threads go on.
+//! The error about a network that halts nodes but lets their threads go on.
 //!
 //! This is a heuristic. A variable *halts* nodes if it decides which nodes get packets, and also which nodes
 //! get timeouts or inputs. Two kinds of variables are exempt:
 //!
-//! - A variable that changes in a crash, because the crash ends the node's threads.
+//! - A variable that changes in a crash, because no thread runs after a crash.
 //! - A variable that blocks senders too and leaves timers alone, because it describes a partition.
 
 use crate::check::Checker;
@@ -15,10 +15,10 @@ use std::collections::BTreeSet;
 use verdi_diagnostics::{Diagnostic, codes};
 
 impl Checker<'_> {
-    /// One warning for each halting network that does not restrict `resume`, if a check needs that rule.
+    /// One error for each halting network that does not restrict `resume`, if a check needs that rule.
     pub(crate) fn unrestricted_resumes(&self) -> Vec<Diagnostic> {
         let mut seen = BTreeSet::new();
-        let mut warnings = Vec::new();
+        let mut errors = Vec::new();
         for check in &self.program.checks {
             let Some(network) = check.network.map(|id| &self.program.networks[id]) else { continue };
             let Some((system, _)) = crate::elaborate::resolve(&self.program, &check.subject) else {
@@ -26,23 +26,24 @@ impl Checker<'_> {
             };
             let system = &self.program.systems[system];
 
-            if system.resume.is_some()
+            let crashes = network.rules.iter().any(|rule| fires(rule, FiredEvent::Crash));
+            if (system.resume.is_some() || system.down.is_some() && crashes)
                 && network.resume_guards.is_empty()
                 && seen.insert(network.span)
                 && let Some(var) = network.vars.iter().find(|var| halts_nodes(network, var))
             {
-                warnings.push(warning(network, var, &system.name));
+                errors.push(error(network, var, &system.name));
             }
         }
-        warnings
+        errors
     }
 }
 
-fn warning(network: &Network, var: &NetVar, system: &str) -> Diagnostic {
+fn error(network: &Network, var: &NetVar, system: &str) -> Diagnostic {
     let message = format!("`{}` halts nodes, but their threads keep running", network.name);
-    Diagnostic::warning(codes::V0532, network.span, message)
+    Diagnostic::error(codes::V0532, network.span, message)
         .also(var.span, "this variable blocks the node's other events")
-        .note(format!("`{system}` has `spawn`, `yield` or `await until`, which the rule `resume` continues"))
+        .note(format!("`{system}` has `spawn`, `yield`, `await until` or `on down`, which need no packet, input or timeout"))
         .note("add `restrict resume(n) when …`; if the threads should keep running, write `when true`")
 }
 

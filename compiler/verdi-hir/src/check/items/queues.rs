@@ -1,14 +1,18 @@
-//! The warning about claims on the order of packets under a network that keeps no order.
+//! The error about claims on the order of packets under a network that keeps no order.
 
 use crate::check::Checker;
-use crate::hir::{Check, ClaimKind, Expr, ExprKind};
+use crate::hir::{Check, CheckOrigin, ClaimKind, Expr, ExprKind};
 use crate::visit::{TreeNode, preorder_with_calls};
 use verdi_core::PacketStore;
 use verdi_diagnostics::{Diagnostic, codes};
 
 impl Checker<'_> {
-    /// The warning for a check that claims an invariant which reads `packets.queued()`, without queues.
+    /// The error for a check that claims an invariant which reads `packets.queued()`, without queues.
     pub(crate) fn order_without_queues(&self, check: &Check) -> Option<Diagnostic> {
+        // The check behind `verdic emit` has no clients, and is never searched.
+        if check.origin == CheckOrigin::Implicit && check.clients.is_some() {
+            return None;
+        }
         let outermost = &self.program.systems[self.program.system_of(&check.subject)?];
         let (mut system, mut network) = (outermost, check.network?);
         // The invariants of a subject see the packets of the network that it is written for.
@@ -35,7 +39,10 @@ impl Checker<'_> {
         }
 
         let message = format!("`{}` has no queues, so this order of packets is arbitrary", network.name);
-        let note = format!("the check \"{}\" needs a network such as `sync`, or `in_order`", check.title);
-        Some(Diagnostic::warning(codes::V0613, queued?, message).note(note))
+        let note = format!(
+            "check \"{}\" under a network such as `sync`, use `in_order`, or name its other properties with `holds`",
+            check.title
+        );
+        Some(Diagnostic::error(codes::V0613, queued?, message).note(note))
     }
 }

@@ -1,4 +1,4 @@
-//! The warning about a network that halts nodes but does not restrict `resume`.
+//! The error about a network that halts nodes but does not restrict `resume`.
 
 use crate::{Folder, verdic};
 
@@ -9,7 +9,7 @@ const SENDER: &str = "restrict deliver(p) when p.src not in off";
 const INPUT: &str = "restrict input(n, i) when n not in off";
 const TIMEOUT: &str = "restrict timeout(n, t) when n not in off";
 
-fn warns(members: &[&str], handler: &str) -> bool {
+fn is_refused(members: &[&str], handler: &str) -> bool {
     let text = format!(
         "network own extends timed {{
           var off: Set<Node> = set[]
@@ -21,20 +21,21 @@ fn warns(members: &[&str], handler: &str) -> bool {
     );
     let folder = Folder::new();
     let ended = verdic(&["check", &folder.file("a.verdi", text)]);
-    assert_eq!(ended.code, 0, "{}", ended.err);
-    ended.err.contains("V0532")
+    let is_refused = ended.err.contains("V0532");
+    assert_eq!(ended.code, if is_refused { 2 } else { 0 }, "{}", ended.err);
+    is_refused
 }
 
 #[test]
 fn a_halting_network_is_told_to_restrict_resume() {
-    assert!(warns(&[HALT, RECEIVER, INPUT], "yield"));
-    assert!(warns(&[HALT, RECEIVER, SENDER, TIMEOUT], "yield"));
-    assert!(!warns(&[HALT, RECEIVER, INPUT, "restrict resume(n) when n not in off"], "yield"));
+    assert!(is_refused(&[HALT, RECEIVER, INPUT], "yield"));
+    assert!(is_refused(&[HALT, RECEIVER, SENDER, TIMEOUT], "yield"));
+    assert!(!is_refused(&[HALT, RECEIVER, INPUT, "restrict resume(n) when n not in off"], "yield"));
 }
 
 #[test]
-fn crashes_partitions_and_systems_without_resume_get_no_warning() {
-    assert!(!warns(&[CRASH, RECEIVER, INPUT, TIMEOUT], "yield"));
-    assert!(!warns(&[HALT, RECEIVER, SENDER, INPUT], "yield"));
-    assert!(!warns(&[HALT, RECEIVER, INPUT, TIMEOUT], "sleep 1s"));
+fn crashes_partitions_and_systems_without_resume_are_accepted() {
+    assert!(!is_refused(&[CRASH, RECEIVER, INPUT, TIMEOUT], "yield"));
+    assert!(!is_refused(&[HALT, RECEIVER, SENDER, INPUT], "yield"));
+    assert!(!is_refused(&[HALT, RECEIVER, INPUT, TIMEOUT], "sleep 1s"));
 }
