@@ -4,13 +4,16 @@
 //! other: `plan` and `reductions` say what it may leave out, `search` runs it, and `second_opinion` and `time` say whether it has to begin again.
 //! With clocks, `turns` runs zones beside these attempts, and `rounds` searches under rising bounds.
 //! `verdict` turns the outcome into verdicts; `evidence` and `lasso` explain how counterexamples end, and
-//! `why` what they need. `advice` adds all that no verdict depends on.
+//! `why` what they need. `follow_ups` searches a little further after a pass, and may withdraw it. `advice`
+//! adds all that no verdict depends on.
 
 pub(crate) mod advice;
 mod attempt;
 mod beginning;
+mod deadlocks;
 pub(crate) mod decide;
 pub(crate) mod evidence;
+pub(crate) mod follow_ups;
 pub mod generic;
 pub(crate) mod lasso;
 mod plan;
@@ -48,7 +51,7 @@ use request::Request;
 use search::{Search, SearchResult, implicit_no_fault};
 use std::sync::Arc;
 use verdi_core::reduce::{PacketUse, packet_uses};
-use verdi_core::{Expect, Program, Property, PropertyId, RuleId, Span};
+use verdi_core::{Expect, Program, Property, PropertyId, PropertyKind, RuleId, Span};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::{Answer, Coverage, StopReason};
 use verdi_hir::hir;
@@ -242,6 +245,12 @@ pub(crate) fn row(session: &Session, result: &SearchResult, id: PropertyId, laye
     if result.lacks_initial_world && (found_nothing || verdict == Verdict::Inconclusive) {
         let reason = Some("an initial world has a runtime error: see `no_fault`".to_owned());
         return Row { reason, ..Row::new(property, Verdict::Inconclusive, false) };
+    }
+    if found_nothing
+        && property.kind == PropertyKind::NoDeadlock
+        && let Some(reason) = deadlocks::unexplored_deadlocks(result)
+    {
+        return Row { reason: Some(reason), ..Row::new(property, Verdict::Inconclusive, false) };
     }
     if let Some(standstill) = result.standstill.as_ref().filter(|_| found_nothing) {
         let (reason, trace) = (Some(standstill.reason()), standstill.trace(machine, layer));

@@ -1,6 +1,6 @@
 //! The commands: one function for each thing that `verdic check` and `verdic run --tests` do with a session.
 
-use crate::check::advice::follow_ups::FollowUp;
+use crate::check::follow_ups::FollowUp;
 use crate::check::prepare::{COMPILING, abandoned, bound_options, lowering_options, prepare};
 use crate::check::replay::{TracedCheck, find_traced_check, replay};
 use crate::check::request::Request;
@@ -70,17 +70,26 @@ pub fn check_all(
                 .and_then(|prepared| check::run(session, check, prepared, &request, options, reporter))
             {
                 Ok(Checked { mut report, program, result }) => {
+                    let follow_up = result.as_ref().map(|result| FollowUp {
+                        session,
+                        check,
+                        lowering: &lowering,
+                        request: &request,
+                        result,
+                    });
+                    if let Some(follow_up) = follow_up {
+                        follow_up.revise(&mut report);
+                    }
                     let budget = &request.base.budget;
                     prove_claims(session, check, lowering.network, &program, budget, &mut report, reporter)?;
                     witnesses.add(&program, result.as_ref(), &report);
-                    if let Some(result) = &result {
+                    if let Some(follow_up @ FollowUp { result, .. }) = follow_up {
                         if reporter.takes_reasons() {
-                            add_reasons(session, result.machine.program(), &mut report.rows);
+                            let own = report.rows.iter_mut().filter(|row| row.shorter_tick().is_none());
+                            add_reasons(session, result.machine.program(), own);
                         }
                         variants.add(&report.name, result);
-                        let pass =
-                            FollowUp { session, check, lowering: &lowering, request: &request, result };
-                        doubts.extend(pass.warnings(&mut report, reporter));
+                        doubts.extend(follow_up.warnings(&mut report, reporter));
                     }
                     let worlds_max = result.as_ref().and_then(SearchResult::worlds_of_next_search);
                     runs.push((*check, program, report.work, worlds_max));

@@ -1,12 +1,12 @@
 //! The results of one check and of one test.
 
 use crate::notes::{AddedBound, Note};
-use crate::options::CheckOptions;
-use crate::trace::Trace;
+use crate::options::{BoundFlag, CheckOptions};
+use crate::trace::{ShorterTick, Trace};
 use smol_str::SmolStr;
 use std::fmt::{self, Display};
 use std::time::Duration;
-use verdi_core::{Expect, Property, PropertyKind};
+use verdi_core::{Expect, Property, PropertyKind, TICK};
 use verdi_diagnostics::Span;
 use verdi_explore::Stats;
 use verdi_hir::hir::{Check, CheckOrigin};
@@ -118,6 +118,11 @@ impl Row {
             trace: None,
             span: property.span,
         }
+    }
+
+    /// The tick of its run, if that is not the check's own.
+    pub fn shorter_tick(&self) -> Option<ShorterTick> {
+        self.trace.as_ref()?.shorter_tick
     }
 }
 
@@ -263,6 +268,19 @@ impl CheckReport {
             again: options.command(file, &check.title),
             options,
         }
+    }
+
+    /// The options with which the run of a row can be replayed.
+    pub(crate) fn options_of(&self, row: &Row) -> CheckOptions {
+        let mut options = self.options.clone();
+        let Some(tick) = row.shorter_tick() else { return options };
+
+        options.clocks.get_or_insert_default().0.tick = Some(tick.us);
+        if let Some(limit) = tick.ticks_max {
+            options.bounds.retain(|bound| bound.rule != TICK);
+            options.bounds.push(BoundFlag { rule: TICK.into(), limit, per_node: false });
+        }
+        options
     }
 }
 

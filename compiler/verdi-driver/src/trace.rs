@@ -70,6 +70,8 @@ pub struct Trace {
     pub reads: Vec<Source>,
     /// The choices that replay the run. A view of one layer has none.
     pub choices: Vec<Choice>,
+    /// The tick of the run, if it is not that of its check.
+    pub shorter_tick: Option<ShorterTick>,
     /// For each node, whether it is a service of a library.
     pub is_service: Vec<bool>,
     /// Whether details are left out. Lists and charts then mark the steps that the reasons are about.
@@ -89,6 +91,15 @@ pub struct Trace {
     pub handles: Vec<(String, String)>,
     /// For each node, whether its own name is not enough to name its threads. Empty if threads have no names.
     pub has_threads: Vec<bool>,
+}
+
+/// A tick that divides the one of a check.
+#[derive(Clone, Copy, Debug)]
+pub struct ShorterTick {
+    /// Its length in microseconds.
+    pub us: i64,
+    /// The bound on ticks that allows as much time as the check's own, if it has one.
+    pub ticks_max: Option<u64>,
 }
 
 /// An explanation of the last world of a run.

@@ -128,7 +128,15 @@ fn find(
         Kind::Check => {
             let report = complete(check_all(session, &options, reporter)?)?;
             let exit = report.exit();
-            Ok(report_json(&session.files, &[], &report, exit))
+            let mut json = report_json(&session.files, &[], &report, exit);
+
+            // A run with a shorter tick is in another variant of the check.
+            let rows = report.checks.iter().flat_map(|check| check.rows.iter().map(move |row| (check, row)));
+            for (at, (check, row)) in rows.enumerate().filter(|(_, (_, row))| row.shorter_tick().is_some()) {
+                let run = run_of_row(session, check, row).map(|(variant, path)| run_json(&variant, &path));
+                json["checks"][at]["run"] = run.into();
+            }
+            Ok(json)
         }
         Kind::Ladder => {
             let report = complete(ladder_all(session, &options, 1, reporter)?)?;

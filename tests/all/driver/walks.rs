@@ -3,9 +3,11 @@
 use serde_json::{Value, json};
 use std::path::PathBuf;
 use std::sync::Arc;
-use verdi_driver::Session;
+use verdi_driver::commands::check_all;
 use verdi_driver::fs::{Disk, Memory};
-use verdi_driver::walk::Walkable;
+use verdi_driver::options::CheckOptions;
+use verdi_driver::walk::{Walkable, path_of_row, run_of_row};
+use verdi_driver::{Session, SilentReporter};
 
 fn examples() -> Vec<PathBuf> {
     let folder = verdi_tests::root().join("examples");
@@ -246,4 +248,20 @@ fn a_walk_with_clocks_has_times_and_can_be_written_as_a_test() {
 
     let timeless = lamp().evaluate_expression(&[0], "Switch[0].now").expect("it is possible");
     assert!(timeless["error"].to_string().contains("no time passes"), "{timeless}");
+}
+
+#[test]
+fn a_run_with_a_shorter_tick_opens_in_a_variant_of_its_check() {
+    let text = "system Window {
+      node App { state began: Time = now }
+      invariant whole: App.now == App.began || App.now >= App.began + 2s
+    }
+    check \"window\" Window { under async; clocks }";
+    let session = Arc::new(Session::load(&Memory::new().with("a.verdi", text), &["a.verdi".into()]));
+    let result = check_all(&session, &CheckOptions::default(), &mut SilentReporter).unwrap();
+    let report = &result.report.checks[0];
+
+    let (variant, path) = run_of_row(&session, report, &report.rows[0]).expect("the run can be walked");
+    assert_eq!((variant.clocks.unwrap().to_string(), path.len()), ("tick=1s".to_owned(), 1));
+    assert_eq!(path_of_row(&session, report, &report.rows[0]), None);
 }

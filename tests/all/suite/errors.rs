@@ -47,8 +47,6 @@ const TESTED_ELSEWHERE: &[(Code, &str)] = &[
     (codes::V0739, "compiler/verdic/tests/cli/check/reports/passes/witnesses.rs"),
     (codes::V0750, "compiler/verdic/tests/cli/check/reports/passes/threads.rs"),
     (codes::V0751, "compiler/verdic/tests/cli/check/reports/passes/threads.rs"),
-    (codes::V0752, "compiler/verdic/tests/cli/check/reports/passes/time.rs"),
-    (codes::V0753, "compiler/verdic/tests/cli/check/reports/passes/time.rs"),
     (codes::V0754, "compiler/verdic/tests/cli/check/reports/passes/services.rs"),
     (codes::V0755, "compiler/verdic/tests/cli/check/reports/passes/services.rs"),
     // Emission.

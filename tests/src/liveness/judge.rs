@@ -167,7 +167,14 @@ impl<'a> Judge<'a> {
         if can_wait && graph.has(|at| !self.time_stops[at] && must_be_deadlock(system, world(at))) {
             return BTreeSet::from([Verdict::Violated]);
         }
-        let mut allowed = self.pass(None);
+
+        // Crashes hide deadlocks, and so do endless copies of a blocked packet.
+        let network = &system.network;
+        let mut allowed =
+            if network.has(Rule::Crash) { BTreeSet::from([Verdict::Inconclusive]) } else { self.pass(None) };
+        if network.has(Rule::Duplicate) && network.bounds.iter().all(|(rule, _)| *rule != Rule::Duplicate) {
+            allowed.insert(Verdict::Inconclusive);
+        }
         if graph.has(|at| may_be_deadlock(system, world(at))) {
             allowed.insert(Verdict::Violated);
         }

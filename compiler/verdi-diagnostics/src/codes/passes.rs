@@ -24,25 +24,6 @@ An idle worker is not reported. A thread counts as idle at the first wait of a `
 unless it takes a lock or a connection there. A thread that needs many more inputs, such as one at a large barrier,
 is reported. Raise `bound input` in that case.
 "#;
-    V0752 "liveness relies on a timer that is restarted" r#"
-Without `clocks`, a timer that stays armed fires eventually. A real timer never fires if it is restarted again and
-again before it is due:
-
-```verdi
-on timeout edit { dirty := true; start flush after 3s }   // every edit puts the flush off
-```
-
-The property fails once time is modelled. Add the clause that the warning names to see the run. If the timer fires
-in time in practice, state that with `clocks(late: …)`.
-"#;
-    V0753 "a shorter tick shows a violation" r#"
-Time passes in ticks. Unless `tick:` says otherwise, a tick is the greatest duration that divides every duration in
-the program. A strict comparison of instants may need a moment between two ticks, so a check that passes is
-repeated with shorter ticks. One of these searches has found a violation.
-
-Add the `tick:` of the warning to `clocks` to see the run. If your system really acts only on whole ticks, give
-its tick instead.
-"#;
     V0754 "a strict service shows a violation" r#"
 `Database`, `Log` and `Cache` leave out some behaviours of real servers that make every search larger, such as a
 `Commit` that takes effect although its client gets an error. The argument `strict: true` adds them. A check that

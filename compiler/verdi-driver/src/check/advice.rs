@@ -3,9 +3,7 @@
 //! - `unbounded` warns of rules that may keep a search from ending.
 //! - `size` says why a search is large, and what would help.
 //! - `never` and `unclaimed` say what a pass does not cover.
-//! - `follow_ups` makes small further searches after a pass.
 
-pub(crate) mod follow_ups;
 pub(crate) mod never;
 pub(crate) mod size;
 pub(super) mod unbounded;

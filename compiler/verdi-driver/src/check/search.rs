@@ -23,16 +23,15 @@ use super::rounds::RoundResults;
 use super::rules::bound_name;
 use super::time::standstill::Standstill;
 use super::{plan, time};
-use crate::notes::{Note, SetupNote, StorageNote, TimeNote};
+use crate::notes::{Note, SetupNote, StorageNote};
 use crate::reporter::Reporter;
 use order::answer_calls_early;
 use shrinking::shrink_runs;
 use std::sync::Arc;
-use verdi_core::{Expect, Fire, Program, Property, PropertyId, PropertyKind};
+use verdi_core::{Expect, Program, Property, PropertyId, PropertyKind};
 use verdi_diagnostics::Files;
 use verdi_explore::{
-    Answer, Checkpoints, Coverage, Feature, Go, Options, Order, Outcome, Phase, Rival, Stats, StopReason,
-    answered_by,
+    Checkpoints, Coverage, Feature, Go, Options, Order, Outcome, Phase, Rival, Stats, StopReason, answered_by,
 };
 use verdi_hir::hir;
 use verdi_interp::Interp;
@@ -259,7 +258,6 @@ impl Search<'_> {
         notes.extend(setup.reductions.notes(program, &outcome.stats));
         notes.extend(idle_bounds(program, self.request));
         notes.extend(time::standstill::notes(program, &outcome.coverage));
-        notes.extend(hidden_deadlocks(program, outcome));
         notes.extend(method_notes);
         notes.extend(graph.notes.drain(..).filter(|_| standstill.is_none()));
     }
@@ -346,16 +344,6 @@ fn idle_bounds(program: &Program, request: &Request) -> Vec<Note> {
         false => bound.is_on_rule() && bound.limit > 0 && !is_rule(&bound.rule),
     });
     idle.map(|bound| Note::Setup(SetupNote::IdleBound { rule: bound.rule.to_string() })).collect()
-}
-
-/// The note for a search that has found no deadlock, if crashes would hide one.
-fn hidden_deadlocks(program: &Program, outcome: &Outcome) -> Option<Note> {
-    let mut properties = program.properties.values().zip(&outcome.answers);
-    let passes = !outcome.is_stopped()
-        && properties.any(|(it, answer)| it.kind == PropertyKind::NoDeadlock && *answer == Answer::NotFound);
-    let crashes = |rule| program.fires(rule, |fire| matches!(fire, Fire::Crash(_)));
-    (passes && program.network.rules.keys().any(crashes))
-        .then_some(Note::Time(TimeNote::CrashesHideDeadlocks))
 }
 
 /// The title for progress reports: that of the check, and what the search does at the moment.

@@ -1,5 +1,6 @@
 //! From the outcome of a search to the verdict on a property.
 
+use super::deadlocks::what_hides_deadlocks;
 use super::rules::limit_that_waits_for;
 use crate::notes::stop_reason;
 use crate::results::{Limit, Verdict};
@@ -53,13 +54,10 @@ pub(crate) fn verdict_of(program: &Program, outcome: &Outcome, id: PropertyId) -
             Coverage::Sampled => Verdict::Sampled,
             Coverage::Complete(_) if is_reach => Verdict::Unreached,
             Coverage::Complete(_)
-                if property.kind == PropertyKind::NoDeadlock && time_hides_deadlocks(program) =>
+                if property.kind == PropertyKind::NoDeadlock
+                    && let Some(why) = what_hides_deadlocks(program) =>
             {
-                return undecided(
-                    "a slip or a bounded tick counts as a step in every world, which hides deadlocks: \
-                     remove `bound slip` and `bound tick`"
-                        .into(),
-                );
+                return undecided(why);
             }
             Coverage::Complete(limits)
                 if limits.none() && !program.domain_limited && program.only_inputs.is_empty() =>
@@ -77,14 +75,6 @@ pub(crate) fn verdict_of(program: &Program, outcome: &Outcome, id: PropertyId) -
         _ => None,
     };
     PropertyVerdict { verdict, expected: fails == (property.expect == Expect::Violates), reason }
-}
-
-/// Whether every world has a step of time that changes it or is held back.
-fn time_hides_deadlocks(program: &Program) -> bool {
-    program
-        .clocks
-        .iter()
-        .any(|clocks| clocks.slip.is_some() || program.bounds_on(clocks.tick).next().is_some())
 }
 
 /// The most serious runtime error at which a run of the search ended.

@@ -16,9 +16,9 @@ use crate::check::prepare::{Prepared, lowering_options, network_for, prepare};
 use crate::notes::{Note, TimeNote};
 use crate::options::{BoundFlag, CheckOptions};
 use crate::reporter::Reporter;
-use crate::results::{CheckReport, Row, Verdict};
+use crate::results::{Row, Verdict};
 use smol_str::SmolStr;
-use verdi_core::{Fire, Program, PropertyKind};
+use verdi_core::PropertyKind;
 
 /// The limit on the worlds of a search that only looks for more findings.
 const SHORT_SEARCH_WORLDS: u64 = 10_000;
@@ -52,7 +52,6 @@ impl<'a> Rung<'a> {
         let FaultBounds { raised, untried, added, provisional, limits_timeouts } = &self.bounds;
         let options = self.options(raised.iter().chain(added).chain(provisional), ladder.faults);
         let (mut run, program) = self.climb.run(&options, reporter)?;
-        doubt_deadlocks(&mut run, &program);
         self.climb.prove(&mut run, &program, reporter)?;
         let has_liveness = run.rows.iter().any(is_live);
         let is_claimed = |row: &&Row| run.rows.len() == 1 || !is_implicit(row, self.climb.check.span);
@@ -101,8 +100,7 @@ impl<'a> Rung<'a> {
             request.base.worlds_max = request.base.worlds_max.map(|most| most.min(SHORT_SEARCH_WORLDS));
         }
         let options = self.options(self.bounds.raised.iter().chain(&self.bounds.added), ladder.faults);
-        let (mut run, program) = Climb { request: &request, ..self.climb }.run(&options, reporter)?;
-        doubt_deadlocks(&mut run, &program);
+        let (run, _) = Climb { request: &request, ..self.climb }.run(&options, reporter)?;
         ladder.add(run, |row, known| match known.verdict {
             Verdict::Violated | Verdict::Reached => false,
             Verdict::Proved => is_found(row),
@@ -117,20 +115,6 @@ impl<'a> Rung<'a> {
             CheckOptions { under: Some(RUNGS[self.at].to_owned()), ..self.climb.options.clone() };
         options.bounds.extend(names.map(|name| BoundFlag { rule: name.clone(), limit, per_node: false }));
         options
-    }
-}
-
-/// Where nodes crash, some step is possible in every world. That no deadlock was found then shows nothing.
-fn doubt_deadlocks(run: &mut CheckReport, program: &Program) {
-    let crashes = |id| program.fires(id, |fire| matches!(fire, Fire::Crash(_)));
-    if !program.network.rules.keys().any(crashes) {
-        return;
-    }
-    for row in run.rows.iter_mut().filter(|row| row.kind == Some(PropertyKind::NoDeadlock) && is_absent(row))
-    {
-        row.verdict = Verdict::Inconclusive;
-        row.expected = false;
-        row.reason = Some("a crash counts as a step in every world".to_owned());
     }
 }
 

@@ -2,7 +2,6 @@
 
 use super::words::stop_reason;
 use super::{Cause, Gap};
-use crate::numbers::grouped;
 use verdi_explore::StopReason;
 
 /// Strings are the names of things in the program, unless a variant says otherwise.
@@ -12,7 +11,6 @@ pub enum GapNote {
     NeverHappened { gaps: Vec<Gap>, cause: Option<Cause> },
     SkippedRow { kind: String },
     Unsettled { limits: Vec<String> },
-    DeadlockLimit,
     HangsBeyond { limits: Vec<String> },
     HangsUndecided(StopReason),
     RestartsUndecided { property: String, timers: String },
@@ -34,10 +32,6 @@ impl GapNote {
             Self::SkippedRow { kind } => format!(
                 "an update of `{kind}` can leave a row unchanged, because its map has no entry for the row's \
                  value; `UpdateWhere` and `ModifyWhere` take functions instead"
-            ),
-            Self::DeadlockLimit => format!(
-                "some worlds were assumed not to be deadlocks, because more than {} worlds follow them",
-                grouped(verdi_machine::Machine::DEADLOCK_WORLDS_MAX as u64)
             ),
             Self::HangsUndecided(StopReason::Worlds) => {
                 "this check is too large to tell whether individual threads hang; try it with smaller bounds"

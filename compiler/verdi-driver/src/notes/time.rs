@@ -15,7 +15,6 @@ pub enum TimeNote {
     LivenessNotBegun,
     NeedsFairInputs { property: String, network: String, inputs: Option<String> },
     NeedsDisconnect { property: String },
-    CrashesHideDeadlocks,
     Vacuous { property: String },
     TimeoutsUnlimited,
 }
@@ -51,11 +50,6 @@ impl TimeNote {
             Self::OnlyTicksDecide => {
                 "liveness, `settled` and `deadlock free` are searched tick by tick: claim them in another check, \
                  whose durations are a few ticks"
-                    .into()
-            }
-            Self::CrashesHideDeadlocks => {
-                "`deadlock_free` holds wherever a node could crash or reboot, even if a bound forbids that: check \
-                 it under a network without crashes"
                     .into()
             }
             Self::Vacuous { property } => {

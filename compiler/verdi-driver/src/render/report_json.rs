@@ -38,6 +38,7 @@ pub fn report_json(files: &Files, diagnostics: &[Diagnostic], report: &Report, e
 
 fn row_json(files: &Files, check: &CheckReport, row: &Row) -> Json {
     let (line, column) = files.position(check.span.file, check.span.start);
+    let options = check.options_of(row);
     let mut value = json!({
         "name": check.name,
         "verdict": row.verdict.name(),
@@ -51,7 +52,7 @@ fn row_json(files: &Files, check: &CheckReport, row: &Row) -> Json {
         "system": check.system,
         "network": check.network,
         "under": check.options.under,
-        "bounds": check.options.bounds.iter().map(BoundFlag::to_string).collect::<Vec<_>>(),
+        "bounds": options.bounds.iter().map(BoundFlag::to_string).collect::<Vec<_>>(),
         "depth": check.options.depth,
         "search": check.options.search.name(),
         "distinct": count_json(check.work.distinct),
@@ -73,7 +74,7 @@ fn row_json(files: &Files, check: &CheckReport, row: &Row) -> Json {
     if !row.searched_within.is_empty() {
         value["searched_within"] = row.searched_within.iter().map(ToString::to_string).collect();
     }
-    add_overrides(&mut value, check);
+    add_overrides(&mut value, check, &options);
     if let Some(trace) = &row.trace {
         add_run(&mut value, trace, check.options.layer);
     }

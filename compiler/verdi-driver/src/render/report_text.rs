@@ -21,7 +21,9 @@ pub fn check_text(report: &CheckReport, timed: bool, style: &Style) -> String {
     for row in &report.rows {
         row_text(&mut out, report, row, longest, style);
     }
-    let rests_on_them = |row: &Row| !matches!(row.verdict, Verdict::Inconclusive | Verdict::Proved);
+    let rests_on_them = |row: &Row| {
+        !matches!(row.verdict, Verdict::Inconclusive | Verdict::Proved) && row.shorter_tick().is_none()
+    };
     if !report.assumptions.is_empty() && report.rows.iter().any(rests_on_them) {
         let time = format!("time: {}", report.assumptions.join(", "));
         out.push_str(&indented(&wrap(&time, style.width.saturating_sub(9)), 2, 6));

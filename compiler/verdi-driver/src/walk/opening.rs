@@ -44,7 +44,10 @@ pub fn opening(session: &Arc<Session>, only: Option<usize>) -> Opening {
         let Some(report) = reports.into_iter().flatten().find(|report| report.span == check.span) else {
             continue;
         };
-        decided &= report.rows.iter().all(|row| row.verdict != Verdict::Inconclusive);
+        decided &= report
+            .rows
+            .iter()
+            .all(|row| row.verdict != Verdict::Inconclusive && row.shorter_tick().is_none());
         for row in report.rows.iter().filter(|row| row.verdict == Verdict::Violated) {
             let Some(path) = path_of_row(session, &report, row) else { continue };
             if !row.expected {
@@ -56,17 +59,17 @@ pub fn opening(session: &Arc<Session>, only: Option<usize>) -> Opening {
     expected.unwrap_or(if decided { Opening::Nothing } else { Opening::Undecided })
 }
 
-/// The run of a property as a path through the worlds of its check.
+/// The run of a property as a path through the worlds of its check. A run with a shorter tick has none.
 pub fn path_of_row(session: &Arc<Session>, report: &CheckReport, row: &Row) -> Option<Vec<usize>> {
-    run_of_row(session, report, row).map(|(_, path)| path)
+    run_of_row(session, report, row).filter(|_| row.shorter_tick().is_none()).map(|(_, path)| path)
 }
 
-/// The same, with the network, bounds and clocks under which the run was found.
+/// The run of a property, with the network, bounds and clocks under which the run was found.
 pub fn run_of_row(session: &Arc<Session>, report: &CheckReport, row: &Row) -> Option<(Variant, Vec<usize>)> {
     let steps = steps_json(row.trace.as_ref()?);
     let check = session.checks().position(|check| check.span == report.span && check.title == report.name)?;
-    let CheckOptions { under, bounds, clocks, .. } = &report.options;
-    let variant = Variant { check, under: under.clone(), bounds: bounds.clone(), clocks: *clocks };
+    let CheckOptions { under, bounds, clocks, .. } = report.options_of(row);
+    let variant = Variant { check, under, bounds, clocks };
     let model = Walkable::new(Arc::clone(session), variant.clone()).ok()?;
     let steps = steps.as_array()?;
     Some((variant, model.path_of(steps))).filter(|(_, path)| path.len() == steps.len())

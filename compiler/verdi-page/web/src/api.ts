@@ -260,6 +260,8 @@ export interface Row {
   /** For an infinite run: the number of steps before those that repeat. */
   loop?: number;
   trace?: Step[];
+  /** The same run, if it has a shorter tick than the check. */
+  run?: Run | null;
   ending?: Explanation;
 }
 

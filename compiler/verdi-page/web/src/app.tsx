@@ -67,7 +67,7 @@ export function App({ masthead, warning }: { masthead: ComponentChildren; warnin
     if (program.checks.length === 0)
       return <Message text="This program has no checks. Add one to explore its worlds." />;
     if (address.tab === 'results')
-      return <Results {...jobProps('check')} check={check} open={open} isBusy={isBusy} />;
+      return <Results {...jobProps('check')} check={check} open={open} show={show} isBusy={isBusy} />;
     if (address.tab === 'ladder') return <LadderPanel {...jobProps('ladder')} show={show} />;
     if (address.tab === 'proofs') return <ProofsPanel {...jobProps('prove')} />;
     if (!frame) return <main />;

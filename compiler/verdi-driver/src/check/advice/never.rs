@@ -15,7 +15,7 @@ use crate::results::Row;
 use crate::session::Session;
 use indexmap::{IndexMap, IndexSet};
 use std::collections::BTreeSet;
-use verdi_core::{Program, PropertyKind, Ty};
+use verdi_core::{Program, Ty};
 use verdi_explore::{Coverage, Limits, Options};
 use verdi_hir::hir;
 use verdi_machine::{Milestone, Milestones, StmtId};
@@ -118,12 +118,9 @@ pub(in crate::check) fn notes(
     let note = |(cause, gaps): (Option<Cause>, IndexSet<Gap>)| {
         Note::Gap(GapNote::NeverHappened { gaps: gaps.into_iter().collect(), cause })
     };
-    let is_deadlock_free = passes().any(|row| row.kind == Some(PropertyKind::NoDeadlock));
-    let is_cut = is_deadlock_free && !record.has_missed(Milestone::DeadlockLimit);
 
     let mut notes = skipped_rows::notes(&record);
     notes.extend(by_cause.into_iter().map(note));
-    notes.extend(is_cut.then_some(Note::Gap(GapNote::DeadlockLimit)));
     notes
 }
 

@@ -57,6 +57,7 @@ pub(super) fn effects(step: &Json) -> Json {
 /// The trace file for a row of a report. It also has the texts that describe each step.
 pub fn trace_file(report: &CheckReport, row: &Row) -> Json {
     let steps = row.trace.as_ref().map_or(Json::Null, steps_json);
+    let options = report.options_of(row);
     let mut file = json!({
         "format": FORMAT,
         "version": 1,
@@ -66,23 +67,23 @@ pub fn trace_file(report: &CheckReport, row: &Row) -> Json {
         "network": report.network,
         "property": row.property,
         "verdict": row.verdict.name(),
-        "under": report.options.under,
-        "bounds": report.options.bounds.iter().map(BoundFlag::to_string).collect::<Vec<_>>(),
-        "depth": report.options.depth,
+        "under": options.under,
+        "bounds": options.bounds.iter().map(BoundFlag::to_string).collect::<Vec<_>>(),
+        "depth": options.depth,
         "ending": row.trace.as_ref().map(|trace| ending_json(&trace.ending)),
         "loop": row.trace.as_ref().and_then(|trace| trace.back),
         "steps": steps,
     });
-    add_overrides(&mut file, report);
+    add_overrides(&mut file, report, &options);
     file
 }
 
 /// Adds the fields for `--clocks` and `--system`, which only a report with these flags has.
-pub(crate) fn add_overrides(object: &mut Json, report: &CheckReport) {
-    if let Some(clocks) = report.options.clocks {
+pub(crate) fn add_overrides(object: &mut Json, report: &CheckReport, options: &CheckOptions) {
+    if let Some(clocks) = options.clocks {
         object["clocks"] = clocks.to_string().into();
     }
-    if let Some(system) = &report.options.system {
+    if let Some(system) = &options.system {
         object["system_override"] = system.as_str().into();
         object["implicit_check"] = (report.origin == CheckOrigin::Implicit).into();
     }

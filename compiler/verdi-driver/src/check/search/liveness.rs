@@ -4,7 +4,7 @@ mod real_loops;
 
 use super::endless::exact_worlds_max;
 use super::recording::milestones_of;
-use crate::check::advice::follow_ups::restarted_timers;
+use crate::check::follow_ups::restarted_timers;
 use crate::check::reductions::Reductions;
 use crate::check::request::Request;
 use crate::check::time;

@@ -1,7 +1,7 @@
 // The verdicts of a check, and the runs that its search found.
 
 import { useEffect } from 'preact/hooks';
-import { type Step, rowsOf } from '../api.ts';
+import { type Run, type Step, rowsOf } from '../api.ts';
 import { continuation } from '../run/ending.ts';
 import { Causes } from './growth.tsx';
 import { type JobProps, JobState } from './job.tsx';
@@ -10,9 +10,10 @@ import { count } from './numbers.ts';
 export function Results({
   check,
   open,
+  show,
   isBusy,
   ...state
-}: JobProps & { check: number; open: (steps: Step[]) => void; isBusy: boolean }) {
+}: JobProps & { check: number; open: (steps: Step[]) => void; show: (run: Run) => void; isBusy: boolean }) {
   // The search begins by itself, unless that would end another job.
   useEffect(() => {
     if (!state.job && !isBusy) state.start();
@@ -44,7 +45,7 @@ export function Results({
                   </td>
                   <td>
                     {row.trace ? (
-                      <button type="button" onClick={() => open(row.trace ?? [])}>
+                      <button type="button" onClick={() => (row.run ? show(row.run) : open(row.trace ?? []))}>
                         Open the run ({count(row.length ?? 0)} {row.length === 1 ? 'step' : 'steps'})
                       </button>
                     ) : null}

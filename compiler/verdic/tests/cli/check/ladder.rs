@@ -197,7 +197,7 @@ fn a_ladder_says_that_one_caller_has_no_overlapping_operations() {
 #[test]
 fn crashes_do_not_make_a_system_free_of_deadlocks() {
     let ended = climb(GREETING, "under async; holds once; deadlock free", &[]);
-    assert_says(&ended, "not decided under crash (a crash counts as a step in every world)");
+    assert_says(&ended, "not decided under crash (a crash counts as a step");
 }
 
 #[test]

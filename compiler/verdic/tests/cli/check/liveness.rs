@@ -190,11 +190,36 @@ fn a_pass_says_if_it_needs_the_database_to_end_a_transaction() {
 }
 
 #[test]
-fn a_pass_says_that_crashes_hide_deadlocks() {
+fn the_order_of_claims_does_not_swap_their_loops() {
     let folder = Folder::new();
-    let path = folder.file("s.verdi", "system S { node N {} }\ncheck \"c\" S { under crash; deadlock free }");
-    let ended = verdic(&["check", &path, "--width", "300"]);
-    assert!(ended.code == 0 && ended.out.contains("a network without crashes"), "{}{}", ended.out, ended.err);
+    for claims in ["calm, delivered, collected", "delivered, collected, calm"] {
+        // The lifts make the graph large.
+        let text = format!(
+            "system Parcels {{
+               node Locker {{
+                 input Collect | Kick
+                 state kicks: int = 0
+                 state is_empty: bool = false
+                 on call Open: bool {{ kicks < 3 }}
+                 unfair on input Kick when kicks < 3 {{ kicks += 1 }}
+                 unfair on input Collect {{ is_empty := true }}
+               }}
+               node Courier {{
+                 state answer: Option<bool> = None
+                 on start {{ while answer == None {{ answer := await Locker.Open within 2s }} }}
+               }}
+               node Lift[4] {{ input Move; state floor: int = 0; unfair on input Move {{ floor := (floor + 1) % 7 }} }}
+               invariant calm: settled ==> Courier.answer != None
+               liveness delivered: eventually Courier.answer == Some(true)
+               liveness collected: Courier.answer == Some(true) ~> Locker.is_empty
+             }}
+             check \"c\" Parcels {{ under flaky; bound drop <= 2; bound timeout <= 1; holds {claims} }}"
+        );
+        let ended = verdic(&["check", &folder.file("s.verdi", text), "--width", "300"]);
+        assert_eq!(ended.code, 1, "{}{}", ended.out, ended.err);
+        assert_eq!(ended.out.matches("violated").count(), 2, "{}", ended.out);
+        assert!(!ended.out.contains("prevents a fair rule"), "{}", ended.out);
+    }
 }
 
 #[test]

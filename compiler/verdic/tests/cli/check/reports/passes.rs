@@ -1,5 +1,6 @@
 //! A pass says what it has not tested, and claims nothing behind an error.
 
+mod deadlocks;
 mod errors;
 mod services;
 mod settled;
@@ -36,6 +37,13 @@ impl Report {
     #[track_caller]
     fn assert_says(&self, phrase: &str) {
         assert!(self.0.to_string().contains(phrase), "{:#}", self.0);
+    }
+
+    /// Asserts that there are these verdicts, and that the report has a phrase.
+    #[track_caller]
+    fn assert_gives(&self, verdicts: &[&str], phrase: &str) {
+        assert_eq!(self.verdicts(), verdicts, "{:#}", self.0);
+        self.assert_says(phrase);
     }
 
     /// Asserts that the exit code is 0, and that there are exactly these warnings.

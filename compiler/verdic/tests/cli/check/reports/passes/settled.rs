@@ -129,7 +129,7 @@ fn no_other_check_and_no_ladder_hides_that_nothing_settles() {
 }
 
 #[test]
-fn a_claim_that_needs_a_restarted_timer_gets_a_warning() {
+fn a_claim_that_needs_a_restarted_timer_is_undecided() {
     let text = "system Sliding {
       node Entry {
         state is_stale: bool = true
@@ -142,6 +142,7 @@ fn a_claim_that_needs_a_restarted_timer_gets_a_warning() {
       invariant repaired: settled ==> !Entry.is_stale
     }
     check \"sliding\" Sliding { under timed }";
-    check(&text.replace("RENEWS", "true"), &[]).assert_passes_with(&["V0752"]);
+    check(&text.replace("RENEWS", "true"), &[])
+        .assert_gives(&["inconclusive"], "add `clocks(delay: 1s, late: 0s)`");
     check(&text.replace("is_stale && RENEWS", "!is_stale"), &[]).assert_passes_with(&[]);
 }

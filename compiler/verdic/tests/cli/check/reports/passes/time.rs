@@ -1,12 +1,13 @@
 use super::check;
+use crate::{Folder, verdic};
 
 #[test]
 fn a_timer_that_is_restarted_forever_may_never_fire() {
-    for (start, codes) in [
-        ("start search after 2s", &["V0752"][..]),
-        ("stop search; start search", &["V0752"]),
-        ("start search", &[]),
-        ("if !stale { start search after 2s }", &[]),
+    for (start, verdict) in [
+        ("start search after 2s", "inconclusive"),
+        ("stop search; start search", "inconclusive"),
+        ("start search", "exhaustive"),
+        ("if !stale { start search after 2s }", "exhaustive"),
     ] {
         let text = format!(
             "system Debounce {{
@@ -21,7 +22,7 @@ fn a_timer_that_is_restarted_forever_may_never_fire() {
              }}
              check \"debounce\" Debounce {{ under timed }}"
         );
-        check(&text, &[]).assert_passes_with(codes);
+        assert_eq!(check(&text, &[]).verdicts(), [verdict], "{start}");
     }
 }
 
@@ -34,7 +35,7 @@ fn only_an_entry_that_is_renewed_may_never_expire() {
       liveness ends: 1 in Redis.entries ~> 1 not in Redis.entries
     }
     check \"sessions\" Sessions { under timed }";
-    check(text, &[]).assert_passes_with(&["V0752"]);
+    check(text, &[]).assert_gives(&["inconclusive"], "although it is restarted forever: add `clocks`");
     check(&text.replace("Expire(1, 3s)", "Expire(2, 3s)"), &[]).assert_passes_with(&[]);
 }
 
@@ -55,9 +56,7 @@ fn half_the_tick_finds_a_moment_between_two_ticks() {
     };
 
     for clocks in ["clocks", "clocks; bound tick <= 1"] {
-        let report = window("> opened", clocks);
-        report.assert_passes_with(&["V0753"]);
-        report.assert_says("`tick: 2s`");
+        window("> opened", clocks).assert_gives(&["violated"], "`tick: 2s`");
     }
     window("> opened", "clocks(tick: 4s)").assert_passes_with(&[]);
     window(">= opened + 4s", "clocks").assert_passes_with(&[]);
@@ -84,9 +83,7 @@ fn zones_name_a_tick_that_shows_the_violation() {
     for (count, window, tick) in [(2, "1s", "250ms"), (2, "3s", "1s"), (1, "9us", "3us"), (1, "7us", "1us")] {
         let text = instants_within(count, window, "");
         for zones in ["auto", "only"] {
-            let report = check(&text, &["--zones", zones]);
-            report.assert_passes_with(&["V0753"]);
-            report.assert_says(&format!("`tick: {tick}`"));
+            check(&text, &["--zones", zones]).assert_gives(&["violated"], &format!("`tick: {tick}`"));
         }
         assert_eq!(check(&text, &["--clocks", &format!("tick={tick}")]).verdicts(), ["violated"]);
     }
@@ -101,7 +98,38 @@ fn a_shorter_tick_keeps_the_time_that_a_bound_allows() {
 #[test]
 fn half_the_tick_is_tried_without_zones() {
     for (clauses, zones) in [("bound depth <= 9", "auto"), ("", "off")] {
-        check(&instants_within(1, "1s", clauses), &["--zones", zones]).assert_passes_with(&["V0753"]);
+        check(&instants_within(1, "1s", clauses), &["--zones", zones])
+            .assert_gives(&["violated"], "`tick: 500ms`");
         check(&instants_within(2, "1s", clauses), &["--zones", zones]).assert_passes_with(&[]);
     }
+}
+
+#[test]
+fn a_run_with_a_shorter_tick_replays() {
+    for clauses in ["", "bound tick <= 1"] {
+        let folder = Folder::new();
+        let file = folder.file("a.verdi", instants_within(2, "1s", clauses));
+        let trace = folder.file("run.json", "");
+        assert_eq!(verdic(&["check", &file, "--out", &trace, "--format", "json"]).code, 1);
+        let report = folder.file("report.json", verdic(&["check", &file, "--json"]).out);
+
+        for saved in [&trace, &report] {
+            let replayed = verdic(&["check", &file, "--replay", saved]);
+            assert!(
+                replayed.code == 1 && replayed.out.contains("never_fits fails"),
+                "{}{}",
+                replayed.out,
+                replayed.err
+            );
+        }
+    }
+}
+
+#[test]
+fn each_claim_gets_the_tick_that_it_needs() {
+    let clauses = "violates never_fits; reaches moved: App.last < App.now && App.now < App.last + 1s";
+    let report = check(&instants_within(2, "1s", clauses), &[]);
+    report.assert_passes_with(&[]);
+    report.assert_gives(&["violated", "reached"], "`tick: 500ms`");
+    report.assert_says("`tick: 250ms`");
 }

@@ -1,4 +1,4 @@
-//! Looks for what a true pass may hide. The results are warnings and notes; no verdict changes.
+//! Looks for what a pass may hide. `tick` and `time` may withdraw the pass; the others only warn.
 //!
 //! Follow-ups are extra searches. The search for threads that hang is in
 //! `verdi-explore/src/liveness/hangs.rs`.
@@ -14,6 +14,7 @@ pub(in crate::check) use time::restarted_timers;
 
 use crate::check::request::Request;
 use crate::check::search::SearchResult;
+use crate::notes::{GapNote, Note};
 use crate::reporter::Reporter;
 use crate::results::{CheckReport, Row, Verdict};
 use crate::session::Session;
@@ -31,6 +32,18 @@ pub(crate) struct FollowUp<'a> {
 }
 
 impl FollowUp<'_> {
+    /// Corrects the verdicts that rest on the length of a tick, or on a timer that may never fire.
+    pub(crate) fn revise(self, report: &mut CheckReport) {
+        self.try_shorter_ticks(report);
+        self.doubt_restarts(report);
+        self.doubt_restarts_while_settling(report);
+
+        // These notes say what a pass has not tested.
+        if !report.rows.iter().any(|row| row.verdict.is_pass()) {
+            report.notes.retain(|note| !matches!(note, Note::Gap(GapNote::NeverHappened { .. })));
+        }
+    }
+
     /// The warnings about the passes of a report. What remains undecided is added to its notes.
     pub(crate) fn warnings(self, report: &mut CheckReport, reporter: &mut dyn Reporter) -> Vec<Diagnostic> {
         if !report.rows.iter().any(is_pass) {
@@ -38,9 +51,6 @@ impl FollowUp<'_> {
         }
         let mut warnings = self.lost_loops();
         warnings.extend(self.hang(report, reporter));
-        warnings.extend(self.restarts(report));
-        warnings.extend(self.restarts_while_settling(report));
-        warnings.extend(self.coarse_tick(report));
         warnings.extend(self.lenient_services(report));
         warnings
     }

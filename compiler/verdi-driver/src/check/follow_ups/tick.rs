@@ -1,29 +1,30 @@
-//! Looks for violations that need a moment between two ticks.
+//! Looks for runs that need a moment between two ticks. A check without `tick:` allows them, so they are
+//! verdicts.
 //!
 //! Zones search with a much shorter tick. Their work is limited to about that of the searches before them.
 //! Ticks search with half the tick, which also covers the programs and claims that zones do not decide.
 
 use super::time::WORLDS_MAX;
 use super::{FollowUp, is_pass};
-use crate::check::plan;
 use crate::check::prepare::prepare;
 use crate::check::request::Request;
 use crate::check::search::Search;
 use crate::check::time::ticks_max;
 use crate::check::turns::{LONG_TICKS, defers_first_worlds};
-use crate::check::verdict::verdict_of;
+use crate::check::why::add_reasons;
+use crate::check::{plan, row};
 use crate::notes::{GapNote, Note};
-use crate::results::{CheckReport, Verdict};
+use crate::results::{CheckReport, Row, Verdict};
+use crate::trace::ShorterTick;
 use std::sync::Arc;
 use verdi_core::{Clocks, DataStyle, Expect, Micros, Program, PropertyKind, Stmt, TICK};
-use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::Feature;
 use verdi_hir::lower;
 
 /// Zones divide the tick into at least this many parts, if it has so many microseconds.
 const FINE_PARTS: i64 = 100;
 
-/// The divisions of the tick that a warning prefers, because their runs are easier to read.
+/// The divisions of the tick that a report prefers, because their runs are easier to read.
 const FRIENDLY_PARTS: [i64; 5] = [2, 3, 4, 5, 10];
 
 /// The work that zones always get. It takes about as long as compiling a small check.
@@ -33,17 +34,18 @@ const BASE_WORK: u64 = 10_000_000;
 const WORLD_WORK_MIN: u64 = 1_000;
 const WORLD_WORK_MAX: u64 = 10_000;
 
-/// What a shorter tick does to the passes of a check.
-#[derive(PartialEq, Eq)]
+/// What a shorter tick does to the claims for which a check has found no run.
 enum Finding {
     Holds,
     Undecided,
-    Violated(Violation),
+    Refuted(Runs),
 }
 
-#[derive(PartialEq, Eq)]
-struct Violation {
-    property: String,
+/// The rows that a shorter tick violates or reaches.
+struct Runs {
+    rows: Vec<Row>,
+    /// The program with that tick.
+    program: Arc<Program>,
     /// The number of parts into which the tick was divided.
     parts: i64,
 }
@@ -58,24 +60,33 @@ struct Subdivision<'a> {
 }
 
 impl FollowUp<'_> {
-    /// The warning about a pass that a shorter tick turns into a violation.
-    pub(super) fn coarse_tick(self, report: &mut CheckReport) -> Option<Diagnostic> {
+    /// Replaces the rows without a run for which a shorter tick has one.
+    pub(super) fn try_shorter_ticks(self, report: &mut CheckReport) {
         let program = self.result.machine.program();
-        let clocks = program.clocks.as_ref()?;
-        let has_tick = self.check.clocks.as_ref()?.tick.is_some() || self.lowering.clocks.tick.is_some();
+        let Some((clocks, clause)) = program.clocks.as_ref().zip(self.check.clocks.as_ref()) else { return };
+        let has_tick = clause.tick.is_some() || self.lowering.clocks.tick.is_some();
         if has_tick || clocks.step == 1 || !self.uses_instants(program) {
-            return None;
+            return;
         }
 
-        let subdivision = Subdivision { pass: self, report: &*report, program, clocks };
-        match subdivision.search() {
-            Finding::Holds => None,
-            Finding::Violated(violation) => Some(subdivision.warning(&violation)),
-            Finding::Undecided => {
-                let parts = if clocks.step % 2 == 0 { 2 } else { fine_parts(clocks.step) };
-                let tick = Micros::exact(clocks.step / parts).to_string();
-                report.notes.push(Note::Gap(GapNote::ShorterTickUndecided { tick }));
-                None
+        // The other claims may need a still shorter tick.
+        while report.rows.iter().any(has_no_run) {
+            let subdivision = Subdivision { pass: self, report: &*report, program, clocks };
+            match subdivision.search() {
+                Finding::Holds => return,
+                Finding::Refuted(runs) => {
+                    for row in subdivision.finish_rows(runs) {
+                        match report.rows.iter_mut().find(|own| own.property == row.property) {
+                            Some(own) => *own = row,
+                            None => report.rows.push(row),
+                        }
+                    }
+                }
+                Finding::Undecided => {
+                    let parts = if clocks.step % 2 == 0 { 2 } else { fine_parts(clocks.step) };
+                    let tick = Micros::exact(clocks.step / parts).to_string();
+                    return report.notes.push(Note::Gap(GapNote::ShorterTickUndecided { tick }));
+                }
             }
         }
     }
@@ -104,7 +115,7 @@ impl Subdivision<'_> {
 
     fn search_after_ticks(self) -> Finding {
         let (half, half_worlds) = self.search_half(WORLDS_MAX);
-        if matches!(half, Finding::Violated(_)) {
+        if matches!(half, Finding::Refuted(_)) {
             return half;
         }
 
@@ -119,7 +130,8 @@ impl Subdivision<'_> {
         // A shorter tick has a few more zones.
         let work_max = BASE_WORK + work + work / 4;
         let fine = self.search_fine(work_max);
-        if fine != Finding::Undecided || defers_first_worlds(self.program, self.pass.check, self.pass.request)
+        if !matches!(fine, Finding::Undecided)
+            || defers_first_worlds(self.program, self.pass.check, self.pass.request)
         {
             return fine;
         }
@@ -136,11 +148,8 @@ impl Subdivision<'_> {
             self.lowering(2).and_then(|it| self.pass.repeat(self.pass.check.clone(), &it, worlds_max));
         let Some(checked) = checked else { return (Finding::Undecided, 0) };
 
-        let rows =
-            checked.report.rows.iter().filter(|row| self.has_passed(&row.property, row.kind, row.expect));
-        let verdicts: Vec<_> = rows.map(|row| (row.property.as_str(), row.verdict)).collect();
         let worlds = checked.result.as_ref().map_or(0, |result| result.outcome.stats.visited());
-        (Finding::of(&verdicts, 2), worlds)
+        (self.finding(checked.report.rows, checked.program, 2), worlds)
     }
 
     /// Searches with zones and a much shorter tick.
@@ -156,24 +165,24 @@ impl Subdivision<'_> {
 
         let mut work_left = work_max;
         match self.search_zones(fine_parts(self.clocks.step), &mut work_left) {
-            Finding::Violated(violation) => Finding::Violated(self.with_friendly_tick(violation, work_max)),
+            Finding::Refuted(runs) => Finding::Refuted(self.with_friendly_tick(runs, work_max)),
             // A slip shrinks with the tick, so this pass says nothing about half the tick.
             Finding::Holds if self.clocks.slip.is_some() => Finding::Undecided,
             finding => finding,
         }
     }
 
-    /// Replaces a violation by one with the longest friendly tick, if zones find any.
-    fn with_friendly_tick(self, violation: Violation, mut work_left: u64) -> Violation {
+    /// Replaces some runs by those with the longest friendly tick, if zones find any.
+    fn with_friendly_tick(self, runs: Runs, mut work_left: u64) -> Runs {
         for parts in FRIENDLY_PARTS {
-            if parts < violation.parts
+            if parts < runs.parts
                 && work_left > 0
-                && let Finding::Violated(friendly) = self.search_zones(parts, &mut work_left)
+                && let Finding::Refuted(friendly) = self.search_zones(parts, &mut work_left)
             {
                 return friendly;
             }
         }
-        violation
+        runs
     }
 
     /// Searches with zones, and subtracts their work.
@@ -192,21 +201,31 @@ impl Subdivision<'_> {
         // No verdict rests on a pass of this search.
         let mut zones = search.zones(&program, *work_left);
         zones.tests_passes = false;
-        let outcome = zones.run(&mut |_| Ok(())).outcome;
-        *work_left = work_left.saturating_sub(outcome.stats.zone_work);
+        let found = zones.run(&mut |_| Ok(()));
+        *work_left = work_left.saturating_sub(found.outcome.stats.zone_work);
 
-        let passes =
-            program.properties.iter().filter(|(_, it)| self.has_passed(&it.name, Some(it.kind), it.expect));
-        let verdicts: Vec<_> =
-            passes.map(|(id, it)| (it.name.as_str(), verdict_of(&program, &outcome, id).verdict)).collect();
-        Finding::of(&verdicts, parts)
+        let result = search.result_of_zones(&program, found);
+        let rows = program.properties.keys().map(|id| row(session, &result, id, request.layer));
+        self.finding(rows.collect(), program, parts)
     }
 
-    /// Whether a property has passed in the check itself. The implicit `no_fault` has no row while it holds.
-    fn has_passed(self, name: &str, kind: Option<PropertyKind>, expect: Expect) -> bool {
-        match self.report.rows.iter().find(|own| own.property == name) {
-            Some(own) => is_pass(own),
-            None => kind == Some(PropertyKind::NoFault) && expect == Expect::Holds,
+    /// Sums up the rows of a program whose tick is divided into `parts`.
+    fn finding(self, mut rows: Vec<Row>, program: Arc<Program>, parts: i64) -> Finding {
+        rows.retain(|row| self.is_in_question(row));
+        if !rows.is_empty() && rows.iter().all(has_no_run) {
+            return Finding::Holds;
+        }
+
+        rows.retain(|row| matches!(row.verdict, Verdict::Violated | Verdict::Reached) && row.trace.is_some());
+        if rows.is_empty() { Finding::Undecided } else { Finding::Refuted(Runs { rows, program, parts }) }
+    }
+
+    /// Whether the check itself has found no run for a property. The implicit `no_fault` has no row while it
+    /// holds.
+    fn is_in_question(self, row: &Row) -> bool {
+        match self.report.rows.iter().find(|own| own.property == row.property) {
+            Some(own) => has_no_run(own),
+            None => row.kind == Some(PropertyKind::NoFault) && row.expect == Expect::Holds,
         }
     }
 
@@ -238,32 +257,25 @@ impl Subdivision<'_> {
         ticks_max(self.program).map(|ticks| ticks.saturating_mul(parts.unsigned_abs()))
     }
 
-    fn warning(self, violation: &Violation) -> Diagnostic {
-        let tick = Micros::exact(self.clocks.step / violation.parts);
-        let message = format!("`{}` is violated with `tick: {tick}`", violation.property);
-        let bound = self
-            .scaled_tick_bound(violation.parts)
-            .map(|ticks| format!(", and write `bound tick <= {ticks}`"));
-        let advice = format!(
-            "to see the run, add `tick: {tick}` to the `clocks` of \"{}\"{}",
-            self.pass.check.title,
-            bound.unwrap_or_default()
-        );
-        Diagnostic::warning(codes::V0753, self.clocks.span, message)
-            .label(format!("time passes in steps of {} here", Micros::exact(self.clocks.step)))
-            .note(advice)
+    /// Explains some runs, and says with which tick they can be repeated.
+    fn finish_rows(self, Runs { mut rows, program, parts }: Runs) -> Vec<Row> {
+        add_reasons(self.pass.session, &program, &mut rows);
+
+        let tick = ShorterTick { us: self.clocks.step / parts, ticks_max: self.scaled_tick_bound(parts) };
+        let bound = tick.ticks_max.map(|ticks| format!(" and `bound tick <= {ticks}`")).unwrap_or_default();
+        for row in &mut rows {
+            row.reason = Some(format!("with `tick: {}`{bound}", Micros::exact(tick.us)));
+            if let Some(trace) = &mut row.trace {
+                trace.shorter_tick = Some(tick);
+            }
+        }
+        rows
     }
 }
 
-impl Finding {
-    /// Sums up the verdicts that some properties have with a tick that is divided into `parts`.
-    fn of(verdicts: &[(&str, Verdict)], parts: i64) -> Self {
-        if let Some((property, _)) = verdicts.iter().find(|(_, verdict)| *verdict == Verdict::Violated) {
-            return Self::Violated(Violation { property: (*property).to_owned(), parts });
-        }
-        let holds = !verdicts.is_empty() && verdicts.iter().all(|(_, verdict)| verdict.is_pass());
-        if holds { Self::Holds } else { Self::Undecided }
-    }
+/// Whether a complete search has found no run that violates or reaches a property.
+fn has_no_run(row: &Row) -> bool {
+    is_pass(row) || row.verdict == Verdict::Unreached
 }
 
 /// The number of parts into which zones divide a tick. It is even if the tick is, so that the moments of half

@@ -12,8 +12,7 @@ use crate::options::{CheckOptions, ZoneUse};
 use crate::reporter::Reporter;
 use crate::results::{CheckReport, Row, Verdict};
 use std::collections::BTreeSet;
-use verdi_core::{Micros, NodeAction, Operand, Program, PropertyKind, Span, Stmt, StmtKind};
-use verdi_diagnostics::{Diagnostic, codes};
+use verdi_core::{Micros, NodeAction, Operand, Program, PropertyKind, Stmt, StmtKind};
 use verdi_explore::WaitReduction;
 use verdi_explore::replay;
 use verdi_hir::hir::{self, ClaimKind};
@@ -26,37 +25,28 @@ pub(super) const WORLDS_MAX: u64 = 100_000;
 const TIMED_GROWTH: u64 = 200;
 
 impl FollowUp<'_> {
-    /// A warning for each liveness property that relies on a restarted timer, and fails with `clocks`.
-    pub(super) fn restarts(self, report: &mut CheckReport) -> Vec<Diagnostic> {
+    /// Withdraws the pass of each liveness property that relies on a restarted timer, unless it also passes
+    /// with `clocks`.
+    pub(super) fn doubt_restarts(self, report: &mut CheckReport) {
         let program = self.result.machine.program();
         if self.result.graph.needs_timers.is_empty() {
-            return Vec::new();
+            return;
         }
         let timed = hir::Check { clocks: Some(hir::Clocks::bare(self.check.span)), ..self.check.clone() };
         let lowering = lower::Options { clocks: Default::default(), ..self.lowering.clone() };
         let rows = self.repeat(timed, &lowering, WORLDS_MAX).map(|it| it.report.rows).unwrap_or_default();
 
-        let mut warnings = Vec::new();
         for (id, timers) in &self.result.graph.needs_timers {
-            let property = &program.properties[*id];
-            let timers = timer_names(program, timers);
-            match rows.iter().find(|row| row.property == property.name) {
-                Some(row) if is_pass(row) => {}
-                Some(row) if row.verdict == Verdict::Violated => {
-                    warnings.push(self.restart_warning(property.span, &timers, "clocks"));
-                }
-                Some(_) | None => report.notes.push(Note::Gap(GapNote::RestartsUndecided {
-                    property: property.name.to_string(),
-                    timers,
-                })),
+            let property = &program.properties[*id].name;
+            if !rows.iter().any(|row| row.property == *property && is_pass(row)) {
+                withdraw(report, property, &timer_names(program, timers), "clocks");
             }
         }
-        warnings
     }
 
-    /// A warning for each invariant of settled worlds that fails if restarted timers cannot outrun their
-    /// restarts. That takes limits on delay and lateness; the shortest timer stands in for the delay.
-    pub(super) fn restarts_while_settling(self, report: &mut CheckReport) -> Vec<Diagnostic> {
+    /// Withdraws the pass of each invariant of settled worlds that fails if restarted timers cannot outrun
+    /// their restarts. That takes limits on delay and lateness; the shortest timer stands in for the delay.
+    pub(super) fn doubt_restarts_while_settling(self, report: &mut CheckReport) {
         let program = self.result.machine.program();
         let restarted = restarted_timers(program);
         let passes = |row: &&Row| row.kind == Some(PropertyKind::SettledInvariant) && is_pass(row);
@@ -64,7 +54,7 @@ impl FollowUp<'_> {
         let fires = program.network.rules.keys().any(|rule| is_timeout(program, rule));
         let delay = program.timers.iter().map(|timer| timer.from_us as i64).filter(|us| *us > 0).min();
         let Some(delay) = delay.filter(|_| fires && !restarted.is_empty() && !claims.is_empty()) else {
-            return Vec::new();
+            return;
         };
 
         let timed = hir::Check { clocks: Some(hir::Clocks::bare(self.check.span)), ..self.check.clone() };
@@ -80,11 +70,10 @@ impl FollowUp<'_> {
             }
         }
         let Some(SearchResult { machine, outcome, .. }) = checked.and_then(|it| it.result) else {
-            return Vec::new();
+            return;
         };
 
         let clause = format!("clocks(delay: {}, late: 0s)", Micros::exact(delay));
-        let mut warnings = Vec::new();
         for (property, answer) in machine.program().properties.values().zip(&outcome.answers) {
             let run = answer.run().filter(|_| claims.iter().any(|claim| *claim == property.name));
             let Some(world) = run.and_then(|run| replay(&machine, &run.choices).ok()?.pop()) else {
@@ -97,17 +86,9 @@ impl FollowUp<'_> {
             let mut unfired = restarted.clone();
             unfired.retain(|timer| names.contains(&program.timers[*timer as usize].name));
             if !unfired.is_empty() {
-                warnings.push(self.restart_warning(property.span, &timer_names(program, &unfired), &clause));
+                withdraw(report, &property.name, &timer_names(program, &unfired), &clause);
             }
         }
-        warnings
-    }
-
-    fn restart_warning(self, property: Span, timers: &str, clause: &str) -> Diagnostic {
-        let message = format!("this holds only if {timers} fires although it is restarted forever");
-        Diagnostic::warning(codes::V0752, property, message)
-            .label("violated once time is modelled")
-            .note(format!("add `{clause}` to \"{}\"", self.check.title))
     }
 
     /// A short search of a variant of the check, with ticks. `None` if it is refused.
@@ -122,12 +103,24 @@ impl FollowUp<'_> {
             CheckOptions { worlds_max: Some(worlds_max), zones: ZoneUse::Off, ..CheckOptions::default() };
         let mut request =
             Request { wants_advice: false, ..Request::new(&options, &Unobserved).for_check(&check) };
+        request.layer = self.request.layer;
         request.reductions.waits = WaitReduction::Always;
         request.base.budget = self.request.base.budget.clone();
         request.base.memory_max = self.request.base.memory_max;
 
         let prepared = request.base.budget.spend(|| prepare(self.session, &check, lowering)).ok()?.ok()?;
         check::run(self.session, &check, prepared, &request, &options, &mut Unobserved).ok()
+    }
+}
+
+/// Makes a pass inconclusive that needs some timers to fire. `clause` would model their durations.
+fn withdraw(report: &mut CheckReport, property: &str, timers: &str, clause: &str) {
+    for row in report.rows.iter_mut().filter(|row| row.property == property && is_pass(row)) {
+        row.verdict = Verdict::Inconclusive;
+        row.expected = false;
+        row.reason = Some(format!(
+            "it holds only if {timers} fires although it is restarted forever: add `{clause}` to decide it"
+        ));
     }
 }
 

@@ -1,0 +1,70 @@
+//! Steps that count as progress even in a system that is stuck. A search that finds no deadlock then shows
+//! nothing.
+
+use super::rules::NetworkFault;
+use super::search::SearchResult;
+use crate::numbers::grouped;
+use verdi_core::{Fire, PacketStore, Program, RuleId, Rvalue, StmtKind};
+use verdi_machine::{Machine, Milestone, Milestones};
+
+/// Why the rules of a program may hide a deadlock, with the remedy.
+pub(super) fn what_hides_deadlocks(program: &Program) -> Option<String> {
+    let rules = &program.network.rules;
+    if program.clocks.iter().any(|clocks| clocks.slip.is_some() || is_bounded(program, clocks.tick)) {
+        let why = "a slip or a bounded tick counts as a step in every world, which hides deadlocks: \
+                   remove `bound slip` and `bound tick`";
+        return Some(why.into());
+    }
+    if rules.keys().any(|rule| NetworkFault::of(program, rule) == Some(NetworkFault::Crash)) {
+        return Some("a crash counts as a step, which hides deadlocks: use a network without crashes".into());
+    }
+
+    // A deadlock still shows once all packets are gone, if the network can always get rid of them.
+    if !may_block_packets(program) || rules.keys().any(|rule| loses_any_packet(program, rule)) {
+        return None;
+    }
+    let name = &rules[rules.keys().find(|rule| copies_without_end(program, *rule))?].name;
+    Some(format!("copying a blocked packet counts as a step, which hides deadlocks: add `bound {name} <= 1`"))
+}
+
+/// Why a search may have missed a deadlock, if it has given up on some world.
+pub(super) fn unexplored_deadlocks(result: &SearchResult) -> Option<String> {
+    let passed = result.recording.as_ref()?.real(Milestones::passed);
+    passed.contains(&Milestone::DeadlockLimit).then(|| {
+        format!(
+            "more than {} worlds follow some world that may be a deadlock: use a liveness property instead",
+            grouped(Machine::DEADLOCK_WORLDS_MAX as u64)
+        )
+    })
+}
+
+fn loses_any_packet(program: &Program, rule: RuleId) -> bool {
+    NetworkFault::of(program, rule) == Some(NetworkFault::Drop)
+        && program.network.rules[rule].guard.is_none()
+        && !is_bounded(program, rule)
+        && !delivers(program, rule)
+}
+
+fn copies_without_end(program: &Program, rule: RuleId) -> bool {
+    NetworkFault::of(program, rule) == Some(NetworkFault::Duplicate)
+        && program.network.packets != PacketStore::Set
+        && program.bounds_on(rule).all(|bound| bound.only.is_some())
+        && !delivers(program, rule)
+}
+
+fn is_bounded(program: &Program, rule: RuleId) -> bool {
+    program.bounds_on(rule).next().is_some()
+}
+
+fn delivers(program: &Program, rule: RuleId) -> bool {
+    program.fires(rule, |fire| matches!(fire, Fire::Deliver(_)))
+}
+
+/// Whether a packet may be impossible to deliver: a guard holds it back, or its handler has nothing to
+/// choose.
+fn may_block_packets(program: &Program) -> bool {
+    let handlers = program.with_callees(program.kinds.values().filter_map(|kind| kind.on_message));
+    let mut stmts = handlers.into_iter().flat_map(|func| program.functions[func].body.walk());
+    stmts.any(|stmt| matches!(stmt.kind, StmtKind::Assign(_, Rvalue::Choose(_))))
+        || program.network.rules.iter().any(|(id, rule)| rule.guard.is_some() && delivers(program, id))
+}

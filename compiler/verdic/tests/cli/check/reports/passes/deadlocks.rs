@@ -1,0 +1,44 @@
+use super::check;
+
+#[test]
+fn steps_that_would_hide_a_deadlock_leave_it_undecided() {
+    let locks = |clauses: &str| {
+        let text = format!(
+            "system Locks {{
+               node Lock {{ state held: bool = false; on call Take when !held {{ held := true }} }}
+               node Worker {{ on start {{ await Lock.Take; await Lock.Take }} }}
+             }}
+             check \"locks\" Locks {{ {clauses}; deadlock free }}"
+        );
+        check(&text, &[])
+    };
+
+    for clauses in ["under restarts", "under restarts; without crash"] {
+        locks(clauses).assert_gives(&["inconclusive"], "use a network without crashes");
+    }
+    for clauses in ["under duplicating", "under busy; without drop"] {
+        locks(clauses).assert_gives(&["inconclusive"], "add `bound duplicate <= 1`");
+    }
+    for clauses in ["under duplicating; bound duplicate <= 1", "under busy"] {
+        assert_eq!(locks(clauses).verdicts(), ["violated"], "{clauses}");
+    }
+}
+
+#[test]
+fn a_world_with_too_many_successors_is_not_assumed_to_be_live() {
+    let text = "system Lease {
+      node Holder {
+        input Pause
+        output Expired
+        state is_open: bool = false
+        timer renew
+        timer expire
+        on start { start renew after 1s; start expire after 3s }
+        on timeout renew { start renew after 1s; start expire after 3s }
+        on timeout expire { output Expired; start expire after 3s }
+        on input Pause { yield; start renew after 1s; await until is_open }
+      }
+    }
+    check \"lease\" Lease { under timed; clocks(late: 0s); bound input <= 2; deadlock free }";
+    check(text, &[]).assert_gives(&["inconclusive"], "may be a deadlock");
+}
