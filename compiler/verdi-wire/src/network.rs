@@ -14,6 +14,7 @@ mod backup;
 mod commits;
 mod control;
 mod databases;
+mod definitions;
 mod link;
 mod precautions;
 mod process;
@@ -26,7 +27,7 @@ mod spares;
 mod start;
 mod writes;
 
-pub(crate) use commits::{Fate, Write};
+pub(crate) use commits::{Fate, Undoing, Write};
 pub(crate) use link::{ExchangeId, LinkId};
 pub(crate) use servers::TICK;
 pub(crate) use start::Restart;

@@ -111,6 +111,14 @@ pub(crate) struct Outcome {
     pub(crate) has_ended: bool,
     /// Whether a transaction is open afterwards. The server does not say so in the middle of a pipeline.
     pub(crate) is_open: Option<bool>,
+    pub(crate) copy_failure: Option<CopyFailure>,
+}
+
+/// A `COPY` has failed since the last answer, while its data was still coming.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct CopyFailure {
+    /// Whether its transaction has ended since.
+    pub(crate) is_over: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -164,6 +172,8 @@ pub(crate) enum Breach {
     Tls,
     /// These bytes, as text, are no message of the protocol.
     Garbled(String),
+    /// A client uses SQL to fetch from a portal whose rows the codec holds.
+    SharedPortal,
 }
 
 impl Breach {

@@ -42,7 +42,7 @@ pub(crate) enum Unread {
     NoRule,
     /// It has no rule, and no compared output shows that the process got as far as writing it.
     NoOutput,
-    /// It has its value from a write that the server has not kept.
+    /// It has its value from a write that was undone, changed nothing, or was put right before its commit.
     Uncommitted,
 }
 
@@ -102,7 +102,7 @@ impl Uncompared {
                 format!("let `{kind}` give an output there, and add `output` rules for its responses")
             }
             Self::Field(_, Unread::Uncommitted) => {
-                "let the model's writes take effect at the commit".to_owned()
+                "compare the write's answer, and let the model's writes take effect at the commit".to_owned()
             }
             Self::Argument(Member { name, .. }) => format!("name it in braces in `call {name}(…) = \"…\"`"),
             Self::Answer(Member { name, .. }) => format!("give `call {name}` a pattern for each answer"),
@@ -146,7 +146,7 @@ impl Display for Uncompared {
                 write!(f, "no compared response shows that the process went on to change `{field}`")
             }
             Self::Field(field, Unread::Uncommitted) => {
-                write!(f, "`{field}` has its value from a write that was not committed")
+                write!(f, "`{field}` has its value from a write that no other client could see")
             }
             Self::Argument(call) => write!(f, "no pattern compares an argument of `{call}`"),
             Self::Answer(call) => write!(f, "no pattern compares the answer of `{call}`"),

@@ -42,7 +42,10 @@ fn save_if(path: &Path, text: &str, may_replace: impl FnOnce() -> anyhow::Result
 
         let temporary = write_beside(&real, text)?;
         may_replace()?;
-        temporary.persist(&real).map_err(|failure| failure.error)?;
+        temporary
+            .persist(&real)
+            .map_err(|failure| failure.error)
+            .context("a new file cannot take its place")?;
         Ok(())
     };
     write().with_context(|| format!("cannot write `{}`", path.display()))
@@ -67,16 +70,17 @@ fn regular_file(path: &Path) -> io::Result<Option<PathBuf>> {
 }
 
 /// Writes the successor of a file under a temporary name.
-fn write_beside(path: &Path, text: &str) -> io::Result<NamedTempFile> {
+fn write_beside(path: &Path, text: &str) -> anyhow::Result<NamedTempFile> {
     // A rename would also replace a file that is write-protected.
     let old = match File::options().write(true).open(path) {
         Ok(file) => Some(file.metadata()?),
         Err(error) if error.kind() == ErrorKind::NotFound => None,
-        Err(error) => return Err(error),
+        Err(error) => return Err(error.into()),
     };
 
     let mut builder = tempfile::Builder::new();
-    let mut temporary = builder.prefix(".verdic-").make_in(folder_of(path), |name| File::create_new(name))?;
+    let created = builder.prefix(".verdic-").make_in(folder_of(path), |name| File::create_new(name));
+    let mut temporary = created.context("cannot create a file in its folder")?;
     let file = temporary.as_file_mut();
     if let Some(old) = &old {
         copy_owner(old, file);

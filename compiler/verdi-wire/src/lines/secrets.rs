@@ -41,6 +41,9 @@ const PUBLIC_KEYS: [&str; 9] =
 /// Shorter values of variables would be found by accident.
 const VARIABLE_MIN: usize = 6;
 const SECRET_VARIABLE_MIN: usize = 4;
+const SHORT_VARIABLE_MAX: usize = 8;
+
+const PATH_TOKEN_MIN: usize = 20;
 
 /// The values of the environment, which the processes inherit.
 pub(crate) struct Secrets {
@@ -52,9 +55,10 @@ impl Secrets {
     pub(crate) fn new(environment: impl Iterator<Item = (String, String)>) -> Self {
         let mut variables = Vec::new();
         for (name, value) in environment {
-            variables.extend(url_passwords(&value).map(|password| (value[password].to_owned(), true)));
+            variables.extend(url_passwords(&value).map(|password| (value[password].to_owned(), false)));
             let is_path = value.starts_with('/') && (name == "PWD" || !suggests_secret(&name));
-            if is_path {
+            let is_of_desktop = name.starts_with("XDG_") || name.ends_with("SESSION");
+            if is_path || is_of_desktop {
                 continue;
             }
 
@@ -71,19 +75,40 @@ impl Secrets {
 
     /// Whether a text contains the value of a variable that is more than a plain word.
     pub(crate) fn is_in(&self, text: &str) -> bool {
-        self.variables.iter().any(|(value, is_word)| !is_word && text.contains(value.as_str()))
+        !self.variables_in(text).is_empty()
     }
 
-    /// The parts of a line that a draft must not show, given its values.
-    pub(crate) fn among(&self, line: &str, values: &[Value<'_>]) -> Vec<Range<usize>> {
+    /// Where a text has such values. A short one counts only as a whole word.
+    fn variables_in(&self, text: &str) -> Vec<Range<usize>> {
+        let mut found = Vec::new();
+        for (value, _) in self.variables.iter().filter(|(_, is_word)| !is_word) {
+            for (start, _) in text.match_indices(value.as_str()) {
+                let end = start + value.len();
+                let is_part = text[..start].ends_with(char::is_alphanumeric)
+                    || text[end..].starts_with(char::is_alphanumeric);
+                if value.len() > SHORT_VARIABLE_MAX || !is_part {
+                    found.push(start..end);
+                }
+            }
+        }
+        found
+    }
+
+    /// The parts of a line that a draft must not show, given its values. If it `is_suspect`, any may be secret.
+    pub(crate) fn among(&self, line: &str, values: &[Value<'_>], is_suspect: bool) -> Vec<Range<usize>> {
         let mut found = Vec::new();
         for Value { range, label, is_name } in values {
             let text = &line[range.clone()];
             let is_variable =
                 self.is_in(text) || !is_name && self.variables.iter().any(|(value, _)| value == text);
-            let is_labelled =
-                label.is_some_and(|label| is_secret_label(label, &line[..range.start])) && !is_name;
-            if is_variable || is_labelled && !is_trivial(text) {
+            let is_labelled = match label {
+                Some(label) => is_secret_label(label, &line[..range.start]),
+                // XML and the parts of a form have their labels inside.
+                None => (text.contains("</") || text.contains("form-data")) && suggests_secret(text),
+            };
+            // A token in a path need not have a label.
+            let is_token = line[..range.start].ends_with('/') && text.len() >= PATH_TOKEN_MIN;
+            if is_variable || (is_labelled || is_suspect || is_token) && !is_name && !is_trivial(text) {
                 found.push(range.clone());
             } else {
                 found.extend(
@@ -101,9 +126,7 @@ impl Secrets {
 
     fn in_text(&self, text: &str) -> Vec<Range<usize>> {
         let mut found = Vec::from_iter(url_passwords(text));
-        for (value, _) in self.variables.iter().filter(|(_, is_word)| !is_word) {
-            found.extend(text.match_indices(value.as_str()).map(|(at, _)| at..at + value.len()));
-        }
+        found.extend(self.variables_in(text));
 
         let mut start = 0;
         for word in text.split(|sign: char| !sign.is_ascii_alphanumeric() && sign != '_' && sign != '-') {
@@ -148,10 +171,10 @@ pub(crate) fn suggests_secret(name: &str) -> bool {
     parts.iter().any(is_secret) || matches!(parts[..], [.., kind, "key"] if !PUBLIC_KEYS.contains(&kind))
 }
 
-/// `key` and `code` are secret in a query or a form, but common as columns. `before` ends at the value.
+/// `key` and `code` are secret in HTTP, but common as columns. `before` ends at the value.
 fn is_secret_label(label: &str, before: &str) -> bool {
-    suggests_secret(label)
-        || ["key=", "code="].iter().any(|field| before.trim_end_matches('\'').ends_with(field))
+    let before = before.trim_end_matches(['\'', '"', ' ']);
+    suggests_secret(label) || ["key=", "code=", "\"key\":"].iter().any(|field| before.ends_with(field))
 }
 
 /// The value that follows a word, if the word suggests a secret: `token=a`, `"token": "a"` or `Bearer a`.
@@ -174,6 +197,8 @@ fn value_after(text: &str, word: Range<usize>) -> Option<Range<usize>> {
     let bare = value.trim_start_matches(['"', '\'', '\\']);
     let quotes = &value[..value.len() - bare.len()];
     let length = match quotes {
+        // These headers have several words.
+        "" if ["authorization", "cookie"].iter().any(|it| name.to_lowercase().ends_with(it)) => None,
         "" => bare.find(|sign: char| sign.is_whitespace() || "&,;)]}'\"".contains(sign)),
         _ => bare.find(quotes),
     };
@@ -208,7 +233,7 @@ mod tests {
                 r#"{"apiKey": "a b", 'lock_key': 'c', token: 1}"#,
                 r#"{"apiKey": "…", 'lock_key': 'c', token: 1}"#,
             ),
-            ("Authorization: Basic YTpi", "Authorization: … …"),
+            ("Authorization: Token YTpi", "Authorization: …"),
             ("KeyError: 'author'", "KeyError: 'author'"),
         ] {
             assert_eq!(secrets.scrub(text), expected);

@@ -6,7 +6,7 @@ use super::shape::abbreviated;
 use super::values::{Direction, Value, is_trivial, values};
 use crate::rules::{NodeId, Rules};
 use std::ops::Range;
-use verdi_hir::hir::Piece;
+use verdi_hir::hir::{Piece, Protocol};
 use verdi_lines::headers::RulePattern;
 use verdi_lines::{Line, MARK, lua, marked};
 
@@ -146,8 +146,10 @@ impl<'r> Audience<'r> {
 
     /// Whether a pattern has a whole value for a column, a field or a header whose name is harmless.
     fn compares(&self, label: &str) -> bool {
+        let is_redis = self.rules.nodes[self.node].protocol() == Protocol::Redis;
         let has_value = |rest: &str| {
             let value = rest.trim_start_matches([' ', '"']).strip_prefix(['=', ':', '<', '>']);
+            let value = value.or_else(|| rest.strip_prefix(' ').filter(|_| is_redis));
             let value = value.map(|it| it.trim_start_matches(['=', '>', ' ']));
             value.and_then(first_value).is_some_and(|value| !value.contains("..."))
         };

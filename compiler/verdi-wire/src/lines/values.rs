@@ -3,6 +3,7 @@
 //! Only what is known to be structure counts as such. All other text is a value, and may be secret.
 
 use super::fill::is_json;
+use super::secrets::suggests_secret;
 use std::ops::Range;
 use verdi_hir::hir::Protocol;
 use verdi_lines::lua;
@@ -40,10 +41,7 @@ impl<'l> Value<'l> {
 pub(crate) fn values(protocol: Protocol, direction: Direction, line: &str) -> Vec<Value<'_>> {
     match (protocol, direction) {
         (Protocol::Http, _) => in_http(direction, line),
-        // The details of an error follow a colon, as in `invalid input syntax for type uuid: "a"`.
-        (_, Direction::Answer) if line.starts_with("ERROR ") => {
-            Vec::from_iter(line.find(": ").map(|at| Value::new(at + 2..line.len(), None)))
-        }
+        (_, Direction::Answer) if line.starts_with("ERROR ") => in_error(line),
         (Protocol::Postgres, Direction::Request) => in_sql(line, 0),
         (Protocol::Postgres, Direction::Answer) => in_sql(line, line.find(" (").unwrap_or(line.len())),
         (Protocol::Redis, _) => in_redis(direction, line),
@@ -60,16 +58,44 @@ pub(crate) fn is_trivial(text: &str) -> bool {
 /// Whether a part of a path or a key looks like something that a programmer has written.
 pub(crate) fn is_name(text: &str) -> bool {
     let is_version = text.len() == 2 && text.starts_with('v');
-    let capitals = text.bytes().filter(u8::is_ascii_uppercase).count();
     let is_plain = text.bytes().all(|byte| byte.is_ascii_alphabetic() || b"_-.".contains(&byte));
-    is_version || is_plain && text.len() <= NAME_MAX && 4 * capitals <= text.len()
+    is_version
+        || is_plain && text.len() <= NAME_MAX && text.matches('.').count() <= 1 && is_pronounceable(text)
+}
+
+/// Random letters have more capitals, or fewer vowels.
+fn is_pronounceable(text: &str) -> bool {
+    const SHORT_MAX: usize = 8;
+    let capitals = text.bytes().filter(u8::is_ascii_uppercase).count();
+    let vowels = text.bytes().filter(|byte| b"aeiouy".contains(&byte.to_ascii_lowercase())).count();
+    4 * capitals <= text.len() && (text.len() <= SHORT_MAX || 5 * vowels >= text.len())
 }
 
 /// Whether a word can be the name of a field. The keys of a map can be tokens too.
 fn is_label(text: &str) -> bool {
-    let is_sign = |sign: char| sign.is_alphanumeric() || "_-.[]$@".contains(sign);
+    let is_sign = |sign: char| sign.is_alphanumeric() || "_-.[]$".contains(sign);
     let digits = text.bytes().filter(u8::is_ascii_digit).count();
-    !text.is_empty() && text.len() <= 2 * NAME_MAX && digits <= 3 && text.chars().all(is_sign)
+    let is_word = text.len() <= NAME_MAX / 2 || !text.contains(char::is_lowercase) || is_pronounceable(text);
+    (1..=2 * NAME_MAX).contains(&text.len()) && digits <= 3 && text.chars().all(is_sign) && is_word
+}
+
+/// An error quotes values, and has its details after a colon. One from `RAISE` may have values anywhere.
+fn in_error(line: &str) -> Vec<Value<'_>> {
+    let raised = line.starts_with("ERROR P0").then(|| line.match_indices(' ').nth(1)).flatten();
+    let details = raised.map(|(at, _)| at + 1).or(line.find(": ").map(|at| at + 2)).unwrap_or(line.len());
+
+    let mut values = Vec::new();
+    let mut quotes = line[..details].match_indices('"').map(|(at, _)| at);
+    while let Some(open) = quotes.next() {
+        let range = open + 1..quotes.next().unwrap_or(details);
+        // The word before the name of a table or a constraint says so.
+        let before = line[..open].split_whitespace().next_back().unwrap_or_default();
+        if !["column", "constraint", "database", "relation", "role", "table", "user"].contains(&before) {
+            values.push(Value::new(range, None));
+        }
+    }
+    values.extend((details < line.len()).then(|| Value::new(details..line.len(), None)));
+    values
 }
 
 fn in_sql(line: &str, from: usize) -> Vec<Value<'_>> {
@@ -86,6 +112,8 @@ fn in_sql(line: &str, from: usize) -> Vec<Value<'_>> {
             Token::Text(_) | Token::Body(_) | Token::Comment(_) => {
                 values.push(Value::new(unquoted(line, start..end), label))
             }
+            // The name of a column in a row has no quotes, so one inside it may be taken for the start of a name.
+            Token::Name(name) if name.contains(" = ") => values.push(Value::new(start..end, None)),
             // A function or an operator stands between a column and its value.
             Token::Word(_) if line[end..].starts_with('(') || token.is_among("IN LIKE ANY") => {}
             Token::Word(_) | Token::Name(_) => label = Some(line[start..end].trim_matches('"')),
@@ -139,6 +167,7 @@ fn in_redis(direction: Direction, line: &str) -> Vec<Value<'_>> {
     // The position of a word in its command, and those of the command's keys.
     let mut position = 0;
     let mut keys = 1..2;
+    let mut has_fields = false;
     let mut is_in_error = false;
 
     for mut range in pieces(line, 0..line.len(), if is_request { " " } else { " ,[]" }) {
@@ -149,6 +178,7 @@ fn in_redis(direction: Direction, line: &str) -> Vec<Value<'_>> {
         if is_in_error || !is_request && line[range.start..].starts_with("ERROR ") {
             is_in_error = line[range.end..].starts_with(' ') && !text.ends_with(':');
         } else if is_request && position == 0 {
+            has_fields = text.starts_with('H');
             keys = if text.starts_with("EVAL") || text.starts_with("FCALL") { 0..0 } else { 1..2 };
         } else if is_request && keys == (0..0) && position == 2 {
             keys = 3..3 + text.parse::<usize>().unwrap_or(0).min(line.len());
@@ -159,7 +189,8 @@ fn in_redis(direction: Direction, line: &str) -> Vec<Value<'_>> {
                 && position == 1
                 && (scripts.iter().any(|it| it.0 == range) || !text.starts_with('\''));
             if !is_script && !REDIS_WORDS.split_whitespace().any(|word| word.eq_ignore_ascii_case(text)) {
-                values.push(Value::new(unquoted(line, range), label));
+                let is_field = has_fields && position % 2 == 0 && is_name(text);
+                values.push(Value { range: unquoted(line, range), label, is_name: is_field });
             }
         }
         label = Some(text).filter(|_| position > 0 || !is_request);
@@ -209,6 +240,8 @@ fn add_fields<'l>(values: &mut Vec<Value<'l>>, line: &'l str, part: Range<usize>
 fn add_json<'l>(values: &mut Vec<Value<'l>>, line: &'l str, body: Range<usize>) {
     const MARKS: [char; 8] = ['{', '}', '[', ']', ',', ':', ' ', '"'];
     let mut label = None;
+    // The labels of the objects around a value. The outermost that suggests a secret stands for all inside.
+    let mut outer: Vec<Option<&str>> = Vec::new();
     let mut at = body.start;
     while let Some(first) = line[at..].chars().next() {
         let rest = &line[at..];
@@ -222,8 +255,13 @@ fn add_json<'l>(values: &mut Vec<Value<'l>>, line: &'l str, body: Range<usize>) 
         let text = &line[range.clone()];
         if first == '"' && line[at..].trim_start().starts_with(':') && is_label(text) {
             label = Some(text);
+        } else if first == '{' {
+            outer.push(label);
+        } else if first == '}' {
+            label = outer.pop().flatten();
         } else if length > 0 {
-            values.push(Value::new(range, label));
+            let secret = outer.iter().flatten().copied().find(|name| suggests_secret(name));
+            values.push(Value::new(range, secret.or(label)));
         }
     }
 }
@@ -255,8 +293,10 @@ mod tests {
             (Postgres, Request, "UPDATE t2 SET a = crypt('x y') WHERE b IN (300)", "a=x y|b=300"),
             (Postgres, Answer, "SELECT 300 (a = 'it''s', b = 5)", "a=it''s|b=5"),
             (Postgres, Answer, "ERROR 22P02 invalid input: \"x\"", "=\"x\""),
-            (Redis, Request, "MULTI; HSET u:A7 pin 'a; b'; SET k v NX; EXEC", "u=A7|u:A7=pin|pin=a; b|k=v"),
+            (Redis, Request, "MULTI; HSET u:A7 pin 'a; b'; SET k v NX; EXEC", "u=A7|pin=a; b|k=v"),
             (Redis, Request, "EVAL 'return 1' 1 lock owner", "lock=owner"),
+            (Postgres, Answer, "ERROR 22003 value \"300\" does not fit column \"a\"", "=300"),
+            (Postgres, Answer, "ERROR P0001 bad token a", "=bad token a"),
             (Redis, Answer, "[a, 'b, c']", "=a|a=b, c"),
             (Redis, Answer, "[ERROR ERR no such: x, b]", "such:=x|x=b"),
             (Http, Request, "POST /v1/bots/X9z?key=a&b c='d e'&YWJj==", "bots=X9z|key=a|=b|c=d e|=YWJj=="),

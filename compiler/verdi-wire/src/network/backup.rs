@@ -20,6 +20,7 @@ mod salvage;
 
 pub(super) use claim::{Claim, Occupied};
 pub(super) use clients::{Logins, Visitors};
+pub(super) use files::SpareFile;
 pub(super) use postgres::{databases as postgres_databases, has_objects};
 pub(super) use redis::{Monitor, databases as redis_databases};
 pub(super) use salvage::Salvage;
@@ -54,6 +55,11 @@ pub(super) trait Backup {
     /// Prepares for the `reset` rules, which take the place of [`Self::rewind`].
     fn before_reset(&mut self, salvage: Option<&mut Salvage>) -> Result<()>;
 
+    /// A statement that keeps all other clients from writing until its transaction ends.
+    fn lock_statement(&self) -> Option<String> {
+        None
+    }
+
     /// Goes back to the original while no process runs. Fails if rows or keys cannot be put back.
     fn restore(&mut self, is_final: bool, salvage: Option<&mut Salvage>) -> Result<Restored>;
 
@@ -67,8 +73,8 @@ pub(super) trait Backup {
     /// [`Self::restore`] says so.
     fn end_backends(&mut self, _backends: &[i32]) {}
 
-    /// Whether the original has a table, a schema or another object of this name.
-    fn has_object(&self, _name: &str) -> bool {
+    /// Whether the original has an object of this name, in a class such as `table` or `schema`.
+    fn has_object(&self, _class: &str, _name: &str) -> bool {
         false
     }
 
@@ -77,7 +83,7 @@ pub(super) trait Backup {
         false
     }
 
-    /// Whether the original has a table of this name whose rows are on another server.
+    /// Whether the original has a table or view of this name with rows on another server.
     fn has_foreign_table(&self, _name: &str) -> bool {
         false
     }
@@ -149,7 +155,8 @@ impl Source {
         let script = quote(&script.to_string_lossy());
         let user = |flag: &str| self.account.user.as_ref().map(|user| format!(" {flag} {}", quote(user)));
         if self.is_redis() {
-            format!("redis-cli {server}{} --pipe < {script}", user("--user").unwrap_or_default())
+            let password = if self.account.password.is_some() { "REDISCLI_AUTH=YOUR_PASSWORD " } else { "" };
+            format!("{password}redis-cli {server}{} --pipe < {script}", user("--user").unwrap_or_default())
         } else {
             format!(
                 "psql -X {server}{} -d {} -f {script}",

@@ -1,23 +1,16 @@
 //! What has to happen before a request may reach a database: a backup, and a check that it can be undone.
 
 use super::backup::{Backup, Claim, has_objects, postgres_databases};
-use super::writes::{Functions, calls, names, targets, words};
-use super::{Hub, Network};
+use super::writes::{Functions, calls, names};
+use super::{Hub, Network, definitions};
 use crate::rules::NodeId;
 use anyhow::Result;
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_hir::hir::Protocol;
-use verdi_lines::sql::{Token, qualified_statements, tokens};
+use verdi_lines::lua;
 
 /// The commands of Redis that reach beyond the database of their connection.
 const CROSSING_COMMANDS: [&str; 4] = ["flushall", "move", "select", "swapdb"];
-
-/// The words with which `ALTER` does more than add an object that can be dropped again.
-const LASTING_ACTIONS: &str =
-    "alter attach detach disable drop enable inherit owner primary rename validate value";
-
-/// The words that may stand between the verb of a statement and its object, besides the object's kind.
-const OPTIONAL_WORDS: [&str; 6] = ["if", "exists", "only", "materialized", "concurrently", "foreign"];
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Precaution {
@@ -26,8 +19,13 @@ pub(super) enum Precaution {
     BackUpAll,
     /// Copy every database of the server, in case a script leaves its own.
     WatchScripts,
+    /// Stop unless every database of the server has been copied, because a script may leave its own.
+    ProtectSpares,
     /// Stop if an object of this name is older than the drive, because the request alters or drops it.
-    ProtectObject(String),
+    ProtectObject {
+        class: String,
+        name: String,
+    },
     /// Stop if any object is older than the drive, because the request drops all objects of a user.
     ProtectAllObjects,
     /// Stop if the table of this name, to which the request writes, has its rows on another server.
@@ -56,11 +54,12 @@ impl Hub<'_> {
 fn precautions(protocol: Protocol, line: &str) -> Vec<Precaution> {
     let mut needed = vec![Precaution::BackUp];
     if protocol != Protocol::Redis {
-        needed.extend(sql_precautions(line));
+        needed.extend(definitions::in_statements(line));
     } else if crosses_databases(line) {
         needed.push(Precaution::BackUpAll);
-    } else if commands(line).any(|command| ["eval", "evalsha", "fcall"].contains(&verb(command).as_str())) {
+    } else if commands(line).any(is_script) {
         needed.push(Precaution::WatchScripts);
+        needed.extend(may_cross(line).then_some(Precaution::ProtectSpares));
     }
     needed
 }
@@ -80,64 +79,22 @@ pub(super) fn crosses_databases(line: &str) -> bool {
     })
 }
 
-fn sql_precautions(line: &str) -> Vec<Precaution> {
-    let mut needed = Vec::from_iter(targets(line).into_iter().map(Precaution::ProtectForeignTable));
-    for statement in qualified_statements(line, &[]) {
-        let words = keywords(&statement);
-        let words: Vec<&str> = words.iter().map(String::as_str).collect();
-        needed.extend(statement_precautions(&words));
-
-        // The backup does not know a new function, so its calls will not be looked at.
-        if let ["do", ..]
-        | ["create", "function" | "procedure", ..]
-        | ["create", "or", "replace", "function" | "procedure", ..] = words.as_slice()
-        {
-            for token in tokens(&statement) {
-                let Token::Text(code) = token else { continue };
-                needed.extend(code_precautions(&code));
-            }
-        }
-    }
-    needed
+/// Whether a script is unknown, or has the name of a command that leaves its database.
+fn may_cross(line: &str) -> bool {
+    let scripts = lua::scripts(line);
+    let is_crossing =
+        |text: &str| CROSSING_COMMANDS.iter().chain(&["copy"]).any(|it| it.eq_ignore_ascii_case(text));
+    scripts.len() < commands(line).filter(|command| is_script(command)).count()
+        || scripts.iter().any(|(_, code)| code.split(['\'', '"']).any(is_crossing))
 }
 
-/// In a block or a function, a statement may follow any word, or stand in a string.
-fn code_precautions(code: &str) -> BTreeSet<Precaution> {
-    let mut needed = BTreeSet::from_iter(targets(code).into_iter().map(Precaution::ProtectForeignTable));
-    for words in code.split(';').map(keywords) {
-        let words: Vec<&str> = words.iter().map(String::as_str).collect();
-        needed.extend((0..words.len()).flat_map(|at| statement_precautions(&words[at..])));
-    }
-    needed
+fn is_script(command: &str) -> bool {
+    ["eval", "evalsha", "fcall"].contains(&verb(command).as_str())
 }
 
 fn call_precautions(functions: &Functions) -> CallPrecautions {
-    let all = functions.names().map(|name| (name.clone(), code_precautions(&functions.code_of(name))));
+    let all = functions.names().map(|name| (name.clone(), definitions::in_code(&functions.code_of(name))));
     all.filter(|(_, needed)| !needed.is_empty()).collect()
-}
-
-/// The words of a statement with their schemas, without the optional ones that precede the name of its object.
-fn keywords(statement: &str) -> Vec<String> {
-    let mut words: Vec<String> = words(statement).map(|word| word.replace('"', "").to_lowercase()).collect();
-    words.retain(|word| !OPTIONAL_WORDS.contains(&word.as_str()));
-    words
-}
-
-fn statement_precautions(words: &[&str]) -> Vec<Precaution> {
-    let is_lasting = |word: &&str| LASTING_ACTIONS.split(' ').any(|action| action == *word);
-    let objects: &[&str] = match words {
-        ["drop", "database", name, ..] => return vec![Precaution::ProtectDatabase((*name).to_owned())],
-        ["drop", "owned", ..] => return vec![Precaution::ProtectAllObjects],
-        ["drop", "table" | "schema" | "view" | "index" | "sequence" | "type", objects @ ..]
-        | ["drop", "function" | "procedure" | "domain" | "extension", objects @ ..] => objects,
-        ["drop" | "refresh", _, name, ..]
-        | ["create", "or", "replace", _, name, ..]
-        | ["alter", _, _, "attach", "partition", name, ..]
-        | ["alter", _, name, "set", ..] => std::slice::from_ref(name),
-        ["alter", _, name, actions @ ..] if actions.iter().any(is_lasting) => std::slice::from_ref(name),
-        _ => &[],
-    };
-    objects.iter().map(|name| Precaution::ProtectObject((*name).to_owned())).collect()
 }
 
 impl Network<'_, '_> {
@@ -168,7 +125,10 @@ impl Network<'_, '_> {
                 self.back_up_each(server, all.into_iter().map(|(other, _)| other).collect())?;
             }
             Precaution::WatchScripts => self.watch_scripts(server, database)?,
-            Precaution::ProtectObject(object) if backup.is_some_and(|it| it.has_object(object)) => {
+            Precaution::ProtectSpares => self.protect_spares(server)?,
+            Precaution::ProtectObject { class, name: object }
+                if backup.is_some_and(|it| it.has_object(class, object)) =>
+            {
                 let danger =
                     format!("a statement alters or drops `{object}` in {place}, which `drive` cannot undo");
                 self.risk(&danger, MIGRATE_FIRST)?;
@@ -186,7 +146,7 @@ impl Network<'_, '_> {
                 self.risk(&danger, "use an ordinary table for the test")?;
             }
             Precaution::ProtectDatabase(dropped) => self.protect_database(server, database, dropped)?,
-            Precaution::ProtectObject(_)
+            Precaution::ProtectObject { .. }
             | Precaution::ProtectAllObjects
             | Precaution::ProtectForeignTable(_) => {}
         }
@@ -231,20 +191,11 @@ mod tests {
     }
 
     #[test]
-    fn lasting_changes_are_found() {
-        for line in [
-            "/* reset */ DROP TABLE old",
-            "DO $$ BEGIN\nDROP TABLE old; END $$",
-            "CREATE OR REPLACE VIEW old AS SELECT 1",
-            "CREATE PROCEDURE p() LANGUAGE sql AS 'DROP TABLE old'",
-            "REFRESH MATERIALIZED VIEW old",
-            "ALTER TABLE old ADD PRIMARY KEY (n)",
-            "ALTER TABLE parts ATTACH PARTITION old DEFAULT",
-        ] {
-            assert!(sql_precautions(line).contains(&Precaution::ProtectObject("old".to_owned())), "{line}");
+    fn only_a_known_script_is_trusted_to_stay_in_its_database() {
+        for line in ["FCALL f 0", "EVAL e0e1f9fa 0", "EVAL 'redis.call(''Select'', 1)' 0"] {
+            assert!(may_cross(line), "{line}");
         }
-        assert!(sql_precautions("SELECT 'a; DROP TABLE old'; ALTER TABLE old ADD m int").is_empty());
-        assert!(sql_precautions("DROP TABLE \"A\".old") == [Precaution::ProtectObject("a.old".to_owned())]);
+        assert!(!may_cross("EVAL 'return redis.call(\"get\", select(1, KEYS))' 0"));
     }
 
     #[test]

@@ -4,6 +4,7 @@ use super::backup::{Backup, Salvage, is_conflict};
 use super::commits::Commits;
 use super::link::Link;
 use super::saved::Saved;
+use super::servers::Query;
 use super::writes::{Statements, names};
 use super::{Hub, Network, TICK};
 use crate::lines::shape::{is_write, summary};
@@ -18,6 +19,9 @@ use verdi_lines::sql::Outline;
 
 /// How long a login that has begun is waited for.
 const LOGIN_TIME: Duration = Duration::from_millis(500);
+
+/// The words of the statements that PostgreSQL may refuse inside a transaction.
+const AUTOCOMMIT_WORDS: [&str; 5] = ["call", "concurrently", "database", "discard", "vacuum"];
 
 /// The words of the statements that create objects or prepared transactions.
 const DEFINING_WORDS: [&str; 3] = ["create", "alter", "prepare"];
@@ -135,6 +139,31 @@ impl Network<'_, '_> {
     /// Prepares the other databases for their `reset` rules.
     pub(super) fn before_resets(&mut self) -> Result<(), Halt> {
         self.for_each_backup(false, |backup, salvage| backup.before_reset(salvage)).map(drop)
+    }
+
+    /// Runs the `reset` rules of a node. Other clients cannot write between the salvage and these rules.
+    pub(super) fn run_resets(&mut self, node: NodeId) -> Result<(), Halt> {
+        let rules = self.hub.rules;
+        let resets =
+            Vec::from_iter(rules.nodes[node].mapped.resets.iter().map(|it| rules.scope(node).fill(it)));
+        let needs_autocommit = |word: &String| AUTOCOMMIT_WORDS.contains(&word.as_str());
+        let fits_transaction = !resets.is_empty()
+            && !resets.iter().flat_map(|it| names(&it.plain())).any(|it| needs_autocommit(&it));
+
+        let mut locked = None;
+        if let Some(database) = self.hub.database(node).filter(|_| fits_transaction)
+            && let Some(at) = self.saved_at(node, &database)
+            && let Some((backup, Some(_))) = self.saved[at].parts(&mut self.visitors, &self.hub.history)
+            && let Some(lock) = backup.lock_statement()
+        {
+            let session = self.session(node, &database)?;
+            self.query_on(session, &Query::sql(&format!("BEGIN; {lock}")))?;
+            self.work_on(at, false, |backup, salvage| backup.before_reset(salvage))?;
+            locked = Some(session);
+        }
+
+        resets.iter().try_for_each(|reset| self.command(node, reset))?;
+        locked.map_or(Ok(()), |session| self.query_on(session, &Query::sql("COMMIT")).map(drop))
     }
 
     /// Makes what processes have written while they started part of the state in which runs begin.

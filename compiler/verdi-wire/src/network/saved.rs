@@ -1,7 +1,7 @@
 //! The databases that a drive may change: each is claimed and backed up first, and released at the end.
 
 use super::Network;
-use super::backup::{Backup, Claim, Occupied, Salvage, Source, Visitors};
+use super::backup::{Backup, Claim, Occupied, Salvage, Source, SpareFile, Visitors};
 use super::precautions::Precaution;
 use super::restore::History;
 use crate::rules::NodeId;
@@ -17,20 +17,33 @@ pub(super) struct Saved {
     pub(super) source: Source,
     /// `None` if it is empty, or the user accepts the loss of its data.
     pub(super) backup: Option<Box<dyn Backup>>,
-    /// Only an empty spare has none.
+    /// A spare has none.
     pub(super) claim: Option<Claim>,
     pub(super) salvage: Salvage,
     /// Whether it is restored before each run.
     pub(super) rewinds: bool,
     /// Whether it was only copied in case a script reaches it. It is not restored then.
     pub(super) is_spare: bool,
+    pub(super) spare_file: Option<SpareFile>,
+    /// Why a spare with keys has no copy.
+    pub(super) spare_error: Option<anyhow::Error>,
 }
 
 impl Saved {
     /// A spare without a backup.
     pub(super) fn new(server: NodeId, source: Source) -> Self {
         let salvage = Salvage::new(source.clone());
-        Self { server, source, backup: None, claim: None, salvage, rewinds: false, is_spare: true }
+        Self {
+            server,
+            source,
+            backup: None,
+            claim: None,
+            salvage,
+            rewinds: false,
+            is_spare: true,
+            spare_file: None,
+            spare_error: None,
+        }
     }
 
     /// Its backup, with its salvage if other clients may have written.
@@ -92,7 +105,7 @@ impl Network<'_, '_> {
     }
 
     /// Claims a database and puts its backup on disk, unless that is done.
-    pub(super) fn secure(&mut self, at: usize, rewinds: bool) -> Result<()> {
+    fn secure(&mut self, at: usize, rewinds: bool) -> Result<()> {
         if self.saved[at].claim.is_some() {
             return Ok(());
         }

@@ -4,11 +4,11 @@
 //! the copies are put back only if the server reports that a script has left its database.
 
 use super::Network;
-use super::backup::{Monitor, Occupied, redis_databases};
+use super::backup::{Monitor, SpareFile, redis_databases};
 use super::precautions::{Precaution, crosses_databases};
 use super::saved::Saved;
 use crate::rules::NodeId;
-use anyhow::{Context, Result};
+use anyhow::Result;
 
 impl Network<'_, '_> {
     /// Prepares for the first script in a database.
@@ -18,24 +18,38 @@ impl Network<'_, '_> {
                 continue;
             }
 
-            // An empty one is not claimed, so that drives can use the databases of a server side by side.
-            let mut spare = Saved::new(server, self.source(server, &other));
-            if !has_keys {
-                spare.backup = spare.source.back_up().ok();
-            }
-            self.saved.push(spare);
-            if has_keys && let Err(error) = self.secure(self.saved.len() - 1, false) {
-                self.saved.pop();
-                // The other drive has a backup.
-                if !error.is::<Occupied>() {
-                    return Err(error).context("a script can change any database of its server");
+            // It is not claimed, so that drives can use the databases of a server side by side.
+            let mut saved = Saved::new(server, self.source(server, &other));
+            let copied = saved.source.back_up().and_then(|backup| {
+                let file = has_keys.then(|| SpareFile::create(&saved.source, backup.as_ref())).transpose()?;
+                Ok((backup, file))
+            });
+            match copied {
+                Ok((backup, file)) => {
+                    saved.backup = Some(backup);
+                    saved.spare_file = file;
                 }
+                Err(error) => saved.spare_error = has_keys.then_some(error),
             }
+            self.saved.push(saved);
         }
 
         match Monitor::start(&self.source(server, database)) {
             Ok(monitor) => self.monitors.push((server, database.to_owned(), monitor)),
             Err(_) => self.stop_watching_scripts(server)?,
+        }
+        Ok(())
+    }
+
+    /// Stops if a database has keys but no spare copy.
+    pub(super) fn protect_spares(&self, server: NodeId) -> Result<()> {
+        let socket = self.servers[&server].socket;
+        for saved in self.saved.iter().filter(|it| it.is_spare && it.source.socket == socket) {
+            if let Some(error) = &saved.spare_error {
+                let name = self.database_name(saved);
+                let danger = format!("a script may change {name}, which `drive` cannot back up: {error:#}");
+                self.risk(&danger, "use a server that has no other data")?;
+            }
         }
         Ok(())
     }
@@ -47,7 +61,9 @@ impl Network<'_, '_> {
             match monitor.has_script_run(crosses_databases) {
                 Ok(false) => self.monitors.push((server, database, monitor)),
                 Ok(true) => {
-                    result = result.and(self.take_precaution(server, &database, Precaution::BackUpAll))
+                    for precaution in [Precaution::ProtectSpares, Precaution::BackUpAll] {
+                        result = result.and(self.take_precaution(server, &database, precaution));
+                    }
                 }
                 Err(_) => result = result.and(self.stop_watching_scripts(server)),
             }
@@ -66,7 +82,14 @@ impl Network<'_, '_> {
     pub(super) fn back_up_each(&mut self, server: NodeId, databases: Vec<String>) -> Result<()> {
         let mut result = Ok(());
         for database in databases {
-            result = result.and(self.take_precaution(server, &database, Precaution::BackUp));
+            let taken = self.take_precaution(server, &database, Precaution::BackUp);
+            if taken.is_err()
+                && let Some(file) =
+                    self.saved_at(server, &database).and_then(|at| self.saved[at].spare_file.take())
+            {
+                file.keep();
+            }
+            result = result.and(taken);
         }
         result
     }

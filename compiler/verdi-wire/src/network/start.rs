@@ -182,9 +182,7 @@ impl Network<'_, '_> {
             if node.protocol() != Protocol::Http && !self.hub.databases.contains_key(&id) {
                 self.choose_database(id)?;
             }
-            for reset in &node.mapped.resets {
-                self.command(id, &rules.scope(id).fill(reset))?;
-            }
+            self.run_resets(id)?;
         }
         self.hub.passed.clear();
         self.begin_run();

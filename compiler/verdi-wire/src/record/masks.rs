@@ -2,9 +2,11 @@
 
 use super::names::Word;
 use super::section::Entry;
+use crate::lines::secrets::suggests_secret;
 use crate::lines::values::{Direction, values};
 use crate::rules::Rules;
 use std::ops::Range;
+use verdi_hir::hir::Protocol;
 
 /// The headers that rules commonly compare. Any other may carry a credential.
 const KNOWN_HEADERS: [&str; 9] = [
@@ -28,7 +30,8 @@ pub(super) fn mark_secrets(words: &mut [Word], text: &str, entry: &Entry, is_ans
     // The short form of a line of HTTP lacks only its end.
     let headers = if is_answer { &[] } else { entry.headers.as_slice() };
     let start = headers.first().and_then(|(_, first)| text.get(..first.start - 1)).unwrap_or(text);
-    let mut secrets = rules.secrets.among(start, &values(protocol, direction, start));
+    let mut secrets =
+        rules.secrets.among(start, &values(protocol, direction, start), is_suspect(protocol, entry));
     for (name, field) in headers {
         let value = field.start + name.len() + ": ".len()..field.end - ";".len();
         if !KNOWN_HEADERS.contains(&name.as_str()) || rules.secrets.is_in(&entry.line[field.clone()]) {
@@ -41,5 +44,17 @@ pub(super) fn mark_secrets(words: &mut [Word], text: &str, entry: &Entry, is_ans
         let end = at + word.text.len();
         word.is_secret = secrets.iter().any(|secret: &Range<usize>| secret.start < end && at < secret.end);
         at = end;
+    }
+}
+
+/// Whether a request names a secret far from its value: in a key, in a list of columns, or in a setting.
+fn is_suspect(protocol: Protocol, entry: &Entry) -> bool {
+    let line = &entry.line;
+    match protocol {
+        Protocol::Redis => !line.starts_with("EVAL") && line.split(' ').nth(1).is_some_and(suggests_secret),
+        Protocol::Postgres => {
+            (line.contains(" VALUES ") || line.contains("set_config")) && suggests_secret(line)
+        }
+        Protocol::Http => false,
     }
 }

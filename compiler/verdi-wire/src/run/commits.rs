@@ -1,11 +1,12 @@
 //! A run counts only if the server has kept its mapped writes, or the model knows that it has not.
 
 use super::Run;
-use crate::model::Uncommitted;
-use crate::network::{Fate, TICK, Write};
-use crate::rules::first_reading;
+use crate::model::{ROOT, Uncommitted};
+use crate::network::{Fate, TICK, Undoing, Write};
+use crate::rules::{NodeId, first_reading};
 use crate::watch::{Halt, Sides};
 use std::time::Instant;
+use verdi_core::{Durability, FieldId};
 use verdi_lines::Line;
 
 impl Run<'_, '_, '_> {
@@ -24,60 +25,100 @@ impl Run<'_, '_, '_> {
     pub(super) fn refuse_lost_writes(&mut self) -> Result<(), Halt> {
         let Some((write, fate)) = self.lost_write()? else { return Ok(()) };
         let asker = self.rules.name(write.sender.asker);
-        let service = self.rules.name(write.sender.service);
-        let statement = &write.summary;
-
-        let (program, remedy) = match fate {
-            Fate::Undone(cause) => (
-                format!("{cause} has undone it, and no rule maps that statement of {asker}"),
-                "give that statement a rule",
-            ),
-            Fate::Disconnected => (
-                format!("the connection of {asker} has ended without a `COMMIT`, which has undone it"),
-                "give `BEGIN` and `COMMIT` rules",
-            ),
-            Fate::Pending | Fate::Orphaned => {
-                (format!("{asker} has not committed it"), "give `BEGIN` and `COMMIT` rules")
+        let program = match fate {
+            Fate::Undone(Undoing { cause, is_end_mapped: true, .. }) => {
+                format!("{cause} has undone it, but the model's call for that statement has not")
             }
-            Fate::Modelled => unreachable!("the model has accounted for it"),
+            Fate::Undone(Undoing { cause, .. }) => {
+                format!("{cause} has undone it, and no rule maps how {asker} ends that transaction")
+            }
+            Fate::Disconnected => {
+                format!("the connection of {asker} has ended without a `COMMIT`, which has undone it")
+            }
+            Fate::Pending | Fate::Orphaned => format!("{asker} has not committed it"),
+            Fate::Committed { .. } | Fate::Void => unreachable!("nothing is lost"),
         };
+
+        let advice = "if the program is right, give `COMMIT` and `ROLLBACK` rules, and let the model's writes take \
+                      effect at the commit";
         Err(Halt::Undecided(Sides {
-            model: format!("{service} keeps the write `{statement}`"),
+            model: format!("{} keeps the write `{}`", self.rules.name(write.sender.service), write.summary),
             program,
-            causes: vec![format!(
-                "if the program is right, {remedy}, and let the model's writes take effect at the commit"
-            )],
+            causes: vec![advice.to_owned()],
             ..Sides::default()
         }))
     }
 
     /// The first write that is not committed, although the model has no reason to doubt it.
     fn lost_write(&mut self) -> Result<Option<(Write, Fate)>, Halt> {
-        let uncommitted = self.network.uncommitted()?;
-        Ok(uncommitted.into_iter().find(|(write, fate)| !self.accounts_for(write, fate)))
+        let writes = self.network.doubtful_writes()?;
+        Ok(writes.into_iter().find(|(write, fate)| !self.accounts_for(write, fate)))
     }
 
     fn accounts_for(&self, write: &Write, fate: &Fate) -> bool {
-        let calls = &self.rules.nodes[write.sender.service].calls;
+        let Write { sender, transition, .. } = write;
+        let calls = &self.rules.nodes[sender.service].calls;
         let maps = |statement: &str| first_reading(calls, &Line::new(statement.to_owned())).is_some();
-        let maps_commit = maps("COMMIT") || maps("END") || maps("COMMIT PREPARED 'a'");
-        let is_unfinished = self.graph.is_horizon(self.state()) || self.busy().contains(&write.sender.asker);
+        let maps_commit = || maps("COMMIT") || maps("END") || maps("COMMIT PREPARED 'a'");
+        let changed = || self.changed_fields(*transition, sender.service);
 
         match fate {
-            Fate::Modelled => true,
-            Fate::Undone(_) => false,
-            Fate::Orphaned => maps_commit,
-            Fate::Pending if is_unfinished => true,
-            Fate::Pending | Fate::Disconnected => maps_commit && maps("BEGIN"),
+            Fate::Committed { .. } | Fate::Void => true,
+            Fate::Undone(undoing) if self.has_handle(write) => !undoing.transitions.is_empty(),
+            Fate::Undone(Undoing { transitions, is_end_mapped, .. }) => {
+                let changed = changed();
+                let mut reverted = transitions.iter().flat_map(|at| self.changed_fields(*at, sender.service));
+                reverted.any(|field| changed.contains(&field)) || changed.is_empty() && *is_end_mapped
+            }
+            Fate::Orphaned => maps_commit(),
+            // The run has ended before the process could go on.
+            Fate::Pending if self.graph.is_horizon(self.state()) || self.has_open_call(sender.asker) => true,
+            Fate::Pending if self.busy().contains(&sender.asker) => maps_commit(),
+            Fate::Pending | Fate::Disconnected => {
+                self.has_handle(write) || maps_commit() && changed().is_empty()
+            }
         }
     }
 
-    /// The writes that no other client has seen. `Database` keeps those of its transactions to itself anyway.
+    /// Whether a write belongs to a transaction of `Database`, which keeps it from others until the commit.
+    fn has_handle(&self, write: &Write) -> bool {
+        self.beliefs[0].transactions.values().any(|link| *link == write.sender.link)
+    }
+
+    fn has_open_call(&self, process: NodeId) -> bool {
+        self.beliefs[0].claims.iter().any(|claim| claim.call.asker == process && claim.call.ticket.is_some())
+    }
+
+    /// The fields of a node that the transition at a position of the run has changed, apart from ghost state.
+    fn changed_fields(&self, transition: usize, node: NodeId) -> Vec<FieldId> {
+        let path = &self.beliefs[0].path;
+        let target = |at: usize| self.graph.edges[*path.get(at)?].target;
+        let source = transition.checked_sub(1).map_or(Some(ROOT), target);
+        let world = |state: Option<_>| self.graph.world(state?);
+        let (Some(before), Some(after)) = (world(source), world(target(transition))) else {
+            return Vec::new();
+        };
+
+        let node = node as u32;
+        let mut changed = Vec::new();
+        for (id, field) in &self.graph.machine.program().kind_of(node).fields {
+            if field.durability != Durability::Ghost
+                && before.node(node).field(id) != after.node(node).field(id)
+            {
+                changed.push(id);
+            }
+        }
+        changed
+    }
+
+    /// The writes that other clients could not see at once.
     pub(crate) fn uncommitted(&mut self) -> Result<Vec<Uncommitted>, Halt> {
         let mut found = Vec::new();
-        for (Write { sender, transition, .. }, _) in self.network.uncommitted()? {
-            if !self.beliefs[0].transactions.values().any(|link| *link == sender.link) {
-                found.push(Uncommitted { transition, asker: sender.asker, service: sender.service });
+        for (write, fate) in self.network.doubtful_writes()? {
+            if !self.has_handle(&write) {
+                let Write { sender, transition, .. } = write;
+                let commit = if let Fate::Committed { transition } = fate { Some(transition) } else { None };
+                found.push(Uncommitted { transition, commit, asker: sender.asker, service: sender.service });
             }
         }
         Ok(found)

@@ -2,12 +2,15 @@
 
 use super::Run;
 use super::belief::Belief;
+use crate::lines::secrets::suggests_secret;
+use crate::lines::values::is_trivial;
 use crate::model::Reading;
 use crate::rules::NodeId;
 use crate::uncompared::{Member, Skip, Uncompared};
 use crate::watch::{Halt, Sides};
 use verdi_core::show;
 use verdi_hir::hir::Protocol;
+use verdi_lines::Line;
 use verdi_lines::term::{Cell, Term, is_optional_string};
 
 impl Run<'_, '_, '_> {
@@ -69,7 +72,7 @@ impl Run<'_, '_, '_> {
         if !self.beliefs.iter().any(is_real) {
             let (model, program) = (
                 format!("{place} is {}", shown(&self.beliefs[0])),
-                format!("its query reads {}", cells_text(cells)),
+                format!("its query reads {}", self.cells_text(node, cells, &shown(&self.beliefs[0]))),
             );
             return Err(Halt::Differs(Sides { model, program, ..Sides::default() }));
         }
@@ -77,9 +80,32 @@ impl Run<'_, '_, '_> {
         self.readings.push(Reading { transitions: self.planned.len(), node, field });
         Ok(format!("{place} is really {}", shown(&self.beliefs[0])))
     }
-}
 
-fn cells_text(cells: &[Cell]) -> String {
-    let texts: Vec<&str> = cells.iter().map(|cell| cell.as_deref().unwrap_or("NULL")).collect();
-    if texts.is_empty() { "nothing".to_owned() } else { texts.join(", ") }
+    /// What a report shows of the result of a query, given the model's value as text. A query may read more
+    /// than the field, so texts are masked unless the field has some.
+    fn cells_text(&self, node: NodeId, cells: &[Cell], model: &str) -> String {
+        let secrets = &self.rules.secrets;
+        let has_texts = model.contains(['"', '[']);
+
+        let mut texts = Vec::new();
+        let mut label = "";
+        for cell in cells {
+            let text = cell.as_deref().unwrap_or("NULL");
+            let is_wanted = has_texts || cells.len() == 1 || text.parse::<f64>().is_ok();
+            texts.push(
+                if self.rules.nodes[node].protocol() == Protocol::Http && text.starts_with('{') && !has_texts
+                {
+                    self.rules
+                        .show_answer(node, None, &Line::new(format!("200 {text}")))
+                        .split_off("200 ".len())
+                } else if is_trivial(text) || is_wanted && !suggests_secret(label) {
+                    secrets.scrub(text)
+                } else {
+                    "…".to_owned()
+                },
+            );
+            label = text;
+        }
+        if texts.is_empty() { "nothing".to_owned() } else { texts.join(", ") }
+    }
 }

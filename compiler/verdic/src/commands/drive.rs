@@ -153,7 +153,8 @@ fn finish(
         results.iter().find(|it| it.report.again == check.again)?.wire_json(row)
     };
     let mut written = write_trace(args.trace_files(), console, session, &report, &wire);
-    if let Some(path) = &args.junit {
+    // JUnit would show only the verdicts, which may all be passes.
+    if let Some(path) = args.junit.as_ref().filter(|_| restore_error.is_none()) {
         written = written.and(console.write_report(path, &junit(&session.files, &diagnostics, &report)));
     }
     written.map(|()| exit)

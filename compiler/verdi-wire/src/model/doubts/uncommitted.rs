@@ -1,18 +1,20 @@
-//! A violation that rests on a write which the server has not kept. No other client could have seen it.
+//! A violation that rests on a write which was not committed. No other client could have seen it.
 
 use super::mutator::Target;
 use super::replay::Replay;
-use crate::model::{EdgeId, Graph};
+use crate::model::{EdgeId, Graph, fails};
 use crate::rules::NodeId;
 use crate::uncompared::{Uncompared, Unread};
 use std::collections::BTreeSet;
 use verdi_core::PropertyId;
 use verdi_machine::Source;
 
-/// A write of a run that was undone, or never committed.
+/// A write of a run that has not taken effect at once.
 pub(crate) struct Uncommitted {
     /// The position of the transition in which its server has handled it.
     pub(crate) transition: usize,
+    /// The position of the transition in which it was committed, if it was.
+    pub(crate) commit: Option<usize>,
     pub(crate) asker: NodeId,
     pub(crate) service: NodeId,
 }
@@ -32,6 +34,14 @@ impl Graph<'_, '_> {
         let replay = Replay::new(self, property, path, &[]);
         let explanation = replay.world_after(violation).and_then(|it| replay.machine.explain(property, it));
 
+        // A transaction may put right what it has broken before anybody sees it.
+        let still_fails_at_commit = |write: &Uncommitted| {
+            write.commit.is_some_and(|commit| {
+                let step = self.steps_before(path, commit).max(violation);
+                fails(&replay.machine, property, replay.world_after(step))
+            })
+        };
+
         for read in explanation.iter().flat_map(|it| &it.reads) {
             let Source::Field(node, _, field) = read.source else { continue };
             let changes_it = |step: &usize| {
@@ -50,7 +60,7 @@ impl Graph<'_, '_> {
                         .request_in(last)
                         .is_some_and(|it| it.asker == write.asker && it.service == write.service)
             };
-            if uncommitted.iter().any(is_cause) {
+            if uncommitted.iter().any(|write| is_cause(write) && !still_fails_at_commit(write)) {
                 let member = self.translator.member(node as usize, field);
                 fields.insert(Uncompared::Field(member, Unread::Uncommitted));
             }

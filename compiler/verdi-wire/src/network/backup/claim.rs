@@ -18,7 +18,7 @@ const RELEASE_TIME: Duration = Duration::from_secs(1);
 
 pub(in crate::network) struct Claim {
     /// `None` if the server does not let the user name or list connections.
-    _connection: Option<Box<dyn ClientList>>,
+    connection: Option<Box<dyn ClientList>>,
     /// The backup, which is locked. At first, it may be that of an earlier drive.
     file: Option<(File, PathBuf)>,
 }
@@ -40,7 +40,7 @@ impl std::error::Error for Occupied {}
 impl Claim {
     pub(in crate::network) fn take(source: &Source) -> Result<Self> {
         let connection = named_connection(source)?;
-        let Ok(path) = source.backup_path() else { return Ok(Self { _connection: connection, file: None }) };
+        let Ok(path) = source.backup_path() else { return Ok(Self { connection, file: None }) };
 
         let unreadable = || format!("cannot read `{}`", path.display());
         let file = match File::open(&path) {
@@ -51,7 +51,7 @@ impl Claim {
         match file.as_ref().map(File::try_lock) {
             Some(Err(TryLockError::WouldBlock)) => Err(Occupied.into()),
             Some(Err(TryLockError::Error(error))) => Err(error).with_context(unreadable),
-            Some(Ok(())) | None => Ok(Self { _connection: connection, file: file.map(|file| (file, path)) }),
+            Some(Ok(())) | None => Ok(Self { connection, file: file.map(|file| (file, path)) }),
         }
     }
 
@@ -92,6 +92,16 @@ impl Claim {
     pub(in crate::network) fn archive(&mut self, source: &Source, backup: &dyn Backup) -> Result<PathBuf> {
         let (_, path) = files::create_beside(&source.backup_path()?, "before", &backup.script())?;
         self.remove().map(|()| path)
+    }
+}
+
+/// A connection pooler keeps the connection to the server.
+impl Drop for Claim {
+    fn drop(&mut self) {
+        if let Some(connection) = &mut self.connection {
+            // If this fails, the connection has ended.
+            let _ = connection.set_name("verdic");
+        }
     }
 }
 

@@ -12,6 +12,9 @@ use std::rc::Rc;
 use std::time::{Duration, Instant};
 use verdi_hir::hir::Protocol;
 
+/// How long a client that has just been active gets to leave. It has probably loaded the fixtures.
+const LEAVING_TIME: Duration = Duration::from_millis(300);
+
 /// What a server says about its connections.
 pub(super) trait ClientList {
     /// Names this connection.
@@ -85,11 +88,25 @@ impl Visitors {
     pub(in crate::network) fn watch(&mut self, source: &Source, own: &[i32]) {
         let baseline = || -> Result<Baseline> {
             let mut list = source.client_list()?;
-            let since = Instant::now();
-            let census = list.census()?;
-            let is_other = |id: &i64| own.iter().all(|own| i64::from(*own) != *id);
-            let connected = census.idle_times.keys().copied().filter(is_other).collect();
-            Ok(Baseline { list, since, other_logins: source.other_logins(&census), connected })
+            let began = Instant::now();
+            loop {
+                let since = Instant::now();
+                let mut census = list.census()?;
+                census.idle_times.retain(|id, _| own.iter().all(|own| i64::from(*own) != *id));
+
+                if began.elapsed() > LEAVING_TIME
+                    || census.idle_times.values().all(|idle| *idle > LEAVING_TIME)
+                {
+                    let connected = census.idle_times.keys().copied().collect();
+                    return Ok(Baseline {
+                        list,
+                        since,
+                        other_logins: source.other_logins(&census),
+                        connected,
+                    });
+                }
+                std::thread::sleep(LEAVING_TIME / 50);
+            }
         };
         self.0.entry(source.scope()).or_insert_with(|| baseline().ok());
     }

@@ -1,7 +1,7 @@
 //! The files with the data of databases. They are in a folder that outlasts a reboot, and only their owner can
 //! read them.
 
-use super::Source;
+use super::{Backup, Source};
 use anyhow::{Context, Result};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use std::fs::{DirBuilder, File};
@@ -59,5 +59,26 @@ pub(super) fn create_beside(backup: &Path, label: &str, content: &[u8]) -> Resul
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
             file => return Ok((file.with_context(|| format!("cannot write `{}`", path.display()))?, path)),
         }
+    }
+}
+
+/// The copy of a database that the drive will probably not change. It stays only if the drive is killed.
+pub(in crate::network) struct SpareFile(PathBuf);
+
+impl SpareFile {
+    pub(in crate::network) fn create(source: &Source, backup: &dyn Backup) -> Result<Self> {
+        create_beside(&source.backup_path()?, "spare", &backup.script()).map(|(_, path)| Self(path))
+    }
+
+    /// Keeps the file, because it may be the only copy.
+    pub(in crate::network) fn keep(self) {
+        std::mem::forget(self);
+    }
+}
+
+impl Drop for SpareFile {
+    fn drop(&mut self) {
+        // A file that stays does no harm.
+        let _ = std::fs::remove_file(&self.0);
     }
 }

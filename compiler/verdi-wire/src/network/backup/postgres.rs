@@ -14,6 +14,7 @@ pub(super) use inspection::{Activity, can_log_in, is_empty};
 pub(in crate::network) use inspection::{databases, has_objects};
 
 use super::{Backup, Restored, Salvage, Source};
+use crate::network::definitions::class_of;
 use crate::network::writes::{Changes, Functions, is_name_of, names, words};
 use anyhow::{Result, bail, ensure};
 use catalog::{Catalog, Object, Schema, Stamps, stamps};
@@ -43,6 +44,7 @@ pub(super) struct PostgresBackup {
     original: Snapshot,
     start: Snapshot,
     functions: Functions,
+    foreign_aliases: Vec<String>,
     /// The result of [`ROLLBACKS`] before the drive. Those transactions stay.
     prepared: Vec<String>,
     /// The result of [`UNVALIDATED`] before the drive.
@@ -65,7 +67,7 @@ struct Connection {
 impl Connection {
     /// Does some work, after a new login if an error or a `reset` has ended the last connection.
     fn with<T>(&mut self, work: impl FnOnce(&mut Client) -> Result<T>) -> Result<T> {
-        let alive = self.client.take().and_then(|mut client| client.run("").is_ok().then_some(client));
+        let alive = self.client.take().and_then(|mut client| client.run_alone("").is_ok().then_some(client));
         let mut client = alive.map_or_else(|| Client::connect(&self.source), Ok)?;
         let result = work(&mut client)?;
         self.client = Some(client);
@@ -107,13 +109,14 @@ impl PostgresBackup {
     /// Leaves no connection open, because a process may drop and create an empty database while it starts.
     pub(super) fn take(source: Source) -> Result<Self> {
         let mut client = Client::connect(&source)?;
-        client.run(&format!("SET {WAIT_FOR_LOCKS}"))?;
+        client.add_setting(WAIT_FOR_LOCKS);
         let original = Snapshot::read(&mut client)?;
         Ok(Self {
             connection: Connection { source, client: None },
             catalog: Catalog::default(),
             start: original.clone(),
             functions: catalog::functions(&mut client)?,
+            foreign_aliases: catalog::foreign_aliases(&mut client)?,
             prepared: client.column(ROLLBACKS)?,
             unvalidated: client.column(UNVALIDATED)?,
             before_run: Some(original.stamps.clone()),
@@ -131,23 +134,11 @@ impl PostgresBackup {
             for rollback in client.column(ROLLBACKS)? {
                 let name = rollback.trim_start_matches("ROLLBACK PREPARED ");
                 if !self.prepared.contains(&rollback) && salvage.is_none_or(|it| it.was_defined(name)) {
-                    client.run(&rollback)?;
+                    client.run_alone(&rollback)?;
                 }
             }
             Ok(())
         })
-    }
-
-    /// Counts the new objects that no statement of the drive has named as part of the original. So they stay.
-    fn adopt_foreign_objects(&mut self, present: &Schema, salvage: &mut Salvage) {
-        for object in present.without(&self.original.schema) {
-            let is_new = self.original.schema.0.iter().all(|old| old.name != object.name);
-            if is_new && !salvage.was_defined(&object.subject) {
-                salvage.kept.insert(object.subject.clone());
-                self.original.schema.0.push(object.clone());
-                self.start.schema.0.push(object.clone());
-            }
-        }
     }
 
     /// Writes back the original, or the start, in one transaction if possible.
@@ -159,12 +150,12 @@ impl PostgresBackup {
     ) -> Result<()> {
         let original = self.original.clone();
         let snapshot = if is_start { &mut self.start } else { &mut self.original };
-        let is_intact = snapshot.schema.is_part_of(present);
+        let is_intact = snapshot.schema.survives_in(present);
         // `TRUNCATE` would also remove the rows that have come since the salvage.
         let first_removal = if salvage.is_some() { Removal::Delete } else { Removal::Truncate };
 
         let mut is_salvaged = salvage.is_none();
-        let mut attempt = |drops_newer: bool, removal: Removal| {
+        let mut attempt = |writes_schema: bool, removal: Removal| {
             self.connection.writing(|client, checks| {
                 client.run(&format!("BEGIN; SET LOCAL {WAIT_FOR_LOCKS}"))?;
                 if let Some(salvage) = &mut salvage {
@@ -172,8 +163,8 @@ impl PostgresBackup {
                     scripts::salvage_rows(client, &catalog, &original, salvage)?;
                     is_salvaged = true;
                 }
-                if drops_newer {
-                    snapshot.drop_newer(client, present)?;
+                if writes_schema {
+                    snapshot.write_schema(client, present, salvage.as_deref())?;
                 }
                 let mut catalog = Catalog::read(client)?;
                 snapshot.write(client, &mut catalog, removal, checks)
@@ -213,13 +204,23 @@ impl PostgresBackup {
         })
     }
 
-    /// Names the objects that differ from the original.
-    fn differences(&mut self) -> Result<Option<String>> {
+    /// Names the objects that differ from the original. The salvage learns those of other clients instead.
+    fn differences(&mut self, salvage: Option<&mut Salvage>) -> Result<Option<String>> {
         const SHOWN_MAX: usize = 5;
         let present = self.read_schema()?;
         let lost = self.original.schema.without(&present);
         let verb = if lost.is_empty() { "created" } else { "altered or dropped" };
-        let objects = if lost.is_empty() { present.without(&self.original.schema) } else { lost };
+        let made = present.made_since(&self.original.schema, salvage.as_deref());
+        let objects = if lost.is_empty() { made } else { lost };
+
+        if let Some(salvage) = salvage.filter(|_| objects.is_empty()) {
+            // A new table stands for its parts.
+            let new = present.without(&self.original.schema);
+            let is_part = |part: &Object| {
+                new.iter().any(|it| it.kind == "table" && it.name != part.name && it.subject == part.subject)
+            };
+            salvage.kept = new.iter().filter(|it| !is_part(it)).map(|it| it.name.clone()).collect();
+        }
 
         let shown: Vec<&str> = objects.iter().take(SHOWN_MAX).map(|it| it.name.as_str()).collect();
         let more = if objects.len() > SHOWN_MAX { ", …" } else { "" };
@@ -238,10 +239,8 @@ impl Backup for PostgresBackup {
         self.connection.with(|client| self.catalog.refresh(client))?;
         if self.catalog.stamp != self.start.schema_stamp {
             let present = self.connection.with(Schema::read)?;
-            if let Some(salvage) = &mut salvage {
-                self.adopt_foreign_objects(&present, salvage);
-            }
-            if !present.is_part_of(&self.start.schema) || !self.start.schema.is_part_of(&present) {
+            let made = present.made_since(&self.start.schema, salvage.as_deref());
+            if !made.is_empty() || !self.start.schema.is_part_of(&present) {
                 return Ok(false);
             }
         }
@@ -264,19 +263,22 @@ impl Backup for PostgresBackup {
         })
     }
 
+    fn lock_statement(&self) -> Option<String> {
+        let tables = self.catalog.relations.iter().filter(|it| it.is_writable && it.script_query.is_none());
+        let names: Vec<String> = tables.map(|table| format!("ONLY {}", table.name)).collect();
+        (!names.is_empty()).then(|| format!("LOCK {} IN SHARE ROW EXCLUSIVE MODE", names.join(", ")))
+    }
+
     fn restore(&mut self, _: bool, mut salvage: Option<&mut Salvage>) -> Result<Restored> {
         self.roll_back_prepared(salvage.as_deref())?;
         let present = self.read_schema()?;
-        if let Some(salvage) = &mut salvage {
-            self.adopt_foreign_objects(&present, salvage);
-        }
 
         // A migration that cannot be undone keeps its rows too, such as the record that it has run. A start
         // that empties tables is no migration, and the old rows matter more.
-        let is_migrated = !self.original.schema.is_part_of(&present)
-            && !self.original.schema.is_part_of(&self.start.schema)
+        let is_migrated = !self.original.schema.survives_in(&present)
+            && !self.original.schema.survives_in(&self.start.schema)
             && !self.original.has_table_emptied_in(&self.start);
-        self.write_back(is_migrated, &present, salvage)?;
+        self.write_back(is_migrated, &present, salvage.as_deref_mut())?;
         if let Some(error) = &self.backend_error {
             bail!("a statement of the program may still change it ({error:#})");
         }
@@ -284,11 +286,14 @@ impl Backup for PostgresBackup {
         let rest = if is_migrated {
             "the data is as it was after the processes had started"
         } else {
-            "rows were restored in the tables whose columns did not change"
+            "rows were restored in the tables that still have their columns"
         };
         let mut invalidated = self.connection.with(|client| client.column(UNVALIDATED))?;
         invalidated.retain(|name| !self.unvalidated.contains(name));
-        Ok(Restored { differences: self.differences()?.map(|it| format!("{it}; {rest}")), invalidated })
+        Ok(Restored {
+            differences: self.differences(salvage)?.map(|it| format!("{it}; {rest}")),
+            invalidated,
+        })
     }
 
     fn script(&self) -> Vec<u8> {
@@ -319,11 +324,10 @@ impl Backup for PostgresBackup {
         self.backend_error = ended.err();
     }
 
-    fn has_object(&self, name: &str) -> bool {
-        // A statement names the table of a column.
+    fn has_object(&self, class: &str, name: &str) -> bool {
         let is_meant = |object: &Object| {
-            !object.name.starts_with("table column ")
-                && words(&object.name).skip(1).any(|it| is_name_of(name, it))
+            class_of(&object.kind) == class
+                && words(&object.own_name).next().is_some_and(|it| is_name_of(name, it))
         };
         self.has_objects() && self.original.schema.0.iter().any(is_meant)
     }
@@ -333,8 +337,7 @@ impl Backup for PostgresBackup {
     }
 
     fn has_foreign_table(&self, name: &str) -> bool {
-        let tables = self.original.schema.0.iter().filter(|it| it.name.starts_with("foreign table "));
-        tables.flat_map(|table| names(&table.subject)).any(|table| table == name)
+        self.foreign_aliases.iter().any(|alias| names(alias).first().is_some_and(|first| first == name))
     }
 
     fn functions(&self) -> Option<&Functions> {

@@ -21,7 +21,7 @@ pub(in crate::network) struct Salvage {
     /// The words of the statements with which the drive may have created objects.
     pub(in crate::network) defined: BTreeSet<String>,
     /// The new objects that were left alone, because no such statement has named them.
-    pub(super) kept: BTreeSet<String>,
+    pub(super) kept: Vec<String>,
 }
 
 impl Salvage {
@@ -32,7 +32,7 @@ impl Salvage {
             saved: FxHashSet::default(),
             pending: FxHashSet::default(),
             defined: BTreeSet::new(),
-            kept: BTreeSet::new(),
+            kept: Vec::new(),
         }
     }
 
@@ -85,8 +85,7 @@ impl Salvage {
     pub(in crate::network) fn summary(&self) -> Option<String> {
         let mut parts = Vec::new();
         if !self.kept.is_empty() {
-            let names: Vec<String> = self.kept.iter().map(|name| format!("`{name}`")).collect();
-            parts.push(format!("`drive` has left the new {} in place", names.join(", ")));
+            parts.push(format!("`drive` has left in place the new {}", self.kept.join(", ")));
         }
         if let Some((_, path)) = &self.file {
             let place = if self.source.is_redis() { "keys that begin with" } else { "the schema" };

@@ -30,6 +30,11 @@ impl Link {
                 "{sender} requires TLS, which `drive` cannot inspect; turn it off for the test, as with \
                  {without_tls}"
             ),
+            Breach::SharedPortal => {
+                anyhow!(
+                    "{sender} uses `FETCH` or `MOVE` on the rows of a write, which `drive` does not support"
+                )
+            }
             Breach::Garbled(bytes) => {
                 anyhow!("{sender} has sent \"{}\", which is not {name}", hub.rules.secrets.scrub(bytes))
             }

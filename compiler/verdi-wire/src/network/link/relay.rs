@@ -143,9 +143,8 @@ impl Link {
 
         let to = self.asker();
         let first = &mut self.open[0];
-        if let Some(asker) = to.filter(|_| hub.rules.nodes[self.service].protocol() == Protocol::Postgres) {
-            let sender = Sender { link: self.id, asker, service: self.service };
-            hub.commits.follow(sender, &first.request.statements, first.is_mapped, &answer);
+        if let Some(asker) = to {
+            first.note_writes(Sender { link: self.id, asker, service: self.service }, &answer, hub);
         }
 
         let what = match self.origin {
@@ -220,5 +219,21 @@ impl Link {
             self.end = self.end.or(Some(End::Fin));
         }
         Ok(())
+    }
+}
+
+impl Exchange {
+    /// Tells [`Hub::commits`] what the answer of a database says about writes.
+    fn note_writes(&self, sender: Sender, answer: &Answer, hub: &mut Hub<'_>) {
+        let service = &hub.rules.nodes[sender.service];
+        let protocol = service.protocol();
+        if protocol == Protocol::Postgres {
+            hub.commits.follow(sender, &self.request.statements, self.is_mapped, answer);
+        }
+        if let (Some(rule), Some(line), true) = (self.rule, &self.line, self.is_mapped)
+            && service.calls[rule].source.answers.is_empty()
+        {
+            hub.commits.follow_uncompared(sender, protocol, &line.text, &answer.line);
+        }
     }
 }

@@ -5,7 +5,7 @@ use super::frames::{Fields, Frame};
 use super::portions::Portion;
 use super::requests::Statement;
 use super::values;
-use crate::protocols::{Answer, Breach};
+use crate::protocols::{Answer, Breach, CopyFailure};
 use bytes::BytesMut;
 use fallible_iterator::FallibleIterator;
 use postgres_protocol::message::backend::Message;
@@ -162,7 +162,11 @@ impl Answering {
         if let Some(copy) = self.copy.take_if(|_| frame.tag() == b'E') {
             self.owes_ready = matches!(copy, Awaited::Query(_));
             self.is_skipping = !self.owes_ready;
+            self.answer.outcome.copy_failure = Some(CopyFailure { is_over: false });
         } else if frame.tag() == b'Z' {
+            if let Some(failure) = &mut self.answer.outcome.copy_failure {
+                failure.is_over = frame.fields().byte() == Some(b'I');
+            }
             self.owes_ready = false;
             self.is_skipping = false;
         }

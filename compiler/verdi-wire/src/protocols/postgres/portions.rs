@@ -25,6 +25,10 @@ pub(super) struct Portion {
 }
 
 impl Portion {
+    pub(super) fn holds_rows(&self) -> bool {
+        !self.rest.borrow().is_empty()
+    }
+
     /// Passes on a message of the server.
     pub(super) fn relay(&self, frame: &Frame, out: &mut BytesMut) {
         let mut rest = self.rest.borrow_mut();

@@ -88,6 +88,9 @@ impl Requests {
                 continue;
             }
             let awaited = self.read(tag, frame.fields()).ok_or_else(|| frame.garbled())?;
+            if self.batch.lines.iter().flatten().any(|line| self.reads_held_rows(line)) {
+                return Err(Breach::SharedPortal);
+            }
             if let Some(Awaited::Describe(statement)) = &awaited {
                 self.ask_for_domains(statement);
             }
@@ -172,6 +175,13 @@ impl Requests {
             b'H' | b'd' | b'X' => return Some(None),
             _ => return None,
         }))
+    }
+
+    /// Whether a statement fetches from a portal, which would be empty because the codec has its rows.
+    fn reads_held_rows(&self, line: &str) -> bool {
+        let name = line.rsplit(' ').next().unwrap_or_default().trim_matches('"');
+        let portion = || self.portals.get(name)?.rows.portion.as_ref();
+        ["FETCH", "MOVE"].contains(&verb(line).as_str()) && portion().is_some_and(Portion::holds_rows)
     }
 
     /// Asks for the domains before the client first learns the types of parameters. The query follows a `Parse`

@@ -36,7 +36,7 @@ fn a_write_that_is_undone_confirms_nothing() {
     for (statements, cause) in [
         ("'BEGIN', take, 'ROLLBACK'", "`ROLLBACK` has undone it"),
         (
-            "'BEGIN', 'SAVEPOINT a', take, 'SAVEPOINT b', 'ROLLBACK TO a', 'COMMIT'",
+            r#"'BEGIN', 'SAVEPOINT "a-1"', take, 'SAVEPOINT "b-1"', 'ROLLBACK TO "a-1"', 'COMMIT'"#,
             "`ROLLBACK TO ?` has undone it",
         ),
         ("'BEGIN', take, 'INSERT INTO bookings VALUES (1)', 'COMMIT'", "an error in `COMMIT` has undone it"),
@@ -80,6 +80,9 @@ fn a_program_that_never_commits_does_not_agree() {
     stage.assert_snippet("--patience 3", &pooled, 3, &["Web has not committed it"]);
 
     // These write nothing, or commit late.
+    let body = "DECLARE n int; BEGIN SELECT free INTO n FROM seats FOR UPDATE SKIP LOCKED; RETURN n; END";
+    sql(&stage, &format!("CREATE FUNCTION peek() RETURNS int LANGUAGE plpgsql AS '{body}'"));
+    assert(&stage, "attempt(db, 'BEGIN', 'SELECT peek()', 'ROLLBACK')", 0, "✓ agrees");
     assert(&stage, "attempt(db, 'BEGIN', 'SELECT count(*) FROM seats', 'ROLLBACK')", 0, "✓ agrees");
     assert(
         &stage,
@@ -102,7 +105,59 @@ fn a_mapped_rollback_agrees_but_confirms_no_value_that_it_undoes() {
     stage.write_snippet_model(&service, "let _ = await Db.Take; await Db.Undo", "", &rules);
     assert(&stage, snippet, 0, "✓ agrees");
     stage.write_snippet_model(&service, "let _ = await Db.Take; await Db.Undo", SAFE, &rules);
-    assert(&stage, snippet, 3, "`Db.free` has its value from a write that was not committed");
+    assert(&stage, snippet, 3, "`Db.free` has its value from a write that no other client could see");
+
+    let idle = format!("{TAKE}; on call Undo {{}}");
+    stage.write_snippet_model(&idle, "let _ = await Db.Take; await Db.Undo", "", &rules);
+    assert(&stage, snippet, 3, "the model's call for that statement has not");
+}
+
+#[test]
+#[ignore = "needs python, postgresql"]
+fn a_value_that_no_other_client_sees_confirms_nothing() {
+    let stage = theatre();
+    let service = format!("{TAKE}; on call Give {{ free += 1 }}");
+    let rules = format!(r#"postgres "$PG" {{ call Give = "UPDATE seats SET free = 0"; {TAKE_RULE} }}"#);
+    stage.write_snippet_model(&service, "let _ = await Db.Take; await Db.Give", SAFE, &rules);
+    assert(
+        &stage,
+        "attempt(db, 'BEGIN', take, 'UPDATE seats SET free = 0', 'COMMIT')",
+        3,
+        "no other client could see",
+    );
+    assert(&stage, "attempt(db, take, 'UPDATE seats SET free = 0')", 1, "✗ confirmed");
+
+    let service = "ghost state sold: int = 0; on call Take { sold += 1 }";
+    let rules = r#"postgres "$PG" { call Take = "UPDATE seats ..." }"#;
+    stage.write_snippet_model(service, "await Db.Take", "invariant safe: Db.sold == 0", rules);
+    assert(
+        &stage,
+        "attempt(db, 'UPDATE seats SET free = free - 1 WHERE free > 0')",
+        3,
+        "no other client could see",
+    );
+}
+
+#[test]
+#[ignore = "needs python, postgresql"]
+fn an_error_that_the_program_ignores_does_not_agree() {
+    let stage = theatre();
+    let rules =
+        format!(r#"postgres "$PG" {{ {TAKE_RULE}; call Log = "SELECT 1 / 0" {{ _ = "ERROR ..." }} }}"#);
+    stage.write_snippet_model(
+        &format!("{TAKE}; on call Log {{}}"),
+        "let _ = await Db.Take; await Db.Log",
+        "",
+        &rules,
+    );
+    assert(&stage, "attempt(db, 'BEGIN', take, 'SELECT 1 / 0', 'COMMIT')", 3, "no rule maps how Web ends");
+
+    let rules = r#"postgres "$PG" { call Load = "COPY seats ..." }"#;
+    stage.write_snippet_model("on call Load {}", "await Db.Load", "", rules);
+    let copy = "db.socket.sendall(pg.message(b'Q', pg.text('COPY seats FROM STDIN'))); db.read(); \
+        db.socket.sendall(pg.message(b'd', b'bad\\n')); db.read(); db.read(); \
+        db.socket.sendall(pg.message(b'c')); db.query('SELECT 1')";
+    assert(&stage, copy, 3, "an error in its data has undone it");
 }
 
 #[test]

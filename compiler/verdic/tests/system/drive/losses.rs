@@ -121,11 +121,23 @@ fn what_another_client_has_written_is_saved_or_stays() {
     let stage = with_offers();
     sql(&stage, "CREATE TABLE notes (line text)");
 
-    let drive = start_silent(&stage, &format!("AT_START=CREATE\tTABLE\town() {POSTGRES}"));
+    let drive = start_silent(
+        &stage,
+        &format!(
+            "AT_START=CREATE\tTABLE\town(n\tserial);CREATE\tTABLE\tIF\tNOT\tEXISTS\toffers() {POSTGRES}"
+        ),
+    );
     sql(&stage, "INSERT INTO notes VALUES ('mine'); INSERT INTO offers VALUES (1), (1), (500)");
     sql(&stage, "CREATE TABLE mine AS SELECT 42 n; CREATE VIEW seen AS TABLE mine");
-    let ended =
-        interrupt(drive, 3, &["another client may have used", "has left the new `mine`, `seen` in place"]);
+    sql(&stage, "CREATE INDEX by_n ON offers (n); ALTER TABLE offers ADD note text");
+    let ended = interrupt(
+        drive,
+        3,
+        &[
+            "another client may have used",
+            "has left in place the new table public.mine, view public.seen, index public.by_n, table column public.offers.note",
+        ],
+    );
     assert_eq!(
         sql(&stage, "SELECT n, to_regclass('own'), (SELECT count(*) FROM offers) FROM seen"),
         "42||100"
@@ -133,7 +145,7 @@ fn what_another_client_has_written_is_saved_or_stays() {
 
     follow_advice(&stage, &ended);
     assert_eq!(sql(&stage, "TABLE verdic_saved.\"public.notes\""), "mine");
-    assert_eq!(sql(&stage, "TABLE verdic_saved.\"public.offers\""), "1\n500");
+    assert_eq!(sql(&stage, "SELECT n FROM verdic_saved.\"public.offers\""), "1\n1\n500");
 }
 
 #[test]
@@ -222,6 +234,7 @@ fn assert_kills_lose_nothing(stage: &Stage) {
     kill_when_blocked(stage, drive, lock);
     recover();
 
+    await_that(|| sql(stage, "SELECT count(*) FROM pg_stat_activity WHERE datname = 'app'") == "1");
     assert_agrees(stage, POSTGRES, &[]);
     assert_eq!(stage.dump_postgres("app"), before);
     assert_eq!(backups(stage), Vec::<PathBuf>::new());
@@ -348,4 +361,49 @@ fn an_accepted_loss_still_leaves_the_rows() {
 
     drive("DROP TABLE old; CREATE TABLE old (n date)", 2, "the old rows of public.old cannot be restored");
     assert_eq!(sql(&stage, "TABLE counter"), "7");
+}
+
+#[test]
+#[ignore = "needs python, postgresql"]
+fn functions_triggers_views_and_published_tables_come_back() {
+    let mut stage = with_offers();
+    let function =
+        "CREATE OR REPLACE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL;";
+    sql(
+        &stage,
+        &format!("{function} END'; CREATE TRIGGER noted AFTER INSERT ON offers EXECUTE FUNCTION note()"),
+    );
+    sql(
+        &stage,
+        "CREATE MATERIALIZED VIEW stale AS SELECT count(*) FROM offers; INSERT INTO offers VALUES (0)",
+    );
+    sql(&stage, "CREATE PUBLICATION changes FOR TABLE offers");
+    let before = stage.dump_postgres("app");
+
+    stage.copy("programs");
+    stage.set("AT_START", format!("{function} NULL; END'; DROP TRIGGER noted ON offers; TRUNCATE offers"));
+    stage.set("IN_RUN", "INSERT INTO offers VALUES (1)");
+    assert_agrees(&stage, POSTGRES, &[]);
+    assert_eq!(stage.dump_postgres("app"), before);
+
+    kill(start_silent(&stage, POSTGRES));
+    follow_advice(&stage, &stage.assert(POSTGRES, 2, &["an earlier `drive`"]));
+    assert_eq!(stage.dump_postgres("app"), before);
+    assert_eq!(sql(&stage, "TABLE stale"), "100");
+}
+
+#[test]
+#[ignore = "needs python, redis"]
+fn a_script_does_not_claim_the_other_databases() {
+    let mut stage = with_redis();
+    let in_other = |stage: &Stage, call: &str| {
+        redis(stage, &["EVAL", &format!("redis.call('SELECT', 1) return redis.call({call})"), "0"])
+    };
+    in_other(&stage, "'SET', 'theirs', 1");
+    stage.set("IN_RUN", "EVAL redis.call('PING') 0");
+    kill(start_silent(&stage, REDIS));
+
+    in_other(&stage, "'SETRANGE', 'theirs', 1, 'x'");
+    assert_agrees(&stage, REDIS, &[]);
+    assert_eq!(in_other(&stage, "'GET', 'theirs'").trim(), "['1x']");
 }

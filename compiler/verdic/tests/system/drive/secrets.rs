@@ -68,8 +68,15 @@ fn values_of_redis_and_the_output_of_a_process_stay_out() {
     let rules = r#"redis "$REDIS" { call Set = "HSET ..."; call Find = "HGETALL ..." { _ = "[]" } }"#;
     stage.write_snippet_model("on call Set {}; on call Find {}", "await Db.Set; await Db.Find", "", rules);
 
-    assert_keeps_secrets(&stage, commands, 1, "Web → Db: HSET user:ann … …");
+    assert_keeps_secrets(&stage, commands, 1, "Web → Db: HSET user:ann token …");
     assert_drafts(&stage, commands, "HSET user:ann token ...");
+
+    let rules = r#"redis "$REDIS" { call Set = "HSET ..."; state tries = "HGETALL user:ann" }"#;
+    stage.write_snippet_model("state tries: int = 0; on call Set {}", "await Db.Set", "", rules);
+    assert_keeps_secrets(&stage, commands, 1, "its query reads …, …");
+    let expiring = "redis = resp.Connection(); redis.call('SETEX', 'reset_token:1', '60', 'SECRET-value'); \
+        redis.call('GET', 'reset_token:1')";
+    assert_drafts(&stage, expiring, "SETEX reset_token:1 60 ...");
 
     let crash =
         "print('no access for', os.environ['SETTING'], 'with password=SECRET-word', flush=True); os._exit(1)";

@@ -28,7 +28,7 @@ pub(super) fn assert_transparent(stage: &Stage, script: &str, protocol: &str, po
         stage.folder.file("transcript.txt", "");
         // Some conversations with PostgreSQL lose a write on purpose, which is reported after the whole run.
         if protocol == "postgres" && count > 0 {
-            stage.assert("filled.verdi", 3, &["Script responds 200", "a later error has undone it"]);
+            stage.assert("filled.verdi", 3, &["Script responds 200", "has undone it"]);
         } else {
             stage.assert("filled.verdi", 0, &["agrees"]);
         }

@@ -1,6 +1,7 @@
 //! What a database consists of, and cheap ways to see that it has changed.
 
 use super::client::Client;
+use crate::network::backup::Salvage;
 use crate::network::writes::{Changes, Functions};
 use anyhow::Result;
 use postgres_protocol::escape::escape_literal;
@@ -12,7 +13,7 @@ const SCHEMA_STAMP: &str = "
     FROM pg_class WHERE oid >= 16384 AND relpersistence <> 't';
     SELECT sum(hashtext((conrelid, conname, convalidated)::text)) FROM pg_constraint WHERE oid >= 16384;
     SELECT sum(hashtext((tgrelid, tgname, tgenabled)::text)) FROM pg_trigger WHERE NOT tgisinternal;
-    SELECT count(*) FROM pg_proc WHERE oid >= 16384";
+    SELECT sum(hashtext((oid, xmin)::text)) FROM pg_proc WHERE oid >= 16384";
 
 /// What would change or refuse rows that are put back, with the fields of [`Obstacle`].
 pub(super) const OBSTACLES: &str = include_str!("obstacles.sql");
@@ -23,12 +24,13 @@ pub(super) const LARGE_OBJECTS: &str = "large objects";
 /// The names through which a statement can write to each table: its own, and those of its parents and views.
 const ALIASES: &str = "
     WITH RECURSIVE aliases (relation, alias) AS (
-      SELECT oid, oid FROM pg_class WHERE oid >= 16384 AND relkind = 'r'
+      SELECT oid, oid FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'f')
       UNION SELECT relation, above FROM aliases JOIN (
         SELECT inhrelid, inhparent FROM pg_inherits
         UNION SELECT refobjid, ev_class FROM pg_depend JOIN pg_rewrite r ON (classid, objid) = (r.tableoid, r.oid)
       ) edges (below, above) ON below = alias)
-    SELECT (pg_identify_object(pg_class.tableoid, relation, 0)).identity, relname
+    SELECT (pg_identify_object(pg_class.tableoid, relation, 0)).identity, relname,
+      relation IN (SELECT ftrelid FROM pg_foreign_table)
     FROM aliases JOIN pg_class ON oid = alias";
 
 /// For each relation, a text that changes with its data. A table's has the transactions that wrote its rows.
@@ -118,8 +120,14 @@ pub(super) struct Object {
     definition: String,
     /// The statement that drops it.
     pub(super) removal: String,
-    /// The name that a statement which creates it has. For a part of a table, that is the table.
+    /// The name of the table that it is a part of, or else its own.
     pub(super) subject: String,
+    /// Such as `table` or `table column`.
+    pub(super) kind: String,
+    /// Its name without its kind, its table and its parameters.
+    pub(super) own_name: String,
+    /// For a function or a trigger: the statements that give it this definition again.
+    pub(super) creation: Option<String>,
 }
 
 #[derive(Clone)]
@@ -128,21 +136,39 @@ pub(super) struct Schema(pub(super) Vec<Object>);
 impl Schema {
     pub(super) fn read(client: &mut Client) -> Result<Self> {
         let mut objects = Vec::new();
-        for [name, definition, removal, subject] in client.rows::<4>(include_str!("objects.sql"))? {
-            objects.push(Object { name, definition, removal, subject });
+        for row in client.rows::<7>(include_str!("objects.sql"))? {
+            let [name, definition, removal, subject, kind, own_name, creation] = row;
+            let creation = Some(creation).filter(|sql| !sql.is_empty());
+            objects.push(Object { name, definition, removal, subject, kind, own_name, creation });
         }
         Ok(Self(objects))
     }
 
     /// Whether it has anything but empty schemas.
     pub(super) fn has_objects(&self) -> bool {
-        self.0.iter().any(|object| !object.name.starts_with("schema "))
+        self.0.iter().any(|object| object.kind != "schema")
     }
 
     /// The objects that another schema lacks, or defines differently.
     pub(super) fn without(&self, other: &Self) -> Vec<&Object> {
         let known: BTreeSet<_> = other.0.iter().map(|it| (&it.name, &it.definition)).collect();
         self.0.iter().filter(|it| !known.contains(&(&it.name, &it.definition))).collect()
+    }
+
+    /// Whether another schema has all its objects, apart from those that can be created again.
+    pub(super) fn survives_in(&self, other: &Self) -> bool {
+        self.without(other).iter().all(|object| object.creation.is_some())
+    }
+
+    /// The objects that an older schema lacks, and that the drive has made. `salvage` is there if other clients
+    /// may have made some.
+    pub(super) fn made_since(&self, older: &Self, salvage: Option<&Salvage>) -> Vec<&Object> {
+        let mut made = self.without(older);
+        made.retain(|it| {
+            salvage
+                .is_none_or(|salvage| salvage.was_defined(&it.own_name) && salvage.was_defined(&it.subject))
+        });
+        made
     }
 
     pub(super) fn is_part_of(&self, other: &Self) -> bool {
@@ -154,10 +180,16 @@ pub(super) fn functions(client: &mut Client) -> Result<Functions> {
     client.rows::<2>(Functions::QUERY).map(Functions::new)
 }
 
+/// The names through which a statement can write to a foreign table.
+pub(super) fn foreign_aliases(client: &mut Client) -> Result<Vec<String>> {
+    let aliases = client.rows::<3>(ALIASES)?.into_iter();
+    Ok(aliases.filter(|[_, _, is_foreign]| is_foreign == "t").map(|[_, alias, _]| alias).collect())
+}
+
 /// Describes the tables among some relations that have changed.
 pub(super) fn changes(client: &mut Client, changed: &BTreeSet<String>) -> Result<Changes> {
     let mut changes = Changes { tables: BTreeMap::new(), functions: functions(client)?, error: None };
-    for [table, alias] in client.rows::<2>(ALIASES)? {
+    for [table, alias, _] in client.rows::<3>(ALIASES)? {
         if changed.contains(&table) {
             changes.tables.entry(table).or_default().push(alias);
         }

@@ -12,15 +12,19 @@ use std::fmt;
 use std::io::{ErrorKind, Read, Write};
 use std::net::TcpStream;
 
-/// With these settings, values survive as text, and rows come completely and in their order. If the user may
-/// act as a replica, triggers, rules and foreign keys stay quiet. Otherwise `obstacles.sql` lists them.
-pub(super) const SETTINGS: &str =
-    "SET extra_float_digits = 3; SET DateStyle = ISO; SET IntervalStyle = postgres;
-    SET xmloption = content; SET array_nulls = on; SET standard_conforming_strings = on;
-    SET row_security = off; SET synchronize_seqscans = off; SET client_min_messages = error; SET jit = off;
-    SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0; SET lock_timeout = '100ms';
-    SET default_transaction_read_only = off; SET default_transaction_isolation = 'repeatable read';
-    DO 'BEGIN SET session_replication_role = replica; EXCEPTION WHEN insufficient_privilege THEN END'";
+/// With these settings, values survive as text, and rows come completely and in their order. They end with
+/// their transaction, because a connection pooler gives the session to other clients.
+pub(super) const SETTINGS: &str = "SET LOCAL transaction_isolation = 'repeatable read';
+    SET LOCAL transaction_read_only = off; SET LOCAL extra_float_digits = 3; SET LOCAL DateStyle = ISO;
+    SET LOCAL IntervalStyle = postgres; SET LOCAL xmloption = content; SET LOCAL array_nulls = on;
+    SET LOCAL standard_conforming_strings = on; SET LOCAL row_security = off;
+    SET LOCAL synchronize_seqscans = off; SET LOCAL client_min_messages = error; SET LOCAL jit = off;
+    SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0";
+
+/// If the user may act as a replica, triggers, rules and foreign keys stay quiet. Otherwise `obstacles.sql`
+/// lists them.
+pub(super) const TRY_REPLICA: &str =
+    "DO 'BEGIN SET LOCAL session_replication_role = replica; EXCEPTION WHEN insufficient_privilege THEN END'";
 
 const CHUNK_SIZE: usize = 1 << 14;
 
@@ -74,6 +78,9 @@ struct Output {
 pub(super) struct Client {
     stream: TcpStream,
     input: BytesMut,
+    /// The statements with which each transaction begins.
+    settings: String,
+    is_in_transaction: bool,
 }
 
 impl Client {
@@ -84,7 +91,12 @@ impl Client {
             database: source.database.clone(),
             options: Vec::new(),
         };
-        let mut client = Self { stream: source.connect()?, input: BytesMut::new() };
+        let mut client = Self {
+            stream: source.connect()?,
+            input: BytesMut::new(),
+            settings: format!("{SETTINGS}; SET LOCAL lock_timeout = '100ms'"),
+            is_in_transaction: false,
+        };
         let mut out = Outgoing::default();
         let mut codec = Postgres::logging_in(login, &mut out);
         while !codec.is_ready() {
@@ -100,8 +112,21 @@ impl Client {
 
         source.logins.count(source.protocol, source.socket, &source.database);
         client.stream.set_read_timeout(Some(source.answer_time()))?;
-        client.run(SETTINGS)?;
+        let role = client.column(&format!("{TRY_REPLICA}; SHOW session_replication_role"))?;
+        if role == ["replica"] {
+            client.add_setting("session_replication_role = replica");
+        }
         Ok(client)
+    }
+
+    pub(super) fn add_setting(&mut self, setting: &str) {
+        self.settings += &format!("; SET LOCAL {setting}");
+    }
+
+    /// Runs a statement that must not be part of a transaction.
+    pub(super) fn run_alone(&mut self, sql: &str) -> Result<()> {
+        self.stream.write_all(&query(sql))?;
+        self.read_output(&[]).map(drop)
     }
 
     pub(super) fn run(&mut self, sql: &str) -> Result<()> {
@@ -128,13 +153,22 @@ impl Client {
     }
 
     fn exchange(&mut self, sql: &str, data: &[u8]) -> Result<Output> {
-        self.stream.write_all(&query(sql))?;
+        // The statements of one query are one transaction, which a `BEGIN` among them continues.
+        let settings = if self.is_in_transaction { "" } else { self.settings.as_str() };
+        self.stream.write_all(&query(&format!("{settings}; {sql}")))?;
+        self.read_output(data)
+    }
+
+    fn read_output(&mut self, data: &[u8]) -> Result<Output> {
         let mut output = Output::default();
         let mut size = 0;
         loop {
             match Message::parse(&mut self.input)? {
                 None => self.receive()?,
-                Some(Message::ReadyForQuery(_)) => return Ok(output),
+                Some(Message::ReadyForQuery(body)) => {
+                    self.is_in_transaction = body.status() != b'I';
+                    return Ok(output);
+                }
                 Some(Message::ErrorResponse(body)) => return Err(ServerError::read(&body)?.into()),
                 Some(Message::DataRow(body)) => {
                     size += body.buffer().len();

@@ -1,5 +1,4 @@
--- The objects of the schema, containers first: the name, the definition, the statement that drops each, and the
--- name that a statement which creates it has. For a part of a table, that is the name of the table.
+-- The objects of the schema, containers first, with the fields of `Object`.
 -- Those of PostgreSQL itself have ids below 16384.
 WITH objects (rank, catalog, id, part, definition, removal) AS (
   SELECT 1, tableoid, oid, 0, extversion, NULL FROM pg_extension
@@ -18,7 +17,9 @@ WITH objects (rank, catalog, id, part, definition, removal) AS (
   UNION ALL SELECT 7, tableoid, oid, 0, concat(pg_get_triggerdef(oid), tgenabled), NULL FROM pg_trigger
   UNION ALL SELECT 7, tableoid, oid, 0, pg_get_ruledef(oid), NULL FROM pg_rewrite WHERE oid >= 16384
   UNION ALL SELECT 7, tableoid, oid, 0, pg_get_expr(polqual, polrelid), NULL FROM pg_policy
-  UNION ALL SELECT 7, tableoid, oid, 0, md5(prosrc), NULL FROM pg_proc WHERE oid >= 16384
+  UNION ALL SELECT 7, tableoid, oid, 0,
+      CASE WHEN prokind IN ('f', 'p') THEN pg_get_functiondef(oid) ELSE prosrc END, NULL
+    FROM pg_proc WHERE oid >= 16384
   UNION ALL SELECT 7, tableoid, oid, 0,
       ARRAY(SELECT enumlabel FROM pg_enum WHERE enumtypid = t.oid ORDER BY enumsortorder)::text, NULL
     FROM pg_type t WHERE oid >= 16384
@@ -36,7 +37,19 @@ SELECT type || ' ' || identity, definition, coalesce(removal, format('DROP %s IF
       WHERE (classid, objid) = (catalog, id) AND deptype = 'a' AND part = 0),
     (SELECT relname FROM pg_class WHERE (tableoid, oid) = (catalog, id)),
     name,
-    split_part(identity, '(', 1))
+    split_part(identity, '(', 1)),
+  type,
+  coalesce((SELECT attname::text FROM pg_attribute WHERE (attrelid, attnum) = (id, part) AND part > 0),
+    (SELECT conname FROM pg_constraint WHERE (tableoid, oid) = (catalog, id)),
+    split_part(split_part(identity, '(', 1), ' on ', 1)),
+  CASE
+    WHEN type IN ('function', 'procedure') THEN definition
+    WHEN type = 'trigger' THEN (
+      SELECT format('DROP TRIGGER IF EXISTS %I ON %s; %s; ALTER TABLE %2$s %4$s TRIGGER %1$I',
+        tgname, tgrelid::regclass, pg_get_triggerdef(oid),
+        CASE tgenabled WHEN 'D' THEN 'DISABLE' WHEN 'A' THEN 'ENABLE ALWAYS' WHEN 'R' THEN 'ENABLE REPLICA' ELSE 'ENABLE' END)
+      FROM pg_trigger WHERE oid = id)
+  END
 FROM objects, pg_identify_object(catalog, id, part)
 WHERE (id >= 16384 OR catalog = 'pg_namespace'::regclass) AND identity !~ '\mpg_(toast|temp)[a-z_0-9]*\.'
   -- A part of another object comes and goes with that.

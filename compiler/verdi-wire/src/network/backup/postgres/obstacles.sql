@@ -22,13 +22,23 @@ constraints AS (
       AND (confrelid = 0 OR has_table_privilege(confrelid, 'REFERENCES')) AS is_allowed
   FROM pg_constraint c LEFT JOIN pg_type t ON t.oid = contypid LEFT JOIN pg_class r ON r.oid = conrelid
   WHERE c.oid >= 16384 AND coninhcount = 0 AND conparentid = 0
-    AND (contype = 'c' OR contype = 'f' AND EXISTS (SELECT FROM active WHERE mode = 'O'))
+    AND (contype = 'c' OR contype = 'n' AND NOT convalidated OR contype = 'f' AND EXISTS (SELECT FROM active WHERE mode = 'O'))
 ),
 obstacles (relations, is_allowed, is_valid_check, suspend, resume) AS (
   SELECT ARRAY[relation], pg_has_role(relowner, 'USAGE'), false,
     format('ALTER TABLE ONLY %s DISABLE %s;', relation::regclass, object),
     format('ALTER TABLE ONLY %s ENABLE %s %s;', relation::regclass, keyword, object)
   FROM switches JOIN pg_class c ON c.oid = relation
+  UNION ALL
+  -- A publication refuses to delete rows that it cannot identify.
+  SELECT ARRAY[c.oid], true, false, format('ALTER TABLE ONLY %s REPLICA IDENTITY FULL;', c.oid::regclass),
+    format('ALTER TABLE ONLY %s REPLICA IDENTITY %s;', c.oid::regclass,
+      CASE relreplident WHEN 'n' THEN 'NOTHING' ELSE 'DEFAULT' END)
+  FROM pg_class c
+  WHERE c.oid >= 16384 AND relkind = 'r' AND pg_has_role(relowner, 'USAGE')
+    AND EXISTS (SELECT FROM pg_publication WHERE pubdelete)
+    AND (relreplident = 'n' OR relreplident = 'd'
+      AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND indimmediate))
   UNION ALL
   SELECT ARRAY[conrelid, confrelid], is_allowed, contype = 'c' AND convalidated,
     format('%s DROP CONSTRAINT %I;', alteration, conname),

@@ -24,10 +24,17 @@ SELECT name, is_writable,
     WHEN 'S' THEN format($$SELECT format('%%sSELECT setval(%%L, %%s, %%L);', %L, %L, last_value, is_called) FROM %2$s$$,
       (SELECT format('ALTER SEQUENCE %s RESTART; ', name) FROM pg_sequence
         WHERE seqrelid = r.oid AND seqcache > 1 AND pg_has_role(relowner, 'USAGE')), name)
-    WHEN 'm' THEN format('SELECT %L',
-      format('REFRESH MATERIALIZED VIEW %s WITH %s DATA;', name, CASE WHEN NOT relispopulated THEN 'NO' END))
+    WHEN 'm' THEN CASE WHEN relispopulated
+      -- A view that still has its rows is left alone, because they may be stale on purpose.
+      THEN format($$SELECT format('DO %%L;', %L || quote_nullable((%s)) || %L)$$,
+        format('BEGIN IF (SELECT relispopulated FROM pg_class WHERE oid = %L::regclass) THEN
+          IF (%s) IS NOT DISTINCT FROM ', name, digest),
+        digest,
+        format(' THEN RETURN; END IF; END IF; REFRESH MATERIALIZED VIEW %s; END', name))
+      ELSE format('SELECT %L', format('REFRESH MATERIALIZED VIEW %s WITH NO DATA;', name))
+    END
   END
-FROM relations r
+FROM relations r, format('SELECT sum(hashtextextended(ROW(v.*)::text, 0)) FROM %s v', name) digest
 WHERE is_writable OR NOT EXISTS (
   SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = r.oid AND deptype = 'e')
 -- Views need their tables. Sequences come last, because a rollback does not undo `setval`.

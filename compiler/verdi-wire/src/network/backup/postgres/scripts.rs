@@ -4,7 +4,7 @@
 //! the schema `verdic_saved`, whose columns take any text.
 
 use super::catalog::{Catalog, LARGE_OBJECTS, OBSTACLES, Relation, layout_query, stamps};
-use super::client::{Client, SETTINGS};
+use super::client::{Client, SETTINGS, TRY_REPLICA};
 use super::snapshot::{Data, Snapshot, rows};
 use crate::network::backup::Salvage;
 use anyhow::Result;
@@ -20,8 +20,11 @@ const DIGESTS: &str = "-- A backup of `verdic drive`. Digests:";
 /// A script that replaces the rows of all tables with those of a snapshot, in one transaction.
 pub(super) fn rescue(snapshot: &Snapshot) -> Vec<u8> {
     let digests = digests(snapshot).join(" ");
+    let creations: String = creations(snapshot).map(create_if_possible).collect();
     let mut script = format!(
-        "{DIGESTS} {digests}\n{PREAMBLE}{SETTINGS};\nSET lock_timeout = 0; SET client_min_messages = warning;\nBEGIN;\n\
+        "{DIGESTS} {digests}\n{PREAMBLE}BEGIN;\n{SETTINGS};\n{TRY_REPLICA};\n\
+         SET LOCAL lock_timeout = 0; SET LOCAL client_min_messages = warning; SET LOCAL check_function_bodies = off;\n\
+         {creations}\
          SELECT concat(string_agg(DISTINCT suspend, '')) AS suspend, concat(string_agg(DISTINCT resume, '')) AS resume\n\
          FROM (\n{OBSTACLES}) obstacles WHERE is_allowed \\gset\n:suspend\n"
     )
@@ -44,6 +47,20 @@ pub(super) fn rescue(snapshot: &Snapshot) -> Vec<u8> {
     }
     script.extend_from_slice(format!("SET CONSTRAINTS ALL IMMEDIATE;\n:resume\n{rest}COMMIT;\n").as_bytes());
     script
+}
+
+/// The statements that define the functions and triggers of a snapshot, functions first.
+fn creations(snapshot: &Snapshot) -> impl Iterator<Item = &str> {
+    let (triggers, functions): (Vec<_>, Vec<_>) =
+        snapshot.schema.0.iter().partition(|it| it.kind == "trigger");
+    functions.into_iter().chain(triggers).filter_map(|object| object.creation.as_deref())
+}
+
+/// A definition that cannot be brought back must not keep the rows from loading.
+fn create_if_possible(creation: &str) -> String {
+    let creation = escape_literal(creation);
+    let handlers = "WHEN insufficient_privilege THEN WHEN OTHERS THEN RAISE WARNING '%', SQLERRM;";
+    format!("DO {};\n", escape_literal(&format!("BEGIN EXECUTE {creation}; EXCEPTION {handlers} END")))
 }
 
 /// Sets the variable `target` to a table, and empties it. If its columns have changed, a side table stands in.
@@ -90,9 +107,10 @@ fn copy(snapshot: &Snapshot, table: &str, columns: &str, text: &[u8]) -> Vec<u8>
     [snapshot.copy_statement(table, columns).as_bytes(), b";\n", text, b"\\.\n"].concat()
 }
 
-/// A digest of each relation, which does not depend on the order of its rows.
+/// A digest of each function, trigger and relation. The order of rows does not matter.
 fn digests(snapshot: &Snapshot) -> Vec<String> {
-    let mut digests = Vec::new();
+    let mut digests =
+        Vec::from_iter(creations(snapshot).map(|sql| format!("{:016x}", xxh3_64(sql.as_bytes()))));
     for (name, data) in snapshot.data.iter() {
         let seed = xxh3_64(name.as_bytes());
         let hash = |bytes: &[u8]| xxh3_128_with_seed(bytes, seed);
@@ -139,11 +157,14 @@ pub(super) fn salvage_rows(
         let text = client.copy_out(&format!("COPY {query} TO STDOUT (ENCODING '{}')", original.encoding))?;
         let added = added_rows(name, &text, original, salvage);
         if !added.is_empty() {
-            script.extend_from_slice(format!("{}\n", create_side_table(name, columns)).as_bytes());
+            let create = create_side_table(name, columns);
+            script.extend_from_slice(
+                format!("BEGIN; SET LOCAL client_min_messages = warning;\n{create}\nCOMMIT;\n").as_bytes(),
+            );
             script.extend(copy(original, &side_table(name), columns, &added));
         }
     }
-    salvage.write(format!("{PREAMBLE}SET client_min_messages = warning;\n").as_bytes(), &script)
+    salvage.write(PREAMBLE.as_bytes(), &script)
 }
 
 /// The rows of a table that are neither in the original nor saved already. Equal rows are counted.

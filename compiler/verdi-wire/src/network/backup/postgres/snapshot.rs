@@ -2,8 +2,9 @@
 
 use super::catalog::{Catalog, Obstacle, Relation, Schema, Stamps, layout_query, stamps, truncated_with};
 use super::client::Client;
-use crate::network::backup::{SIZE_MAX, check_size};
+use crate::network::backup::{SIZE_MAX, Salvage, check_size};
 use anyhow::{Context, Result, bail, ensure};
+use indexmap::IndexMap;
 use rustc_hash::{FxHashMap, FxHashSet};
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -49,7 +50,8 @@ pub(super) struct Snapshot {
     /// The stamps from the last time at which the database had this data.
     pub(super) stamps: Stamps,
     pub(super) size: usize,
-    pub(super) data: Rc<BTreeMap<String, Data>>,
+    /// It is in the order in which it is restored.
+    pub(super) data: Rc<IndexMap<String, Data>>,
     /// A table that is dropped and created again gets another id.
     ids: BTreeMap<String, String>,
     /// That of the server, so that no text is converted.
@@ -62,7 +64,7 @@ impl Snapshot {
         let catalog = Catalog::read(client)?;
         let encoding = client.column("SHOW server_encoding")?.concat();
 
-        let mut data = BTreeMap::new();
+        let mut data = IndexMap::new();
         let mut size = 0;
         for relation in &catalog.relations {
             let Relation { name, columns, is_writable, script_query, .. } = relation;
@@ -102,11 +104,24 @@ impl Snapshot {
         })
     }
 
-    /// Drops the objects that are newer than the snapshot. Fails if an older one goes with them.
-    pub(super) fn drop_newer(&self, client: &mut Client, present: &Schema) -> Result<()> {
-        let newer = present.without(&self.schema);
-        if !newer.is_empty() {
-            client.run(&newer.iter().map(|it| it.removal.as_str()).collect::<Vec<_>>().join(";"))?;
+    /// Brings back the functions and triggers of the snapshot, and drops the objects that the drive has made
+    /// since. Fails if an older one goes with them.
+    pub(super) fn write_schema(
+        &self,
+        client: &mut Client,
+        present: &Schema,
+        salvage: Option<&Salvage>,
+    ) -> Result<()> {
+        // A trigger needs its function.
+        let mut changed = self.schema.without(present);
+        changed.sort_by_key(|object| object.kind == "trigger");
+        let mut made = present.made_since(&self.schema, salvage);
+        made.retain(|new| changed.iter().all(|old| old.name != new.name));
+
+        let creations = changed.iter().filter_map(|it| it.creation.as_deref());
+        let statements: Vec<&str> = creations.chain(made.iter().map(|it| it.removal.as_str())).collect();
+        if !statements.is_empty() {
+            client.run(&format!("SET LOCAL check_function_bodies = off; {}", statements.join(";")))?;
             ensure!(self.schema.is_part_of(&Schema::read(client)?), "old objects depend on new ones");
         }
         Ok(())
@@ -161,9 +176,7 @@ impl Snapshot {
         match self.data.get(&relation.name) {
             Some(Data::Rows { columns, .. }) => {
                 let has_column = |column: &str| relation.columns.split(", ").any(|it| it == column);
-                relation.script_query.is_none()
-                    && columns.len() == relation.columns.len()
-                    && columns.split(", ").all(has_column)
+                relation.script_query.is_none() && (columns.is_empty() || columns.split(", ").all(has_column))
             }
             Some(Data::Script(_)) => relation.script_query.is_some(),
             None => false,
