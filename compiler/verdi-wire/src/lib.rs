@@ -27,6 +27,7 @@
 
 mod campaign;
 mod chooser;
+mod commit_calls;
 mod drive;
 mod lines;
 mod model;

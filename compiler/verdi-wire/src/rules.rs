@@ -1,5 +1,6 @@
 //! The mapping of a `program`, for the nodes of one check: which line is which call, and what to send.
 
+use crate::commit_calls::CommitCalls;
 use crate::lines::fill::Filled;
 use crate::lines::secrets::Secrets;
 use crate::lines::shown::Candidate;
@@ -9,6 +10,7 @@ use std::sync::LazyLock;
 use verdi_core::Program;
 use verdi_hir::hir::{
     self, CtorRef, Hole, KindId, LineRule, LocalId, MappedKind, Mapping, PatternKind, Piece, Protocol, Role,
+    System,
 };
 use verdi_lines::headers::RulePattern;
 use verdi_lines::term::Term;
@@ -34,6 +36,7 @@ pub(crate) struct Node {
     pub(crate) mapped: MappedKind,
     pub(crate) calls: Vec<Rule>,
     pub(crate) outputs: Vec<Rule>,
+    pub(crate) commit_calls: Option<CommitCalls>,
 }
 
 /// A rule with its patterns compiled.
@@ -57,15 +60,17 @@ pub(crate) struct Scope<'r> {
 }
 
 impl Rules {
-    pub(crate) fn new(mapping: &Mapping, program: &Program, parameters: Vec<Term>) -> Self {
+    pub(crate) fn new(mapping: &Mapping, system: &System, program: &Program, parameters: Vec<Term>) -> Self {
         let node = |info: &verdi_core::NodeInfo| {
             let mapped = mapping.kinds[info.kind.as_u32() as usize].clone();
             let protocol = mapped.role.protocol();
             let compiled = |rules: &[LineRule]| rules.iter().map(|rule| Rule::new(rule, protocol)).collect();
+            let calls: Vec<Rule> = compiled(&mapped.calls);
             Node {
                 name: info.name.clone(),
                 index: info.index,
-                calls: compiled(&mapped.calls),
+                commit_calls: CommitCalls::of(system, mapped.kind, &calls),
+                calls,
                 outputs: compiled(&mapped.outputs),
                 mapped,
             }

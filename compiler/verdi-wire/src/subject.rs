@@ -155,7 +155,8 @@ impl Subject<'_> {
             let value = machine.evaluate(&world, *probe, &[]).ok().zip(program.functions[*probe].result);
             value.map_or_else(Term::unit, |(value, ty)| Term::of(program, ty, &value))
         };
-        let rules = Rules::new(self.mapping, program, lowered.probes.iter().map(parameter).collect());
+        let system = &self.session.program.systems[self.mapping.system];
+        let rules = Rules::new(self.mapping, system, program, lowered.probes.iter().map(parameter).collect());
         self.refuse_absent_nodes(&rules)?;
         // The guards of the library's services stand for the pool of the client, and for the order of a connection.
         // So do those on transactions in a user's copy of the database.

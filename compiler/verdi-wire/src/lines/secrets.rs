@@ -6,7 +6,7 @@ use super::values::{Value, is_trivial};
 use std::ops::Range;
 
 /// The parts of names that suggest a secret.
-const SECRET_PARTS: [&str; 22] = [
+const SECRET_PARTS: [&str; 23] = [
     "apikey",
     "auth",
     "authorization",
@@ -24,6 +24,7 @@ const SECRET_PARTS: [&str; 22] = [
     "pass",
     "pin",
     "private",
+    "pw",
     "pwd",
     "salt",
     "session",

@@ -55,9 +55,10 @@ pub(super) trait Backup {
     /// Prepares for the `reset` rules, which take the place of [`Self::rewind`].
     fn before_reset(&mut self, salvage: Option<&mut Salvage>) -> Result<()>;
 
-    /// A statement that keeps all other clients from writing until its transaction ends.
-    fn lock_statement(&self) -> Option<String> {
-        None
+    /// A statement that keeps all other clients from writing until its transaction ends. It fails instead of
+    /// waiting. With `skips_busy`, it leaves out the tables that others are writing.
+    fn lock_statement(&mut self, _skips_busy: bool) -> Result<Option<String>> {
+        Ok(None)
     }
 
     /// Goes back to the original while no process runs. Fails if rows or keys cannot be put back.
@@ -126,7 +127,7 @@ pub(super) struct Source {
 }
 
 impl Source {
-    fn is_redis(&self) -> bool {
+    pub(super) fn is_redis(&self) -> bool {
         self.protocol == Protocol::Redis
     }
 

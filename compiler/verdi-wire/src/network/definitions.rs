@@ -11,9 +11,9 @@ use verdi_lines::sql::{Token, qualified_statements, tokens};
 const OPTIONAL_WORDS: [&str; 6] = ["if", "exists", "only", "materialized", "concurrently", "foreign"];
 
 /// The words with which an action of `ALTER` begins that does more than add something.
-const LASTING_ACTIONS: [&str; 13] = [
+const LASTING_ACTIONS: [&str; 14] = [
     "alter", "attach", "detach", "disable", "drop", "enable", "force", "inherit", "no", "owner", "rename",
-    "set", "validate",
+    "replica", "set", "validate",
 ];
 
 const MARKS: [char; 3] = ['(', ')', ','];
@@ -116,6 +116,8 @@ fn items<'w>(words: &[&'w str]) -> Vec<Vec<&'w str>> {
 fn is_lasting(kind: &str, action: &[&str]) -> bool {
     match action {
         ["add", "value", ..] => kind == "type",
+        ["restart", ..] => false,
+        [_, ..] if kind == "sequence" || kind == "domain" => true,
         // A primary key makes its columns `NOT NULL`.
         ["add", "primary", ..] | ["add", "constraint", _, "primary", ..] => true,
         // The objects of a table, such as a policy, are altered as `name ON table …`.
@@ -145,6 +147,8 @@ mod tests {
             "CREATE PROCEDURE p() LANGUAGE sql AS 'DROP TABLE old'",
             "REFRESH MATERIALIZED VIEW old",
             "ALTER TABLE old ADD PRIMARY KEY (n)",
+            "ALTER TABLE old REPLICA IDENTITY FULL",
+            "ALTER SEQUENCE old INCREMENT BY 50",
             "ALTER TABLE old ADD m numeric(1, 2), DROP n",
             "ALTER TABLE parts ATTACH PARTITION old DEFAULT",
         ] {
@@ -157,6 +161,7 @@ mod tests {
     fn other_changes_are_not() {
         for line in [
             "SELECT 'a; DROP TABLE old'",
+            "ALTER SEQUENCE old RESTART WITH 1",
             "ALTER TABLE old ADD COLUMN IF NOT EXISTS owner text, ADD value int REFERENCES b ON DELETE SET NULL",
             "DROP TRIGGER IF EXISTS t ON old; CREATE OR REPLACE FUNCTION f() RETURNS int AS 'SELECT 1'",
         ] {

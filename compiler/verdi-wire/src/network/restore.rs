@@ -5,9 +5,9 @@ use super::commits::Commits;
 use super::link::Link;
 use super::saved::Saved;
 use super::servers::Query;
-use super::writes::{Statements, names};
-use super::{Hub, Network, TICK};
-use crate::lines::shape::{is_write, summary};
+use super::writes::{Functions, Statements, calls, names};
+use super::{Hub, LinkId, Network, TICK};
+use crate::lines::shape::{is_write, summary, verb};
 use crate::rules::NodeId;
 use crate::watch::Halt;
 use anyhow::anyhow;
@@ -15,16 +15,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 use verdi_hir::hir::Protocol;
-use verdi_lines::sql::Outline;
+use verdi_lines::sql::{Outline, qualified_statements};
 
 /// How long a login that has begun is waited for.
 const LOGIN_TIME: Duration = Duration::from_millis(500);
 
-/// The words of the statements that PostgreSQL may refuse inside a transaction.
-const AUTOCOMMIT_WORDS: [&str; 5] = ["call", "concurrently", "database", "discard", "vacuum"];
+/// After this time, a `reset` no longer waits for the tables that other clients keep busy.
+const LOCKING_TIME: Duration = Duration::from_millis(200);
 
-/// The words of the statements that create objects or prepared transactions.
-const DEFINING_WORDS: [&str; 3] = ["create", "alter", "prepare"];
+/// The words of the statements that define objects or prepare transactions.
+const DEFINING_WORDS: [&str; 4] = ["create", "alter", "drop", "prepare"];
 
 /// Something to do with a backup. It gets a salvage if other clients may have written.
 type Work<T> = fn(&mut dyn Backup, Option<&mut Salvage>) -> anyhow::Result<T>;
@@ -48,7 +48,9 @@ pub(super) struct History {
     /// The warnings about data that is not as it was. They are shown even if the drive has no report.
     pub(super) data_warnings: Vec<String>,
     /// The words of all statements that may have created an object.
-    pub(super) defined: BTreeSet<String>,
+    defined: BTreeSet<String>,
+    /// The names of the functions that statements have called.
+    called: BTreeSet<String>,
 }
 
 struct Unmapped {
@@ -57,7 +59,33 @@ struct Unmapped {
     line: String,
 }
 
+/// The words of some code, if it may define an object.
+fn defining_words(code: &str) -> Vec<String> {
+    let words = names(code);
+    if words.iter().any(|word| DEFINING_WORDS.contains(&word.as_str())) { words } else { Vec::new() }
+}
+
+/// Whether PostgreSQL runs all statements of a line inside a transaction.
+fn fits_transaction(line: &str) -> bool {
+    qualified_statements(line, &[]).iter().all(|statement| match verb(statement).as_str() {
+        "CALL" | "DISCARD" | "VACUUM" => false,
+        "CREATE" | "ALTER" | "DROP" | "REINDEX" => {
+            !names(statement).iter().any(|word| word == "concurrently" || word == "database")
+        }
+        _ => true,
+    })
+}
+
 impl History {
+    /// The words of the statements that may have defined an object, also those in the `functions` called.
+    pub(super) fn defined(&self, functions: Option<&Functions>) -> BTreeSet<String> {
+        let mut words = self.defined.clone();
+        for name in &self.called {
+            words.extend(functions.into_iter().flat_map(|stored| defining_words(&stored.code_of(name))));
+        }
+        words
+    }
+
     /// A new process does again what its predecessor has done only once.
     pub(super) fn forget_process(&mut self, node: NodeId) {
         self.unmapped.retain(|(process, _), _| *process != node);
@@ -69,10 +97,8 @@ impl Hub<'_> {
     pub(super) fn note_request(&mut self, server: NodeId, line: &str, unmapped_from: Option<NodeId>) {
         let node = &self.rules.nodes[server];
         let history = &mut self.history;
-        let words = names(line);
-        if words.iter().any(|word| DEFINING_WORDS.contains(&word.as_str())) {
-            history.defined.extend(words);
-        }
+        history.defined.extend(defining_words(line));
+        history.called.extend(calls(line));
         if !history.is_in_run {
             return;
         }
@@ -144,26 +170,39 @@ impl Network<'_, '_> {
     /// Runs the `reset` rules of a node. Other clients cannot write between the salvage and these rules.
     pub(super) fn run_resets(&mut self, node: NodeId) -> Result<(), Halt> {
         let rules = self.hub.rules;
-        let resets =
-            Vec::from_iter(rules.nodes[node].mapped.resets.iter().map(|it| rules.scope(node).fill(it)));
-        let needs_autocommit = |word: &String| AUTOCOMMIT_WORDS.contains(&word.as_str());
-        let fits_transaction = !resets.is_empty()
-            && !resets.iter().flat_map(|it| names(&it.plain())).any(|it| needs_autocommit(&it));
+        for reset in &rules.nodes[node].mapped.resets {
+            let reset = rules.scope(node).fill(reset);
+            let locked = if fits_transaction(&reset.plain()) { self.lock_and_salvage(node)? } else { None };
+            self.command(node, &reset)?;
+            if let Some(session) = locked {
+                self.query_on(session, &Query::sql("COMMIT"))?;
+            }
+        }
+        Ok(())
+    }
 
-        let mut locked = None;
-        if let Some(database) = self.hub.database(node).filter(|_| fits_transaction)
-            && let Some(at) = self.saved_at(node, &database)
+    /// If other clients may have come, locks them out of the database of a node, and saves what they have
+    /// written. Returns the session whose transaction has the locks.
+    ///
+    /// Waiting for one lock while holding another could deadlock with those clients, so it tries again instead.
+    fn lock_and_salvage(&mut self, node: NodeId) -> Result<Option<LinkId>, Halt> {
+        let Some(database) = self.hub.database(node) else { return Ok(None) };
+        let Some(at) = self.saved_at(node, &database) else { return Ok(None) };
+
+        let began = Instant::now();
+        while began.elapsed() < self.options.patience
             && let Some((backup, Some(_))) = self.saved[at].parts(&mut self.visitors, &self.hub.history)
-            && let Some(lock) = backup.lock_statement()
+            && let Some(lock) = backup.lock_statement(began.elapsed() > LOCKING_TIME)?
         {
             let session = self.session(node, &database)?;
-            self.query_on(session, &Query::sql(&format!("BEGIN; {lock}")))?;
-            self.work_on(at, false, |backup, salvage| backup.before_reset(salvage))?;
-            locked = Some(session);
+            if self.query_on(session, &Query::sql(&format!("BEGIN; {lock}"))).is_ok() {
+                self.work_on(at, false, |backup, salvage| backup.before_reset(salvage))?;
+                return Ok(Some(session));
+            }
+            self.query_on(session, &Query::sql("ROLLBACK"))?;
+            self.idle(TICK)?;
         }
-
-        resets.iter().try_for_each(|reset| self.command(node, reset))?;
-        locked.map_or(Ok(()), |session| self.query_on(session, &Query::sql("COMMIT")).map(drop))
+        Ok(None)
     }
 
     /// Makes what processes have written while they started part of the state in which runs begin.

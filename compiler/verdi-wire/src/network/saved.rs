@@ -56,7 +56,7 @@ impl Saved {
         if !visitors.may_have_come(&self.source) {
             return Some((backup, None));
         }
-        self.salvage.defined.clone_from(&history.defined);
+        self.salvage.defined = history.defined(backup.functions());
         Some((backup, Some(&mut self.salvage)))
     }
 }
@@ -64,8 +64,9 @@ impl Saved {
 /// How the user gets back the data of a backup on disk.
 fn rescue_advice(source: &Source, path: &Path) -> String {
     let shown = quote(&path.to_string_lossy());
+    let data = if source.is_redis() { "data" } else { "data, functions and triggers" };
     format!(
-        "This command replaces its present data with the backup:\n  {} && rm {shown}\n\
+        "This command replaces its present {data} with the backup:\n  {} && rm {shown}\n\
          To keep the present data instead, move or delete the backup:\n  rm {shown}",
         source.load_command(path)
     )

@@ -53,7 +53,8 @@ fn is_suspect(protocol: Protocol, entry: &Entry) -> bool {
     match protocol {
         Protocol::Redis => !line.starts_with("EVAL") && line.split(' ').nth(1).is_some_and(suggests_secret),
         Protocol::Postgres => {
-            (line.contains(" VALUES ") || line.contains("set_config")) && suggests_secret(line)
+            let mut names = line.split(|sign: char| !sign.is_alphanumeric() && sign != '_');
+            (line.contains(" VALUES ") || line.contains("set_config")) && names.any(suggests_secret)
         }
         Protocol::Http => false,
     }

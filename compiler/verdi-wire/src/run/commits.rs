@@ -3,11 +3,12 @@
 use super::Run;
 use crate::model::{ROOT, Uncommitted};
 use crate::network::{Fate, TICK, Undoing, Write};
-use crate::rules::{NodeId, first_reading};
+use crate::rules::NodeId;
 use crate::watch::{Halt, Sides};
+use smol_str::SmolStr;
+use std::collections::BTreeSet;
 use std::time::Instant;
-use verdi_core::{Durability, FieldId};
-use verdi_lines::Line;
+use verdi_core::Durability;
 
 impl Run<'_, '_, '_> {
     /// Waits for the commits that no rule maps. One may follow the last step of the model.
@@ -57,27 +58,39 @@ impl Run<'_, '_, '_> {
 
     fn accounts_for(&self, write: &Write, fate: &Fate) -> bool {
         let Write { sender, transition, .. } = write;
-        let calls = &self.rules.nodes[sender.service].calls;
-        let maps = |statement: &str| first_reading(calls, &Line::new(statement.to_owned())).is_some();
-        let maps_commit = || maps("COMMIT") || maps("END") || maps("COMMIT PREPARED 'a'");
+        let commit = self.rules.nodes[sender.service].commit_calls.as_ref();
         let changed = || self.changed_fields(*transition, sender.service);
+        let is_draft = |field: &SmolStr| commit.is_some_and(|it| it.fields.contains(field));
 
         match fate {
             Fate::Committed { .. } | Fate::Void => true,
             Fate::Undone(undoing) if self.has_handle(write) => !undoing.transitions.is_empty(),
             Fate::Undone(Undoing { transitions, is_end_mapped, .. }) => {
-                let changed = changed();
-                let mut reverted = transitions.iter().flat_map(|at| self.changed_fields(*at, sender.service));
-                reverted.any(|field| changed.contains(&field)) || changed.is_empty() && *is_end_mapped
+                let reverted = Vec::from_iter(
+                    transitions.iter().flat_map(|at| self.changed_fields(*at, sender.service)),
+                );
+                let is_undone =
+                    |field: &SmolStr| reverted.contains(field) || *is_end_mapped && is_draft(field);
+                changed().iter().all(is_undone) && (*is_end_mapped || !changed().is_empty())
             }
-            Fate::Orphaned => maps_commit(),
+            Fate::Orphaned => commit.is_some_and(|it| {
+                self.has_handle(write) || it.notices_crashes || changed().iter().all(is_draft)
+            }),
             // The run has ended before the process could go on.
-            Fate::Pending if self.graph.is_horizon(self.state()) || self.has_open_call(sender.asker) => true,
-            Fate::Pending if self.busy().contains(&sender.asker) => maps_commit(),
+            Fate::Pending if self.graph.is_horizon(self.state()) => true,
+            Fate::Pending if self.has_open_call(sender.asker) && !self.has_looped_since(*transition) => true,
+            Fate::Pending if self.busy().contains(&sender.asker) => commit.is_some(),
             Fate::Pending | Fate::Disconnected => {
-                self.has_handle(write) || maps_commit() && changed().is_empty()
+                self.has_handle(write) || commit.is_some() && changed().is_empty()
             }
         }
+    }
+
+    /// Whether the run has come back to a state since a transition, so that it could go on like this forever.
+    fn has_looped_since(&self, transition: usize) -> bool {
+        let mut seen = BTreeSet::new();
+        let mut later = self.beliefs[0].path.iter().skip(transition);
+        later.any(|edge| !seen.insert(self.graph.edges[*edge].target))
     }
 
     /// Whether a write belongs to a transaction of `Database`, which keeps it from others until the commit.
@@ -90,7 +103,7 @@ impl Run<'_, '_, '_> {
     }
 
     /// The fields of a node that the transition at a position of the run has changed, apart from ghost state.
-    fn changed_fields(&self, transition: usize, node: NodeId) -> Vec<FieldId> {
+    fn changed_fields(&self, transition: usize, node: NodeId) -> Vec<SmolStr> {
         let path = &self.beliefs[0].path;
         let target = |at: usize| self.graph.edges[*path.get(at)?].target;
         let source = transition.checked_sub(1).map_or(Some(ROOT), target);
@@ -105,7 +118,7 @@ impl Run<'_, '_, '_> {
             if field.durability != Durability::Ghost
                 && before.node(node).field(id) != after.node(node).field(id)
             {
-                changed.push(id);
+                changed.push(field.name.clone());
             }
         }
         changed
@@ -117,8 +130,19 @@ impl Run<'_, '_, '_> {
         for (write, fate) in self.network.doubtful_writes()? {
             if !self.has_handle(&write) {
                 let Write { sender, transition, .. } = write;
-                let commit = if let Fate::Committed { transition } = fate { Some(transition) } else { None };
-                found.push(Uncommitted { transition, commit, asker: sender.asker, service: sender.service });
+                let (commit, end) = match fate {
+                    Fate::Committed { transition } => (Some(transition), Some(transition)),
+                    Fate::Undone(undoing) => (None, undoing.transitions.last().copied()),
+                    Fate::Void => (None, Some(transition)),
+                    Fate::Disconnected | Fate::Pending | Fate::Orphaned => (None, None),
+                };
+                found.push(Uncommitted {
+                    transition,
+                    commit,
+                    end,
+                    asker: sender.asker,
+                    service: sender.service,
+                });
             }
         }
         Ok(found)

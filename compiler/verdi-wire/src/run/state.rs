@@ -89,9 +89,11 @@ impl Run<'_, '_, '_> {
 
         let mut texts = Vec::new();
         let mut label = "";
-        for cell in cells {
+        for (position, cell) in cells.iter().enumerate() {
             let text = cell.as_deref().unwrap_or("NULL");
-            let is_wanted = has_texts || cells.len() == 1 || text.parse::<f64>().is_ok();
+            let is_of_other_key = model.starts_with("map[") && position % 2 == 1 && !model.contains(label);
+            let is_wanted =
+                !is_of_other_key && (has_texts || cells.len() == 1 || text.parse::<f64>().is_ok());
             texts.push(
                 if self.rules.nodes[node].protocol() == Protocol::Http && text.starts_with('{') && !has_texts
                 {

@@ -15,6 +15,8 @@ pub(crate) struct Uncommitted {
     pub(crate) transition: usize,
     /// The position of the transition in which it was committed, if it was.
     pub(crate) commit: Option<usize>,
+    /// The position of the transition in which it was committed or undone, if the model has one for that.
+    pub(crate) end: Option<usize>,
     pub(crate) asker: NodeId,
     pub(crate) service: NodeId,
 }
@@ -34,14 +36,8 @@ impl Graph<'_, '_> {
         let replay = Replay::new(self, property, path, &[]);
         let explanation = replay.world_after(violation).and_then(|it| replay.machine.explain(property, it));
 
-        // A transaction may put right what it has broken before anybody sees it.
-        let still_fails_at_commit = |write: &Uncommitted| {
-            write.commit.is_some_and(|commit| {
-                let step = self.steps_before(path, commit).max(violation);
-                fails(&replay.machine, property, replay.world_after(step))
-            })
-        };
-
+        // The writes that the property reads, with the step and the field of each.
+        let mut doubtful = Vec::new();
         for read in explanation.iter().flat_map(|it| &it.reads) {
             let Source::Field(node, _, field) = read.source else { continue };
             let changes_it = |step: &usize| {
@@ -50,20 +46,37 @@ impl Graph<'_, '_> {
                     .iter()
                     .any(|it| it.node == node && it.target == Target::Field(field) && it.changes_field())
             };
-            let Some(last) = (1..=violation).rfind(changes_it) else { continue };
+            let last = (1..=violation).rfind(changes_it);
 
-            let is_cause = |write: &Uncommitted| {
-                let steps =
-                    self.steps_before(path, write.transition)..self.steps_before(path, write.transition + 1);
-                steps.contains(&(last - 1))
-                    && replay
-                        .request_in(last)
-                        .is_some_and(|it| it.asker == write.asker && it.service == write.service)
-            };
-            if uncommitted.iter().any(|write| is_cause(write) && !still_fails_at_commit(write)) {
+            for write in uncommitted {
+                let steps = self.steps_before(path, write.transition) + 1
+                    ..=self.steps_before(path, write.transition + 1);
+                let is_its_step = |step: &usize| {
+                    let request = replay.request_in(*step);
+                    request.is_some_and(|it| it.asker == write.asker && it.service == write.service)
+                };
+                let Some(step) = steps.filter(is_its_step).find(changes_it) else { continue };
+
                 let member = self.translator.member(node as usize, field);
-                fields.insert(Uncompared::Field(member, Unread::Uncommitted));
+                if Some(step) == last && write.commit.is_none() {
+                    fields.insert(Uncompared::Field(member.clone(), Unread::Uncommitted));
+                }
+                doubtful.push((write, step, member));
             }
+        }
+
+        // A transaction may put right what it has broken before anybody sees it. So the property must also
+        // fail at a moment at which all of these writes have ended.
+        let end_of = |write: &Uncommitted| Some(self.steps_before(path, write.end?));
+        let is_visible = |moment: usize| {
+            let mut begun = doubtful.iter().filter(|(_, step, _)| *step <= moment);
+            begun.all(|(write, ..)| end_of(write).is_some_and(|end| end <= moment))
+                && fails(&replay.machine, property, replay.world_after(moment))
+        };
+        let commits = doubtful.iter().filter_map(|(write, ..)| write.commit.and(end_of(write)));
+        if !commits.chain([violation]).any(|moment| is_visible(moment.max(violation))) {
+            let members = doubtful.iter().map(|(.., member)| member.clone());
+            fields.extend(members.map(|member| Uncompared::Field(member, Unread::Uncommitted)));
         }
         fields
     }

@@ -35,6 +35,12 @@ const ROLLBACKS: &str =
 const UNVALIDATED: &str =
     "SELECT (pg_identify_object(tableoid, oid, 0)).identity FROM pg_constraint WHERE NOT convalidated";
 
+/// The tables that an open transaction may have written.
+const BUSY_TABLES: &str =
+    "SELECT (pg_identify_object('pg_class'::regclass, relation, 0)).identity FROM pg_locks
+    WHERE relation >= 16384 AND mode NOT IN ('AccessShareLock', 'RowShareLock')
+      AND database = (SELECT oid FROM pg_database WHERE datname = current_database())";
+
 /// For times at which no lock can belong to a process that waits for the proxy.
 const WAIT_FOR_LOCKS: &str = "lock_timeout = '5s'";
 
@@ -208,7 +214,7 @@ impl PostgresBackup {
     fn differences(&mut self, salvage: Option<&mut Salvage>) -> Result<Option<String>> {
         const SHOWN_MAX: usize = 5;
         let present = self.read_schema()?;
-        let lost = self.original.schema.without(&present);
+        let lost = self.original.schema.lost_in(&present, salvage.as_deref());
         let verb = if lost.is_empty() { "created" } else { "altered or dropped" };
         let made = present.made_since(&self.original.schema, salvage.as_deref());
         let objects = if lost.is_empty() { made } else { lost };
@@ -240,7 +246,7 @@ impl Backup for PostgresBackup {
         if self.catalog.stamp != self.start.schema_stamp {
             let present = self.connection.with(Schema::read)?;
             let made = present.made_since(&self.start.schema, salvage.as_deref());
-            if !made.is_empty() || !self.start.schema.is_part_of(&present) {
+            if !made.is_empty() || !self.start.schema.lost_in(&present, salvage.as_deref()).is_empty() {
                 return Ok(false);
             }
         }
@@ -263,10 +269,15 @@ impl Backup for PostgresBackup {
         })
     }
 
-    fn lock_statement(&self) -> Option<String> {
+    fn lock_statement(&mut self, skips_busy: bool) -> Result<Option<String>> {
+        let busy =
+            if skips_busy { self.connection.with(|client| client.column(BUSY_TABLES))? } else { Vec::new() };
         let tables = self.catalog.relations.iter().filter(|it| it.is_writable && it.script_query.is_none());
-        let names: Vec<String> = tables.map(|table| format!("ONLY {}", table.name)).collect();
-        (!names.is_empty()).then(|| format!("LOCK {} IN SHARE ROW EXCLUSIVE MODE", names.join(", ")))
+        let names = Vec::from_iter(
+            tables.filter(|it| !busy.contains(&it.name)).map(|it| format!("ONLY {}", it.name)),
+        );
+        Ok((!names.is_empty())
+            .then(|| format!("LOCK {} IN SHARE ROW EXCLUSIVE MODE NOWAIT", names.join(", "))))
     }
 
     fn restore(&mut self, _: bool, mut salvage: Option<&mut Salvage>) -> Result<Restored> {

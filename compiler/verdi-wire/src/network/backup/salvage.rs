@@ -20,7 +20,7 @@ pub(in crate::network) struct Salvage {
     pending: FxHashSet<u128>,
     /// The words of the statements with which the drive may have created objects.
     pub(in crate::network) defined: BTreeSet<String>,
-    /// The new objects that were left alone, because no such statement has named them.
+    /// The new or changed objects that were left alone, because no such statement has named them.
     pub(super) kept: Vec<String>,
 }
 
@@ -36,8 +36,12 @@ impl Salvage {
         }
     }
 
+    /// Whether such a statement has a name, or a beginning such as `events_` from which code may build it.
     pub(super) fn was_defined(&self, name: &str) -> bool {
-        names(name).iter().all(|word| self.defined.contains(word))
+        names(name).iter().all(|word| {
+            let mut stems = word.match_indices('_').map(|(at, _)| &word[..=at]);
+            self.defined.contains(word) || stems.any(|stem| self.defined.contains(stem))
+        })
     }
 
     /// Forgets what was added for a [`Self::write`] that has not happened.

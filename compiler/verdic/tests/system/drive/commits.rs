@@ -107,6 +107,18 @@ fn a_mapped_rollback_agrees_but_confirms_no_value_that_it_undoes() {
     stage.write_snippet_model(&service, "let _ = await Db.Take; await Db.Undo", SAFE, &rules);
     assert(&stage, snippet, 3, "`Db.free` has its value from a write that no other client could see");
 
+    let unlocking = "state free: int = 0; state locked: bool = false; \
+        on call Take: int { locked := true; free -= 1; free }; on call Undo { locked := false }";
+    stage.write_snippet_model(unlocking, "let _ = await Db.Take; await Db.Undo", "", &rules);
+    assert(&stage, snippet, 3, "the model's call for that statement has not");
+
+    let drafting = "state free: int = 0; state draft: int = 0; on call Take: int { draft -= 1; draft }; \
+        on call Undo {}; on call Commit { free := draft }";
+    let with_commit = rules.replace("call Undo", r#"call Commit = "COMMIT"; call Undo"#);
+    let body = "if await Db.Take < 0 { await Db.Undo } else { await Db.Commit }";
+    stage.write_snippet_model(drafting, body, SAFE, &with_commit);
+    assert(&stage, snippet, 0, "✓ agrees");
+
     let idle = format!("{TAKE}; on call Undo {{}}");
     stage.write_snippet_model(&idle, "let _ = await Db.Take; await Db.Undo", "", &rules);
     assert(&stage, snippet, 3, "the model's call for that statement has not");

@@ -150,6 +150,33 @@ fn what_another_client_has_written_is_saved_or_stays() {
 
 #[test]
 #[ignore = "needs python, postgresql"]
+fn definitions_belong_to_whoever_has_named_them() {
+    let stage = with_offers();
+    let price = "CREATE OR REPLACE FUNCTION price() RETURNS int LANGUAGE sql AS";
+    sql(&stage, &format!("{price} 'SELECT 1'"));
+    sql(&stage, "CREATE FUNCTION part() RETURNS void LANGUAGE sql AS 'CREATE TABLE IF NOT EXISTS events ()'");
+
+    let statements = "CREATE\tINDEX\tON\toffers(n);SELECT\tpart()";
+    let drive = start_silent(&stage, &format!("AT_START={statements} {POSTGRES}"));
+    sql(&stage, &format!("{price} 'SELECT 4242'"));
+    interrupt(drive, 3, &["has left in place the new function public.price()"]);
+    assert_eq!(sql(&stage, "SELECT price(), to_regclass('offers_n_idx'), to_regclass('events')"), "4242||");
+}
+
+#[test]
+#[ignore = "needs python, postgresql"]
+fn a_backup_loads_beside_a_new_unique_index() {
+    let stage = with_offers();
+    sql(&stage, "INSERT INTO offers VALUES (1)");
+    kill(start_silent(&stage, POSTGRES));
+    sql(&stage, "CREATE UNIQUE INDEX ON offers (n)");
+
+    follow_advice(&stage, &stage.assert(POSTGRES, 2, &["an earlier `drive`"]));
+    assert_eq!(sql(&stage, "SELECT count(*) FROM verdic_saved.\"public.offers\""), "101");
+}
+
+#[test]
+#[ignore = "needs python, postgresql"]
 fn a_reset_does_not_lose_the_row_of_another_client() {
     let stage = with_offers();
     let direct = format!("127.0.0.1:{}", stage.postgres_port());

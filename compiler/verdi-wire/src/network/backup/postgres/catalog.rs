@@ -2,7 +2,7 @@
 
 use super::client::Client;
 use crate::network::backup::Salvage;
-use crate::network::writes::{Changes, Functions};
+use crate::network::writes::{Changes, Functions, names};
 use anyhow::Result;
 use postgres_protocol::escape::escape_literal;
 use std::collections::{BTreeMap, BTreeSet};
@@ -117,7 +117,7 @@ pub(super) fn stamps<'r>(
 pub(super) struct Object {
     /// Such as `table public.items`.
     pub(super) name: String,
-    definition: String,
+    pub(super) definition: String,
     /// The statement that drops it.
     pub(super) removal: String,
     /// The name of the table that it is a part of, or else its own.
@@ -128,6 +128,17 @@ pub(super) struct Object {
     pub(super) own_name: String,
     /// For a function or a trigger: the statements that give it this definition again.
     pub(super) creation: Option<String>,
+}
+
+impl Object {
+    /// Whether a statement of the drive may have defined it.
+    fn is_named_in(&self, salvage: &Salvage) -> bool {
+        // PostgreSQL names an index, a constraint or a sequence after its table.
+        let has_derived_name = self.kind != "table column"
+            && self.creation.is_none()
+            && names(&self.own_name).concat().starts_with(&format!("{}_", self.subject.to_lowercase()));
+        salvage.was_defined(&self.subject) && (has_derived_name || salvage.was_defined(&self.own_name))
+    }
 }
 
 #[derive(Clone)]
@@ -164,15 +175,16 @@ impl Schema {
     /// may have made some.
     pub(super) fn made_since(&self, older: &Self, salvage: Option<&Salvage>) -> Vec<&Object> {
         let mut made = self.without(older);
-        made.retain(|it| {
-            salvage
-                .is_none_or(|salvage| salvage.was_defined(&it.own_name) && salvage.was_defined(&it.subject))
-        });
+        made.retain(|it| salvage.is_none_or(|salvage| it.is_named_in(salvage)));
         made
     }
 
-    pub(super) fn is_part_of(&self, other: &Self) -> bool {
-        self.without(other).is_empty()
+    /// The objects that a later schema lacks or defines differently, apart from the functions and triggers that
+    /// only other clients can have changed.
+    pub(super) fn lost_in(&self, later: &Self, salvage: Option<&Salvage>) -> Vec<&Object> {
+        let mut lost = self.without(later);
+        lost.retain(|it| it.creation.is_none() || salvage.is_none_or(|salvage| it.is_named_in(salvage)));
+        lost
     }
 }
 
@@ -216,12 +228,14 @@ pub(super) fn truncated_with(client: &mut Client, tables: &[&str]) -> Result<BTr
     Ok(client.rows::<2>(&sql)?.into_iter().map(|[name, kind]| (name, kind == "p")).collect())
 }
 
-/// A query for the names and types of the columns of a table, as one text. It is `NULL` if the table is missing.
+/// A query for the columns and the unique indexes of a table, as one text. It is `NULL` if the table is missing.
 pub(super) fn layout_query(table: &str) -> String {
     format!(
         "SELECT array_agg((attname, typname, atttypmod, attgenerated) ORDER BY attname)::text
+           || ARRAY(SELECT pg_get_indexdef(indexrelid) FROM pg_index
+             WHERE indrelid = to_regclass({0}) AND (indisunique OR indisexclusion) ORDER BY 1)::text
          FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
-         WHERE attrelid = to_regclass({}) AND NOT attisdropped",
+         WHERE attrelid = to_regclass({0}) AND NOT attisdropped",
         escape_literal(table)
     )
 }

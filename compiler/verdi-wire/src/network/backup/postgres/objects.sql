@@ -4,7 +4,8 @@ WITH objects (rank, catalog, id, part, definition, removal) AS (
   SELECT 1, tableoid, oid, 0, extversion, NULL FROM pg_extension
   UNION ALL SELECT 2, tableoid, oid, 0, '', NULL FROM pg_namespace WHERE nspname !~ '^pg_'
   UNION ALL SELECT CASE WHEN relkind IN ('r', 'p') THEN 3 ELSE 4 END, tableoid, oid, 0,
-      concat(pg_get_indexdef(oid), pg_get_viewdef(oid), pg_get_expr(relpartbound, oid), relrowsecurity), NULL
+      concat(pg_get_indexdef(oid), pg_get_viewdef(oid), pg_get_expr(relpartbound, oid), relrowsecurity, relreplident,
+        (SELECT (seqstart, seqincrement, seqmin, seqmax, seqcycle) FROM pg_sequence WHERE seqrelid = oid)), NULL
     FROM pg_class WHERE oid >= 16384
   UNION ALL SELECT 5, tableoid, oid, 0, regexp_replace(pg_get_constraintdef(oid), ' NOT VALID$', ''),
       format('ALTER TABLE IF EXISTS %s DROP CONSTRAINT IF EXISTS %I CASCADE', conrelid::regclass, conname)
@@ -45,9 +46,9 @@ SELECT type || ' ' || identity, definition, coalesce(removal, format('DROP %s IF
   CASE
     WHEN type IN ('function', 'procedure') THEN definition
     WHEN type = 'trigger' THEN (
-      SELECT format('DROP TRIGGER IF EXISTS %I ON %s; %s; ALTER TABLE %2$s %4$s TRIGGER %1$I',
-        tgname, tgrelid::regclass, pg_get_triggerdef(oid),
-        CASE tgenabled WHEN 'D' THEN 'DISABLE' WHEN 'A' THEN 'ENABLE ALWAYS' WHEN 'R' THEN 'ENABLE REPLICA' ELSE 'ENABLE' END)
+      SELECT format('DROP TRIGGER IF EXISTS %I ON %s; %s', tgname, tgrelid::regclass, pg_get_triggerdef(oid))
+        || CASE tgenabled WHEN 'O' THEN '' ELSE format('; ALTER TABLE %s %s TRIGGER %I', tgrelid::regclass,
+          CASE tgenabled WHEN 'D' THEN 'DISABLE' WHEN 'A' THEN 'ENABLE ALWAYS' ELSE 'ENABLE REPLICA' END, tgname) END
       FROM pg_trigger WHERE oid = id)
   END
 FROM objects, pg_identify_object(catalog, id, part)

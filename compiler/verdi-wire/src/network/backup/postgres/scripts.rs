@@ -3,7 +3,7 @@
 //! A script must load whatever has become of the schema. So rows that may not fit their table go to a table in
 //! the schema `verdic_saved`, whose columns take any text.
 
-use super::catalog::{Catalog, LARGE_OBJECTS, OBSTACLES, Relation, layout_query, stamps};
+use super::catalog::{Catalog, LARGE_OBJECTS, OBSTACLES, Object, Relation, layout_query, stamps};
 use super::client::{Client, SETTINGS, TRY_REPLICA};
 use super::snapshot::{Data, Snapshot, rows};
 use crate::network::backup::Salvage;
@@ -49,21 +49,26 @@ pub(super) fn rescue(snapshot: &Snapshot) -> Vec<u8> {
     script
 }
 
-/// The statements that define the functions and triggers of a snapshot, functions first.
-fn creations(snapshot: &Snapshot) -> impl Iterator<Item = &str> {
+/// The functions and triggers of a snapshot, functions first, each with the statements that define it.
+fn creations(snapshot: &Snapshot) -> impl Iterator<Item = (&Object, &str)> {
     let (triggers, functions): (Vec<_>, Vec<_>) =
         snapshot.schema.0.iter().partition(|it| it.kind == "trigger");
-    functions.into_iter().chain(triggers).filter_map(|object| object.creation.as_deref())
+    functions.into_iter().chain(triggers).filter_map(|object| Some((object, object.creation.as_deref()?)))
 }
 
-/// A definition that cannot be brought back must not keep the rows from loading.
-fn create_if_possible(creation: &str) -> String {
-    let creation = escape_literal(creation);
+/// A definition that cannot be brought back must not keep the rows from loading. An unchanged trigger is not
+/// dropped, because it would lose its comment.
+fn create_if_possible((object, creation): (&Object, &str)) -> String {
+    let [definition, creation] = [&object.definition, creation].map(escape_literal);
+    let same =
+        format!("SELECT FROM pg_trigger WHERE concat(pg_get_triggerdef(oid), tgenabled) = {definition}");
+    let is_needed = if object.kind == "trigger" { format!("NOT EXISTS ({same})") } else { "true".to_owned() };
     let handlers = "WHEN insufficient_privilege THEN WHEN OTHERS THEN RAISE WARNING '%', SQLERRM;";
-    format!("DO {};\n", escape_literal(&format!("BEGIN EXECUTE {creation}; EXCEPTION {handlers} END")))
+    let block = format!("BEGIN IF {is_needed} THEN EXECUTE {creation}; END IF; EXCEPTION {handlers} END");
+    format!("DO {};\n", escape_literal(&block))
 }
 
-/// Sets the variable `target` to a table, and empties it. If its columns have changed, a side table stands in.
+/// Sets the variable `target` to a table, and empties it. If its layout has changed, a side table stands in.
 fn choose_target(table: &str, columns: &str, layout: &str) -> String {
     let side = side_table(table);
     let warning = escape_literal(&format!("{table} has changed or is gone, so its rows are in {side}"));
@@ -110,7 +115,7 @@ fn copy(snapshot: &Snapshot, table: &str, columns: &str, text: &[u8]) -> Vec<u8>
 /// A digest of each function, trigger and relation. The order of rows does not matter.
 fn digests(snapshot: &Snapshot) -> Vec<String> {
     let mut digests =
-        Vec::from_iter(creations(snapshot).map(|sql| format!("{:016x}", xxh3_64(sql.as_bytes()))));
+        Vec::from_iter(creations(snapshot).map(|(_, sql)| format!("{:016x}", xxh3_64(sql.as_bytes()))));
     for (name, data) in snapshot.data.iter() {
         let seed = xxh3_64(name.as_bytes());
         let hash = |bytes: &[u8]| xxh3_128_with_seed(bytes, seed);

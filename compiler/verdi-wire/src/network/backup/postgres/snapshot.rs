@@ -113,7 +113,7 @@ impl Snapshot {
         salvage: Option<&Salvage>,
     ) -> Result<()> {
         // A trigger needs its function.
-        let mut changed = self.schema.without(present);
+        let mut changed = self.schema.lost_in(present, salvage);
         changed.sort_by_key(|object| object.kind == "trigger");
         let mut made = present.made_since(&self.schema, salvage);
         made.retain(|new| changed.iter().all(|old| old.name != new.name));
@@ -122,7 +122,8 @@ impl Snapshot {
         let statements: Vec<&str> = creations.chain(made.iter().map(|it| it.removal.as_str())).collect();
         if !statements.is_empty() {
             client.run(&format!("SET LOCAL check_function_bodies = off; {}", statements.join(";")))?;
-            ensure!(self.schema.is_part_of(&Schema::read(client)?), "old objects depend on new ones");
+            let written = Schema::read(client)?;
+            ensure!(self.schema.lost_in(&written, salvage).is_empty(), "old objects depend on new ones");
         }
         Ok(())
     }
