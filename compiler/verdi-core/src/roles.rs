@@ -45,7 +45,7 @@ pub enum FieldRole {
     Armed(u32),
     /// Under `durable inner`: the durations with which a timer or its waits begin again after a reboot.
     Durations,
-    /// Under `durable inner`, in checks and tests: whether the node has had an event since its last crash.
+    /// Under `durable inner`, in checks and tests: false from a crash until the reboot.
     Up,
 }
 

@@ -18,6 +18,7 @@ pub mod generic;
 pub(crate) mod lasso;
 mod plan;
 pub mod prepare;
+pub(crate) mod queues;
 pub(crate) mod reductions;
 pub(crate) mod refinement;
 pub mod replay;

@@ -30,7 +30,6 @@ use crate::session::Session;
 use crate::session::networks::find_network;
 use crate::trace::Trace;
 use indexmap::IndexSet;
-use rung::Rung;
 use std::sync::Arc;
 use verdi_core::{Program, PropertyKind, Span};
 use verdi_hir::hir;
@@ -218,7 +217,7 @@ pub(crate) fn climb(
             break;
         }
         if at < RUNGS.len() {
-            Rung::new(climb, at, own, faults)?.search(&mut ladder, reporter)?;
+            rung::search(climb, at, own, &mut ladder, reporter)?;
         } else {
             let (mut run, program) = climb.run(options, reporter)?;
             climb.prove(&mut run, &program, reporter)?;

@@ -9,6 +9,7 @@ mod functions;
 pub mod hir;
 pub mod known;
 pub mod lower;
+mod networks;
 mod order;
 mod reads;
 mod replicated;
@@ -18,6 +19,7 @@ mod waits;
 pub use check::diverges;
 pub use check::{Checked, Role, Source, check, check_expression, check_proofs, check_steps, complete};
 pub use elaborate::{is_timed, reads_caller};
+pub use networks::{UnorderedClaim, unordered_claims, unrestricted_resume};
 
 pub use reads::{is_read, may_answer, only_reads, reads_clock};
 pub use replicated::{Replicated, innermost};

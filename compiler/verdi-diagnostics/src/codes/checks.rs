@@ -157,6 +157,10 @@ without crashing them. It does not restrict `resume`, the rule that begins spawn
 and `await until`. So these threads would keep running, as would `on down`, and a check could pass only because
 they finish their work.
 
+The threads that `logged` keeps through a crash wait for the reboot. They need the restriction too if the
+network records a crash in a variable, but does not clearly keep the node down until a reboot. For example, a
+rule may bring the node back without `reboot`.
+
 Add a restriction such as `restrict resume(n) when n not in halted`. If the threads should keep running, write
 `restrict resume(n) when true`."#;
     V0533 "invalid mapping of a refinement" r#"`refines Spec under async by { … }` says which state of `Spec` each world of

@@ -1,11 +1,13 @@
 //! Lowering: from a check and the options of a run to a program that can be searched.
 
+use super::queues;
 use crate::internal::assert_verified;
 use crate::limits::stopped_by;
 use crate::notes::{Note, SetupNote};
 use crate::options::{BoundFlag, CheckOptions};
 use crate::results::{CheckReport, Row, Verdict};
 use crate::session::{Session, constants::evaluate, networks::find_network};
+use std::borrow::Cow;
 use verdi_diagnostics::Diagnostic;
 use verdi_hir::{hir, lower};
 use verdi_machine::{Budget, Exhausted};
@@ -24,7 +26,7 @@ pub struct Prepared {
 /// Lowers a check. Within [`Budget::spend`], it keeps to that budget.
 ///
 /// # Errors
-/// What is wrong with its arguments, bounds and domains.
+/// What is wrong with its arguments, bounds and domains, or with the network under which it runs.
 pub fn prepare(
     session: &Session,
     check: &hir::Check,
@@ -32,15 +34,44 @@ pub fn prepare(
 ) -> Result<Prepared, Vec<Diagnostic>> {
     let network = options.network.map(|network| network_for(session, check, network));
     let options = lower::Options { network, poll: Some(Budget::poll_spending), ..options.clone() };
+    let mut notes = Vec::new();
+    let check = &*fit_to_network(session, check, network, &mut notes)?;
+
     let mut lowered = lower::lower_check(&session.program, check, &options, &evaluate)?;
-    let mut notes: Vec<Note> =
-        lowered.notes.drain(..).map(|it| Note::Setup(SetupNote::Lowering(it))).collect();
+    notes.extend(lowered.notes.drain(..).map(|it| Note::Setup(SetupNote::Lowering(it))));
     if let Some(from) = &check.from {
         notes.push(super::beginning::begin(session, from, &options, &mut lowered.program)?);
     }
     let network = options.network.or(check.network).map(|id| session.program.networks[id].name.to_string());
     assert_verified(&lowered.program);
     Ok(Prepared { lowered, network: network.unwrap_or_default(), notes })
+}
+
+/// Refuses a check whose verdicts would mean nothing under a network, which is its own by default. An
+/// implicit check loses its claims on the order of packets instead, because nobody has asked for them.
+fn fit_to_network<'a>(
+    session: &Session,
+    check: &'a hir::Check,
+    network: Option<hir::NetworkId>,
+    notes: &mut Vec<Note>,
+) -> Result<Cow<'a, hir::Check>, Vec<Diagnostic>> {
+    let program = &session.program;
+    let Some(network) = network.or(check.network) else { return Ok(Cow::Borrowed(check)) };
+    if let Some(error) = verdi_hir::unrestricted_resume(program, check, &program.networks[network]) {
+        return Err(vec![error]);
+    }
+
+    let unordered = verdi_hir::unordered_claims(program, check, network);
+    let Some(first) = unordered.first() else { return Ok(Cow::Borrowed(check)) };
+    if check.origin != hir::CheckOrigin::Implicit {
+        return Err(vec![queues::refusal(session, check, first)]);
+    }
+
+    for claim in &unordered {
+        let network = program.networks[claim.network].name.to_string();
+        notes.push(Note::Setup(SetupNote::NeedsQueues { property: claim.name.to_string(), network }));
+    }
+    Ok(Cow::Owned(queues::without_claims(session, check, &unordered)))
 }
 
 /// The program of a check with some flags, for advice that is left out if the check cannot be lowered.

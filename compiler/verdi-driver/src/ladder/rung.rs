@@ -13,18 +13,44 @@ use super::faults::{FaultBounds, Programs};
 use super::{Climb, Ladder, RUNGS, is_implicit, key};
 use crate::Error;
 use crate::check::prepare::{Prepared, lowering_options, network_for, prepare};
+use crate::check::queues::without_claims;
 use crate::notes::{Note, TimeNote};
 use crate::options::{BoundFlag, CheckOptions};
 use crate::reporter::Reporter;
 use crate::results::{Row, Verdict};
+use crate::session::networks::find_network;
 use smol_str::SmolStr;
 use verdi_core::PropertyKind;
 
 /// The limit on the worlds of a search that only looks for more findings.
 const SHORT_SEARCH_WORLDS: u64 = 10_000;
 
+/// Adds the cells of the rung at a position to the ladder. `own` is the check as it is written.
+pub(super) fn search(
+    climb: Climb<'_>,
+    at: usize,
+    own: &Prepared,
+    ladder: &mut Ladder,
+    reporter: &mut dyn Reporter,
+) -> Result<(), Error> {
+    let Climb { session, check, .. } = climb;
+    let network = network_for(session, check, find_network(session, RUNGS[at]).map_err(anyhow::Error::msg)?);
+    let unordered = verdi_hir::unordered_claims(&session.program, check, network);
+    let check = &without_claims(session, check, &unordered);
+    Rung::new(Climb { check, ..climb }, at, own, ladder.faults)?.search(ladder, reporter)?;
+
+    let Some(run) = ladder.runs.last_mut() else { return Ok(()) };
+    for property in own.lowered.program.properties.values() {
+        if unordered.iter().any(|claim| claim.name == property.name) {
+            let reason = Some("it reads the order of packets, which only queues have".to_owned());
+            run.rows.push(Row { reason, ..Row::new(property, Verdict::Inconclusive, false) });
+        }
+    }
+    Ok(())
+}
+
 /// A rung that is being searched.
-pub(super) struct Rung<'a> {
+struct Rung<'a> {
     climb: Climb<'a>,
     /// Its position in [`RUNGS`].
     at: usize,
@@ -34,8 +60,7 @@ pub(super) struct Rung<'a> {
 }
 
 impl<'a> Rung<'a> {
-    /// The rung at a position. `own` is the check as it is written.
-    pub(super) fn new(climb: Climb<'a>, at: usize, own: &Prepared, faults: u64) -> Result<Self, Error> {
+    fn new(climb: Climb<'a>, at: usize, own: &Prepared, faults: u64) -> Result<Self, Error> {
         let Climb { session, check, options, .. } = climb;
         let under = CheckOptions { under: Some(RUNGS[at].to_owned()), ..options.clone() };
         let lowering = lowering_options(session, &under)?;
@@ -48,7 +73,7 @@ impl<'a> Rung<'a> {
     }
 
     /// Adds a cell for each property to the ladder.
-    pub(super) fn search(&self, ladder: &mut Ladder, reporter: &mut dyn Reporter) -> Result<(), Error> {
+    fn search(&self, ladder: &mut Ladder, reporter: &mut dyn Reporter) -> Result<(), Error> {
         let FaultBounds { raised, untried, added, provisional, limits_timeouts } = &self.bounds;
         let options = self.options(raised.iter().chain(added).chain(provisional), ladder.faults);
         let (mut run, program) = self.climb.run(&options, reporter)?;

@@ -13,6 +13,7 @@ pub enum SetupNote {
     ClauseReduceOverridden,
     PorHasNoEffect,
     IdleBound { rule: String },
+    NeedsQueues { property: String, network: String },
     LeftOut { features: Vec<Feature>, obstacle: Feature, reason: &'static str },
     Replayed { steps: usize },
 }
@@ -35,6 +36,10 @@ impl SetupNote {
                 let what = if rule.contains(' ') { "bound" } else { "rule" };
                 format!("`--bound` has no effect on `{rule}`: this check has no such {what}")
             }
+            Self::NeedsQueues { property, network } => format!(
+                "`{property}` is not checked, because it reads the order of packets and `{network}` has no \
+                 queues; `sync` has them"
+            ),
             Self::LeftOut { features, obstacle, reason } => {
                 let features: Vec<&str> = features.iter().copied().map(feature_name).collect();
                 format!(

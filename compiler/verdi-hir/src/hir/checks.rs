@@ -109,6 +109,11 @@ impl super::Program {
 }
 
 impl Check {
+    /// Whether it has `holds` or `violates`. If not, it claims all properties of its system.
+    pub fn names_properties(&self) -> bool {
+        self.claims.iter().any(|claim| matches!(claim.kind, ClaimKind::Holds(_) | ClaimKind::Violates(_)))
+    }
+
     /// Whether `only` leaves out the input at a position.
     pub fn leaves_out(&self, input: u32) -> bool {
         self.only.as_ref().is_some_and(|only| !only.contains(&input))

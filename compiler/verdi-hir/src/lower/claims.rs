@@ -38,15 +38,11 @@ impl<'a> Lowering<'a> {
 
     /// Adds the properties that the claims name, or all of the system's if they name none.
     fn properties(&mut self, check: &'a hir::Check, inputs: &Inputs, details: &mut CheckDetails) {
-        let names_any = check
-            .claims
-            .iter()
-            .any(|claim| matches!(&claim.kind, ClaimKind::Holds(_) | ClaimKind::Violates(_)));
         for claim in &check.claims {
             self.claim(check, claim, inputs, details);
         }
         self.linearizable_claim(check, inputs.callers());
-        if !names_any {
+        if !check.names_properties() {
             let members = self.members();
             for index in 0..members.properties.len() {
                 self.property(&PropertyRef::Property(index as u32), Expect::Holds, check.span, details);

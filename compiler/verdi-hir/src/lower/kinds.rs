@@ -315,7 +315,7 @@ impl<'a> FunctionBuilder<'_, 'a> {
             if let Some(fairness) = handler.fairness.filter(|_| builder.lowering.has_liveness) {
                 builder.declare_fairness(span, fairness, position);
             }
-            builder.follow_crashes(handler);
+            builder.wait_for_reboot(handler);
             builder.returns = Some(builder.int(position as i64));
             builder.expr(&handler.code.body);
             if !builder.ended() {

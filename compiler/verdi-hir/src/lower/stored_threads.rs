@@ -1,8 +1,8 @@
 //! Keeps a node that is down from running the threads that `durable inner` has stored.
 //!
-//! A crash ends other threads, so networks need not restrict `resume` and `down`. Here these rules test a
-//! volatile field instead. A crash clears it, and any other event at the node sets it: only the network knows
-//! when a node is up again, and some networks deliver to a node without rebooting it.
+//! A crash ends other threads, so networks need not restrict `resume` and `down`. If a node is
+//! [down until its reboot](Downtime), these rules test a volatile field instead, which the start and each
+//! reboot set.
 //!
 //! Only Core has the field. An emitted node runs nothing while it is down, and a proof covers more runs
 //! without it.
@@ -10,12 +10,14 @@
 use super::Lowering;
 use super::function::FunctionBuilder;
 use crate::hir::{self, Event};
+use crate::networks::Downtime;
 use verdi_core::{
-    Ambient, Context, Durability, FieldId, FieldRole, Fire, KindId, NodeAction, Rvalue, Span, StmtKind, Value,
+    Ambient, Context, Durability, FieldId, FieldRole, KindId, NodeAction, Rvalue, Span, StmtKind, Value,
 };
+use verdi_diagnostics::{Diagnostic, codes};
 
 impl Lowering<'_> {
-    /// Adds the field to a kind whose threads survive a crash, if the network has crashes.
+    /// Adds the field to a kind whose threads survive a crash, if they have to wait for a reboot.
     pub(super) fn add_up_field(&mut self, id: KindId, kind: &hir::Kind) {
         let is_stored = |field: &hir::Field| field.depth > 0 && field.durability == Durability::Durable;
         let has_stored_threads = kind
@@ -23,30 +25,45 @@ impl Lowering<'_> {
             .values()
             .any(|it| matches!(it.role, FieldRole::Waits | FieldRole::Running) && is_stored(it));
         let resumes = kind.timers.iter().any(|timer| self.core.timers[*timer as usize].role.has_own_rule());
-        let mut rules = self.core.network.rules.keys();
-        let crashes = rules.any(|rule| self.core.fires(rule, |fire| matches!(fire, Fire::Crash(_))));
+        if !has_stored_threads || !resumes || self.ignores_downtime {
+            return;
+        }
 
-        if has_stored_threads && resumes && crashes && !self.ignores_downtime {
-            let bool = self.core.special.bool;
-            self.hidden_field(id, ("#is_up", FieldRole::Up, Durability::Volatile), bool, Value::Bool(false));
+        let network = &self.hir.networks[self.network];
+        match Downtime::of(network) {
+            Downtime::UntilReboot => {
+                let field = ("#is_up", FieldRole::Up, Durability::Volatile);
+                self.hidden_field(id, field, self.core.special.bool, Value::Bool(false));
+            }
+            Downtime::AsRestricted => {}
+            Downtime::Unclear(var) => {
+                let error = unclear_downtime(network, var);
+                if !self.diagnostics.contains(&error) {
+                    self.diagnostics.push(error);
+                }
+            }
         }
     }
 }
 
+fn unclear_downtime(network: &hir::Network, var: &hir::NetVar) -> Diagnostic {
+    let message = format!("`{}` does not say when the threads of a crashed node run again", network.name);
+    Diagnostic::error(codes::V0532, network.span, message)
+        .also(var.span, "a crash changes this variable")
+        .note("`logged` and `durable inner` keep threads through a crash")
+        .note("add `restrict resume(n) when …`; if the node is up again at once, write `when true`")
+}
+
 impl FunctionBuilder<'_, '_> {
-    /// Begins a handler: disables `resume` and `down` while the node is down, and notes that it is up
-    /// otherwise.
-    pub(super) fn follow_crashes(&mut self, handler: &hir::Handler) {
-        let Some(field) = self.up_field() else { return };
-        let span = handler.span;
-        match handler.event {
-            Event::Start | Event::Reboot => {}
-            Event::Timeout(Some(timer)) if self.lowering.core.timers[timer as usize].role.has_own_rule() => {
-                let bool = self.lowering.core.special.bool;
-                let is_up = self.assign(span, bool, Rvalue::Read(Ambient::Field(field)));
-                self.unless(span, is_up, |builder| builder.disable_step(span));
-            }
-            Event::Input(_) | Event::Message(..) | Event::Timeout(_) | Event::Down(_) => self.note_up(span),
+    /// Begins a handler: disables `resume` and `down` while the node is down.
+    pub(super) fn wait_for_reboot(&mut self, handler: &hir::Handler) {
+        if let Some(field) = self.up_field()
+            && let Event::Timeout(Some(timer)) = handler.event
+            && self.lowering.core.timers[timer as usize].role.has_own_rule()
+        {
+            let bool = self.lowering.core.special.bool;
+            let is_up = self.assign(handler.span, bool, Rvalue::Read(Ambient::Field(field)));
+            self.unless(handler.span, is_up, |builder| builder.disable_step(handler.span));
         }
     }
 

@@ -6,6 +6,7 @@ mod leaps;
 mod liveness;
 mod options;
 mod overrides;
+mod queues;
 mod replays;
 mod reports;
 mod searches;

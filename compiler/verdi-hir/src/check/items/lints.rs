@@ -45,14 +45,12 @@ impl Checker<'_> {
             }
         }
         found.extend(self.program.checks.iter().filter_map(|check| self.waits_without_timeouts(check)));
-        found.extend(self.program.checks.iter().filter_map(|check| self.order_without_queues(check)));
         found.extend(self.brokers_without_repeats());
         // A name that could not be resolved may refer to any of these.
         if self.diagnostics.iter().any(Diagnostic::is_error) {
             return;
         }
         found.extend(self.unforwarded());
-        found.extend(self.unrestricted_resumes());
         found.extend(self.loops_without_order());
         // Warnings within an unused function are left out.
         let unused_fns = self.declared.fns.iter().filter(|def| !self.used.fns.contains(&def.id));

@@ -1,0 +1,41 @@
+//! What the text of a network says about halted nodes, crashed nodes and the order of packets.
+//!
+//! A command may replace the network of a check, so these questions are asked when the check runs.
+
+mod downtime;
+mod halting;
+mod queues;
+
+pub(crate) use downtime::Downtime;
+pub use halting::unrestricted_resume;
+pub use queues::{UnorderedClaim, unordered_claims};
+
+use crate::hir::{Code, Effect, Expr, ExprKind, FiredEvent, NetVar, Place, PlaceRoot, Rule};
+use crate::visit::{TreeNode, preorder};
+
+fn reads(code: &Code, var: &NetVar) -> bool {
+    contains(code, |node| match node {
+        TreeNode::Expr(Expr { kind: ExprKind::NetVar(name), .. }) => *name == var.name,
+        _ => false,
+    })
+}
+
+fn writes(rule: &Rule, var: &NetVar) -> bool {
+    contains(&rule.body, |node| match node {
+        TreeNode::Place(Place { root: PlaceRoot::NetVar(name), .. }) => *name == var.name,
+        _ => false,
+    })
+}
+
+fn fires(rule: &Rule, event: FiredEvent) -> bool {
+    contains(&rule.body, |node| match node {
+        TreeNode::Stmt(stmt) => matches!(stmt.kind.effect(), Effect::Fire(fired) if fired == event),
+        _ => false,
+    })
+}
+
+fn contains(code: &Code, is_match: impl Fn(TreeNode<'_>) -> bool) -> bool {
+    let mut found = false;
+    preorder(&code.body, |node| found |= is_match(node));
+    found
+}

@@ -1,0 +1,55 @@
+//! How long a crashed node is down, which matters for the threads that `durable inner` keeps.
+
+use super::{contains, fires, reads, writes};
+use crate::hir::{Expr, ExprKind, FiredEvent, NetVar, Network, Rule};
+use crate::visit::TreeNode;
+
+/// When the threads that have survived a crash may run again.
+pub(crate) enum Downtime<'a> {
+    /// After the reboot, and never if the network has none.
+    UntilReboot,
+    /// Whenever the restrictions of `resume` allow it. Without any, a crash takes no time.
+    AsRestricted,
+    /// A crash changes this variable, and the network does not say what that means for threads.
+    Unclear(&'a NetVar),
+}
+
+impl<'a> Downtime<'a> {
+    pub(crate) fn of(network: &'a Network) -> Self {
+        let restrictions = &network.resume_guards;
+        let reboots = network.rules.iter().any(|rule| fires(rule, FiredEvent::Reboot));
+        let reads_variable =
+            |it: TreeNode<'_>| matches!(it, TreeNode::Expr(Expr { kind: ExprKind::NetVar(_), .. }));
+        let is_always_up = !reboots && restrictions.iter().any(|it| !contains(it, reads_variable));
+
+        let mut unclear = None;
+        for var in network.vars.iter().filter(|var| is_written_in(network, FiredEvent::Crash, var)) {
+            // A restriction that reads only other variables is about something else, such as a pause.
+            let is_restricted = is_always_up || restrictions.iter().any(|it| reads(it, var));
+            if !is_restricted && lasts_until_reboot(network, var) {
+                return Self::UntilReboot;
+            }
+            unclear.get_or_insert(var);
+        }
+        unclear.filter(|_| restrictions.is_empty()).map_or(Self::AsRestricted, Self::Unclear)
+    }
+}
+
+/// Whether only crashes and reboots change a variable, and a reboot resets it or it holds back events.
+fn lasts_until_reboot(network: &Network, var: &NetVar) -> bool {
+    let is_crash_or_reboot = |rule: &Rule| fires(rule, FiredEvent::Crash) || fires(rule, FiredEvent::Reboot);
+    if network.rules.iter().any(|rule| writes(rule, var) && !is_crash_or_reboot(rule)) {
+        return false;
+    }
+
+    let holds_back_events = |rule: &Rule| {
+        let events = [FiredEvent::Deliver, FiredEvent::Input, FiredEvent::Timeout];
+        let mut parts = rule.domains.iter().chain(&rule.guards).chain([&rule.body]);
+        events.into_iter().any(|event| fires(rule, event)) && parts.any(|code| reads(code, var))
+    };
+    is_written_in(network, FiredEvent::Reboot, var) || network.rules.iter().any(holds_back_events)
+}
+
+fn is_written_in(network: &Network, event: FiredEvent, var: &NetVar) -> bool {
+    network.rules.iter().any(|rule| fires(rule, event) && writes(rule, var))
+}
