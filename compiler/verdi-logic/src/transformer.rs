@@ -6,6 +6,8 @@
 //!    Each piece calls the subject at most once, or forwards one of its messages (`refinement`). The `lift`
 //!    says which packets of the subject are in flight before and after (`packets`).
 //! 3. The subject's network has to allow this step (`networks`).
+//! 4. Inputs and outputs have to pass through unchanged (`forwarding`). What holds of states needs only the
+//!    first three parts.
 //!
 //! A machine has no packets, so less is to be shown of a transformer that takes one (`machine`).
 //!
@@ -15,6 +17,7 @@
 //! `transformer/runnable.rs`.
 
 mod any_subject;
+mod forwarding;
 mod machine;
 mod networks;
 mod packet_rules;

@@ -63,4 +63,10 @@ pub enum Obstacle {
         /// Where that has to hold, such as "at the start".
         step: String,
     },
+    /// The states of a transformer refine those of its subject, but it may lose, add or change an input or an
+    /// output.
+    Forwarding {
+        /// Where, such as "at the start".
+        step: String,
+    },
 }

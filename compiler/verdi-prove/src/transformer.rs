@@ -5,12 +5,13 @@ mod search;
 
 use crate::exact::{Effort, ROUTES, certify_all};
 use crate::options::Extend;
-use crate::outcome::{Outcome, SearchEnd};
+use crate::outcome::{Obstacle, Outcome, SearchEnd};
 use crate::structure::{Declared, invariants};
 use crate::{Certify, ExternalSolvers, Refusal, Work};
 use attempt::Prover;
 use smol_str::SmolStr;
 use verdi_hir::hir::{NetworkId, Program, Transformer, TransformerId};
+use verdi_logic::Verdict;
 use verdi_logic::transformer::{Result, has_only_reached_states, refines_machine};
 
 /// A transformer that is to be proved, and the means for that.
@@ -27,6 +28,8 @@ pub struct TransformerTask<'t> {
     pub extend: Option<Extend<'t>>,
     /// Whether an open claim gets the step that is in its way.
     pub explains: bool,
+    /// Whether `refines` also claims that inputs and outputs are forwarded. It never does for a machine.
+    pub with_forwarding: bool,
     /// Who is asked about what the built-in solver leaves undecided.
     pub external: &'t ExternalSolvers,
     /// The limit of the proof.
@@ -57,6 +60,9 @@ pub struct TransformerProof {
 
 /// The name of the refinement in certificates.
 const REFINES: &str = "refines";
+
+/// The name in certificates of the claim that inputs and outputs are forwarded.
+const FORWARDS: &str = "forwards";
 
 /// What the invariants are that [`AnySubject`] leaves out.
 const OF_SUBJECT: &str = "for any system, an invariant about its state, timers, waits, inputs or history";
@@ -128,12 +134,20 @@ fn around_system(
         None => SearchEnd::NotTried,
     };
 
+    let needs_forwarding = task.with_forwarding && best.proof.refines.is_proved();
+    let forwarding = needs_forwarding.then(|| prover.forwarding(&best)).transpose()?;
+
     if let Some(certify) = certify {
         let others = [(ROUTES, &best.proof.routes), (REFINES, &best.proof.refines)];
-        certify_all(best.verdicts().chain(others), certify);
+        let forwards = forwarding.as_ref().map(|verdict| (FORWARDS, verdict));
+        certify_all(best.verdicts().chain(others).chain(forwards), certify);
     }
 
-    let (mut outcomes, refines) = prover.outcomes(&best);
+    let (mut outcomes, mut refines) = prover.outcomes(&best);
+    if let Some(Verdict::Open(step)) = forwarding {
+        refines = Outcome::Open(step.map(|step| Obstacle::Forwarding { step }.into()));
+    }
+
     let mut invariants = Vec::new();
     for Declared { name, span, .. } in own_invariants(&task.program.transformers[task.transformer]) {
         let refused = || Outcome::Refused(Refusal { span, what: OF_SUBJECT.to_owned() });

@@ -6,6 +6,7 @@ use verdi_core::Expect;
 use verdi_driver::prove::{ProofReport, ProofRow, ProofVerdict, ProveOptions, prove_generic};
 use verdi_driver::{SilentReporter, generic};
 use verdi_hir::hir::{ClaimKind, PropertyRef};
+use verdi_prove::Obstacle;
 use verdi_tests::{programs, root, shard, shard_by, shown};
 
 /// What is proved of a transformer around any system.
@@ -16,18 +17,21 @@ fn prove_transformer(files: &[PathBuf], name: &str) -> ProofReport {
 fn prove_transformer_within(files: &[PathBuf], name: &str, work_max: Option<u64>) -> ProofReport {
     let session = generic::load(files, name).unwrap();
     assert!(!session.has_errors(), "{name}: {:?}", session.diagnostics);
-    // The search for invariants would take seconds for each mistake, and one for runs would hide a wrong
-    // proof.
-    let options = ProveOptions { work_max, skips_completion: true, skips_search: true, ..builtin() };
+    // The search for invariants would take seconds for each mistake.
+    let options = ProveOptions { work_max, skips_completion: true, ..builtin() };
     let report = prove_generic(&session, name, &options, &mut SilentReporter).unwrap();
     // A wrong proof that random runs refute is withdrawn, and would look like none.
     assert!(!report.shows_bug() && report.stopped.is_none(), "{name}: {report:?}");
     report
 }
 
+/// Whether the states are proved to refine. That is enough to carry over the invariants of a subject.
 fn refines(report: &ProofReport) -> bool {
     // It comes after the invariants.
-    report.properties.last().is_some_and(|row| matches!(row.verdict, ProofVerdict::Proved))
+    report.properties.last().is_some_and(|row| match &row.verdict {
+        ProofVerdict::Inconclusive(Some(obstacle)) => matches!(**obstacle, Obstacle::Forwarding { .. }),
+        verdict => matches!(verdict, ProofVerdict::Proved),
+    })
 }
 
 #[test]

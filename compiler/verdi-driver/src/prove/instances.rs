@@ -34,9 +34,6 @@ pub(super) const LONG: Effort = Effort { inputs_per_node: 4, worlds_max: 1_000_0
 /// For the instance of a check without its deadlines.
 const WITHOUT_DEADLINES: Effort = Effort { inputs_per_node: 2, worlds_max: 300_000 };
 
-/// The most worlds of the search that tests a proved refinement.
-const REFINEMENT_WORLDS_MAX: u64 = 5_000;
-
 /// How long the test of a proof goes on after the command is stopped, so that what was proved until then is not lost.
 pub(super) const GRACE: Duration = Duration::from_millis(300);
 
@@ -226,28 +223,6 @@ pub(super) fn search_check(
     let check::Checked { report, .. } =
         check::run(session, &check, prepared, &request, &options, &mut watch).ok()?;
     Some(report)
-}
-
-/// Makes a proved refinement `violated` if a short search of the session's checks refutes it. They also
-/// compare inputs and outputs, which a proof does not.
-pub(super) fn refute_refinement(session: &Session, claim: &str, watch: &Watch<'_>, report: &mut ProofReport) {
-    let Some(proved) = report.properties.iter_mut().find(|row| row.name == claim && row.is_proved()) else {
-        return;
-    };
-    let lowering = check::prepare::bound_options(&CheckOptions::default());
-
-    for check in session.checks() {
-        let is_claim = |row: &Row| check.claims.iter().any(|claim| claim.span == row.span);
-        let task = format!("searching {} for a violation of `{claim}`", check.subject_text);
-        let searched = watch
-            .during(task, || search_check(session, check.clone(), &lowering, REFINEMENT_WORLDS_MAX, watch));
-        let mut rows = searched.into_iter().flat_map(|searched| searched.rows);
-        if let Some(row) = rows.find(|row| row.verdict == Verdict::Violated && is_claim(row)) {
-            proved.verdict = ProofVerdict::Violated;
-            report.counterexample = Some(counterexample(session, check, row));
-            return;
-        }
-    }
 }
 
 /// Tests what a report calls `proved` with random runs. Nothing stays proved unless all of it passes, because one proof may rest on another.

@@ -32,6 +32,8 @@ pub struct ProofReport {
     pub properties: Vec<ProofRow>,
     /// The other claims and the assertions of a proof by hand that have failed, or those that were asked for.
     pub claims: Vec<ProofRow>,
+    /// The name of a `refines` among its properties that says nothing about inputs and outputs.
+    pub states_only: Option<SmolStr>,
     /// How the search for more invariants ended.
     pub search: SearchEnd,
     /// The invariants that the proofs need besides those of the system.
@@ -79,6 +81,7 @@ impl ProofReport {
             has_any_size: true,
             properties: Vec::new(),
             claims: Vec::new(),
+            states_only: None,
             search: SearchEnd::Complete,
             found: Vec::new(),
             refused: None,
@@ -101,6 +104,11 @@ impl ProofReport {
     /// Those of its properties, and then of its claims.
     pub fn rows(&self) -> impl Iterator<Item = &ProofRow> {
         self.properties.iter().chain(&self.claims)
+    }
+
+    /// Whether a row is a refinement that is proved for states, but not for inputs and outputs.
+    pub fn proves_states_only(&self, row: &ProofRow) -> bool {
+        row.is_proved() && self.states_only.as_ref() == Some(&row.name)
     }
 
     /// Why an inconclusive invariant cannot be proved, if a run shows that.

@@ -2,7 +2,7 @@
 
 use super::certificates::{Certified, with_certificates};
 use super::clocks::is_timeless;
-use super::instances::{refute_refinement, test_proofs};
+use super::instances::test_proofs;
 use super::solvers::with_solvers;
 use super::subject::{Target, inner_subject};
 use super::text::SystemText;
@@ -367,6 +367,7 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
         (claim_name(&transformer.subject, from), format_smolstr!("linearizable as {}", transformer.subject));
     report.properties.extend(linearizable.map(|outcome| row((of_answers.clone(), outcome))));
     report.properties.push(row((of_states.clone(), refines)));
+    report.states_only = transformer.machine.then(|| of_states.clone());
     // The first check of the session is that of the transformer around the most general system.
     if let Some(check) = session.checks().next()
         && let Some(system) = program.system_of(&check.subject)
@@ -379,9 +380,6 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
         if super::by_hand::covers_arguments(prover, id, &check.subject) {
             test_proofs(session, target, watch, &mut report);
         }
-    }
-    if !transformer.machine && !prover.options.skips_search {
-        refute_refinement(session, &of_states, watch, &mut report);
     }
     let subjects = match (transformer.machine, proof.timers) {
         (true, _) => "state machine without a clock or timers",
@@ -399,10 +397,11 @@ fn generic_report(prover: Prover<'_, '_>, name: &str) -> anyhow::Result<ProofRep
     let is_proved = |name: &SmolStr| report.properties.iter().any(|row| row.name == *name && row.is_proved());
     if is_proved(&of_answers) {
         report.notes.push(meaning_of_linearizable(transformer));
-    } else if is_proved(&of_states) {
+    } else if transformer.machine && is_proved(&of_states) {
         report.notes.push(meaning_of_refines(transformer));
     }
-    if proof.carries {
+    // Beside a `refines` that is open, this would read as if all were well.
+    if proof.carries && (transformer.machine || is_proved(&of_states)) {
         report.notes.push(format!(
             "So what holds in every world of a {subjects} under {from} also holds for {system} under {}.",
             report.network
@@ -424,11 +423,10 @@ fn meaning_of_linearizable(transformer: &Transformer) -> String {
     )
 }
 
-/// How a `refines` that is proved differs from that of a check.
+/// How a `refines` that is proved around a machine differs from that of a check.
 fn meaning_of_refines(transformer: &Transformer) -> String {
-    let others = if transformer.machine { "their inputs or outputs" } else { "outputs" };
     format!(
-        "This `refines` is about states only: each step is any number of steps of {}. Unlike `refines` in a check, it says nothing about {others}.",
+        "This `refines` is about states only: each step is any number of steps of {}. Unlike `refines` in a check, it says nothing about their inputs or outputs.",
         transformer.subject
     )
 }
@@ -475,6 +473,7 @@ fn prove_for_any(
         both,
         extend: text.is_some().then_some(extend),
         explains: purpose == Purpose::Report && !options.skips_completion,
+        with_forwarding: purpose == Purpose::Report,
         external,
         work,
     };

@@ -54,7 +54,8 @@ fn proof_text(files: &Files, report: &ProofReport, basis: Option<String>, style:
         };
         let space = " ".repeat(longest - width(&row.name));
         let verdict = style.paint(paint, row.verdict.name());
-        out.push_str(&format!("  {} {}{space}  {verdict}\n", style.paint(paint, mark), row.name));
+        let scope = if report.proves_states_only(row) { " for states only" } else { "" };
+        out.push_str(&format!("  {} {}{space}  {verdict}{scope}\n", style.paint(paint, mark), row.name));
         if let Some(unprovable) = report.why_unprovable(row) {
             lines(&mut out, &unprovable_text(report, unprovable), "      ", style);
             continue;
@@ -70,6 +71,7 @@ fn proof_text(files: &Files, report: &ProofReport, basis: Option<String>, style:
                 Obstacle::Undecided { invariant, step } => {
                     lines(&mut out, &undecided_text(&row.name, invariant, step), "      ", style);
                 }
+                Obstacle::Forwarding { step } => lines(&mut out, &forwarding_text(step), "      ", style),
             },
             ProofVerdict::Proved
             | ProofVerdict::Follows
@@ -276,6 +278,13 @@ fn undecided_text(name: &str, invariant: &str, step: &str) -> String {
     )
 }
 
+fn forwarding_text(step: &str) -> String {
+    format!(
+        "It is proved for states only. The transformer may lose, add or change an input or an output of its \
+         subject {step}. Pass each input on with its caller, and give each of `effects.outputs` once."
+    )
+}
+
 fn violation_json(files: &Files, violation: &Violation) -> Value {
     let world = |world: &ShownWorld| {
         let vars = world.vars.iter().map(|(name, value)| format!("{name} = {value}"));
@@ -321,6 +330,9 @@ pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value 
         if let Some(unprovable) = report.why_unprovable(row) {
             object["unprovable"] = unprovable_json(unprovable);
         }
+        if report.proves_states_only(row) {
+            object["states_only"] = true.into();
+        }
         match &row.verdict {
             ProofVerdict::Refused(span, what) => object["refused"] = place(span, what),
             ProofVerdict::Inconclusive(Some(obstacle)) => match &**obstacle {
@@ -328,6 +340,7 @@ pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value 
                 Obstacle::Undecided { invariant, step } => {
                     object["undecided"] = json!({ "invariant": invariant.as_str(), "step": step });
                 }
+                Obstacle::Forwarding { step } => object["not_forwarded"] = json!({ "step": step }),
             },
             ProofVerdict::Proved
             | ProofVerdict::Follows

@@ -190,18 +190,6 @@ fn reads_subject(program: &Program, code: &Code) -> bool {
     found
 }
 
-fn has_effects(expr: &Expr) -> bool {
-    let mut found = false;
-    preorder(expr, |it| {
-        found |= match it {
-            TreeNode::Expr(expr) => matches!(expr.kind, ExprKind::CallProc(..) | ExprKind::InnerHandler(..)),
-            TreeNode::Stmt(stmt) => !matches!(stmt.kind, StmtKind::Let(..) | StmtKind::Expr(_)),
-            TreeNode::Pattern(_) | TreeNode::Place(_) => false,
-        }
-    });
-    found
-}
-
 /// The kind of node that stands for values of the subject.
 fn values(span: Span) -> Kind {
     Kind {
@@ -327,13 +315,14 @@ fn add_handlers(members: &mut Members, value: &Ty) -> Result<Vec<Input>> {
         let (timeouts, others): (Vec<Handler>, Vec<Handler>) =
             kind.handlers.drain(..).partition(|handler| matches!(handler.event, Event::Timeout(None)));
         kind.handlers.extend(timeouts.into_iter().chain(others));
+        let mut of_subject = None;
         for handler in &mut kind.handlers {
             let span = handler.span;
             match &mut handler.event {
                 Event::Input(pattern) if pattern.ty == Ty::Subject(SubjectTy::Input) => {
-                    let number = add(span, Input::OfSubject, value.clone());
+                    let number =
+                        *of_subject.get_or_insert_with(|| add(span, Input::OfSubject, value.clone()));
                     *pattern = payload(number, Pattern { ty: value.clone(), ..pattern.clone() });
-                    IgnoreCallers.visit_code(&mut handler.code);
                 }
                 Event::Timeout(None) => {
                     let number = add(span, Input::Timeout, value.clone());
@@ -437,20 +426,6 @@ fn depends_on_others(pattern: &Pattern, body: &Expr) -> bool {
         TreeNode::Stmt(_) | TreeNode::Pattern(_) => {}
     });
     depends
-}
-
-/// Removes the callers that a transformer passes on: an input of the subject may have any.
-struct IgnoreCallers;
-
-impl VisitorMut for IgnoreCallers {
-    fn visit_expr(&mut self, expr: &mut Expr) {
-        if let ExprKind::InnerHandler(EventClass::Input, args) = &mut expr.kind
-            && !args.iter().skip(1).any(has_effects)
-        {
-            args.truncate(1);
-        }
-        self.walk_expr(expr);
-    }
 }
 
 /// A rule that gives any input to any node: effects are inputs, which a network may not hold back.

@@ -57,7 +57,11 @@ impl AnySubject {
     }
 
     /// When a step gives an input that stands for something, with the node and the field of the input.
-    fn inputs_like(&self, notes: &Notes, input: Input) -> impl Iterator<Item = (Term, Value, Value)> {
+    pub(super) fn inputs_like(
+        &self,
+        notes: &Notes,
+        input: Input,
+    ) -> impl Iterator<Item = (Term, Value, Value)> {
         self.tags(input).flat_map(|tag| {
             events(notes, FiredEvent::Input).filter_map(move |Noted { when, values, .. }| {
                 let case = values[1].case(tag)?;
@@ -119,10 +123,10 @@ impl AnySubject {
     }
 }
 
-fn events(notes: &Notes, event: FiredEvent) -> impl Iterator<Item = &Noted<FiredEvent>> {
+pub(super) fn events(notes: &Notes, event: FiredEvent) -> impl Iterator<Item = &Noted<FiredEvent>> {
     notes.events.iter().filter(move |it| it.what == event)
 }
 
-fn at_most_one(conditions: &[Term]) -> Term {
+pub(super) fn at_most_one(conditions: &[Term]) -> Term {
     all(conditions.iter().enumerate().map(|(at, it)| !(*it & any(conditions[..at].iter().copied()))))
 }

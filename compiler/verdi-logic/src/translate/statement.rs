@@ -64,6 +64,9 @@ impl Translator<'_> {
                 let Some(running) = &self.node else { give_up("an output outside a handler") };
                 let (node, caller) = (running.node.clone(), running.caller.clone());
                 self.check_output(statement.span, &body, to.as_ref().unwrap_or(&caller));
+                if self.has_subject() && output.ty != Ty::Output {
+                    self.note_output(&body, to.is_some());
+                }
                 // An output of the machine is a body with the caller that it names.
                 if let Ty::Subject(_) = output.ty {
                     body = Value::data(OF_MACHINE, vec![self.unknown(&body.ty(), "body")]);

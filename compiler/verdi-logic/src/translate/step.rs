@@ -205,7 +205,7 @@ impl<'p> Translator<'p> {
             Fire::Input { invocation, at } => {
                 let (invocation, node) = (self.expr(invocation), self.expr(at));
                 let args = [invocation.field(0), invocation.field(1)];
-                self.note_event(FiredEvent::Input, &[&node, &args[1]]);
+                self.note_event(FiredEvent::Input, &[&node, &args[1], &args[0]]);
                 self.note_input(&args[0], &args[1]);
                 self.add_to_trace(Value::data(0, [std::slice::from_ref(&node), &args].concat()));
                 self.at_node(&node, &args[0], &|this, kind| {

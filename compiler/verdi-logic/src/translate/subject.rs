@@ -20,6 +20,8 @@ pub(crate) struct Notes {
     pub(crate) calls: Vec<Noted<EventClass>>,
     /// The loops whose bodies are handlers of their own.
     pub(crate) loops: Vec<Noted<Loop>>,
+    /// When it gives an output of the subject, and which. `None` if the output is redirected or may repeat.
+    pub(crate) outputs: Vec<(Term, Option<Value>)>,
 }
 
 /// A loop at which a step is cut into pieces.
@@ -57,6 +59,15 @@ impl Translator<'_> {
     pub(super) fn note_event(&mut self, event: FiredEvent, operands: &[&Value]) {
         let noted = self.noted(event, operands.iter().copied().cloned().collect());
         self.cases.notes.events.push(noted);
+    }
+
+    /// `output body` or `output body to …`, for an output of the subject.
+    pub(super) fn note_output(&mut self, body: &Value, has_receiver: bool) {
+        let noted = match self.is_in_unordered_loop() {
+            true => (Term::TRUE, None),
+            false => (self.path, (!has_receiver).then(|| body.clone())),
+        };
+        self.cases.notes.outputs.push(noted);
     }
 
     /// `inner.message(…)` and the like. The effects are a bool that means nothing.

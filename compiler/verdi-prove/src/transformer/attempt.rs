@@ -77,6 +77,20 @@ impl Prover<'_> {
         Ok(Attempt { any, proof, found })
     }
 
+    /// Whether the inputs and outputs of the subject are forwarded, with the invariants of an attempt.
+    pub(super) fn forwarding(self, attempt: &Attempt) -> Result<Verdict> {
+        let query = Query {
+            wanted: &|_| false,
+            effort: Effort::Full,
+            uses: &[],
+            with_conditions: self.with_conditions,
+        };
+        let proof = self.with_subject(&attempt.any, |subject| {
+            query.ask_with(subject, &|problem, request| attempt.any.prove_forwarding(problem, request))
+        })?;
+        Ok(proof.refines)
+    }
+
     /// The outcomes of the invariants by name, and that of the refinement.
     pub(super) fn outcomes(self, attempt: &Attempt) -> (BTreeMap<SmolStr, Outcome>, Outcome) {
         let outcome = |name: &str, verdict: &Verdict| match verdict {

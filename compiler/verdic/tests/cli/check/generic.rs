@@ -1,15 +1,16 @@
-//! `--generic`: the most general system has effects at its start, and proofs do not pass what it refutes.
+//! `--generic`: the most general system has effects at its start, and proofs cover inputs and outputs.
 
 use crate::{Ended, Folder, verdic};
 
-/// Runs a command on a transformer with some code for its start, and for each output.
-fn run(command: &str, start: &str, output: &str) -> Ended {
-    let text = format!(
+/// A transformer with some code for its start, and for each output.
+fn gated(start: &str, output: &str) -> String {
+    format!(
         "transformer gated(S: system, first: int = 1) from timed to timed {{
            message Plain(body: S.Message)
            requires first <= 1
            node for S.Node {{
              state is_open: bool = false
+             state count: int = 0
              on start {{ {start} }}
              on input i from c {{ emit(inner.input(i, c)) }}
              on timeout inner t {{ emit(inner.timeout(t)) }}
@@ -25,7 +26,14 @@ fn run(command: &str, start: &str, output: &str) -> Ended {
              packets = [packet(p.src, p.dst, body) for p in packets if p.body is Plain(body)]
            }}
          }}"
-    );
+    )
+}
+
+fn run(command: &str, start: &str, output: &str) -> Ended {
+    run_text(command, &gated(start, output))
+}
+
+fn run_text(command: &str, text: &str) -> Ended {
     let folder = Folder::new();
     let solver: &[&str] = if command == "prove" { &["--solver", "builtin"] } else { &["--depth", "3"] };
     verdic(
@@ -47,9 +55,104 @@ fn packets_that_are_lost_at_the_start_are_noticed() {
 }
 
 #[test]
-fn a_refinement_is_not_proved_if_outputs_are_lost() {
-    assert_ends(&run("prove", RIGHT, "output o"), 0, "proved");
-    assert_ends(&run("prove", RIGHT, "if !is_open { output o }"), 1, "violated");
+fn the_start_sends_twice_on_a_link_and_to_its_own_node() {
+    for condition in ["count == 0", "dst != self"] {
+        let start = format!(
+            "is_open := true
+             let effects = inner.start()
+             for (body, dst) in effects.sends {{ if {condition} {{ send Plain(body) to dst }}; count := 1 }}
+             for o in effects.outputs {{ output o }}"
+        );
+        assert_ends(&run("check", &start, "output o"), 1, "the initial world");
+    }
+}
+
+#[test]
+fn a_later_packet_follows_those_of_the_start() {
+    // It forgets at the start that it has used the number 0.
+    let text = "transformer gated(S: system) from timed to timed {
+      message Numbered(round: int, position: int, body: S.Message)
+      node for S.Node {
+        state round: int = 0
+        state seen: Set<(Node, int, int)> = set[]
+        on start { emit(inner.start()); round := 0 }
+        on input i from c { emit(inner.input(i, c)) }
+        on timeout inner t { emit(inner.timeout(t)) }
+        on message Numbered(r, k, body) from src when (src, r, k) not in seen {
+          seen.insert((src, r, k))
+          emit(inner.message(body, src))
+        }
+        proc emit(effects: S.Effects) {
+          var position = 0
+          for (body, dst) in effects.sends { send Numbered(round, position, body) to dst; position += 1 }
+          for o in effects.outputs { output o }
+          round += 1
+        }
+      }
+      lift {
+        state n = n.inner
+        packets = [packet(p.src, p.dst, body) for p in packets
+          if p.body is Numbered(r, k, body) && (p.src, r, k) not in p.dst.seen]
+      }
+    }";
+    assert_ends(&run_text("check", text), 1, "2 checks: 1 as expected, 1 failed");
+    assert_ends(&run_text("check", &text.replace("; round := 0", "")), 0, "2 checks as expected");
+}
+
+#[test]
+fn a_refinement_is_proved_only_if_each_output_is_given_once() {
+    for output in ["output o", "if is_open { output o }", "if count > 0 { output o } else { output o }"] {
+        assert_ends(&run("prove", RIGHT, output), 0, "So what holds");
+    }
+    for output in
+        ["", "count += 1; if count < 60 { output o }", "output o; output o", "for _ in Node { output o }"]
+    {
+        assert_only_states_are_proved(&gated(RIGHT, output));
+    }
+
+    let right = gated(RIGHT, "output o");
+    assert_only_states_are_proved(&right.replace("for o in effects.outputs { output o }", ""));
+    assert_only_states_are_proved(
+        &right
+            .replace("state count: int = 0", "state last: Option<S.Output> = None")
+            .replace("{ output o }", "{ output last.or(o); last := Some(o) }"),
+    );
+}
+
+#[test]
+fn a_refinement_is_proved_only_if_each_input_is_passed_on_with_its_caller() {
+    let with = |handlers: &str| {
+        gated(RIGHT, "output o")
+            .replace("on input i from c { emit(inner.input(i, c)) }", handlers)
+            .replace("state count", "state last: Option<Caller> = None; state count")
+    };
+    let both = "on input i from c when count > 0 { emit(inner.input(i, c)) }
+                on input i from c { count := 1; emit(inner.input(i, c)) }";
+    assert_ends(&run_text("prove", &with(both)), 0, "So what holds");
+
+    for handlers in [
+        "",
+        "on input i from c when count < 60 { count += 1; emit(inner.input(i, c)) }",
+        "on input i from c { let earlier = last.or(c); last := Some(c); emit(inner.input(i, earlier)) }",
+    ] {
+        assert_only_states_are_proved(&with(handlers));
+    }
+}
+
+#[track_caller]
+fn assert_only_states_are_proved(text: &str) {
+    let ended = run_text("prove", text);
+    assert_ends(&ended, 3, "It is proved for states only");
+    assert!(!ended.says("So what holds"), "{}", ended.out);
+}
+
+#[test]
+fn the_verdict_around_a_machine_says_that_it_is_about_states() {
+    assert_ends(
+        &verdic(&["prove", "--generic", "primary_backup", "--solver", "builtin"]),
+        0,
+        "proved for states only",
+    );
 }
 
 #[test]
