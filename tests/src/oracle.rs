@@ -14,7 +14,7 @@ use std::cell::RefCell;
 use std::collections::{BTreeSet, VecDeque};
 
 use verdi_core::{
-    ActsOn, Durability, Field, FieldId, Fire, FuncId, Kind, KindId, NodeId, Operand, PacketStore, Program,
+    ActsOn, Durability, Field, FieldId, FuncId, Kind, KindId, NodeId, Operand, PacketStore, Program,
     PropertyKind, Rule, RuleAction, RuleId, Stmt, StmtKind, TyId, VarId,
 };
 use verdi_machine::{Effect, Engine, Env, Fault};
@@ -76,7 +76,7 @@ pub fn count(engine: &dyn Engine, worlds_max: u64) -> Result<Option<Counts>, Fau
         }
         let expanded = may_be_expanded(engine, &world);
         let (nexts, stuck) = successors(engine, &world, &|_, _| false);
-        let stuck = stuck || blocked::waits_in_vain(engine, &world);
+        let stuck = stuck || blocked::is_stuck(engine, &world);
         for (id, property) in &program.properties {
             // The parts after one that faults are not evaluated.
             let parts = property.parts.iter().map(|part| truth(engine, &world, part.func));
@@ -153,12 +153,12 @@ fn may_be_expanded(engine: &dyn Engine, world: &World) -> bool {
 
 /// The successors of a world, and whether the world is a deadlock: no rule is enabled, or no enabled rule changes anything.
 /// A world is not a deadlock if a bound prevents a firing, or if a guard, domain or step faults.
-/// A step without an output is no change if `is_in_vain` accepts whether it is an input, and the world after it.
-/// For inputs, the bounds do not matter.
+/// A step without an output is no change if `is_in_vain` accepts its rule, and the world after it.
+/// For rules that only change variables the bounds do not matter, nor for inputs while a thread waits.
 fn successors(
     engine: &dyn Engine,
     world: &World,
-    is_in_vain: &dyn Fn(bool, &World) -> bool,
+    is_in_vain: &dyn Fn(RuleId, &World) -> bool,
 ) -> (Vec<World>, bool) {
     let program = engine.program();
     let mut found = Vec::new();
@@ -188,11 +188,13 @@ fn successors(
                 let taken = has_ended && scene.spend(id, &args);
                 let after = &scene.world;
                 let same = is_unchanged(world, after);
-                let is_input = program.fires(id, |fire| matches!(fire, Fire::Input { .. }));
+                let is_left_out = !taken && blocked::is_left_out(program, id, &args);
                 stuck = stuck
                     && (taken && !scene.answers && same
-                        || has_ended && !taken && is_no_way_out(program, rule)
-                        || (taken || has_ended && is_input) && !scene.answers && is_in_vain(is_input, after));
+                        || has_ended && (is_left_out || !taken && is_no_way_out(program, rule))
+                        || (taken || has_ended && blocked::ignores_bounds(program, world, id))
+                            && !scene.answers
+                            && is_in_vain(id, after));
                 if taken {
                     let fits =
                         is_start || program.packets_max.is_none_or(|most| after.packets.len() as u64 <= most);
@@ -220,7 +222,7 @@ fn is_no_way_out(program: &verdi_core::Program, rule: &Rule) -> bool {
     !program.functions[rule.body].body.walk().any(acts)
         && match &program.ordered {
             Some(ordered) => ordered.declared != PacketStore::Fifo,
-            None => program.network.packets != PacketStore::Fifo && (program.chooses() || program.waits()),
+            None => program.network.packets != PacketStore::Fifo && blocked::looks_ahead(program),
         }
 }
 

@@ -536,6 +536,14 @@ impl Program {
         self.bounds.iter().filter(move |bound| bound.rule == rule && bound.only.is_none())
     }
 
+    /// Whether a bound leaves a fault out of the check, as `without crash` does. Other bounds only cut runs
+    /// short.
+    pub fn leaves_out_fault(&self, bound: &Bound) -> bool {
+        bound.limit == 0
+            && self.network.rules[bound.rule].fairness == Fairness::None
+            && !self.fires(bound.rule, |fire| matches!(fire, crate::Fire::Input { .. }))
+    }
+
     /// The kind of a node.
     pub fn kind_of(&self, node: u32) -> &Kind {
         &self.kinds[self.nodes[NodeId::from_u32(node)].kind]

@@ -60,9 +60,9 @@ impl Bounds {
             .collect()
     }
 
-    /// Lets the rules that are meant fire as often as they like.
-    pub(crate) fn lift(&self, remaining: &mut [u32], is_meant: impl Fn(RuleId) -> bool) {
-        for (at, slot) in self.slots.iter().enumerate().filter(|(_, slot)| is_meant(slot.rule)) {
+    /// Lets the bounds at some positions allow any number of firings.
+    pub(crate) fn lift(&self, remaining: &mut [u32], is_meant: impl Fn(usize) -> bool) {
+        for (at, slot) in self.slots.iter().enumerate().filter(|(at, _)| is_meant(*at)) {
             let end = self.slots.get(at + 1).map_or(self.initial.len(), |next| next.first);
             remaining[slot.first..end].fill(u32::MAX);
         }

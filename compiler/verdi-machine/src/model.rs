@@ -277,9 +277,8 @@ pub trait Model {
             || self.is_stuck(world)
     }
 
-    /// Whether a world is a deadlock although a timer counts down, a bound keeps a packet from being lost or
-    /// copied, or an input could start one more handler that cannot go on. Only programs that wait, choose or
-    /// have clocks have such worlds.
+    /// Whether a world is a deadlock although a timer counts down, the network changes its variables, a
+    /// blocked packet is lost or sent again, or an input could start one more handler that cannot go on.
     fn is_stuck(&self, _world: &Self::World) -> bool {
         false
     }

@@ -1,4 +1,5 @@
-//! Whether a world is a deadlock: runs without inputs change only countdowns and ages.
+//! Whether a world is a deadlock: runs without inputs change only countdowns and ages, the link, and
+//! packets that are never delivered.
 //!
 //! Where a handler waits, an input is no change if it is ignored or only starts handlers that end up blocked,
 //! even if a bound holds it back. The judge does not know for how long a search remembers instants, so it has
@@ -25,9 +26,9 @@ pub(super) fn must_be_deadlock(system: &System, world: &World) -> bool {
 pub(super) fn may_be_deadlock(system: &System, world: &World) -> bool {
     let question = Question { system };
     let before = Timeless::of(world);
-    let changes_nothing = |step: &Step| match step.fate {
-        Fate::HeldBack => question.only_loses_or_copies(step.rule),
-        Fate::Possible | Fate::Outside => Timeless::of(&step.after) == before,
+    let changes_nothing = |from: &World, step: &Step| match step.fate {
+        Fate::HeldBack => step.rule == Rule::Link || question.only_loses_or_copies(step.rule),
+        Fate::Possible | Fate::Outside => question.is_idle(from, step),
     };
     let only_adds_waits = |step: &Step| {
         let after = Timeless::of(&step.after);
@@ -35,9 +36,9 @@ pub(super) fn may_be_deadlock(system: &System, world: &World) -> bool {
     };
     let is_in_vain = |input: &Step| {
         if world.waits.is_empty() {
-            return changes_nothing(input);
+            return changes_nothing(world, input);
         }
-        let is_harmless = |step: &Step| step.fate != Fate::Possible || only_adds_waits(step);
+        let is_harmless = |_: &World, step: &Step| step.fate != Fate::Possible || only_adds_waits(step);
         Timeless::of(&input.after) == before
             || (only_adds_waits(input) && question.all_steps_ahead(&input.after, &is_harmless))
     };
@@ -79,18 +80,18 @@ struct Question<'a> {
 impl Question<'_> {
     /// Whether all steps of the runs without inputs are harmless, as far as the judge looks. With `late`,
     /// these runs include the inputs that only restart timers.
-    fn all_steps_ahead(&self, first: &World, is_harmless: &dyn Fn(&Step) -> bool) -> bool {
+    fn all_steps_ahead(&self, first: &World, is_harmless: &dyn Fn(&World, &Step) -> bool) -> bool {
         let mut seen = HashSet::new();
         let mut stack = vec![first.clone()];
         while let Some(world) = stack.pop() {
             for mut step in world.steps(self.system) {
-                let is_idle = Timeless::of(&step.after) == Timeless::of(&world);
+                let is_idle = self.is_idle(&world, &step);
                 let may_reorder_timers =
                     is_idle && step.fate == Fate::Possible && self.system.late().is_some();
                 if step.rule == Rule::Input && !may_reorder_timers {
                     continue;
                 }
-                if !is_harmless(&step) {
+                if !is_harmless(&world, &step) {
                     return false;
                 }
                 if is_idle {
@@ -103,6 +104,19 @@ impl Question<'_> {
             }
         }
         true
+    }
+
+    /// Whether a step changes only time, or is a background step.
+    fn is_idle(&self, world: &World, step: &Step) -> bool {
+        let [before, after] = [world, &step.after].map(Timeless::of);
+        let network = &self.system.network;
+        let are_packets_independent = !network.is_fifo && !matches!(network.room, Room::Guard(_));
+        let is_background = match step.rule {
+            Rule::Link => true,
+            Rule::Drop | Rule::Duplicate | Rule::Timeout | Rule::Resume => are_packets_independent,
+            Rule::Input | Rule::Deliver | Rule::Crash | Rule::Reboot | Rule::Tick => false,
+        };
+        before == after || is_background && before.nodes == after.nodes && before.waits == after.waits
     }
 
     /// Whether nothing changes in a world, nor after so many inputs that only start handlers.

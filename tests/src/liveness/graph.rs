@@ -31,6 +31,8 @@ pub(super) struct Edge {
     pub(super) from: usize,
     pub(super) to: usize,
     pub(super) is_tick: bool,
+    /// Whether nothing obliges a run to take it.
+    pub(super) is_optional: bool,
     pub(super) kept: Vec<Promise>,
     /// The oldest packet or wait that ends.
     pub(super) ended: Option<Number>,
@@ -61,7 +63,14 @@ impl Graph {
         let from = self.vertices.len();
         let steps = world.steps(system);
         let mut vertex = Vertex { world, owed: BTreeSet::new(), can_tick: false, is_horizon: false };
-        self.edges.push(Edge { from, to: from, is_tick: false, kept: Vec::new(), ended: None });
+        self.edges.push(Edge {
+            from,
+            to: from,
+            is_tick: false,
+            is_optional: true,
+            kept: Vec::new(),
+            ended: None,
+        });
         for step in steps {
             self.is_limited |= step.fate != Fate::Possible;
             if step.fate != Fate::HeldBack {
@@ -76,7 +85,8 @@ impl Graph {
                     let alive = step.after.numbers();
                     let ended = (0..vertex.world.next).find(|number| !alive.contains(number));
                     let to = position_of(step.after.normalized(system));
-                    self.edges.push(Edge { from, to, is_tick, kept: step.kept(system), ended });
+                    let is_optional = step.promises.is_empty();
+                    self.edges.push(Edge { from, to, is_tick, is_optional, kept: step.kept(system), ended });
                 }
             }
         }

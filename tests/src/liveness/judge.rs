@@ -175,6 +175,13 @@ impl<'a> Judge<'a> {
         if network.has(Rule::Duplicate) && network.bounds.iter().all(|(rule, _)| *rule != Rule::Duplicate) {
             allowed.insert(Verdict::Inconclusive);
         }
+
+        // All threads may hang in a world that only faults can rid of its threads.
+        let fair = graph.edges.iter().filter(|edge| !edge.is_optional).map(|edge| (edge.to, edge.from));
+        let can_finish = closure(graph.set(|at| world(at).waits.is_empty()), fair);
+        if can_finish.contains(&false) {
+            allowed.insert(Verdict::Inconclusive);
+        }
         if graph.has(|at| may_be_deadlock(system, world(at))) {
             allowed.insert(Verdict::Violated);
         }

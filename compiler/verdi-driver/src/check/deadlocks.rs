@@ -15,12 +15,19 @@ pub(super) fn what_hides_deadlocks(program: &Program) -> Option<String> {
                    remove `bound slip` and `bound tick`";
         return Some(why.into());
     }
-    if rules.keys().any(|rule| NetworkFault::of(program, rule) == Some(NetworkFault::Crash)) {
-        return Some("a crash counts as a step, which hides deadlocks: use a network without crashes".into());
+    let is_left_out = |rule: RuleId| program.bounds_on(rule).any(|bound| program.leaves_out_fault(bound));
+    let crashes = |rule: &RuleId| NetworkFault::of(program, *rule) == Some(NetworkFault::Crash);
+    if rules.keys().filter(crashes).any(|rule| !is_left_out(rule)) {
+        return Some(
+            "a crash counts as a step, which hides deadlocks: leave crashes out of the check".into(),
+        );
     }
 
     // A deadlock still shows once all packets are gone, if the network can always get rid of them.
-    if !may_block_packets(program) || rules.keys().any(|rule| loses_any_packet(program, rule)) {
+    if Machine::has_independent_packets(program)
+        || !may_block_packets(program)
+        || rules.keys().any(|rule| loses_any_packet(program, rule))
+    {
         return None;
     }
     let name = &rules[rules.keys().find(|rule| copies_without_end(program, *rule))?].name;

@@ -29,8 +29,8 @@ pub(crate) struct DeadlockCheck {
 enum Activity {
     /// Nothing.
     Idle,
-    /// One is held back, or changes what may be no more than a countdown, an age or one more wait. The world
-    /// may be stuck.
+    /// One is held back, or changes what may be no more than a countdown, an age, one more wait, a variable
+    /// or the copies of a blocked packet. The world may be stuck.
     Faint,
     /// One faults, or changes more.
     Busy,
@@ -159,7 +159,9 @@ impl DeadlockCheck {
         let of_update = |update: &Update| {
             let mut after = world.clone();
             self.mover.apply(model, &mut after, firing.target, update);
-            difference(model, world, &after)
+            let takes_packet =
+                firing.target.is_some() && update.packets.iter().any(|op| matches!(op, PacketOp::Remove(_)));
+            difference(model, world, &after, takes_packet)
         };
         match effect.certain >= self.enough {
             true => effect.certain,
@@ -221,19 +223,28 @@ fn certain(shape: &Shape, update: &Update) -> Activity {
         && update.releases.is_empty()
         && !update.packets.is_empty()
         && update.packets.iter().all(|op| matches!(op, PacketOp::Add(_)));
-    if update.outputs || update.vars.is_some() || adds_copies {
-        return Activity::Busy;
-    }
-    match update.state {
-        None => Activity::Idle,
-        Some(_) if shape.has_clocks => Activity::Faint,
-        Some(_) => Activity::Busy,
+    if update.outputs || update.state.is_some() && !shape.has_clocks {
+        Activity::Busy
+    } else if update.state.is_some() || update.vars.is_some() || adds_copies {
+        Activity::Faint
+    } else {
+        Activity::Idle
     }
 }
 
-fn difference(model: &dyn IndexedModel, before: &IndexedWorld, after: &IndexedWorld) -> Activity {
+/// The activity of a step. A change of the packets is certain progress only if a node has taken one.
+fn difference(
+    model: &dyn IndexedModel,
+    before: &IndexedWorld,
+    after: &IndexedWorld,
+    takes_packet: bool,
+) -> Activity {
     if before.packets != after.packets {
-        if may_differ_only_in_ages(model, before, after) { Activity::Faint } else { Activity::Busy }
+        if takes_packet && !may_differ_only_in_ages(model, before, after) {
+            Activity::Busy
+        } else {
+            Activity::Faint
+        }
     } else if (&before.nodes, before.vars) != (&after.nodes, after.vars) {
         Activity::Faint
     } else {
@@ -258,9 +269,8 @@ fn of_world_rules(model: &dyn IndexedModel, world: &IndexedWorld) -> Activity {
         true => Activity::Faint,
         false => Activity::Idle,
     };
-    let of_move = |(choice, after): &(u32, Result<IndexedWorld, Fault>)| match after {
-        Ok(after) if is_input(model, *choice) => difference(model, world, after).min(Activity::Faint),
-        Ok(after) => difference(model, world, after),
+    let of_move = |(_, after): &(u32, Result<IndexedWorld, Fault>)| match after {
+        Ok(after) => difference(model, world, after, false),
         Err(_) => Activity::Busy,
     };
     moves.moves.iter().map(of_move).fold(besides, Ord::max)

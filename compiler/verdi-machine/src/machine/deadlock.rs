@@ -1,23 +1,27 @@
 //! Deadlocks in which something seems to be left to do: a request that is never taken could be lost, an idle
-//! timer counts down, or an input could start one more thread that waits in vain.
+//! timer counts down, a partition comes and goes, or an input could start one more thread that waits in vain.
 //!
 //! The *runs ahead* of a world have no inputs. With `late`, they include the restarts of timers by inputs
-//! that change no field. A world is *still* if these runs change only countdowns and packet ages. A still
-//! world is a deadlock if no input changes it. Where a thread waits, inputs are tried beyond their bounds,
+//! that change no field. A world is *still* if these runs change only countdowns and packet ages, or take
+//! [background steps](background). A still world is a deadlock if no input changes it, whatever values the
+//! network can give to its variables. Where a thread waits, inputs are tried beyond their bounds,
 //! and may also be *in vain*. That is so if, in all runs ahead of the world after the input,
 //!
-//! - no field, declared timer or variable of the network changes, and there is no output or runtime error;
+//! - no field or declared timer changes, only background steps change variables of the network, and there is
+//!   no output or runtime error;
 //! - there are always more threads than before, not counting those that serve calls;
 //!
 //! and if one of these runs reaches a still world. One input suffices, because threads that change no field
 //! cannot affect each other. The exception is a network that relates packets to each other, so there an input
 //! that sends is never in vain.
 
+mod background;
 mod lookahead;
 
 use super::Machine;
 use super::event::sends_output;
 use crate::{Choice, Choices, Footprint, NodeState, World};
+use background::BackgroundRules;
 use lookahead::StillnessCache;
 use std::sync::Arc;
 use verdi_core::{
@@ -31,6 +35,7 @@ pub(super) struct DeadlockTables {
     other_rules: Vec<RuleId>,
     /// Whether some rule looks at packets other than the one that it draws.
     relates_packets: bool,
+    background: BackgroundRules,
     stillness: StillnessCache,
 }
 
@@ -40,13 +45,23 @@ impl Machine {
 
     /// Whether a program can have [stuck](crate::Model::is_stuck) worlds.
     pub(crate) fn may_get_stuck(&self) -> bool {
-        self.tables.chooses || self.tables.time.is_some() || self.program().waits()
+        self.tables.chooses
+            || self.tables.time.is_some()
+            || self.program().waits()
+            || self.deadlock_tables().background.may_hide_deadlocks
     }
 
-    /// Whether a world is still, and each input changes nothing or is in vain.
+    /// Whether a world is still, and each input changes nothing or is in vain in every state of the network.
     pub(super) fn is_frozen(&self, world: &World) -> bool {
+        // A bound must not keep the network from a state in which the system would go on.
+        let world = self.without_bounds_on(world, &self.deadlock_tables().background.of_variables);
+        self.is_frozen_with_own_variables(&world)
+            && self.with_other_variables(&world).iter().all(|other| self.is_frozen_with_own_variables(other))
+    }
+
+    fn is_frozen_with_own_variables(&self, world: &World) -> bool {
         let has_threads = self.places_of_threads(world).next().is_some();
-        let unbounded = self.without_bounds_on_inputs(world);
+        let unbounded = self.without_bounds_on(world, &self.deadlock_tables().input_rules);
         let rules = self.deadlock_tables().input_rules.iter().copied();
         let inputs = self.choices_of(if has_threads { &unbounded } else { world }, rules);
         if self.hides_progress(&inputs) {
@@ -61,7 +76,7 @@ impl Machine {
             if self.differ_only_in_time(world, &after) {
                 continue;
             }
-            if !has_threads || !self.only_adds_threads(world, &after) {
+            if !has_threads || !self.step_only_adds_threads(world, &after) {
                 return false;
             }
             started.push(after);
@@ -76,13 +91,18 @@ impl Machine {
             let (input_rules, other_rules): (Vec<RuleId>, Vec<RuleId>) =
                 rules.keys().partition(|rule| self.is_input(*rule));
             let relates_packets = rules.values().any(|rule| reads_other_packets(self.program(), rule));
-            DeadlockTables { input_rules, other_rules, relates_packets, stillness: StillnessCache::default() }
+            let background = BackgroundRules::of(self.program());
+            let stillness = StillnessCache::default();
+            DeadlockTables { input_rules, other_rules, relates_packets, background, stillness }
         })
     }
 
     /// Whether a runtime error or a bound keeps a step that might be progress from being listed.
     fn hides_progress(&self, choices: &Choices) -> bool {
-        let is_harmless = |bound: &usize| self.only_loses_or_copies(self.program().bounds[*bound].rule);
+        let is_harmless = |at: &usize| {
+            let bound = &self.program().bounds[*at];
+            self.program().leaves_out_fault(bound) || self.only_loses_or_copies(bound.rule)
+        };
         !choices.faults.is_empty() || !choices.held_back.iter().all(is_harmless)
     }
 
@@ -97,10 +117,13 @@ impl Machine {
         self.program().fires(rule, |fire| matches!(fire, Fire::Input { .. }))
     }
 
-    fn without_bounds_on_inputs(&self, world: &World) -> World {
-        let input_rules = &self.deadlock_tables().input_rules;
+    /// Lifts the bounds on some rules, except those that leave out a fault.
+    fn without_bounds_on(&self, world: &World, rules: &[RuleId]) -> World {
+        let program = self.program();
         let mut world = world.clone();
-        self.tables.bounds.lift(Arc::make_mut(&mut world.remaining), |rule| input_rules.contains(&rule));
+        self.tables.bounds.lift(Arc::make_mut(&mut world.remaining), |at| {
+            rules.contains(&program.bounds[at].rule) && !program.leaves_out_fault(&program.bounds[at])
+        });
         world
     }
 
@@ -119,30 +142,38 @@ impl Machine {
         })
     }
 
-    /// Whether `after` has more threads than `before`, and differs in nothing that a thread could notice.
+    /// Whether a step adds threads, and changes nothing that a thread could notice.
+    fn step_only_adds_threads(&self, before: &World, after: &World) -> bool {
+        before.vars.value == after.vars.value && self.only_adds_threads(before, after)
+    }
+
+    /// Whether `after` has more threads than `before`, and its nodes differ in nothing else.
     fn only_adds_threads(&self, before: &World, after: &World) -> bool {
         let threads = |world: &World| {
             self.places_of_threads(world).filter(|it| !matches!(it, CtorRole::PlaceInCall(_))).count()
         };
         let keeps_fields = |node: u32| self.differ_only_in_waits(node, before.node(node), after.node(node));
-        before.vars.value == after.vars.value
-            && (0..before.node_count()).all(keeps_fields)
+        (0..before.node_count()).all(keeps_fields)
             && threads(after) > threads(before)
             && (!self.deadlock_tables().relates_packets || after.packet_count() <= before.packet_count())
     }
 
     /// Whether the nodes, packets and variables of two worlds are equal apart from countdowns and ages.
     fn differ_only_in_time(&self, one: &World, other: &World) -> bool {
-        let is_same_node = |node: u32| {
+        one.packet_count() == other.packet_count()
+            && one.vars.value == other.vars.value
+            && self.have_equal_nodes(one, other)
+            && have_equal_packets(one, other)
+    }
+
+    /// Whether the nodes of two worlds are equal apart from countdowns.
+    fn have_equal_nodes(&self, one: &World, other: &World) -> bool {
+        (0..one.node_count()).all(|node| {
             let [one, other] = [one, other].map(|world| world.node(node));
             let mut fields = self.program().kind_of(node).fields.iter();
             one.armed() == other.armed()
                 && fields.all(|(id, field)| field.role.holds_countdowns() || one.field(id) == other.field(id))
-        };
-        one.packet_count() == other.packet_count()
-            && one.vars.value == other.vars.value
-            && (0..one.node_count()).all(is_same_node)
-            && one.packets().iter().map(without_age).eq(other.packets().iter().map(without_age))
+        })
     }
 
     /// Whether two states of a node are equal apart from its handlers that wait, and its countdowns.
@@ -171,6 +202,11 @@ impl Machine {
             && !program.passes_time(id)
             && program.functions[rule.body].body.walk().all(is_harmless)
     }
+}
+
+/// Whether the packets of two worlds are equal apart from their ages.
+fn have_equal_packets(one: &World, other: &World) -> bool {
+    one.packets().iter().map(without_age).eq(other.packets().iter().map(without_age))
 }
 
 /// The source, destination and body of a packet.

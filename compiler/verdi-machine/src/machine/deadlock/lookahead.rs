@@ -76,16 +76,15 @@ enum Stop {
 }
 
 impl Machine {
-    /// Whether all runs ahead change only countdowns and the ages of packets.
+    /// Whether all runs ahead change only countdowns and the ages of packets, or take background steps.
     pub(super) fn is_still(&self, world: &World) -> bool {
         let mut search = Lookahead::new(self, world.clone());
-        let Some(clocks) = &self.program().clocks else { return search.expand(0, &|_| false).is_ok() };
-
         let cache = &self.deadlock_tables().stillness;
         if let Some(known) = cache.get(search.key(0)) {
             return known;
         }
-        if self.is_still_with_any_countdowns(world, clocks.tick) {
+        let clocks = self.program().clocks.as_ref();
+        if clocks.is_some_and(|clocks| self.is_still_with_any_countdowns(world, clocks.tick)) {
             return true;
         }
 
@@ -112,6 +111,28 @@ impl Machine {
 
         cache.insert(search.found.keys(), true);
         true
+    }
+
+    /// The worlds to which the network can lead from a still one by changing its variables.
+    pub(super) fn with_other_variables(&self, world: &World) -> Vec<World> {
+        let rules = &self.deadlock_tables().background.of_variables;
+        let mut found = IndexMap::<_, _, FxBuildHasher>::from_iter([(Key::of(world), world.clone())]);
+        let mut next = 0;
+
+        // The search that has shown stillness has visited all of these worlds, so this one ends too.
+        while let Some((_, world)) = found.get_index(next) {
+            let world = world.clone();
+            for choice in self.choices_of(&world, rules.iter().copied()).enabled {
+                let after = self.after_quiet_step(&world, &choice);
+                if let Some(after) = after.and_then(|it| self.after_background_step(&world, choice.rule, it))
+                {
+                    found.entry(Key::of(&after)).or_insert(after);
+                }
+            }
+            self.budget().poll(next);
+            next += 1;
+        }
+        found.into_values().skip(1).collect()
     }
 
     /// A sufficient test that needs no search: no step is progress even if every countdown is due.
@@ -226,7 +247,7 @@ impl<'a> Lookahead<'a> {
     }
 
     /// Adds the successors of the world at a position. A successor that differs in more than countdowns and
-    /// ages is progress, unless `is_harmless` accepts it.
+    /// ages is progress, unless `is_harmless` accepts it or a background step leads to it.
     fn expand(&mut self, at: usize, is_harmless: &dyn Fn(&World) -> bool) -> Result<(), Stop> {
         let machine = self.machine;
         let world = self.found[at].world.clone();
@@ -250,8 +271,11 @@ impl<'a> Lookahead<'a> {
                 }
                 // An idle step must not use up its bound, which would then count as progress.
                 after.remaining = Arc::clone(&world.remaining);
-            } else if !is_harmless(&after) || machine.overfills_network(&world, choice, &after) {
-                return Err(Stop::Progress);
+            } else if world.vars.value != after.vars.value
+                || !is_harmless(&after)
+                || machine.overfills_network(&world, choice, &after)
+            {
+                after = machine.after_background_step(&world, choice.rule, after).ok_or(Stop::Progress)?;
             }
             self.add(after, at)?;
         }
@@ -275,7 +299,7 @@ impl<'a> Lookahead<'a> {
                 continue;
             }
             let Some(after) = machine.after_quiet_step(world, input) else { continue };
-            if machine.differ_only_in_time(world, &after) || machine.only_adds_threads(world, &after) {
+            if machine.differ_only_in_time(world, &after) || machine.step_only_adds_threads(world, &after) {
                 self.add(machine.with_timers_of(world, &after), at)?;
             }
         }

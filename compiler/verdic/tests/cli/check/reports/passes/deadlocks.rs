@@ -13,13 +13,11 @@ fn steps_that_would_hide_a_deadlock_leave_it_undecided() {
         check(&text, &[])
     };
 
-    for clauses in ["under restarts", "under restarts; without crash"] {
-        locks(clauses).assert_gives(&["inconclusive"], "use a network without crashes");
-    }
-    for clauses in ["under duplicating", "under busy; without drop"] {
-        locks(clauses).assert_gives(&["inconclusive"], "add `bound duplicate <= 1`");
-    }
-    for clauses in ["under duplicating; bound duplicate <= 1", "under busy"] {
+    locks("under restarts").assert_gives(&["inconclusive"], "leave crashes out of the check");
+    locks("under duplicating; ordered Take").assert_gives(&["inconclusive"], "add `bound duplicate <= 1`");
+    for clauses in
+        ["under restarts; without crash", "under duplicating", "under busy; without drop", "under busy"]
+    {
         assert_eq!(locks(clauses).verdicts(), ["violated"], "{clauses}");
     }
 }
