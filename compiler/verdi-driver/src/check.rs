@@ -57,7 +57,7 @@ use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::{Answer, Coverage, StopReason};
 use verdi_hir::hir;
 use verdi_interp::Interp;
-use verdi_machine::{Budget, Machine, MemoryLimit, Meter, TooManyFirstWorlds};
+use verdi_machine::{Budget, Machine, MemoryLimit, Meter, Model, TooManyFirstWorlds};
 use verdict::{PropertyVerdict, limits, verdict_of};
 
 /// A check that has run.
@@ -247,6 +247,10 @@ pub(crate) fn row(session: &Session, result: &SearchResult, id: PropertyId, laye
         let reason = Some("an initial world has a runtime error: see `no_fault`".to_owned());
         return Row { reason, ..Row::new(property, Verdict::Inconclusive, false) };
     }
+    if found_nothing && is_constrained_at_start(result) {
+        let reason = Some("the constraint is false in the initial world, so nothing was explored".to_owned());
+        return Row { reason, ..Row::new(property, Verdict::Inconclusive, false) };
+    }
     if found_nothing
         && property.kind == PropertyKind::NoDeadlock
         && let Some(reason) = deadlocks::unexplored_deadlocks(result)
@@ -272,6 +276,14 @@ pub(crate) fn row(session: &Session, result: &SearchResult, id: PropertyId, laye
     let searched_within = result.rounds.searched_within.get(&id).cloned().unwrap_or_default();
     let reason = reason.map(|reason| with_progress(reason, property, &searched_within));
     Row { reason, trace, searched_within, ..Row::new(property, verdict, expected) }
+}
+
+/// Whether the constraint is false in every initial world.
+fn is_constrained_at_start(SearchResult { machine, outcome, .. }: &SearchResult) -> bool {
+    let program = machine.program();
+    program.constraint.is_some()
+        && Work::of(&outcome.stats).without_start(program).levels <= 1
+        && machine.initial_worlds().all(|world| world.is_ok_and(|it| machine.expandable(&it) == Ok(false)))
 }
 
 /// Adds how far rounds have got to the reason for which a property is undecided.

@@ -77,9 +77,7 @@ pub fn check_all(
                         request: &request,
                         result,
                     });
-                    if let Some(follow_up) = follow_up {
-                        follow_up.revise(&mut report);
-                    }
+                    doubts.extend(follow_up.and_then(|it| it.revise(&mut report, reporter)));
                     let budget = &request.base.budget;
                     prove_claims(session, check, lowering.network, &program, budget, &mut report, reporter)?;
                     witnesses.add(&program, result.as_ref(), &report);
@@ -89,7 +87,7 @@ pub fn check_all(
                             add_reasons(session, result.machine.program(), own);
                         }
                         variants.add(&report.name, result);
-                        doubts.extend(follow_up.warnings(&mut report, reporter));
+                        doubts.extend(follow_up.warnings(&mut report));
                     }
                     let worlds_max = result.as_ref().and_then(SearchResult::worlds_of_next_search);
                     runs.push((*check, program, report.work, worlds_max));

@@ -15,6 +15,7 @@ pub use tolerance::{Breach, Strain, Tolerance};
 
 use crate::Error;
 use crate::check::decide::decide_properties;
+use crate::check::follow_ups::FollowUp;
 use crate::check::prepare::{Prepared, lowering_options, prepare};
 use crate::check::reductions::Reductions;
 use crate::check::request::Request;
@@ -32,7 +33,7 @@ use crate::trace::Trace;
 use indexmap::IndexSet;
 use std::sync::Arc;
 use verdi_core::{Program, PropertyKind, Span};
-use verdi_hir::hir;
+use verdi_hir::{hir, lower};
 
 /// The networks, each with one kind of fault more than the one before.
 pub(crate) const RUNGS: [&str; 5] = ["sync", "async", "flaky", "busy", "crash"];
@@ -257,6 +258,26 @@ impl Climb<'_> {
         decide_properties(search, program, &reductions, reporter)
     }
 
+    /// Fills in the report of a search, with the corrections that a check makes to its passes.
+    fn report(
+        self,
+        result: &SearchResult,
+        lowering: &lower::Options,
+        mut report: CheckReport,
+        reporter: &mut dyn Reporter,
+    ) -> CheckReport {
+        let Self { session, check, request, .. } = self;
+        let program = result.machine.program();
+        report.rows = self.rows(result);
+        report.limits = limits(program, &result.outcome.coverage);
+        report.assumptions = time::assumptions(program);
+        report.work = Work::of(&result.outcome.stats).without_start(program);
+        report.notes.clone_from(&result.notes);
+
+        FollowUp { session, check, lowering, request, result }.revise(&mut report, reporter);
+        report
+    }
+
     /// A row for each property of a search.
     fn rows(self, result: &SearchResult) -> Vec<Row> {
         let properties = result.machine.program().properties.keys();
@@ -285,20 +306,13 @@ impl Climb<'_> {
         reporter: &mut dyn Reporter,
     ) -> Result<(CheckReport, Arc<Program>), Error> {
         let Self { session, check, .. } = self;
-        let Prepared { lowered, network, .. } =
-            prepare(session, check, &lowering_options(session, options)?)?;
+        let lowering = lowering_options(session, options)?;
+        let Prepared { lowered, network, .. } = prepare(session, check, &lowering)?;
         let program = Arc::new(lowered.program);
         let result =
             self.search(&program, &format!("{} under {network}", check.title), &network, reporter)?;
-        let report = CheckReport {
-            rows: self.rows(&result),
-            limits: limits(&program, &result.outcome.coverage),
-            assumptions: time::assumptions(&program),
-            work: Work::of(&result.outcome.stats).without_start(&program),
-            notes: result.notes,
-            ..CheckReport::new(check, session.file_of(check.span), &network, options)
-        };
-        Ok((report, program))
+        let empty = CheckReport::new(check, session.file_of(check.span), &network, options);
+        Ok((self.report(&result, &lowering, empty, reporter), program))
     }
 
     /// Tries to prove what the check names with `proves`. That is a claim about the check's own network, so a

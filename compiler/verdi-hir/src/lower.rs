@@ -206,11 +206,28 @@ pub fn lower_test(
     tickets: crate::Tickets,
     evaluate: Evaluate<'_>,
 ) -> Result<LoweredTest, Vec<Diagnostic>> {
+    lower_test_with_tick(program, test, tickets, None, evaluate)
+}
+
+/// Lowers a test with a tick that replaces its own, in microseconds.
+///
+/// # Errors
+/// As [`lower_test`].
+///
+/// # Panics
+/// As [`lower_test`].
+pub fn lower_test_with_tick(
+    program: &hir::Program,
+    test: &hir::Test,
+    tickets: crate::Tickets,
+    tick: Option<i64>,
+    evaluate: Evaluate<'_>,
+) -> Result<LoweredTest, Vec<Diagnostic>> {
     let network = declared(test.network);
     let program = &*crate::waits::with_tickets(program, &test.subject, network, tickets);
     let mut lowering = Lowering::new(program, &test.subject, &test.subject_text, evaluate)?;
     lowering.tests_all_conditions = tickets == crate::Tickets::Numbered;
-    lowering.define_clocks(test.clocks.as_ref(), ClockArguments::default(), true);
+    lowering.define_clocks(test.clocks.as_ref(), ClockArguments { tick, ..ClockArguments::default() }, true);
     lowering.with_steps(network, &test.steps, test.span)
 }
 

@@ -19,6 +19,7 @@ If the real node does not restart the thread either, say so with an empty `on re
 `deadlock free` holds as long as anything can still happen, such as a heartbeat, a fault, or the timer
 `disconnect` of a `Database`. But a run without faults leads to a world in which one thread is blocked
 forever, even with as many more inputs as the check allows. Often the thread waits for a lock that is never released.
+If no other thread can go on either, `deadlock free` is inconclusive.
 
 An idle worker is not reported. A thread counts as idle at the first wait of a `loop` or of a timer's handler,
 unless it takes a lock or a connection there. A thread that needs many more inputs, such as one at a large barrier,

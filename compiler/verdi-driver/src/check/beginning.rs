@@ -9,9 +9,13 @@ use crate::session::constants::evaluate;
 use crate::trace::{Layer, Trace, fault_text};
 use verdi_core::{Prefix, Program};
 use verdi_diagnostics::{Diagnostic, codes};
-use verdi_hir::{Tickets, hir, lower};
+use verdi_hir::lower::{self, LoweredTest, StepKind};
+use verdi_hir::{Tickets, hir};
 use verdi_interp::Interp;
 use verdi_machine::Machine;
+
+/// The most steps into which a tick of a test is divided.
+const TICK_PARTS_MAX: i64 = 1_000;
 
 /// Lets a program begin where a test ends. Returns what the verdict has to say of that.
 pub(super) fn begin(
@@ -24,7 +28,7 @@ pub(super) fn begin(
     let test = session.program.test_of(from).ok_or_else(|| vec![refusal("there is no such test")])?;
     let test = hir::Test { network: options.network.or(test.network), ..test.clone() };
     let run = |tickets: Tickets| {
-        let lowered = lower::lower_test(&session.program, &test, tickets, &evaluate)?;
+        let lowered = lower_with_tick(session, &test, tickets, options.clocks.tick)?;
         let timing = |program: &Program| program.clocks.as_ref().map(|it| (it.step, it.delay, it.late));
         if timing(&lowered.program) != timing(program)
             || program.clocks.as_ref().is_some_and(|it| it.skew > 0)
@@ -63,6 +67,32 @@ pub(super) fn begin(
         return Err(vec![error]);
     }
     Ok(Note::Setup(SetupNote::BeganAfterTest { title: from.title.to_string(), is_quiet: from.is_quiet }))
+}
+
+/// Lowers a test. If `tick` divides its own, each step of time becomes as many shorter ones as take the same
+/// time.
+fn lower_with_tick(
+    session: &Session,
+    test: &hir::Test,
+    tickets: Tickets,
+    tick: Option<i64>,
+) -> Result<LoweredTest, Vec<Diagnostic>> {
+    let own = lower::lower_test(&session.program, test, tickets, &evaluate)?;
+    let parts = match (&own.program.clocks, tick) {
+        (Some(clocks), Some(tick)) if tick < clocks.step && clocks.step % tick == 0 => clocks.step / tick,
+        _ => return Ok(own),
+    };
+    if parts > TICK_PARTS_MAX {
+        return Ok(own);
+    }
+
+    let mut divided = lower::lower_test_with_tick(&session.program, test, tickets, tick, &evaluate)?;
+    for step in std::mem::take(&mut divided.steps) {
+        let passes_time =
+            matches!(step.kind, StepKind::Fire { rule, .. } if divided.program.passes_time(rule));
+        divided.steps.extend(std::iter::repeat_n(step, if passes_time { parts as usize } else { 1 }));
+    }
+    Ok(divided)
 }
 
 /// What each step is and does.

@@ -1,4 +1,5 @@
-//! Looks for what a pass may hide. `tick` and `time` may withdraw the pass; the others only warn.
+//! Looks for what a pass may hide. `tick`, `time` and the search for hangs may withdraw the pass; the others
+//! only warn.
 //!
 //! Follow-ups are extra searches. The search for threads that hang is in
 //! `verdi-explore/src/liveness/hangs.rs`.
@@ -32,25 +33,27 @@ pub(crate) struct FollowUp<'a> {
 }
 
 impl FollowUp<'_> {
-    /// Corrects the verdicts that rest on the length of a tick, or on a timer that may never fire.
-    pub(crate) fn revise(self, report: &mut CheckReport) {
+    /// Corrects the verdicts that rest on the length of a tick or on a timer that may never fire, and
+    /// `deadlock free` if all threads hang. Returns the warning about a thread that hangs.
+    pub(crate) fn revise(self, report: &mut CheckReport, reporter: &mut dyn Reporter) -> Option<Diagnostic> {
         self.try_shorter_ticks(report);
         self.doubt_restarts(report);
         self.doubt_restarts_while_settling(report);
+        let hang = self.hang(report, reporter);
 
         // These notes say what a pass has not tested.
         if !report.rows.iter().any(|row| row.verdict.is_pass()) {
             report.notes.retain(|note| !matches!(note, Note::Gap(GapNote::NeverHappened { .. })));
         }
+        hang
     }
 
     /// The warnings about the passes of a report. What remains undecided is added to its notes.
-    pub(crate) fn warnings(self, report: &mut CheckReport, reporter: &mut dyn Reporter) -> Vec<Diagnostic> {
+    pub(crate) fn warnings(self, report: &mut CheckReport) -> Vec<Diagnostic> {
         if !report.rows.iter().any(is_pass) {
             return Vec::new();
         }
         let mut warnings = self.lost_loops();
-        warnings.extend(self.hang(report, reporter));
         warnings.extend(self.lenient_services(report));
         warnings
     }
@@ -59,4 +62,11 @@ impl FollowUp<'_> {
 /// Whether a complete search has found no violation.
 fn is_pass(row: &Row) -> bool {
     matches!(row.verdict, Verdict::Exhaustive | Verdict::Bounded)
+}
+
+/// Makes a verdict inconclusive.
+fn withdraw(row: &mut Row, reason: String) {
+    row.verdict = Verdict::Inconclusive;
+    row.expected = false;
+    row.reason = Some(reason);
 }

@@ -6,10 +6,9 @@
 use super::Climb;
 use crate::check::prepare::{bound_options, prepare};
 use crate::check::time;
-use crate::check::verdict::limits;
 use crate::options::{BoundFlag, CheckOptions, ClocksFlag};
 use crate::reporter::Reporter;
-use crate::results::{Limit, Row, Verdict};
+use crate::results::{CheckReport, Limit, Row, Verdict};
 use crate::trace::Trace;
 use smol_str::SmolStr;
 use std::collections::BTreeMap;
@@ -200,6 +199,8 @@ struct Probe<'a> {
 #[derive(Default)]
 struct Probed {
     rows: Vec<Row>,
+    /// For each row, the command that repeats it.
+    again: Vec<String>,
     limits: Vec<Limit>,
 }
 
@@ -259,7 +260,6 @@ impl Probe<'_> {
         let amount = |count: i64| count * unit;
         let safe = bracket.passed.last().copied();
         let pass = self.results.get(&safe).filter(|probed| probed.holds(at));
-        let Climb { session, check, .. } = self.climb;
         Ok(Tolerance {
             property: property.name.to_string(),
             strain: self.strain,
@@ -273,7 +273,7 @@ impl Probe<'_> {
             broken_by: bracket.broken.map(|count| Breach {
                 amount: amount(count),
                 steps: self.results[&Some(count)].rows[at].trace.as_ref().map(Trace::len),
-                again: self.options_for(Some(count)).command(session.file_of(check.span), &check.title),
+                again: self.results[&Some(count)].again[at].clone(),
             }),
         })
     }
@@ -349,10 +349,19 @@ impl Probe<'_> {
             Err(error) => return error.into_diagnostics().map(|_| Probed::default()),
         };
 
+        // A probe fixes the tick only to keep its unit, so shorter ticks are tried as for the check itself.
+        let mut lowering = bound_options(options);
+        lowering.clocks.tick = bound_options(self.climb.options).clocks.tick;
+        let empty = CheckReport::new(check, session.file_of(check.span), &prepared.network, options);
+        let report = self.climb.report(&result, &lowering, empty, self.reporter);
+
+        let again = report.rows.iter().map(|row| report.options_of(row).command(&report.file, &report.name));
+        let again = again.collect();
+        let CheckReport { rows, mut limits, .. } = report;
+
         // The number of slips is named as an assumption about time.
-        let mut limits = limits(&program, &result.outcome.coverage);
         limits.retain(|limit| !matches!(limit, Limit::Bound { is_on_slips: true, .. }));
-        Ok(Probed { rows: self.climb.rows(&result), limits })
+        Ok(Probed { rows, again, limits })
     }
 }
 

@@ -13,7 +13,6 @@ pub enum GapNote {
     Unsettled { limits: Vec<String> },
     HangsBeyond { limits: Vec<String> },
     HangsUndecided(StopReason),
-    RestartsUndecided { property: String, timers: String },
     ShorterTickUndecided { tick: String },
     StrictUndecided { services: String },
     WithStrict { services: String, network: String, verdicts: String },
@@ -40,10 +39,6 @@ impl GapNote {
             Self::HangsUndecided(reason) => {
                 format!("{} before it could tell whether individual threads hang", stop_reason(*reason))
             }
-            Self::RestartsUndecided { property, timers } => format!(
-                "`{property}` assumes that {timers} fires even if it is restarted again and again; a short search \
-                 with `clocks` could not tell whether that matters"
-            ),
             Self::StrictUndecided { services } => {
                 format!(
                     "a short search could not tell whether this also holds with `strict: true` for {services}"

@@ -1,4 +1,4 @@
-//! Looks for threads that hang. No verdict rests on this.
+//! Looks for threads that hang.
 //!
 //! A thread is a *suspect* if it is busy throughout a settled component that is reached without faults. It
 //! hangs if no run without faults takes it beyond the waits that it repeats there, even with more inputs.
@@ -24,6 +24,8 @@ pub struct HangQuestion<'a> {
     /// The places at which a thread is neither idle nor serves a call. Those in the handler of an input have
     /// a number for that handler. Only such a thread has to end, so that it also hangs in a loop.
     pub busy_places: &'a BTreeMap<u32, Option<usize>>,
+    /// The places at which a thread is idle, such as the first wait of a `loop`.
+    pub idle_places: &'a BTreeSet<u32>,
     /// The positions of the bounds on inputs.
     pub input_bounds: &'a [usize],
     /// The choices that count as faults although they are fair.
@@ -39,6 +41,8 @@ pub struct Hang {
     pub node: u32,
     /// The place at which it waits in that world.
     pub place: u32,
+    /// Whether no other thread of that world goes on either, and no later thread finishes.
+    pub is_total: bool,
 }
 
 /// Why a thread may hang although none was found to.
@@ -50,8 +54,8 @@ pub enum HangsUnknown {
     Bounds(BTreeSet<usize>),
 }
 
-/// The first thread that is found to hang. The limit on worlds applies to the graph, and once more to the
-/// searches with more inputs.
+/// The first total hang that is found, or else the first thread that hangs. The limit on worlds applies to
+/// the graph, and once more to the searches with more inputs.
 ///
 /// # Errors
 /// None was found, but not all runs were followed until they settle.
@@ -70,7 +74,8 @@ pub fn find_hang(
         question,
         steps,
         predicates: PredicateCache::new(model.shape()),
-        busy: FxHashMap::default(),
+        threads: FxHashMap::default(),
+        partial: None,
         worlds_left: options.worlds_max.unwrap_or(u64::MAX),
     };
 
@@ -89,11 +94,18 @@ pub fn find_hang(
     }
 
     let (evaluated, ..) = build(model, with_worlds, options, None, &mut progress);
-    match (search.run(&evaluated, &mut progress), evaluated.stopped) {
-        (Continue(Some(hang)), _) => Ok(Some(hang)),
-        (Break(reason), _) | (_, Some(reason)) => Err(HangsUnknown::Stopped(reason)),
-        (Continue(None), None) if search.steps.bounds.is_empty() => Ok(None),
-        (Continue(None), None) => Err(HangsUnknown::Bounds(search.steps.bounds)),
+    let stopped = match search.run(&evaluated, &mut progress) {
+        Continue(Some(total)) => return Ok(Some(total)),
+        Continue(None) => evaluated.stopped,
+        Break(reason) => Some(reason),
+    };
+    match (search.partial, stopped) {
+        // With more time, the search might have found a total hang.
+        (_, Some(reason @ (StopReason::Time | StopReason::Interrupted))) | (None, Some(reason)) => {
+            Err(HangsUnknown::Stopped(reason))
+        }
+        (None, None) if !search.steps.bounds.is_empty() => Err(HangsUnknown::Bounds(search.steps.bounds)),
+        (partial, _) => Ok(partial),
     }
 }
 
@@ -112,8 +124,10 @@ struct HangSearch<'a> {
     question: HangQuestion<'a>,
     steps: OwnSteps<'a>,
     predicates: PredicateCache,
-    /// The busy threads, by node and state.
-    busy: FxHashMap<(u32, u32), Vec<WaitingThread>>,
+    /// By node and state.
+    threads: FxHashMap<(u32, u32), Vec<WaitingThread>>,
+    /// The first hang that is not total.
+    partial: Option<Hang>,
     worlds_left: u64,
 }
 
@@ -142,6 +156,7 @@ impl HangSearch<'_> {
         Continue(false)
     }
 
+    /// Looks for a total hang.
     fn run(
         &mut self,
         evaluated: &EvaluatedGraph,
@@ -159,26 +174,70 @@ impl HangSearch<'_> {
                 continue;
             }
 
+            let world = evaluated.world(component[0]).indexed();
+            let mut hanging = Vec::new();
             for suspect in self.suspects(evaluated, &component) {
-                if self.has_way_out(&suspect, evaluated.world(component[0]).indexed(), progress)? {
-                    continue;
+                if !self.has_way_out(&suspect, world.clone(), progress)? {
+                    hanging.push(suspect);
                 }
-                let steps = std::iter::successors(parents[&component[0]], |(world, _)| parents[world]);
-                let mut run: Vec<Choice> =
-                    steps.map(|(_, label)| self.model.choice(graph.labels.choice(label))).collect();
-                run.reverse();
-                return Continue(Some(Hang { run, node: suspect.node, place: suspect.place }));
+            }
+            let Some(&Suspect { node, place, .. }) = hanging.first() else { continue };
+
+            let steps = std::iter::successors(parents[&component[0]], |(world, _)| parents[world]);
+            let mut run: Vec<Choice> =
+                steps.map(|(_, label)| self.model.choice(graph.labels.choice(label))).collect();
+            run.reverse();
+            let hang = Hang { run, node, place, is_total: false };
+            self.partial.get_or_insert_with(|| hang.clone());
+
+            // A round of a loop may end at the wait at which it began, so only its effects show it.
+            let may_loop = component.len() > 1 && self.has_idle_thread(&world);
+            if !may_loop && !self.can_another_thread_go_on(world, &hanging, progress)? {
+                return Continue(Some(Hang { is_total: true, ..hang }));
             }
         }
         Continue(None)
     }
 
-    fn busy_threads(&mut self, node: u32, state: u32) -> &[WaitingThread] {
-        self.busy.entry((node, state)).or_insert_with(|| {
-            let mut threads = self.model.inspection().waiting(node, state);
-            threads.retain(|thread| self.question.busy_places.contains_key(&thread.place));
-            threads
+    fn has_idle_thread(&mut self, world: &IndexedWorld) -> bool {
+        let idle = self.question.idle_places;
+        (0..)
+            .zip(&world.nodes)
+            .any(|(node, state)| self.threads(node, *state).iter().any(|it| idle.contains(&it.place)))
+    }
+
+    /// Whether a thread of a world can leave its wait, apart from some that are known to hang, or a later
+    /// thread can finish.
+    fn can_another_thread_go_on(
+        &mut self,
+        first: IndexedWorld,
+        hanging: &[Suspect],
+        progress: &mut Progress<'_>,
+    ) -> ControlFlow<StopReason, bool> {
+        let mut others = Vec::new();
+        for (node, state) in (0..).zip(first.nodes.iter()) {
+            let mut threads = self.threads(node, *state).to_vec();
+            threads.retain(|thread| !hanging.iter().any(|it| it.node == node && it.waits.contains(thread)));
+            others.push(threads);
+        }
+
+        self.reaches_step(first, progress, &|search, before, after| {
+            (0..).zip(&others).any(|(node, others)| {
+                let [before, after] = [before, after].map(|world| world.nodes[node as usize]);
+                search.busy_threads(node, after).len() < search.busy_threads(node, before).len()
+                    || others.iter().any(|thread| !search.threads(node, after).contains(thread))
+            })
         })
+    }
+
+    fn threads(&mut self, node: u32, state: u32) -> &[WaitingThread] {
+        self.threads.entry((node, state)).or_insert_with(|| self.model.inspection().waiting(node, state))
+    }
+
+    fn busy_threads(&mut self, node: u32, state: u32) -> Vec<WaitingThread> {
+        let mut threads = self.threads(node, state).to_vec();
+        threads.retain(|thread| self.question.busy_places.contains_key(&thread.place));
+        threads
     }
 
     /// Each thread that stays at one wait in a component, and the threads of each input's handler that go
@@ -190,7 +249,7 @@ impl HangSearch<'_> {
             let states: IndexSet<u32, FxBuildHasher> =
                 component.iter().map(|world| evaluated.world(*world).state(node)).collect();
             let by_state: Vec<Vec<WaitingThread>> =
-                states.iter().map(|state| self.busy_threads(node, *state).to_vec()).collect();
+                states.iter().map(|state| self.busy_threads(node, *state)).collect();
             let stays = |thread: &WaitingThread| by_state.iter().all(|threads| threads.contains(thread));
 
             for thread in by_state[0].iter().filter(|it| stays(it) || handlers[&it.place].is_some()) {
@@ -210,13 +269,26 @@ impl HangSearch<'_> {
         suspects
     }
 
-    /// Whether some run from a world takes a suspect beyond its waits, or meets a horizon. Each bound on
-    /// inputs allows as many again, and at least one.
+    /// Whether some run from a world takes a suspect beyond its waits, or meets a horizon.
     fn has_way_out(
         &mut self,
         suspect: &Suspect,
+        first: IndexedWorld,
+        progress: &mut Progress<'_>,
+    ) -> ControlFlow<StopReason, bool> {
+        self.reaches_step(first, progress, &|search, _, after| {
+            let threads = search.threads(suspect.node, after.nodes[suspect.node as usize]);
+            count_at(&suspect.waits, threads) < suspect.threads
+        })
+    }
+
+    /// Whether some run from a world meets a horizon, or has a step whose two worlds `is_wanted` accepts.
+    /// Each bound on inputs allows as many again, and at least one.
+    fn reaches_step(
+        &mut self,
         mut first: IndexedWorld,
         progress: &mut Progress<'_>,
+        is_wanted: &dyn Fn(&mut Self, &IndexedWorld, &IndexedWorld) -> bool,
     ) -> ControlFlow<StopReason, bool> {
         let shape = self.model.shape();
         for (counter, remaining) in first.remaining.iter_mut().enumerate() {
@@ -231,8 +303,7 @@ impl HangSearch<'_> {
             progress.poll()?;
             let Some(successors) = self.successors(world) else { return Continue(true) };
             for after in successors {
-                let threads = self.busy_threads(suspect.node, after.nodes[suspect.node as usize]);
-                if count_at(&suspect.waits, threads) < suspect.threads {
+                if is_wanted(self, &worlds[next], &after) {
                     return Continue(true);
                 }
                 self.worlds_left = self.worlds_left.saturating_sub(worlds.insert(after).into());

@@ -17,6 +17,7 @@ pub(super) struct Place {
     /// a timer's handler, outside any `for`, unless it acquires something there or handles an input or
     /// message.
     pub(super) is_busy: bool,
+    pub(super) serves_call: bool,
     /// The `loop` of a worker that the thread is in, if nothing would begin that again after a crash.
     pub(super) unrestarted_loop: Option<Span>,
 }
@@ -70,6 +71,7 @@ pub(super) fn places(session: &Session, program: &Program) -> BTreeMap<u32, Plac
             input_handler: (root.origin == Origin::Input).then_some(root.code),
             is_busy: matches!(root.origin, Origin::Input | Origin::Message)
                 || root.origin != Origin::Call && !is_idle,
+            serves_call: root.origin == Origin::Call,
             unrestarted_loop: levels.iter().find_map(worker_loop).filter(|_| is_lost),
         })
     };

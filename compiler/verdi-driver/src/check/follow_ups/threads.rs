@@ -1,14 +1,14 @@
 //! Threads that hang, and threads that a crash ends for good.
 
 use super::places::places;
-use super::{FollowUp, is_pass};
+use super::{FollowUp, is_pass, withdraw};
 use crate::check::advice::never::Record;
 use crate::check::advice::never::events::{Event, Support, support};
 use crate::check::rules::{NetworkFault, gives_inputs};
 use crate::check::search::endless::exact_worlds_max;
 use crate::check::search::{is_disconnect, phase_title};
 use crate::check::verdict::bound_text;
-use crate::notes::{GapNote, Note};
+use crate::notes::{GapNote, Note, stop_reason};
 use crate::reporter::Reporter;
 use crate::results::CheckReport;
 use crate::trace::trace_of;
@@ -16,7 +16,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use verdi_core::{Bound, Context, Durability, Fairness, FieldRole, KindId, Program, PropertyKind, Span};
 use verdi_diagnostics::{Diagnostic, codes};
-use verdi_explore::{Go, Hang, HangQuestion, HangsUnknown, Options, Stats};
+use verdi_explore::{Go, Hang, HangQuestion, HangsUnknown, Options, Stats, StopReason};
 use verdi_machine::{Machine, Milestone};
 use verdi_search::Searcher;
 
@@ -59,14 +59,21 @@ impl FollowUp<'_> {
         warnings
     }
 
-    /// The warning about a thread that hangs although `deadlock free` holds.
+    /// The warning about a thread that hangs although the search has found no deadlock. If all threads hang,
+    /// the pass is withdrawn.
     pub(super) fn hang(self, report: &mut CheckReport, reporter: &mut dyn Reporter) -> Option<Diagnostic> {
         let claim =
-            report.rows.iter().find(|row| row.kind == Some(PropertyKind::NoDeadlock) && is_pass(row))?.span;
+            report.rows.iter_mut().find(|row| row.kind == Some(PropertyKind::NoDeadlock) && is_pass(row))?;
         let machine = self.result.forgetful.as_ref().unwrap_or(&self.result.machine);
-        let busy = places(self.session, machine.program()).into_iter().filter(|(_, place)| place.is_busy);
-        let busy_places: BTreeMap<u32, Option<usize>> =
-            busy.map(|(ctor, place)| (ctor, place.input_handler)).collect();
+        let mut busy_places = BTreeMap::new();
+        let mut idle_places = BTreeSet::new();
+        for (ctor, place) in places(self.session, machine.program()) {
+            if place.is_busy {
+                busy_places.insert(ctor, place.input_handler);
+            } else if !place.serves_call {
+                idle_places.insert(ctor);
+            }
+        }
         if busy_places.is_empty() {
             return None;
         }
@@ -77,6 +84,7 @@ impl FollowUp<'_> {
         );
         let question = HangQuestion {
             busy_places: &busy_places,
+            idle_places: &idle_places,
             input_bounds: &input_bounds,
             is_fault: &|choice| is_disconnect(&program, choice),
         };
@@ -91,10 +99,20 @@ impl FollowUp<'_> {
         let found = options.budget.spend(|| Searcher::new(&program).hang(question, &options, &mut progress));
         reporter.done();
         match found.unwrap_or_else(|limit| Err(HangsUnknown::Stopped(limit.into()))) {
-            Ok(hang) => Some(
-                self.hang_warning(machine, &hang?, &input_bounds)
-                    .also(claim, "this holds because other steps remain possible"),
-            ),
+            Ok(hang) => {
+                let hang = hang?;
+                if hang.is_total {
+                    let reason =
+                        "all threads can hang, although other steps remain possible: see warning V0751";
+                    withdraw(claim, reason.to_owned());
+                }
+                let warning = self.hang_warning(machine, &hang, &input_bounds);
+                Some(warning.also(claim.span, "other steps remain possible, so this is not violated"))
+            }
+            Err(HangsUnknown::Stopped(reason @ (StopReason::Time | StopReason::Interrupted))) => {
+                withdraw(claim, format!("{} before it could tell whether threads hang", stop_reason(reason)));
+                None
+            }
             Err(HangsUnknown::Bounds(bounds)) => {
                 let limits = bounds.iter().map(|at| bound_text(&program, &program.bounds[*at])).collect();
                 report.notes.push(Note::Gap(GapNote::HangsBeyond { limits }));

@@ -2,10 +2,11 @@
 //! verdicts.
 //!
 //! Zones search with a much shorter tick. Their work is limited to about that of the searches before them.
-//! Ticks search with half the tick, which also covers the programs and claims that zones do not decide.
+//! Ticks search with half the tick, which also covers the programs and claims that zones do not decide. For
+//! these, they also try a quarter of it if that is cheap, and any tick that has found a run for another claim.
 
 use super::time::WORLDS_MAX;
-use super::{FollowUp, is_pass};
+use super::{FollowUp, is_pass, withdraw};
 use crate::check::prepare::prepare;
 use crate::check::request::Request;
 use crate::check::search::Search;
@@ -13,13 +14,14 @@ use crate::check::time::ticks_max;
 use crate::check::turns::{LONG_TICKS, defers_first_worlds};
 use crate::check::why::add_reasons;
 use crate::check::{plan, row};
-use crate::notes::{GapNote, Note};
+use crate::notes::{GapNote, Note, stop_reason};
 use crate::results::{CheckReport, Row, Verdict};
 use crate::trace::ShorterTick;
 use std::sync::Arc;
 use verdi_core::{Clocks, DataStyle, Expect, Micros, Program, PropertyKind, Stmt, TICK};
-use verdi_explore::Feature;
+use verdi_explore::{Feature, StopReason};
 use verdi_hir::lower;
+use verdi_machine::platform::Instant;
 
 /// Zones divide the tick into at least this many parts, if it has so many microseconds.
 const FINE_PARTS: i64 = 100;
@@ -33,6 +35,10 @@ const BASE_WORK: u64 = 10_000_000;
 /// The least and the most work of zones that takes as long as one world of a search with ticks.
 const WORLD_WORK_MIN: u64 = 1_000;
 const WORLD_WORK_MAX: u64 = 10_000;
+
+/// The most worlds of the search with a quarter of the tick, and of the one with half the tick before it.
+const QUARTER_WORLDS_MAX: u64 = 10_000;
+const HALF_WORLDS_MAX: u64 = QUARTER_WORLDS_MAX / 4;
 
 /// What a shorter tick does to the claims for which a check has found no run.
 enum Finding {
@@ -57,6 +63,8 @@ struct Subdivision<'a> {
     report: &'a CheckReport,
     program: &'a Program,
     clocks: &'a Clocks,
+    /// The division of the tick that has found the latest run.
+    refuting_parts: Option<i64>,
 }
 
 impl FollowUp<'_> {
@@ -70,11 +78,12 @@ impl FollowUp<'_> {
         }
 
         // The other claims may need a still shorter tick.
+        let mut refuting_parts = None;
         while report.rows.iter().any(has_no_run) {
-            let subdivision = Subdivision { pass: self, report: &*report, program, clocks };
-            match subdivision.search() {
-                Finding::Holds => return,
-                Finding::Refuted(runs) => {
+            let subdivision = Subdivision { pass: self, report: &*report, program, clocks, refuting_parts };
+            match (subdivision.search(), self.stop_reason()) {
+                (Finding::Refuted(runs), _) => {
+                    refuting_parts = Some(runs.parts);
                     for row in subdivision.finish_rows(runs) {
                         match report.rows.iter_mut().find(|own| own.property == row.property) {
                             Some(own) => *own = row,
@@ -82,13 +91,28 @@ impl FollowUp<'_> {
                         }
                     }
                 }
-                Finding::Undecided => {
+                (_, Some(reason)) => {
+                    for row in report.rows.iter_mut().filter(|row| has_no_run(row)) {
+                        withdraw(row, format!("{} while it tried a shorter tick", stop_reason(reason)));
+                    }
+                }
+                (Finding::Holds, None) => return,
+                (Finding::Undecided, None) => {
                     let parts = if clocks.step % 2 == 0 { 2 } else { fine_parts(clocks.step) };
-                    let tick = Micros::exact(clocks.step / parts).to_string();
+                    let tick = Micros::exact(clocks.step / refuting_parts.unwrap_or(parts)).to_string();
                     return report.notes.push(Note::Gap(GapNote::ShorterTickUndecided { tick }));
                 }
             }
         }
+    }
+
+    /// Whether the user or the time limit has stopped the check.
+    fn stop_reason(self) -> Option<StopReason> {
+        let budget = &self.request.base.budget;
+        if budget.is_interrupted() {
+            return Some(StopReason::Interrupted);
+        }
+        budget.is_late(Instant::now()).then_some(StopReason::Time)
     }
 
     /// Whether the user's code computes an instant. Timers alone cannot tell a moment between two ticks.
@@ -114,14 +138,14 @@ impl Subdivision<'_> {
     }
 
     fn search_after_ticks(self) -> Finding {
-        let (half, half_worlds) = self.search_half(WORLDS_MAX);
+        let (half, half_worlds) = self.search_ticks(2, WORLDS_MAX);
         if matches!(half, Finding::Refuted(_)) {
             return half;
         }
 
         let worlds = self.pass.result.outcome.stats.visited().min(WORLDS_MAX) + half_worlds;
         match self.search_fine(BASE_WORK + worlds * WORLD_WORK_MIN) {
-            Finding::Undecided => half,
+            Finding::Undecided => self.search_beyond_half(half, half_worlds),
             decided => decided,
         }
     }
@@ -139,25 +163,41 @@ impl Subdivision<'_> {
         // With long durations, ticks are unlikely to get far, and get no more time than zones.
         let is_long = (self.clocks.longest / self.clocks.step).unsigned_abs() >= LONG_TICKS;
         let worlds_max = if is_long { (work_max / WORLD_WORK_MAX).min(WORLDS_MAX) } else { WORLDS_MAX };
-        self.search_half(worlds_max).0
+        let (half, half_worlds) = self.search_ticks(2, worlds_max);
+        self.search_beyond_half(half, half_worlds)
     }
 
-    /// Searches with ticks of half the length. Also returns the number of visited worlds.
-    fn search_half(self, worlds_max: u64) -> (Finding, u64) {
+    /// Goes on with ticks where zones have decided nothing, after the search with half the tick.
+    fn search_beyond_half(self, half: Finding, half_worlds: u64) -> Finding {
+        if matches!(half, Finding::Refuted(_)) {
+            return half;
+        }
+        if matches!(half, Finding::Holds)
+            && half_worlds <= HALF_WORLDS_MAX
+            && let (quarter @ Finding::Refuted(_), _) = self.search_ticks(4, QUARTER_WORLDS_MAX)
+        {
+            return quarter;
+        }
+        match self.refuting_parts {
+            Some(parts) if parts > 2 => self.search_ticks(parts, WORLDS_MAX).0,
+            _ => half,
+        }
+    }
+
+    /// Searches with ticks that are divided into `parts`. Also returns the number of visited worlds.
+    fn search_ticks(self, parts: i64, worlds_max: u64) -> (Finding, u64) {
         let checked =
-            self.lowering(2).and_then(|it| self.pass.repeat(self.pass.check.clone(), &it, worlds_max));
+            self.lowering(parts).and_then(|it| self.pass.repeat(self.pass.check.clone(), &it, worlds_max));
         let Some(checked) = checked else { return (Finding::Undecided, 0) };
 
         let worlds = checked.result.as_ref().map_or(0, |result| result.outcome.stats.visited());
-        (self.finding(checked.report.rows, checked.program, 2), worlds)
+        (self.finding(checked.report.rows, checked.program, parts), worlds)
     }
 
     /// Searches with zones and a much shorter tick.
     fn search_fine(self, work_max: u64) -> Finding {
-        // The steps of a test fit only its own tick.
         let plan = plan::of(self.program, self.pass.request);
         if !(plan.uses(Feature::Zones) || plan.uses(Feature::ZonesOnly))
-            || self.pass.check.from.is_some()
             || verdi_zones::obstacle_in(self.program).is_some()
         {
             return Finding::Undecided;

@@ -1,12 +1,11 @@
 //! Repeats a check with `clocks` if it relies on a timer that is restarted.
 
-use super::{FollowUp, is_pass};
+use super::{FollowUp, is_pass, withdraw};
 use crate::check::prepare::prepare;
 use crate::check::request::Request;
 use crate::check::rules::is_timeout;
 use crate::check::search::SearchResult;
 use crate::check::{self, Checked};
-use crate::notes::{GapNote, Note};
 use crate::numbers::alternatives;
 use crate::options::{CheckOptions, ZoneUse};
 use crate::reporter::Reporter;
@@ -20,9 +19,6 @@ use verdi_hir::lower;
 
 /// The most worlds of a repeated check. They take about a second at most.
 pub(super) const WORLDS_MAX: u64 = 100_000;
-
-/// If no loop has cast a doubt on a check, it is repeated with at most so many times its worlds.
-const TIMED_GROWTH: u64 = 200;
 
 impl FollowUp<'_> {
     /// Withdraws the pass of each liveness property that relies on a restarted timer, unless it also passes
@@ -39,13 +35,14 @@ impl FollowUp<'_> {
         for (id, timers) in &self.result.graph.needs_timers {
             let property = &program.properties[*id].name;
             if !rows.iter().any(|row| row.property == *property && is_pass(row)) {
-                withdraw(report, property, &timer_names(program, timers), "clocks");
+                withdraw_for_timers(report, property, &timer_names(program, timers), "clocks");
             }
         }
     }
 
     /// Withdraws the pass of each invariant of settled worlds that fails if restarted timers cannot outrun
-    /// their restarts. That takes limits on delay and lateness; the shortest timer stands in for the delay.
+    /// their restarts, or that a short search cannot decide then. That takes limits on delay and lateness;
+    /// the shortest timer stands in for the delay.
     pub(super) fn doubt_restarts_while_settling(self, report: &mut CheckReport) {
         let program = self.result.machine.program();
         let restarted = restarted_timers(program);
@@ -59,21 +56,23 @@ impl FollowUp<'_> {
 
         let timed = hir::Check { clocks: Some(hir::Clocks::bare(self.check.span)), ..self.check.clone() };
         let clocks = lower::ClockArguments { delay: Some(delay), late: Some(0), ..Default::default() };
-        let worlds_max = WORLDS_MAX.min(self.result.outcome.stats.visited().saturating_mul(TIMED_GROWTH));
-        let checked = self.repeat(timed, &lower::Options { clocks, ..self.lowering.clone() }, worlds_max);
+        let checked = self.repeat(timed, &lower::Options { clocks, ..self.lowering.clone() }, WORLDS_MAX);
         let rows = checked.as_ref().map_or(&[][..], |checked| &checked.report.rows);
-        for claim in &claims {
+        let clause = format!("clocks(delay: {}, late: 0s)", Micros::exact(delay));
+        for own in report.rows.iter_mut().filter(|row| claims.contains(&row.property)) {
             let is_decided = |row: &Row| is_pass(row) || row.verdict == Verdict::Violated;
-            if !rows.iter().any(|row| row.property == *claim && is_decided(row)) {
+            if !rows.iter().any(|row| row.property == own.property && is_decided(row)) {
                 let timers = timer_names(program, &restarted);
-                report.notes.push(Note::Gap(GapNote::RestartsUndecided { property: claim.clone(), timers }));
+                let reason = format!(
+                    "it may need {timers} to fire although it is restarted forever: add `{clause}` to decide it"
+                );
+                withdraw(own, reason);
             }
         }
+
         let Some(SearchResult { machine, outcome, .. }) = checked.and_then(|it| it.result) else {
             return;
         };
-
-        let clause = format!("clocks(delay: {}, late: 0s)", Micros::exact(delay));
         for (property, answer) in machine.program().properties.values().zip(&outcome.answers) {
             let run = answer.run().filter(|_| claims.iter().any(|claim| *claim == property.name));
             let Some(world) = run.and_then(|run| replay(&machine, &run.choices).ok()?.pop()) else {
@@ -86,7 +85,7 @@ impl FollowUp<'_> {
             let mut unfired = restarted.clone();
             unfired.retain(|timer| names.contains(&program.timers[*timer as usize].name));
             if !unfired.is_empty() {
-                withdraw(report, &property.name, &timer_names(program, &unfired), &clause);
+                withdraw_for_timers(report, &property.name, &timer_names(program, &unfired), &clause);
             }
         }
     }
@@ -114,13 +113,12 @@ impl FollowUp<'_> {
 }
 
 /// Makes a pass inconclusive that needs some timers to fire. `clause` would model their durations.
-fn withdraw(report: &mut CheckReport, property: &str, timers: &str, clause: &str) {
+fn withdraw_for_timers(report: &mut CheckReport, property: &str, timers: &str, clause: &str) {
     for row in report.rows.iter_mut().filter(|row| row.property == property && is_pass(row)) {
-        row.verdict = Verdict::Inconclusive;
-        row.expected = false;
-        row.reason = Some(format!(
+        let reason = format!(
             "it holds only if {timers} fires although it is restarted forever: add `{clause}` to decide it"
-        ));
+        );
+        withdraw(row, reason);
     }
 }
 

@@ -74,7 +74,7 @@ pub(super) fn decide(
         };
     }
 
-    let restarted = if request.watched.is_some() { restarted_timers(program) } else { BTreeSet::new() };
+    let restarted = restarted_timers(program);
     let doubts = [
         Doubt { covers: &|firing| is_fair_by_input_rule(program, firing), holds_time: false },
         Doubt { covers: &|firing| is_disconnect(program, firing), holds_time: is_punctual(program) },

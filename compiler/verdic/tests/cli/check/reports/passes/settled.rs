@@ -146,3 +146,23 @@ fn a_claim_that_needs_a_restarted_timer_is_undecided() {
         .assert_gives(&["inconclusive"], "add `clocks(delay: 1s, late: 0s)`");
     check(&text.replace("is_stale && RENEWS", "!is_stale"), &[]).assert_passes_with(&[]);
 }
+
+#[test]
+fn a_restart_that_a_short_search_cannot_judge_leaves_the_claim_undecided() {
+    let text = "system Editor {
+      node Page {
+        state is_warm: bool = false
+        state is_saved: bool = false
+        timer warm after 100h
+        timer edit every 1s
+        timer flush
+        on start { start warm }
+        on timeout warm { is_warm := true }
+        on timeout edit { if is_warm { start flush after 3s } }
+        on timeout flush { is_saved := true }
+      }
+      invariant saves: settled ==> Page.is_saved
+    }
+    check \"editor\" Editor { under timed }";
+    check(text, &[]).assert_gives(&["inconclusive"], "it may need `flush` to fire");
+}

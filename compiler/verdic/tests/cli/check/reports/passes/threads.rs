@@ -59,7 +59,7 @@ fn neither_a_disconnect_nor_a_transformer_hides_a_hang() {
       }
     }
     check \"ledger\" Ledger { under timed; deadlock free }";
-    check(database, &[]).assert_passes_with(&["V0751"]);
+    check(database, &[]).assert_gives(&["inconclusive"], "V0751");
     check(&database.replace("Put(5", "Put(6"), &[]).assert_passes_with(&[]);
 
     let transformed = "system Gate {
@@ -67,7 +67,7 @@ fn neither_a_disconnect_nor_a_transformer_hides_a_hang() {
       node Guard { state open: bool = true; on call Enter when open { open := false } }
     }
     check \"gate\" seq_num(Gate) { under async; bound input <= 2; deadlock free }";
-    check(transformed, &[]).assert_passes_with(&["V0751"]);
+    check(transformed, &[]).assert_gives(&["inconclusive", "bounded", "bounded", "bounded"], "V0751");
 }
 
 #[test]
@@ -101,7 +101,7 @@ fn a_job_hangs_at_a_lock_but_a_worker_idles_at_a_queue() {
       node Health { state blinks: bool = false; timer beat every 1s; on timeout beat { blinks := !blinks } }
     }
     check \"jobs\" Jobs { under timed; deadlock free }";
-    check(&text.replace("FINISH", "left += 1"), &[]).assert_passes_with(&["V0751"]);
+    check(&text.replace("FINISH", "left += 1"), &[]).assert_gives(&["inconclusive"], "V0751");
     check(&text.replace("FINISH", "returns := true"), &[]).assert_passes_with(&[]);
 }
 

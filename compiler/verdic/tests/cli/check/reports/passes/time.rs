@@ -23,6 +23,8 @@ fn a_timer_that_is_restarted_forever_may_never_fire() {
              check \"debounce\" Debounce {{ under timed }}"
         );
         assert_eq!(check(&text, &[]).verdicts(), [verdict], "{start}");
+        let ladder = check(&text, &["--ladder"]).0.to_string();
+        assert_eq!(ladder.contains("restarted forever"), verdict == "inconclusive", "{ladder}");
     }
 }
 
@@ -96,11 +98,12 @@ fn a_shorter_tick_keeps_the_time_that_a_bound_allows() {
 }
 
 #[test]
-fn half_the_tick_is_tried_without_zones() {
+fn half_and_a_quarter_of_the_tick_are_tried_without_zones() {
     for (clauses, zones) in [("bound depth <= 9", "auto"), ("", "off")] {
         check(&instants_within(1, "1s", clauses), &["--zones", zones])
             .assert_gives(&["violated"], "`tick: 500ms`");
-        check(&instants_within(2, "1s", clauses), &["--zones", zones]).assert_passes_with(&[]);
+        check(&instants_within(2, "1s", clauses), &["--zones", zones])
+            .assert_gives(&["violated"], "`tick: 250ms`");
     }
 }
 
@@ -132,4 +135,43 @@ fn each_claim_gets_the_tick_that_it_needs() {
     report.assert_passes_with(&[]);
     report.assert_gives(&["violated", "reached"], "`tick: 500ms`");
     report.assert_says("`tick: 250ms`");
+}
+
+#[test]
+fn a_tick_that_has_found_a_run_is_tried_for_liveness() {
+    let text = instants_within(4, "1s", "")
+        .replace("invariant never_fits", "liveness stays: eventually always !App.fits; invariant never_fits");
+    check(&text, &[]).assert_gives(&["violated", "violated"], "`tick: 200ms`");
+}
+
+#[test]
+fn a_ladder_and_its_margins_try_shorter_ticks() {
+    let ladder = check(&instants_within(1, "1s", ""), &["--ladder"]).0.to_string();
+    assert!(ladder.contains("violated") && !ladder.contains("exhaustive"), "{ladder}");
+    assert!(ladder.contains("--clocks tick=500ms"), "{ladder}");
+}
+
+#[test]
+fn a_test_at_the_beginning_takes_as_long_with_a_shorter_tick() {
+    let after = |steps: &str| {
+        format!(
+            "system Gap {{
+               node App {{
+                 input Look
+                 state began: Time = now
+                 state is_hit: bool = false
+                 on input Look {{ if now > began + 1s && now < began + 2s {{ is_hit := true }} }}
+               }}
+               invariant is_missed: !App.is_hit
+             }}
+             test \"setup\" for Gap under async {{ clocks; {steps}; input Look at App }}
+             check \"gap\" Gap {{ under async; clocks; from \"setup\" }}"
+        )
+    };
+    check(&after("tick; tick"), &[]).assert_passes_with(&[]);
+
+    let folder = Folder::new();
+    let run = folder.path("run.json");
+    check(&after("tick"), &["--out", &run]).assert_gives(&["violated"], "`tick: 500ms`");
+    assert_eq!(check(&after("tick"), &["--replay", &run]).verdicts(), ["violated"]);
 }

@@ -181,3 +181,17 @@ fn each_claim_needs_its_own_witness_in_a_shared_function() {
     assert_warnings(text, &["V0731"]);
     assert_warnings(&text.replace("sales.push(1)", "sales.push(1); refunds.push(-1)"), &[]);
 }
+
+#[test]
+fn a_constraint_that_is_false_at_the_start_gives_no_pass() {
+    let text = "system Counter {
+      node Cell { input Add; state count: int = 0; on start { START }; on input Add { count += 1 } }
+      invariant is_small: Cell.count < 5
+    }
+    check \"counter\" Counter { under async; bound input <= 1; constraint Cell.count > 1 }";
+    for start in ["", "choose first in [0, 1]; count := first"] {
+        check(&text.replace("START", start), &[]).assert_gives(&["inconclusive"], "nothing was explored");
+    }
+    let some = text.replace("START", "choose first in [0, 2]; count := first");
+    assert_eq!(check(&some, &[]).verdicts(), ["bounded"]);
+}
