@@ -355,7 +355,7 @@ fn no_change_that_makes_a_transformer_wrong_is_proved() {
         // The refinement is refused, or its proof fails in a step.
         let ProofRow { name, verdict } = report.properties.last().unwrap();
         let has_reason = matches!(verdict, ProofVerdict::Inconclusive(Some(_)) | ProofVerdict::Refused(..));
-        assert!(name.starts_with("refines") && has_reason, "{change:?}: {report:?}");
+        assert!(name.starts_with("refines") && has_reason && !refines(&report), "{change:?}: {report:?}");
     }
 }
 
