@@ -3,7 +3,8 @@
 //! This is a heuristic. A variable *halts* nodes if it decides which nodes get packets, and also which nodes
 //! get timeouts or inputs. Two kinds of variables are exempt:
 //!
-//! - A variable that changes in a crash, because a crash ends threads. `downtime` is about those that survive.
+//! - A variable that changes in a crash, because a crash ends threads. `downtime` is about those that
+//!   survive.
 //! - A variable that blocks senders too and leaves timers alone, because it describes a partition.
 
 use super::{contains, fires, reads, writes};

@@ -95,7 +95,8 @@ impl Secrets {
         found
     }
 
-    /// The parts of a line that a draft must not show, given its values. If it `is_suspect`, any may be secret.
+    /// The parts of a line that a draft must not show, given its values. If it `is_suspect`, any may be
+    /// secret.
     pub(crate) fn among(&self, line: &str, values: &[Value<'_>], is_suspect: bool) -> Vec<Range<usize>> {
         let mut found = Vec::new();
         for Value { range, label, is_name } in values {

@@ -1,5 +1,5 @@
-//! What reports show of a line. People keep reports in CI, so a value appears only if the rules name or compare
-//! it. `…` stands for the others.
+//! What reports show of a line. People keep reports in CI, so a value appears only if the rules name or
+//! compare it. `…` stands for the others.
 
 use super::secrets::{masked, suggests_secret};
 use super::shape::abbreviated;

@@ -112,7 +112,8 @@ fn in_sql(line: &str, from: usize) -> Vec<Value<'_>> {
             Token::Text(_) | Token::Body(_) | Token::Comment(_) => {
                 values.push(Value::new(unquoted(line, start..end), label))
             }
-            // The name of a column in a row has no quotes, so one inside it may be taken for the start of a name.
+            // The name of a column in a row has no quotes, so one inside it may be taken for the start of a
+            // name.
             Token::Name(name) if name.contains(" = ") => values.push(Value::new(start..end, None)),
             // A function or an operator stands between a column and its value.
             Token::Word(_) if line[end..].starts_with('(') || token.is_among("IN LIKE ANY") => {}

@@ -16,7 +16,8 @@ impl Translator<'_> {
         (is_declared && !self.rules.nodes[node].is_played()).then(|| self.member(node, field))
     }
 
-    /// Whether a field is ghost state of a process. It then records what the real process is taken to have done.
+    /// Whether a field is ghost state of a process. It then records what the real process is taken to have
+    /// done.
     pub(super) fn is_ghost_of_process(&self, node: NodeId, field: FieldId) -> bool {
         let info = &self.program.kind_of(node as u32).fields[field];
         info.role == FieldRole::Plain

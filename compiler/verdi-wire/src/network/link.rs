@@ -171,7 +171,8 @@ impl Link {
         session.database.as_ref().filter(|_| is_new).cloned()
     }
 
-    /// The database in which the first exchange will run. A `SELECT` of Redis that was sent before it may have failed.
+    /// The database in which the first exchange will run. A `SELECT` of Redis that was sent before it may
+    /// have failed.
     pub(super) fn next_database(&self) -> Option<&str> {
         self.codec.next_database()
     }

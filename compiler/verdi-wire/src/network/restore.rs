@@ -184,7 +184,8 @@ impl Network<'_, '_> {
     /// If other clients may have come, locks them out of the database of a node, and saves what they have
     /// written. Returns the session whose transaction has the locks.
     ///
-    /// Waiting for one lock while holding another could deadlock with those clients, so it tries again instead.
+    /// Waiting for one lock while holding another could deadlock with those clients, so it tries again
+    /// instead.
     fn lock_and_salvage(&mut self, node: NodeId) -> Result<Option<LinkId>, Halt> {
         let Some(database) = self.hub.database(node) else { return Ok(None) };
         let Some(at) = self.saved_at(node, &database) else { return Ok(None) };

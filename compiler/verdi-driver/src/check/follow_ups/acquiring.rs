@@ -4,9 +4,9 @@ use verdi_core::Span;
 use verdi_hir::hir::{self, Expr, ExprKind, PlaceRoot, Ty, WaitFor};
 use verdi_hir::visit::{TreeNode, preorder};
 
-/// The calls in some code that wait for a resource and not for work. Such a call is followed by another to the
-/// same kind of node. Both write what the first waits for, or the second takes its result as a handle of the
-/// library.
+/// The calls in some code that wait for a resource and not for work. Such a call is followed by another to
+/// the same kind of node. Both write what the first waits for, or the second takes its result as a handle of
+/// the library.
 pub(super) fn acquiring_calls(program: &hir::Program, members: &hir::Members, body: &Expr) -> Vec<Span> {
     let mut calls: Vec<(Span, &hir::Call)> = Vec::new();
     preorder(body, |node| {

@@ -3,7 +3,8 @@
 //!
 //! Zones search with a much shorter tick. Their work is limited to about that of the searches before them.
 //! Ticks search with half the tick, which also covers the programs and claims that zones do not decide. For
-//! these, they also try a quarter of it if that is cheap, and any tick that has found a run for another claim.
+//! these, they also try a quarter of it if that is cheap, and any tick that has found a run for another
+//! claim.
 
 use super::time::WORLDS_MAX;
 use super::{FollowUp, is_pass, withdraw};

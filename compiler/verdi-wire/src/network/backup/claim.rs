@@ -1,7 +1,8 @@
 //! One drive at a time has a database, and its backup is on disk for as long as it may be needed.
 //!
 //! A drive locks the file of its backup. So a file without a lock was left by a drive that was killed, or
-//! that could not restore the data. A named connection also keeps away the drives of other users and machines.
+//! that could not restore the data. A named connection also keeps away the drives of other users and
+//! machines.
 
 use super::clients::ClientList;
 use super::{Backup, Source, files};

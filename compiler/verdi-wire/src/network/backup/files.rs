@@ -1,5 +1,5 @@
-//! The files with the data of databases. They are in a folder that outlasts a reboot, and only their owner can
-//! read them.
+//! The files with the data of databases. They are in a folder that outlasts a reboot, and only their owner
+//! can read them.
 
 use super::{Backup, Source};
 use anyhow::{Context, Result};

@@ -49,7 +49,8 @@ impl Salvage {
         self.pending.clear();
     }
 
-    /// Notes a row or key for the next [`Self::write`], and returns its number. `None` if it is saved already.
+    /// Notes a row or key for the next [`Self::write`], and returns its number. `None` if it is saved
+    /// already.
     pub(super) fn add(&mut self, parts: &[&[u8]]) -> Option<usize> {
         let mut hasher = Xxh3::new();
         for part in parts {

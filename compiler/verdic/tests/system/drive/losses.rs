@@ -1,4 +1,5 @@
-//! With default settings, a drive loses no data: it stops before it could, or leaves a file that has the data.
+//! With default settings, a drive loses no data: it stops before it could, or leaves a file that has the
+//! data.
 
 use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;

@@ -7,7 +7,8 @@ use anyhow::Result;
 use postgres_protocol::escape::escape_literal;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Its result changes when relations, columns, constraints, triggers or functions come or go, but not with `TRUNCATE`.
+/// Its result changes when relations, columns, constraints, triggers or functions come or go, but not with
+/// `TRUNCATE`.
 const SCHEMA_STAMP: &str = "
     SELECT sum(hashtext((oid, relname, relnatts, relchecks, relispopulated)::text))
     FROM pg_class WHERE oid >= 16384 AND relpersistence <> 't';
@@ -171,16 +172,16 @@ impl Schema {
         self.without(other).iter().all(|object| object.creation.is_some())
     }
 
-    /// The objects that an older schema lacks, and that the drive has made. `salvage` is there if other clients
-    /// may have made some.
+    /// The objects that an older schema lacks, and that the drive has made. `salvage` is there if other
+    /// clients may have made some.
     pub(super) fn made_since(&self, older: &Self, salvage: Option<&Salvage>) -> Vec<&Object> {
         let mut made = self.without(older);
         made.retain(|it| salvage.is_none_or(|salvage| it.is_named_in(salvage)));
         made
     }
 
-    /// The objects that a later schema lacks or defines differently, apart from the functions and triggers that
-    /// only other clients can have changed.
+    /// The objects that a later schema lacks or defines differently, apart from the functions and triggers
+    /// that only other clients can have changed.
     pub(super) fn lost_in(&self, later: &Self, salvage: Option<&Salvage>) -> Vec<&Object> {
         let mut lost = self.without(later);
         lost.retain(|it| it.creation.is_none() || salvage.is_none_or(|salvage| it.is_named_in(salvage)));
@@ -228,7 +229,8 @@ pub(super) fn truncated_with(client: &mut Client, tables: &[&str]) -> Result<BTr
     Ok(client.rows::<2>(&sql)?.into_iter().map(|[name, kind]| (name, kind == "p")).collect())
 }
 
-/// A query for the columns and the unique indexes of a table, as one text. It is `NULL` if the table is missing.
+/// A query for the columns and the unique indexes of a table, as one text. It is `NULL` if the table is
+/// missing.
 pub(super) fn layout_query(table: &str) -> String {
     format!(
         "SELECT array_agg((attname, typname, atttypmod, attgenerated) ORDER BY attname)::text

@@ -44,7 +44,8 @@ pub(in crate::network::backup) struct Activity {
 }
 
 impl Activity {
-    /// It logs in to `postgres` if it may. It then survives a `reset` that ends all connections to the database.
+    /// It logs in to `postgres` if it may. It then survives a `reset` that ends all connections to the
+    /// database.
     pub(in crate::network::backup) fn connect(source: &Source) -> Result<Self> {
         let elsewhere = Source { database: "postgres".to_owned(), ..source.clone() };
         let mut client = Client::connect(&elsewhere).or_else(|_| Client::connect(source))?;

@@ -1,7 +1,7 @@
 //! Rows as input for `psql`: those of a backup, and those that other clients may have written.
 //!
-//! A script must load whatever has become of the schema. So rows that may not fit their table go to a table in
-//! the schema `verdic_saved`, whose columns take any text.
+//! A script must load whatever has become of the schema. So rows that may not fit their table go to a table
+//! in the schema `verdic_saved`, whose columns take any text.
 
 use super::catalog::{Catalog, LARGE_OBJECTS, OBSTACLES, Object, Relation, layout_query, stamps};
 use super::client::{Client, SETTINGS, TRY_REPLICA};
