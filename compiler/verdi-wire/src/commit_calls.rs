@@ -11,7 +11,8 @@ const COMMITS: [&str; 3] = ["COMMIT", "END", "COMMIT PREPARED 'a'"];
 
 /// The calls that rules map to a `COMMIT`.
 pub(crate) struct CommitCalls {
-    /// The fields that their code uses. A write that changes only these may be a draft until the commit.
+    /// The fields that their code uses, unless it changes none. A write that changes only these may be a
+    /// draft until the commit.
     pub(crate) fields: BTreeSet<SmolStr>,
     /// Whether the node has `on down`, in which it can undo the writes of a caller that has crashed.
     pub(crate) notices_crashes: bool,
@@ -32,6 +33,7 @@ impl CommitCalls {
         let mut pending = Vec::from_iter(calls.map(|call| &call.code.body));
         let mut procs = BTreeSet::new();
         let mut fields = BTreeSet::new();
+        let mut changes_any = false;
         while let Some(code) = pending.pop() {
             preorder(code, |node| {
                 let (field, proc) = match node {
@@ -44,11 +46,13 @@ impl CommitCalls {
                     TreeNode::Place(Place { root: PlaceRoot::Field(field), .. }) => (Some(*field), None),
                     TreeNode::Place(_) | TreeNode::Stmt(_) | TreeNode::Pattern(_) => (None, None),
                 };
+                changes_any |= field.is_some() && matches!(node, TreeNode::Place(_));
                 fields.extend(field.map(|id| kind.fields[id].name.clone()));
                 pending.extend(proc.filter(|id| procs.insert(*id)).map(|id| &kind.procs[id].code.body));
             });
         }
 
+        fields.retain(|_| changes_any);
         let notices_crashes = kind.handlers.iter().any(|handler| matches!(handler.event, Event::Down(_)));
         Some(Self { fields, notices_crashes })
     }

@@ -56,8 +56,8 @@ pub(super) trait Backup {
     fn before_reset(&mut self, salvage: Option<&mut Salvage>) -> Result<()>;
 
     /// A statement that keeps all other clients from writing until its transaction ends. It fails instead of
-    /// waiting. With `skips_busy`, it leaves out the tables that others are writing.
-    fn lock_statement(&mut self, _skips_busy: bool) -> Result<Option<String>> {
+    /// waiting. With a `reset`, it leaves out the tables that others are writing, if that cannot change them.
+    fn lock_statement(&mut self, _reset: Option<&str>) -> Result<Option<String>> {
         Ok(None)
     }
 

@@ -20,7 +20,7 @@ use verdi_lines::sql::{Outline, qualified_statements};
 /// How long a login that has begun is waited for.
 const LOGIN_TIME: Duration = Duration::from_millis(500);
 
-/// After this time, a `reset` no longer waits for the tables that other clients keep busy.
+/// After this time, a `reset` no longer waits for the busy tables that it cannot change.
 const LOCKING_TIME: Duration = Duration::from_millis(200);
 
 /// The words of the statements that define objects or prepare transactions.
@@ -61,8 +61,12 @@ struct Unmapped {
 
 /// The words of some code, if it may define an object.
 fn defining_words(code: &str) -> Vec<String> {
-    let words = names(code);
-    if words.iter().any(|word| DEFINING_WORDS.contains(&word.as_str())) { words } else { Vec::new() }
+    let all = names(code);
+    let unquoted = Vec::from_iter(code.split('\'').step_by(2).flat_map(names));
+    let runs_strings = unquoted.iter().any(|word| word == "do" || word == "execute");
+
+    let keywords = if runs_strings { &all } else { &unquoted };
+    if keywords.iter().any(|word| DEFINING_WORDS.contains(&word.as_str())) { all } else { Vec::new() }
 }
 
 /// Whether PostgreSQL runs all statements of a line inside a transaction.
@@ -172,7 +176,8 @@ impl Network<'_, '_> {
         let rules = self.hub.rules;
         for reset in &rules.nodes[node].mapped.resets {
             let reset = rules.scope(node).fill(reset);
-            let locked = if fits_transaction(&reset.plain()) { self.lock_and_salvage(node)? } else { None };
+            let text = reset.plain();
+            let locked = if fits_transaction(&text) { self.lock_and_salvage(node, &text)? } else { None };
             self.command(node, &reset)?;
             if let Some(session) = locked {
                 self.query_on(session, &Query::sql("COMMIT"))?;
@@ -186,14 +191,13 @@ impl Network<'_, '_> {
     ///
     /// Waiting for one lock while holding another could deadlock with those clients, so it tries again
     /// instead.
-    fn lock_and_salvage(&mut self, node: NodeId) -> Result<Option<LinkId>, Halt> {
+    fn lock_and_salvage(&mut self, node: NodeId, reset: &str) -> Result<Option<LinkId>, Halt> {
         let Some(database) = self.hub.database(node) else { return Ok(None) };
         let Some(at) = self.saved_at(node, &database) else { return Ok(None) };
 
         let began = Instant::now();
-        while began.elapsed() < self.options.patience
-            && let Some((backup, Some(_))) = self.saved[at].parts(&mut self.visitors, &self.hub.history)
-            && let Some(lock) = backup.lock_statement(began.elapsed() > LOCKING_TIME)?
+        while let Some((backup, Some(_))) = self.saved[at].parts(&mut self.visitors, &self.hub.history)
+            && let Some(lock) = backup.lock_statement((began.elapsed() > LOCKING_TIME).then_some(reset))?
         {
             let session = self.session(node, &database)?;
             if self.query_on(session, &Query::sql(&format!("BEGIN; {lock}"))).is_ok() {
@@ -201,6 +205,15 @@ impl Network<'_, '_> {
                 return Ok(Some(session));
             }
             self.query_on(session, &Query::sql("ROLLBACK"))?;
+
+            if began.elapsed() > self.options.patience + LOCKING_TIME {
+                let name = self.database_name(&self.saved[at]);
+                return Err(anyhow!(
+                    "an open transaction has written to {name}, and the `reset` could remove its rows; end that \
+                     transaction, or give `drive` a database of its own"
+                )
+                .into());
+            }
             self.idle(TICK)?;
         }
         Ok(None)

@@ -69,8 +69,12 @@ impl Run<'_, '_, '_> {
                 let reverted = Vec::from_iter(
                     transitions.iter().flat_map(|at| self.changed_fields(*at, sender.service)),
                 );
-                let is_undone =
-                    |field: &SmolStr| reverted.contains(field) || *is_end_mapped && is_draft(field);
+                // A rollback does not take back a sequence.
+                let is_insertion = write.summary.starts_with("INSERT") && !reverted.is_empty();
+                let is_sequence = |field: &SmolStr| is_insertion && self.is_int(sender.service, field);
+                let is_undone = |field: &SmolStr| {
+                    reverted.contains(field) || *is_end_mapped && (is_draft(field) || is_sequence(field))
+                };
                 changed().iter().all(is_undone) && (*is_end_mapped || !changed().is_empty())
             }
             Fate::Orphaned => commit.is_some_and(|it| {
@@ -84,6 +88,15 @@ impl Run<'_, '_, '_> {
                 self.has_handle(write) || commit.is_some() && changed().is_empty()
             }
         }
+    }
+
+    fn is_int(&self, node: NodeId, field: &str) -> bool {
+        let program = self.graph.machine.program();
+        program
+            .kind_of(node as u32)
+            .fields
+            .values()
+            .any(|it| it.name == field && it.ty == program.special.int)
     }
 
     /// Whether the run has come back to a state since a transition, so that it could go on like this forever.

@@ -14,6 +14,7 @@ pub(super) use inspection::{Activity, can_log_in, is_empty};
 pub(in crate::network) use inspection::{databases, has_objects};
 
 use super::{Backup, Restored, Salvage, Source};
+use crate::lines::shape::verb;
 use crate::network::definitions::class_of;
 use crate::network::writes::{Changes, Functions, is_name_of, names, words};
 use anyhow::{Result, bail, ensure};
@@ -22,6 +23,7 @@ use client::Client;
 use snapshot::{Checks, Removal, Snapshot};
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
+use verdi_lines::sql::qualified_statements;
 
 /// Finding the changed tables reads all rows. With more bytes than this, only the first runs are watched.
 const WATCHED_SIZE_MAX: usize = 1 << 20;
@@ -160,6 +162,10 @@ impl PostgresBackup {
         // `TRUNCATE` would also remove the rows that have come since the salvage.
         let first_removal = if salvage.is_some() { Removal::Delete } else { Removal::Truncate };
 
+        if let Some(salvage) = &mut salvage {
+            scripts::salvage_definitions(&present.made_since(&snapshot.schema, Some(salvage)), salvage)?;
+        }
+
         let mut is_salvaged = salvage.is_none();
         let mut attempt = |writes_schema: bool, removal: Removal| {
             self.connection.writing(|client, checks| {
@@ -185,6 +191,25 @@ impl PostgresBackup {
             return self.connection.write_separately(snapshot);
         }
         written
+    }
+
+    /// The tables that open transactions have written, and that a `reset` cannot change.
+    fn busy_tables_beyond(&mut self, reset: &str) -> Result<Vec<String>> {
+        let shows_tables =
+            |it: &String| ["TRUNCATE", "DELETE", "UPDATE", "INSERT"].contains(&verb(it).as_str());
+        if !qualified_statements(reset, &[]).iter().all(shows_tables) {
+            return Ok(Vec::new());
+        }
+
+        let tables =
+            self.catalog.relations.iter().filter(|it| it.script_query.is_none()).map(|it| it.name.as_str());
+        let named = Vec::from_iter(tables.filter(|table| words(reset).any(|word| is_name_of(word, table))));
+        self.connection.with(|client| {
+            let reached = catalog::truncated_with(client, &named)?;
+            let mut busy = client.column(BUSY_TABLES)?;
+            busy.retain(|table| !reached.contains_key(table));
+            Ok(busy)
+        })
     }
 
     fn read_stamps(&mut self) -> Option<Stamps> {
@@ -269,9 +294,8 @@ impl Backup for PostgresBackup {
         })
     }
 
-    fn lock_statement(&mut self, skips_busy: bool) -> Result<Option<String>> {
-        let busy =
-            if skips_busy { self.connection.with(|client| client.column(BUSY_TABLES))? } else { Vec::new() };
+    fn lock_statement(&mut self, reset: Option<&str>) -> Result<Option<String>> {
+        let busy = reset.map(|reset| self.busy_tables_beyond(reset)).transpose()?.unwrap_or_default();
         let tables = self.catalog.relations.iter().filter(|it| it.is_writable && it.script_query.is_none());
         let names = Vec::from_iter(
             tables.filter(|it| !busy.contains(&it.name)).map(|it| format!("ONLY {}", it.name)),

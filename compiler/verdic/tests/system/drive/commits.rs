@@ -119,6 +119,16 @@ fn a_mapped_rollback_agrees_but_confirms_no_value_that_it_undoes() {
     stage.write_snippet_model(drafting, body, SAFE, &with_commit);
     assert(&stage, snippet, 0, "✓ agrees");
 
+    let reading = format!("{TAKE}; on call Undo {{}}; on call Commit {{ assert free >= 0 }}");
+    stage.write_snippet_model(&reading, body, "", &with_commit);
+    assert(&stage, snippet, 3, "the model's call for that statement has not");
+
+    let numbering = "state last: int = 0; state rows: Set<int> = set[]; \
+        on call Add { last += 1; rows.insert(last) }; on call Undo { rows.remove(last) }";
+    let inserting = r#"postgres "$PG" { call Add = "INSERT INTO tickets ..."; call Undo = "ROLLBACK" }"#;
+    stage.write_snippet_model(numbering, "await Db.Add; await Db.Undo", "", inserting);
+    assert(&stage, "attempt(db, 'BEGIN', 'INSERT INTO tickets VALUES (1)', 'ROLLBACK')", 0, "✓ agrees");
+
     let idle = format!("{TAKE}; on call Undo {{}}");
     stage.write_snippet_model(&idle, "let _ = await Db.Take; await Db.Undo", "", &rules);
     assert(&stage, snippet, 3, "the model's call for that statement has not");

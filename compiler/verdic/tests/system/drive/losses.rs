@@ -1,6 +1,7 @@
 //! With default settings, a drive loses no data: it stops before it could, or leaves a file that has the
 //! data.
 
+use std::io::Write;
 use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 use std::process::{Child, Stdio};
@@ -157,7 +158,7 @@ fn definitions_belong_to_whoever_has_named_them() {
     sql(&stage, &format!("{price} 'SELECT 1'"));
     sql(&stage, "CREATE FUNCTION part() RETURNS void LANGUAGE sql AS 'CREATE TABLE IF NOT EXISTS events ()'");
 
-    let statements = "CREATE\tINDEX\tON\toffers(n);SELECT\tpart()";
+    let statements = "CREATE\tINDEX\tON\toffers(n);SELECT\tpart();SELECT\t'create',price()";
     let drive = start_silent(&stage, &format!("AT_START={statements} {POSTGRES}"));
     sql(&stage, &format!("{price} 'SELECT 4242'"));
     interrupt(drive, 3, &["has left in place the new function public.price()"]);
@@ -189,6 +190,18 @@ fn a_reset_does_not_lose_the_row_of_another_client() {
 }
 
 #[test]
+#[ignore = "needs python, postgresql"]
+fn a_reset_does_not_overtake_an_open_transaction() {
+    let stage = with_offers();
+    let mut other = open_transaction(&stage, "INSERT INTO offers VALUES (500)");
+    stage.assert(&format!("{POSTGRES} --patience 500ms"), 2, &["the `reset` could remove its rows"]);
+
+    writeln!(other.stdin.take().expect("it is piped"), "COMMIT;").expect("it runs");
+    other.wait().expect("it ends");
+    assert_eq!(sql(&stage, "SELECT count(*), max(n) FROM offers"), "101|500");
+}
+
+#[test]
 #[ignore = "needs python, redis"]
 fn a_key_of_another_client_is_saved() {
     let stage = with_redis();
@@ -202,11 +215,18 @@ fn a_key_of_another_client_is_saved() {
 
 /// Holds the lock of the table `offers` until its input is closed.
 fn lock_offers(stage: &Stage) -> Child {
+    open_transaction(stage, "LOCK offers")
+}
+
+/// Starts a client whose transaction has run a statement on `offers`. It reads further ones from its input.
+fn open_transaction(stage: &Stage, statement: &str) -> Child {
     let url = format!("postgres://app@127.0.0.1:{}/app", stage.postgres_port());
     let mut psql = stage.program(tool_path("psql"));
-    psql.args(["-Xq", &url, "-c", "BEGIN; LOCK offers", "-f", "-"]).stdin(Stdio::piped());
+    psql.args(["-Xq", &url, "-c", &format!("BEGIN; {statement}"), "-f", "-"]).stdin(Stdio::piped());
     let child = psql.spawn().expect("it is installed");
-    await_that(|| sql(stage, "SELECT count(*) FROM pg_locks WHERE mode = 'AccessExclusiveLock'") != "0");
+    let waiting =
+        "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'psql' AND state LIKE 'idle in%'";
+    await_that(|| sql(stage, waiting) != "0");
     child
 }
 

@@ -172,6 +172,16 @@ pub(super) fn salvage_rows(
     salvage.write(PREAMBLE.as_bytes(), &script)
 }
 
+/// Saves the code of the functions and triggers that a restore is about to replace or drop, as comments.
+pub(super) fn salvage_definitions(objects: &[&Object], salvage: &mut Salvage) -> Result<()> {
+    salvage.begin();
+    let codes = objects.iter().filter_map(|object| object.creation.as_ref());
+    let lines =
+        codes.filter(|code| salvage.add(&[code.as_bytes()]).is_some()).flat_map(|it| it.split(['\n', '\r']));
+    let script: String = lines.flat_map(|line| ["-- ", line, "\n"]).collect();
+    salvage.write(PREAMBLE.as_bytes(), script.as_bytes())
+}
+
 /// The rows of a table that are neither in the original nor saved already. Equal rows are counted.
 fn added_rows(table: &str, text: &[u8], original: &Snapshot, salvage: &mut Salvage) -> Vec<u8> {
     let mut surplus: FxHashMap<&[u8], i64> = FxHashMap::default();

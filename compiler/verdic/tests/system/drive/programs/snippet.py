@@ -1,5 +1,6 @@
-"""Runs the Python statements in the variable `CODE` for each request, with clients for all three protocols."""
+"""Runs the Python statements in the variable `CODE` for each request, with clients for each protocol."""
 
+import contextlib
 import os
 import struct
 
@@ -11,10 +12,8 @@ import web
 def attempt(database: pg.Connection, *statements: str) -> None:
     """Sends each statement as a query, and goes on after errors."""
     for sql in statements:
-        try:
+        with contextlib.suppress(pg.SqlError):
             database.query(sql)
-        except pg.SqlError:
-            pass
 
 
 def first_row(database: pg.Connection, sql: str) -> None:
