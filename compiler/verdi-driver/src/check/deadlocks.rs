@@ -4,7 +4,7 @@
 use super::rules::NetworkFault;
 use super::search::SearchResult;
 use crate::numbers::grouped;
-use verdi_core::{Fire, PacketStore, Program, RuleId, Rvalue, StmtKind};
+use verdi_core::{Fire, PacketStore, Program, RuleId, Rvalue, Selection, Selector, StmtKind};
 use verdi_machine::{Machine, Milestone, Milestones};
 
 /// Why the rules of a program may hide a deadlock, with the remedy.
@@ -15,9 +15,8 @@ pub(super) fn what_hides_deadlocks(program: &Program) -> Option<String> {
                    remove `bound slip` and `bound tick`";
         return Some(why.into());
     }
-    let is_left_out = |rule: RuleId| program.bounds_on(rule).any(|bound| program.leaves_out_fault(bound));
     let crashes = |rule: &RuleId| NetworkFault::of(program, *rule) == Some(NetworkFault::Crash);
-    if rules.keys().filter(crashes).any(|rule| !is_left_out(rule)) {
+    if rules.keys().filter(crashes).any(|rule| !is_left_out(program, rule)) {
         return Some(
             "a crash counts as a step, which hides deadlocks: leave crashes out of the check".into(),
         );
@@ -43,6 +42,16 @@ pub(super) fn unexplored_deadlocks(result: &SearchResult) -> Option<String> {
             grouped(Machine::DEADLOCK_WORLDS_MAX as u64)
         )
     })
+}
+
+/// Whether bounds leave a fault out at every node.
+fn is_left_out(program: &Program, rule: RuleId) -> bool {
+    let bounds =
+        || program.bounds.iter().filter(|bound| bound.rule == rule && program.leaves_out_fault(bound));
+    let covers =
+        |only: &Selection, node: u32| matches!(only.by, Selector::Node(_)) && only.among.contains(&node);
+    (0..program.nodes.len() as u32)
+        .all(|node| bounds().any(|it| it.only.as_ref().is_none_or(|only| covers(only, node))))
 }
 
 fn loses_any_packet(program: &Program, rule: RuleId) -> bool {

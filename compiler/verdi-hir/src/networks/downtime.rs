@@ -20,18 +20,21 @@ impl<'a> Downtime<'a> {
         let reboots = network.rules.iter().any(|rule| fires(rule, FiredEvent::Reboot));
         let reads_variable =
             |it: TreeNode<'_>| matches!(it, TreeNode::Expr(Expr { kind: ExprKind::NetVar(_), .. }));
-        let is_always_up = !reboots && restrictions.iter().any(|it| !contains(it, reads_variable));
+        let is_unconditional = restrictions.iter().any(|it| !contains(it, reads_variable));
+        let is_always_up = !reboots && is_unconditional;
 
         let mut unclear = None;
+        let mut is_said = is_unconditional;
         for var in network.vars.iter().filter(|var| is_written_in(network, FiredEvent::Crash, var)) {
             // A restriction that reads only other variables is about something else, such as a pause.
             let is_restricted = is_always_up || restrictions.iter().any(|it| reads(it, var));
             if !is_restricted && lasts_until_reboot(network, var) {
                 return Self::UntilReboot;
             }
+            is_said |= is_restricted;
             unclear.get_or_insert(var);
         }
-        unclear.filter(|_| restrictions.is_empty()).map_or(Self::AsRestricted, Self::Unclear)
+        unclear.filter(|_| !is_said).map_or(Self::AsRestricted, Self::Unclear)
     }
 }
 

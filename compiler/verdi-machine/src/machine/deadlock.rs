@@ -25,8 +25,8 @@ use background::BackgroundRules;
 use lookahead::StillnessCache;
 use std::sync::Arc;
 use verdi_core::{
-    CtorRole, FieldRole, Fire, FuncId, Operand, PacketStore, Program, Rule, RuleAction, RuleId, Stmt,
-    StmtKind, Ty, Value,
+    CtorRole, Fairness, FieldRole, Fire, FuncId, Operand, PacketStore, Program, Rule, RuleAction, RuleId,
+    Stmt, StmtKind, Ty, Value,
 };
 
 /// What the test for deadlocks keeps between worlds.
@@ -55,34 +55,53 @@ impl Machine {
     pub(super) fn is_frozen(&self, world: &World) -> bool {
         // A bound must not keep the network from a state in which the system would go on.
         let world = self.without_bounds_on(world, &self.deadlock_tables().background.of_variables);
-        self.is_frozen_with_own_variables(&world)
+        !self.takes_input_after_repair(&world)
+            && self.is_frozen_with_own_variables(&world)
             && self.with_other_variables(&world).iter().all(|other| self.is_frozen_with_own_variables(other))
     }
 
+    /// Whether an input makes progress after one fair step of the network, such as the end of a pause. That
+    /// spares the search of all its states, which may have no end.
+    fn takes_input_after_repair(&self, world: &World) -> bool {
+        let rules = self.deadlock_tables().background.of_variables.iter().copied();
+        let repairs = rules.filter(|rule| self.program().network.rules[*rule].fairness != Fairness::None);
+        let steps = self.choices_of(world, repairs).enabled;
+        steps
+            .iter()
+            .filter_map(|step| self.after_quiet_step(world, step))
+            .any(|it| self.inputs_in_doubt(&it).is_none())
+    }
+
     fn is_frozen_with_own_variables(&self, world: &World) -> bool {
+        // Most worlds are decided by the first step of an input, so all searches come afterwards.
+        let Some(started) = self.inputs_in_doubt(world) else { return false };
+        let unbounded = self.without_bounds_on(world, &self.deadlock_tables().input_rules);
+        self.is_still(&unbounded) && started.into_iter().all(|after| self.ends_blocked(world, after))
+    }
+
+    /// The worlds after the inputs that only start threads. `None` if the first step of an input is progress.
+    fn inputs_in_doubt(&self, world: &World) -> Option<Vec<World>> {
         let has_threads = self.places_of_threads(world).next().is_some();
         let unbounded = self.without_bounds_on(world, &self.deadlock_tables().input_rules);
         let rules = self.deadlock_tables().input_rules.iter().copied();
         let inputs = self.choices_of(if has_threads { &unbounded } else { world }, rules);
         if self.hides_progress(&inputs) {
-            return false;
+            return None;
         }
 
-        // Most worlds are decided by the first step of an input, so all searches come afterwards.
         let mut started = Vec::new();
         for (done, input) in inputs.enabled.iter().enumerate() {
             self.budget().poll(done);
-            let Some(after) = self.after_quiet_step(&unbounded, input) else { return false };
+            let after = self.after_quiet_step(&unbounded, input)?;
             if self.differ_only_in_time(world, &after) {
                 continue;
             }
             if !has_threads || !self.step_only_adds_threads(world, &after) {
-                return false;
+                return None;
             }
             started.push(after);
         }
-
-        self.is_still(&unbounded) && started.into_iter().all(|after| self.ends_blocked(world, after))
+        Some(started)
     }
 
     fn deadlock_tables(&self) -> &DeadlockTables {

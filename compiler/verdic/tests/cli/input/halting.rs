@@ -71,6 +71,13 @@ fn stored_threads_need_the_restriction_only_if_the_end_of_a_crash_is_unclear() {
     assert!(is_refused(&[CRASH, RECEIVER, RECOVER]));
     assert!(is_refused(&[CRASH, RECEIVER, RECOVER, REBOOT]));
     assert!(is_refused(&[CRASH]));
+    assert!(is_refused(&[
+        CRASH,
+        RECEIVER,
+        RECOVER,
+        "var paused: bool = false",
+        "restrict resume(n) when !paused"
+    ]));
 
     assert!(!is_refused(&[CRASH, RECEIVER, RECOVER, RESUME]));
     assert!(!is_refused(&[CRASH, RECEIVER]));
