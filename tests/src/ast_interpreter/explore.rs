@@ -25,6 +25,8 @@ pub struct Findings {
     pub has_error_horizon: bool,
     /// Whether one of the initial worlds faults.
     pub start_faults: bool,
+    /// Whether a constraint is false in every initial world.
+    is_constrained_at_start: bool,
     /// The number of distinct worlds, 0 if the first one faults.
     pub worlds: usize,
     /// Whether worlds are distinguished by the histories of operations. `verdic` then has fewer worlds.
@@ -68,6 +70,7 @@ impl Findings {
             (Some(steps), true) => format!("reached in {steps} steps"),
             (Some(steps), false) => format!("violated in {steps} steps"),
             (None, _) if answer.faults || self.worlds == 0 || self.start_faults => "inconclusive".to_owned(),
+            (None, _) if self.is_constrained_at_start => "inconclusive".to_owned(),
             (None, true) => "unreached".to_owned(),
             (None, false) if self.held_back.is_empty() && !self.has_error_horizon => "exhaustive".to_owned(),
             (None, false) => "bounded".to_owned(),
@@ -131,6 +134,7 @@ impl CheckModel<'_> {
             };
         }
         findings.start_faults = !faults.is_empty();
+        findings.is_constrained_at_start = visited.iter().all(|it| matches!(self.is_open(it), Ok(false)));
 
         let mut property_faults = BTreeSet::new();
         let mut frontier: VecDeque<_> = visited.iter().map(|first| (first.clone(), 0)).collect();
@@ -210,6 +214,12 @@ impl CheckModel<'_> {
         Evaluator::new(&self.system, world, namespace, Access::World).value(e)?.as_bool()
     }
 
+    /// Whether all constraints hold in a world.
+    fn is_open(&self, world: &World) -> Outcome<bool> {
+        let holds = self.constraints.iter().map(|e| self.truth(world, 0, Namespace::Check(0), e));
+        holds.reduce(|all, one| Ok(all? && one?)).unwrap_or(Ok(true))
+    }
+
     /// The successors of a world. Records the limits that took effect, and faults.
     fn expand(
         &self,
@@ -218,8 +228,7 @@ impl CheckModel<'_> {
         held_back: &mut BTreeSet<String>,
         faults: &mut BTreeSet<(usize, usize)>,
     ) -> Outcome<Vec<World>> {
-        let holds = self.constraints.iter().map(|e| self.truth(world, 0, Namespace::Check(0), e));
-        let open = holds.reduce(|all, one| Ok(all? && one?)).unwrap_or(Ok(true));
+        let open = self.is_open(world);
         let firings = self.firings(world)?;
         if !matches!(open, Ok(true)) {
             match open {
