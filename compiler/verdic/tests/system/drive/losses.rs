@@ -158,7 +158,7 @@ fn definitions_belong_to_whoever_has_named_them() {
     sql(&stage, &format!("{price} 'SELECT 1'"));
     sql(&stage, "CREATE FUNCTION part() RETURNS void LANGUAGE sql AS 'CREATE TABLE IF NOT EXISTS events ()'");
 
-    let statements = "CREATE\tINDEX\tON\toffers(n);SELECT\tpart();SELECT\t'create',price()";
+    let statements = "CREATE\tINDEX\tON\toffers(n);SELECT\tpart() ONCE=SELECT\t'create',price()";
     let drive = start_silent(&stage, &format!("AT_START={statements} {POSTGRES}"));
     sql(&stage, &format!("{price} 'SELECT 4242'"));
     interrupt(drive, 3, &["has left in place the new function public.price()"]);
@@ -194,7 +194,7 @@ fn a_reset_does_not_lose_the_row_of_another_client() {
 fn a_reset_does_not_overtake_an_open_transaction() {
     let stage = with_offers();
     let mut other = open_transaction(&stage, "INSERT INTO offers VALUES (500)");
-    stage.assert(&format!("{POSTGRES} --patience 500ms"), 2, &["the `reset` could remove its rows"]);
+    stage.assert(&format!("{POSTGRES} --patience 2"), 2, &["the `reset` could remove its rows"]);
 
     writeln!(other.stdin.take().expect("it is piped"), "COMMIT;").expect("it runs");
     other.wait().expect("it ends");
