@@ -91,7 +91,7 @@ impl Package {
             (MANIFEST_PATH.to_owned(), manifest),
             (LOCK.to_owned(), lock(name)),
             ("README.md".to_owned(), readme),
-            (".gitignore".to_owned(), "/target\n/data\n".to_owned()),
+            (".gitignore".to_owned(), "/target\n/data\n/secret\n/operator-secret\n".to_owned()),
             ("src/main.rs".to_owned(), layout(format(&main))),
         ];
         files.extend(modules.files.into_iter().map(|(name, text)| (format!("src/{name}"), text)));
@@ -222,10 +222,13 @@ provides the rest: the network, the disk, timers and clients.
 
 ```sh
 cargo build --release
-target/release/{name} init        # writes cluster.toml, with all nodes on this host
+target/release/{name} init        # writes cluster.toml, with all nodes on this host, and two secrets
 target/release/{name} up          # starts all nodes, and shows their logs
 target/release/{name} --help      # lists all commands, also for clients and single nodes
 ```
+
+Clients need the file `secret`, and HTTP clients send it as `Authorization: Bearer SECRET`. Give `operator-secret` only to nodes and
+operators.
 "#;
 
 const OWN: &str = r#"

@@ -3,6 +3,7 @@
 mod backup;
 mod bench;
 mod call;
+mod init;
 mod listen;
 mod migrate;
 mod replace;
@@ -12,7 +13,7 @@ mod status;
 mod torture;
 mod up;
 
-use crate::cluster::{self, Cluster};
+use crate::cluster::Cluster;
 use crate::journal::JournalError;
 use crate::process;
 use crate::serve;
@@ -43,7 +44,7 @@ struct Cli {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Write a cluster file with all nodes on this host
+    /// Write a cluster file with all nodes on this host, and its secrets
     Init {
         /// The name of the cluster: nodes reject connections from other clusters
         #[arg(long, default_value = "local")]
@@ -135,7 +136,7 @@ fn run<S: Service>() -> Result<()> {
     }
     let Cli { common: Common { cluster: path }, command } = Cli::from_arg_matches(&matches)?;
     match command {
-        Command::Init { name, port } => init::<S>(&path, &name, port),
+        Command::Init { name, port } => init::init::<S>(&path, &name, port),
         Command::Serve { node } => {
             let cluster = read::<S>(&path)?;
             let node = find::<S>(&node)?;
@@ -175,15 +176,6 @@ fn read<P: Process>(path: &Path) -> Result<Cluster> {
         .with_writer(std::io::stderr);
     subscriber.init();
     Ok(cluster)
-}
-
-fn init<P: Process>(path: &Path, name: &str, port: u16) -> Result<()> {
-    let text = cluster::template::<P::Node>(name, port)?;
-    let mut file = std::fs::File::create_new(path)
-        .with_context(|| format!("cannot create the cluster file `{}`", path.display()))?;
-    file.write_all(text.as_bytes())?;
-    writeln!(std::io::stdout(), "wrote {}; `up` starts its nodes", path.display())?;
-    Ok(())
 }
 
 /// The node with this name or number.

@@ -13,6 +13,7 @@ use std::time::Duration;
 use toml::Spanned;
 
 pub use template::template;
+pub(crate) use template::{SECRET_FILES, template_with_secrets};
 
 /// A cluster file that was read and checked.
 #[derive(Clone, Debug)]
@@ -62,8 +63,8 @@ pub enum Transport {
     Udp,
 }
 
-/// Who may connect, and who may give operators' commands. Without a secret and certificates, anyone who knows the name of the cluster
-/// can.
+/// Who may connect, and who may give operators' commands. Without a secret and certificates, anyone can, so
+/// nodes listen only at loopback addresses.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Security {
@@ -78,6 +79,11 @@ pub struct Security {
 }
 
 impl Security {
+    /// Whether a connection needs neither a secret nor a certificate.
+    pub(crate) fn admits_anybody(&self) -> bool {
+        self.secret.is_none() && self.tls.is_none()
+    }
+
     /// Whether changes of members, changes of the leader and backups need the secret or the certificate of an operator.
     pub fn has_operators(&self) -> bool {
         self.operator_secret.is_some() || self.operator_certificates.is_some()

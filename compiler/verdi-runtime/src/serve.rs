@@ -9,6 +9,7 @@ mod contacts;
 mod copy;
 mod descriptors;
 mod expiry;
+mod exposure;
 mod external;
 mod handle;
 mod http;
@@ -149,6 +150,7 @@ async fn run<P: Process>(
     opened: impl FnOnce(Rc<Host<P>>),
 ) -> Result<()> {
     let place = cluster.nodes.get(me.index()).context("the cluster file has no such node")?.clone();
+    exposure::check(&cluster.security, &place).await?;
     descriptors::reserve(&mut cluster);
     let introduction = Introduction {
         cluster: cluster.name.clone(),

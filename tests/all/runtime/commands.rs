@@ -2,10 +2,12 @@
 
 use crate::runtime::cluster::free_port;
 use crate::runtime::program;
+use crate::runtime::store::Server;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
+use verdi_runtime::cluster::template;
 
 /// All nodes, which stop in the end.
 struct Up(Child);
@@ -47,6 +49,55 @@ fn wait_for(folder: &Path, node: &mut Up) {
         assert!(since.elapsed() < Duration::from_secs(60), "{}", run(folder, &["status"]).0);
         std::thread::sleep(Duration::from_millis(50));
     }
+}
+
+#[test]
+fn init_writes_private_secrets_and_keeps_them() {
+    let folder = TempDir::new().unwrap();
+    let inner = folder.path().join("inner");
+    std::fs::create_dir(&inner).unwrap();
+    let files = ["secret", "operator-secret"].map(|name| inner.join(name));
+    let secrets_after = |cluster: &str| {
+        assert!(run(folder.path(), &["init", "--cluster", cluster]).1);
+        files.each_ref().map(|file| std::fs::read_to_string(file).unwrap())
+    };
+
+    let first = secrets_after("inner/first.toml");
+    assert_ne!(first[0], first[1]);
+    assert_eq!(secrets_after("inner/second.toml"), first);
+    #[cfg(unix)]
+    for file in &files {
+        use std::os::unix::fs::PermissionsExt;
+        assert_eq!(std::fs::metadata(file).unwrap().permissions().mode() & 0o777, 0o600);
+    }
+}
+
+#[test]
+fn the_cluster_file_of_another_init_gives_no_access() {
+    let [own, other] = [(); 2].map(|()| TempDir::new().unwrap());
+    init(own.path());
+    let node = Command::new(program()).args(["serve", "0"]).current_dir(&own).stderr(Stdio::null()).spawn();
+    let mut node = Up(node.unwrap());
+    wait_for(own.path(), &mut node);
+
+    init(other.path());
+    std::fs::copy(own.path().join("cluster.toml"), other.path().join("cluster.toml")).unwrap();
+    let (told, is_made) = run(other.path(), &["backup", "copy", "--without", "1", "--without", "2"]);
+    assert!(!is_made && told.contains("does not know the cluster's secret"), "{told}");
+}
+
+#[test]
+fn a_node_without_a_secret_refuses_to_listen_for_other_hosts() {
+    // The node opens its port for clients first. That is taken, so it never tries the other address.
+    let taken = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let text = template::<Server>("test", 7100).unwrap();
+    let text = text.replace("127.0.0.1:7101", &taken.local_addr().unwrap().to_string());
+    let folder = TempDir::new().unwrap();
+    std::fs::write(folder.path().join("cluster.toml"), text.replace("127.0.0.1:7102", "192.0.2.1:7102"))
+        .unwrap();
+
+    let (told, has_run) = run(folder.path(), &["serve", "0"]);
+    assert!(!has_run && told.contains("192.0.2.1:7102 is not a loopback address"), "{told}");
 }
 
 #[test]
@@ -108,18 +159,12 @@ fn a_node_logs_that_it_refuses_a_backup() {
     let folder = TempDir::new().unwrap();
     let folder = folder.path();
     init(folder);
-    let (file, log) = (folder.join("cluster.toml"), folder.join("log"));
-    let plain = std::fs::read_to_string(&file).unwrap();
-    let secrets = |operators: &str| {
-        let secret = "secret = { text = \"the secret of all clients\" }";
-        format!("{plain}[security]\n{secret}\noperator_secret = {{ text = {operators:?} }}\n")
-    };
-    std::fs::write(&file, secrets("the secret of the operators")).unwrap();
+    let log = folder.join("log");
     let errors = std::fs::File::create(&log).unwrap();
     let node = Command::new(program()).args(["serve", "0"]).current_dir(folder).stderr(errors).spawn();
     let mut node = Up(node.unwrap());
     wait_for(folder, &mut node);
-    std::fs::write(&file, secrets("a secret that is out of date")).unwrap();
+    std::fs::write(folder.join("operator-secret"), "a secret that is out of date").unwrap();
     assert!(!run(folder, &["backup", "copy"]).1);
     let log = std::fs::read_to_string(log).unwrap();
     assert!(log.contains("refused a tool: only operators"), "{log}");

@@ -1,15 +1,16 @@
 //! The statuses and headers that RFC 9110 asks for, and metrics.
 
 use crate::runtime::cluster::Running;
-use crate::runtime::put;
 use crate::runtime::store::Output;
+use crate::runtime::{found, get, put};
 use std::io::{Read, Write};
 use std::net::{Shutdown, TcpStream};
 
 /// The whole response to a request, in lower case. Each header ends with a line break.
 fn response(nodes: &Running, index: usize, request: &str, headers: &str, body: &str) -> String {
     let mut stream = TcpStream::connect(nodes.cluster.nodes[index].http.as_ref().unwrap()).unwrap();
-    let request = format!("{request} HTTP/1.1\r\nhost: x\r\nconnection: close\r\n{headers}\r\n{body}");
+    let request =
+        format!("{request} HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n{headers}\r\n{body}");
     stream.write_all(request.as_bytes()).unwrap();
     let mut response = String::new();
     stream.read_to_string(&mut response).unwrap();
@@ -30,6 +31,7 @@ fn statuses_come_with_their_headers() {
         (0, "POST /input", String::new(), "", 401, "www-authenticate: bearer realm="),
         (0, "POST /input", "authorization: Basic sixteen letters or more\r\n".into(), "", 401, ""),
         (0, "POST /input", with("content-length: 19"), get, 200, ""),
+        (0, "POST /input", with("origin: https://other.example"), "", 403, ""),
         (1, "POST /input", with("content-length: 19"), get, 503, "retry-after: 1"),
         (0, "POST /input", with("content-length: 21"), &format!("{get}  "), 413, ""),
         (0, "POST /input", with("transfer-encoding: chunked"), "no chunk\r\n", 400, ""),
@@ -47,12 +49,12 @@ fn statuses_come_with_their_headers() {
 #[test]
 fn a_client_that_has_stopped_sending_gets_its_answer() {
     let nodes = Running::start("[limits]\nrequest_ms = 60000");
-    let post = |rest: &str| format!("POST /input HTTP/1.1\r\nhost: x\r\n{rest}");
+    let post = |rest: &str| format!("POST /input HTTP/1.1\r\nhost: localhost\r\n{rest}");
     let store = r#"{"Put":{"key":"a","value":"1"}}"#;
     let long = "x".repeat(20_000_000);
     for (request, status) in [
         ("GET /health HTTP/1.1\r\n\r\n".to_owned(), "400"),
-        ("GET /health HTTP/1.1\r\nhost: x\r\nhost: y\r\n\r\n".to_owned(), "400"),
+        ("GET /health HTTP/1.1\r\nhost: localhost\r\nhost: localhost\r\n\r\n".to_owned(), "400"),
         ("GET /health HTTP/1.0\r\n\r\n".to_owned(), "200"),
         (post(&format!("content-length: {}\r\n\r\n{store}", store.len())), "200"),
         (post("expect: 100-continue\r\ncontent-length: 50000000\r\n\r\n"), "413"),
@@ -66,6 +68,24 @@ fn a_client_that_has_stopped_sending_gets_its_answer() {
         stream.read_to_string(&mut response).unwrap();
         assert_eq!(response.split(' ').nth(1), Some(status), "{request:.100}: {response}");
     }
+}
+
+#[test]
+fn a_web_page_cannot_use_a_node() {
+    let nodes = Running::start("");
+    assert_eq!(nodes.call(put("a", "1")), Ok(Output::Stored));
+
+    let body = r#"{"Put":{"key":"a","value":"2"}}"#;
+    for headers in ["host: localhost\r\norigin: https://other.example", "host: other.example"] {
+        let mut stream = TcpStream::connect(nodes.cluster.nodes[0].http.as_ref().unwrap()).unwrap();
+        let request =
+            format!("POST /input HTTP/1.1\r\n{headers}\r\ncontent-length: {}\r\n\r\n{body}", body.len());
+        stream.write_all(request.as_bytes()).unwrap();
+        let mut line = [0; 12];
+        stream.read_exact(&mut line).unwrap();
+        assert_eq!(&line, b"HTTP/1.1 403", "{headers}");
+    }
+    assert_eq!(nodes.call(get("a")), Ok(found("1")));
 }
 
 #[test]

@@ -52,7 +52,7 @@ fn health_is_shown_when_all_connections_are_taken() {
     let address = nodes.cluster.nodes[0].http.as_ref().unwrap();
     let stall = |_| {
         let mut stream = TcpStream::connect(address).unwrap();
-        stream.write_all(b"POST /input HTTP/1.1\r\nhost: x\r\ncontent-length: 10\r\n\r\n{").unwrap();
+        stream.write_all(b"POST /input HTTP/1.1\r\nhost: localhost\r\ncontent-length: 10\r\n\r\n{").unwrap();
         stream
     };
     // A connection that has just ended may still count when the first of these arrive.

@@ -114,12 +114,12 @@ impl Store for Ours {
     }
 
     fn leader(&mut self) -> Result<usize> {
+        let secret = std::fs::read_to_string(self.program.cluster.with_file_name("secret"))?;
         let start = Instant::now();
         while start.elapsed() < Duration::from_secs(10) {
             for node in 0..3 {
-                let leads =
-                    state(self.port + 3 * node + 2).is_ok_and(|it| it.contains("\"role\":\"Leader\""));
-                if leads {
+                let state = state(self.port + 3 * node + 2, secret.trim());
+                if state.is_ok_and(|it| it.contains("\"role\":\"Leader\"")) {
                     return Ok(node.into());
                 }
             }
@@ -192,10 +192,11 @@ impl Store for Ours {
 }
 
 /// The state of the node whose HTTP port this is.
-fn state(port: u16) -> Result<String> {
+fn state(port: u16, secret: &str) -> Result<String> {
     let mut stream = TcpStream::connect(("127.0.0.1", port))?;
     stream.set_read_timeout(Some(Duration::from_secs(5)))?;
-    stream.write_all(b"GET /state HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")?;
+    let headers = format!("Host: localhost\r\nAuthorization: Bearer {secret}\r\nConnection: close");
+    stream.write_all(format!("GET /state HTTP/1.1\r\n{headers}\r\n\r\n").as_bytes())?;
     let mut state = String::new();
     stream.read_to_string(&mut state)?;
     Ok(state)

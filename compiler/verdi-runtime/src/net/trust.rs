@@ -116,8 +116,9 @@ async fn accept(
 pub(super) fn key(secret: &Secret, name: &str) -> Result<hmac::Key> {
     let text = match secret {
         Secret::Text(text) => text.clone(),
-        Secret::File(path) => std::fs::read_to_string(path)
-            .with_context(|| format!("cannot read {name} from `{}`", path.display()))?,
+        Secret::File(path) => std::fs::read_to_string(path).with_context(|| {
+            format!("cannot read {name} from `{}`; copy it from where `init` wrote it", path.display())
+        })?,
     };
     if text.trim().len() < 16 {
         bail!("{name} is too short: use at least 16 characters, or better 32 random ones");

@@ -1,9 +1,11 @@
+mod browsers;
+
 use super::metrics;
 use super::{Host, contacts};
 use crate::engine::{Answer, Refusal};
 use crate::net::operators::NoOperator;
 use crate::net::trust::{Trust, is_same};
-use crate::process::Process;
+use crate::process::{Identity, Process};
 use http_body_util::{BodyExt, Full, LengthLimitError, Limited};
 use hyper::body::{Body, Bytes, Incoming};
 use hyper::header::{
@@ -144,6 +146,12 @@ async fn answer<P: Process>(
     request: Request<Incoming>,
     visitor: &Visitor,
 ) -> hyper::Result<Reply> {
+    let own = host.cluster.nodes[host.me.index()].http.as_deref().unwrap_or_default();
+    if let Some(reason) = browsers::refusal(request.headers(), own, host.cluster.security.admits_anybody()) {
+        host.counters.strangers.add(1);
+        return Ok(text(StatusCode::FORBIDDEN, format!("{reason}\n")));
+    }
+
     let token = token(&request);
     let has_operators_secret = token.as_ref().is_some_and(|token| host.operators.is_secret(token));
     let is_allowed = has_operators_secret

@@ -134,7 +134,7 @@ async fn post(cluster: &Cluster, token: &str, input: &Input) -> u16 {
     let trust = Trust::new(&cluster.security).unwrap();
     let mut stream = trust.connect(cluster.nodes[0].http.as_ref().unwrap()).await.unwrap();
     let body = serde_json::to_string(input).unwrap();
-    let head = format!("host: x\r\nauthorization: Bearer {token}\r\ncontent-length: {}", body.len());
+    let head = format!("host: localhost\r\nauthorization: Bearer {token}\r\ncontent-length: {}", body.len());
     stream.write_all(format!("POST /input HTTP/1.1\r\n{head}\r\n\r\n{body}").as_bytes()).await.unwrap();
     stream.flush().await.unwrap();
     let mut line = [0; 12];

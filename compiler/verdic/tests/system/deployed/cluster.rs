@@ -125,7 +125,9 @@ impl Cluster {
         let mut stream =
             TcpStream::connect(("127.0.0.1", self.first_port + (node + 1) * PORTS_PER_NODE - 1)).ok()?;
         let head = format!(
-            "{route} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: {}",
+            "{route} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nAuthorization: Bearer {}\r\n\
+             Content-Length: {}",
+            self.folder.read("secret").trim(),
             body.len()
         );
         write!(stream, "{head}\r\n\r\n{body}").ok()?;

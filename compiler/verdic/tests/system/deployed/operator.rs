@@ -62,6 +62,7 @@ impl Store {
     /// The response of the first node to a request, which is given up to its headers.
     fn http(&self, start: &str, headers: &str, body: &str) -> String {
         let (mut stream, mut response, len) = (self.connect_http(), String::new(), body.len());
+        let headers = self.authorization() + headers;
         let request = format!("{start} HTTP/1.0\r\n{headers}Content-Length: {len}\r\n\r\n{body}");
         stream.write_all(request.as_bytes()).unwrap();
         stream.read_to_string(&mut response).unwrap();

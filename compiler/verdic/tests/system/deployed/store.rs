@@ -103,6 +103,12 @@ impl Store {
         (0..3).for_each(|node| self.serve(node));
     }
 
+    /// The header that lets an HTTP client in, with its line break.
+    pub fn authorization(&self) -> String {
+        let secret = std::fs::read_to_string(self.folder.path().join("secret")).unwrap();
+        format!("Authorization: Bearer {}\r\n", secret.trim())
+    }
+
     /// What a node has logged since its last start.
     pub fn log(&self, node: usize) -> String {
         std::fs::read_to_string(self.folder.path().join(format!("{node}.log"))).unwrap()
