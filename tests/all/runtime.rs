@@ -3,6 +3,7 @@
 mod bench;
 mod cluster;
 mod commands;
+mod doubles;
 mod embedded;
 mod folders;
 mod http;

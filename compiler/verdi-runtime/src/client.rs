@@ -6,6 +6,7 @@ mod driver;
 use crate::cluster::Cluster;
 use crate::conversation::Payload;
 use crate::net::handshake::{Introduction, Party, UNKNOWN};
+use crate::net::nonces::Dialled;
 use crate::net::trust::Trust;
 use crate::process::Process;
 use crate::service::{Number, Service};
@@ -124,6 +125,7 @@ pub(crate) fn introduction<P: Process>(cluster: &Cluster, listens: bool) -> Resu
         before: None,
         party: Party::Client { listens },
         trust: Trust::new(&cluster.security)?,
+        dialled: Dialled::default(),
         backup: UNKNOWN,
     })
 }

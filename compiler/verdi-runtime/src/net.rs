@@ -5,6 +5,7 @@
 
 pub(crate) mod frame;
 pub(crate) mod handshake;
+pub(crate) mod nonces;
 pub(crate) mod operators;
 pub(crate) mod outbox;
 pub(crate) mod request;

@@ -4,6 +4,7 @@
 //! available has been read. So the effects of many events share one write to the log, and one write to each connection.
 
 mod blocking;
+mod callback;
 mod clients;
 mod contacts;
 mod copy;
@@ -28,6 +29,7 @@ use crate::engine::{self, Action, Counters, Engine, PacketOf, Refusal, Stop};
 use crate::events::{EventLog, Rotated};
 use crate::journal::{Journal, JournalError, Opened};
 use crate::net::handshake::{Introduction, Party, UNKNOWN};
+use crate::net::nonces::Dialled;
 use crate::net::operators::Operators;
 use crate::net::trust::Trust;
 use crate::os::{StopRequests, ignore_hangups};
@@ -160,6 +162,7 @@ async fn run<P: Process>(
         before: P::BEFORE,
         party: Party::Node(me.index() as u32),
         trust: Trust::of_node(&cluster.security)?,
+        dialled: Dialled::default(),
         backup: UNKNOWN,
     };
     let operators = Operators::new(&cluster.security, &introduction.trust)?;

@@ -4,7 +4,7 @@ use crate::runtime::store::{Input, Output, Server, Store};
 use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::thread::JoinHandle;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tempfile::TempDir;
 use tokio::sync::oneshot;
 use verdi_runtime::Process;
@@ -83,6 +83,19 @@ impl Running {
         // This fails if the node has already stopped by itself.
         let _ = stop.send(());
         thread.join().unwrap()
+    }
+
+    /// Waits until a node says this about its readiness.
+    pub(crate) fn wait_for(&self, index: usize, what: &str) {
+        let since = Instant::now();
+        loop {
+            let (status, body) = self.http(index, "GET /ready", "");
+            if body.contains(what) {
+                return assert_eq!(status, if what == "ready" { 200 } else { 503 });
+            }
+            assert!(since.elapsed() < Duration::from_secs(60), "{body}");
+            std::thread::sleep(Duration::from_millis(20));
+        }
     }
 
     /// The result of a call by a new client. It has a minute, because a busy machine may let nodes wait for seconds.

@@ -3,22 +3,8 @@
 use crate::runtime::cluster::Running;
 use crate::runtime::store::{Output, Server, Store};
 use crate::runtime::{found, get, put};
-use std::time::{Duration, Instant};
 use verdi_runtime::backup::{backup, restore};
 use verdi_runtime::process::Identity;
-
-/// Waits until a node says this about its readiness.
-fn wait_for(nodes: &Running, index: usize, what: &str) {
-    let since = Instant::now();
-    loop {
-        let (status, body) = nodes.http(index, "GET /ready", "");
-        if body.contains(what) {
-            return assert_eq!(status, if what == "ready" { 200 } else { 503 });
-        }
-        assert!(since.elapsed() < Duration::from_secs(60), "{body}");
-        std::thread::sleep(Duration::from_millis(20));
-    }
-}
 
 #[test]
 fn a_node_that_has_lost_its_data_does_not_take_part() {
@@ -28,19 +14,19 @@ fn a_node_that_has_lost_its_data_does_not_take_part() {
     let data = nodes.cluster.nodes[2].data.clone();
     std::fs::rename(&data, data.with_extension("old")).unwrap();
     nodes.resume(2);
-    wait_for(&nodes, 2, "its data folder is new");
+    nodes.wait_for(2, "its data folder is new");
     assert_eq!(nodes.call(get("a")), Ok(found("1")));
     nodes.stop(2).unwrap();
     std::fs::remove_dir_all(&data).unwrap();
     std::fs::rename(data.with_extension("old"), &data).unwrap();
     nodes.resume(2);
-    wait_for(&nodes, 2, "ready");
+    nodes.wait_for(2, "ready");
 }
 
 #[test]
 fn a_new_cluster_waits_for_all_its_nodes() {
     let mut nodes = Running::start_some("", &[0, 1]);
-    wait_for(&nodes, 0, "Server[2] does not answer");
+    nodes.wait_for(0, "Server[2] does not answer");
     assert_eq!(nodes.http(0, "POST /input", r#"{"Get":{"key":"a"}}"#).0, 503);
     nodes.resume(2);
     assert_eq!(nodes.call(put("a", "1")), Ok(Output::Stored));
@@ -92,7 +78,7 @@ fn stopped_nodes_are_copied_from_their_folders() {
     for (stopped, value) in [(1, "one is stopped"), (3, "all are stopped")] {
         assert_eq!(nodes.call(put("a", value)), Ok(Output::Stored));
         for index in 0..3 {
-            wait_for(&nodes, index, "ready");
+            nodes.wait_for(index, "ready");
         }
         for index in 0..3 {
             nodes.stop(index).unwrap();

@@ -1,20 +1,21 @@
 //! The handshake at the beginning of a connection.
 //!
 //! Both ends send a greeting with their identity and protocol. Each then accepts or rejects the other. If the cluster has a secret,
-//! each also proves that it knows it, with an HMAC over both greetings, which contain 16 fresh random bytes each. This keeps out
+//! each also proves that it knows it, with an HMAC over both greetings, which contain a fresh nonce each. This keeps out
 //! strangers and misconfigured nodes. Only TLS protects against someone who can change the traffic.
 
 use super::Stream;
 use super::frame::{self, Frames};
+use super::nonces::{Dialled, Nonce};
 use super::trust::{Certificate, Trust};
 use crate::cluster::Cluster;
 use crate::translation::Translation;
 use anyhow::{Context, Result, bail, ensure};
 use ring::hmac;
-use ring::rand::{SecureRandom, SystemRandom};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::io;
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::io::{AsyncWrite, AsyncWriteExt, ReadHalf, WriteHalf};
 use tokio::net::TcpStream;
@@ -53,8 +54,8 @@ pub(crate) struct Hello {
     pub(crate) party: Party,
     /// Whether it will prove that it knows a secret.
     pub(crate) secret: bool,
-    /// Random bytes, which make the greeting unique.
-    pub(crate) nonce: [u8; 16],
+    /// It makes the greeting unique.
+    pub(crate) nonce: Nonce,
     /// [`Introduction::wire`], in little-endian order. Earlier releases have more random bytes here.
     pub(crate) wire: [u8; 8],
     /// The number of the backup that a node's cluster was restored from, in little-endian order. Version 0.1.0 has more random bytes here.
@@ -76,7 +77,7 @@ pub(crate) struct Greeted {
     pub(crate) before: Option<Translation>,
     /// See [`Introduction::backup`].
     pub(crate) backup: u64,
-    /// What shows whether the end that connected is an operator.
+    /// What shows whether the end that connected is an operator or a node.
     pub(crate) evidence: Evidence,
 }
 
@@ -88,6 +89,10 @@ pub(crate) struct Evidence {
     pub(super) own: Vec<u8>,
     /// The greeting of the other end.
     pub(super) other: Vec<u8>,
+    /// The nonce of the other end.
+    pub(crate) nonce: Nonce,
+    /// Keeps the nonce of this end among those that it has [dialled](Dialled).
+    _own_nonce: Arc<Nonce>,
 }
 
 /// How an end of a connection introduces itself.
@@ -101,6 +106,7 @@ pub(crate) struct Introduction {
     pub(crate) before: Option<Translation>,
     pub(crate) party: Party,
     pub(crate) trust: Trust,
+    pub(crate) dialled: Dialled,
     /// The number of the backup that the cluster was restored from; 0 if it was not, and [`UNKNOWN`] if this is not a node or has not
     /// taken part yet.
     pub(crate) backup: u64,
@@ -154,7 +160,8 @@ impl Introduction {
         let greet = async |before: Option<Translation>| {
             let greeting = async {
                 let (reader, writer) = tokio::io::split(self.trust.connect(address).await?);
-                self.exchange(Frames::new(reader, GREETING_MAX), writer, None, before, &expected).await
+                let frames = Frames::new(reader, GREETING_MAX);
+                self.exchange(frames, writer, self.dialled.draw()?, None, before, &expected).await
             };
             tokio::time::timeout(PATIENCE, greeting).await.context("no greeting within five seconds")?
         };
@@ -185,7 +192,8 @@ impl Introduction {
                     hello(&bytes).is_ok_and(|hello| hello.protocol == earlier.protocol).then_some(earlier);
                 greeting = Some(bytes);
             }
-            let mut greeted = self.exchange(frames, writer, greeting, before, expected).await?;
+            let nonce = Arc::new(Nonce::draw()?);
+            let mut greeted = self.exchange(frames, writer, nonce, greeting, before, expected).await?;
             greeted.evidence.certificate = certificate;
             Ok(greeted)
         };
@@ -213,19 +221,18 @@ impl Introduction {
         &self,
         mut frames: Incoming,
         mut writer: WriteHalf<Box<dyn Stream>>,
+        nonce: Arc<Nonce>,
         greeting: Option<Vec<u8>>,
         before: Option<Translation>,
         expected: impl Fn(Party) -> bool,
     ) -> Result<Greeted> {
         let protocol = before.map_or(self.protocol, |before| before.protocol);
-        let mut nonce = [0; 16];
-        SystemRandom::new().fill(&mut nonce).ok().context("the operating system provides no random bytes")?;
         let mine = Hello {
             cluster: self.cluster.clone(),
             protocol,
             party: self.party,
             secret: self.trust.secret.is_some(),
-            nonce,
+            nonce: *nonce,
             wire: self.wire.to_le_bytes(),
             backup: self.backup.to_le_bytes(),
         };
@@ -235,6 +242,7 @@ impl Introduction {
             Some(greeting) => greeting,
             None => frames.read().await.context("no greeting")?,
         };
+
         let judged = self.judge(&their_bytes, protocol, &expected);
         let proof = self.trust.secret.as_ref().map(|key| proof(key, &mine_bytes, &their_bytes));
         let answer = match &judged {
@@ -251,8 +259,15 @@ impl Introduction {
                 Rejection("it does not know the cluster's secret".into())
             );
         }
+
         let backup = u64::from_le_bytes(theirs.backup);
-        let evidence = Evidence { certificate: None, own: mine_bytes, other: their_bytes };
+        let evidence = Evidence {
+            certificate: None,
+            own: mine_bytes,
+            other: their_bytes,
+            nonce: theirs.nonce,
+            _own_nonce: nonce,
+        };
         Ok(Greeted { party: theirs.party, frames, writer, before, backup, evidence })
     }
 
@@ -324,7 +339,16 @@ mod tests {
     fn node(index: u32, protocol: u64, wire: u64) -> Introduction {
         let trust = Trust::new(&Security::default()).unwrap();
         let party = Party::Node(index);
-        Introduction { cluster: "test".into(), protocol, wire, before: None, party, trust, backup: 0 }
+        Introduction {
+            cluster: "test".into(),
+            protocol,
+            wire,
+            before: None,
+            party,
+            trust,
+            dialled: Dialled::default(),
+            backup: 0,
+        }
     }
 
     #[tokio::test]

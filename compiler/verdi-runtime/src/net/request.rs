@@ -1,5 +1,6 @@
 //! What nodes that start and the tools of operators ask a node, and its answers.
 
+use super::nonces::Nonce;
 use crate::folders::{Meeting, Standing};
 use crate::node::Position;
 use serde::{Deserialize, Serialize};
@@ -37,6 +38,20 @@ pub(crate) enum Request {
     /// The node with this name is lost, and its packets are to be dropped. The answer is a [`Standing`] once
     /// all that these packets have changed is on the disk, or a refusal. Earlier versions do not know this.
     Forget(String),
+    /// The answer says whether the node has opened the connection with this nonce. Only nodes with
+    /// [marked](Nonce::is_marked) nonces know this.
+    Vouch(Nonce),
+}
+
+impl Request {
+    /// The name of the node that shows its folder, if this is a visit.
+    pub(crate) fn visitor(&self) -> Option<&str> {
+        match self {
+            Self::Meet(folder) => Some(&folder.node),
+            Self::Visit(standing) | Self::Compare(standing) => Some(&standing.folder.node),
+            _ => None,
+        }
+    }
 }
 
 /// How a node answers another one that shows its folder.

@@ -16,9 +16,10 @@ use serde::de::DeserializeOwned;
 use std::io::ErrorKind;
 use std::rc::Rc;
 use std::time::Duration;
+use tokio::io::AsyncWrite;
 
-/// How long another node may take to answer.
-const PATIENCE: Duration = Duration::from_secs(2);
+/// How long another node may take to answer. On a new connection, it [calls back](super::callback) first.
+const PATIENCE: Duration = Duration::from_secs(3);
 
 /// A connection that is kept from one visit to the next.
 pub(super) struct Line {
@@ -54,7 +55,7 @@ pub(super) async fn visit<P: Process>(host: Rc<Host<P>>, node: P::Node, standing
 }
 
 /// Version 0.1.0 only knows nodes and clients. Any other error may be over in a moment.
-fn is_unaware(error: &anyhow::Error) -> bool {
+pub(super) fn is_unaware(error: &anyhow::Error) -> bool {
     format!("{error:#}").contains(NO_MESSAGE)
 }
 
@@ -115,6 +116,23 @@ impl Line {
         send(&mut self.greeted.writer, request).await?;
         self.greeted.frames.accept(CHUNK);
         self.greeted.frames.read().await
+    }
+}
+
+/// Refuses a visit without believing anything that it shows.
+pub(super) async fn turn_away<P: Process>(
+    host: &Host<P>,
+    visit: &Request,
+    reason: String,
+    writer: &mut (impl AsyncWrite + Unpin),
+) -> std::io::Result<()> {
+    host.counters.strangers.add(1);
+    let own = host.engine.borrow().standing();
+    let report = host.engine.borrow().report(host.now());
+    match visit {
+        Request::Meet(_) => send(writer, &EarlierWelcome { own: own.folder, answer: Err(reason) }).await,
+        Request::Visit(_) => send(writer, &Welcome { own, refusal: Some(reason) }).await,
+        _ => send(writer, &(Welcome { own, refusal: Some(reason) }, report)).await,
     }
 }
 

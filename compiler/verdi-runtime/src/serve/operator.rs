@@ -1,6 +1,6 @@
 //! Connections of nodes that start, and of the tools of operators. They use the port for clients.
 
-use super::{Host, copy, meeting};
+use super::{Host, callback, copy, meeting};
 use crate::cluster::Cluster;
 use crate::engine::{Answer, Engine, Refusal};
 use crate::folders::first_states::FirstStates;
@@ -68,9 +68,19 @@ pub(crate) async fn conditions(
 pub(super) async fn serve<P: Process>(host: &Rc<Host<P>>, greeted: Greeted) -> io::Result<()> {
     let Greeted { mut frames, mut writer, before, evidence, .. } = greeted;
     let mut is_operator = host.operators.admit(evidence.certificate.as_ref());
+    let mut confirmed = None;
     frames.accept(REQUEST_MAX);
     loop {
-        match frames.read::<Request>().await? {
+        let request = frames.read::<Request>().await?;
+        if let Some(visitor) = request.visitor().and_then(|name| named::<P::Node>(name).ok())
+            && confirmed.replace(visitor) != Some(visitor)
+            && let Err(error) = callback::confirm(host, visitor, evidence.nonce).await
+        {
+            return meeting::turn_away(host, &request, format!("{error:#}"), &mut writer).await;
+        }
+
+        match request {
+            Request::Vouch(nonce) => send(&mut writer, &host.introduction.dialled.redeem(&nonce)).await?,
             Request::Prove(proof) => {
                 is_operator |= host.operators.is_proof(&evidence, &proof);
                 if !is_operator {

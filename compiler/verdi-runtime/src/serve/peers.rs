@@ -1,21 +1,21 @@
 mod datagrams;
 
-use super::Host;
+use super::{Host, callback};
 use crate::cluster::{Cluster, Limits, Place};
 use crate::engine::{Counters, PacketOf, all};
 use crate::net::handshake::{Greeted, Incoming, Introduction, Party};
 use crate::net::outbox::Outbox;
 use crate::process::{Identity, Process};
 use crate::translation::Translation;
-use anyhow::Result;
+use anyhow::{Context, Result};
 use datagrams::Datagrams;
 use serde::Serialize;
 use std::cell::Cell;
 use std::io;
 use std::rc::Rc;
 use std::sync::Arc;
-use std::time::Duration;
-use tokio::net::TcpListener;
+use std::time::{Duration, Instant};
+use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Notify, Semaphore};
 
 /// While a longer message arrives, the timers of its receiver wait.
@@ -143,7 +143,6 @@ impl Link {
 
 /// Accepts connections of nodes with greater indices. Until they have greeted, the limit of the cluster file applies.
 async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener, introduction: Introduction) {
-    let me = host.me.index();
     let free = Arc::new(Semaphore::new(host.cluster.limits.connections.max(1)));
     loop {
         // The semaphore is never closed.
@@ -151,8 +150,7 @@ async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener, introducti
         let (stream, address) = super::next_connection(&listener).await;
         let (host, introduction) = (host.clone(), introduction.clone());
         host.tasks.clone().spawn(async move {
-            let later = |party| matches!(party, Party::Node(from) if from as usize > me);
-            let greeted = introduction.accept(stream, later).await;
+            let greeted = admit(&host, stream, &introduction).await;
             drop(permit);
             match greeted {
                 Ok(greeted) => serve(&host, greeted).await,
@@ -165,6 +163,22 @@ async fn accept<P: Process>(host: Rc<Host<P>>, listener: TcpListener, introducti
     }
 }
 
+/// Performs the handshake, and checks that the other end is the node that it names.
+async fn admit<P: Process>(
+    host: &Host<P>,
+    stream: TcpStream,
+    introduction: &Introduction,
+) -> Result<Greeted> {
+    let later = |party| match party {
+        Party::Node(from) if from as usize > host.me.index() => P::Node::from_index(from as usize),
+        _ => None,
+    };
+    let greeted = introduction.accept(stream, |party| later(party).is_some()).await?;
+    let node = later(greeted.party).context("it is no node")?;
+    callback::confirm(host, node, greeted.evidence.nonce).await?;
+    Ok(greeted)
+}
+
 /// Maintains a connection to a node with a smaller index.
 async fn dial<P: Process>(host: Rc<Host<P>>, to: P::Node, introduction: Introduction) {
     let Some(place) = host.cluster.nodes.get(to.index()) else { return };
@@ -173,8 +187,13 @@ async fn dial<P: Process>(host: Rc<Host<P>>, to: P::Node, introduction: Introduc
         let it = |party| party == Party::Node(to.index() as u32);
         match introduction.greet(&place.peers, it).await {
             Ok(greeted) => {
-                (wait, last_reason) = (BACK_OFF.0, String::new());
+                let since = Instant::now();
                 serve(&host, greeted).await;
+                last_reason.clear();
+                // A node that cannot confirm the connection closes it at once.
+                if since.elapsed() > BACK_OFF.1 {
+                    wait = BACK_OFF.0;
+                }
             }
             Err(error) => {
                 let reason = format!("{error:#}");

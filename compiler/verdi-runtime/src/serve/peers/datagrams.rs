@@ -47,6 +47,8 @@ pub(in crate::serve) struct Datagrams {
     scratch: RefCell<Vec<u8>>,
     /// Whether a message was too long.
     has_dropped: Cell<bool>,
+    /// Whether a datagram has come from another address than that of its node.
+    has_refused: Cell<bool>,
 }
 
 impl Datagrams {
@@ -71,6 +73,7 @@ impl Datagrams {
             nodes: RefCell::new(vec![None; P::Node::NAMES.len()]),
             scratch: RefCell::default(),
             has_dropped: Cell::new(false),
+            has_refused: Cell::new(false),
         })
     }
 
@@ -153,6 +156,16 @@ impl Datagrams {
             };
             host.moving().await;
             match self.open_datagram::<P>(buffer.get(..len).unwrap_or_default()) {
+                // Clients have the key too. If they may not do everything, the address tells nodes from them.
+                Ok((source, _)) if host.cluster.security.has_operators() && !self.is_at(source, address) => {
+                    host.counters.strangers.add(1);
+                    if !self.has_refused.replace(true) {
+                        tracing::warn!(
+                            "drops datagrams of {source} from {address}, which is not its address for peers. If \
+                             the network translates addresses, use `transport = \"tcp\"`"
+                        );
+                    }
+                }
                 Ok((source, packet)) => host.change(|engine, now| engine.packet(source, packet, now)),
                 Err(error) => {
                     host.counters.strangers.add(1);
@@ -160,6 +173,11 @@ impl Datagrams {
                 }
             }
         }
+    }
+
+    fn is_at(&self, node: impl Identity, address: SocketAddr) -> bool {
+        let canonical = |address: SocketAddr| (address.ip().to_canonical(), address.port());
+        self.nodes.borrow()[node.index()].map(canonical) == Some(canonical(address))
     }
 
     fn open_datagram<P: Process>(&self, datagram: &[u8]) -> io::Result<Received<P>> {
