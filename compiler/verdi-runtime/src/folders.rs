@@ -398,6 +398,11 @@ impl<D: Disk> Folders<D> {
         self.contents.epoch.unwrap_or(self.contents.marks.backup)
     }
 
+    /// Whether the cluster has begun with a backup.
+    pub(crate) fn is_restored(&self) -> bool {
+        self.contents.marks.backup != 0
+    }
+
     pub(crate) fn set_epoch(&mut self, epoch: u64) -> Result<(), JournalError> {
         if epoch == self.epoch() { Ok(()) } else { self.change(|contents| contents.epoch = Some(epoch)) }
     }

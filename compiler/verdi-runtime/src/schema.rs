@@ -7,12 +7,15 @@
 //! - `changes` has the names that the operator has renamed or discarded, and `misfits` those that need this.
 //! - `names` says which of these names need their types.
 //! - `json_input` reads the inputs of clients that know fewer fields.
+//! - `issued` finds the inputs that have a number which an output has given out.
 //! - `origin` identifies the program that has stored a state, and `history` has the changes since then.
 
 mod changes;
 mod decoding;
 mod encoding;
 mod history;
+#[cfg(feature = "net")]
+mod issued;
 #[cfg(feature = "net")]
 mod json_input;
 mod migration;
@@ -25,6 +28,8 @@ pub(crate) use changes::Changes;
 #[cfg_attr(not(feature = "net"), allow(unused_imports, reason = "only the command line has the option"))]
 pub(crate) use changes::parse_renaming;
 pub(crate) use history::{History, Step};
+#[cfg(feature = "net")]
+pub(crate) use issued::IssuedNumbers;
 #[cfg(feature = "net")]
 pub(crate) use json_input::read_input;
 pub(crate) use migration::{Migrated, MigrationError, Reading, StoredState, migrate};

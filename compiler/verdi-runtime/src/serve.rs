@@ -34,6 +34,7 @@ use crate::net::operators::Operators;
 use crate::net::trust::Trust;
 use crate::os::{StopRequests, ignore_hangups};
 use crate::process::{self, Identity, Process};
+use crate::schema::IssuedNumbers;
 use crate::succession::prepare_folder;
 use crate::{Fault, Time, clock};
 use anyhow::{Context, Result};
@@ -80,6 +81,7 @@ struct Host<P: Process> {
     counters: Rc<Counters>,
     latencies: Latencies,
     operators: Operators<P>,
+    issued_numbers: IssuedNumbers,
     engine: RefCell<ServedEngine<P>>,
     started: Instant,
     /// Notified when a turn is due.
@@ -227,6 +229,7 @@ async fn run<P: Process>(
         peers: Rc::new(peers),
         counters: engine.counters().clone(),
         operators,
+        issued_numbers: IssuedNumbers::of::<P::Output>(),
         latencies,
         engine: RefCell::new(engine),
         started,

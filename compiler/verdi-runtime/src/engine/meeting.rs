@@ -197,6 +197,10 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         (!self.is_new).then(|| self.folders.epoch())
     }
 
+    pub(crate) fn is_restored(&self) -> bool {
+        self.folders.is_restored()
+    }
+
     /// Whether the start of a node with this mark is the last that this one has seen.
     pub(crate) fn has_seen(&self, node: P::Node, mark: u64) -> bool {
         self.folders.mark_of(node.name()) == Some(mark)

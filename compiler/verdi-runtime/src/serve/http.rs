@@ -1,4 +1,5 @@
 mod browsers;
+mod epochs;
 
 use super::metrics;
 use super::{Host, contacts};
@@ -6,6 +7,7 @@ use crate::engine::{Answer, Refusal};
 use crate::net::operators::NoOperator;
 use crate::net::trust::{Trust, is_same};
 use crate::process::{Identity, Process};
+use epochs::{EPOCH, epoch};
 use http_body_util::{BodyExt, Full, LengthLimitError, Limited};
 use hyper::body::{Body, Bytes, Incoming};
 use hyper::header::{
@@ -48,10 +50,6 @@ const METHODS: [Method; 9] = [
     Method::TRACE,
     Method::PATCH,
 ];
-
-/// The header with the number that tells a cluster from one that was restored or founded again. Those give out the same numbers of
-/// sessions and leases, so a request with another epoch is refused.
-const EPOCH: &str = "verdi-epoch";
 
 const ROUTES: &str = "there are POST /input, GET /health, GET /ready, GET /metrics and GET /state\n";
 
@@ -192,11 +190,6 @@ async fn answer<P: Process>(
     Ok(reply)
 }
 
-/// The value of the header [`EPOCH`], once the node has started.
-fn epoch<P: Process>(host: &Host<P>) -> Option<HeaderValue> {
-    host.engine.borrow().epoch().map(HeaderValue::from)
-}
-
 /// Whether a request has as many `Host` headers as RFC 9112, 3.2 asks for.
 fn names_host(request: &Request<Incoming>) -> bool {
     match request.headers().get_all(HOST).iter().count() {
@@ -263,7 +256,7 @@ fn health<P: Process>(host: &Host<P>) -> Reply {
 }
 
 async fn input<P: Process>(host: &Host<P>, request: Request<Incoming>, is_operator: bool) -> Reply {
-    let expected = request.headers().get(EPOCH).cloned();
+    let shown = request.headers().get(EPOCH).cloned();
     let (body, limit) = (request.into_body(), host.cluster.limits.input_bytes);
     // Reading the body would ask for it with `100 Continue`.
     if body.size_hint().lower() > limit as u64 {
@@ -288,19 +281,15 @@ async fn input<P: Process>(host: &Host<P>, request: Request<Incoming>, is_operat
             return text(StatusCode::BAD_REQUEST, format!("this is no input of the system: {error}\n"));
         }
     };
+
     if !is_operator && host.operators.is_command(&input) {
         super::operator::log_refusal("a command");
         return text(StatusCode::FORBIDDEN, format!("{NoOperator}\n"));
     }
-    match (expected, epoch(host)) {
-        (Some(_), None) => return declined(&Refusal::NotNow("it has not started yet".into())),
-        (Some(expected), Some(epoch)) if expected != epoch => {
-            let reason = "this cluster was restored or founded again since that `Verdi-Epoch`: register again, and forget the \
-                          numbers that it gave you\n";
-            return text(StatusCode::PRECONDITION_FAILED, reason.into());
-        }
-        _ => {}
+    if let Some(refusal) = epochs::refusal(host, shown, &input) {
+        return refusal;
     }
+
     let answer = match host.call(input, body.len()).await {
         Ok(answer) => answer.ok_or(()),
         Err(Refusal::Harmful(reason)) => return text(StatusCode::CONFLICT, format!("{reason}\n")),

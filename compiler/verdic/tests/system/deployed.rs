@@ -70,7 +70,7 @@ fn keys_of_an_upgraded_store_expire() {
     assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
     let emit =
         ["examples/kv_raft.verdi", "--system", "LeasedStore", "--upgrade-from", &folder.path("earlier")];
-    passes("leased", &emit, include_str!("deployed/leases.rs"), 3);
+    passes("leased", &emit, include_str!("deployed/leases.rs"), 4);
 }
 
 #[test]

@@ -45,6 +45,20 @@ fn folders_and_backups_of_the_third_release_open() {
 }
 
 #[test]
+fn a_lease_from_before_a_restore_does_not_end_another() {
+    let mut store = Store::start();
+    store.eventually(&["put", "a", "1"]);
+    store.succeeds(&["backup", "copy"]);
+    let granted = store.eventually(&["grant", "1h"]);
+    store.restore("copy");
+    assert_eq!(store.eventually(&["grant", "1h", "--node", "0"]), granted);
+
+    let response = store.http("POST /input", "", r#"{"Revoke":{"lease":1}}"#);
+    assert!(response.contains(" 428 ") && response.contains("`lease`"), "{response}");
+    assert_eq!(store.eventually(&["keep-alive", "1"]), "Renewed\n");
+}
+
+#[test]
 fn no_leader_follows_a_wrong_date() {
     let report = Store::new().succeeds(&["simulate", "--seeds", "4"]);
     assert!(report.contains("wrong-date"), "{report}");

@@ -4,7 +4,6 @@ mod store;
 
 use futures_util::future::join_all;
 use kv::{Input, Member, Node, Output};
-use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::path::PathBuf;
 use std::process::Command;
@@ -54,19 +53,17 @@ impl Store {
         }
     }
 
-    fn connect_http(&self) -> TcpStream {
-        TcpStream::connect(Cluster::read::<Node>(&self.file()).unwrap().nodes.remove(0).http.unwrap())
-            .unwrap()
-    }
-
-    /// The response of the first node to a request, which is given up to its headers.
-    fn http(&self, start: &str, headers: &str, body: &str) -> String {
-        let (mut stream, mut response, len) = (self.connect_http(), String::new(), body.len());
-        let headers = self.authorization() + headers;
-        let request = format!("{start} HTTP/1.0\r\n{headers}Content-Length: {len}\r\n\r\n{body}");
-        stream.write_all(request.as_bytes()).unwrap();
-        stream.read_to_string(&mut response).unwrap();
-        response
+    /// Repeats an input while the node declines it, or has no answer in time.
+    fn post_until_taken(&self, headers: &str, input: &str) -> String {
+        let since = Instant::now();
+        loop {
+            let response = self.http("POST /input", headers, input);
+            if response.starts_with("HTTP/1.0 200 ") {
+                return response;
+            }
+            assert!(response.starts_with("HTTP/1.0 50") && since.elapsed() < PATIENCE, "{response}");
+            std::thread::sleep(Duration::from_millis(50));
+        }
     }
 
     fn client(&self) -> Client<Member> {
@@ -398,10 +395,21 @@ fn an_http_client_can_tell_that_the_store_was_restored() {
 
     store.succeeds(&["backup", "copy"]);
     store.restore("copy");
-    store.eventually(&["get", "a", "--node", "0"]);
+    for node in ["2", "1", "0"] {
+        store.eventually(&["get", "a", "--node", node]);
+    }
     let response = store.http("POST /input", &epoch, r#"{"Delete":{"key":"a"}}"#);
     assert!(response.contains(" 412 "), "{response}");
+
+    // Only a request with the number of a session needs the header.
+    let numbered = r#"{"Request":{"client":1,"number":9,"done":9,"input":{"Delete":{"key":"a"}}}}"#;
+    let response = store.http("POST /input", "", numbered);
+    assert!(response.contains(" 428 ") && response.contains("`client`"), "{response}");
     assert_eq!(store.eventually(&["get", "a"]), "Found(value: \"1\")\n");
+
+    let registered = store.post_until_taken("", r#""Register""#);
+    let epoch = registered.lines().find(|line| line.starts_with("verdi-epoch")).unwrap().to_owned() + "\r\n";
+    assert!(store.post_until_taken(&epoch, numbered).ends_with("\"Deleted\"\n"));
 }
 
 #[test]

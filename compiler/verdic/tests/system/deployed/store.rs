@@ -4,6 +4,8 @@
 
 mod ports;
 
+use std::io::{Read, Write};
+use std::net::TcpStream;
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
@@ -16,6 +18,7 @@ pub const PATIENCE: Duration = Duration::from_secs(60);
 pub struct Store {
     pub folder: TempDir,
     pub nodes: [Option<Child>; 3],
+    first_port: u16,
 }
 
 impl Drop for Store {
@@ -36,7 +39,7 @@ impl Store {
     pub fn new() -> Self {
         // Each node uses three ports that follow one another.
         let port = ports::free_ports(9);
-        let store = Self { folder: TempDir::new().unwrap(), nodes: [None, None, None] };
+        let store = Self { folder: TempDir::new().unwrap(), nodes: [None, None, None], first_port: port };
         store.succeeds(&["init", "--port", &port.to_string()]);
         store
     }
@@ -103,10 +106,21 @@ impl Store {
         (0..3).for_each(|node| self.serve(node));
     }
 
-    /// The header that lets an HTTP client in, with its line break.
-    pub fn authorization(&self) -> String {
+    /// Connects to the first node's port for HTTP.
+    pub fn connect_http(&self) -> TcpStream {
+        TcpStream::connect(("127.0.0.1", self.first_port + 2)).unwrap()
+    }
+
+    /// The response of the first node to a request, which is given up to its headers.
+    pub fn http(&self, start: &str, headers: &str, body: &str) -> String {
         let secret = std::fs::read_to_string(self.folder.path().join("secret")).unwrap();
-        format!("Authorization: Bearer {}\r\n", secret.trim())
+        let headers = format!("{headers}Authorization: Bearer {}\r\nContent-Length: {}", secret.trim(), body.len());
+        let mut stream = self.connect_http();
+        stream.write_all(format!("{start} HTTP/1.0\r\n{headers}\r\n\r\n{body}").as_bytes()).unwrap();
+
+        let mut response = String::new();
+        stream.read_to_string(&mut response).unwrap();
+        response
     }
 
     /// What a node has logged since its last start.
