@@ -20,6 +20,7 @@ mod metrics;
 pub(crate) mod operator;
 mod packet;
 mod peers;
+pub(crate) mod rehearsal;
 mod requests;
 mod tasks;
 
@@ -179,13 +180,17 @@ async fn run<P: Process>(
         Transport::Udp => (Peers::datagrams::<P>(&place, me, &introduction).await?, None),
     };
 
-    let (call_pool, outcomes) = match P::implementation(me) {
+    let runs_extern_code = rehearsal::runs_extern_code(&cluster);
+    let (call_pool, outcomes) = match P::implementation(me).filter(|_| runs_extern_code) {
         Some(code) => Some(CallPool::start(code, me).await?).unzip(),
         None => (None, None),
     };
 
     let folder = data_folder(&place)?;
-    let Opened { node, journal, fresh } = open_journal::<P>(&folder, &cluster.name, me)?;
+    let Opened { node, journal, fresh } = match runs_extern_code {
+        true => open_journal::<P>(&folder, &cluster.name, me)?,
+        false => open_handlers_journal::<P>(&folder, &cluster.name, me)?,
+    };
     if place.spare && !fresh {
         tracing::warn!(
             "{me} has run: remove its `spare = true` from the cluster files, or emptied nodes may form another cluster without it"
@@ -270,7 +275,14 @@ fn open_journal<P: Process>(folder: &Folder, cluster: &str, me: P::Node) -> Resu
     if process::is_extern::<P>(me) {
         return Ok(Journal::open_extern(folder.clone(), cluster, me, seed()?)?);
     }
+    open_handlers_journal(folder, cluster, me)
+}
 
+fn open_handlers_journal<P: Process>(
+    folder: &Folder,
+    cluster: &str,
+    me: P::Node,
+) -> Result<Opened<P, Folder>> {
     if let Some(details) = clock::during(machine_time(), || prepare_folder::<P>(folder, cluster, me)).0? {
         tracing::info!("took over the data of the program before this one{details}");
     }

@@ -4,6 +4,8 @@
 //! From time to time, a new condition is drawn for each node and for each link between two nodes. Once, the cluster is replaced by a backup
 //! of itself. At the end, all failures are removed, and every node must recover. `verdic` then judges the
 //! history.
+//!
+//! Extern nodes run their models.
 
 mod clients;
 mod links;
@@ -29,6 +31,8 @@ use std::path::PathBuf;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout};
 
+/// The name of the cluster.
+const NAME: &str = "torture";
 /// The time between two changes of conditions, in milliseconds.
 const INTERVAL_MS: std::ops::Range<u64> = 100..2_500;
 /// One of so many changes of a node's condition is the loss of its disk.
@@ -214,5 +218,5 @@ fn file<S: Service>(places: &[[u16; 3]], events: bool) -> String {
              http = \"127.0.0.1:{http}\"\ndata = \"data/{index}\"\n"
             )
         });
-    format!("name = \"torture\"\nlog.events = {events}\n{}", nodes.collect::<String>())
+    format!("name = {NAME:?}\nlog.events = {events}\n{}", nodes.collect::<String>())
 }

@@ -1,6 +1,7 @@
-use super::Settings;
+use super::{NAME, Settings};
 use crate::Random;
 use crate::os::{self, Signal};
+use crate::serve::rehearsal;
 use crate::service::Service;
 use anyhow::{Context, Result};
 use std::fs::File;
@@ -84,6 +85,7 @@ impl Machine {
             .arg(&self.program)
             .args(["serve", self.name, "--cluster"])
             .arg(&self.file)
+            .env(rehearsal::VARIABLE, NAME)
             .stdin(Stdio::null())
             .stdout(if self.events.is_some() { Stdio::piped() } else { Stdio::null() })
             .stderr(Stdio::piped())

@@ -4,6 +4,7 @@ use super::machines::Machine;
 use super::{Settings, backup};
 use crate::Random;
 use crate::cluster::Cluster;
+use crate::engine::all;
 use crate::service::Service;
 use crate::sim::Restored;
 use anyhow::{Context, Result};
@@ -35,6 +36,7 @@ pub(super) struct Restoration {
 
 impl Restoration {
     /// Draws the times. Event logs cannot be followed across a restoration, and a backup belongs to one program.
+    /// It also lacks the state of an extern node's model.
     pub(super) fn new<S: Service>(
         settings: &Settings<S>,
         cluster: &Cluster,
@@ -45,7 +47,9 @@ impl Restoration {
         for (place, machine) in cluster.nodes.iter_mut().zip(machines) {
             place.data.clone_from(&machine.data);
         }
-        let is_possible = S::DURABLE && !settings.events && settings.successor.is_none();
+
+        let has_extern = all::<S>().any(|node| S::implementation(node).is_some());
+        let is_possible = S::DURABLE && !settings.events && settings.successor.is_none() && !has_extern;
         let mut draw = |percent: Range<u64>| {
             let drawn = percent.start + random.below(percent.end - percent.start);
             if is_possible { settings.time.mul_f64(drawn as f64 / 100.0) } else { Duration::MAX }

@@ -19,8 +19,9 @@ fn a_saga_that_is_killed_halfway_undoes_its_calls_and_repeats_none() {
     let printed = texts(PAGE, "text,deployed");
     let mut service = saga.start_service();
 
-    // A simulation runs the model.
+    // A simulation and a torture run the model.
     succeed(&mut saga.program(&["simulate", "--seeds", "1", "--faults", "none"]));
+    succeed(&mut saga.program(&["torture", "--minutes", "0.02", "--seed", "9"]));
     assert_eq!(saga.requests(), "");
 
     succeed(&mut saga.program(&["init", "--port", &free_ports(9).to_string()]));
