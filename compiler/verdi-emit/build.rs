@@ -1,4 +1,5 @@
-//! Generates a list of the files of `verdi-runtime`, of which emitted crates can contain a copy.
+//! Generates a list of the files of `verdi-runtime`, of which emitted crates can contain a copy, and the
+//! declarations of the modules that this crate shares with it.
 
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
@@ -29,7 +30,15 @@ fn main() -> std::io::Result<()> {
         );
     }
     let out = std::env::var_os("OUT_DIR").map(PathBuf::from).unwrap_or_default();
-    std::fs::write(out.join("runtime.rs"), list + "]")
+    std::fs::write(out.join("runtime.rs"), list + "]")?;
+
+    let mut shared = String::new();
+    for module in ["outline", "pairing"] {
+        let path = root.join("src").join(module).with_extension("rs").display().to_string();
+        let allowed = "#[allow(dead_code, reason = \"only the runtime needs some items\")]";
+        let _ = writeln!(shared, "{allowed}\n#[path = {path:?}]\nmod {module};");
+    }
+    std::fs::write(out.join("shared.rs"), shared)
 }
 
 fn collect_files(folder: &Path, files: &mut Vec<PathBuf>) -> std::io::Result<()> {

@@ -43,8 +43,6 @@ pub enum FieldRole {
     Processes,
     /// Under `durable inner`: whether the timer at this position is armed, even while the node is down.
     Armed(u32),
-    /// Under `durable inner`: the durations with which a timer or its waits begin again after a reboot.
-    Durations,
     /// Under `durable inner`, in checks and tests: false from a crash until the reboot.
     Up,
 }

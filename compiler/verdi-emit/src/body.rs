@@ -82,6 +82,8 @@ pub(crate) struct Body<'e, 'a> {
     span: Span,
     /// The result of code that tries handlers, which it reaches if none takes the input.
     unhandled_result: Option<&'a Expr>,
+    /// Whether the next loop is the one in which a timer looks for a wait to end.
+    seeks_wait: bool,
     /// Whether any emitted expression can fault.
     pub(crate) faults: bool,
     /// Parameters that some code clones because it needs to own them.
@@ -117,6 +119,7 @@ impl<'e, 'a> Body<'e, 'a> {
             overwritten: None,
             span: code.body.span,
             unhandled_result: None,
+            seeks_wait: false,
             faults: false,
             cloned_params: BTreeSet::new(),
         }
@@ -131,6 +134,17 @@ impl<'e, 'a> Body<'e, 'a> {
             return format!("{name}: &{ty}");
         }
         format!("{}{name}: {ty}", self.mutable(param))
+    }
+
+    /// Keeps variables from having some names.
+    pub(crate) fn reserve(&mut self, names: &[&str]) {
+        self.scope.extend(names.iter().map(|name| (*name).to_owned()));
+    }
+
+    /// Declares a variable that other code binds to a reference. Returns its name.
+    pub(crate) fn reference(&mut self, local: LocalId) -> String {
+        self.references.insert(local);
+        self.bind(local)
     }
 
     /// Binds a variable and returns its name, which starts with `_` if the variable is unused.
@@ -188,7 +202,12 @@ impl<'e, 'a> Body<'e, 'a> {
 
     /// The initial value of a field.
     pub(crate) fn initial(&mut self) -> String {
-        self.owned(&self.code.body).text()
+        self.value_of(&self.code.body)
+    }
+
+    /// The code for a value that the surrounding code owns.
+    pub(crate) fn value_of(&mut self, e: &'a Expr) -> String {
+        self.owned(e).text()
     }
 
     /// An expression whose value the surrounding code can own.
@@ -231,7 +250,7 @@ impl<'e, 'a> Body<'e, 'a> {
     }
 
     /// A reference to the value of an expression.
-    fn borrowed(&mut self, e: &'a Expr) -> String {
+    pub(crate) fn borrowed(&mut self, e: &'a Expr) -> String {
         self.borrowed_before(e, &[])
     }
 

@@ -6,9 +6,11 @@ use crate::external::ExternMachine;
 use crate::names::{self, bare, camel};
 use crate::package::ALLOWED_IN_TYPES;
 use crate::recursion::NESTED;
+use crate::waits::stored_name;
 use rustc_hash::FxHashMap;
 use std::cell::Cell;
 use std::fmt::Write;
+use verdi_core::DataRole;
 use verdi_hir::hir::{CtorRef, Ty, TypeId, Variant};
 
 /// The variant of `Input` and `Output` for a value of the earlier program. No name of the source becomes this
@@ -319,8 +321,8 @@ impl<'a> Emitter<'a> {
         match def.ctors.as_slice() {
             [only] => {
                 // The schema needs the name of the constructor, in case the type gets a second one.
-                let label =
-                    if is_made || verdi_core::is_hidden(&def.name) { &name } else { only.name.as_str() };
+                let is_nameless = (is_made || verdi_core::is_hidden(&def.name)) && def.role != DataRole::Wait;
+                let label = if is_nameless { &name } else { stored_name(only) };
                 text.push_str(&renamed(label, &name));
                 let _ = write!(text, "pub struct {name}{params} {{");
                 self.fields(text, Declared { rust_type: &name, label }, only, "pub ", CtorRef::Data(id, 0));
@@ -370,7 +372,7 @@ impl<'a> Emitter<'a> {
             text.push_str(&self.doc(variant.span, ""));
 
             // The identifier of a place keeps its line: it is public, and Rust has no aliases for variants.
-            let label = variant.role.place_names().map_or(&variant.name, |names| &names.stored);
+            let label = stored_name(variant);
             text.push_str(&renamed(label, &names[position]));
             text.push_str(&names[position]);
             if !variant.fields.is_empty() {

@@ -2,14 +2,15 @@
 //! the user implements it. The kind's own module stays as it is, because simulations and tests run the model.
 
 mod eligibility;
+mod wrapped;
 
 use crate::external::fill;
 use crate::names::{NameScope, Names, bare, file_name, labels, snake};
-use crate::{Emitter, Layout};
+use crate::{Emitter, Layout, Source};
 use std::collections::BTreeSet;
 use std::fmt::Write;
 use verdi_diagnostics::Diagnostic;
-use verdi_hir::hir::{Call, CtorRef, Kind, KindId, System};
+use verdi_hir::hir::{Call, CtorRef, Kind, KindId, Program, SystemId, Ty};
 
 /// The first line of the module with the traits.
 const ABOUT: &str = "The traits of the extern nodes. Your code implements them in the submodules.";
@@ -17,6 +18,7 @@ const ABOUT: &str = "The traits of the extern nodes. Your code implements them i
 /// The kinds whose calls the user's code answers.
 #[derive(Clone)]
 pub(crate) struct ExternKinds {
+    /// In the innermost system.
     ids: BTreeSet<KindId>,
     /// The module with the traits.
     pub(crate) module: String,
@@ -25,14 +27,15 @@ pub(crate) struct ExternKinds {
 impl ExternKinds {
     /// Looks up the kinds that `--extern` names. `None` if it names none.
     pub(crate) fn of(
-        system: &System,
-        requested: &[String],
+        program: &Program,
+        system: SystemId,
+        source: &Source<'_>,
         names: &mut Names,
     ) -> Result<Option<Self>, Vec<Diagnostic>> {
         let mut ids = BTreeSet::new();
         let mut errors = Vec::new();
-        for name in BTreeSet::from_iter(requested) {
-            match eligibility::find(system, name) {
+        for name in BTreeSet::from_iter(source.extern_kinds) {
+            match eligibility::find(program, system, name) {
                 Ok(id) => {
                     ids.insert(id);
                 }
@@ -69,7 +72,7 @@ struct CallMethods {
     arms: String,
 }
 
-impl Emitter<'_> {
+impl<'a> Emitter<'a> {
     pub(crate) fn is_extern_kind(&self, kind: &Kind) -> bool {
         self.source.extern_kinds.iter().any(|name| name == kind.name.as_str())
     }
@@ -86,7 +89,10 @@ impl Emitter<'_> {
     pub(crate) fn extern_files(&mut self, layout: Layout) -> ExternFiles {
         let mut files = ExternFiles::default();
         let Some(ExternKinds { ids, module }) = self.extern_kinds.clone() else { return files };
-        let system = self.system;
+        let system = self.innermost();
+        let message = self.innermost_message();
+        let message = self.ty(&message);
+        let is_wrapped = self.has_wrapped_extern_kinds();
         let mut submodules = NameScope::from_iter(["r#mod", "std", "verdi_runtime"]);
         let mut text = IMPORTS.to_owned();
         let mut lookups = String::new();
@@ -104,6 +110,9 @@ impl Emitter<'_> {
                 ("is", &names.is()),
                 ("own", &own),
                 ("bare", bare(&own)),
+                ("message", &message),
+                ("key", if is_wrapped { "key" } else { "_" }),
+                ("repetition", if is_wrapped { REPEATED } else { NOT_REPEATED }),
                 ("arms", &methods.arms),
                 ("stubs", &methods.stubs),
                 ("declarations", &methods.declarations),
@@ -129,47 +138,63 @@ impl Emitter<'_> {
     }
 
     fn call_methods(&mut self, kind: KindId) -> CallMethods {
-        let system = self.system;
         let mut names = NameScope::from_iter(["new"]);
         let mut methods = CallMethods::default();
-
-        // Each request is followed by its answer.
-        let requests = (system.members.first_request()..).step_by(2);
-        for (call, request) in system.members.calls.iter().zip(requests).filter(|(call, _)| call.kind == kind)
-        {
+        for (call, request) in self.requests_to(kind) {
             let method = names.unique(snake(&call.request.name));
             self.add_call_method(&mut methods, call, request, &method);
         }
         methods
     }
 
+    /// The calls of a kind of the innermost system, each with the position of its request among the messages.
+    fn requests_to(&self, kind: KindId) -> impl Iterator<Item = (&'a Call, u32)> + use<'a> {
+        let members = &self.innermost().members;
+        // Each request is followed by its answer.
+        let requests = (members.first_request()..).step_by(2);
+        members.calls.iter().zip(requests).filter(move |(call, _)| call.kind == kind)
+    }
+
+    /// The constructor of a message of the innermost system, and its fields.
+    fn innermost_ctor(&self, position: u32) -> (CtorRef, &'a [(smol_str::SmolStr, Ty)]) {
+        match self.innermost_message() {
+            Ty::Data(id, _) => (CtorRef::Data(id, position), &self.program.types[id].ctors[position as usize].fields),
+            _ => (CtorRef::Message(position), &self.system.members.messages[position as usize].fields),
+        }
+    }
+
     /// Adds the code for a call, whose request is at a position among the messages.
     fn add_call_method(&mut self, methods: &mut CallMethods, call: &Call, request: u32, method: &str) {
         let name = call.request.name.as_str();
-        let mut locals = NameScope::from_iter(["service", "asker", "ticket"]);
-        let mut params = String::new();
+        let ((request, all), (answer, answer_fields)) = (self.innermost_ctor(request), self.innermost_ctor(request + 1));
+        let declared = &all[..call.request.fields.len()];
+        let has_key = self.has_wrapped_extern_kinds();
+
+        let mut locals = NameScope::from_iter(["service", "asker", "ticket"].into_iter().chain(has_key.then_some("key")));
+        let mut params = if has_key { ", key: &str".to_owned() } else { String::new() };
         let mut fields = Vec::new();
-        for ((_, ty), label) in call.request.fields.iter().zip(labels(&call.request.fields)) {
+        for ((_, ty), label) in declared.iter().zip(labels(declared)) {
             let field = locals.unique(label);
             let _ = write!(params, ", {field}: {}", self.ty(ty));
             fields.push(field);
         }
 
-        let result = call.result.as_ref().map_or_else(|| "()".to_owned(), |ty| self.ty(ty));
+        let result = call.result.as_ref().map_or_else(|| "()".to_owned(), |_| self.ty(&answer_fields[0].1));
         let head = format!("fn {method}(&self, asker: Node{params}) -> Result<{result}>");
         let doc = self.doc(call.span, &format!("`on call {name}`."));
         let _ = writeln!(methods.declarations, "{doc}{head};\n");
         let _ = writeln!(methods.stubs, "{head} {{ Err(\"it is not implemented\".into()) }}\n");
 
-        let run =
-            format!("{}::{method}(service, asker, {})", self.names.kinds[&call.kind].ty, fields.join(", "));
+        let key = if has_key { "key, " } else { "" };
+        let run = format!("{}::{method}(service, asker, {key}{})", self.names.kinds[&call.kind].ty, fields.join(", "));
+        fields.resize(all.len() - 1, "_".to_owned());
         fields.push("ticket".to_owned());
-        let pattern = self.make(CtorRef::Message(request), fields);
-        let (binding, answer) = match call.result {
+        let pattern = self.ctor_pattern(request, &fields);
+        let (binding, values) = match call.result {
             Some(_) => ("let value = ", vec!["value".to_owned(), "ticket".to_owned()]),
             None => ("", vec!["ticket".to_owned()]),
         };
-        let answer = self.make(CtorRef::Message(request + 1), answer);
+        let answer = self.make(answer, values);
         let _ = writeln!(
             methods.arms,
             "{pattern} => {{ {binding}verdi_runtime::external::named({name:?}, {run})?; \
@@ -195,7 +220,7 @@ pub mod <own>;
 
 /// The calls of `<kind>`. They run on threads of their own, and may block.
 ///
-/// If a call returns an error or panics, the node that asked gets no answer.
+<repetition>
 pub trait <name>: std::marker::Send + std::marker::Sync + std::marker::Sized + 'static {
     /// The number of calls that may run at once. Further ones wait in a queue.
     const CONCURRENT_CALLS: usize = 32;
@@ -206,10 +231,16 @@ pub trait <name>: std::marker::Send + std::marker::Sync + std::marker::Sized + '
     <declarations>
 }
 
-fn call_<bare>(service: &<own>::<name>, request: Message, asker: Node) -> Result<Option<Message>> {
+fn call_<bare>(service: &<own>::<name>, request: <message>, asker: Node, <key>: &str) -> Result<Option<<message>>> {
     match request { <arms> _ => Ok(None) }
 }
 ";
+
+const NOT_REPEATED: &str = "/// If a call returns an error or panics, the node that asked gets no answer.";
+
+const REPEATED: &str = "\
+/// A call runs again if it returns an error or panics, or if the node stops before it has stored the result.
+/// Every repetition has the same `key`, and no other call has it. Pass it on as an idempotency key.";
 
 const LOOKUP_RESULT: &str = "Option<verdi_runtime::external::Implementation<Member>>";
 

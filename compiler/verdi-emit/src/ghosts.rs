@@ -5,9 +5,9 @@ use crate::forms::{Form, bound_variables, is_empty};
 use crate::procs::Procs;
 use crate::simplify::simplify;
 use rustc_hash::FxHashSet;
-use verdi_core::Span;
+use verdi_core::{FieldRole, Span};
 use verdi_hir::hir::{
-    Condition, Expr, ExprKind, FieldId, Kind, LocalId, Pattern, PatternKind, Place, PlaceRoot, ProcId, Stmt,
+    Condition, Expr, ExprKind, Field, FieldId, Kind, LocalId, Members, Pattern, PatternKind, Place, PlaceRoot, ProcId, Stmt,
     StmtKind, Ty,
 };
 use verdi_hir::visit::{self, TreeNode, Visitor, VisitorMut};
@@ -17,14 +17,32 @@ use verdi_hir::visit::{self, TreeNode, Visitor, VisitorMut};
 /// # Errors
 /// A place where ghost state cannot be removed, and what is there.
 pub(crate) fn without_ghosts(kind: &Kind) -> Result<Kind, (Span, &'static str)> {
+    let (kind, kept) = without(kind, FxHashSet::default());
+    kept.map_or(Ok(kind), Err)
+}
+
+/// Returns a kind that has no ghost state without the code that arms the timers of its waits. A deployed node
+/// knows when each wait is due.
+pub(crate) fn without_wait_timers(kind: &Kind, members: &Members) -> Kind {
+    let timers = kind.timers.iter().copied().filter(|timer| members.timers[*timer as usize].ends_waits());
+    let timers = FxHashSet::from_iter(timers);
+    if timers.is_empty() { kind.clone() } else { without(kind, timers).0 }
+}
+
+/// Removes ghost state, and the code that arms some timers. Also returns [`GhostRemover::kept`].
+fn without(kind: &Kind, timers: FxHashSet<u32>) -> (Kind, Option<(Span, &'static str)>) {
     let mut kind = kind.clone();
+    let is_about_them = |field: &Field| matches!(field.role, FieldRole::Armed(timer) if timers.contains(&timer));
     let mut remover = GhostRemover {
-        procs: Procs::unnamed(&kind),
+        procs: Procs::unnamed(&kind, &[]),
         idle_procs: FxHashSet::default(),
         locals: FxHashSet::default(),
         waits: kind.waits(),
+        armed: kind.fields.iter().filter(|(_, field)| is_about_them(field)).map(|(id, _)| id).collect(),
+        timers,
         kept: None,
     };
+
     // A proc may call another one that does nothing without ghost state, so this repeats until nothing changes.
     loop {
         let known = remover.idle_procs.len();
@@ -43,7 +61,7 @@ pub(crate) fn without_ghosts(kind: &Kind) -> Result<Kind, (Span, &'static str)> 
         simplify(&mut handler.code, handler.guard.as_mut());
     }
     kind.procs.values_mut().for_each(|proc| simplify(&mut proc.code, None));
-    remover.kept.map_or(Ok(kind), Err)
+    (kind, remover.kept)
 }
 
 struct GhostRemover {
@@ -55,6 +73,9 @@ struct GhostRemover {
     locals: FxHashSet<LocalId>,
     /// The field with the waits.
     waits: Option<FieldId>,
+    /// The timers that are not armed, and the fields that would say whether they are.
+    timers: FxHashSet<u32>,
+    armed: FxHashSet<FieldId>,
     /// The first place where ghost state cannot be removed.
     kept: Option<(Span, &'static str)>,
 }
@@ -171,7 +192,7 @@ impl GhostRemover {
 
     fn is_ghost_place(&self, root: &PlaceRoot) -> bool {
         match root {
-            PlaceRoot::Field(field) => self.procs.is_ghost(*field),
+            PlaceRoot::Field(field) => self.procs.is_ghost(*field) || self.armed.contains(field),
             PlaceRoot::Local(local) => self.locals.contains(local),
             PlaceRoot::NetVar(_) => false,
         }
@@ -189,11 +210,10 @@ impl GhostRemover {
                 Form::Match(value, _) => self.is_ghost(value),
                 Form::Local(_) | Form::Field(_) | Form::Proc(..) | Form::Block(..) | Form::Value => false,
             },
+            StmtKind::Start(timer) | StmtKind::Stop(timer) => self.timers.contains(timer),
             StmtKind::Send(..)
             | StmtKind::Broadcast(..)
             | StmtKind::Output(..)
-            | StmtKind::Start(_)
-            | StmtKind::Stop(_)
             | StmtKind::Countdown(..)
             | StmtKind::Return(_)
             | StmtKind::Leave(_)

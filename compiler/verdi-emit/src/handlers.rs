@@ -98,9 +98,7 @@ impl Emitter<'_> {
         let mut code = self.types_module();
         code.push_str(declarations);
         code.push_str(&self.functions_text());
-        for kind in self.names.kinds.values() {
-            code.extend(self.marked.get(&kind.module).map(|text| text.replace(UNHANDLED, "")));
-        }
+        code.push_str(&self.fingerprinted.replace(UNHANDLED, ""));
 
         // A parameter may serve only properties, and a comment may mention it.
         let uncommented: String =
@@ -152,7 +150,7 @@ fn without_parts(files: &Files, piece: Span, parts: &[Span]) -> String {
 }
 
 /// Source without comments and white space.
-fn without_layout(source: &str) -> String {
+pub(crate) fn without_layout(source: &str) -> String {
     let mut text = String::new();
     for line in source.lines() {
         let (mut in_string, mut is_escaped) = (false, false);

@@ -3,7 +3,9 @@
 use crate::Emitter;
 use crate::body::{Body, ReturnForm, Site};
 use crate::data::renamed;
-use crate::members::{field_names, fields, method, stored_waits, ticket_counter};
+use crate::members::{field_names, fields, method, ticket_counter};
+use crate::logged::IS_NEWLY_LOGGED;
+use crate::waits::DeployedKind;
 use crate::names::{NameScope, bare};
 use crate::procs::Procs;
 use std::fmt::Write;
@@ -18,10 +20,31 @@ const TRAIT_METHODS: &[&str] = &["clone", "clone_from", "eq", "ne", "fmt", "seri
 
 impl<'a> Emitter<'a> {
     /// The module of a kind.
-    pub(crate) fn kind(&mut self, id: KindId, kind: &'a Kind) -> String {
+    pub(crate) fn kind(&mut self, id: KindId, kind: &'a DeployedKind) -> String {
+        let is_changed = kind.modelled.waits().is_some() || self.logged_depth().is_some();
+        self.is_for_fingerprint = is_changed;
+        let mut text = self.kind_code(id, kind);
+        self.is_for_fingerprint = false;
+
+        self.fingerprinted.push_str(&text);
+        if is_changed && self.errors.is_empty() {
+            text = self.kind_code(id, kind);
+        }
+
+        let doc = match self.nodes(id) {
+            (_, true) => format!("The node `{}`.", kind.emitted.name),
+            (nodes, false) => format!("The {nodes} nodes `{}`.", kind.emitted.name),
+        };
+        self.code_module(&self.names.kinds[&id].module.clone(), &doc, &text)
+    }
+
+    fn kind_code(&mut self, id: KindId, deployed: &'a DeployedKind) -> String {
+        let kind = if self.is_for_fingerprint { &deployed.modelled } else { &deployed.emitted };
         let name = self.names.kinds[&id].ty.clone();
         let mut methods: NameScope = METHODS.iter().chain(TRAIT_METHODS).copied().collect();
-        self.procs = Procs::new(kind, &mut methods);
+        let detours = self.first_event_detours(kind);
+        self.procs = Procs::new(kind, &Vec::from_iter(detours.iter().map(|(from, _)| *from)), &mut methods);
+
         let mut text = self.state(kind, &name);
         let _ = writeln!(text, "impl {name} {{");
         text.push_str(&self.timers(kind));
@@ -30,18 +53,17 @@ impl<'a> Emitter<'a> {
         for class in EventClass::ALL {
             text.push_str(&self.dispatch(kind, class, &mut methods));
         }
+
         let mut next = 0;
         while let Some(&proc) = self.procs.called.get(next) {
-            text.push_str(&self.proc(kind, proc));
+            let detour = detours.iter().find(|(from, _)| *from == proc).map(|(_, to)| *to);
+            text.push_str(&self.proc(kind, proc, detour));
             next += 1;
         }
-        text.push_str("}\n");
-        let (nodes, single) = self.nodes(id);
-        let doc = match single {
-            true => format!("The node `{}`.", kind.name),
-            false => format!("The {nodes} nodes `{}`.", kind.name),
-        };
-        self.code_module(&self.names.kinds[&id].module.clone(), &doc, &text)
+        if !self.is_for_fingerprint {
+            text.push_str(&self.changes_method(id, deployed, &mut methods));
+        }
+        text + "}\n"
     }
 
     fn state(&mut self, kind: &'a Kind, name: &str) -> String {
@@ -138,24 +160,6 @@ impl<'a> Emitter<'a> {
         )
     }
 
-    /// The method of `Member` that keeps an upgrade from changing a handler that waits. Empty if no wait is
-    /// durable.
-    pub(crate) fn stored_waits_method(&self) -> String {
-        let kinds = &self.system.members.kinds;
-        if kinds.values().all(|kind| stored_waits(kind).is_none()) {
-            return String::new();
-        }
-
-        let mut arms = String::new();
-        for (kind, names) in kinds.values().zip(self.names.kinds.values()) {
-            let _ = match stored_waits(kind) {
-                Some(waits) => writeln!(arms, "Self::{}(node) => !node.{waits}.is_empty(),", names.ty),
-                None => writeln!(arms, "Self::{}(_) => false,", names.ty),
-            };
-        }
-        format!("\nfn has_stored_waits(&self) -> bool {{ match self {{ {arms} }} }}\n")
-    }
-
     /// The method of `Member` through which the runtime reserves tickets. Empty if no handler waits.
     pub(crate) fn ticket_counter_method(&self) -> String {
         let kinds = &self.system.members.kinds;
@@ -173,19 +177,30 @@ impl<'a> Emitter<'a> {
         format!("\nfn ticket_counter(&mut self) -> Option<&mut i64> {{ match self {{ {arms} }} }}\n")
     }
 
-    fn proc(&mut self, kind: &'a Kind, id: ProcId) -> String {
+    /// The method for a proc, which may have a [detour](Self::first_event_detours).
+    fn proc(&mut self, kind: &'a Kind, id: ProcId, detour: Option<ProcId>) -> String {
         let proc = &kind.procs[id];
         let name = self.procs.called(id);
         let result = proc.result.as_ref().map_or_else(|| "()".to_owned(), |ty| self.ty(ty));
-        let is_innermost =
-            proc.role == ProcRole::Handlers(EventClass::Input) && proc.depth as usize == self.transformers();
+        let is_innermost = proc.depth as usize == self.transformers();
+        let mut code = String::new();
+        if let Some(other) = detour {
+            let fx = if self.procs.is_read_only(other) { "" } else { "fx" };
+            let _ = writeln!(code, "if {IS_NEWLY_LOGGED} {{ return self.{}({fx}); }}", self.procs.called(other));
+        }
+
         let mut body = Body::new(self, &proc.code, Site::Node(kind));
-        if is_innermost {
+        if is_innermost && proc.role == ProcRole::Handlers(EventClass::Input) {
             body.report_unhandled();
         }
         body.returns = ReturnForm { has_value: proc.result.is_some(), in_result: true };
         let params: Vec<String> = proc.code.params.iter().map(|param| body.param(*param, false)).collect();
-        let code = body.function_body();
+        let own_code = body.function_body();
+
+        if is_innermost && proc.role == ProcRole::Handlers(EventClass::Message) {
+            code += &self.answers_of_users_code(kind, proc, &params);
+        }
+        code += &own_code;
         let doc = self.doc(proc.span, "");
         method(&doc, &name, &params, &result, &code, self.procs.is_read_only(id))
     }

@@ -37,7 +37,8 @@
 //! journal of other handlers. Instead, `verdi-runtime/src/journal/migration.rs` takes the last state from the
 //! snapshot of a clean stop, or from the embedded earlier program, and reads it by name. The folder records
 //! what each migration has renamed and added, so an earlier program can undo the migrations. `takeover.rs`
-//! explains `--upgrade-from`.
+//! explains `--upgrade-from`. Under `logged`, waits and timers are stored values too. `logged.rs` describes them,
+//! and `verdi-runtime/src/pairing.rs` decides where each goes on in another program.
 //!
 //! `verdi-runtime/src/maintenance/replacement.rs` brings back a node that has lost its folder. `recovery.rs`
 //! emits what transformers then learn from the other nodes.
@@ -61,14 +62,14 @@
 //! `verdi_runtime::machine` compares the model with the implementation.
 //!
 //! With `--extern`, the calls of a kind also become a trait (`extern_kinds.rs`). Only `serve` starts a
-//! `Process::implementation`. Its engine diverts requests before they become events, and a thread pool
-//! answers them (`verdi-runtime/src/serve/external.rs`). So no journal has such a request, and neither
-//! recovery nor a simulation can reach the user's code.
+//! `Process::implementation`, whose calls run on a thread pool. `verdi-runtime/src/external.rs` explains why
+//! neither recovery nor a simulation can reach the user's code.
 
 mod advice;
 mod applying;
 mod body;
 mod canonical;
+mod channels;
 mod data;
 mod defaults;
 mod extern_kinds;
@@ -83,6 +84,7 @@ mod kinds;
 mod leadership;
 mod lines;
 mod literal;
+mod logged;
 mod meanings;
 mod members;
 mod names;
@@ -100,6 +102,10 @@ mod source;
 mod system;
 mod takeover;
 mod tokens;
+mod waits;
+
+// The modules `outline` and `pairing` of the runtime.
+include!(concat!(env!("OUT_DIR"), "/shared.rs"));
 
 pub use names::crate_name;
 pub use package::{LOCK, Package, Runtime, Workspace};
@@ -117,6 +123,8 @@ use procs::Procs;
 use recursion::Recursion;
 use rustc_hash::FxHashMap;
 use shortcuts::Shortcuts;
+use std::collections::BTreeMap;
+use waits::DeployedKind;
 use takeover::{MANIFEST_FILE, Manifest, Takeover};
 use verdi_core::{KindId, Value};
 use verdi_diagnostics::render::markdown::doc_comment;
@@ -158,10 +166,14 @@ pub fn modules(
     let kinds: Result<Vec<hir::Kind>, _> =
         program.systems[applied.system].members.kinds.values().map(ghosts::without_ghosts).collect();
     let mut names = Names::new(&program, &program.systems[applied.system]);
-    let extern_kinds = ExternKinds::of(&program.systems[applied.system], source.extern_kinds, &mut names)?;
+    let extern_kinds = ExternKinds::of(&program, applied.system, source, &mut names)?;
     let machine = ExternMachine::of(&mut program, applied.system, &mut names)?;
     let shortcuts = Shortcuts::extract(&mut program, &source.library);
     program.fns.values_mut().for_each(|def| simplify::simplify(&mut def.code, None));
+
+    let members = &program.systems[applied.system].members;
+    let deployed = |kind: hir::Kind| DeployedKind::new(&program, members, kind);
+    let kinds = kinds.map(|kinds| Vec::from_iter(kinds.into_iter().map(deployed)));
 
     // Only the translation from an earlier program shows whether inputs and outputs need carriers.
     let mut has_carriers = false;
@@ -214,6 +226,13 @@ struct Emitter<'a> {
     takeover: Option<Takeover>,
     /// Whether `Input` and `Output` have a [variant](data::CARRIER) for the values of the earlier program.
     has_carriers: bool,
+    /// Its kinds, once they are being emitted.
+    kinds: &'a [DeployedKind],
+    /// For each kind that waits, the name of the method that reports its changes.
+    change_methods: BTreeMap<KindId, String>,
+    /// The code of the kinds as fingerprints see it, and whether such code is being emitted. See `waits.rs`.
+    fingerprinted: String,
+    is_for_fingerprint: bool,
     /// The code from the source before it is formatted, by module.
     marked: FxHashMap<String, String>,
     errors: Vec<Diagnostic>,
@@ -249,6 +268,10 @@ impl<'a> Emitter<'a> {
             earlier: None,
             takeover: None,
             has_carriers: false,
+            kinds: &[],
+            change_methods: BTreeMap::new(),
+            fingerprinted: String::new(),
+            is_for_fingerprint: false,
             marked: FxHashMap::default(),
             errors: Vec::new(),
         };
@@ -264,7 +287,8 @@ impl<'a> Emitter<'a> {
     }
 
     /// `None` after an error, or if the modules must be emitted again with carriers.
-    fn modules(&mut self, kinds: &'a [hir::Kind], layout: Layout) -> Option<Modules> {
+    fn modules(&mut self, kinds: &'a [DeployedKind], layout: Layout) -> Option<Modules> {
+        self.kinds = kinds;
         let kinds: Vec<(String, String)> = kinds
             .iter()
             .zip(self.system.members.kinds.keys())

@@ -37,15 +37,13 @@ impl Emitter<'_> {
     /// The places in the source, by the lines of a module. `code` is its text before formatting.
     fn places(&self, code: &str, formatted: &str) -> BTreeMap<usize, String> {
         let mut places = BTreeMap::new();
-        let (files, after) = (self.source.files, calls(formatted));
+        let after = calls(formatted);
         for (name, before) in calls(code) {
             // The head of the module comes before the code.
             let pairs = before.iter().rev().zip(after.get(name).into_iter().flatten().rev());
             for ((_, rest), (line, _)) in pairs {
                 let Some((file, start)) = marked(rest) else { continue };
-                let source = files.name(file).rsplit(['/', '\\']).next().unwrap_or_default();
-                let place = format!("{source}:{}", files.position(file, start).0);
-                places.insert(*line, place);
+                places.insert(*line, self.source.line_of(Span { file, start, end: start }));
             }
         }
         places

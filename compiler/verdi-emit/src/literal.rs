@@ -92,6 +92,18 @@ impl Emitter<'_> {
         text + " }"
     }
 
+    /// A pattern for a constructor that is not that of an option, with a pattern for each field.
+    pub(crate) fn ctor_pattern(&mut self, ctor: CtorRef, fields: &[String]) -> String {
+        let (Shape::Struct(name, variant) | Shape::Variant(name, variant)) = self.shape(ctor) else {
+            return "_".to_owned();
+        };
+        let mut text = format!("{name} {{");
+        for (label, field) in labels(&variant.fields).iter().zip(fields).filter(|(_, field)| *field != "_") {
+            let _ = if label == field { write!(text, " {label},") } else { write!(text, " {label}: {field},") };
+        }
+        text + " .. }"
+    }
+
     /// The node with this index.
     pub(crate) fn node(&self, node: u32) -> String {
         let info = &self.applied.core.nodes[verdi_core::NodeId::from_u32(node)];

@@ -2,7 +2,7 @@
 
 use crate::names::{NameScope, snake};
 use verdi_core::{Durability, FieldRole};
-use verdi_hir::hir::{Field, Kind};
+use verdi_hir::hir::{Field, FieldId, Kind};
 
 /// The names of fields of the same durability. They differ from the names of the fields that every kind has.
 pub(crate) fn field_names(fields: &[&Field]) -> Vec<String> {
@@ -23,11 +23,16 @@ pub(crate) fn ticket_counter(kind: &Kind) -> Option<String> {
     Some(format!("durable.untracked().{}", field_names(&durable)[at]))
 }
 
-/// The path from a node to its handlers that wait, if they survive a crash.
-pub(crate) fn stored_waits(kind: &Kind) -> Option<String> {
-    let durable = fields(kind, Durability::Durable);
-    let at = durable.iter().position(|field| field.role == FieldRole::Waits)?;
-    Some(format!("durable.{}", field_names(&durable)[at]))
+/// The path from a node to one of its fields.
+pub(crate) fn field_path(kind: &Kind, field: FieldId) -> String {
+    let field = &kind.fields[field];
+    let beside = fields(kind, field.durability);
+    let at = beside.iter().position(|other| std::ptr::eq(*other, field)).unwrap_or_default();
+    let name = &field_names(&beside)[at];
+    match field.durability {
+        Durability::Durable => format!("durable.{name}"),
+        Durability::Volatile | Durability::Ghost => name.clone(),
+    }
 }
 
 /// A method of a node. If it is `read_only`, it takes `&self` and has no effects.

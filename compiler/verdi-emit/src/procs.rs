@@ -20,22 +20,23 @@ pub(crate) struct Procs {
 }
 
 impl Procs {
-    pub(crate) fn new(kind: &Kind, methods: &mut NameScope) -> Self {
+    /// The procs that are `extended` get further code, which may have effects.
+    pub(crate) fn new(kind: &Kind, extended: &[ProcId], methods: &mut NameScope) -> Self {
         let mut names = BTreeMap::new();
         for (id, proc) in &kind.procs {
             names.insert(id, methods.unique(snake(proc.emitted_name.as_ref().unwrap_or(&proc.name))));
         }
-        Self { names, ..Self::unnamed(kind) }
+        Self { names, ..Self::unnamed(kind, extended) }
     }
 
     /// The procs of a kind, only to ask for effects.
-    pub(crate) fn unnamed(kind: &Kind) -> Self {
+    pub(crate) fn unnamed(kind: &Kind, extended: &[ProcId]) -> Self {
         let ghosts = kind.fields.iter().filter(|(_, field)| field.durability == Durability::Ghost);
         let mut procs = Self { ghosts: ghosts.map(|(id, _)| id).collect(), ..Self::default() };
         // A proc has the effects of the procs that it calls, so this repeats until nothing changes.
         loop {
             let known = procs.read_only.len();
-            let found = kind.procs.iter().filter(|(_, proc)| !procs.has_effects(&proc.code.body));
+            let found = kind.procs.iter().filter(|(id, proc)| !extended.contains(id) && !procs.has_effects(&proc.code.body));
             procs.read_only = found.map(|(id, _)| id).collect();
             if procs.read_only.len() == known {
                 return procs;

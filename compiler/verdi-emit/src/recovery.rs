@@ -3,8 +3,8 @@
 use crate::Emitter;
 use crate::members::{field_names, fields};
 use std::fmt::Write;
-use verdi_core::Durability;
-use verdi_hir::hir::Kind;
+use verdi_core::{Durability, FieldRole};
+use verdi_hir::hir::{Field, Kind};
 use verdi_hir::known;
 
 impl Emitter<'_> {
@@ -12,8 +12,13 @@ impl Emitter<'_> {
     pub(crate) fn keeps_state(&self) -> String {
         let mut tests = Vec::new();
         for (kind, names) in self.system.members.kinds.values().zip(self.names.kinds.values()) {
-            let stores = fields(kind, Durability::Durable).iter().any(|field| !field.role.is_hidden());
-            if self.is_extern_kind(kind) || !stores {
+            // The fields of an extern node are only a model, unlike those of its transformers.
+            let is_real = |field: &Field| !self.is_extern_kind(kind) || (field.depth as usize) < self.transformers();
+            let has_data = |field: &Field| match field.role {
+                FieldRole::Plain | FieldRole::Internal | FieldRole::Waits | FieldRole::Armed(_) => is_real(field),
+                _ => false,
+            };
+            if !fields(kind, Durability::Durable).into_iter().any(has_data) {
                 tests.push(format!("!node.{}()", names.is()));
             }
         }

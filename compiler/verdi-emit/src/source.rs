@@ -14,6 +14,12 @@ pub struct Source<'a> {
 }
 
 impl Source<'_> {
+    /// Where a span begins, as in `shop.verdi:12`.
+    pub(crate) fn line_of(&self, span: Span) -> String {
+        let file = self.files.name(span.file).rsplit(['/', '\\']).next().unwrap_or_default();
+        format!("{file}:{}", self.files.position(span.file, span.start).0)
+    }
+
     /// The lines of the documentation comment directly before the line of a span.
     pub(crate) fn doc(&self, span: Span) -> Vec<String> {
         let text = self.files.text(span.file);

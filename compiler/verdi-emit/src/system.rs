@@ -18,7 +18,9 @@ impl Emitter<'_> {
         let declarations = self.identity() + &self.timer_type();
         let mut text = parameters.clone() + &declarations;
 
+        let outline = self.outline();
         let mut methods = self.replicated_log().unwrap_or_default() + &self.leadership() + &self.source_of();
+        methods += &self.logged_items(&outline);
         self.identify_functions(&parameters, &declarations);
         if let Some(wire) = self.sent_functions.wire {
             let _ = write!(methods, "\nconst WIRE: u64 = {wire:#x};\n");
@@ -30,7 +32,7 @@ impl Emitter<'_> {
         text.push_str(&self.member(&parameters, handlers, &methods));
 
         let about = "The parameters, nodes and timers of the system, and the interface to `verdi-runtime`.";
-        (self.module("system", about, "", &text), self.manifest(handlers))
+        (self.module("system", about, "", &text), self.manifest(handlers, outline))
     }
 
     pub(crate) fn parameters(&mut self) -> String {
@@ -136,8 +138,9 @@ impl Emitter<'_> {
     }
 
     /// The type for the state of any node, which passes events to the handlers of its kind. `methods` are further methods for the runtime.
-    fn member(&self, parameters: &str, handlers: u64, methods: &str) -> String {
+    fn member(&mut self, parameters: &str, handlers: u64, methods: &str) -> String {
         let core = &self.applied.core;
+        let channel_items = self.channel_items();
         let kinds: Vec<&str> = self.names.kinds.values().map(|kind| kind.ty.as_str()).collect();
         let each = |code: &str| -> String {
             kinds.iter().map(|kind| format!("Self::{kind}(node) => {code},\n")).collect()
@@ -180,7 +183,8 @@ impl Emitter<'_> {
             self.recorded()
                 + &self.implementation_method()
                 + &self.ticket_counter_method()
-                + &self.stored_waits_method()
+                + &self.wait_items()
+                + &channel_items
                 + &self.may_answer()
                 + &self.session_requests()
                 + &self.keeps_state()
@@ -205,7 +209,8 @@ impl Emitter<'_> {
 
     /// What the runtime has to record besides events: choices, and the time.
     fn recorded(&self) -> String {
-        let all = [("CHOOSES", self.applied.core.chooses()), ("READS_CLOCK", self.reads_clock())];
+        let chooses = self.applied.core.chooses() || self.has_wrapped_extern_kinds();
+        let all = [("CHOOSES", chooses), ("READS_CLOCK", self.reads_clock())];
         all.iter()
             .filter(|(_, is_so)| *is_so)
             .map(|(name, _)| format!("\nconst {name}: bool = true;\n"))

@@ -4,6 +4,7 @@
 //! - `earlier` reads a crate, and `types` its types.
 //! - `changes` has the options `--rename` and `--discard`, and `stored_names` what they can name.
 //! - `upgrade`, `succession` and `predecessor` emit the three kinds of [`Takeover`].
+//! - `waits` says which waits and timers of the earlier program cannot go on.
 //! - `compatibility` compares a crate with one that it overwrites.
 //!
 //! The manifest is the file `src/manifest.json` of an emitted crate.
@@ -22,6 +23,7 @@ mod stored_names;
 mod succession;
 mod types;
 mod upgrade;
+mod waits;
 
 pub use changes::Changes;
 pub use compatibility::Compatibility;
@@ -152,7 +154,7 @@ impl Emitter<'_> {
             }
             (Takeover::NewTypes(_), None) => Err(NO_MACHINE.into()),
             (Takeover::WithoutMachine(predecessor), _) => {
-                predecessor.successors(earlier, &self.side(modules, ""))
+                predecessor.successors(self, earlier, &self.side(modules, ""))
             }
         }
     }

@@ -1,7 +1,7 @@
 //! What handlers choose. A node draws the positions and records them, so that recovery and `verdic trace check` repeat them.
 
 use crate::data::Data;
-use crate::{Fault, FaultKind, List, Random};
+use crate::{Fault, FaultKind, List, Map, Random};
 use std::cell::{Cell, RefCell};
 
 /// The choices of one event.
@@ -11,16 +11,15 @@ pub(crate) struct Choices {
     /// The number of draws that the handler has used.
     used: usize,
     random: Random,
-    /// The tickets of the waits that have time left, in order.
-    early: Vec<i64>,
-    /// Whether there are waits, and all of them have time left.
-    pub(crate) is_too_early: bool,
+    /// The ticket of the only wait that the event may end.
+    offered: Option<i64>,
+    /// Whether the handler has taken that wait, and whether it has found its condition false.
+    has_taken_offer: bool,
+    pub(crate) has_unmet_condition: bool,
     /// Whether the event is a new input, message or timeout.
     pub(crate) can_put_off: bool,
     /// Whether it was put off for the guard of a call.
     pub(crate) has_false_guard: bool,
-    /// The ticket of the wait that the handler has chosen to end.
-    pub(crate) ended_wait: Option<i64>,
     /// The distinct faults of waiting conditions, in this event and earlier ones.
     pub(crate) condition_faults: Vec<Fault>,
 }
@@ -28,8 +27,6 @@ pub(crate) struct Choices {
 #[derive(Clone, Copy, Debug)]
 struct Draw {
     position: u32,
-    /// The position among all elements, if only some could be drawn.
-    among_all: Option<u32>,
     /// The number of elements, and how many of them have not been tried.
     among: u32,
     untried: u32,
@@ -58,16 +55,16 @@ pub fn is_replayed() -> bool {
 
 impl Choices {
     /// Choices that are still to be drawn.
-    pub(crate) fn open(seed: u64, early: Vec<i64>) -> Self {
+    pub(crate) fn open(seed: u64) -> Self {
         Self {
             draws: Vec::new(),
             used: 0,
             random: Random::new(seed),
-            early,
-            is_too_early: false,
+            offered: None,
+            has_taken_offer: false,
+            has_unmet_condition: false,
             can_put_off: false,
             has_false_guard: false,
-            ended_wait: None,
             condition_faults: Vec::new(),
         }
     }
@@ -76,14 +73,23 @@ impl Choices {
     pub(crate) fn given(positions: &[u32]) -> Self {
         let draws = positions
             .iter()
-            .map(|&position| Draw { position, among_all: None, among: 0, untried: 0 })
+            .map(|&position| Draw { position, among: 0, untried: 0 })
             .collect();
-        Self { draws, ..Self::open(0, Vec::new()) }
+        Self { draws, ..Self::open(0) }
+    }
+
+    /// Lets the event end only the wait with a ticket, if one is given.
+    pub(crate) fn offering(self, offered: Option<i64>) -> Self {
+        Self { offered, ..self }
+    }
+
+    fn open_offer(&self) -> Option<i64> {
+        self.offered.filter(|_| !self.has_taken_offer)
     }
 
     /// Runs a handler with these choices.
     pub(crate) fn during<T>(&mut self, handler: impl FnOnce() -> T) -> T {
-        CURRENT.set(Some(Self { used: 0, ended_wait: None, ..self.clone() }));
+        CURRENT.set(Some(Self { used: 0, has_taken_offer: false, ..self.clone() }));
         let result = handler();
         if let Some(after) = CURRENT.take() {
             *self = after;
@@ -101,13 +107,13 @@ impl Choices {
 
     /// The positions of the chosen elements, in order.
     pub(crate) fn positions(&self) -> Vec<u32> {
-        self.draws[..self.used].iter().map(|draw| draw.among_all.unwrap_or(draw.position)).collect()
+        self.draws[..self.used].iter().map(|draw| draw.position).collect()
     }
 
     fn next(&mut self, among: u32, is_random: bool) -> Option<u32> {
         if self.used == self.draws.len() {
             let position = if is_random { self.random.below(among.into()) as u32 } else { 0 };
-            self.draws.push(Draw { position, among_all: None, among, untried: among.checked_sub(1)? });
+            self.draws.push(Draw { position, among, untried: among.checked_sub(1)? });
         }
         self.used += 1;
         Some(self.draws[self.used - 1].position)
@@ -140,21 +146,26 @@ pub fn choose_first<T: Data>(among: &List<T>) -> Result<T, Fault> {
     element(among, |_| Some(0))
 }
 
-/// The wait that a timer ends: of those whose time is over, the one whose ticket has the least `number`.
+/// The waits that a timer may end: the one that its node has offered, or else all. `ticket` makes the ticket
+/// with a number.
+pub fn offered<T: Data, W: Data>(waits: &Map<T, W>, ticket: fn(i64) -> T) -> impl Iterator<Item = (&T, &W)> {
+    let offer = CURRENT.with_borrow(|choices| choices.as_ref()?.open_offer());
+    let all = offer.is_none().then(|| waits.iter()).into_iter().flatten();
+    offer.and_then(|number| waits.entry(&ticket(number))).into_iter().chain(all)
+}
+
+/// The wait that a timer ends, among those of the [`offered`] ones that are ready. `number` gives the number of
+/// a ticket.
 ///
 /// # Errors
-/// If there is none. The node then lets the timer fire again later.
+/// If there is none.
 #[track_caller]
 pub fn choose_wait<T: Data>(tickets: &List<T>, number: impl Fn(&T) -> i64) -> Result<T, Fault> {
     element(tickets, |choices| {
-        let all = (0..).zip(tickets.iter());
-        let due = all.filter(|(_, ticket)| choices.early.binary_search(&number(ticket)).is_err());
-        let due: Vec<u32> = due.map(|(position, _)| position).collect();
-        choices.is_too_early = due.is_empty() && !tickets.is_empty();
-        let position = *due.get(choices.next(due.len() as u32, false)? as usize)?;
-        choices.draws[choices.used - 1].among_all = Some(position);
-        choices.ended_wait = tickets.get(i64::from(position)).map(&number);
-        Some(position)
+        let Some(offer) = choices.open_offer() else { return choices.next(tickets.len() as u32, false) };
+        let position = tickets.iter().position(|ticket| number(ticket) == offer);
+        (choices.has_taken_offer, choices.has_unmet_condition) = (position.is_some(), position.is_none());
+        position.map(|position| position as u32)
     })
 }
 
@@ -198,7 +209,7 @@ mod tests {
 
     #[test]
     fn every_combination_is_tried_once() {
-        let mut choices = Choices::open(7, Vec::new());
+        let mut choices = Choices::open(7);
         let mut tried = Vec::new();
         loop {
             tried
@@ -222,15 +233,14 @@ mod tests {
     }
 
     #[test]
-    fn only_a_wait_whose_time_is_over_ends() {
-        let tickets = List::from([4_i64, 6]);
-        let mut early = Choices::open(1, vec![4, 6]);
-        assert!(early.during(|| choose_wait(&tickets, |it| *it)).is_err());
-        assert_eq!((early.is_too_early, early.advance()), (true, false));
-        let mut younger = Choices::open(1, vec![4]);
-        assert_eq!(younger.during(|| choose_wait(&tickets, |it| *it)), Ok(6));
-        assert_eq!((younger.positions(), younger.advance()), (vec![1], false));
-        assert_eq!(Choices::open(1, Vec::new()).during(|| choose_wait(&tickets, |it| *it)), Ok(4));
-        assert_eq!(Choices::given(&[1]).during(|| choose_wait(&tickets, |it| *it)), Ok(6));
+    fn only_the_wait_that_is_offered_ends() {
+        let waits = Map::from([(4_i64, ()), (6, ())]);
+        let end = || choose_wait(&offered(&waits, |it| it).map(|(ticket, ())| *ticket).collect(), |it| *it);
+        let mut younger = Choices::open(1).offering(Some(6));
+        assert_eq!((younger.during(end), younger.positions()), (Ok(6), Vec::new()));
+        assert!(Choices::open(1).offering(Some(5)).during(end).is_err());
+
+        // The journals of earlier releases have the position among all waits that were ready.
+        assert_eq!(Choices::given(&[1]).during(end), Ok(6));
     }
 }

@@ -48,6 +48,11 @@ impl Clock {
         Self { origin: later(last, RESERVED), last, reserved: None }
     }
 
+    /// A clock that goes on from a time at once. No handler reads it, so no later time can have been seen.
+    pub(crate) fn at(last: Time) -> Self {
+        Self { origin: last, last, reserved: None }
+    }
+
     /// Moves it forwards to the time of the machine, if that is later.
     pub(crate) fn follow(&mut self, machine: Time, now: Duration) {
         self.origin = self.origin.max(Time::from_micros(machine.as_micros().saturating_sub(micros(now))));
@@ -61,6 +66,11 @@ impl Clock {
     /// What it shows.
     pub(crate) fn shows(&self, now: Duration) -> Time {
         self.last.max(later(self.origin, now))
+    }
+
+    /// The value of `now` at which it will show a time.
+    pub(crate) fn when(&self, time: Time) -> Duration {
+        since_1970(time).saturating_sub(since_1970(self.origin))
     }
 
     /// Takes the next reading.
@@ -82,6 +92,14 @@ pub(crate) fn micros(duration: Duration) -> i64 {
     i64::try_from(duration.as_micros()).unwrap_or(i64::MAX)
 }
 
-fn later(time: Time, by: Duration) -> Time {
+pub(crate) fn later(time: Time, by: Duration) -> Time {
     Time::from_micros(time.as_micros().saturating_add(micros(by)))
+}
+
+pub(crate) fn since_1970(time: Time) -> Duration {
+    crate::Duration::from_micros(time.as_micros()).to_wait()
+}
+
+pub(crate) fn instant(since_1970: Duration) -> Time {
+    Time::from_micros(micros(since_1970))
 }

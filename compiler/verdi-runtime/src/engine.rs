@@ -13,31 +13,34 @@ mod links;
 mod meeting;
 mod report;
 mod requests;
+mod resending;
 mod status;
 #[cfg(test)]
 mod tests;
 
 pub(crate) use admission::Refusal;
 pub(crate) use counters::Counters;
-pub(crate) use external::Call;
 pub(crate) use meeting::{Visit, Welcome};
 pub(crate) use report::Report;
 
 use crate::disk::Disk;
 use crate::events::EventLog;
+use crate::external::Outside;
 use crate::folders::first_states::FirstStates;
 use crate::folders::{Folders, Standing};
 use crate::journal::doubt::Reach;
 use crate::journal::{JournalError, Snapshot};
 use crate::members::Change;
 use crate::node::{Batch, Event, Node, Position, Released};
-use crate::process::{Caller, Identity, Process, Timer};
+use crate::process::{self, Caller, Identity, Process, Timer};
 use crate::{Fault, FaultKind, Time};
 use clocks::Clocks;
 use doubt::{Doubt, ELECTION};
+use external::Calls;
 use links::Link;
 use meeting::Peer;
 use requests::Requests;
+use resending::Channel;
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::io::Write;
@@ -127,6 +130,8 @@ pub(crate) struct Settings {
     /// A random number, which marks this start.
     pub(crate) mark: u64,
     pub(crate) events: Option<EventLog<Box<dyn Write>>>,
+    /// Whether the user's code answers the calls of extern nodes. Otherwise their models do.
+    pub(crate) runs_extern_code: bool,
     /// Accept any folder. This is a deliberate error, to test that a simulation finds it.
     pub(crate) forgetful: bool,
 }
@@ -144,14 +149,15 @@ pub(crate) struct Engine<P: Process, D: Disk, A> {
     /// By index. The entry of the node itself is not used.
     peers: Vec<Peer>,
     links: Vec<Link<PacketOf<P>>>,
+    channels: Vec<Channel>,
     /// The inputs of operators.
     changes: Vec<(Change<P::Node>, P::Input)>,
     counters: Rc<Counters>,
     actions: Vec<Action<P, A>>,
     /// The messages that the node has sent to itself.
     own: Vec<P::Message>,
-    /// The requests that the driver has not taken yet. `None` unless the node runs the user's code.
-    diverted: Option<Vec<Call<P>>>,
+    /// `None` unless the node runs the user's code.
+    calls: Option<Calls<P>>,
     /// Whether the node has never run. It waits until the others have accepted its folder.
     is_new: bool,
     is_writing: bool,
@@ -181,7 +187,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     /// # Errors
     /// Those of the disk, and that the folder needs another program.
     pub(crate) fn start(
-        node: Node<P>,
+        mut node: Node<P>,
         is_new: bool,
         disk: D,
         settings: Settings,
@@ -194,7 +200,13 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         folders.admit_first_states(FirstStates::of::<P>())?;
         folders.retain_nodes(P::Node::NAMES)?;
 
+        let is_extern = |node: P::Node| settings.runs_extern_code && P::implementation(node).is_some();
+        if process::has_transformer::<P>() && all::<P>().any(is_extern) {
+            *node.outside() = Outside::host(settings.mark);
+        }
+
         let mut engine = Self {
+            calls: is_extern(me).then(Calls::new),
             requests: Requests::new(me, settings.started_us),
             unstored: VecDeque::new(),
             stored: node.at(),
@@ -207,11 +219,11 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             settings,
             peers: all::<P>().map(|_| Peer::new(!P::DURABLE)).collect(),
             links: all::<P>().map(|_| Link::new()).collect(),
+            channels: all::<P>().map(|_| Channel::default()).collect(),
             changes: Change::all::<P>().collect(),
             counters: Rc::default(),
             actions: Vec::new(),
             own: Vec::new(),
-            diverted: None,
             is_new,
             is_writing: false,
             timers_from: Duration::ZERO,
@@ -269,6 +281,9 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             return None;
         }
         self.note(|log, node| log.begin(node, &event, now));
+        if let Event::Message { source, message } = &event {
+            self.note_acknowledgement(*source, message);
+        }
         let caller = if let Event::Input { caller, .. } = event { Some(caller) } else { None };
         let reported = self.node.condition_faults().len();
         let handled = self.node.handle(event, now);
@@ -288,8 +303,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         handled.map_err(|fault| self.stop = Some(Stop::Fault(fault))).ok()
     }
 
-    /// Reports the faults of waiting conditions, apart from the first `reported`. Conditions are tested after
-    /// every event, so each fault is logged and counted only once.
+    /// Reports the faults of waiting conditions, apart from the first `reported`. A condition is tested
+    /// again and again, so each fault is logged and counted only once.
     fn report_conditions(&mut self, reported: usize) {
         for fault in &self.node.condition_faults()[reported..] {
             let text = fault.describe::<P>();
@@ -414,7 +429,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
 
         self.flush_links(now);
         for message in std::mem::take(&mut self.own) {
-            self.happen(Event::Message { source: self.node.me(), message }, now);
+            self.dispatch_message(self.node.me(), message, now);
         }
         // Each timer fires at most once in a turn, so that short delays do not block everything else.
         for _ in 0..self.node.process().timers().len().max(1) {
@@ -423,7 +438,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             if self.abstains().is_some() && timer.name() == ELECTION && !self.leads() {
                 // It must forget its leader all the same, or it would refuse the votes that others need.
                 self.reboot(now);
-            } else {
+            } else if Some(timer) != P::RESEND || self.plan_resending(now) {
                 self.happen(Event::Timeout(timer), now);
             }
         }
@@ -456,7 +471,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         actions.append(&mut self.actions);
         let own = (!self.own.is_empty()).then_some(now);
         let sweep = (self.requests.len() > 0).then_some(now + SWEEP);
-        Ok([own, sweep, visit, self.next_timer()].into_iter().flatten().min())
+        let retry = self.calls.as_ref().and_then(Calls::next_retry);
+        Ok([own, sweep, visit, retry, self.next_timer()].into_iter().flatten().min())
     }
 
     /// When the next timer fires. Those of a node that joins do not, unless its log makes it a member: it would act on members that it only
@@ -464,7 +480,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     fn next_timer(&self) -> Option<Duration> {
         self.node
             .deadline()
-            .filter(|_| self.diverted.is_none())
+            .filter(|_| !self.is_diverted())
             .filter(|_| self.folders.joins().is_none() || self.added_at().is_some())
             .map(|at| at.max(self.timers_from))
     }
@@ -506,6 +522,9 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
 
     fn leave(&mut self, released: Released<P>, now: Duration) {
         for (to, message) in released.sends {
+            if !self.admit_message(to, &message, now) {
+                continue;
+            }
             if to == self.node.me() {
                 self.own.push(message);
             } else {

@@ -7,8 +7,9 @@
 //! `n` is the position of the event, `at` the time in microseconds, and `sent` the number of messages that were sent. Each output is
 //! a pair of its caller and its value. An event is `"Start"`, `"Reboot"`, `{"Input": …}`,
 //! `{"Message": {"source": …, "message": …}}` or `{"Timeout": "election"}`. If the handler faulted, the object has the reason as
-//! `fault`, and neither `sent` nor `outputs`. If it chose, `chose` has the position of each chosen element. If the system reads
-//! the clock, `now` is what it showed, in microseconds since 1970.
+//! `fault`, and neither `sent` nor `outputs`. If it chose, `chose` has the position of each chosen element. If a timer has fired
+//! for a wait, `wait` is the number of its ticket. If the system reads the clock, `now` is what it showed, in
+//! microseconds since 1970.
 //! If the node reserves tickets in blocks, a start or reboot has `tickets`: the counter before its handler.
 
 mod rotated;
@@ -63,6 +64,8 @@ struct Outcome<'a, P: Process> {
     now: Option<Time>,
     #[serde(skip_serializing_if = "Option::is_none")]
     tickets: Option<i64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    wait: Option<i64>,
     #[serde(skip_serializing_if = "<[u32]>::is_empty")]
     chose: &'a [u32],
     #[serde(flatten)]
@@ -84,9 +87,9 @@ impl<W: Write> EventLog<W> {
             Event::Start => Shown::Start,
             Event::Input { caller, input } => Shown::Input { caller: *caller, input },
             Event::Message { source, message } => Shown::Message { source: *source, message },
-            Event::Timeout(timer) => Shown::Timeout(timer.name()),
+            Event::Timeout(timer) | Event::Ending { timer, .. } => Shown::Timeout(timer.name()),
             Event::Reboot => Shown::Reboot,
-            Event::Choosing(event, _) | Event::At(_, event) => return self.begin(node, event, now),
+            Event::Choosing(event, _) | Event::At(_, event) | Event::Given(_, event) => return self.begin(node, event, now),
         };
         let (name, at) = (node.me().name(), now.as_micros() as u64);
         self.line.clear();
@@ -107,8 +110,8 @@ impl<W: Write> EventLog<W> {
         };
         // Two objects become one.
         let middle = self.line.len();
-        let tickets = node.initial_tickets();
-        serde_json::to_writer(&mut self.line, &Outcome { now: node.clock(), tickets, chose, after })?;
+        let (tickets, wait) = (node.initial_tickets(), node.offered_wait());
+        serde_json::to_writer(&mut self.line, &Outcome { now: node.clock(), tickets, wait, chose, after })?;
         self.line.remove(middle - 1);
         self.line[middle - 1] = b',';
         self.line.push(b'\n');

@@ -1,9 +1,17 @@
 //! Nodes whose calls the user's code answers, in a crate that was emitted with `--extern`.
 //!
-//! Only a node on a real host runs that code. Its requests never become events, so the journal has none to
-//! replay. Recovery and simulation only ever run the handlers of the [`Process`], which are the model.
+//! Only a node on a real host runs that code. Recovery never does, and a simulation runs the model.
+//!
+//! - In a plain system, requests never become events, so the node needs no journal.
+//! - Under a transformer, the node keeps the transformer's handlers and its journal. The event that hands over a
+//!   request is put off until the user's code has returned, and then happens with that [answer].
 
-use crate::process::Process;
+mod outside;
+
+pub(crate) use outside::{Outside, draw, replaying};
+pub use outside::{answer, one_way_ticket};
+
+use crate::process::{Process, Wire};
 use std::fmt::Write;
 use std::sync::Arc;
 
@@ -13,33 +21,48 @@ pub type Error = Box<dyn std::error::Error + Send + Sync>;
 /// The result of the user's code.
 pub type Result<T, E = Error> = std::result::Result<T, E>;
 
-/// The message that answers a request, or `None` if the sender expects no answer.
-pub type Reply<P> = Result<Option<<P as Process>::Message>>;
+/// A request for the user's code.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Call {
+    /// The index of the node that has sent it.
+    pub(crate) asker: usize,
+    /// The encoding of a message of the innermost system.
+    pub(crate) request: Vec<u8>,
+    /// The same for every repetition of the request. Empty in a plain system, which repeats none.
+    pub(crate) key: String,
+}
 
-/// Runs the user's code for a request and its sender.
-pub(crate) type Handler<P> =
-    Arc<dyn Fn(<P as Process>::Message, <P as Process>::Node) -> Reply<P> + Send + Sync>;
+/// The encoding of the message that answers a request, or of `None` if the sender expects no answer.
+pub(crate) type Reply = Result<Vec<u8>>;
 
-type Constructor<P> = Box<dyn FnOnce(<P as Process>::Node) -> Result<Handler<P>> + Send>;
+/// Runs the user's code for a call.
+pub(crate) type Handler = Arc<dyn Fn(&Call) -> Reply + Send + Sync>;
+
+/// The user's value `S` answers a request `M`, which has come from a node `N` with a key.
+pub type Method<S, M, N> = fn(&S, M, N, &str) -> Result<Option<M>>;
 
 /// The user's code for a node, before it has started.
 #[cfg_attr(not(feature = "net"), allow(dead_code, reason = "only nodes on real hosts run the code"))]
 pub struct Implementation<P: Process> {
     pub(crate) concurrent_calls: usize,
-    pub(crate) construct: Constructor<P>,
+    pub(crate) construct: Box<dyn FnOnce(P::Node) -> Result<Handler> + Send>,
 }
 
 impl<P: Process> Implementation<P> {
-    /// `new` runs once when the node starts. `call` then runs for each request and its sender, on up to
-    /// `concurrent_calls` threads at once.
-    pub fn new<S: Send + Sync + 'static>(
+    /// `new` runs once when the node starts. `method` then runs for each request, on up to `concurrent_calls`
+    /// threads at once.
+    pub fn new<S: Send + Sync + 'static, M: Wire>(
         concurrent_calls: usize,
         new: fn(P::Node) -> Result<S>,
-        call: fn(&S, P::Message, P::Node) -> Reply<P>,
+        method: Method<S, M, P::Node>,
     ) -> Self {
-        let construct = move |node: P::Node| -> Result<Handler<P>> {
+        let construct = move |node: P::Node| -> Result<Handler> {
             let service = new(node)?;
-            Ok(Arc::new(move |request: P::Message, asker: P::Node| call(&service, request, asker)))
+            Ok(Arc::new(move |call: &Call| {
+                let asker = crate::process::Identity::from_index(call.asker).ok_or("the asker is unknown")?;
+                let answer = method(&service, postcard::from_bytes(&call.request)?, asker, &call.key)?;
+                Ok(postcard::to_allocvec(&answer)?)
+            }))
         };
         Self { concurrent_calls, construct: Box::new(construct) }
     }

@@ -43,7 +43,7 @@ pub use crate::journal_error::JournalError;
 pub use crate::predecessor::Predecessor;
 pub(crate) use migration::{Migration, Plan};
 pub use snapshot::{Snapshot, Written};
-pub(crate) use snapshot::{migrated_state_in, schema_in, state_in};
+pub(crate) use snapshot::{migrated_state_in, schema_in, snapshot_in, state_in};
 pub(crate) use successor::{hand_back, take_over};
 
 use crate::disk::{Disk, File};
@@ -232,7 +232,7 @@ impl<D: Disk> Journal<D> {
         Self::begin_after(disk, Identity::new::<P>(cluster, me), snapshot, sizes)
     }
 
-    /// Writes the journal of a node that begins with the state after the event at a position, into a folder without one.
+    /// Writes the journal of a node that begins with a state, into a folder without one.
     ///
     /// # Errors
     /// Those of the disk. Then the folder cannot be used.
@@ -240,11 +240,10 @@ impl<D: Disk> Journal<D> {
         disk: D,
         cluster: &str,
         me: P::Node,
-        at: Position,
-        process: P,
+        first: &Snapshot<P>,
         sizes: Sizes,
     ) -> Result<(), JournalError> {
-        let snapshot = Snapshot { at, process, clock: crate::Time::default() }.write(&disk)?;
+        let (at, snapshot) = (first.at, first.write(&disk)?);
         record::settle(&disk, &snapshot::new_name(at), &snapshot::name(at))?;
         Self::begin_after(disk, Identity::new::<P>(cluster, me), snapshot, sizes)
     }

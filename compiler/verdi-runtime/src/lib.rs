@@ -6,6 +6,7 @@
 //! - [`external`]: nodes whose calls the user's code answers.
 //! - [`succession`]: programs that take over from an earlier one whose types differ.
 //! - [`stored`]: what a program says about its stored values.
+//! - [`waits`]: what it says about its waiting handlers.
 //! - [`node`]: a single node, without clock, disk and network. Events go in, effects come out.
 //! - [`journal`]: the log and the snapshots of a node on a [`disk`], and its recovery from them.
 //! - [`sim`]: a simulation of a whole cluster in virtual time, with all kinds of failures.
@@ -61,6 +62,8 @@ mod net;
 pub mod node;
 #[cfg(feature = "net")]
 mod os;
+mod outline;
+mod pairing;
 mod predecessor;
 pub mod process;
 mod random;
@@ -80,6 +83,7 @@ mod testing;
 #[cfg(feature = "net")]
 pub mod torture;
 mod translation;
+pub mod waits;
 
 #[cfg(feature = "net")]
 pub use cli::main;

@@ -4,6 +4,10 @@
 //! Handlers are deterministic, so the log of a node's events, choices and readings of its clock is all that has to be stored. Messages and
 //! outputs are held back until all earlier events that changed durable state are on the disk.
 
+mod agenda;
+mod attempts;
+mod conditions;
+mod event;
 mod put_off;
 #[cfg(test)]
 mod tests;
@@ -11,54 +15,24 @@ pub(crate) mod tickets;
 #[cfg(test)]
 mod time_tests;
 mod timers;
+mod waiting;
 
-use crate::choices::{Choices, replaying};
+pub(crate) use agenda::{Crowd, Deadlines};
+pub use event::Event;
+pub(crate) use event::start;
+
+use crate::choices::replaying;
 use crate::clock::{self, Clock};
+use crate::external::Outside;
 use crate::machine::{Applied, record, take_unhandled};
-use crate::process::{Caller, Effects, Handled, Process, Purpose, Timer, Wire};
-use crate::{Fault, FaultKind, Random, Set, Time};
+use crate::process::{Caller, Effects, Handled, Process};
+use crate::stored::newly_logged;
+use crate::{Fault, Random, Time};
+use agenda::{Agenda, Step, ends_waits};
+use attempts::Attempt;
 use put_off::PutOff;
-use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::time::Duration;
-use timers::Timers;
-
-/// Something that happens to a node.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(bound = "")]
-pub enum Event<P: Process> {
-    /// The node runs for the first time.
-    Start,
-    /// An input of a client arrives.
-    Input {
-        /// The request that it belongs to.
-        caller: Caller,
-        /// The input.
-        input: P::Input,
-    },
-    /// A message arrives.
-    Message {
-        /// The sender.
-        source: P::Node,
-        /// The message.
-        message: P::Message,
-    },
-    /// A timer fires.
-    Timeout(P::Timer),
-    /// The node comes back from a crash: it has lost its volatile state.
-    Reboot,
-    /// In a journal: an event, and the positions of the elements that its handler chose.
-    ///
-    /// Without positions, it marks a reboot that skips the reserved tickets. The reboots in the journals of
-    /// earlier releases skip none, and these releases never wrote an empty list. If such a reboot has a
-    /// time, the node has lost its folder, and the time determines its next ticket.
-    Choosing(#[serde(deserialize_with = "crate::data::bounded::nested")] Box<Event<P>>, Vec<u32>),
-    /// In the journal of a system that reads the clock: the time of an event.
-    At(Time, #[serde(deserialize_with = "crate::data::bounded::nested")] Box<Event<P>>),
-}
-
-/// The position of [`Event::At`] among the variants.
-const AT: u32 = 6;
 
 /// The position of an event among all events of its node. The first has position 1.
 pub type Position = u64;
@@ -77,11 +51,8 @@ pub struct Batch {
 /// Events that no effect waits for are written when they have this many bytes.
 const GATHERED: usize = 256 << 10;
 
-/// An event is put off after so many combinations of choices that lead to one without elements.
-const TRIES_MAX: usize = 1 << 16;
-
-/// What was put off and has read the clock is tried again after this time, even if nothing happens.
-const POLL: Duration = Duration::from_millis(10);
+/// A wait whose handler has faulted at its end is tried again after this time.
+const RETRY_AFTER_FAULT: Duration = Duration::from_secs(60);
 
 /// Effects that may happen now.
 #[derive(Clone, Debug, PartialEq)]
@@ -97,11 +68,14 @@ pub struct Released<P: Process> {
 pub struct Node<P: Process> {
     me: P::Node,
     process: P,
-    timers: Timers<P>,
+    agenda: Agenda<P>,
+    outside: Outside,
+    /// See [`Deadlines::is_newly_logged`].
+    is_newly_logged: bool,
     clock: Clock,
     /// Whether the last handler has read the clock.
     has_read_clock: bool,
-    /// When to try again what may only wait for the clock, or a thread that has faulted.
+    /// When to try again what may only wait for the clock.
     poll_at: Option<Duration>,
     at: Position,
     /// The last event that changed durable state.
@@ -120,8 +94,8 @@ pub struct Node<P: Process> {
     initial_tickets: Option<i64>,
     /// When the node came back without its data folder, until its first reboot.
     returned_at: Option<Time>,
-    /// The wait that the current event ends by a timeout: its timer and its ticket.
-    ended_wait: Option<(P::Timer, i64)>,
+    /// The ticket of the wait for which the last event has fired a timer.
+    offered_wait: Option<i64>,
     /// Whether the last event that faulted was rolled back.
     has_rolled_back: bool,
     /// Whether the last event was an input that a transformer took only to find no handler for it.
@@ -152,12 +126,18 @@ impl<P: Process> Node<P> {
     /// A node in the state that it had at a position. [Replay](Self::replay) the later events from the disk; the first new event must
     /// then be [`Event::Reboot`].
     pub fn restored(me: P::Node, process: P, at: Position, seed: u64) -> Self {
-        let timers = Timers::new(seed);
+        Self::with_deadlines(me, process, at, &Deadlines::default(), seed)
+    }
+
+    /// A [restored](Self::restored) node whose waits and timers keep their times.
+    pub(crate) fn with_deadlines(me: P::Node, process: P, at: Position, deadlines: &Deadlines, seed: u64) -> Self {
         Self {
             me,
+            agenda: Agenda::new(&process, deadlines, seed),
             process,
-            timers,
-            clock: Clock::default(),
+            outside: Outside::Model,
+            is_newly_logged: deadlines.is_newly_logged,
+            clock: Clock::at(deadlines.clock),
             has_read_clock: false,
             poll_at: None,
             at,
@@ -170,7 +150,7 @@ impl<P: Process> Node<P> {
             chosen: Some(Vec::new()),
             initial_tickets: None,
             returned_at: None,
-            ended_wait: None,
+            offered_wait: None,
             has_rolled_back: false,
             has_ignored_input: false,
             condition_faults: Vec::new(),
@@ -180,8 +160,27 @@ impl<P: Process> Node<P> {
     }
 
     /// Lets the clock of a [restored](Self::restored) node go on after the time of its last event.
-    pub(crate) fn with_clock_after(self, last: Time) -> Self {
-        Self { clock: Clock::after(last), ..self }
+    pub(crate) fn resume_clock(&mut self, last: Time) {
+        self.clock = if P::READS_CLOCK { Clock::after(last) } else { Clock::at(last.max(self.clock.last)) };
+    }
+
+    /// The source of the values that its events get from outside the model.
+    pub(crate) fn outside(&mut self) -> &mut Outside {
+        &mut self.outside
+    }
+
+    /// What a restart keeps besides its state.
+    pub(crate) fn deadlines(&self) -> Deadlines {
+        if !P::IS_LOGGED {
+            return Deadlines::default();
+        }
+        let deadlines = self.agenda.deadlines(&self.process);
+        Deadlines { clock: self.clock.last, is_newly_logged: self.is_newly_logged, ..deadlines }
+    }
+
+    /// The time of its [`Agenda`].
+    fn agenda_time(&self, now: Duration) -> Duration {
+        if P::IS_LOGGED { clock::since_1970(self.clock.shows(now)) } else { now }
     }
 
     /// Reports what the machine's clock shows. The node's own follows it forwards, and otherwise advances with `now`.
@@ -210,10 +209,21 @@ impl<P: Process> Node<P> {
     /// # Errors
     /// The handler's fault.
     pub fn replay(&mut self, event: Event<P>) -> Result<(), Fault> {
-        if let Event::At(time, _) = event {
-            self.clock = Clock::after(time);
+        let mut time = None;
+        if let Event::At(stamp, _) = event {
+            self.resume_clock(stamp);
+            time = Some(clock::since_1970(stamp));
         }
-        replaying(|| self.run(event, &mut Effects::new()))?;
+        let (is_restart, timer) = (event.is_restart(), event.timer());
+        let before = (P::IS_LOGGED && !P::PLACES.is_empty()).then(|| self.process.clone());
+        let mut fx = Effects::new();
+        replaying(|| self.run(event, &mut fx))?;
+
+        if P::IS_LOGGED {
+            timer.zip(time).into_iter().for_each(|(timer, time)| self.agenda.timers.fire(timer, time));
+            self.agenda.follow(&Step { before: before.as_ref(), after: &self.process, fx: &fx, is_restart }, time);
+        }
+        self.is_newly_logged = false;
         self.at += 1;
         self.process.take_changed();
         (self.changed_at, self.taken, self.on_disk) = (self.at, self.at, self.at);
@@ -227,52 +237,97 @@ impl<P: Process> Node<P> {
     /// The handler's fault. The node must stop, unless it [has rolled back](Self::has_rolled_back). The event
     /// has no effects. It is not written to the disk, because it would fault again after each restart.
     pub fn handle(&mut self, event: Event<P>, now: Duration) -> Handled {
-        let before = self.records.len();
-        let is_reboot = matches!(event, Event::Start | Event::Reboot);
-        let asked = if let Event::Input { caller, .. } = event { caller } else { Caller::ANYBODY };
-        let mut fx = Effects::new();
-        if is_reboot {
-            self.timers.reset(self.process.timers(), now);
-        }
-        if P::READS_CLOCK {
+        if P::READS_CLOCK || P::IS_LOGGED {
             self.clock.read(now);
         }
-
-        let saved = self.undoes_faults().then(|| self.process.clone());
+        let (is_restart, timer) = (event.is_restart(), event.timer());
+        let asked = if let Event::Input { caller, .. } = event { caller } else { Caller::ANYBODY };
         let may_be_lost = matches!(event, Event::Input { .. } | Event::Message { .. });
+        let needs_copy = self.undoes_faults() || P::CHOOSES || !P::PLACES.is_empty();
+        let before = needs_copy.then(|| self.process.clone());
         let block = tickets::block(&mut self.process);
+
+        let written = self.records.len();
+        let mut fx = Effects::new();
         let event = self.with_ticket_skip(event, block);
         take_unhandled();
-        let handled = if P::CHOOSES {
-            self.run_choosing(event, &mut fx, now)
-        } else {
-            self.write(&event);
-            self.run(event, &mut fx)
-        };
-        self.has_ignored_input =
-            take_unhandled() && fx == Effects::new() && saved.as_ref() == Some(&self.process);
-        let taken = handled.inspect_err(|_| {
-            self.records.truncate(before);
-            self.roll_back(saved, may_be_lost, now);
-        })?;
-        if self.chosen.is_none() {
-            return Ok(false);
-        }
+        let handled = self.run_and_write(event, before.as_ref(), &mut fx, now);
+        self.has_ignored_input = take_unhandled()
+            && fx == Effects::new()
+            && self.undoes_faults()
+            && before.as_ref() == Some(&self.process);
 
+        let taken = match handled {
+            Some(Ok(taken)) => taken,
+            Some(Err(fault)) => {
+                self.records.truncate(written);
+                self.roll_back(before, may_be_lost, now);
+                return Err(fault);
+            }
+            None => {
+                self.agenda.waits.follow_clock(self.agenda_time(now), self.clock.last);
+                return Ok(false);
+            }
+        };
         self.at += 1;
+        self.is_newly_logged = false;
+        self.follow_step(before.as_ref(), &fx, is_restart, now);
+
+        let outputs = fx.outputs.into_iter().map(|(to, output)| (to.unwrap_or(asked), output)).collect();
+        let effects = Released { sends: fx.sends, outputs };
         let reserves = P::READS_CLOCK && self.clock.reserve();
         // Even a node without durable fields must remember its start, or a crash would make it start again.
         let has_changed = self.process.take_changed() || (P::DURABLE && self.at == 1);
-        if has_changed || reserves || tickets::block(&mut self.process) != block {
+        // After a crash, a periodic timer must not repeat a firing that others have seen.
+        let moves_deadline = !effects.is_empty() && timer.is_some_and(timers::is_kept::<P>);
+        if has_changed || reserves || moves_deadline || tickets::block(&mut self.process) != block {
             self.changed_at = self.at;
         }
-        self.timers.follow(&fx, now);
-        let outputs = fx.outputs.into_iter().map(|(to, output)| (to.unwrap_or(asked), output)).collect();
-        let effects = Released { sends: fx.sends, outputs };
         if !effects.is_empty() {
             self.pending.push_back(Pending { at: self.at, needed: self.changed_at, effects });
         }
         Ok(taken)
+    }
+
+    /// Runs an event, and adds it to the records. `None` if it is put off.
+    fn run_and_write(
+        &mut self,
+        event: Event<P>,
+        before: Option<&P>,
+        fx: &mut Effects<P>,
+        now: Duration,
+    ) -> Option<Handled> {
+        self.offered_wait = None;
+        let Some(before) = before.filter(|_| P::CHOOSES) else {
+            self.write(&event);
+            return Some(self.run(event, fx));
+        };
+        if let Event::Message { message, .. } = &event {
+            self.outside.note_packet(message);
+        }
+
+        self.chosen = None;
+        let Attempt::Ran(event, handled) = self.attempt(event, before, fx, now) else { return None };
+        let values = if handled.is_ok() { self.outside.take_used() } else { Vec::new() };
+        self.write(&if values.is_empty() { event } else { Event::Given(values, Box::new(event)) });
+        self.put_off.wake();
+        Some(handled)
+    }
+
+    /// Updates the agenda after an event that has happened.
+    fn follow_step(&mut self, mut before: Option<&P>, fx: &Effects<P>, is_restart: bool, now: Duration) {
+        // Only `logged` has followed the waits in the journal.
+        if is_restart && !P::IS_LOGGED {
+            (self.agenda.waits, before) = (waiting::Waits::new(), None);
+        }
+        let time = self.agenda_time(now);
+        self.agenda.follow(&Step { before, after: &self.process, fx, is_restart }, Some(time));
+        self.agenda.look_for_crashes(&self.process, time);
+
+        if let Some(ticket) = self.offered_wait.filter(|ticket| self.agenda.waits.contains(*ticket)) {
+            self.agenda.waits.set_aside(ticket);
+        }
+        self.agenda.waits.follow_clock(time, self.clock.last);
     }
 
     /// Whether a fault leaves the state from before its event. A replicated machine rolls back by itself, and
@@ -283,13 +338,16 @@ impl<P: Process> Node<P> {
 
     /// Restores the state from before a fault. The node can go on if the model has a run in which the event
     /// does not happen now: an input or a message is lost, or a wait ends later.
-    fn roll_back(&mut self, saved: Option<P>, may_be_lost: bool, now: Duration) {
-        self.has_rolled_back = saved.is_some() && (may_be_lost || self.ended_wait.is_some());
-        let Some(saved) = saved else { return };
+    fn roll_back(&mut self, before: Option<P>, may_be_lost: bool, now: Duration) {
+        let before = before.filter(|_| self.undoes_faults());
+        self.has_rolled_back = before.is_some() && (may_be_lost || self.offered_wait.is_some());
+        let Some(before) = before else { return };
 
-        self.process = saved;
-        if let Some((timer, ticket)) = self.ended_wait {
-            self.timers.postpone_wait(timer, ticket, now);
+        self.process = before;
+        if let Some(ticket) = self.offered_wait {
+            let time = self.agenda_time(now);
+            self.agenda.waits.try_at(ticket, time + RETRY_AFTER_FAULT);
+            self.agenda.waits.follow_clock(time, self.clock.last);
         }
     }
 
@@ -346,81 +404,23 @@ impl<P: Process> Node<P> {
         if P::DURABLE {
             // This cannot fail: the buffer is a vector, and all values of the language can be serialized.
             let records = std::mem::take(&mut self.records);
-            let written = match self.clock() {
+            let written = if P::READS_CLOCK || P::IS_LOGGED {
                 // These are the bytes of an `Event::At`, for which the event would have to be copied.
-                Some(time) => postcard::to_extend(&(AT, time, event), records),
-                None => postcard::to_extend(event, records),
+                postcard::to_extend(&(event::AT, self.clock.last, event), records)
+            } else {
+                postcard::to_extend(event, records)
             };
             self.records = written.unwrap_or_default();
         }
     }
 
     fn run(&mut self, event: Event<P>, fx: &mut Effects<P>) -> Handled {
-        let (me, time) = (self.me, self.clock.last);
-        let run = || record(&mut self.applied, || event.happen(me, &mut self.process, fx));
-        let (handled, has_read_clock) = clock::during(time, run);
+        let Self { me, process, applied, outside, .. } = self;
+        let is_newly_logged = self.is_newly_logged && event.is_restart();
+        let run = || newly_logged(is_newly_logged, || record(applied, || event.happen(*me, process, fx)));
+        let (handled, has_read_clock) = clock::during(self.clock.last, || outside.during(run));
         self.has_read_clock |= has_read_clock;
         handled
-    }
-
-    /// Runs and records an event with random choices, or with others if these lead to one without elements.
-    fn run_choosing(&mut self, event: Event<P>, fx: &mut Effects<P>, now: Duration) -> Handled {
-        let early = match event {
-            Event::Timeout(timer) => self.timers.early(timer, now).map(|(ticket, _)| ticket).collect(),
-            _ => Vec::new(),
-        };
-        self.has_read_clock = false;
-        self.ended_wait = None;
-
-        let (before, mut choices) = (self.process.clone(), Choices::open(self.random.draw(), early));
-        choices.can_put_off =
-            matches!(event, Event::Input { .. } | Event::Message { .. } | Event::Timeout(_));
-        choices.condition_faults.clone_from(&self.condition_faults);
-
-        let mut tries = 1..TRIES_MAX;
-        let nothing = loop {
-            let handled = choices.during(|| self.run(event.clone(), fx));
-            self.chosen = Some(choices.positions());
-            self.condition_faults.clone_from(&choices.condition_faults);
-            match handled {
-                Err(fault) if fault.kind == FaultKind::NothingToChoose => {
-                    (self.process, *fx) = (before.clone(), Effects::new());
-                    if tries.next().is_none() || !choices.advance() {
-                        break fault;
-                    }
-                }
-                handled => {
-                    if let Event::Timeout(timer) = event {
-                        self.ended_wait = choices.ended_wait.map(|ticket| (timer, ticket));
-                    }
-                    let tickets = before.tickets() + 1..=self.process.tickets();
-                    self.timers.begin_waits(self.process.timers(), tickets, now);
-                    self.timers.resume(self.process.timers(), now);
-                    self.put_off.wake();
-                    match choices.positions() {
-                        positions if positions.is_empty() => self.write(&event),
-                        positions => self.write(&Event::Choosing(Box::new(event), positions)),
-                    }
-                    return handled;
-                }
-            }
-        };
-        match event {
-            Event::Start | Event::Reboot | Event::Choosing(..) | Event::At(..) => return Err(nothing),
-            Event::Input { .. } => {}
-            Event::Timeout(timer) if timer.purpose() == Purpose::Resumes => {
-                // Arming the timer for a postponed wait would delay the other waits until then.
-                let postponed = self.timers.early(timer, now).map(|(_, at)| at);
-                self.poll_at = postponed.chain(self.poll_at).min();
-            }
-            Event::Timeout(timer) => self.timers.put_off(timer, choices.is_too_early, now),
-            Event::Message { .. } => self.put_off.keep(event, choices.has_false_guard),
-        }
-        if self.has_read_clock {
-            self.poll_at = Some(self.poll_at.unwrap_or(Duration::MAX).min(now + POLL));
-        }
-        self.chosen = None;
-        Ok(false)
     }
 
     /// The oldest message that was put off before the last event. The caller must run it again.
@@ -431,6 +431,16 @@ impl<P: Process> Node<P> {
     /// The positions of what the last event chose. `None` if it was put off.
     pub(crate) fn chosen(&self) -> Option<&[u32]> {
         self.chosen.as_deref()
+    }
+
+    /// The ticket of the wait for which the last event has fired a timer.
+    pub(crate) fn offered_wait(&self) -> Option<i64> {
+        self.offered_wait
+    }
+
+    /// The places at which its handlers wait.
+    pub(crate) fn crowds(&self, now: Duration) -> Vec<Crowd<P::Timer>> {
+        self.agenda.crowds(self.agenda_time(now))
     }
 
     /// The inputs that the last event applied to the machine.
@@ -483,16 +493,26 @@ impl<P: Process> Node<P> {
 
     /// When [`Self::due`] has to be called next: a timer fires, or something that was put off is tried again.
     pub fn deadline(&self) -> Option<Duration> {
-        self.timers.deadline().into_iter().chain(self.poll_at).min()
+        let next = self.agenda.next().map(|(at, _)| if P::IS_LOGGED { self.clock.when(clock::instant(at)) } else { at });
+        let instant = self.agenda.waits.next_instant().map(|time| self.clock.when(time));
+        [next, instant, self.poll_at].into_iter().flatten().min()
     }
 
     /// Returns a timer that is due. It is disarmed, or armed again if it is periodic. The caller must run [`Event::Timeout`] for it.
     pub fn due(&mut self, now: Duration) -> Option<P::Timer> {
+        let time = self.agenda_time(now);
         if self.poll_at.take_if(|at| *at <= now).is_some() {
-            self.timers.resume(self.process.timers(), now);
+            self.agenda.look_for_crashes(&self.process, time);
+            self.agenda.waits.unblock();
             self.put_off.wake();
         }
-        self.timers.due(now)
+        self.agenda.waits.follow_clock(time, self.clock.shows(now));
+
+        let (_, timer) = self.agenda.next().filter(|(at, _)| *at <= time)?;
+        if !ends_waits::<P>(timer) {
+            self.agenda.timers.fire(timer, time);
+        }
+        Some(timer)
     }
 
     /// Its identity.
@@ -509,49 +529,14 @@ impl<P: Process> Node<P> {
     pub fn at(&self) -> Position {
         self.at
     }
-
-    /// The armed timers.
-    pub fn armed(&self) -> Set<P::Timer>
-    where
-        P::Timer: Wire,
-    {
-        self.timers.armed()
-    }
 }
 
-impl<P: Process> Event<P> {
-    fn happen(self, me: P::Node, process: &mut P, fx: &mut Effects<P>) -> Handled {
-        match self {
-            Self::Start => start(me, process, fx),
-            Self::Input { caller, input } => process.input(input, caller, fx),
-            Self::Message { source, message } => process.message(message, source, fx),
-            Self::Timeout(timer) => process.timeout(timer, fx),
-            Self::Reboot => {
-                process.crash()?;
-                process.reboot(fx)
-            }
-            Self::Choosing(event, positions) if positions.is_empty() => {
-                match *event {
-                    Self::Reboot => tickets::skip_block(process),
-                    Self::At(time, _) => tickets::skip_to_time(process, time),
-                    _ => {}
-                }
-                event.happen(me, process, fx)
-            }
-            Self::Choosing(event, positions) => {
-                Choices::given(&positions).during(|| event.happen(me, process, fx))
-            }
-            Self::At(_, event) => event.happen(me, process, fx),
-        }
-    }
-}
-
-/// Runs [`Event::Start`]. Initial values read the time of this event.
-pub(crate) fn start<P: Process>(me: P::Node, process: &mut P, fx: &mut Effects<P>) -> Handled {
-    if P::READS_CLOCK {
-        *process = P::new(me)?;
-    }
-    process.start(fx)
+/// The deadlines of a state that has just run `on start` outside a node, at the time `clock`.
+pub(crate) fn first_deadlines<P: Process>(me: P::Node, process: &P, fx: &Effects<P>, clock: Time) -> Deadlines {
+    let mut node = Node::restored(me, process.clone(), 0, 0);
+    node.clock = Clock::at(clock);
+    node.follow_step(None, fx, true, Duration::ZERO);
+    node.deadlines()
 }
 
 impl<P: Process> Released<P> {

@@ -9,6 +9,7 @@ use crate::predecessor::Predecessor;
 use crate::status::{field, some_node};
 use crate::stored::{FieldDefault, Function};
 use crate::translation::Translation;
+use crate::waits::{Changes, Place};
 use crate::{Fault, FaultKind};
 use serde::de::{DeserializeOwned, Error};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -154,7 +155,7 @@ pub enum Purpose {
     Declared,
     /// It ends a `within` or `sleep` whose time is over.
     EndsWaits,
-    /// It ends `yield` and `await until`, and is tried after every event.
+    /// It ends `yield` and `await until`, or runs `on down`.
     Resumes,
 }
 
@@ -246,6 +247,24 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
     /// clocks could go back in a restart.
     const READS_CLOCK: bool = false;
 
+    /// The places at which its handlers wait.
+    const PLACES: &'static [Place<Self::Timer>] = &[];
+
+    /// Whether a transformer with `durable inner`, such as `logged`, keeps waits and timers in a crash.
+    const IS_LOGGED: bool = false;
+
+    /// The declared timers that are kept, each with its name in the source.
+    const KEPT_TIMERS: &'static [(Self::Timer, &'static str)] = &[];
+
+    /// If the system is `logged`: what other programs need to know of its waits and timers, as JSON.
+    const OUTLINE: Option<&'static str> = None;
+
+    /// The timer that sends all [numbered](Self::as_numbered) packets again that have no acknowledgement.
+    const RESEND: Option<Self::Timer> = None;
+
+    /// Whether a transformer may keep a message until earlier ones have arrived.
+    const KEEPS_ORDER: bool = false;
+
     /// A node with its initial state. `on_start` has not run.
     ///
     /// # Errors
@@ -294,15 +313,13 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
     /// Whether durable state may have changed since the last call.
     fn take_changed(&mut self) -> bool;
 
-    /// The number of waits that its handlers have begun without [`Effects::begin_wait`]. Each has a ticket with the next number, and
-    /// lasts for the delay of its timer.
-    fn tickets(&self) -> i64 {
-        0
-    }
+    /// Compares this state with the one `before` an event, as far as waiting handlers are concerned. Without an
+    /// earlier state, all waits are new.
+    fn note_changes(&self, _before: Option<&Self>, _changes: &mut Changes) {}
 
-    /// Whether a handler waits that would go on after a restart, as it does under `durable inner`.
-    fn has_stored_waits(&self) -> bool {
-        false
+    /// What a message is to the outermost transformer, if that is `reliable` or `reliable_durable`.
+    fn as_numbered(_message: &Self::Message) -> Option<Numbered> {
+        None
     }
 
     /// The user's code that answers the calls of a node on a real host, if its kind is extern.
@@ -432,9 +449,22 @@ pub(crate) fn has_machine<P: Process>() -> bool {
     !P::LOGIC.is_empty() || !P::FIRST_STATES.is_empty()
 }
 
-/// Whether the user's code answers the calls of a node. Then its handlers and fields are only a model.
-pub(crate) fn is_extern<P: Process>(node: P::Node) -> bool {
-    P::implementation(node).is_some()
+pub(crate) fn has_transformer<P: Process>() -> bool {
+    P::TRANSFORMERS > Some(0)
+}
+
+/// Whether a node is extern in a plain system. It then runs no handlers, and its fields are only a model.
+pub(crate) fn is_plain_extern<P: Process>(node: P::Node) -> bool {
+    P::implementation(node).is_some() && !has_transformer::<P>()
+}
+
+/// A packet of a transformer that sends packets again until they are acknowledged.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Numbered {
+    /// A packet with its number.
+    Data(i64),
+    /// The acknowledgement of a number.
+    Ack(i64),
 }
 
 /// What a node knows about who leads.

@@ -4,6 +4,7 @@
 //! - `reflection` derives the types from `Deserialize`, so they cannot differ from the encoding.
 //! - `decoding` reads a value by the types that wrote it, and `encoding` writes it for other types.
 //! - `migration` uses both for the durable fields of a node.
+//! - `roles` tells the compiler's fields from declared ones, and `threads` converts those with waits and timers.
 //! - `changes` has the names that the operator has renamed or discarded, and `misfits` those that need this.
 //! - `names` says which of these names need their types.
 //! - `json_input` reads the inputs of clients that know fewer fields.
@@ -23,6 +24,8 @@ mod misfits;
 mod names;
 mod origin;
 mod reflection;
+mod roles;
+mod threads;
 
 pub(crate) use changes::Changes;
 #[cfg_attr(not(feature = "net"), allow(unused_imports, reason = "only the command line has the option"))]
@@ -35,6 +38,8 @@ pub(crate) use json_input::read_input;
 pub(crate) use migration::{Migrated, MigrationError, Reading, StoredState, migrate};
 pub(crate) use misfits::{Misfit, Misfits, Remedy, counted};
 
+use crate::node::Deadlines;
+use crate::outline::{KindOutline, Outline};
 use crate::process::{Identity, Process};
 use crate::stored::{FieldDefault, Function};
 use origin::Origin;
@@ -60,6 +65,9 @@ pub(crate) struct Schema {
     /// It is stored after the other fields, where earlier releases have nothing and read nothing.
     #[serde(skip)]
     origin: Option<Origin>,
+    /// It follows the origin. Releases up to 0.4.0 have none.
+    #[serde(skip)]
+    outline: Option<Outline>,
     /// Only a program's own schema has this field and the next.
     #[serde(skip)]
     defaults: &'static [FieldDefault],
@@ -156,22 +164,36 @@ impl Schema {
             has_clock: P::READS_CLOCK,
             events: hash(&events),
             origin: Some(origin),
+            outline: P::OUTLINE.and_then(|json| serde_json::from_str(json).ok()),
             defaults: P::DEFAULTS,
             declared_transformers: P::TRANSFORMERS.unwrap_or(0),
         })
     }
 
-    /// The part of a snapshot that has the schema.
-    pub(crate) fn to_bytes(&self) -> postcard::Result<Vec<u8>> {
-        postcard::to_allocvec(&(self, &self.origin))
+    /// The part of a snapshot that has the schema. The deadlines come last, where earlier releases read nothing.
+    pub(crate) fn to_bytes(&self, deadlines: &Deadlines) -> std::io::Result<Vec<u8>> {
+        let outline = serde_json::to_string(&self.outline)?;
+        postcard::to_allocvec(&(self, &self.origin, outline, deadlines)).map_err(std::io::Error::other)
     }
 
-    pub(crate) fn from_bytes(bytes: &[u8]) -> postcard::Result<Self> {
-        let (mut schema, rest): (Self, &[u8]) = postcard::take_from_bytes(bytes)?;
+    /// Reads what [`Self::to_bytes`] of this release or an earlier one has written.
+    pub(crate) fn from_bytes(bytes: &[u8]) -> Option<(Self, Deadlines)> {
+        let (mut schema, mut rest): (Self, &[u8]) = postcard::take_from_bytes(bytes).ok()?;
         if !rest.is_empty() {
-            schema.set_origin(postcard::from_bytes(rest)?);
+            schema.set_origin(decoding::take(&mut rest)?);
         }
-        Ok(schema)
+
+        let mut deadlines = Deadlines::default();
+        if !rest.is_empty() {
+            schema.outline = serde_json::from_str(&decoding::take::<String>(&mut rest)?).ok()?;
+            deadlines = decoding::take(&mut rest)?;
+        }
+        Some((schema, deadlines))
+    }
+
+    /// The outline of a kind, if the program has one and is `logged`.
+    fn outline_of(&self, kind: &str) -> Option<&KindOutline> {
+        self.outline.as_ref()?.kinds.get(kind)
     }
 
     /// The function that encodes the default of a field of a constructor.
@@ -188,7 +210,7 @@ impl Schema {
 }
 
 /// The FNV-1a hash of the encoding of a value.
-fn hash(value: &impl Serialize) -> u64 {
+pub(crate) fn hash(value: &impl Serialize) -> u64 {
     let bytes = postcard::to_allocvec(value).unwrap_or_default();
     let mix = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
     bytes.into_iter().fold(0xcbf2_9ce4_8422_2325, mix)

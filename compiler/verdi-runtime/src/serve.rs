@@ -67,6 +67,9 @@ const HAND_OVER: Duration = Duration::from_millis(10);
 /// How long an input without a connection of its own waits for a busy node, before it is declined.
 const QUEUED: Duration = Duration::from_secs(1);
 
+/// The longest time between two turns of a node that has a deadline. The host's clock may jump past that.
+const ALARM_MAX: Duration = Duration::from_secs(1);
+
 /// The size at which a file of the event log is full, in bytes.
 const EVENTS_MAX: u64 = 256 << 20;
 
@@ -89,7 +92,7 @@ struct Host<P: Process> {
     wake: Rc<Notify>,
     tasks: Tasks,
     /// The threads for the user's code, if the node is extern.
-    call_pool: Option<CallPool<P>>,
+    call_pool: Option<CallPool>,
     introduction: Introduction,
     /// By node: the connection for visits.
     lines: Vec<Cell<Option<meeting::Line>>>,
@@ -222,6 +225,7 @@ async fn run<P: Process>(
         date: machine_time(),
         mark: seed()?,
         events: if cluster.log.events { Some(events(&place)?) } else { None },
+        runs_extern_code: true,
         forgetful: false,
     };
     let started = Instant::now();
@@ -249,7 +253,6 @@ async fn run<P: Process>(
         turned: Notify::new(),
     });
     if let Some(outcomes) = outcomes {
-        host.engine.borrow_mut().divert_calls();
         host.tasks.clone().spawn(external::send_answers(host.clone(), outcomes));
     }
 
@@ -272,7 +275,7 @@ async fn run<P: Process>(
 }
 
 fn open_journal<P: Process>(folder: &Folder, cluster: &str, me: P::Node) -> Result<Opened<P, Folder>> {
-    if process::is_extern::<P>(me) {
+    if process::is_plain_extern::<P>(me) {
         return Ok(Journal::open_extern(folder.clone(), cluster, me, seed()?)?);
     }
     open_handlers_journal(folder, cluster, me)
@@ -371,7 +374,7 @@ impl<P: Process> Host<P> {
             self.give_way().await;
             let next = self.turn(log, &mut actions)?;
             if let Some(next) = next {
-                let next = (self.started + next).into();
+                let next = (self.started + next.min(self.now() + ALARM_MAX)).into();
                 // An alarm that goes off too early costs less than resetting it every time.
                 if alarm.is_elapsed() || next < alarm.deadline() {
                     alarm.as_mut().reset(next);
@@ -446,9 +449,11 @@ impl<P: Process> Host<P> {
     /// Passes the requests that have arrived at an extern node to the user's code.
     fn submit_calls(&self) {
         let Some(pool) = &self.call_pool else { return };
-        for call in self.engine.borrow_mut().take_calls() {
-            if !pool.submit(call) {
+        let (mut engine, now) = (self.engine.borrow_mut(), self.now());
+        for call in engine.take_calls(now) {
+            if let Err(dropped) = pool.submit(call) {
                 self.counters.calls_failed.add(1);
+                engine.finish_call(dropped, None, now);
             }
         }
     }

@@ -5,6 +5,9 @@ use serde::{Deserialize, Serialize};
 /// A field that the runtime adds to the state while a change of members is not known to be committed.
 pub(crate) const CHANGING: &str = "members_change";
 
+/// A field that the runtime adds to the state for each place at which handlers wait. Its value is a sentence.
+pub(crate) const WAITING: &str = "#waiting";
+
 /// How [`Status::waits_for`] begins if the node has entries that the others have lost.
 pub(crate) const WITNESS: &str = "It talks to nobody";
 

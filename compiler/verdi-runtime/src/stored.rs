@@ -1,6 +1,25 @@
 //! What an emitted program says about its stored values, so that it can read those of other programs.
 
 use serde::Serialize;
+use std::cell::Cell;
+
+thread_local! {
+    static IS_NEWLY_LOGGED: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Whether the current event is the first reboot of a node since its system got `logged`. To the earlier program,
+/// its stop was a crash, so `logged` starts and its subject reboots.
+pub fn is_newly_logged() -> bool {
+    IS_NEWLY_LOGGED.get()
+}
+
+/// Runs an event for which [`is_newly_logged`] has this answer.
+pub(crate) fn newly_logged<T>(answer: bool, event: impl FnOnce() -> T) -> T {
+    IS_NEWLY_LOGGED.set(answer);
+    let result = event();
+    IS_NEWLY_LOGGED.set(false);
+    result
+}
 
 /// The default of a field. Values that were stored before the field existed get it.
 #[derive(Clone, Copy, Debug)]

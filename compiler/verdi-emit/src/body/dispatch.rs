@@ -6,6 +6,7 @@ use super::uses::VariableUses;
 use super::{Body, ReturnForm, Site};
 use crate::Emitter;
 use crate::forms::bound_variables;
+use crate::logged::IS_NEWLY_LOGGED;
 use crate::names::{NameScope, bare, snake};
 use rustc_hash::FxHashSet;
 use std::fmt::Write;
@@ -54,7 +55,12 @@ impl<'a> Emitter<'a> {
             }),
             EventClass::Input | EventClass::Message | EventClass::Timeout => String::new(),
         };
-        let cases = resets + &cases;
+        let cases = match class {
+            _ if !self.has_outer_detour() => resets + &cases,
+            EventClass::Start if !resets.is_empty() => format!("if !{IS_NEWLY_LOGGED} {{ {resets} }}\n{cases}"),
+            EventClass::Reboot => format!("{resets}if {IS_NEWLY_LOGGED} {{ return self.start(fx); }}\n{cases}"),
+            _ => resets + &cases,
+        };
         let params: String = params
             .iter()
             .map(|(name, ty)| {
@@ -62,7 +68,7 @@ impl<'a> Emitter<'a> {
                 format!("{}{name}: {ty}, ", if used { "" } else { "_" })
             })
             .collect();
-        let fx = if methods.is_empty() { "_fx" } else { "fx" };
+        let fx = if crate::tokens::has_word(&cases, "fx") { "fx" } else { "_fx" };
         let mut text = format!(
             "/// Runs the first `on {name}` handler that applies, if there is one.\npub fn {name}(&mut self, {params}{fx}: &mut Effects) -> Handled {{ {cases} }}\n\n"
         );

@@ -6,9 +6,9 @@ use super::uses::ReadSet;
 use super::{Body, Site};
 use crate::data::Shape;
 use crate::literal::{duration_literal, text_literal};
-use crate::members::{field_names, fields};
+use crate::members::field_path;
 use crate::names::labels;
-use verdi_core::{Durability, KindId, Op};
+use verdi_core::{KindId, Op};
 use verdi_diagnostics::Span;
 use verdi_hir::hir::{CtorRef, Expr, ExprKind, FieldId, FoldKind, LocalId, PlaceRoot, ProcId, ProcRole, Ty};
 
@@ -122,6 +122,7 @@ impl<'a> Body<'_, 'a> {
     }
 
     fn choice(&mut self, ty: &Ty, among: &'a Expr) -> RustExpr {
+        self.seeks_wait = self.emitter.program.is_ticket(ty) && !self.emitter.is_for_fingerprint;
         let among = self.borrowed(among);
         match self.site {
             Site::Initial => self.checked("verdi_runtime::choices::choose_first", &among),
@@ -237,14 +238,7 @@ impl<'a> Body<'_, 'a> {
     /// A field of the node.
     pub(crate) fn field(&self, field: FieldId) -> String {
         let Site::Node(kind) = self.site else { return "()".to_owned() };
-        let field = &kind.fields[field];
-        let beside = fields(kind, field.durability);
-        let at = beside.iter().position(|other| std::ptr::eq(*other, field)).unwrap_or_default();
-        let name = &field_names(&beside)[at];
-        match field.durability {
-            Durability::Durable => format!("self.durable.{name}"),
-            Durability::Volatile | Durability::Ghost => format!("self.{name}"),
-        }
+        format!("self.{}", field_path(kind, field))
     }
 
     /// The nodes of a kind, or all nodes. This is an array, or a `Node` if the kind has a single one.
@@ -281,7 +275,9 @@ impl<'a> Body<'_, 'a> {
 
     /// `C(a, b)`.
     fn make(&mut self, e: &'a Expr, ctor: CtorRef, fields: &'a [Expr]) -> RustExpr {
-        let fields: Vec<String> = fields.iter().map(|field| self.owned(field).text()).collect();
+        let one_way_ticket = self.emitter.one_way_ticket(ctor, fields);
+        let given = &fields[..fields.len() - usize::from(one_way_ticket.is_some())];
+        let fields: Vec<String> = given.iter().map(|field| self.owned(field).text()).chain(one_way_ticket).collect();
         let has_fields = !fields.is_empty();
         let text = self.emitter.make(ctor, fields);
         match self.emitter.shape(ctor) {

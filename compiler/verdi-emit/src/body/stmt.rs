@@ -222,6 +222,11 @@ impl<'a> Body<'_, 'a> {
         if let ExprKind::Nodes(kind) = &source.kind {
             return (self.nodes(*kind), ScrutineeKind::Value);
         }
+        if let (true, Ty::Map(ticket, _)) = (std::mem::take(&mut self.seeks_wait), &source.ty) {
+            let (waits, ticket) = (self.iterated(source, inside), self.emitter.ty(ticket));
+            let offered = format!("verdi_runtime::choices::offered(&{waits}, |number| {ticket} {{ number }})");
+            return (offered, ScrutineeKind::LoopItem);
+        }
         for (op, symbol) in [(Op::Range, ".."), (Op::RangeInclusive, "..=")] {
             if let Some([a, b]) = Self::operands_of(source, op) {
                 return (self.ints(symbol, a, b).text(), ScrutineeKind::Value);

@@ -2,22 +2,30 @@
 //!
 //! State, timers, `on start` and `on reboot` are allowed. They model the inside of the real service.
 
+use crate::logged::{all_code, as_written};
 use verdi_diagnostics::{Diagnostic, Span, codes};
-use verdi_hir::hir::{Event, ExprKind, KindId, Members, StmtKind, System, WaitFor};
+use verdi_hir::hir::{Event, ExprKind, KindId, Members, Program, StmtKind, SystemId, Transformer, WaitFor};
+use verdi_hir::known;
 use verdi_hir::visit::{TreeNode, preorder};
 
-/// The kind with a name, or the errors that say why it cannot be extern.
-pub(super) fn find(system: &System, name: &str) -> Result<KindId, Vec<Diagnostic>> {
+/// The kind with a name in the innermost system, or the errors that say why it cannot be extern.
+pub(super) fn find(program: &Program, outermost: SystemId, name: &str) -> Result<KindId, Vec<Diagnostic>> {
     let error = |span: Span, reason: &str, note: &str| {
         vec![Diagnostic::error(codes::V0766, span, format!("`{name}` cannot be extern: {reason}")).note(note)]
     };
-    let members = system.written.as_ref().map_or(&system.members, |written| &written.members);
 
-    if system.transformed.is_some() {
-        let note = "emit the system without the transformer, and repeat the calls that time out";
-        return Err(error(system.span, "a transformer handles the messages of this system", note));
+    let mut system = &program.systems[outermost];
+    while let Some((transformer, subject)) = system.transformed {
+        let Transformer { name, span, .. } = &program.transformers[transformer];
+        if !program.library_files.contains(&span.file) || !known::TRANSPARENT.contains(&name.as_str()) {
+            let names = known::TRANSPARENT.map(|name| format!("`{name}`")).join(", ");
+            let note = format!("`--extern` works under these transformers of the library: {names}");
+            return Err(error(system.span, &format!("`{name}` handles the messages of this system"), &note));
+        }
+        system = &program.systems[subject];
     }
 
+    let members = as_written(system);
     let Some((id, _)) = members.kinds.iter().find(|(_, kind)| kind.name == name) else {
         let kinds: Vec<String> = members.kinds.values().map(|kind| format!("`{}`", kind.name)).collect();
         let note = format!("its kinds are {}", kinds.join(", "));
@@ -43,10 +51,8 @@ fn obstacle(members: &Members, id: KindId) -> Option<(Span, &'static str)> {
         return Some((kind.span, "it has no calls"));
     }
 
-    let calls = members.calls.iter().filter(|call| call.kind == id).map(|call| &call.code);
-    let handlers = kind.handlers.iter().map(|handler| &handler.code);
     let mut found = None;
-    for code in calls.chain(handlers).chain(kind.procs.values().map(|proc| &proc.code)) {
+    for code in all_code(members, id) {
         preorder(&code.body, |node| found = found.or(outward_effect(node)));
     }
     found

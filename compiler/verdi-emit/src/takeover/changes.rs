@@ -51,6 +51,14 @@ impl Changes {
         self.renamed.is_empty() && self.discarded.is_empty()
     }
 
+    /// The options that are about other names than some.
+    pub(super) fn without(&self, is_left_out: impl Fn(&str) -> bool) -> Self {
+        let mut others = self.clone();
+        others.renamed.retain(|name, _| !is_left_out(name));
+        others.discarded.retain(|name| !is_left_out(name));
+        others
+    }
+
     /// The names that the options mention.
     pub(super) fn old_names(&self) -> impl Iterator<Item = &String> {
         self.renamed.keys().chain(&self.discarded)

@@ -7,6 +7,7 @@ use crate::names::file_name;
 use crate::package::format;
 use crate::recursion::limit_depths;
 use std::fmt::Write;
+use syn::visit_mut::VisitMut;
 
 const LIBRARY_FILE: &str = "lib.rs";
 
@@ -40,7 +41,7 @@ impl Earlier {
             modules.push((name.to_owned(), text));
         }
 
-        let manifest = match library.contains(MANIFEST_FILE) {
+        let mut manifest = match library.contains(MANIFEST_FILE) {
             true => parse_manifest(&read(MANIFEST_FILE)?)?,
             false => inference::manifest(&modules),
         };
@@ -49,6 +50,9 @@ impl Earlier {
         if let Some((_, text)) =
             modules.iter_mut().find(|(name, _)| Some(name) == manifest.extern_module.as_ref())
         {
+            if manifest.extern_kinds.is_empty() {
+                manifest.extern_kinds = inference::extern_kinds(text);
+            }
             WITHOUT_USERS_CODE.clone_into(text);
         }
         Ok(Self { modules, manifest, changes: Changes::default() })
@@ -58,6 +62,11 @@ impl Earlier {
     #[must_use]
     pub fn with_changes(self, changes: Changes) -> Self {
         Self { changes, ..self }
+    }
+
+    /// The names of the kinds whose calls the user's code answers.
+    pub fn extern_kinds(&self) -> &[String] {
+        &self.manifest.extern_kinds
     }
 
     /// Whether two folders have the same crate.
@@ -101,7 +110,10 @@ impl Earlier {
         for (name, text) in &self.modules {
             let _ = writeln!(all, "pub mod {name} {{\n{}\n}}\n", self.with_newer_items(name, text));
         }
-        format(&format!("//! The program that this one takes over from.\n\n{all}"))
+        let text = format!("//! The program that this one takes over from.\n\n{all}");
+        let Ok(mut file) = syn::parse_file(&text) else { return format(&text) };
+        RetiredMethods.visit_file_mut(&mut file);
+        format(&prettyplease::unparse(&file))
     }
 
     /// Adds to the module of a crate without a manifest what the runtime now expects of it.
@@ -114,6 +126,18 @@ impl Earlier {
             }
             _ if name == "types" || name.starts_with("before") => limit_depths(text),
             _ => text.to_owned(),
+        }
+    }
+}
+
+/// Removes the methods of `Process` that the releases up to 0.4.0 have emitted, and that the runtime lacks.
+struct RetiredMethods;
+
+impl VisitMut for RetiredMethods {
+    fn visit_item_impl_mut(&mut self, item: &mut syn::ItemImpl) {
+        let is_retired = |name: &syn::Ident| name == "tickets" || name == "has_stored_waits";
+        if item.trait_.is_some() {
+            item.items.retain(|it| !matches!(it, syn::ImplItem::Fn(method) if is_retired(&method.sig.ident)));
         }
     }
 }

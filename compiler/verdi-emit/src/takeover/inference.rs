@@ -38,9 +38,17 @@ pub(super) fn manifest(modules: &[(String, String)]) -> Manifest {
         has_predecessor: constant_in(system, "PREDECESSOR").is_some(),
         nodes,
         extern_module: find(&|_, text| text.starts_with(EXTERN_MODULE)).map(|(name, _)| name.clone()),
+        extern_kinds: Vec::new(),
+        outline: None,
         functions: SentFunctions { types, shape, wire, salt: 0 },
         machine: machine(modules, system, text("types")),
     }
+}
+
+/// The kinds that have traits in the module for extern nodes.
+pub(super) fn extern_kinds(module: &str) -> Vec<String> {
+    let names = module.lines().filter_map(|line| line.strip_prefix("/// The calls of `")?.split_once('`'));
+    names.map(|(name, _)| name.to_owned()).collect()
 }
 
 fn machine(modules: &[(String, String)], system: &str, types: &str) -> Option<Machine> {

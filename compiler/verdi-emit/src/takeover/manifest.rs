@@ -3,6 +3,8 @@
 use crate::Emitter;
 use crate::meanings::SentFunctions;
 use crate::names::{APPLY, INIT};
+use crate::outline::Outline;
+use std::collections::BTreeSet;
 use crate::signature::Signature;
 use serde::{Deserialize, Serialize};
 use verdi_core::Durability;
@@ -14,7 +16,7 @@ use verdi_hir::hir::FnId;
 pub(crate) const MANIFEST_FILE: &str = "manifest.json";
 
 /// The version of the format.
-pub(super) const VERSION: u32 = 1;
+pub(super) const VERSION: u32 = 2;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Manifest {
@@ -29,6 +31,11 @@ pub(crate) struct Manifest {
     pub(super) nodes: Vec<String>,
     /// The module with the traits of extern nodes.
     pub(super) extern_module: Option<String>,
+    /// The kinds of these nodes. This field and the next came with version 2.
+    #[serde(default)]
+    pub(super) extern_kinds: Vec<String>,
+    #[serde(default)]
+    pub(super) outline: Option<Outline>,
     pub(crate) functions: SentFunctions,
     pub(super) machine: Option<Machine>,
 }
@@ -89,7 +96,7 @@ impl Manifest {
 
 impl Emitter<'_> {
     /// The manifest of the crate, all of whose code has been emitted.
-    pub(crate) fn manifest(&mut self, handlers: u64) -> Manifest {
+    pub(crate) fn manifest(&mut self, handlers: u64, outline: Outline) -> Manifest {
         let parameters = self.parameters();
         let machine = Replicated::outermost(self.program, self.applied.system).map(|machine| Machine {
             logic: self.logic(&parameters),
@@ -106,6 +113,8 @@ impl Emitter<'_> {
             has_predecessor: self.earlier.is_some() && machine.is_none(),
             nodes: self.applied.core.nodes.values().map(|node| node.name.to_string()).collect(),
             extern_module: self.extern_kinds.as_ref().map(|kinds| kinds.module.clone()),
+            extern_kinds: BTreeSet::from_iter(self.source.extern_kinds).into_iter().cloned().collect(),
+            outline: Some(outline),
             functions: self.sent_functions.clone(),
             machine,
         }

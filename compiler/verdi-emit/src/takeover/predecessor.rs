@@ -7,6 +7,8 @@ use super::changes::Fate;
 use super::stored_names::StoredNames;
 use super::types::{DurableField, Side};
 use super::{Changes, Earlier, Refusal, Successors};
+use super::waits::{StoredWaits, is_reboot_handler};
+use crate::Emitter;
 use crate::names::Names;
 use std::collections::BTreeSet;
 use std::fmt::Write;
@@ -33,7 +35,7 @@ impl Predecessor {
             "const PREDECESSOR: Option<{ty}> = Some({ty}::of::<super::{module}::system::Member>());\n"
         );
 
-        let Changes { renamed, discarded } = &earlier.changes;
+        let Changes { renamed, discarded } = &earlier.changes.without(is_reboot_handler);
         if !renamed.is_empty() {
             let pairs = Vec::from_iter(renamed);
             let _ = writeln!(text, "const RENAMED: &'static [(&'static str, &'static str)] = &{pairs:?};");
@@ -49,13 +51,15 @@ impl Predecessor {
     }
 
     /// The module with the earlier program. `new` has the types of this program.
-    pub(super) fn successors(&self, earlier: &Earlier, new: &Side) -> Result<Successors, Refusal> {
+    pub(super) fn successors(&self, emitter: &Emitter<'_>, earlier: &Earlier, new: &Side) -> Result<Successors, Refusal> {
         let old = Side::new(&self.module, earlier.modules(), "", &earlier.manifest.nodes);
-        check_names(&earlier.changes, &old, new)?;
+        let waits = StoredWaits::new(emitter, earlier, &old);
+        check_names(&earlier.changes.without(|name| waits.has(name)), &old, new)?;
+        waits.check()?;
 
         Ok(Successors {
             modules: vec![(self.module.clone(), earlier.as_module())],
-            notes: unnamed_fields(&earlier.changes, &old, new),
+            notes: [unnamed_fields(&earlier.changes, &old, new), waits.notes()].concat(),
             needs_carriers: false,
         })
     }

@@ -310,9 +310,13 @@ impl Side {
 
         let mut fields = Vec::new();
         for kind in &kinds {
-            for Field { label, .. } in
-                kind.durable.iter().flat_map(fields_of).filter(|it| !it.label.contains('#'))
-            {
+            for Field { label, .. } in kind.durable.iter().flat_map(fields_of) {
+                // The compiler hides the internal fields of reusable nodes.
+                let label = label.replacen("#_", "_", 1);
+                if label.contains('#') {
+                    continue;
+                }
+
                 let name = label.trim_start_matches("inner.").to_owned();
                 let is_users = Some(depth(&label)) == innermost;
                 fields.push(DurableField { kind: kind.label.clone(), label, name, is_users });

@@ -1,31 +1,24 @@
 //! `durable inner`: a crash keeps the wrapped node, with its waits and its timers.
 //!
 //! Its fields become durable. A crash still disarms every timer, so durable fields record which ones are
-//! armed, and with which durations. A reboot starts these again.
+//! armed, and a reboot starts these again. Their countdowns go on meanwhile (`lower/countdowns.rs`).
 
 use super::Elaboration;
-use crate::build::{self, block, boolean, define, either, fresh, int, op, pair, run, when};
+use crate::build::{self, block, boolean, either, op, run, when};
 use crate::hir::{
-    Code, Countdown, CtorRef, Durability, Event, Expr, ExprKind, Field, Handler, Kind, Span, Stmt, StmtKind,
-    Ty,
+    Code, CtorRef, Durability, Event, Expr, ExprKind, Field, Handler, Kind, Span, Stmt, StmtKind, Timer, Ty,
 };
-use crate::visit::{TreeNode, preorder};
+use crate::waits::assign;
 use crate::waits::rest::change_stmts;
-use crate::waits::{assign, countdown, update};
-use smol_str::{SmolStr, format_smolstr};
-use verdi_core::{FieldRole, Op};
+use smol_str::format_smolstr;
+use verdi_core::{FieldRole, Op, TransformedSystem};
 
-/// A timer of the subject, and the fields that remember it.
+/// A timer of the subject, and the field that remembers it.
 struct KeptTimer {
     timer: u32,
     /// Whether it is an `every` timer, which stays armed when it fires.
     every: bool,
-    /// Whether it ends waits, each of which has its own duration.
-    ends_waits: bool,
     armed: Expr,
-    /// A map from the ticket of each wait, or from 0 for `start t after d`. `None` if no code gives a
-    /// duration.
-    durations: Option<Expr>,
 }
 
 impl Elaboration<'_> {
@@ -44,17 +37,19 @@ impl Elaboration<'_> {
                 continue;
             }
 
-            let span = kind.span;
-            let name = &declared.name;
-            let armed = (format_smolstr!("#armed_{name}"), FieldRole::Armed(timer));
-            let armed = add_field(kind, armed, boolean(span, declared.every));
-            let durations = key_of_durations(kind, timer).map(|key| {
-                let ty = Ty::Map(Box::new(key), Box::new(Ty::Duration));
-                let none = Expr { span, ty, kind: ExprKind::Map(Vec::new()) };
-                add_field(kind, (format_smolstr!("#durations_{name}"), FieldRole::Durations), none)
+            let init = boolean(kind.span, declared.every);
+            let field = kind.fields.push(Field {
+                name: format_smolstr!("#armed_{}", stored_name(timers, kind, timer)),
+                role: FieldRole::Armed(timer),
+                span: kind.span,
+                ty: Ty::Bool,
+                durability: Durability::Durable,
+                init: build::code(init.clone()),
+                is_chosen: false,
+                depth: 0,
             });
-            KeptTimer { timer, every: declared.every, ends_waits: declared.ends_waits(), armed, durations }
-                .keep_in(kind);
+            let armed = Expr { kind: ExprKind::Field(field), ..init };
+            KeptTimer { timer, every: declared.every, armed }.keep_in(kind);
         }
     }
 
@@ -93,121 +88,44 @@ impl KeptTimer {
         }
 
         let span = kind.span;
-        begin_handlers(kind, &Event::Timeout(Some(self.timer)), |_| {
-            let disarms = (!self.every).then(|| assign(&self.armed, boolean(span, false)));
-            disarms.into_iter().chain(self.forget_duration(span)).collect()
-        });
-        begin_handlers(kind, &Event::Reboot, |code| vec![self.restart(span, code)]);
+        let disarms = (!self.every).then(|| assign(&self.armed, boolean(span, false)));
+        begin_handlers(kind, &Event::Timeout(Some(self.timer)), disarms);
+        begin_handlers(kind, &Event::Reboot, Some(self.restart(span)));
     }
 
-    /// Lets each statement that changes the timer change the fields too.
-    fn record_changes(&self, Code { locals, body, .. }: &mut Code) {
-        change_stmts(body, |stmt| {
-            let span = stmt.span;
-            let mut stmts = Vec::new();
-            match (&mut stmt.kind, &self.durations) {
-                (StmtKind::Start(timer), _) if *timer == self.timer => {
-                    stmts.push(assign(&self.armed, boolean(span, true)));
-                }
-                (StmtKind::Stop(timer), _) if *timer == self.timer => {
-                    stmts.push(assign(&self.armed, boolean(span, false)));
-                    stmts.extend(self.forget_duration(span));
-                }
-                (StmtKind::Countdown(timer, change), Some(durations)) if *timer == self.timer => {
-                    let mut remember = |key: Expr, duration: &mut Expr| {
-                        let (named, _) = fresh(locals, "duration", span, Ty::Duration);
-                        let ExprKind::Local(local) = named.kind else { unreachable!("it is a variable") };
-                        let defines = define(span, local, std::mem::replace(duration, named.clone()));
-                        [defines, update(durations, Op::MapInsert, vec![key, named])]
-                    };
-                    match change {
-                        Countdown::Set(duration) => stmts.extend(remember(int(span, 0), duration)),
-                        Countdown::BeginWait(ticket, duration) => {
-                            stmts.extend(remember(ticket.clone(), duration))
-                        }
-                        Countdown::EndWait(ticket) => {
-                            stmts.push(update(durations, Op::MapRemove, vec![ticket.clone()]))
-                        }
-                        Countdown::Clear => stmts.extend(self.forget_duration(span)),
-                        Countdown::Begin | Countdown::Require(_) => {}
-                    }
-                }
-                _ => {}
-            }
-
-            if !stmts.is_empty() {
-                stmts.push(stmt.clone());
-                *stmt = run(block(span, stmts));
+    /// Lets each statement that starts or stops the timer change the field too.
+    fn record_changes(&self, code: &mut Code) {
+        change_stmts(&mut code.body, |stmt| {
+            if let StmtKind::Start(timer) | StmtKind::Stop(timer) = stmt.kind
+                && timer == self.timer
+            {
+                let is_armed = boolean(stmt.span, matches!(stmt.kind, StmtKind::Start(_)));
+                *stmt = run(block(stmt.span, vec![assign(&self.armed, is_armed), stmt.clone()]));
             }
         });
-    }
-
-    /// Forgets the duration of `start t after d`.
-    fn forget_duration(&self, span: Span) -> Option<Stmt> {
-        let durations = self.durations.as_ref().filter(|_| !self.ends_waits)?;
-        Some(update(durations, Op::MapRemove, vec![int(span, 0)]))
     }
 
     /// Arms the timer after a reboot if it was armed before, and otherwise disarms it.
-    fn restart(&self, span: Span, code: &mut Code) -> Stmt {
-        let mut starts = Vec::new();
-        if let Some(durations @ Expr { ty: Ty::Map(key_ty, _), .. }) = &self.durations {
-            let (key, binds_key) = fresh(&mut code.locals, "ticket", span, (**key_ty).clone());
-            let (duration, binds_duration) = fresh(&mut code.locals, "duration", span, Ty::Duration);
-            let (binds_key, begins) = match self.ends_waits {
-                true => (binds_key, Countdown::BeginWait(key, Box::new(duration))),
-                false => (build::wildcard(span, Ty::Int), Countdown::Set(duration)),
-            };
-            let body = block(span, vec![countdown(span, self.timer, begins)]);
-            starts.push(Stmt {
-                span,
-                kind: StmtKind::For(pair(binds_key, binds_duration), durations.clone(), body),
-            });
-        }
-
-        starts.push(Stmt { span, kind: StmtKind::Start(self.timer) });
+    fn restart(&self, span: Span) -> Stmt {
         let stops = self.every.then_some(Stmt { span, kind: StmtKind::Stop(self.timer) });
-        when(self.armed.clone(), starts, Vec::from_iter(stops))
+        when(self.armed.clone(), vec![Stmt { span, kind: StmtKind::Start(self.timer) }], Vec::from_iter(stops))
     }
 }
 
-/// Adds a durable field. Returns the expression that reads it.
-fn add_field(kind: &mut Kind, (name, role): (SmolStr, FieldRole), init: Expr) -> Expr {
-    let Expr { span, ty, .. } = init.clone();
-    let durability = Durability::Durable;
-    let field = Field {
-        name,
-        role,
-        span,
-        ty: ty.clone(),
-        durability,
-        init: build::code(init),
-        is_chosen: false,
-        depth: 0,
-    };
-    Expr { span, ty, kind: ExprKind::Field(kind.fields.push(field)) }
-}
-
-/// The type of the keys of a timer's durations. `None` if no code gives it a duration.
-fn key_of_durations(kind: &Kind, timer: u32) -> Option<Ty> {
-    let mut key = None;
-    for proc in kind.procs.values() {
-        preorder(&proc.code.body, |node| match node {
-            TreeNode::Stmt(Stmt { kind: StmtKind::Countdown(of, change), .. }) if *of == timer => {
-                match change {
-                    Countdown::Set(_) => key = Some(Ty::Int),
-                    Countdown::BeginWait(ticket, _) => key = Some(ticket.ty.clone()),
-                    Countdown::Begin | Countdown::Clear | Countdown::EndWait(_) | Countdown::Require(_) => {}
-                }
-            }
-            _ => {}
-        });
+/// The name of a timer in stored data: that of the source. If a transformer's timer has the name of one that it
+/// wraps, it gets `outer.` before that.
+fn stored_name(timers: &[Timer], kind: &Kind, timer: u32) -> String {
+    let written = |timer: &u32| timers[*timer as usize].name.trim_start_matches(TransformedSystem::INNER);
+    let wrapped = kind.timers.iter().skip_while(|it| **it != timer).skip(1);
+    let namesakes = wrapped.filter(|it| written(it) == written(&timer)).count();
+    match timers[timer as usize].ends_waits() {
+        true => timers[timer as usize].name.to_string(),
+        false => "outer.".repeat(namesakes) + written(&timer),
     }
-    key
 }
 
-/// Lets some statements run first at an event, whether or not a handler of the transformer takes it.
-fn begin_handlers(kind: &mut Kind, event: &Event, first: impl Fn(&mut Code) -> Vec<Stmt>) {
+/// Lets a statement run first at an event, whether or not a handler of the transformer takes it.
+fn begin_handlers(kind: &mut Kind, event: &Event, first: Option<Stmt>) {
     let is_for_event = |handler: &Handler| match (&handler.event, event) {
         (Event::Timeout(own), Event::Timeout(wanted)) => own == wanted,
         (own, wanted) => own.class() == wanted.class(),
@@ -220,7 +138,7 @@ fn begin_handlers(kind: &mut Kind, event: &Event, first: impl Fn(&mut Code) -> V
     }
 
     for Handler { code, .. } in kind.handlers.iter_mut().filter(|handler| is_for_event(handler)) {
-        let mut stmts = first(code);
+        let mut stmts = Vec::from_iter(first.clone());
         stmts.push(run(code.body.clone()));
         code.body = block(code.body.span, stmts);
     }

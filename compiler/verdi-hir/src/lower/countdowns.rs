@@ -1,4 +1,6 @@
 //! When timers and waits are due. With `clocks`, each has a [countdown](core::Countdown) in a field of its node.
+//!
+//! A crash clears the countdowns, apart from those of the timers and waits that `durable inner` keeps.
 
 use super::Lowering;
 use super::function::FunctionBuilder;
@@ -59,8 +61,22 @@ impl Lowering<'_> {
         };
 
         let (known, ty) = (self.core.kinds[kind].own_field(role), self.countdowns_ty(key));
-        let durability = if role == FieldRole::Notices { Durability::Durable } else { Durability::Volatile };
+        let is_kept = |field: &core::Field| match role {
+            FieldRole::Countdowns => matches!(field.role, FieldRole::Armed(_)),
+            _ => field.role == FieldRole::Waits && field.durability == Durability::Durable,
+        };
+        let survives = role == FieldRole::Notices || self.core.kinds[kind].fields.values().any(is_kept);
+        let durability = if survives { Durability::Durable } else { Durability::Volatile };
         known.unwrap_or_else(|| self.hidden_field(kind, (name, role, durability), ty, Value::map(Vec::new())))
+    }
+
+    /// The fields with countdowns that survive a crash, if `late` limits these.
+    pub(super) fn kept_countdowns(&self, kind: KindId) -> Vec<FieldId> {
+        let kind = &self.core.kinds[kind];
+        let is_limited = self.core.clocks.as_ref().is_some_and(|clocks| clocks.late.is_some());
+        let roles = [FieldRole::Countdowns, FieldRole::Deadlines, FieldRole::Pauses];
+        let fields = roles.into_iter().filter_map(|role| kind.own_field(role));
+        fields.filter(|field| is_limited && kind.fields[*field].durability == Durability::Durable).collect()
     }
 }
 
@@ -117,6 +133,31 @@ impl<'a> FunctionBuilder<'_, 'a> {
         };
         let changed = self.assign(span, ty, changed);
         self.emit(span, StmtKind::Node(NodeAction::StoreField(field, changed)));
+    }
+
+    /// At a reboot: lets `late` count from now for what has become due while the node was down.
+    pub(super) fn forgive_lateness(&mut self, span: Span, kind: KindId) {
+        let countdown_ty = self.lowering.countdown_ty();
+        for field in self.lowering.kept_countdowns(kind) {
+            let ty = self.lowering.core.kinds[kind].fields[field].ty;
+            let Ty::Map(key_ty, _) = *self.lowering.core.types.get(ty) else { continue };
+            let entry_ty = self.lowering.tuple(vec![key_ty, countdown_ty]);
+            let entries_ty = self.lowering.list_of(entry_ty);
+
+            let before = self.assign(span, ty, Rvalue::Read(Ambient::Field(field)));
+            let entries = self.op(span, entries_ty, Op::MapToList, vec![before]);
+            self.for_each(span, entries, |builder, entry| {
+                let [key, countdown] = [0, 1].map(|at| builder.get(span, Operand::Local(entry), 0, at));
+                let is_due = builder.is_due(span, before, key);
+                builder.when(span, is_due, |builder| {
+                    let (slack, zero) = (builder.get(span, countdown, 0, 1), builder.int(0));
+                    let due_now = builder.assign(span, countdown_ty, Rvalue::Make(0, vec![zero, slack, zero]));
+                    let all = builder.assign(span, ty, Rvalue::Read(Ambient::Field(field)));
+                    let changed = builder.op(span, ty, Op::MapInsert, vec![all, key, due_now]);
+                    builder.emit(span, StmtKind::Node(NodeAction::StoreField(field, changed)));
+                });
+            });
+        }
     }
 
     /// Whether no time is left of the countdown of a key, or it has none.

@@ -96,9 +96,9 @@ impl<'a> Lowering<'a> {
     fn dispatch(&mut self, id: KindId, kind: &'a hir::Kind, class: EventClass) -> Option<FuncId> {
         let handlers: Vec<_> =
             kind.handlers.iter().enumerate().filter(|(_, h)| h.event.class() == class).collect();
-        if handlers.is_empty()
-            && !(brings_up(class) && self.core.kinds[id].own_field(FieldRole::Up).is_some())
-        {
+        let notes_up = brings_up(class) && self.core.kinds[id].own_field(FieldRole::Up).is_some();
+        let forgives = class == EventClass::Reboot && !self.kept_countdowns(id).is_empty();
+        if handlers.is_empty() && !notes_up && !forgives {
             return None;
         }
         let name = format!("{}.{}", kind.name, class.name());
@@ -128,6 +128,9 @@ impl<'a> Lowering<'a> {
         let params = params.iter().map(|(name, ty)| Operand::Local(builder.param(name, *ty))).collect();
         if brings_up(class) {
             builder.note_up(span);
+        }
+        if class == EventClass::Reboot {
+            builder.forgive_lateness(span, id);
         }
         (builder, params)
     }

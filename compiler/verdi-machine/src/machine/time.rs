@@ -213,7 +213,10 @@ impl Machine {
                 })
             }
             Event::Crash => {
-                change_countdowns(kind, Arc::make_mut(state), FieldRole::Countdowns, Vec::clear);
+                let is_kept = |timer: u32| kind.fields.values().any(|it| it.role == FieldRole::Armed(timer));
+                change_countdowns(kind, Arc::make_mut(state), FieldRole::Countdowns, |entries| {
+                    entries.retain(|(key, _)| is_kept(key.tag()));
+                });
                 self.read_clock_anew(node, state, |field| field.durability == Durability::Volatile)?;
             }
             Event::Reboot => {

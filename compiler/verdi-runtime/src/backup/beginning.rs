@@ -5,8 +5,9 @@ use super::sections::{Sections, USE_UPGRADE};
 use crate::disk::Disk;
 use crate::folders::Folders;
 use crate::folders::first_states::{DIFFERENCE, FirstStates};
-use crate::journal::{Journal, Sizes, restoring};
-use crate::node::Position;
+use crate::journal::{Journal, Sizes, Snapshot, restoring};
+use crate::Time;
+use crate::node::{Deadlines, Position, tickets};
 use crate::process::{Effects, Identity, Process};
 use crate::schema::{Changes, Misfits};
 use anyhow::{Context, Result, bail, ensure};
@@ -18,8 +19,7 @@ pub(crate) struct Beginning<P: Process> {
     head: Head,
     /// The logics of the program that restores it.
     logic: Vec<u64>,
-    /// The states, with the number of events before them.
-    states: BTreeMap<P::Node, (Position, P)>,
+    states: BTreeMap<P::Node, Snapshot<P>>,
     /// The nodes that the program of the backup had too. The others begin with empty folders.
     shared_nodes: Vec<&'static str>,
     /// The wanted nodes among them that have no state.
@@ -58,12 +58,15 @@ impl<P: Process> Beginning<P> {
         for expected in &head.nodes {
             let (section, bytes) = format::read_section(file).with_context(|| sections.damaged())?;
             ensure!(section.node == *expected && section.at < Position::MAX / 2, sections.damaged());
-            let Some(state) = sections.state::<P>(expected, bytes)? else { continue };
+            let Some((state, deadlines)) = sections.state::<P>(expected, bytes)? else { continue };
             let log = state.replicated_log();
             if let Some(node) = wanted.iter().find(|node| node.name() == expected)
                 && (log.is_none() || state.copy_for(*node).is_none())
             {
-                states.insert(*node, (section.at, state.clone()));
+                let mut snapshot = Snapshot::new(section.at, state.clone());
+                // A restore is the way to set back a clock that was wrong.
+                snapshot.deadlines = Deadlines { clock: Time::default(), ..deadlines };
+                states.insert(*node, snapshot);
             }
             if log > latest.as_ref().and_then(|(_, latest)| latest.replicated_log()) {
                 latest = Some((section.at, state));
@@ -76,7 +79,7 @@ impl<P: Process> Beginning<P> {
 
         let mut is_of_minority = false;
         if let Some((at, mut latest)) = latest {
-            states.extend(wanted.iter().filter_map(|node| Some((*node, (at, latest.copy_for(*node)?)))));
+            states.extend(wanted.iter().filter_map(|node| Some((*node, Snapshot::new(at, latest.copy_for(*node)?)))));
             // Only durable state is translated from an earlier program, and the members follow from it at a
             // reboot. If that faults, the node reports it when it starts.
             let _ = latest.reboot(&mut Effects::new());
@@ -112,11 +115,15 @@ impl<P: Process> Beginning<P> {
         }
         // No folder can be used before all are complete. An empty one would be taken for that of a new node.
         disks.iter().try_for_each(restoring::begin)?;
-        for (disk, (me, (at, state))) in disks.iter().zip(&self.states) {
+        for (disk, (me, state)) in disks.iter().zip(&self.states) {
             Folders::restore(disk.clone(), number, me.name(), &self.shared_nodes, &self.logic, random)?
                 .admit_first_states(FirstStates::of::<P>())?;
+
+            let mut first = state.clone();
             // A stopped node that stores nothing is at position 0, which would mean that it never ran.
-            Journal::begin_with(disk.clone(), cluster, *me, (*at).max(1), state.clone(), sizes)?;
+            first.at = first.at.max(1);
+            tickets::skip_lost_future(&mut first.process, random);
+            Journal::begin_with(disk.clone(), cluster, *me, &first, sizes)?;
         }
         Ok(disks.iter().try_for_each(|disk| restoring::finish(disk, number))?)
     }

@@ -1,7 +1,8 @@
 //! Reads the state of one node from a backup, which another program may have written.
 
 use super::format::Head;
-use crate::journal::{migrated_state_in, schema_in, state_in};
+use crate::journal::{migrated_state_in, schema_in, snapshot_in};
+use crate::node::Deadlines;
 use crate::process::{self, Process};
 use crate::schema::{Changes, History, MigrationError, Misfit, Misfits, Reading, Remedy, Schema};
 use crate::succession;
@@ -31,11 +32,11 @@ impl Sections<'_> {
         format!("`{}` is damaged or truncated", self.name)
     }
 
-    /// The state in the snapshot of a node. `None` if it is discarded or does not fit.
-    pub(super) fn state<P: Process>(&mut self, node: &str, bytes: Vec<u8>) -> Result<Option<P>> {
+    /// The state in the snapshot of a node, with its deadlines. `None` if it is discarded or does not fit.
+    pub(super) fn state<P: Process>(&mut self, node: &str, bytes: Vec<u8>) -> Result<Option<(P, Deadlines)>> {
         let stored = schema_in(Cursor::new(&bytes)).ok().with_context(|| self.damaged())?;
-        if let Some(me) = process::named(node).ok().filter(|me| process::is_extern::<P>(*me)) {
-            return Ok(Some(P::new(me)?));
+        if let Some(me) = process::named(node).ok().filter(|me| process::is_plain_extern::<P>(*me)) {
+            return Ok(Some((P::new(me)?, Deadlines::default())));
         }
         let of_predecessor =
             || Some(Schema::clone(&*(P::PREDECESSOR?.find(0, self.head.protocol)?.schema)()?));
@@ -43,7 +44,8 @@ impl Sections<'_> {
         if let Some(mut from) = stored.or_else(of_predecessor) {
             let history = from.trace_history::<P>(self.changes, &[]);
             if history.is_empty() && Schema::of::<P>().is_some_and(|own| own.is_equivalent(&from)) {
-                return state_in(bytes).map(Some).with_context(|| self.other_types());
+                let snapshot = snapshot_in(bytes).with_context(|| self.other_types())?;
+                return Ok(Some((snapshot.process, snapshot.deadlines)));
             }
             if let Some(to) = Schema::for_migration::<P>() {
                 self.shared_nodes.retain(|name| from.nodes.iter().any(|node| node == name));
@@ -56,7 +58,7 @@ impl Sections<'_> {
             self.changes.is_empty(),
             "`--discard` and `--rename` do not apply to `{name}`: {USE_UPGRADE}"
         );
-        self.by_protocol(node, bytes).map(Some)
+        Ok(Some((self.by_protocol(node, bytes)?, Deadlines::default())))
     }
 
     fn by_name<P: Process>(
@@ -64,7 +66,7 @@ impl Sections<'_> {
         node: &str,
         bytes: Vec<u8>,
         reading: &Reading<'_>,
-    ) -> Result<Option<P>> {
+    ) -> Result<Option<(P, Deadlines)>> {
         let Ok(me) = process::named(node) else {
             self.leave_out(node, &reading.history);
             return Ok(None);
@@ -75,7 +77,7 @@ impl Sections<'_> {
                 for (name, values) in migrated.discarded {
                     *self.discarded.entry(name).or_default() += values;
                 }
-                Ok(Some(migrated.process))
+                Ok(Some((migrated.process, migrated.deadlines)))
             }
             Err(MigrationError::Misfits(misfits)) => {
                 self.misfits.extend(misfits);

@@ -3,7 +3,7 @@ use crate::cluster::Cluster;
 use crate::net::request::Request;
 use crate::process::{Identity, Process};
 use crate::serve::operator::ask;
-use crate::status::Status;
+use crate::status::{Status, WAITING};
 use anyhow::{Result, ensure};
 use futures_util::future::join_all;
 use std::io::Write;
@@ -26,9 +26,11 @@ pub(super) fn status<P: Process>(cluster: &Cluster) -> Result<()> {
                     format!("does not take part ({waits_for})")
                 };
                 writeln!(out, "{name} {condition}, and relies on {}", relies_on.join(", "))?;
+                let (waiting, state): (Vec<_>, Vec<_>) = state.into_iter().partition(|(field, _)| field == WAITING);
                 let state = state.into_iter().map(|(field, value)| format!("{field} {value}"));
                 let seen = [format!("events {events}"), format!("connected {connected}")];
                 writeln!(out, "  {}", seen.into_iter().chain(state).collect::<Vec<_>>().join(", "))?;
+                waiting.iter().try_for_each(|(_, line)| writeln!(out, "  {line}"))?;
             }
         }
     }

@@ -37,7 +37,7 @@ checked! {
 #[track_caller]
 pub fn div(a: i64, b: i64) -> Result<i64, Fault> {
     let fault = if b == 0 { FaultKind::DivisionByZero } else { FaultKind::Overflow };
-    a.checked_div(b).ok_or_else(|| fault.here())
+    a.checked_div(b).ok_or(fault.here())
 }
 
 /// `a % b`, with the sign of `a`. The result always fits, even if that of `a / b` does not.
@@ -55,7 +55,7 @@ pub fn rem(a: i64, b: i64) -> Result<i64, Fault> {
 /// [`FaultKind::Overflow`].
 #[track_caller]
 pub fn neg(a: i64) -> Result<i64, Fault> {
-    a.checked_neg().ok_or_else(|| FaultKind::Overflow.here())
+    a.checked_neg().ok_or(FaultKind::Overflow.here())
 }
 
 /// `a..b`: the ints from `a` up to, but not including, `b`.

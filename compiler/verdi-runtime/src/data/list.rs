@@ -7,8 +7,16 @@ use std::fmt;
 
 /// A list: a relaxed radix balanced tree (P. Bagwell and T. Rompf, "RRB-Trees: Efficient Immutable Vectors", 2011),
 /// in which adding at either end takes constant time, and splitting takes logarithmic time.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Eq, PartialOrd, Ord, Hash)]
+#[allow(clippy::derived_hash_with_manual_eq, reason = "the shortcut does not change which lists are equal")]
 pub struct List<T: Data>(imbl::Vector<T>);
+
+/// A node compares fields with their copies after each event, and most are unchanged.
+impl<T: Data> PartialEq for List<T> {
+    fn eq(&self, other: &Self) -> bool {
+        self.0.ptr_eq(&other.0) || self.0 == other.0
+    }
+}
 
 /// Up to this number of elements are copied one by one: joining or splitting trees takes as long as copying hundreds.
 const FEW: usize = 256;
@@ -196,7 +204,7 @@ impl<T: Data> List<T> {
     /// [`FaultKind::Empty`].
     #[track_caller]
     pub fn greatest(&self) -> Result<T, Fault> {
-        self.0.iter().max().cloned().ok_or_else(|| FaultKind::Empty.here())
+        self.0.iter().max().cloned().ok_or(FaultKind::Empty.here())
     }
 
     /// The least element.
@@ -205,7 +213,7 @@ impl<T: Data> List<T> {
     /// [`FaultKind::Empty`].
     #[track_caller]
     pub fn least(&self) -> Result<T, Fault> {
-        self.0.iter().min().cloned().ok_or_else(|| FaultKind::Empty.here())
+        self.0.iter().min().cloned().ok_or(FaultKind::Empty.here())
     }
 
     /// The elements in order.

@@ -1,5 +1,6 @@
 use super::{Data, List, Set, apart};
 use crate::{Fault, FaultKind};
+use imbl::ordmap::DiffItem;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
@@ -98,6 +99,18 @@ impl<K: Data, V: Data> Map<K, V> {
     /// The pairs in the order of their keys.
     pub fn iter(&self) -> imbl::ordmap::Iter<'_, K, V, imbl::shared_ptr::DefaultSharedPtr> {
         self.0.iter()
+    }
+
+    /// The keys that only one of two maps has, or that have different values. It skips the parts that they share.
+    pub(crate) fn differences<'m>(&'m self, other: &'m Self) -> impl Iterator<Item = &'m K> {
+        self.0.diff(&other.0).map(|item| match item {
+            DiffItem::Add(key, _) | DiffItem::Remove(key, _) | DiffItem::Update { new: (key, _), .. } => key,
+        })
+    }
+
+    /// The key and the value of an entry, if the map has the key.
+    pub(crate) fn entry(&self, key: &K) -> Option<(&K, &V)> {
+        self.0.get_key_value(key)
     }
 
     /// The pairs, in the order of their keys.

@@ -1,6 +1,7 @@
 use super::bounded::Elements;
 use super::{Data, List, check_size};
 use crate::Fault;
+use imbl::ordset::DiffItem;
 use serde::{Deserialize, Deserializer, Serialize};
 use std::fmt;
 
@@ -23,6 +24,11 @@ impl<'de, T: Data + Deserialize<'de>> Deserialize<'de> for Set<T> {
 }
 
 impl<T: Data> Set<T> {
+    /// The elements that only one of two sets has. It skips the parts that they share.
+    pub(crate) fn differences<'s>(&'s self, other: &'s Self) -> impl Iterator<Item = &'s T> {
+        self.0.diff(&other.0).map(|(DiffItem::Add(element) | DiffItem::Remove(element))| element)
+    }
+
     /// The empty set.
     pub fn new() -> Self {
         Self(imbl::OrdSet::new())

@@ -55,6 +55,9 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     /// Reports whether the driver can send to a node. At first, the engine assumes that it can.
     pub(crate) fn set_link_open(&mut self, node: P::Node, is_open: bool) {
         self.links[node.index()].is_open = is_open;
+        if !is_open {
+            self.forget_channel(node);
+        }
     }
 
     /// Handles a packet of another node. If the two are still meeting, the packet waits.
@@ -120,7 +123,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         }
     }
 
-    fn can_send_to(&self, node: P::Node) -> bool {
+    pub(super) fn can_send_to(&self, node: P::Node) -> bool {
         self.links[node.index()].is_open && self.talks_to(node)
     }
 

@@ -108,6 +108,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
 
     /// Reports that the connection with a node has ended.
     pub(crate) fn disconnected(&mut self, node: P::Node) {
+        self.forget_channel(node);
         let peer = &mut self.peers[node.index()];
         (peer.absence, peer.heard) = (Some("the connection was lost".into()), None);
 

@@ -2,8 +2,9 @@
 
 use super::{Action, Engine, all};
 use crate::disk::Disk;
+use crate::node::Crowd;
 use crate::process::{Identity, Process};
-use crate::status::{CHANGING, Status};
+use crate::status::{CHANGING, Status, WAITING};
 use std::time::Duration;
 
 /// The interval at which changes of a node's condition are looked for.
@@ -39,6 +40,17 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             relies_on: self.relied_on(),
             state: state.into_iter().map(|(field, value)| (field.to_owned(), value)).collect(),
         }
+    }
+
+    /// The fields that [`Status::state`] has for operators, one for each place at which handlers wait.
+    pub(crate) fn waiting_handlers(&self, now: Duration) -> Vec<(String, String)> {
+        let mut fields = Vec::new();
+        for Crowd { place, count, age } in self.node.crowds(now) {
+            let handlers = if count == 1 { "handler waits" } else { "handlers wait" };
+            let line = format!("{count} {handlers} at {} (`{}`), for up to {}", place.source, place.name, in_words(age));
+            fields.push((WAITING.to_owned(), line));
+        }
+        fields
     }
 
     /// Why clients should ask another node.
@@ -115,5 +127,16 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             }
         }
         self.reported = (condition, now);
+    }
+}
+
+/// An age in its two largest units.
+fn in_words(age: Duration) -> String {
+    let seconds = age.as_secs();
+    match seconds {
+        0..60 => format!("{seconds}s"),
+        60..3_600 => format!("{}min {}s", seconds / 60, seconds % 60),
+        3_600..86_400 => format!("{}h {}min", seconds / 3_600, seconds / 60 % 60),
+        _ => format!("{}d {}h", seconds / 86_400, seconds / 3_600 % 24),
     }
 }

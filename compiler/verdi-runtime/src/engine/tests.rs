@@ -104,6 +104,7 @@ pub(super) fn settings() -> Settings {
         date: Time::default(),
         mark: 1,
         events: None,
+        runs_extern_code: false,
         forgetful: false,
     }
 }

@@ -14,6 +14,7 @@ use super::{JournalError, LOG, Sizes, log_name, position, recovery, restoring, s
 use crate::disk::{Disk, ReadOnly};
 use crate::folders::Folders;
 use crate::journal_error::{Doing, path};
+use crate::node::Deadlines;
 use crate::predecessor::{LastState, Predecessor};
 use crate::process::{self, Identity as _, Process};
 use crate::schema::{Changes, Migrated, MigrationError, Misfits, Reading, Schema};
@@ -104,7 +105,8 @@ impl<P: Process> Plan<P> {
             Some(last) => migration.read_by_name(disk, last, &schema, me, given),
             None => {
                 let process = P::new(me).map_err(JournalError::Fault)?;
-                migration.state = Some(Snapshot { at: 1, process, clock: Time::now() });
+                let deadlines = Deadlines { is_newly_logged: P::IS_LOGGED, ..Deadlines::default() };
+                migration.state = Some(Snapshot { at: 1, process, clock: Time::now(), deadlines });
                 Ok(Self::Migration(Box::new(migration)))
             }
         }
@@ -127,7 +129,7 @@ impl<P: Process> Migration<P> {
 
         let history = stored.trace_history::<P>(given, &self.found.lineage);
         let reading = Reading { from: &stored, to: schema, history };
-        let Migrated { process, time, discarded, lineage }: Migrated<P> =
+        let Migrated { process, time, deadlines, discarded, lineage }: Migrated<P> =
             match snapshot::migrated_state_in(bytes, &reading, me) {
                 Ok(migrated) => migrated,
                 Err(MigrationError::Misfits(misfits)) => return Ok(Plan::Misfits(misfits)),
@@ -135,13 +137,7 @@ impl<P: Process> Migration<P> {
                 Err(MigrationError::Fault(fault)) => return Err(JournalError::Fault(fault)),
             };
 
-        if process.has_stored_waits() {
-            let advice = "a handler of the earlier program still waits, and cannot go on in changed code: run the \
-                          earlier program until its handlers have ended, and then stop it with SIGTERM";
-            return Err(JournalError::misfit(disk, advice.to_owned()));
-        }
-
-        self.state = Some(Snapshot { at, process, clock: time });
+        self.state = Some(Snapshot { at, process, clock: time, deadlines });
         self.wanted.lineage = lineage;
         self.discarded_nodes =
             stored.nodes.iter().filter(|node| discarded.contains_key(*node)).cloned().collect();

@@ -33,8 +33,10 @@ pub(super) fn recover<P: Process, D: Disk>(
     let last = at(snapshot::SNAPSHOT).max().map(|at| (at, snapshot::name(at)));
     let (node, snapshot) = match last.or(taken_over.map(|at| (at, successor::FIRST.to_owned()))) {
         Some((at, name)) => {
-            let (Snapshot { process, clock, .. }, snapshot) = snapshot::read(disk, at, name)?;
-            (Node::restored(me, process, at, seed).with_clock_after(clock), Some(snapshot))
+            let (Snapshot { process, clock, deadlines, .. }, snapshot) = snapshot::read(disk, at, name)?;
+            let mut node = Node::with_deadlines(me, process, at, &deadlines, seed);
+            node.resume_clock(clock);
+            (node, Some(snapshot))
         }
         None => (Node::new(me, seed).map_err(JournalError::Fault)?, None),
     };

@@ -4,7 +4,7 @@ use crate::Time;
 use crate::data::apart::{self, Parts, PartsRead};
 use crate::disk::{Disk, File};
 use crate::journal_error::{Doing, path};
-use crate::node::Node;
+use crate::node::{Deadlines, Node};
 use crate::process::Process;
 use crate::schema::{self, Migrated, MigrationError, Reading, Schema, StoredState};
 use std::cell::RefCell;
@@ -15,9 +15,10 @@ use std::rc::Rc;
 #[derive(Clone, Debug)]
 pub struct Snapshot<P: Process> {
     pub(crate) at: Position,
-    pub(super) process: P,
+    pub(crate) process: P,
     /// The time of that event. It is only stored if the system reads the clock.
     pub(super) clock: Time,
+    pub(crate) deadlines: Deadlines,
 }
 
 /// A snapshot that is on the disk. Recovery uses it after [`Journal::adopt`](super::Journal::adopt).
@@ -52,13 +53,19 @@ pub(super) fn new_name(at: Position) -> String {
 impl<P: Process> Snapshot<P> {
     /// The current state of a node.
     pub fn of(node: &Node<P>) -> Self {
-        Self { at: node.at(), process: node.process().clone(), clock: node.clock().unwrap_or_default() }
+        let clock = node.clock().unwrap_or_default();
+        Self { at: node.at(), process: node.process().clone(), clock, deadlines: node.deadlines() }
+    }
+
+    /// A state without a past: its clock may begin at any time, and none of its deadlines is known.
+    pub(crate) fn new(at: Position, process: P) -> Self {
+        Self { at, process, clock: Time::default(), deadlines: Deadlines::default() }
     }
 
     /// Writes the snapshot. This can be done on any thread.
     ///
     /// The file consists of the large collections of the state in parts, a part with the rest of the state, a
-    /// part with the schema if there is one, and the offset of the rest (8 bytes). Each part has its length
+    /// part with the schema and the deadlines if there is one, and the offset of the rest (8 bytes). Each part has its length
     /// (4), its checksum as in the log (4), and its bytes.
     ///
     /// # Errors
@@ -102,7 +109,7 @@ impl<P: Process> Snapshot<P> {
         let rest_at = parts.at;
         parts.write_part(&rest)?;
         if let Some(schema) = Schema::of::<P>() {
-            parts.write_part(&schema.to_bytes().map_err(Error::other)?)?;
+            parts.write_part(&schema.to_bytes(&self.deadlines)?)?;
         }
         parts.file.write_all(&rest_at.to_le_bytes())?;
         parts.file.flush()?;
@@ -119,7 +126,7 @@ pub(super) fn read<P: Process, D: Disk>(
 ) -> Result<(Snapshot<P>, Written), JournalError> {
     let file = disk.open(&name).doing("open", disk, || name.clone())?;
     match parse(file) {
-        Ok((process, clock, bytes)) => Ok((Snapshot { at, process, clock }, Written { at, bytes })),
+        Ok((snapshot, bytes)) => Ok((Snapshot { at, ..snapshot }, Written { at, bytes })),
         Err((source, offset)) => match source.kind() {
             io::ErrorKind::InvalidData | io::ErrorKind::UnexpectedEof => {
                 if disk.open(&name).is_ok_and(|file| schema_in(file).is_ok()) {
@@ -134,7 +141,12 @@ pub(super) fn read<P: Process, D: Disk>(
 
 /// The state in the bytes of a snapshot. `None` if they are damaged.
 pub(crate) fn state_in<P: Process>(bytes: Vec<u8>) -> Option<P> {
-    parse(io::Cursor::new(bytes)).ok().map(|(process, ..)| process)
+    snapshot_in(bytes).map(|snapshot| snapshot.process)
+}
+
+/// The snapshot with these bytes, at position 0. `None` if they are damaged.
+pub(crate) fn snapshot_in<P: Process>(bytes: Vec<u8>) -> Option<Snapshot<P>> {
+    parse(io::Cursor::new(bytes)).ok().map(|(snapshot, _)| snapshot)
 }
 
 /// Verifies all checksums of a snapshot, and returns its schema. Earlier releases have written none.
@@ -149,8 +161,7 @@ pub(crate) fn schema_in(file: impl Read + Seek) -> io::Result<Option<Schema>> {
 
     parts.seek(rest_at)?;
     parts.read_part(&mut part)?;
-    let schema = parts.read_schema()?.map(|bytes| Schema::from_bytes(&bytes));
-    schema.transpose().map_err(|error| Error::new(io::ErrorKind::InvalidData, error))
+    Ok(parts.read_schema()?.map(|(schema, _)| schema))
 }
 
 /// Reads the snapshot of another program by name; see [`schema::migrate`].
@@ -161,19 +172,25 @@ pub(crate) fn migrated_state_in<P: Process>(
 ) -> Result<Migrated<P>, MigrationError> {
     let mut parts = PartsFile { file: io::Cursor::new(bytes), at: 0 };
     let mut rest = Vec::new();
-    let read = parts.seek_rest().and_then(|_| parts.read_part(&mut rest)).and_then(|()| parts.seek(0));
-    read.map_err(|_| MigrationError::Damaged)?;
-    schema::migrate(StoredState { bytes: &rest, parts: Box::new(Rc::new(RefCell::new(parts))) }, reading, me)
+    let mut read = || -> io::Result<Deadlines> {
+        parts.seek_rest()?;
+        parts.read_part(&mut rest)?;
+        let deadlines = parts.read_deadlines()?;
+        parts.seek(0).map(|()| deadlines)
+    };
+    let deadlines = read().map_err(|_| MigrationError::Damaged)?;
+    let parts = Box::new(Rc::new(RefCell::new(parts)));
+    schema::migrate(StoredState { bytes: &rest, parts, deadlines }, reading, me)
 }
 
-/// Returns the state in a snapshot, its time and the size of its parts, or an error and its offset.
-fn parse<P: Process>(file: impl Read + Seek + 'static) -> Result<(P, Time, u64), (Error, u64)> {
+/// Returns a snapshot at position 0 and the size of its parts, or an error and its offset.
+fn parse<P: Process>(file: impl Read + Seek + 'static) -> Result<(Snapshot<P>, u64), (Error, u64)> {
     let parts = Rc::new(RefCell::new(PartsFile { file, at: 0 }));
-    let read = || -> io::Result<(P, Time, u64)> {
+    let read = || -> io::Result<(Snapshot<P>, u64)> {
         let mut rest = Vec::new();
         let rest_at = parts.borrow_mut().seek_rest()?;
         parts.borrow_mut().read_part(&mut rest)?;
-        parts.borrow_mut().read_schema()?;
+        let deadlines = parts.borrow_mut().read_deadlines()?;
         let bytes = parts.borrow().at;
         parts.borrow_mut().seek(0)?;
         let (process, clock) = match P::READS_CLOCK {
@@ -181,7 +198,7 @@ fn parse<P: Process>(file: impl Read + Seek + 'static) -> Result<(P, Time, u64),
             false => (apart::from_bytes(&rest, Box::new(Rc::clone(&parts)))?, Time::default()),
         };
         if parts.borrow().at == rest_at {
-            Ok((process, clock, bytes))
+            Ok((Snapshot { at: 0, process, clock, deadlines }, bytes))
         } else {
             Err(io::ErrorKind::InvalidData.into())
         }
@@ -236,7 +253,7 @@ impl<R: Read + Seek> PartsFile<R> {
     }
 
     /// Reads the part that follows the rest of the state, if there is one.
-    fn read_schema(&mut self) -> io::Result<Option<Vec<u8>>> {
+    fn read_schema(&mut self) -> io::Result<Option<(Schema, Deadlines)>> {
         let end = self.file.seek(SeekFrom::End(-8))?;
         if self.at == end {
             return Ok(None);
@@ -245,7 +262,12 @@ impl<R: Read + Seek> PartsFile<R> {
         let mut schema = Vec::new();
         self.seek(self.at)?;
         self.read_part(&mut schema)?;
-        if self.at == end { Ok(Some(schema)) } else { Err(io::ErrorKind::InvalidData.into()) }
+        let schema = Schema::from_bytes(&schema).filter(|_| self.at == end);
+        schema.map(Some).ok_or_else(|| io::ErrorKind::InvalidData.into())
+    }
+
+    fn read_deadlines(&mut self) -> io::Result<Deadlines> {
+        Ok(self.read_schema()?.map(|(_, deadlines)| deadlines).unwrap_or_default())
     }
 
     fn read_part(&mut self, part: &mut Vec<u8>) -> io::Result<()> {

@@ -40,7 +40,7 @@ pub(crate) fn read<P: Process, D: Disk>(
         let node = Node::<P>::new(me, 0).map_err(JournalError::Fault)?;
         Ok(Some(LastState { snapshot: Snapshot::of(&node), is_in_doubt: false }))
     };
-    if process::is_extern::<P>(me) {
+    if process::is_plain_extern::<P>(me) {
         return initial();
     }
 

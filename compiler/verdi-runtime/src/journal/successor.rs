@@ -56,7 +56,7 @@ pub(crate) fn take_over<S: Successor, D: Disk>(
         found: found.to_string(),
         wanted: identity.to_string(),
     })?;
-    replace_journal(disk, identity, &Snapshot { at: node.at(), process, clock }, sizes).map(|()| true)
+    replace_journal(disk, identity, &Snapshot { clock, ..Snapshot::new(node.at(), process) }, sizes).map(|()| true)
 }
 
 /// Turns the journal of this program into one of the program before it. Returns whether there was one.
@@ -89,7 +89,7 @@ pub(crate) fn hand_back<S: Successor, D: Disk>(
     let process = clock::during(clock, || lossless_state_before(node.process())).0?;
     let process =
         process.with_context(|| format!("the earlier program cannot hold the state in `{disk}`"))?;
-    replace_journal(disk, identity, &Snapshot { at: node.at(), process, clock }, sizes)?;
+    replace_journal(disk, identity, &Snapshot { clock, ..Snapshot::new(node.at(), process) }, sizes)?;
     Ok(true)
 }
 

@@ -26,7 +26,7 @@ pub(crate) fn migrate<P: Process>(
     let mut unfit_folder = None;
     for (node, folder) in folders {
         let mut migration = None;
-        if !process::is_extern::<P>(*node) {
+        if !process::is_plain_extern::<P>(*node) {
             match Plan::<P>::new(folder, cluster, *node, changes)? {
                 // The folder is either this program's own, or one that it must refuse.
                 Plan::Unchanged => drop(stopped::read::<P, _>(folder, cluster, *node)?),
@@ -94,7 +94,7 @@ pub(crate) fn migrate_back<P: Process>(folder: &Folder, cluster: &str, me: P::No
     }
 
     // Another program reads the last state by name, but cannot replay the log.
-    let is_own = !process::is_extern::<P>(me) && stopped::is_written_by::<P, _>(folder)?;
+    let is_own = !process::is_plain_extern::<P>(me) && stopped::is_written_by::<P, _>(folder)?;
     if !is_own {
         return Ok(format!("{me}: unchanged"));
     }

@@ -7,8 +7,8 @@ use crate::choices::Choices;
 use crate::disk::Folder;
 use crate::folders::first_states::FirstStates;
 use crate::folders::{Folders, Standing};
-use crate::journal::{Journal, Sizes, restoring, stopped};
-use crate::node::tickets;
+use crate::journal::{Journal, Snapshot, Sizes, restoring, stopped};
+use crate::node::{first_deadlines, tickets};
 use crate::process::{Effects, Identity, Process};
 use crate::schema::Schema;
 use crate::{Time, clock};
@@ -56,14 +56,16 @@ pub(crate) fn replace<P: Process>(
         }
     }
     tickets::skip_to_time(&mut state, Time::now());
-    let start = || Choices::open(random, Vec::new()).during(|| state.start(&mut Effects::new()));
-    clock::during(Time::now(), start).0?;
+    let mut fx = Effects::new();
+    clock::during(Time::now(), || Choices::open(random).during(|| state.start(&mut fx))).0?;
+    let mut first = Snapshot::new(1, state);
+    first.deadlines = first_deadlines(me, &first.process, &fx, Time::now());
 
     let standings: Vec<&Standing> = survivors.iter().map(|survivor| &survivor.standing).collect();
     restoring::begin(folder)?;
     Folders::replace(folder.clone(), me.name(), &standings, random)?
         .admit_first_states(FirstStates::of::<P>())?;
-    Journal::begin_with(folder.clone(), cluster, me, 1, state, Sizes::default())?;
+    Journal::begin_with(folder.clone(), cluster, me, &first, Sizes::default())?;
     restoring::finish(folder, random)?;
 
     let mut lines = losses::<P>(me, !survivors.is_empty());
@@ -92,6 +94,9 @@ fn losses<P: Process>(me: P::Node, has_survivors: bool) -> Vec<String> {
     let mut lines = vec![format!(
         "Lost: the messages that {me} had not delivered, and the inputs that it had not answered."
     )];
+    if P::IS_LOGGED {
+        lines.push(format!("Lost: the handlers that waited on {me}, and its armed timers."));
+    }
     if !own.is_empty() {
         lines.push(format!(
             "Lost: the values of {}. These fields have their initial values again, so claims that relate them to \

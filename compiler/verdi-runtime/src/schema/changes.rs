@@ -1,5 +1,6 @@
 //! The values of `--rename` and `--discard`, and what they mean for a stored name.
 
+use crate::outline::is_spawn;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -66,7 +67,7 @@ pub(crate) fn parse_renaming(text: &str) -> Result<(String, String), &'static st
     let (old, new) = text.split_once('=').ok_or(FORM)?;
     let new = match old.split_once('.') {
         Some((owner, _)) => new.strip_prefix(&format!("{owner}.")).unwrap_or(new),
-        None if old.starts_with(char::is_uppercase) => new,
+        None if old.starts_with(char::is_uppercase) || is_spawn(old) => new,
         None => return Err(FORM),
     };
     Ok((old.to_owned(), new.to_owned()))

@@ -8,6 +8,7 @@
 use super::changes::Fate;
 use super::history::History;
 use super::misfits::{ANY_NAME, Misfit, Misfits, Remedy};
+use super::roles::spelled;
 use super::{Content, Form, Schema, Type, Value, hash};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -85,7 +86,7 @@ impl Conversion<'_> {
 
     /// Whether the later program has added a field and never changed it. Then going back loses nothing.
     pub(super) fn is_untouched(&self, prefixes: &[String], value: &Value<'_>) -> bool {
-        let first = self.history.first_value(prefixes, &value.ty.label);
+        let first = self.history.first_value(prefixes, &spelled(&value.ty.label));
         first.is_some_and(|first| bytes_of(self.from, value).is_some_and(|it| hash(&it) == first))
     }
 }

@@ -3,6 +3,7 @@
 use super::changes::{Changes, Fate};
 use super::migration::INNER;
 use super::names::StoredNames;
+use crate::pairing::Renames;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -53,6 +54,24 @@ impl History {
 
     pub(crate) fn discards(&self, node: &str) -> bool {
         matches!(self.fate(&[String::new()], node, []), Fate::Discarded(_))
+    }
+
+    /// The options for waits. The name of a wait may mean another one in each program, so those of a step count
+    /// only between its own two programs.
+    pub(super) fn renames_of_waits(&self) -> Renames {
+        let mut renames = Renames::default();
+        if let [only] = &self.steps[..] {
+            let direction = if self.is_going_back { &mut renames.backward } else { &mut renames.forward };
+            direction.clone_from(&only.changes.renamed);
+        }
+        renames.forward.extend(self.given.renamed.clone());
+        renames
+    }
+
+    /// Whether the operator has given up those waits with a stored name that cannot go on.
+    pub(super) fn discards_wait(&self, name: &str) -> bool {
+        let first = self.steps.first().filter(|_| !self.is_going_back).map(|step| &step.changes);
+        first.into_iter().chain([&self.given]).any(|changes| changes.discarded.iter().any(|it| it == name))
     }
 
     /// The fate of a stored name. Options have one of the `prefixes` before it, such as `Bank.`. The reader

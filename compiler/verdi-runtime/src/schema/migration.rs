@@ -1,13 +1,18 @@
-//! Gives a node the durable fields that another program has stored for it.
+//! Gives a node the durable fields that another program has stored for it. This is the one rule for upgrades,
+//! rollbacks, `migrate` and `restore`: a stored value is kept, or the operator has named it, or it is a misfit.
 
 use super::changes::Fate;
 use super::decoding::{Decoder, take};
 use super::encoding::{Conversion, Encoder, Losses, Stop, bytes_of, guess_name};
 use super::history::{History, Step};
 use super::misfits::{Misfit, Misfits, Remedy};
+use super::roles::{Role, spelled};
+use super::threads::{Converted, Threads};
 use super::{DURABLE, Form, Schema, Type, Value, hash};
 use crate::data::apart::PartsRead;
+use crate::node::{Deadlines, tickets};
 use crate::process::Process;
+use crate::stored::encoded;
 use crate::{Fault, Time, clock};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,6 +23,7 @@ pub(super) const INNER: &str = "inner.";
 pub(crate) struct StoredState<'a> {
     pub(crate) bytes: &'a [u8],
     pub(crate) parts: Box<dyn PartsRead>,
+    pub(crate) deadlines: Deadlines,
 }
 
 /// How to read the snapshot of another program.
@@ -31,6 +37,7 @@ pub(crate) struct Reading<'a> {
 pub(crate) struct Migrated<P> {
     pub(crate) process: P,
     pub(crate) time: Time,
+    pub(crate) deadlines: Deadlines,
     /// The number of values for each name that was discarded.
     pub(crate) discarded: BTreeMap<String, u64>,
     /// The steps that the state has now gone through.
@@ -49,7 +56,7 @@ pub(crate) enum MigrationError {
 /// Reads a snapshot as the state of a node. All fields but the stored durable ones get their initial values,
 /// which read [`Time::now`].
 pub(crate) fn migrate<P: Process>(
-    StoredState { mut bytes, parts }: StoredState<'_>,
+    StoredState { mut bytes, parts, deadlines }: StoredState<'_>,
     reading: &Reading<'_>,
     me: P::Node,
 ) -> Result<Migrated<P>, MigrationError> {
@@ -58,12 +65,13 @@ pub(crate) fn migrate<P: Process>(
         Decoder::new(from, Some(parts)).value(&from.state, &mut bytes).ok_or(MigrationError::Damaged)?;
     let time = if from.has_clock { take(&mut bytes) } else { Some(Time::default()) };
     let time = time.filter(|_| bytes.is_empty()).ok_or(MigrationError::Damaged)?.max(Time::now());
+    let time = time.max(deadlines.clock);
 
     let initial = clock::during(time, || P::new(me)).0.map_err(MigrationError::Fault)?;
     let initial = postcard::to_allocvec(&initial).map_err(|_| MigrationError::Damaged)?;
     let conversion = Conversion { from, to, history };
-    let Merged { bytes, mut losses, added } =
-        merge(&stored, &initial, conversion).ok_or(MigrationError::Damaged)?;
+    let merged = merge(&stored, &deadlines, &initial, conversion, time);
+    let Merged { bytes, deadlines: kept, mut losses, added } = merged.ok_or(MigrationError::Damaged)?;
     drop(stored);
 
     losses.misfits.ambiguous.extend(history.ambiguous.iter().cloned());
@@ -71,7 +79,9 @@ pub(crate) fn migrate<P: Process>(
         return Err(MigrationError::Misfits(losses.misfits));
     }
 
+    let is_newly_logged = P::IS_LOGGED && (deadlines.is_newly_logged || !from.is_logged_beside(to));
     Ok(Migrated {
+        deadlines: Deadlines { clock: time, is_newly_logged, ..kept },
         process: postcard::from_bytes(&bytes).map_err(|_| MigrationError::Damaged)?,
         time,
         discarded: losses.discarded,
@@ -82,13 +92,14 @@ pub(crate) fn migrate<P: Process>(
 struct Merged {
     /// The new state, which is incomplete if there are misfits.
     bytes: Vec<u8>,
+    deadlines: Deadlines,
     losses: Losses,
     /// See [`Step::added`].
     added: BTreeMap<String, u64>,
 }
 
 /// Replaces the durable fields in the bytes of an initial state. `None` if `stored` is not a node's state.
-fn merge(stored: &Value<'_>, initial: &[u8], conversion: Conversion<'_>) -> Option<Merged> {
+fn merge<'a>(stored: &Value<'a>, deadlines: &Deadlines, initial: &[u8], conversion: Conversion<'a>, now: Time) -> Option<Merged> {
     let to = conversion.to;
     let kind: u32 = take(&mut &*initial)?;
     let initial = Decoder::new(to, None).value(&to.state, &mut &*initial)?;
@@ -96,9 +107,13 @@ fn merge(stored: &Value<'_>, initial: &[u8], conversion: Conversion<'_>) -> Opti
     let stored = stored.parts().first()?;
 
     let mut fields = DurableFields::new(conversion, stored.ty, node.ty);
-    for field in stored.field(DURABLE).into_iter().flat_map(Value::parts) {
+    let durable = stored.field(DURABLE).map_or(&[][..], Value::parts);
+    for field in durable.iter().filter(|field| !Role::of(&field.ty.label).is_of_logged()) {
         fields.take(field);
     }
+    let threads = Threads { conversion, kind: &node.ty.label, stored: durable, wanted: fields.wanted, deadlines, now };
+    let Converted { fields: of_threads, deadlines, .. } = threads.convert(&mut fields.encoder);
+    fields.kept.extend(of_threads);
 
     let mut added = BTreeMap::new();
     for default in to.defaults {
@@ -119,12 +134,17 @@ fn merge(stored: &Value<'_>, initial: &[u8], conversion: Conversion<'_>) -> Opti
                 bytes.extend(kept);
                 continue;
             }
+            // An earlier program may have had the counter, so a new one begins beyond all its values.
+            if Role::of(&durable.ty.label) == Role::Counter {
+                bytes.extend(encoded(&tickets::at_time(now)));
+                continue;
+            }
             let first = bytes_of(to, durable)?;
-            added.insert(format!("{}.{}", node.ty.label, durable.ty.label), hash(&first));
+            added.insert(format!("{}.{}", node.ty.label, spelled(&durable.ty.label)), hash(&first));
             bytes.extend(first);
         }
     }
-    Some(Merged { bytes, losses: fields.encoder.losses, added })
+    Some(Merged { bytes, deadlines, losses: fields.encoder.losses, added })
 }
 
 /// Converts the durable fields of one node.
@@ -161,7 +181,7 @@ impl<'a> DurableFields<'a> {
     fn take(&mut self, field: &Value<'_>) {
         let label = &field.ty.label;
         let own_name = label.strip_prefix(&self.stored_inner);
-        let name = format!("{}{}", self.prefix, own_name.unwrap_or(label));
+        let name = format!("{}{}", self.prefix, spelled(own_name.unwrap_or(label)));
         let values = field.count();
         let remedy =
             |of_transformer: Remedy| if own_name.is_some() { Remedy::Discard } else { of_transformer };
@@ -182,12 +202,13 @@ impl<'a> DurableFields<'a> {
                 Remedy::KeepTransformer,
             ),
             (Fate::Discarded(name), _) => return self.encoder.note_discarded(name, values),
-            // The compiler adds such fields only to the nodes that need them.
-            (_, None) if label.contains('#') => return,
+            (_, None) if Role::of(label) != Role::Declared => return,
+            // A service has some internal fields only while its clients use a feature.
+            (_, None) if spelled(label) != *label && values == 0 => return,
             (_, None) if self.conversion.is_untouched(std::slice::from_ref(&self.prefix), field) => return,
             (fate, None) => {
                 let sought = if let Fate::Renamed(new) = &fate { new } else { own_name.unwrap_or(label) };
-                let reason = format!("this program has no durable field `{sought}`");
+                let reason = format!("this program has no durable field `{}`", spelled(sought));
                 let new_name = own_name.and_then(|_| self.guess_name(field.ty));
                 Misfit { new_name, ..misfit(reason, remedy(Remedy::KeepTransformer)) }
             }
@@ -208,10 +229,10 @@ impl<'a> DurableFields<'a> {
     fn fate(&self, label: &str) -> Fate {
         let labels = self.wanted.iter().map(|field| field.label.as_str());
         let names = labels.clone().filter_map(|label| label.strip_prefix(&self.wanted_inner));
-        let wanted: BTreeSet<&str> = labels.chain(names).collect();
+        let wanted: BTreeSet<String> = labels.chain(names).map(spelled).collect();
 
         let prefixes = std::slice::from_ref(&self.prefix);
-        let fate = |name: &str| self.conversion.history.fate(prefixes, name, wanted.iter().copied());
+        let fate = |name: &str| self.conversion.history.fate(prefixes, &spelled(name), wanted.iter().map(String::as_str));
         let is_shadowed =
             self.stored.iter().any(|other| other.label == format!("{}{label}", self.stored_inner));
         match label.strip_prefix(&self.stored_inner).map(fate) {
@@ -227,16 +248,13 @@ impl<'a> DurableFields<'a> {
         let of_subject =
             label.strip_prefix(&self.stored_inner).map(|name| format!("{}{name}", self.wanted_inner));
         match of_subject {
-            Some(wanted) if label.contains('#') => self.wanted_field(&wanted).or(self.wanted_field(label)),
             Some(wanted) => self.wanted_field(&wanted),
-            None => self
-                .wanted_field(label)
-                .filter(|_| label.contains('#') || !label.starts_with(&self.wanted_inner)),
+            None => self.wanted_field(label).filter(|_| !label.starts_with(&self.wanted_inner)),
         }
     }
 
     fn wanted_field(&self, label: &str) -> Option<&'a Type> {
-        self.wanted.iter().find(|field| field.label == label)
+        self.wanted.iter().find(|field| spelled(&field.label) == spelled(label))
     }
 
     fn guess_name(&self, missing: &Type) -> Option<String> {
@@ -244,11 +262,11 @@ impl<'a> DurableFields<'a> {
             let is_stored =
                 |stored: &Type| self.target(&stored.label).is_some_and(|it| it.label == field.label);
             field.label.starts_with(&self.wanted_inner)
-                && !field.label.contains('#')
+                && Role::of(&field.label) == Role::Declared
                 && !self.stored.iter().any(is_stored)
         };
         let label = guess_name(missing, self.wanted.iter().filter(is_added))?;
-        Some(label.strip_prefix(&self.wanted_inner).unwrap_or(label).to_owned())
+        Some(spelled(label.strip_prefix(&self.wanted_inner).unwrap_or(label)))
     }
 }
 

@@ -8,6 +8,8 @@ use std::fmt::Write;
 pub(crate) struct Misfits {
     /// The values that do not fit, by the name that an option would give them.
     values: BTreeMap<String, Misfit>,
+    /// Guesses at the new names of waits and of their variables.
+    guesses: BTreeMap<String, String>,
     /// The options that may mean several types.
     pub(super) ambiguous: BTreeSet<String>,
 }
@@ -26,6 +28,8 @@ pub(crate) struct Misfit {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Remedy {
     Discard,
+    /// They are waiting handlers, which can also be discarded.
+    Finish,
     /// They are requests that a transformer has promised to deliver.
     Deliver,
     /// They are functions, and their meanings are only in the earlier crate.
@@ -52,6 +56,12 @@ impl Misfits {
         }
     }
 
+    /// Adds the misfit of a wait, with a guess at an old name and its new one.
+    pub(super) fn add_wait(&mut self, name: &str, misfit: Misfit, renaming: Option<(String, String)>) {
+        self.guesses.extend(renaming);
+        self.add(name.to_owned(), misfit);
+    }
+
     /// Counts more values for a name that is known not to fit.
     pub(super) fn add_values(&mut self, name: &str, values: u64) {
         if let Some(known) = self.values.get_mut(name) {
@@ -61,6 +71,7 @@ impl Misfits {
 
     pub(crate) fn extend(&mut self, other: Self) {
         self.ambiguous.extend(other.ambiguous);
+        self.guesses.extend(other.guesses);
         for (name, misfit) in other.values {
             self.add(name, misfit);
         }
@@ -86,14 +97,23 @@ impl Misfits {
         let mut discarding = String::new();
         let mut lost = 0;
         for (name, misfit) in &self.values {
-            reasons.push(format!("`{name}` ({}) does not fit: {}", counted(misfit.values), misfit.reason));
+            let Misfit { reason, values, .. } = misfit;
+            reasons.push(match (misfit.remedy, values) {
+                (Remedy::Finish, 1) => format!("1 handler waits at `{name}`, and cannot go on: {reason}"),
+                (Remedy::Finish, _) => format!("{values} handlers wait at `{name}`, and cannot go on: {reason}"),
+                _ => format!("`{name}` ({}) does not fit: {reason}", counted(*values)),
+            });
             if let Some(new) = &misfit.new_name {
                 let _ = write!(renaming, " --rename '{name}={new}'");
             }
-            if misfit.remedy == Remedy::Discard {
+            if matches!(misfit.remedy, Remedy::Discard | Remedy::Finish) {
                 let _ = write!(discarding, " --discard '{name}'");
                 lost += misfit.values;
             }
+        }
+
+        for (old, new) in &self.guesses {
+            let _ = write!(renaming, " --rename '{old}={new}'");
         }
 
         let mut advice = format!("{}. Nothing was changed", reasons.join("; "));
@@ -114,7 +134,12 @@ impl Misfits {
     }
 }
 
-const REMEDIES: [(Remedy, &str); 3] = [
+const REMEDIES: [(Remedy, &str); 4] = [
+    (
+        Remedy::Finish,
+        "To lose no work, run the earlier program until `status` shows no handler at such a wait, or change the new \
+         code so that they can go on",
+    ),
     (Remedy::Deliver, "To lose no request, run the earlier program until its requests are delivered"),
     (
         Remedy::Upgrade,

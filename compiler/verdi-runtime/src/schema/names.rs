@@ -1,6 +1,7 @@
 //! The stored names that mean nothing, or something else, unless their type is written before them.
 
 use super::migration::INNER;
+use super::roles::spelled;
 use super::{DURABLE, Form, Schema};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +19,7 @@ impl StoredNames {
         let mut pending = Vec::new();
         for kind in &schema.state.parts {
             for field in kind.part(DURABLE).into_iter().flat_map(|fields| &fields.parts) {
-                names.of_nodes.insert(format!("{}.{}", kind.label, field.label.trim_start_matches(INNER)));
+                names.of_nodes.insert(format!("{}.{}", kind.label, spelled(field.label.trim_start_matches(INNER))));
                 pending.push(field);
             }
         }

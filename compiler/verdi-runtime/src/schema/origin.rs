@@ -4,6 +4,7 @@ use super::changes::Changes;
 use super::history::{History, Step};
 use super::migration::INNER;
 use super::names::StoredNames;
+use super::roles::{Role, spelled};
 use super::{DURABLE, Schema, Type};
 use crate::predecessor::Predecessor;
 use crate::process::Process;
@@ -112,7 +113,27 @@ impl Schema {
 
     /// Whether the bytes of a state mean the same to both programs.
     pub(crate) fn is_equivalent(&self, other: &Self) -> bool {
-        self.fingerprint() == other.fingerprint() && self.functions() == other.functions()
+        // Two waits of one type may have changed places, and a timer may have become periodic.
+        let has_threads = self.field_roles().chain(other.field_roles()).any(Role::is_of_logged);
+        self.fingerprint() == other.fingerprint()
+            && self.functions() == other.functions()
+            && (!has_threads || self.handlers() == other.handlers())
+    }
+
+    /// Whether a crash keeps the subject of a transformer. Without an outline, the fields have to show it.
+    pub(super) fn is_logged_beside(&self, reader: &Self) -> bool {
+        if let Some(outline) = &self.outline {
+            return !outline.kinds.is_empty();
+        }
+        let mut outside_durable = self.state.parts.iter().flat_map(Type::labels);
+        let loses_fields = outside_durable.any(|label| label.starts_with(INNER));
+        self.field_roles().any(Role::is_of_logged)
+            || !loses_fields && self.transformers_beside(reader) >= reader.transformers()
+    }
+
+    /// The roles of the durable fields of all kinds.
+    fn field_roles(&self) -> impl Iterator<Item = Role<'_>> {
+        self.state.parts.iter().filter_map(|kind| kind.part(DURABLE)).flat_map(Type::labels).map(Role::of)
     }
 
     /// The changes between the program of this schema and `P`. `lineage` has the steps that the state has
@@ -190,8 +211,8 @@ impl Schema {
         let inner = INNER.repeat(self.transformers());
         let mut fields = Vec::new();
         for field in kind.and_then(|kind| kind.part(DURABLE)).into_iter().flat_map(|durable| &durable.parts) {
-            if !field.label.contains('#') {
-                let name_in_source = field.label.strip_prefix(&inner).map(str::to_owned);
+            if Role::of(&field.label) == Role::Declared {
+                let name_in_source = field.label.strip_prefix(&inner).map(spelled);
                 fields.push(DurableField { label: field.label.clone(), name_in_source });
             }
         }

@@ -4,38 +4,38 @@
 //! only that call, and a call that hangs does not keep the node from stopping.
 
 use super::Host;
-use crate::engine::Call;
-use crate::external::{Error, Handler, Implementation, Reply};
-use crate::process::Process;
+use crate::external::{Call, Error, Handler, Implementation, Reply};
+use crate::process::{Identity, Process};
 use anyhow::{Context, Result, anyhow, ensure};
 use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::rc::Rc;
 use std::sync::Arc;
 use std::thread;
+use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{Mutex, mpsc, oneshot};
 
 /// The number of requests that may wait for a thread.
 const QUEUED_MAX: usize = 4096;
 
 /// The end of a call.
-pub(super) struct Outcome<P: Process> {
-    asker: P::Node,
-    reply: Reply<P>,
+pub(super) struct Outcome {
+    call: Call,
+    reply: Reply,
 }
 
 /// The outcomes of a pool's calls. Once this is dropped, no queued call begins.
-pub(super) type Outcomes<P> = mpsc::Receiver<Outcome<P>>;
+pub(super) type Outcomes = mpsc::Receiver<Outcome>;
 
-pub(super) struct CallPool<P: Process> {
-    queue: mpsc::Sender<Call<P>>,
+pub(super) struct CallPool {
+    queue: mpsc::Sender<Call>,
     /// Whether a request has been dropped since the queue was last empty.
     is_overloaded: Cell<bool>,
 }
 
-impl<P: Process> CallPool<P> {
+impl CallPool {
     /// Constructs the user's value for a node, and starts the threads.
-    pub(super) async fn start(code: Implementation<P>, me: P::Node) -> Result<(Self, Outcomes<P>)> {
+    pub(super) async fn start<P: Process>(code: Implementation<P>, me: P::Node) -> Result<(Self, Outcomes)> {
         ensure!(code.concurrent_calls > 0, "`CONCURRENT_CALLS` of {me} must be at least 1");
         let (queue, calls) = mpsc::channel(QUEUED_MAX);
         let (finished, outcomes) = mpsc::channel(QUEUED_MAX);
@@ -51,25 +51,25 @@ impl<P: Process> CallPool<P> {
         Ok((Self { queue, is_overloaded: Cell::new(false) }, outcomes))
     }
 
-    /// Queues a request. Returns false if the queue is full, and the request is dropped.
-    pub(super) fn submit(&self, call: Call<P>) -> bool {
+    /// Queues a request. Gives it back if the queue is full.
+    pub(super) fn submit(&self, call: Call) -> Result<(), Call> {
         if self.queue.capacity() == QUEUED_MAX {
             self.is_overloaded.set(false);
         }
 
-        let is_queued = self.queue.try_send(call).is_ok();
-        if !is_queued && !self.is_overloaded.replace(true) {
+        let queued = self.queue.try_send(call).map_err(TrySendError::into_inner);
+        if queued.is_err() && !self.is_overloaded.replace(true) {
             tracing::warn!("{QUEUED_MAX} calls are waiting for a thread, so further calls are dropped");
         }
-        is_queued
+        queued
     }
 }
 
 fn spawn_workers<P: Process>(
     code: Implementation<P>,
     me: P::Node,
-    calls: mpsc::Receiver<Call<P>>,
-    finished: &mpsc::Sender<Outcome<P>>,
+    calls: mpsc::Receiver<Call>,
+    finished: &mpsc::Sender<Outcome>,
 ) -> Result<()> {
     let Implementation { concurrent_calls, construct } = code;
     let handler = construct(me).map_err(|error| anyhow!(error))?;
@@ -77,48 +77,49 @@ fn spawn_workers<P: Process>(
 
     for _ in 0..concurrent_calls {
         let worker =
-            Worker::<P> { handler: handler.clone(), calls: calls.clone(), finished: finished.clone() };
+            Worker { handler: handler.clone(), calls: calls.clone(), finished: finished.clone() };
         thread::Builder::new().name(format!("{me} call")).spawn(move || worker.run())?;
     }
     Ok(())
 }
 
-struct Worker<P: Process> {
-    handler: Handler<P>,
-    calls: Arc<Mutex<mpsc::Receiver<Call<P>>>>,
-    finished: mpsc::Sender<Outcome<P>>,
+struct Worker {
+    handler: Handler,
+    calls: Arc<Mutex<mpsc::Receiver<Call>>>,
+    finished: mpsc::Sender<Outcome>,
 }
 
-impl<P: Process> Worker<P> {
+impl Worker {
     fn run(self) {
-        while let Some(Call { asker, request }) = self.next_call() {
+        while let Some(call) = self.next_call() {
             // The panic hook has printed the message and its place.
-            let reply = catch_unwind(AssertUnwindSafe(|| (self.handler)(request, asker)))
+            let reply = catch_unwind(AssertUnwindSafe(|| (self.handler)(&call)))
                 .unwrap_or_else(|_| Err(Error::from("the call panicked")));
 
             // This fails if the node has stopped.
-            let _ = self.finished.blocking_send(Outcome { asker, reply });
+            let _ = self.finished.blocking_send(Outcome { call, reply });
         }
     }
 
     /// Waits for a request. `None` if the node has stopped.
-    fn next_call(&self) -> Option<Call<P>> {
+    fn next_call(&self) -> Option<Call> {
         let call = self.calls.blocking_lock().blocking_recv();
         call.filter(|_| !self.finished.is_closed())
     }
 }
 
 /// Sends the answers of calls as they end, and reports those that have failed.
-pub(super) async fn send_answers<P: Process>(host: Rc<Host<P>>, mut outcomes: Outcomes<P>) {
-    while let Some(Outcome { asker, reply }) = outcomes.recv().await {
-        match reply {
-            Ok(Some(answer)) => host.change(|engine, now| engine.answer_call(asker, answer, now)),
-            Ok(None) => {}
-            Err(error) => {
-                host.counters.calls_failed.add(1);
-                tracing::warn!("{asker} gets no answer: {error}");
+pub(super) async fn send_answers<P: Process>(host: Rc<Host<P>>, mut outcomes: Outcomes) {
+    while let Some(Outcome { call, reply }) = outcomes.recv().await {
+        if let Err(error) = &reply {
+            host.counters.calls_failed.add(1);
+            match call.key.as_str() {
+                "" => tracing::warn!("{} gets no answer: {error}", P::Node::NAMES[call.asker]),
+                key => tracing::warn!("the call {key} will run again: {error}"),
             }
         }
+        host.moving().await;
+        host.change(|engine, now| engine.finish_call(call, reply.ok(), now));
     }
 }
 
@@ -131,11 +132,11 @@ mod tests {
 
     type Code = Implementation<Numbers>;
 
-    fn call(count: i64) -> Call<Numbers> {
-        Call { asker: Server(1), request: Message::Have { count } }
+    fn call(count: i64) -> Call {
+        Call { asker: 1, request: crate::stored::encoded(&Message::Have { count }), key: String::new() }
     }
 
-    fn echo(_: &(), request: Message, _: Server) -> Reply<Numbers> {
+    fn echo(_: &(), request: Message, _: Server, _: &str) -> crate::external::Result<Option<Message>> {
         match request {
             Message::Have { count: 0 } => named("Have", Err(Error::from("no connection"))),
             Message::Have { count: 1 } => panic!("a bug"),
@@ -147,15 +148,15 @@ mod tests {
     async fn an_error_or_a_panic_loses_only_its_own_answer() {
         let (pool, mut outcomes) = CallPool::start(Code::new(1, |_| Ok(()), echo), Server(0)).await.unwrap();
         for count in 0..3 {
-            assert!(pool.submit(call(count)));
+            assert!(pool.submit(call(count)).is_ok());
         }
 
         for reason in ["`Have` failed: no connection", "the call panicked"] {
             assert_eq!(outcomes.recv().await.unwrap().reply.unwrap_err().to_string(), reason);
         }
         let last = outcomes.recv().await.unwrap();
-        assert_eq!(last.asker, Server(1));
-        assert_eq!(last.reply.unwrap(), Some(Message::Have { count: 2 }));
+        assert_eq!(last.call, call(2));
+        assert_eq!(last.reply.unwrap(), crate::stored::encoded(&Some(Message::Have { count: 2 })));
     }
 
     #[tokio::test]
@@ -163,7 +164,7 @@ mod tests {
         static BEGUN: Semaphore = Semaphore::const_new(0);
         static GATE: Mutex<()> = Mutex::const_new(());
 
-        fn block(_: &(), _: Message, _: Server) -> Reply<Numbers> {
+        fn block(_: &(), _: Message, _: Server, _: &str) -> crate::external::Result<Option<Message>> {
             BEGUN.add_permits(1);
             drop(GATE.blocking_lock());
             Ok(None)
@@ -172,11 +173,11 @@ mod tests {
         let _closed = GATE.lock().await;
         let (pool, _outcomes) = CallPool::start(Code::new(3, |_| Ok(()), block), Server(0)).await.unwrap();
         for count in 0..3 {
-            assert!(pool.submit(call(count)));
+            assert!(pool.submit(call(count)).is_ok());
         }
         BEGUN.acquire_many(3).await.unwrap().forget();
 
-        let queued = (0..2 * QUEUED_MAX).filter(|_| pool.submit(call(3))).count();
+        let queued = (0..2 * QUEUED_MAX).filter(|_| pool.submit(call(3)).is_ok()).count();
         assert_eq!(queued, QUEUED_MAX);
         assert_eq!(BEGUN.available_permits(), 0);
     }

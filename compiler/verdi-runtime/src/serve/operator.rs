@@ -184,5 +184,8 @@ async fn input<P: Process>(
 }
 
 fn status<P: Process>(host: &Host<P>) -> Status {
-    host.engine.borrow().status(host.peers.connected())
+    let engine = host.engine.borrow();
+    let mut status = engine.status(host.peers.connected());
+    status.state.extend(engine.waiting_handlers(host.now()));
+    status
 }

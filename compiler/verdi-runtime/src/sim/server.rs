@@ -133,6 +133,7 @@ impl<P: Process> Server<P> {
                 .settings
                 .events
                 .then(|| EventLog::new(Box::new(self.events.clone()) as Box<dyn Write>)),
+            runs_extern_code: false,
             forgetful: world.settings.forgetful,
         };
         let opened = Journal::open_sized(self.disk.clone(), CLUSTER, self.me, world.random.draw(), SIZES);

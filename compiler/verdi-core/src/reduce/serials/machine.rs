@@ -108,7 +108,7 @@ impl Flow<'_> {
                         self.places.pin_part(place, Part::Items);
                     }
                     FieldRole::Plain | FieldRole::Internal | FieldRole::Held(_) => {}
-                    FieldRole::Waits | FieldRole::Replies | FieldRole::Armed(_) | FieldRole::Durations => {}
+                    FieldRole::Waits | FieldRole::Replies | FieldRole::Armed(_) => {}
                     FieldRole::Crashed
                     | FieldRole::Running
                     | FieldRole::Up

@@ -113,6 +113,7 @@ impl<P: Process> Program for Typed<P> {
             date,
             mark: random,
             events: None,
+            runs_extern_code: false,
             forgetful: false,
         };
 

@@ -66,7 +66,7 @@ pub(crate) fn describe_field(kind: &str, field: &Field) -> String {
             format!("the waits of `{kind}`")
         }
         FieldRole::Replies => format!("the calls that `{kind}` has yet to answer"),
-        FieldRole::Countdowns | FieldRole::Held(_) | FieldRole::Armed(_) | FieldRole::Durations => {
+        FieldRole::Countdowns | FieldRole::Held(_) | FieldRole::Armed(_) => {
             format!("the timers of `{kind}`")
         }
         FieldRole::Clock => format!("the clock of `{kind}`"),
