@@ -158,7 +158,9 @@ impl<'a> Emitter<'a> {
     /// The constructor of a message of the innermost system, and its fields.
     fn innermost_ctor(&self, position: u32) -> (CtorRef, &'a [(smol_str::SmolStr, Ty)]) {
         match self.innermost_message() {
-            Ty::Data(id, _) => (CtorRef::Data(id, position), &self.program.types[id].ctors[position as usize].fields),
+            Ty::Data(id, _) => {
+                (CtorRef::Data(id, position), &self.program.types[id].ctors[position as usize].fields)
+            }
             _ => (CtorRef::Message(position), &self.system.members.messages[position as usize].fields),
         }
     }
@@ -166,11 +168,13 @@ impl<'a> Emitter<'a> {
     /// Adds the code for a call, whose request is at a position among the messages.
     fn add_call_method(&mut self, methods: &mut CallMethods, call: &Call, request: u32, method: &str) {
         let name = call.request.name.as_str();
-        let ((request, all), (answer, answer_fields)) = (self.innermost_ctor(request), self.innermost_ctor(request + 1));
+        let ((request, all), (answer, answer_fields)) =
+            (self.innermost_ctor(request), self.innermost_ctor(request + 1));
         let declared = &all[..call.request.fields.len()];
         let has_key = self.has_wrapped_extern_kinds();
 
-        let mut locals = NameScope::from_iter(["service", "asker", "ticket"].into_iter().chain(has_key.then_some("key")));
+        let mut locals =
+            NameScope::from_iter(["service", "asker", "ticket"].into_iter().chain(has_key.then_some("key")));
         let mut params = if has_key { ", key: &str".to_owned() } else { String::new() };
         let mut fields = Vec::new();
         for ((_, ty), label) in declared.iter().zip(labels(declared)) {
@@ -186,7 +190,11 @@ impl<'a> Emitter<'a> {
         let _ = writeln!(methods.stubs, "{head} {{ Err(\"it is not implemented\".into()) }}\n");
 
         let key = if has_key { "key, " } else { "" };
-        let run = format!("{}::{method}(service, asker, {key}{})", self.names.kinds[&call.kind].ty, fields.join(", "));
+        let run = format!(
+            "{}::{method}(service, asker, {key}{})",
+            self.names.kinds[&call.kind].ty,
+            fields.join(", ")
+        );
         fields.resize(all.len() - 1, "_".to_owned());
         fields.push("ticket".to_owned());
         let pattern = self.ctor_pattern(request, &fields);

@@ -7,8 +7,8 @@ use crate::simplify::simplify;
 use rustc_hash::FxHashSet;
 use verdi_core::{FieldRole, Span};
 use verdi_hir::hir::{
-    Condition, Expr, ExprKind, Field, FieldId, Kind, LocalId, Members, Pattern, PatternKind, Place, PlaceRoot, ProcId, Stmt,
-    StmtKind, Ty,
+    Condition, Expr, ExprKind, Field, FieldId, Kind, LocalId, Members, Pattern, PatternKind, Place,
+    PlaceRoot, ProcId, Stmt, StmtKind, Ty,
 };
 use verdi_hir::visit::{self, TreeNode, Visitor, VisitorMut};
 
@@ -32,7 +32,8 @@ pub(crate) fn without_wait_timers(kind: &Kind, members: &Members) -> Kind {
 /// Removes ghost state, and the code that arms some timers. Also returns [`GhostRemover::kept`].
 fn without(kind: &Kind, timers: FxHashSet<u32>) -> (Kind, Option<(Span, &'static str)>) {
     let mut kind = kind.clone();
-    let is_about_them = |field: &Field| matches!(field.role, FieldRole::Armed(timer) if timers.contains(&timer));
+    let is_about_them =
+        |field: &Field| matches!(field.role, FieldRole::Armed(timer) if timers.contains(&timer));
     let mut remover = GhostRemover {
         procs: Procs::unnamed(&kind, &[]),
         idle_procs: FxHashSet::default(),

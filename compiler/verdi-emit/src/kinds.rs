@@ -3,11 +3,11 @@
 use crate::Emitter;
 use crate::body::{Body, ReturnForm, Site};
 use crate::data::renamed;
-use crate::members::{field_names, fields, method, ticket_counter};
 use crate::logged::IS_NEWLY_LOGGED;
-use crate::waits::DeployedKind;
+use crate::members::{field_names, fields, method, ticket_counter};
 use crate::names::{NameScope, bare};
 use crate::procs::Procs;
+use crate::waits::DeployedKind;
 use std::fmt::Write;
 use verdi_core::Durability;
 use verdi_hir::hir::{EventClass, Field, Kind, KindId, ProcId, ProcRole};
@@ -186,7 +186,8 @@ impl<'a> Emitter<'a> {
         let mut code = String::new();
         if let Some(other) = detour {
             let fx = if self.procs.is_read_only(other) { "" } else { "fx" };
-            let _ = writeln!(code, "if {IS_NEWLY_LOGGED} {{ return self.{}({fx}); }}", self.procs.called(other));
+            let _ =
+                writeln!(code, "if {IS_NEWLY_LOGGED} {{ return self.{}({fx}); }}", self.procs.called(other));
         }
 
         let mut body = Body::new(self, &proc.code, Site::Node(kind));

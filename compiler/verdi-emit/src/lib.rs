@@ -124,13 +124,13 @@ use recursion::Recursion;
 use rustc_hash::FxHashMap;
 use shortcuts::Shortcuts;
 use std::collections::BTreeMap;
-use waits::DeployedKind;
 use takeover::{MANIFEST_FILE, Manifest, Takeover};
 use verdi_core::{KindId, Value};
 use verdi_diagnostics::render::markdown::doc_comment;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_hir::hir::{self, Ty, TyParamId};
 use verdi_hir::lower::LoweredSystem;
+use waits::DeployedKind;
 
 /// Gives a file of Rust its final layout, as `rustfmt` does. The crate has a table of its own lines, so these must not move afterwards.
 pub type Layout = fn(String) -> String;

@@ -99,7 +99,8 @@ impl Emitter<'_> {
         };
         let mut text = format!("{name} {{");
         for (label, field) in labels(&variant.fields).iter().zip(fields).filter(|(_, field)| *field != "_") {
-            let _ = if label == field { write!(text, " {label},") } else { write!(text, " {label}: {field},") };
+            let _ =
+                if label == field { write!(text, " {label},") } else { write!(text, " {label}: {field},") };
         }
         text + " .. }"
     }

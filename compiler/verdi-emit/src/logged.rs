@@ -8,7 +8,9 @@ use crate::handlers::without_layout;
 use crate::outline::{KindOutline, Outline, TimerOutline};
 use std::fmt::Write;
 use verdi_core::{FieldRole, TimerRole};
-use verdi_hir::hir::{Code, Event, EventClass, Expr, Kind, KindId, Members, ProcId, ProcRole, Stmt, StmtKind, System};
+use verdi_hir::hir::{
+    Code, Event, EventClass, Expr, Kind, KindId, Members, ProcId, ProcRole, Stmt, StmtKind, System,
+};
 use verdi_hir::visit::{TreeNode, preorder};
 
 /// Whether the current event is the first one of a node since its system got `logged`.
@@ -20,7 +22,9 @@ impl<'a> Emitter<'a> {
         let mut layers = std::iter::successors(self.system.transformed, |(_, subject)| {
             self.program.systems[*subject].transformed
         });
-        layers.position(|(transformer, _)| self.program.transformers[transformer].hides_crashes).map(|at| at as u32)
+        layers
+            .position(|(transformer, _)| self.program.transformers[transformer].hides_crashes)
+            .map(|at| at as u32)
     }
 
     /// The system without its transformers.
@@ -55,12 +59,15 @@ impl<'a> Emitter<'a> {
             return text;
         }
 
-        let mut timers = Vec::from_iter(self.system.members.kinds.values().flat_map(|kind| self.kept_timers(kind)));
+        let mut timers =
+            Vec::from_iter(self.system.members.kinds.values().flat_map(|kind| self.kept_timers(kind)));
         timers.sort_unstable();
         timers.dedup();
-        let timers = Vec::from_iter(timers.iter().map(|(timer, name)| format!("({}, {name:?})", self.timer(*timer))));
+        let timers =
+            Vec::from_iter(timers.iter().map(|(timer, name)| format!("({}, {name:?})", self.timer(*timer))));
         let _ = writeln!(text, "const IS_LOGGED: bool = true;");
-        let _ = writeln!(text, "const KEPT_TIMERS: &'static [(Timer, &'static str)] = &[{}];", timers.join(", "));
+        let _ =
+            writeln!(text, "const KEPT_TIMERS: &'static [(Timer, &'static str)] = &[{}];", timers.join(", "));
         text
     }
 
@@ -86,15 +93,20 @@ impl<'a> Emitter<'a> {
 
         for kind in self.system.members.kinds.values() {
             let mut own = KindOutline::default();
-            let id = self.innermost().members.kinds.iter().find(|(_, it)| it.name == kind.name).map(|(id, _)| id);
+            let id =
+                self.innermost().members.kinds.iter().find(|(_, it)| it.name == kind.name).map(|(id, _)| id);
             for (timer, name) in self.kept_timers(kind) {
                 let declared = &self.applied.core.timers[timer as usize];
                 let can_stop = id.is_some_and(|id| self.can_stop(id, name));
-                own.timers.insert(name.to_owned(), TimerOutline { period_us: declared.every.then_some(declared.to_us), can_stop });
+                own.timers.insert(
+                    name.to_owned(),
+                    TimerOutline { period_us: declared.every.then_some(declared.to_us), can_stop },
+                );
             }
 
             own.handlers = id.map(|id| flow::handlers(self, id)).unwrap_or_default();
-            let texts = Vec::from_iter(self.reboot_code(&kind.name).map(|code| self.source.files.slice(code.span)));
+            let texts =
+                Vec::from_iter(self.reboot_code(&kind.name).map(|code| self.source.files.slice(code.span)));
             own.reboot = (!texts.is_empty()).then(|| hash(&without_layout(&texts.join("\n"))));
             outline.kinds.insert(kind.name.to_string(), own);
         }

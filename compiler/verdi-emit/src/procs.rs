@@ -36,7 +36,10 @@ impl Procs {
         // A proc has the effects of the procs that it calls, so this repeats until nothing changes.
         loop {
             let known = procs.read_only.len();
-            let found = kind.procs.iter().filter(|(id, proc)| !extended.contains(id) && !procs.has_effects(&proc.code.body));
+            let found = kind
+                .procs
+                .iter()
+                .filter(|(id, proc)| !extended.contains(id) && !procs.has_effects(&proc.code.body));
             procs.read_only = found.map(|(id, _)| id).collect();
             if procs.read_only.len() == known {
                 return procs;

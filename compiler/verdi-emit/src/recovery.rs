@@ -13,9 +13,12 @@ impl Emitter<'_> {
         let mut tests = Vec::new();
         for (kind, names) in self.system.members.kinds.values().zip(self.names.kinds.values()) {
             // The fields of an extern node are only a model, unlike those of its transformers.
-            let is_real = |field: &Field| !self.is_extern_kind(kind) || (field.depth as usize) < self.transformers();
+            let is_real =
+                |field: &Field| !self.is_extern_kind(kind) || (field.depth as usize) < self.transformers();
             let has_data = |field: &Field| match field.role {
-                FieldRole::Plain | FieldRole::Internal | FieldRole::Waits | FieldRole::Armed(_) => is_real(field),
+                FieldRole::Plain | FieldRole::Internal | FieldRole::Waits | FieldRole::Armed(_) => {
+                    is_real(field)
+                }
                 _ => false,
             };
             if !fields(kind, Durability::Durable).into_iter().any(has_data) {

@@ -59,12 +59,16 @@ impl DeployedKind {
 
         for code in handlers.chain(emitted.procs.values().map(|proc| &proc.code)) {
             preorder(&code.body, |node| match node {
-                TreeNode::Expr(Expr { kind: ExprKind::Make(CtorRef::Data(ty, ctor), _), .. }) if Some(*ty) == wait => {
+                TreeNode::Expr(Expr { kind: ExprKind::Make(CtorRef::Data(ty, ctor), _), .. })
+                    if Some(*ty) == wait =>
+                {
                     places.entry(*ctor).or_insert(None);
                 }
                 TreeNode::Expr(Expr { kind: ExprKind::Block(stmts, _), .. }) => {
                     for (timer, arm) in tests_of_waits(stmts) {
-                        let PatternKind::Ctor(CtorRef::Data(_, ctor), fields) = &arm.pattern.kind else { continue };
+                        let PatternKind::Ctor(CtorRef::Data(_, ctor), fields) = &arm.pattern.kind else {
+                            continue;
+                        };
                         let condition = Condition::of(program, &emitted, (code, fields), &arm.body);
                         places.insert(*ctor, Some(Ending { timer, condition }));
                     }
@@ -105,12 +109,15 @@ pub(crate) fn stored_name(variant: &Variant) -> &str {
 impl<'a> Emitter<'a> {
     /// The items of `Process` that describe the waits. Empty if no handler waits.
     pub(crate) fn wait_items(&self) -> String {
-        let Some(wait) = self.kinds.iter().find_map(|kind| wait_type(&kind.emitted)) else { return String::new() };
+        let Some(wait) = self.kinds.iter().find_map(|kind| wait_type(&kind.emitted)) else {
+            return String::new();
+        };
 
         let mut places = String::new();
         for (ctor, variant) in (0..).zip(&self.program.types[wait].ctors) {
             let ending = self.kinds.iter().find_map(|kind| kind.places.get(&ctor)?.as_ref());
-            let timer = ending.map_or_else(|| "None".to_owned(), |it| format!("Some({})", self.timer(it.timer)));
+            let timer =
+                ending.map_or_else(|| "None".to_owned(), |it| format!("Some({})", self.timer(it.timer)));
             let (name, source) = (stored_name(variant), self.source.line_of(variant.span));
             let _ = write!(places, "{PLACE} {{ name: {name:?}, source: {source:?}, timer: {timer} }},");
         }
@@ -133,17 +140,27 @@ impl<'a> Emitter<'a> {
     }
 
     /// The method of a kind that compares its state with an earlier one. Empty if it does not wait.
-    pub(crate) fn changes_method(&mut self, id: KindId, kind: &'a DeployedKind, methods: &mut NameScope) -> String {
-        let (Some(field), Some(wait)) = (kind.emitted.waits(), wait_type(&kind.emitted)) else { return String::new() };
+    pub(crate) fn changes_method(
+        &mut self,
+        id: KindId,
+        kind: &'a DeployedKind,
+        methods: &mut NameScope,
+    ) -> String {
+        let (Some(field), Some(wait)) = (kind.emitted.waits(), wait_type(&kind.emitted)) else {
+            return String::new();
+        };
         let name = methods.unique("note_changes".to_owned());
         self.change_methods.insert(id, name.clone());
 
         let mut sources = Sources::default();
         let mut arms = String::new();
         for (ctor, ending) in &kind.places {
-            let mut fields = vec!["_".to_owned(); self.program.types[wait].ctors[*ctor as usize].fields.len()];
+            let mut fields =
+                vec!["_".to_owned(); self.program.types[wait].ctors[*ctor as usize].fields.len()];
             let watches = match ending {
-                Some(Ending { condition, .. }) => self.watches(&kind.emitted, condition, &mut fields, &mut sources),
+                Some(Ending { condition, .. }) => {
+                    self.watches(&kind.emitted, condition, &mut fields, &mut sources)
+                }
                 None => String::new(),
             };
             let binding = if watches.is_empty() { "" } else { "let condition = " };
@@ -170,7 +187,13 @@ impl<'a> Emitter<'a> {
     }
 
     /// The statements that describe a condition. They read the `fields` of its wait that get names.
-    fn watches(&mut self, kind: &'a Kind, condition: &'a Condition, fields: &mut [String], sources: &mut Sources) -> String {
+    fn watches(
+        &mut self,
+        kind: &'a Kind,
+        condition: &'a Condition,
+        fields: &mut [String],
+        sources: &mut Sources,
+    ) -> String {
         let mut body = Body::new(self, &condition.code, Site::Node(kind));
         body.reserve(&["before", "changes", "condition", "ticket"]);
         for (position, variable) in &condition.variables {
@@ -182,7 +205,9 @@ impl<'a> Emitter<'a> {
         for watch in &condition.watches {
             let line = match watch {
                 Watch::Clock => "condition.watch_clock();".to_owned(),
-                Watch::Instant(instant) => format!("condition.watch_instant(|| Ok({}));", body.value_of(instant)),
+                Watch::Instant(instant) => {
+                    format!("condition.watch_instant(|| Ok({}));", body.value_of(instant))
+                }
                 Watch::Field { state, access, operand } => {
                     let number = sources.number(body.borrowed(state), *access);
                     let method = if *access == Access::Number { "watch_limit" } else { "watch_key" };

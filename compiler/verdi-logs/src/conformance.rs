@@ -35,7 +35,7 @@ use model_run::ModelRun;
 use std::path::PathBuf;
 use std::time::Duration;
 use survey::Survey;
-use verdi_core::Program;
+use verdi_core::{Block, Op, Program, Rvalue, StmtKind};
 use verdi_driver::Error;
 use verdi_driver::Reporter;
 use verdi_driver::limits::{budget, stopped_by};
@@ -267,12 +267,24 @@ fn unbounded(program: Program) -> Program {
     Program { bounds, packets_max: None, depth_max: None, constraint: None, keeps_trace: false, ..program }
 }
 
-/// Empties [`services::PUT_OFF`]. A request that a node has put off is in no log.
+/// Lets [`services::PUT_OFF`] return. A request that a node has put off is in no log.
 fn without_put_off(session: &Session, mut program: Program) -> Program {
     for function in program.functions.values_mut().filter(|it| it.name.ends_with(services::PUT_OFF)) {
         if services::is_proc(session.file_of(function.span), &function.name, services::PUT_OFF) {
-            function.body.stmts.clear();
+            remove_choices(&mut function.body);
         }
     }
     program
+}
+
+/// Replaces each choice among ints by the length of its list.
+fn remove_choices(block: &mut Block) {
+    for stmt in &mut block.stmts {
+        stmt.blocks_mut().for_each(remove_choices);
+        if let StmtKind::Assign(_, value) = &mut stmt.kind
+            && let Rvalue::Choose(among) = *value
+        {
+            *value = Rvalue::Op(Op::ListLen, vec![among]);
+        }
+    }
 }

@@ -179,7 +179,8 @@ impl Machine {
     }
 
     /// Takes a step in place. Parts that no other world shares are changed without a copy, so the cost does
-    /// not depend on the size of the state. The handler chooses the elements at the positions `chosen`.
+    /// not depend on the size of the state. The handler chooses the elements at the positions `chosen`. A timer ends
+    /// the wait whose ticket has the number `wait`, if that is given.
     ///
     /// # Errors
     /// The fault of the rule or the handler. The step is then half done, and the node of a failed handler has
@@ -189,8 +190,9 @@ impl Machine {
         world: &mut World,
         choice: &Choice,
         chosen: &[u32],
+        wait: Option<i64>,
     ) -> Result<Vec<NodeEvent>, StepFault> {
-        let mut chooser = Chooser::logged(chosen);
+        let mut chooser = Chooser::logged(chosen).ending_wait(self.program(), wait);
         let (_, ran, result) = self.run_choosing(world, choice, &mut chooser);
         match result {
             Ok(()) => Ok(ran),

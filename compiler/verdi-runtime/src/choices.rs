@@ -71,10 +71,7 @@ impl Choices {
 
     /// Choices that were made before.
     pub(crate) fn given(positions: &[u32]) -> Self {
-        let draws = positions
-            .iter()
-            .map(|&position| Draw { position, among: 0, untried: 0 })
-            .collect();
+        let draws = positions.iter().map(|&position| Draw { position, among: 0, untried: 0 }).collect();
         Self { draws, ..Self::open(0) }
     }
 

@@ -89,7 +89,9 @@ impl<W: Write> EventLog<W> {
             Event::Message { source, message } => Shown::Message { source: *source, message },
             Event::Timeout(timer) | Event::Ending { timer, .. } => Shown::Timeout(timer.name()),
             Event::Reboot => Shown::Reboot,
-            Event::Choosing(event, _) | Event::At(_, event) | Event::Given(_, event) => return self.begin(node, event, now),
+            Event::Choosing(event, _) | Event::At(_, event) | Event::Given(_, event) => {
+                return self.begin(node, event, now);
+            }
         };
         let (name, at) = (node.me().name(), now.as_micros() as u64);
         self.line.clear();

@@ -130,7 +130,13 @@ impl<P: Process> Node<P> {
     }
 
     /// A [restored](Self::restored) node whose waits and timers keep their times.
-    pub(crate) fn with_deadlines(me: P::Node, process: P, at: Position, deadlines: &Deadlines, seed: u64) -> Self {
+    pub(crate) fn with_deadlines(
+        me: P::Node,
+        process: P,
+        at: Position,
+        deadlines: &Deadlines,
+        seed: u64,
+    ) -> Self {
         Self {
             me,
             agenda: Agenda::new(&process, deadlines, seed),
@@ -221,7 +227,8 @@ impl<P: Process> Node<P> {
 
         if P::IS_LOGGED {
             timer.zip(time).into_iter().for_each(|(timer, time)| self.agenda.timers.fire(timer, time));
-            self.agenda.follow(&Step { before: before.as_ref(), after: &self.process, fx: &fx, is_restart }, time);
+            self.agenda
+                .follow(&Step { before: before.as_ref(), after: &self.process, fx: &fx, is_restart }, time);
         }
         self.is_newly_logged = false;
         self.at += 1;
@@ -493,7 +500,10 @@ impl<P: Process> Node<P> {
 
     /// When [`Self::due`] has to be called next: a timer fires, or something that was put off is tried again.
     pub fn deadline(&self) -> Option<Duration> {
-        let next = self.agenda.next().map(|(at, _)| if P::IS_LOGGED { self.clock.when(clock::instant(at)) } else { at });
+        let next = self
+            .agenda
+            .next()
+            .map(|(at, _)| if P::IS_LOGGED { self.clock.when(clock::instant(at)) } else { at });
         let instant = self.agenda.waits.next_instant().map(|time| self.clock.when(time));
         [next, instant, self.poll_at].into_iter().flatten().min()
     }
@@ -532,7 +542,12 @@ impl<P: Process> Node<P> {
 }
 
 /// The deadlines of a state that has just run `on start` outside a node, at the time `clock`.
-pub(crate) fn first_deadlines<P: Process>(me: P::Node, process: &P, fx: &Effects<P>, clock: Time) -> Deadlines {
+pub(crate) fn first_deadlines<P: Process>(
+    me: P::Node,
+    process: &P,
+    fx: &Effects<P>,
+    clock: Time,
+) -> Deadlines {
     let mut node = Node::restored(me, process.clone(), 0, 0);
     node.clock = Clock::at(clock);
     node.follow_step(None, fx, true, Duration::ZERO);

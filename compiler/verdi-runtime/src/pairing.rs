@@ -69,7 +69,9 @@ pub(crate) struct Pairing<'o> {
 impl<'o> Pairing<'o> {
     /// Where the waits with a stored name go on.
     pub(crate) fn counterpart(&self, name: &str) -> Result<Counterpart<'o>, Objection> {
-        let new = self.new.ok_or_else(|| "without `logged`, the new program keeps no waiting handlers".to_owned())?;
+        let new = self
+            .new
+            .ok_or_else(|| "without `logged`, the new program keeps no waiting handlers".to_owned())?;
         let stored = sites(self.stored).find(|site| site.place.name == name);
         let stored = stored.ok_or_else(|| "the earlier program has not described this wait".to_owned())?;
 
@@ -87,7 +89,9 @@ impl<'o> Pairing<'o> {
     fn stem(&self, place: &Place) -> String {
         let renamed = place.timer().and_then(|old| Some((old, self.renames.of([self.kind; 2], old)?)));
         match renamed {
-            Some((old, new)) => place.stem().replacen(&format!(" timeout {old},"), &format!(" timeout {new},"), 1),
+            Some((old, new)) => {
+                place.stem().replacen(&format!(" timeout {old},"), &format!(" timeout {new},"), 1)
+            }
             None => place.stem(),
         }
     }
@@ -133,7 +137,8 @@ impl<'o> Pairing<'o> {
             return "the new program has such a wait, but it may be another one".to_owned().into();
         }
 
-        let is_new = |site: &Site<'_>| sites(self.stored).all(|old| self.stem(old.place) != site.place.stem());
+        let is_new =
+            |site: &Site<'_>| sites(self.stored).all(|old| self.stem(old.place) != site.place.stem());
         let added = Vec::from_iter(sites(new).filter(is_new));
         let guess = only(&added, |site| site.place.awaited() == stored.place.awaited());
         let renaming = guess.map(|site| (stored.place.name.clone(), site.place.name.clone()));
@@ -143,7 +148,8 @@ impl<'o> Pairing<'o> {
     /// See [`Counterpart::sources`].
     fn sources(&self, stored: Site<'o>, new: Site<'o>) -> Result<Vec<usize>, Objection> {
         let owners = [stored.place.name.as_str(), &new.place.name];
-        let stored_name = |variable: &'o Variable| self.renames.of(owners, &variable.name).unwrap_or(bare(variable));
+        let stored_name =
+            |variable: &'o Variable| self.renames.of(owners, &variable.name).unwrap_or(bare(variable));
         // Levels mean the same only if the same procs lead to the wait.
         let has_levels = stored.handler.code.is_some() && self.stem(stored.place) == new.place.stem();
         let level = |variable: &Variable| variable.level.filter(|_| has_levels);
@@ -151,7 +157,8 @@ impl<'o> Pairing<'o> {
 
         let mut sources = Vec::new();
         for (at, wanted) in new.place.variables.iter().enumerate() {
-            let is_namesake = |name: &str, other: &Variable| name == bare(wanted) && level(other) == level(wanted);
+            let is_namesake =
+                |name: &str, other: &Variable| name == bare(wanted) && level(other) == level(wanted);
             let offered = positions(stored.place, |it| is_namesake(stored_name(it), it));
             let needed = positions(new.place, |it| is_namesake(bare(it), it));
 
@@ -180,9 +187,11 @@ fn chosen<'o>(stored: Site<'o>, new: &'o KindOutline, name: &str) -> Result<Site
 
 fn missing_variable(stored: &Place, new: &Place, wanted: &Variable, is_absent: bool) -> Objection {
     let name = bare(wanted);
-    let shown = if name.starts_with(char::is_alphabetic) { format!("`{name}`") } else { "a value".to_owned() };
+    let shown =
+        if name.starts_with(char::is_alphabetic) { format!("`{name}`") } else { "a value".to_owned() };
     if !is_absent {
-        return format!("the new code needs {shown} after it, and several stored variables may be meant").into();
+        return format!("the new code needs {shown} after it, and several stored variables may be meant")
+            .into();
     }
 
     let is_surplus = |old: &&Variable| new.variables.iter().all(|variable| variable.name != old.name);
@@ -200,7 +209,8 @@ fn moved_across(stored: Site<'_>, new: Site<'_>) -> Option<Objection> {
     for step in sides[..2].iter().flatten().filter(|step| !step.effect.is_empty()) {
         // A statement may have been edited on its way, or have changed places with a similar one.
         for needs_same_code in [false, true] {
-            let is_alike = |other: &&&Step| other.effect == step.effect && (!needs_same_code || other.code == step.code);
+            let is_alike =
+                |other: &&&Step| other.effect == step.effect && (!needs_same_code || other.code == step.code);
             let [was_before, was_after, is_before, is_after] =
                 sides.each_ref().map(|side| side.iter().filter(is_alike).count());
 
@@ -226,7 +236,11 @@ impl<'o> Site<'o> {
         let mut is_reached = vec![false; self.at];
         for at in (0..=self.at).rev() {
             if is_reached.get(at).is_none_or(|is_reached| *is_reached) {
-                steps[at].follows.iter().filter(|earlier| **earlier < at).for_each(|earlier| is_reached[*earlier] = true);
+                steps[at]
+                    .follows
+                    .iter()
+                    .filter(|earlier| **earlier < at)
+                    .for_each(|earlier| is_reached[*earlier] = true);
             }
         }
         steps.iter().zip(is_reached).filter(|(_, is_reached)| *is_reached).map(|(step, _)| step).collect()

@@ -151,7 +151,8 @@ impl Changes {
     /// Notes the numbers that a field has passed.
     pub fn number<N: Ordinal>(&mut self, source: u32, before: &N, after: &N) {
         let [before, after] = [before, after].map(N::ordinal);
-        self.watched.extend((before != after).then(|| (source, before.min(after))..=(source, before.max(after))));
+        self.watched
+            .extend((before != after).then(|| (source, before.min(after))..=(source, before.max(after))));
     }
 
     /// Notes the keys of a map that have come, gone or got other values.

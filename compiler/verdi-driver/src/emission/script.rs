@@ -137,6 +137,7 @@ fn lines(machine: &Machine, ran: &[NodeEvent], after: &World) -> Vec<Json> {
                     outputs.push(json!([to, to_plain(program, program.special.output, body)]));
                 }
                 Effect::Release { .. } => {}
+                Effect::StartTimer(timer) | Effect::StopTimer(timer) if ends_waits(program, *timer) => {}
                 Effect::StartTimer(timer) => {
                     timers.push(json!([program.logged_timer(*timer as usize), true]))
                 }
@@ -166,6 +167,11 @@ fn lines(machine: &Machine, ran: &[NodeEvent], after: &World) -> Vec<Json> {
     ran.iter().map(line).collect()
 }
 
+/// Whether a timer is one that emitted code never arms, because its node knows when each wait is due.
+fn ends_waits(program: &Program, timer: u32) -> bool {
+    program.timers[timer as usize].ends_waits()
+}
+
 fn event(program: &Program, event: &Event) -> Json {
     match event {
         Event::Start => "Start".into(),
@@ -192,7 +198,10 @@ fn state(program: &Program, node: u32, state: &NodeState) -> Json {
         .iter()
         .filter(|(_, it)| !matches!(it.role, FieldRole::Clock | FieldRole::Up) && !it.role.holds_countdowns())
     {
-        let value = || to_plain(program, field.ty, state.field(id));
+        let value = || match field.role {
+            FieldRole::Armed(timer) if ends_waits(program, timer) => false.into(),
+            _ => to_plain(program, field.ty, state.field(id)),
+        };
         match field.durability {
             Durability::Volatile => volatile.insert(field.name.to_string(), value()),
             Durability::Durable => durable.insert(field.name.to_string(), value()),

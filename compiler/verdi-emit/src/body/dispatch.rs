@@ -57,8 +57,12 @@ impl<'a> Emitter<'a> {
         };
         let cases = match class {
             _ if !self.has_outer_detour() => resets + &cases,
-            EventClass::Start if !resets.is_empty() => format!("if !{IS_NEWLY_LOGGED} {{ {resets} }}\n{cases}"),
-            EventClass::Reboot => format!("{resets}if {IS_NEWLY_LOGGED} {{ return self.start(fx); }}\n{cases}"),
+            EventClass::Start if !resets.is_empty() => {
+                format!("if !{IS_NEWLY_LOGGED} {{ {resets} }}\n{cases}")
+            }
+            EventClass::Reboot => {
+                format!("{resets}if {IS_NEWLY_LOGGED} {{ return self.start(fx); }}\n{cases}")
+            }
             _ => resets + &cases,
         };
         let params: String = params

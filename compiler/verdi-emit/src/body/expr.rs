@@ -277,7 +277,8 @@ impl<'a> Body<'_, 'a> {
     fn make(&mut self, e: &'a Expr, ctor: CtorRef, fields: &'a [Expr]) -> RustExpr {
         let one_way_ticket = self.emitter.one_way_ticket(ctor, fields);
         let given = &fields[..fields.len() - usize::from(one_way_ticket.is_some())];
-        let fields: Vec<String> = given.iter().map(|field| self.owned(field).text()).chain(one_way_ticket).collect();
+        let fields: Vec<String> =
+            given.iter().map(|field| self.owned(field).text()).chain(one_way_ticket).collect();
         let has_fields = !fields.is_empty();
         let text = self.emitter.make(ctor, fields);
         match self.emitter.shape(ctor) {

@@ -224,7 +224,8 @@ impl<'a> Body<'_, 'a> {
         }
         if let (true, Ty::Map(ticket, _)) = (std::mem::take(&mut self.seeks_wait), &source.ty) {
             let (waits, ticket) = (self.iterated(source, inside), self.emitter.ty(ticket));
-            let offered = format!("verdi_runtime::choices::offered(&{waits}, |number| {ticket} {{ number }})");
+            let offered =
+                format!("verdi_runtime::choices::offered(&{waits}, |number| {ticket} {{ number }})");
             return (offered, ScrutineeKind::LoopItem);
         }
         for (op, symbol) in [(Op::Range, ".."), (Op::RangeInclusive, "..=")] {

@@ -14,7 +14,8 @@ impl Emitter<'_> {
     pub(super) fn innermost_message(&self) -> Ty {
         let depth = self.transformers();
         let mut procs = self.system.members.kinds.values().flat_map(|kind| kind.procs.values());
-        let handlers = procs.find(|it| it.role == ProcRole::Handlers(EventClass::Message) && it.depth as usize == depth);
+        let handlers =
+            procs.find(|it| it.role == ProcRole::Handlers(EventClass::Message) && it.depth as usize == depth);
         handlers.map_or(Ty::Message, |it| it.code.locals[it.code.params[0]].ty.clone())
     }
 
@@ -23,7 +24,12 @@ impl Emitter<'_> {
     }
 
     /// The code with which the model's handlers of messages begin. `params` declare the message and its source.
-    pub(crate) fn answers_of_users_code(&mut self, kind: &Kind, handlers: &Proc, params: &[String]) -> String {
+    pub(crate) fn answers_of_users_code(
+        &mut self,
+        kind: &Kind,
+        handlers: &Proc,
+        params: &[String],
+    ) -> String {
         let is_it = |id: &KindId| self.innermost().members.kinds[*id].name == kind.name;
         let (Some(id), Some(result)) = (self.extern_ids().into_iter().find(is_it), &handlers.result) else {
             return String::new();
@@ -34,7 +40,8 @@ impl Emitter<'_> {
             let (ctor, fields) = self.innermost_ctor(request);
             let mut patterns = vec!["_".to_owned(); fields.len() - 1];
             patterns.push("ticket".to_owned());
-            let _ = writeln!(arms, "{} => Some(ticket.map(|it| it.number)),", self.ctor_pattern(ctor, &patterns));
+            let _ =
+                writeln!(arms, "{} => Some(ticket.map(|it| it.number)),", self.ctor_pattern(ctor, &patterns));
         }
 
         let [message, source] = [0, 1].map(|at| params[at].split(':').next().unwrap_or_default());
@@ -50,11 +57,15 @@ impl Emitter<'_> {
     /// A result of handlers with no effects but `sends`. Each further transformer pairs it with its own effects.
     fn only_sends(&mut self, result: &Ty) -> String {
         let effects = |emitter: &mut Self, ty: &Ty, sends: &str| match ty {
-            Ty::Data(id, _) => emitter.make(CtorRef::Data(*id, 0), vec![sends.to_owned(), "List::new()".to_owned()]),
+            Ty::Data(id, _) => {
+                emitter.make(CtorRef::Data(*id, 0), vec![sends.to_owned(), "List::new()".to_owned()])
+            }
             _ => String::new(),
         };
         match result {
-            Ty::Tuple(parts) => format!("({}, {})", self.only_sends(&parts[0]), effects(self, &parts[1], "List::new()")),
+            Ty::Tuple(parts) => {
+                format!("({}, {})", self.only_sends(&parts[0]), effects(self, &parts[1], "List::new()"))
+            }
             own => effects(self, own, "sends"),
         }
     }

@@ -10,8 +10,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::Durability;
 use verdi_diagnostics::Span;
 use verdi_hir::hir::{
-    Condition, CtorRef, Expr, ExprKind, Kind, KindId, Label, PlaceRoot, ProcId, Stmt, StmtKind, Wait, WaitFor,
-    WaitPlace,
+    Condition, CtorRef, Expr, ExprKind, Kind, KindId, Label, PlaceRoot, ProcId, Stmt, StmtKind, Wait,
+    WaitFor, WaitPlace,
 };
 use verdi_hir::visit::{TreeNode, Visitor, preorder};
 
@@ -44,7 +44,8 @@ pub(super) fn handlers(emitter: &Emitter<'_>, id: KindId) -> Vec<Handler> {
     }
 
     let mut handlers = Vec::new();
-    let calls = written.members.calls.iter().filter(|call| call.kind == id).map(|call| (call.span, &call.code));
+    let calls =
+        written.members.calls.iter().filter(|call| call.kind == id).map(|call| (call.span, &call.code));
     for (head, code) in kind.handlers.iter().map(|handler| (handler.span, &handler.code)).chain(calls) {
         flow.begin(head);
         flow.run(&code.body);
@@ -90,7 +91,10 @@ impl<'e, 'a> Flow<'e, 'a> {
     /// The handler so far, if it waits.
     fn finish(&mut self) -> Option<Handler> {
         let steps = std::mem::take(&mut self.steps);
-        steps.iter().any(|step| step.place.is_some()).then(|| Handler { code: Some(hash(&self.source)), steps })
+        steps
+            .iter()
+            .any(|step| step.place.is_some())
+            .then(|| Handler { code: Some(hash(&self.source)), steps })
     }
 
     /// Follows the body of a handler, or of a proc that is awaited.
@@ -162,7 +166,9 @@ impl<'e, 'a> Flow<'e, 'a> {
                         spawned.insert(call.span);
                     }
                 }
-                TreeNode::Expr(Expr { kind: ExprKind::CallProc(id, _), span, .. }) if !spawned.contains(span) => {
+                TreeNode::Expr(Expr { kind: ExprKind::CallProc(id, _), span, .. })
+                    if !spawned.contains(span) =>
+                {
                     open.extend(called.insert(*id).then_some(*id));
                 }
                 _ => {}
@@ -240,7 +246,9 @@ impl Visitor for Flow<'_, '_> {
                 self.branch([Some(body), None]);
             }
             // The thread has its own steps.
-            StmtKind::Spawn { call, .. } if matches!(call.kind, ExprKind::CallProc(..)) => self.walk_expr(call),
+            StmtKind::Spawn { call, .. } if matches!(call.kind, ExprKind::CallProc(..)) => {
+                self.walk_expr(call)
+            }
             StmtKind::Return(_) => {
                 self.walk_stmt(stmt);
                 self.returns.append(&mut self.frontier);

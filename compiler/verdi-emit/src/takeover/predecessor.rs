@@ -6,8 +6,8 @@
 use super::changes::Fate;
 use super::stored_names::StoredNames;
 use super::types::{DurableField, Side};
-use super::{Changes, Earlier, Refusal, Successors};
 use super::waits::{StoredWaits, is_reboot_handler};
+use super::{Changes, Earlier, Refusal, Successors};
 use crate::Emitter;
 use crate::names::Names;
 use std::collections::BTreeSet;
@@ -51,7 +51,12 @@ impl Predecessor {
     }
 
     /// The module with the earlier program. `new` has the types of this program.
-    pub(super) fn successors(&self, emitter: &Emitter<'_>, earlier: &Earlier, new: &Side) -> Result<Successors, Refusal> {
+    pub(super) fn successors(
+        &self,
+        emitter: &Emitter<'_>,
+        earlier: &Earlier,
+        new: &Side,
+    ) -> Result<Successors, Refusal> {
         let old = Side::new(&self.module, earlier.modules(), "", &earlier.manifest.nodes);
         let waits = StoredWaits::new(emitter, earlier, &old);
         check_names(&earlier.changes.without(|name| waits.has(name)), &old, new)?;

@@ -36,7 +36,8 @@ impl<'e, 'a> StoredWaits<'e, 'a> {
     pub(super) fn has(&self, name: &str) -> bool {
         let (owner, part) = name.rsplit_once('.').unwrap_or_default();
         self.old.kinds.iter().any(|(kind, outline)| {
-            let has_variable = |place: &Place| place.name == owner && place.variables.iter().any(|it| it.name == part);
+            let has_variable =
+                |place: &Place| place.name == owner && place.variables.iter().any(|it| it.name == part);
             name.strip_suffix(ON_REBOOT) == Some(kind)
                 || owner == kind && outline.timers.contains_key(part)
                 || places(outline).any(|place| place.name == name || has_variable(place))
@@ -46,7 +47,8 @@ impl<'e, 'a> StoredWaits<'e, 'a> {
     /// Checks that the new names in the options exist, and that no `on reboot` was edited in vain.
     pub(super) fn check(&self) -> Result<(), Refusal> {
         for (old, new) in self.earlier.changes.renamed.iter().filter(|(old, _)| self.has(old)) {
-            let is_it = |place: &Place| place.name == *new || place.variables.iter().any(|it| it.name == *new);
+            let is_it =
+                |place: &Place| place.name == *new || place.variables.iter().any(|it| it.name == *new);
             if !self.new.kinds.values().any(|kind| kind.timers.contains_key(new) || places(kind).any(is_it)) {
                 return Err(Refusal::unknown_new_name(old, new));
             }
@@ -70,14 +72,18 @@ impl<'e, 'a> StoredWaits<'e, 'a> {
 
     /// Whether a kind is `logged` in both programs, and has an `on reboot` that the earlier one lacks.
     fn has_new_reboot(&self, kind: &str) -> bool {
-        let (Some(old), Some(new)) = (self.old.kinds.get(kind), self.new.kinds[kind].reboot) else { return false };
+        let (Some(old), Some(new)) = (self.old.kinds.get(kind), self.new.kinds[kind].reboot) else {
+            return false;
+        };
         if self.earlier.manifest.outline.is_some() {
             return old.reboot != Some(new);
         }
 
         // The crates of version 0.4.0 have no trace of the handler. It is new if it fills a new field.
         let stored = self.old_types.durable_fields();
-        let Some(own) = self.emitter.innermost().members.kinds.values().find(|it| it.name == kind) else { return false };
+        let Some(own) = self.emitter.innermost().members.kinds.values().find(|it| it.name == kind) else {
+            return false;
+        };
         let mut fills_new_field = false;
         for code in self.emitter.reboot_code(kind) {
             preorder(code, |node| {
@@ -85,7 +91,8 @@ impl<'e, 'a> StoredWaits<'e, 'a> {
                     && let PlaceRoot::Field(field) = place.root
                     && own.fields[field].durability != verdi_core::Durability::Ghost
                 {
-                    fills_new_field |= !stored.iter().any(|it| it.kind == kind && it.name == own.fields[field].name);
+                    fills_new_field |=
+                        !stored.iter().any(|it| it.kind == kind && it.name == own.fields[field].name);
                 }
             });
         }
@@ -101,13 +108,18 @@ impl<'e, 'a> StoredWaits<'e, 'a> {
             let new = self.new.kinds.get(kind);
             let pairing = Pairing { kind, stored, new, renames: &renames };
             for place in places(stored).filter(|place| !changes.discarded.contains(&place.name)) {
-                notes.extend(pairing.counterpart(&place.name).err().map(|objection| wait_note(place, objection)));
+                notes.extend(
+                    pairing.counterpart(&place.name).err().map(|objection| wait_note(place, objection)),
+                );
             }
 
             for (timer, _) in stored.timers.iter().filter(|(_, timer)| timer.period_us.is_none()) {
                 let name = format!("{kind}.{timer}");
-                if new.is_none_or(|new| !new.timers.contains_key(timer)) && changes.old_names().all(|it| *it != name) {
-                    let renaming = if new.is_some() { format!("`--rename '{name}=NAME'` or ") } else { String::new() };
+                if new.is_none_or(|new| !new.timers.contains_key(timer))
+                    && changes.old_names().all(|it| *it != name)
+                {
+                    let renaming =
+                        if new.is_some() { format!("`--rename '{name}=NAME'` or ") } else { String::new() };
                     notes.push(format!(
                         "the new program does not keep the timer `{name}`, so a node will not start while it is \
                          armed. Wait until it has fired, or emit again with {renaming}`--discard '{name}'`"
@@ -139,12 +151,16 @@ fn inferred(earlier: &Earlier, types: &Side) -> Outline {
     for kind in types.kinds() {
         let fields = kind.durable.and_then(|ty| types.record(&ty)).map(|it| it.fields).unwrap_or_default();
         let waits = fields.iter().find(|field| field.label.ends_with("#waits"));
-        let constructors = waits.and_then(|field| types.constructors(field.ty.args.last()?)).unwrap_or_default();
-        let names = constructors.into_iter().map(|it| (it.label, it.fields.into_iter().map(|it| it.label).collect()));
+        let constructors =
+            waits.and_then(|field| types.constructors(field.ty.args.last()?)).unwrap_or_default();
+        let names =
+            constructors.into_iter().map(|it| (it.label, it.fields.into_iter().map(|it| it.label).collect()));
         let mut own = KindOutline::inferred(&kind.label, names);
 
         let timers = fields.iter().filter_map(|field| Some(field.label.split_once("#armed_")?.1));
-        let timers = timers.map(|name| name.trim_start_matches("inner.")).filter(|name| !["sleep", "within"].contains(name));
+        let timers = timers
+            .map(|name| name.trim_start_matches("inner."))
+            .filter(|name| !["sleep", "within"].contains(name));
         own.timers.extend(timers.map(|name| (name.to_owned(), TimerOutline::default())));
 
         if waits.is_some() || !own.timers.is_empty() || is_logged {

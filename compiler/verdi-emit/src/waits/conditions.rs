@@ -22,7 +22,11 @@ pub(super) struct Condition {
 
 pub(super) enum Watch {
     /// A field or a part of it, with the key or the value that the condition seeks there.
-    Field { state: Expr, access: Access, operand: Option<Expr> },
+    Field {
+        state: Expr,
+        access: Access,
+        operand: Option<Expr>,
+    },
     /// The clock, which is compared with this instant.
     Instant(Expr),
     Clock,
@@ -77,7 +81,12 @@ struct Analysis<'p> {
 
 impl Condition {
     /// Analyses a `test`. The patterns bind the fields of the wait to variables of its `code`.
-    pub(super) fn of(program: &Program, kind: &Kind, (code, fields): (&Code, &[Pattern]), test: &Expr) -> Self {
+    pub(super) fn of(
+        program: &Program,
+        kind: &Kind,
+        (code, fields): (&Code, &[Pattern]),
+        test: &Expr,
+    ) -> Self {
         let mut own = Code { params: Vec::new(), locals: Default::default(), body: test.clone() };
         let mut variables = Vec::new();
         let mut scope = FxHashMap::default();
@@ -85,11 +94,15 @@ impl Condition {
             let PatternKind::Bind(local) = kind else { continue };
             let variable = own.locals.push(code.locals[*local].clone());
             variables.push((position, variable));
-            scope.insert(*local, Known::Fixed(Expr { span: *span, ty: ty.clone(), kind: ExprKind::Local(variable) }));
+            scope.insert(
+                *local,
+                Known::Fixed(Expr { span: *span, ty: ty.clone(), kind: ExprKind::Local(variable) }),
+            );
         }
 
         let calls = FxHashSet::default();
-        let mut analysis = Analysis { program, kind, scope, code, calls, reads: Vec::new(), watches: Vec::new() };
+        let mut analysis =
+            Analysis { program, kind, scope, code, calls, reads: Vec::new(), watches: Vec::new() };
         analysis.visit_expr(test);
         let Analysis { reads, watches, .. } = analysis;
 
@@ -114,7 +127,9 @@ impl<'p> Analysis<'p> {
             ExprKind::Local(local) => self.scope.get(local)?.clone(),
             ExprKind::Field(_) => Known::State(e.clone()),
             ExprKind::Now(None) => Known::Now,
-            ExprKind::Int(_) | ExprKind::Bool(_) | ExprKind::Str(_) | ExprKind::Duration(_) => Known::Fixed(e.clone()),
+            ExprKind::Int(_) | ExprKind::Bool(_) | ExprKind::Str(_) | ExprKind::Duration(_) => {
+                Known::Fixed(e.clone())
+            }
             ExprKind::Param(_) | ExprKind::SelfNode | ExprKind::SingleNode(_) => Known::Fixed(e.clone()),
             ExprKind::Get(record, ctor, field) => match self.known(record)? {
                 Known::Fixed(record) => Known::Fixed(with(ExprKind::Get(record.into(), *ctor, *field))),
@@ -131,7 +146,9 @@ impl<'p> Analysis<'p> {
             ExprKind::Op(op, args) => Known::Fixed(with(ExprKind::Op(*op, fixed(args)?))),
             ExprKind::Tuple(parts) => Known::Fixed(with(ExprKind::Tuple(fixed(parts)?))),
             ExprKind::Make(ctor, fields) => Known::Fixed(with(ExprKind::Make(*ctor, fixed(fields)?))),
-            ExprKind::Call(id, types, args) => Known::Fixed(with(ExprKind::Call(*id, types.clone(), fixed(args)?))),
+            ExprKind::Call(id, types, args) => {
+                Known::Fixed(with(ExprKind::Call(*id, types.clone(), fixed(args)?)))
+            }
             _ => return None,
         })
     }
@@ -143,7 +160,8 @@ impl<'p> Analysis<'p> {
     /// What a variable with a value stands for. It is read where it is used, unless computing it can fault.
     fn bind(&mut self, value: &Expr) -> Option<Known> {
         let known = self.known(value);
-        let is_deferred = known.as_ref().is_some_and(|it| !matches!(it, Known::Fixed(it) if !is_projection(it)));
+        let is_deferred =
+            known.as_ref().is_some_and(|it| !matches!(it, Known::Fixed(it) if !is_projection(it)));
         if !is_deferred {
             self.visit_expr(value);
         }
@@ -158,7 +176,8 @@ impl<'p> Analysis<'p> {
         }
 
         let params = code.params.iter().zip(args).filter_map(|(param, arg)| Some((*param, arg?)));
-        let outer = (std::mem::replace(&mut self.scope, params.collect()), std::mem::replace(&mut self.code, code));
+        let outer =
+            (std::mem::replace(&mut self.scope, params.collect()), std::mem::replace(&mut self.code, code));
         self.visit_expr(&code.body);
         (self.scope, self.code) = outer;
     }
@@ -222,7 +241,9 @@ impl Visitor for Analysis<'_> {
             ExprKind::Op(op, args) if self.watch_operation(*op, args) => {}
             ExprKind::CallProc(id, args) => self.call(&format!("{id:?}"), &self.kind.procs[*id].code, args),
             // The types in a generic function mean nothing outside it.
-            ExprKind::Call(id, types, args) if types.is_empty() && self.program.fns[*id].machine_op.is_none() => {
+            ExprKind::Call(id, types, args)
+                if types.is_empty() && self.program.fns[*id].machine_op.is_none() =>
+            {
                 self.call(&format!("{id:?}"), &self.program.fns[*id].code, args);
             }
             _ => self.walk_expr(e),
@@ -231,7 +252,9 @@ impl Visitor for Analysis<'_> {
 
     fn visit_stmt(&mut self, stmt: &Stmt) {
         match &stmt.kind {
-            StmtKind::Let(Pattern { kind: PatternKind::Bind(local), .. }, value) if !self.code.locals[*local].mutable => {
+            StmtKind::Let(Pattern { kind: PatternKind::Bind(local), .. }, value)
+                if !self.code.locals[*local].mutable =>
+            {
                 let known = self.bind(value);
                 self.scope.extend(known.map(|known| (*local, known)));
             }

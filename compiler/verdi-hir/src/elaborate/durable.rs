@@ -108,7 +108,11 @@ impl KeptTimer {
     /// Arms the timer after a reboot if it was armed before, and otherwise disarms it.
     fn restart(&self, span: Span) -> Stmt {
         let stops = self.every.then_some(Stmt { span, kind: StmtKind::Stop(self.timer) });
-        when(self.armed.clone(), vec![Stmt { span, kind: StmtKind::Start(self.timer) }], Vec::from_iter(stops))
+        when(
+            self.armed.clone(),
+            vec![Stmt { span, kind: StmtKind::Start(self.timer) }],
+            Vec::from_iter(stops),
+        )
     }
 }
 

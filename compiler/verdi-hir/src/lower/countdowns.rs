@@ -151,7 +151,8 @@ impl<'a> FunctionBuilder<'_, 'a> {
                 let is_due = builder.is_due(span, before, key);
                 builder.when(span, is_due, |builder| {
                     let (slack, zero) = (builder.get(span, countdown, 0, 1), builder.int(0));
-                    let due_now = builder.assign(span, countdown_ty, Rvalue::Make(0, vec![zero, slack, zero]));
+                    let due_now =
+                        builder.assign(span, countdown_ty, Rvalue::Make(0, vec![zero, slack, zero]));
                     let all = builder.assign(span, ty, Rvalue::Read(Ambient::Field(field)));
                     let changed = builder.op(span, ty, Op::MapInsert, vec![all, key, due_now]);
                     builder.emit(span, StmtKind::Node(NodeAction::StoreField(field, changed)));

@@ -25,6 +25,9 @@ pub(super) struct LogEntry {
     pub(super) clock_us: Option<i64>,
     /// The ticket counter at a start or reboot, if the node reserves tickets in blocks.
     pub(super) tickets: Option<i64>,
+    /// The number of the ticket of the wait for which a timer has fired. Logs up to version 0.4.0 have its
+    /// position in `chosen` instead.
+    pub(super) wait: Option<i64>,
     pub(super) result: HandlerResult,
 }
 
@@ -81,6 +84,7 @@ impl<'a> Reader<'a> {
                     chosen: chosen.unwrap_or_default(),
                     clock_us,
                     tickets: json["tickets"].as_i64(),
+                    wait: json["wait"].as_i64(),
                     result,
                 }))
             }

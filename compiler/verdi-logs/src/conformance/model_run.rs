@@ -279,7 +279,8 @@ impl<'a> ModelRun<'a> {
                 if let Event::Message { src, body } = event {
                     self.machine.add_packet(&mut world, LoggedEvent::packet(*src, entry.node, body.clone()));
                 }
-                let ran = fire(self.machine, &mut world, (entry.node, event), &entry.chosen).ok()??;
+                let ran =
+                    fire(self.machine, &mut world, (entry.node, event), &entry.chosen, entry.wait).ok()??;
                 (world, Some(ran))
             }
         };
@@ -308,11 +309,11 @@ impl<'a> ModelRun<'a> {
                     self.machine.set_tickets(&mut world, node, tickets);
                 }
 
-                let crashed = fire(self.machine, &mut world, (node, &Event::Crash), chosen)?;
+                let crashed = fire(self.machine, &mut world, (node, &Event::Crash), chosen, None)?;
                 let ran = match crashed {
                     Some(crashed) => {
                         let later = chosen.get(crashed.chosen.len()..).unwrap_or_default();
-                        fire(self.machine, &mut world, (node, event), later)?
+                        fire(self.machine, &mut world, (node, event), later, None)?
                     }
                     None => None,
                 };
@@ -327,7 +328,7 @@ impl<'a> ModelRun<'a> {
             }
             Event::Input { .. } | Event::Timeout(_) | Event::Crash => {}
         }
-        fire(self.machine, &mut self.world, (node, event), chosen)
+        fire(self.machine, &mut self.world, (node, event), chosen, entry.wait)
     }
 
     /// Makes sure that a packet can arrive now and as often as the logs say: duplicates it if there are too few copies,
@@ -414,12 +415,13 @@ fn fire(
     world: &mut World,
     (node, event): (u32, &Event),
     chosen: &[u32],
+    wait: Option<i64>,
 ) -> Result<Option<NodeEvent>, StepFault> {
     let logged = LoggedEvent::Event(node, event.clone());
     let Some(choice) = machine.firing_for(world, &logged).map_err(StepFault::InRule)? else {
         return Ok(None);
     };
-    Ok(machine.advance(world, &choice, chosen)?.pop())
+    Ok(machine.advance(world, &choice, chosen, wait)?.pop())
 }
 
 /// The events of the start and the first world.

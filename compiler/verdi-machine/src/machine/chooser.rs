@@ -7,7 +7,7 @@ use super::draw::FIRINGS_MAX;
 use crate::{Alternatives, Choice, Fault, TooManyFirstWorlds, World};
 pub(crate) use cache::{CachedLists, ListCache};
 use smol_str::format_smolstr;
-use verdi_core::{FaultKind, RuleId, TyId, Value};
+use verdi_core::{FaultKind, Program, RuleId, TyId, Value};
 
 /// Takes one of some values of a type, or `None` if there are none.
 pub(super) type Pick<'a> = &'a dyn Fn(TyId, &[Value]) -> Option<Value>;
@@ -28,6 +28,8 @@ pub(crate) struct Chooser<'a> {
     takes_first: bool,
     /// The positions that a log has recorded, which it takes before that.
     logged: &'a [u32],
+    /// The ticket of the wait that a log says was ended, with its type. It has no position there.
+    logged_wait: Option<(TyId, Value)>,
     /// The positions of the elements that the current event has chosen.
     pub(super) positions: Vec<u32>,
     /// See [`crate::Env::is_trial`].
@@ -56,6 +58,13 @@ impl<'a> Chooser<'a> {
 
     pub(crate) fn logged(positions: &'a [u32]) -> Self {
         Self { logged: positions, ..Self::first() }
+    }
+
+    /// Lets the next choice among tickets take the one with a number.
+    pub(crate) fn ending_wait(self, program: &Program, number: Option<i64>) -> Self {
+        let ticket_ty = || program.types.all().find(|ty| program.is_ticket(*ty));
+        let logged_wait = number.and_then(|it| Some((ticket_ty()?, Value::data(0, vec![Value::Int(it)]))));
+        Self { logged_wait, ..self }
     }
 
     /// See [`crate::Env::can_repeat_choice`].
@@ -98,6 +107,10 @@ impl<'a> Chooser<'a> {
     }
 
     fn position(&mut self, ty: TyId, among: &[Value]) -> Option<usize> {
+        if let Some((_, ticket)) = self.logged_wait.take_if(|(of, _)| *of == ty) {
+            return among.iter().position(|value| *value == ticket);
+        }
+
         // A test has said nothing of the fairness of handlers.
         let is_unsaid =
             self.takes_first && self.given.first().is_some_and(|next| Choice::untyped(next).0 != ty);

@@ -2,11 +2,11 @@
 
 use super::format::{self, Head, VERSION};
 use super::sections::{Sections, USE_UPGRADE};
+use crate::Time;
 use crate::disk::Disk;
 use crate::folders::Folders;
 use crate::folders::first_states::{DIFFERENCE, FirstStates};
 use crate::journal::{Journal, Sizes, Snapshot, restoring};
-use crate::Time;
 use crate::node::{Deadlines, Position, tickets};
 use crate::process::{Effects, Identity, Process};
 use crate::schema::{Changes, Misfits};
@@ -79,7 +79,9 @@ impl<P: Process> Beginning<P> {
 
         let mut is_of_minority = false;
         if let Some((at, mut latest)) = latest {
-            states.extend(wanted.iter().filter_map(|node| Some((*node, Snapshot::new(at, latest.copy_for(*node)?)))));
+            states.extend(
+                wanted.iter().filter_map(|node| Some((*node, Snapshot::new(at, latest.copy_for(*node)?)))),
+            );
             // Only durable state is translated from an earlier program, and the members follow from it at a
             // reboot. If that faults, the node reports it when it starts.
             let _ = latest.reboot(&mut Effects::new());

@@ -26,7 +26,8 @@ pub(super) fn status<P: Process>(cluster: &Cluster) -> Result<()> {
                     format!("does not take part ({waits_for})")
                 };
                 writeln!(out, "{name} {condition}, and relies on {}", relies_on.join(", "))?;
-                let (waiting, state): (Vec<_>, Vec<_>) = state.into_iter().partition(|(field, _)| field == WAITING);
+                let (waiting, state): (Vec<_>, Vec<_>) =
+                    state.into_iter().partition(|(field, _)| field == WAITING);
                 let state = state.into_iter().map(|(field, value)| format!("{field} {value}"));
                 let seen = [format!("events {events}"), format!("connected {connected}")];
                 writeln!(out, "  {}", seen.into_iter().chain(state).collect::<Vec<_>>().join(", "))?;

@@ -77,7 +77,11 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         match &mut self.calls {
             None => _ = self.happen(Event::Message { source, message }, now),
             Some(calls) if !process::has_transformer::<P>() => {
-                calls.queue.push_back(Call { asker: source.index(), request: encoded(&message), key: String::new() });
+                calls.queue.push_back(Call {
+                    asker: source.index(),
+                    request: encoded(&message),
+                    key: String::new(),
+                });
             }
             Some(calls) => match calls.behind.get_mut(&source) {
                 Some(line) => line.push(message),
@@ -90,7 +94,9 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     /// again.
     fn deliver_or_call(&mut self, source: P::Node, message: P::Message, now: Duration) -> bool {
         self.happen(Event::Message { source, message: message.clone() }, now);
-        let (Some(call), Some(calls)) = (self.node.outside().take_call(), &mut self.calls) else { return true };
+        let (Some(call), Some(calls)) = (self.node.outside().take_call(), &mut self.calls) else {
+            return true;
+        };
 
         if !calls.open.contains_key(&call.key) {
             calls.open.insert(call.key.clone(), Open { message, pause: PAUSE.0 });

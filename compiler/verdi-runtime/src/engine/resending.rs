@@ -56,7 +56,10 @@ impl Channel {
             Some(_) => return false,
         };
         self.count += 1;
-        self.sent.insert(number, Sent { at: now, transmission: self.count, pause, is_overtaken: false, is_due: false });
+        self.sent.insert(
+            number,
+            Sent { at: now, transmission: self.count, pause, is_overtaken: false, is_due: false },
+        );
         true
     }
 
@@ -165,7 +168,8 @@ mod tests {
 
     #[test]
     fn lost_packets_are_sent_again_soon() {
-        let losses: [fn(u64) -> bool; 3] = [|at| at <= 1_000, |at| at % 3 == 0, |at| (200..=1_100).contains(&at)];
+        let losses: [fn(u64) -> bool; 3] =
+            [|at| at <= 1_000, |at| at % 3 == 0, |at| (200..=1_100).contains(&at)];
         for is_lost in losses {
             let (transmissions, time) = transfer(1_000, 0, is_lost);
             assert!(transmissions < 2_200 && time < Duration::from_secs(10), "{transmissions} in {time:?}");

@@ -47,7 +47,12 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         let mut fields = Vec::new();
         for Crowd { place, count, age } in self.node.crowds(now) {
             let handlers = if count == 1 { "handler waits" } else { "handlers wait" };
-            let line = format!("{count} {handlers} at {} (`{}`), for up to {}", place.source, place.name, in_words(age));
+            let line = format!(
+                "{count} {handlers} at {} (`{}`), for up to {}",
+                place.source,
+                place.name,
+                in_words(age)
+            );
             fields.push((WAITING.to_owned(), line));
         }
         fields

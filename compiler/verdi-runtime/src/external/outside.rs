@@ -39,7 +39,13 @@ thread_local! {
 impl Outside {
     pub(crate) fn host(seed: u64) -> Self {
         let random = Random::new(seed);
-        Self::Host(Box::new(Host { random, results: BTreeMap::new(), used: Vec::new(), wanted: None, packet_hash: 0 }))
+        Self::Host(Box::new(Host {
+            random,
+            results: BTreeMap::new(),
+            used: Vec::new(),
+            wanted: None,
+            packet_hash: 0,
+        }))
     }
 
     fn as_host(&mut self) -> Option<&mut Host> {
@@ -145,8 +151,8 @@ pub fn answer<M: Wire, N: Identity>(
     });
 
     let Some(result) = result.or(Err(FaultKind::NothingToChoose.here()))? else { return Ok(None) };
-    let answer: Option<M> =
-        postcard::from_bytes(&result).or(Err(FaultKind::Assert("the answer of a call can be read").here()))?;
+    let answer: Option<M> = postcard::from_bytes(&result)
+        .or(Err(FaultKind::Assert("the answer of a call can be read").here()))?;
     Ok(Some(answer.filter(|_| ticket >= Some(0))))
 }
 

@@ -56,7 +56,8 @@ pub(crate) fn take_over<S: Successor, D: Disk>(
         found: found.to_string(),
         wanted: identity.to_string(),
     })?;
-    replace_journal(disk, identity, &Snapshot { clock, ..Snapshot::new(node.at(), process) }, sizes).map(|()| true)
+    replace_journal(disk, identity, &Snapshot { clock, ..Snapshot::new(node.at(), process) }, sizes)
+        .map(|()| true)
 }
 
 /// Turns the journal of this program into one of the program before it. Returns whether there was one.

@@ -7,7 +7,7 @@ use crate::choices::Choices;
 use crate::disk::Folder;
 use crate::folders::first_states::FirstStates;
 use crate::folders::{Folders, Standing};
-use crate::journal::{Journal, Snapshot, Sizes, restoring, stopped};
+use crate::journal::{Journal, Sizes, Snapshot, restoring, stopped};
 use crate::node::{first_deadlines, tickets};
 use crate::process::{Effects, Identity, Process};
 use crate::schema::Schema;

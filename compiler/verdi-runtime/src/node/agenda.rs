@@ -90,7 +90,9 @@ impl<P: Process> Agenda<P> {
 
     /// Lets the timer of `on down` fire. Its handler finds out whether a caller has crashed.
     pub(super) fn look_for_crashes(&mut self, process: &P, now: Duration) {
-        for timer in process.timers().iter().filter(|it| it.purpose() == Purpose::Resumes && !ends_waits::<P>(**it)) {
+        for timer in
+            process.timers().iter().filter(|it| it.purpose() == Purpose::Resumes && !ends_waits::<P>(**it))
+        {
             self.timers.try_at(*timer, now);
         }
     }
@@ -104,7 +106,9 @@ impl<P: Process> Agenda<P> {
     pub(super) fn deadlines(&self, process: &P) -> Deadlines {
         let mut deadlines = Deadlines::default();
         for (ticket, wait) in self.waits.iter() {
-            deadlines.waits.extend(wait.since.map(|since| (ticket, (instant(since), wait.deadline.map(instant)))));
+            deadlines
+                .waits
+                .extend(wait.since.map(|since| (ticket, (instant(since), wait.deadline.map(instant)))));
         }
         for (timer, name) in Self::kept_timers(process) {
             deadlines.timers.extend(self.timers.deadline_of(timer).map(|at| (name.to_owned(), instant(at))));
@@ -114,7 +118,8 @@ impl<P: Process> Agenda<P> {
 
     /// The places at which handlers wait.
     pub(super) fn crowds(&self, now: Duration) -> Vec<Crowd<P::Timer>> {
-        let mut crowds = Vec::from_iter(P::PLACES.iter().map(|it| Crowd { place: *it, count: 0, age: Duration::ZERO }));
+        let mut crowds =
+            Vec::from_iter(P::PLACES.iter().map(|it| Crowd { place: *it, count: 0, age: Duration::ZERO }));
         for (_, wait) in self.waits.iter() {
             let crowd = &mut crowds[wait.condition.place];
             crowd.count += 1;

@@ -22,7 +22,13 @@ pub(super) enum Attempt<P: Process> {
 impl<P: Process> Node<P> {
     /// Runs an event with random choices, or with others if these lead to one without elements. `before` is
     /// the present state.
-    pub(super) fn attempt(&mut self, event: Event<P>, before: &P, fx: &mut Effects<P>, now: Duration) -> Attempt<P> {
+    pub(super) fn attempt(
+        &mut self,
+        event: Event<P>,
+        before: &P,
+        fx: &mut Effects<P>,
+        now: Duration,
+    ) -> Attempt<P> {
         if let Event::Timeout(timer) = event
             && ends_waits::<P>(timer)
         {
@@ -33,7 +39,8 @@ impl<P: Process> Node<P> {
         if !is_stuck(&handled) || event.is_restart() {
             let positions = choices.positions();
             self.chosen = Some(positions.clone());
-            let event = if positions.is_empty() { event } else { Event::Choosing(Box::new(event), positions) };
+            let event =
+                if positions.is_empty() { event } else { Event::Choosing(Box::new(event), positions) };
             return Attempt::Ran(event, handled);
         }
 
@@ -41,7 +48,9 @@ impl<P: Process> Node<P> {
             Event::Timeout(timer) if timer.purpose() == Purpose::Declared && !timer.schedule().every => {
                 self.agenda.timers.try_at(timer, retry_time(timer, self.agenda_time(now)));
             }
-            Event::Message { .. } if !self.outside.wants_call() => self.put_off.keep(event, choices.has_false_guard),
+            Event::Message { .. } if !self.outside.wants_call() => {
+                self.put_off.keep(event, choices.has_false_guard)
+            }
             _ => {}
         }
         self.poll_if_timed(now);
@@ -55,7 +64,10 @@ impl<P: Process> Node<P> {
             let (choices, handled) = self.try_choices(&Event::Timeout(timer), Some(ticket), before, fx);
             if !is_stuck(&handled) {
                 (self.chosen, self.offered_wait) = (Some(choices.positions()), Some(ticket));
-                return Attempt::Ran(Event::Ending { timer, ticket, positions: choices.positions() }, handled);
+                return Attempt::Ran(
+                    Event::Ending { timer, ticket, positions: choices.positions() },
+                    handled,
+                );
             }
 
             if timer.purpose() == Purpose::EndsWaits {

@@ -69,7 +69,8 @@ impl Conditions {
         let poll = condition.polls.then(|| later(clock, POLL * (1 + self.pollers / POLLERS) as u32));
         // At the instant itself, `now > instant` is still false.
         let instants = condition.instants.iter().filter(|instant| **instant >= clock);
-        let next = instants.map(|instant| later(clock, Duration::from_micros(1)).max(*instant)).chain(poll).min();
+        let next =
+            instants.map(|instant| later(clock, Duration::from_micros(1)).max(*instant)).chain(poll).min();
 
         let mut watches = condition.watches.clone();
         watches.extend(next.map(|time| (CLOCK, time.as_micros())));
@@ -93,7 +94,8 @@ impl Conditions {
 
     /// When the clock wakes the next wait.
     pub(super) fn next_instant(&self) -> Option<Time> {
-        let ((_, micros), _) = self.watches.range(((CLOCK, i64::MIN), 0)..((CLOCK + 1, i64::MIN), 0)).next()?;
+        let ((_, micros), _) =
+            self.watches.range(((CLOCK, i64::MIN), 0)..((CLOCK + 1, i64::MIN), 0)).next()?;
         Some(Time::from_micros(*micros))
     }
 

@@ -91,12 +91,16 @@ impl<P: Process> Event<P> {
                 }
                 event.happen(me, process, fx)
             }
-            Self::Choosing(event, positions) => Choices::given(&positions).during(|| event.happen(me, process, fx)),
+            Self::Choosing(event, positions) => {
+                Choices::given(&positions).during(|| event.happen(me, process, fx))
+            }
             Self::Ending { timer, ticket, positions } => {
                 Choices::given(&positions).offering(Some(ticket)).during(|| process.timeout(timer, fx))
             }
             Self::At(_, event) => event.happen(me, process, fx),
-            Self::Given(values, event) => crate::external::replaying(values, || event.happen(me, process, fx)),
+            Self::Given(values, event) => {
+                crate::external::replaying(values, || event.happen(me, process, fx))
+            }
         }
     }
 }

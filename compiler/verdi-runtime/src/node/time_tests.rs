@@ -1,12 +1,13 @@
 //! The clock of a node, and when its timers and waits are due.
 
 use super::{Event, Node};
-use crate::choices::{choose_wait, condition};
+use crate::choices::{choose_wait, condition, offered};
 use crate::data::check;
 use crate::disk::Simulated;
 use crate::journal::{Journal, Opened, Sizes, Snapshot};
 use crate::process::{Effects, Handled, Purpose, Schedule, Timer};
 use crate::testing::Server;
+use crate::waits::{Changes, Place};
 use crate::{Caller, Durable, Duration, Fault, List, Map, Process, Time};
 use serde::{Deserialize, Serialize};
 
@@ -67,6 +68,10 @@ impl Process for Watch {
     const DURABLE: bool = true;
     const CHOOSES: bool = true;
     const READS_CLOCK: bool = true;
+    const PLACES: &'static [Place<Alarm>] = &[
+        Place { name: "after sleep", source: "watch.verdi:1", timer: Some(Alarm::Sleep) },
+        Place { name: "after condition", source: "watch.verdi:2", timer: Some(Alarm::Resume) },
+    ];
 
     fn new(_: Server) -> Result<Self, Fault> {
         Ok(Self { noted: Durable::new(List::from([Time::now()])), booted: Time::now(), waits: Map::new() })
@@ -92,7 +97,6 @@ impl Process for Watch {
             Order::Sleep(length) => {
                 self.waits.insert(length, (Alarm::Sleep, Time::default()));
                 fx.begin_wait(Alarm::Sleep, length, Duration::from_millis(length));
-                fx.arm(Alarm::Sleep);
             }
             Order::AwaitClock(until) => self.waits.insert(until, (Alarm::Resume, date(until))),
             Order::Yield => self.waits.insert(0, (Alarm::Resume, date(0))),
@@ -109,18 +113,23 @@ impl Process for Watch {
             fx.output(0);
             return Ok(true);
         }
-        let ready = self.waits.iter().filter(|(_, (of, until))| {
+        let ready = offered(&self.waits, |ticket| ticket).filter(|(_, (of, until))| {
             *of == timer && (timer == Alarm::Sleep || condition(is_past(*until), false))
         });
         let ticket = choose_wait(&ready.map(|(ticket, _)| *ticket).collect(), |ticket: &i64| *ticket)?;
         check(ticket != 0 || self.noted.len() > 1, "a time was noted")?;
         self.waits.remove(&ticket);
         fx.end_wait(timer, ticket);
-        if self.waits.iter().any(|(_, (of, _))| *of == Alarm::Sleep) {
-            fx.arm(Alarm::Sleep);
-        }
         fx.output(ticket);
         Ok(true)
+    }
+
+    fn note_changes(&self, before: Option<&Self>, changes: &mut Changes) {
+        for (ticket, (timer, until)) in changes.waits(before.map(|it| &it.waits), &self.waits, |it| *it) {
+            let condition = changes.begin(ticket, usize::from(timer == Alarm::Resume));
+            condition.reads(&until);
+            condition.watch_instant(|| Ok(until));
+        }
     }
 
     fn reboot(&mut self, _: &mut Effects<Self>) -> Handled {
@@ -195,7 +204,7 @@ fn each_wait_ends_after_its_own_duration() {
 
 #[test]
 fn a_wait_for_the_clock_ends_without_another_event() {
-    assert_eq!(outputs(&[(0, Order::AwaitClock(95))]), [(100, 95)]);
+    assert_eq!(outputs(&[(0, Order::AwaitClock(95))]), [(95, 95)]);
 }
 
 #[test]
@@ -266,14 +275,12 @@ fn an_idle_node_tries_a_thread_again_that_has_faulted() {
     let mut node = Node::<Watch>::new(Server(0), 1).unwrap();
     give(&mut node, Order::Yield, 0);
     assert!(fire(&mut node, 0).is_err());
-    assert_eq!(fire(&mut node, 0), Ok(false));
 
     // Other threads do not wait for the retry.
     give(&mut node, Order::Note, 1);
     give(&mut node, Order::AwaitClock(5), 1);
     assert_eq!(fire(&mut node, 1), Ok(false));
-    assert_eq!(fire(&mut node, 11), Ok(true));
-    assert_eq!(fire(&mut node, 11), Ok(false));
+    assert_eq!(fire(&mut node, 5), Ok(true));
 
     assert_eq!(fire(&mut node, 60_000), Ok(true));
 }

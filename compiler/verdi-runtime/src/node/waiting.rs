@@ -82,7 +82,10 @@ impl<P: Process> Waits<P> {
         }
 
         for (ticket, condition) in changes.begun {
-            self.all.insert(ticket, Wait { since: now, deadline: None, queued_at: None, condition: condition.into() });
+            self.all.insert(
+                ticket,
+                Wait { since: now, deadline: None, queued_at: None, condition: condition.into() },
+            );
             self.enlist(ticket);
         }
         for (.., countdown) in countdowns {
@@ -107,7 +110,8 @@ impl<P: Process> Waits<P> {
 
     /// Lets the waits of unknown age begin now.
     pub(super) fn date_unknown(&mut self, now: Duration) {
-        let unknown = Vec::from_iter(self.iter().filter(|(_, wait)| wait.since.is_none()).map(|(ticket, _)| ticket));
+        let unknown =
+            Vec::from_iter(self.iter().filter(|(_, wait)| wait.since.is_none()).map(|(ticket, _)| ticket));
         for ticket in unknown {
             let timer = self.timer_of(ticket).filter(|timer| timer.purpose() == Purpose::EndsWaits);
             self.set_times(ticket, now, timer.map(|timer| now + timer.schedule().from));
@@ -143,7 +147,9 @@ impl<P: Process> Waits<P> {
     /// Notes that the condition of a wait is false.
     pub(super) fn put_to_sleep(&mut self, ticket: i64, clock: Time) {
         match self.all.get(&ticket) {
-            Some(wait) if wait.queued_at.is_none() => self.conditions.put_to_sleep(ticket, &wait.condition, clock),
+            Some(wait) if wait.queued_at.is_none() => {
+                self.conditions.put_to_sleep(ticket, &wait.condition, clock)
+            }
             _ => {
                 self.withdraw(ticket);
                 self.enlist(ticket);

@@ -99,7 +99,13 @@ struct Merged {
 }
 
 /// Replaces the durable fields in the bytes of an initial state. `None` if `stored` is not a node's state.
-fn merge<'a>(stored: &Value<'a>, deadlines: &Deadlines, initial: &[u8], conversion: Conversion<'a>, now: Time) -> Option<Merged> {
+fn merge<'a>(
+    stored: &Value<'a>,
+    deadlines: &Deadlines,
+    initial: &[u8],
+    conversion: Conversion<'a>,
+    now: Time,
+) -> Option<Merged> {
     let to = conversion.to;
     let kind: u32 = take(&mut &*initial)?;
     let initial = Decoder::new(to, None).value(&to.state, &mut &*initial)?;
@@ -111,7 +117,8 @@ fn merge<'a>(stored: &Value<'a>, deadlines: &Deadlines, initial: &[u8], conversi
     for field in durable.iter().filter(|field| !Role::of(&field.ty.label).is_of_logged()) {
         fields.take(field);
     }
-    let threads = Threads { conversion, kind: &node.ty.label, stored: durable, wanted: fields.wanted, deadlines, now };
+    let threads =
+        Threads { conversion, kind: &node.ty.label, stored: durable, wanted: fields.wanted, deadlines, now };
     let Converted { fields: of_threads, deadlines, .. } = threads.convert(&mut fields.encoder);
     fields.kept.extend(of_threads);
 
@@ -232,7 +239,9 @@ impl<'a> DurableFields<'a> {
         let wanted: BTreeSet<String> = labels.chain(names).map(spelled).collect();
 
         let prefixes = std::slice::from_ref(&self.prefix);
-        let fate = |name: &str| self.conversion.history.fate(prefixes, &spelled(name), wanted.iter().map(String::as_str));
+        let fate = |name: &str| {
+            self.conversion.history.fate(prefixes, &spelled(name), wanted.iter().map(String::as_str))
+        };
         let is_shadowed =
             self.stored.iter().any(|other| other.label == format!("{}{label}", self.stored_inner));
         match label.strip_prefix(&self.stored_inner).map(fate) {

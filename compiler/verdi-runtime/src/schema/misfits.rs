@@ -100,7 +100,9 @@ impl Misfits {
             let Misfit { reason, values, .. } = misfit;
             reasons.push(match (misfit.remedy, values) {
                 (Remedy::Finish, 1) => format!("1 handler waits at `{name}`, and cannot go on: {reason}"),
-                (Remedy::Finish, _) => format!("{values} handlers wait at `{name}`, and cannot go on: {reason}"),
+                (Remedy::Finish, _) => {
+                    format!("{values} handlers wait at `{name}`, and cannot go on: {reason}")
+                }
                 _ => format!("`{name}` ({}) does not fit: {reason}", counted(*values)),
             });
             if let Some(new) = &misfit.new_name {

@@ -19,7 +19,11 @@ impl StoredNames {
         let mut pending = Vec::new();
         for kind in &schema.state.parts {
             for field in kind.part(DURABLE).into_iter().flat_map(|fields| &fields.parts) {
-                names.of_nodes.insert(format!("{}.{}", kind.label, spelled(field.label.trim_start_matches(INNER))));
+                names.of_nodes.insert(format!(
+                    "{}.{}",
+                    kind.label,
+                    spelled(field.label.trim_start_matches(INNER))
+                ));
                 pending.push(field);
             }
         }

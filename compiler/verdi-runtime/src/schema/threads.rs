@@ -2,8 +2,8 @@
 
 use super::changes::Fate;
 use super::encoding::{Conversion, Encoder, Stop, bytes_of};
-use super::misfits::{ANY_NAME, Misfit, Remedy};
 use super::migration::INNER;
+use super::misfits::{ANY_NAME, Misfit, Remedy};
 use super::roles::{Role, ends_waits};
 use super::{Form, Type, Value};
 use crate::Time;
@@ -64,7 +64,8 @@ impl<'a> Threads<'a, '_> {
 
     /// The deadlines of version 0.4.0, which has stored durations. These begin once more.
     fn restarted(&self, is_of: impl Fn(&str) -> bool) -> BTreeMap<i64, Time> {
-        let has_them = |field: &&Value<'_>| matches!(Role::of(&field.ty.label), Role::Durations(timer) if is_of(timer));
+        let has_them =
+            |field: &&Value<'_>| matches!(Role::of(&field.ty.label), Role::Durations(timer) if is_of(timer));
         let entries = self.stored.iter().filter(has_them).flat_map(Value::parts);
         let durations = entries.filter_map(|entry| self.read::<(i64, crate::Duration)>(entry));
         durations.map(|(key, duration)| (key, later(self.now, duration.to_wait()))).collect()
@@ -75,12 +76,14 @@ impl<'a> Threads<'a, '_> {
         let Conversion { from, to, history } = self.conversion;
         let inferred = || {
             let constructors = wait_type(stored.ty).map_or(&[][..], Type::constructors).iter();
-            let names = |it: &Type| (it.constructor_name().to_owned(), it.labels().map(str::to_owned).collect());
+            let names =
+                |it: &Type| (it.constructor_name().to_owned(), it.labels().map(str::to_owned).collect());
             KindOutline::inferred(self.kind, constructors.map(names))
         };
         let outline = from.outline_of(self.kind).cloned().unwrap_or_else(inferred);
         let renames = history.renames_of_waits();
-        let pairing = Pairing { kind: self.kind, stored: &outline, new: to.outline_of(self.kind), renames: &renames };
+        let pairing =
+            Pairing { kind: self.kind, stored: &outline, new: to.outline_of(self.kind), renames: &renames };
 
         let wanted = self.wanted.iter().find(|field| Role::of(&field.label) == Role::Waits);
         let restarted = self.restarted(ends_waits);
@@ -128,8 +131,10 @@ impl<'a> Threads<'a, '_> {
 
         for (name, timer) in &outline.timers {
             let stored = kept.get(name);
-            let stays_stopped = stored.is_some_and(|it| !it.is_armed && timer.can_stop && it.period_us != Some(None));
-            let is_armed = stored.is_some_and(|it| it.is_armed) || timer.period_us.is_some() && !stays_stopped;
+            let stays_stopped =
+                stored.is_some_and(|it| !it.is_armed && timer.can_stop && it.period_us != Some(None));
+            let is_armed =
+                stored.is_some_and(|it| it.is_armed) || timer.period_us.is_some() && !stays_stopped;
             let is_held = converted.held.contains(name);
             for field in self.wanted {
                 let bytes = match Role::of(&field.label) {
@@ -140,7 +145,9 @@ impl<'a> Threads<'a, '_> {
                 converted.fields.insert(field.label.clone(), bytes);
             }
 
-            let Some(StoredTimer { deadline: Some(deadline), period_us, is_armed: true }) = stored else { continue };
+            let Some(StoredTimer { deadline: Some(deadline), period_us, is_armed: true }) = stored else {
+                continue;
+            };
             let new_period = timer.period_us.filter(|_| *period_us != Some(timer.period_us));
             let latest = new_period.map_or(*deadline, |us| later(self.now, Duration::from_micros(us)));
             converted.deadlines.timers.insert(name.clone(), latest.min(*deadline));
@@ -173,7 +180,9 @@ impl<'a> Threads<'a, '_> {
             match target {
                 Some(target) if kept.get(&target).is_some_and(|other| other.is_armed) => {}
                 Some(target) => drop(kept.insert(target, timer)),
-                None if is_needed => encoder.losses.misfits.add(format!("{}{name}", prefixes[0]), self.lost_timer(outline)),
+                None if is_needed => {
+                    encoder.losses.misfits.add(format!("{}{name}", prefixes[0]), self.lost_timer(outline))
+                }
                 None => {}
             }
         }
@@ -181,7 +190,9 @@ impl<'a> Threads<'a, '_> {
     }
 
     fn stored_timer(&self, name: &str, armed: &Value<'_>) -> StoredTimer {
-        let held = self.stored_field(Role::Held(name.trim_start_matches(INNER))).and_then(|field| self.read::<Option<bool>>(field)?);
+        let held = self
+            .stored_field(Role::Held(name.trim_start_matches(INNER)))
+            .and_then(|field| self.read::<Option<bool>>(field)?);
         let outline = self.conversion.from.outline_of(self.kind).and_then(|kind| kind.timers.get(name));
         let restarted = || self.restarted(|timer| timer == name).into_values().next();
         StoredTimer {
@@ -195,7 +206,8 @@ impl<'a> Threads<'a, '_> {
     fn lost_timer(&self, outline: Option<&KindOutline>) -> Misfit {
         let timers = outline.iter().flat_map(|kind| kind.timers.keys());
         let mut added = timers.filter(|name| self.stored_field(Role::Armed(name)).is_none());
-        let new_name = added.next().map(|first| if added.next().is_none() { first } else { ANY_NAME }.to_owned());
+        let new_name =
+            added.next().map(|first| if added.next().is_none() { first } else { ANY_NAME }.to_owned());
         let reason = match outline {
             Some(_) => "it is an armed timer, and this program has no such timer",
             None => "it is an armed timer, and without `logged`, this program keeps no timers",
@@ -217,7 +229,8 @@ fn encode_wait<'a>(
     ty: Option<&'a Type>,
 ) -> Result<Vec<u8>, Objection> {
     let mut constructors = ty.map_or(&[][..], Type::constructors).iter().enumerate();
-    let found = constructors.find(|(_, it)| it.constructor_name() == place.name && it.parts.len() == sources.len());
+    let found =
+        constructors.find(|(_, it)| it.constructor_name() == place.name && it.parts.len() == sources.len());
     let (index, constructor) = found.ok_or_else(|| "the new program has no such wait".to_owned())?;
 
     let mut bytes = if ty.is_some_and(|ty| ty.form == Form::Enum) { encoded(&index) } else { Vec::new() };

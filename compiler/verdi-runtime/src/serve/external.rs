@@ -76,8 +76,7 @@ fn spawn_workers<P: Process>(
     let calls = Arc::new(Mutex::new(calls));
 
     for _ in 0..concurrent_calls {
-        let worker =
-            Worker { handler: handler.clone(), calls: calls.clone(), finished: finished.clone() };
+        let worker = Worker { handler: handler.clone(), calls: calls.clone(), finished: finished.clone() };
         thread::Builder::new().name(format!("{me} call")).spawn(move || worker.run())?;
     }
     Ok(())

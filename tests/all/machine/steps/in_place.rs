@@ -16,7 +16,7 @@ fn deliver(machine: &Machine, world: &mut World, client: u32, message: u32) {
     machine.add_packet(world, packet(client, SERVER, body.clone()));
     let arrives = LoggedEvent::Event(SERVER, Event::Message { src: client, body });
     let choice = machine.firing_for(world, &arrives).expect("no guard faults").expect("it is in flight");
-    machine.advance(world, &choice, &[]).expect("no handler faults");
+    machine.advance(world, &choice, &[], None).expect("no handler faults");
 }
 
 #[test]

@@ -96,8 +96,14 @@ fn refusal<F: Fields>(disk: &Simulated) -> String {
 /// A folder whose only durable field has a value.
 fn storing<T: Wire + Default>(value: T) -> Simulated {
     let disk = Simulated::new(0);
-    Journal::begin_with(disk.clone(), "test", Node(0), &Snapshot::new(1, Member::with(One::<T, 4> { value })), SIZES)
-        .unwrap();
+    Journal::begin_with(
+        disk.clone(),
+        "test",
+        Node(0),
+        &Snapshot::new(1, Member::with(One::<T, 4> { value })),
+        SIZES,
+    )
+    .unwrap();
     disk
 }
 

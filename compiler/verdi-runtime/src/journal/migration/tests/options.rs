@@ -14,7 +14,8 @@ fn rename<F: Fields>(disk: &Simulated, renamed: &[(&str, &str)]) {
 /// A folder that a program has created with some fields.
 fn created<F: Fields>(fields: F) -> Simulated {
     let disk = Simulated::new(0);
-    Journal::begin_with(disk.clone(), "test", Node(0), &Snapshot::new(1, Member::with(fields)), SIZES).unwrap();
+    Journal::begin_with(disk.clone(), "test", Node(0), &Snapshot::new(1, Member::with(fields)), SIZES)
+        .unwrap();
     disk
 }
 
