@@ -190,9 +190,9 @@ async fn run<P: Process>(
     };
 
     let folder = data_folder(&place)?;
-    let Opened { node, journal, fresh } = match runs_extern_code {
-        true => open_journal::<P>(&folder, &cluster.name, me)?,
-        false => open_handlers_journal::<P>(&folder, &cluster.name, me)?,
+    let Opened { node, journal, fresh } = match runs_extern_code && process::is_plain_extern::<P>(me) {
+        true => Journal::open_extern(folder.clone(), &cluster.name, me, seed()?)?,
+        false => open_journal::<P>(&folder, &cluster.name, me)?,
     };
     if place.spare && !fresh {
         tracing::warn!(
@@ -225,7 +225,7 @@ async fn run<P: Process>(
         date: machine_time(),
         mark: seed()?,
         events: if cluster.log.events { Some(events(&place)?) } else { None },
-        runs_extern_code: true,
+        runs_extern_code,
         forgetful: false,
     };
     let started = Instant::now();
@@ -275,17 +275,6 @@ async fn run<P: Process>(
 }
 
 fn open_journal<P: Process>(folder: &Folder, cluster: &str, me: P::Node) -> Result<Opened<P, Folder>> {
-    if process::is_plain_extern::<P>(me) {
-        return Ok(Journal::open_extern(folder.clone(), cluster, me, seed()?)?);
-    }
-    open_handlers_journal(folder, cluster, me)
-}
-
-fn open_handlers_journal<P: Process>(
-    folder: &Folder,
-    cluster: &str,
-    me: P::Node,
-) -> Result<Opened<P, Folder>> {
     if let Some(details) = clock::during(machine_time(), || prepare_folder::<P>(folder, cluster, me)).0? {
         tracing::info!("took over the data of the program before this one{details}");
     }

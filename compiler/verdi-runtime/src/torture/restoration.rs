@@ -5,6 +5,7 @@ use super::{Settings, backup};
 use crate::Random;
 use crate::cluster::Cluster;
 use crate::engine::all;
+use crate::process::is_plain_extern;
 use crate::service::Service;
 use crate::sim::Restored;
 use anyhow::{Context, Result};
@@ -36,7 +37,7 @@ pub(super) struct Restoration {
 
 impl Restoration {
     /// Draws the times. Event logs cannot be followed across a restoration, and a backup belongs to one program.
-    /// It also lacks the state of an extern node's model.
+    /// In a plain system, it also lacks the state of an extern node's model.
     pub(super) fn new<S: Service>(
         settings: &Settings<S>,
         cluster: &Cluster,
@@ -48,7 +49,7 @@ impl Restoration {
             place.data.clone_from(&machine.data);
         }
 
-        let has_extern = all::<S>().any(|node| S::implementation(node).is_some());
+        let has_extern = all::<S>().any(is_plain_extern::<S>);
         let is_possible = S::DURABLE && !settings.events && settings.successor.is_none() && !has_extern;
         let mut draw = |percent: Range<u64>| {
             let drawn = percent.start + random.below(percent.end - percent.start);
