@@ -46,7 +46,7 @@ pub struct Place {
     pub data: PathBuf,
     /// The address to listen at, such as `0.0.0.0`, if the hosts above are not addresses of the node's own machine.
     pub listen: Option<std::net::IpAddr>,
-    /// Whether the node may start later than the others. A new cluster waits for all that are not spare.
+    /// Whether a new cluster begins without this node. The others refuse it as long as it is marked so.
     #[serde(default)]
     pub spare: bool,
 }

@@ -118,7 +118,7 @@ pub(crate) enum Stop {
 pub(crate) struct Settings {
     /// The [`LOGIC`](Process::LOGIC) of the program. A simulation makes up others.
     pub(crate) logic: Vec<u64>,
-    /// By node: whether it may start later than the others.
+    /// By node: whether a new cluster begins without it, and refuses it.
     pub(crate) spare: Vec<bool>,
     pub(crate) request_time: Duration,
     /// How many bytes of inputs may wait to be applied.

@@ -16,7 +16,7 @@ use crate::disk::Disk;
 use crate::journal::JournalError;
 use crate::record;
 use first_states::FirstStates;
-use objection::Objection;
+pub(crate) use objection::Objection;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

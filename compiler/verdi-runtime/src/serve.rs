@@ -194,11 +194,6 @@ async fn run<P: Process>(
         true => Journal::open_extern(folder.clone(), &cluster.name, me, seed()?)?,
         false => open_journal::<P>(&folder, &cluster.name, me)?,
     };
-    if place.spare && !fresh {
-        tracing::warn!(
-            "{me} has run: remove its `spare = true` from the cluster files, or emptied nodes may form another cluster without it"
-        );
-    }
     if cluster.transport == Transport::Udp && node.process().replicated_log().is_some() {
         tracing::warn!(
             "a replicated log needs `transport = \"tcp\"`: entries that do not fit into a datagram never arrive"

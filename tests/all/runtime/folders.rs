@@ -24,6 +24,33 @@ fn a_node_that_has_lost_its_data_does_not_take_part() {
 }
 
 #[test]
+fn a_spare_node_takes_part_only_after_its_mark_is_removed() {
+    let mut nodes = Running::start_some("", &[]);
+    nodes.cluster.nodes[2].spare = true;
+    (0..2).for_each(|index| nodes.resume(index));
+    assert_eq!(nodes.call(put("a", "1")), Ok(Output::Stored));
+
+    nodes.resume(2);
+    nodes.wait_for(2, "Refused by Server[0], Server[1]: Server[2] is marked as spare");
+
+    nodes.cluster.nodes[2].spare = false;
+    for index in 0..2 {
+        nodes.wait_for(index, "ready");
+        nodes.stop(index).unwrap();
+        nodes.resume(index);
+    }
+    nodes.wait_for(2, "ready");
+}
+
+#[test]
+fn a_spare_node_that_is_up_does_not_hold_up_a_new_cluster() {
+    let mut nodes = Running::start_some("", &[]);
+    nodes.cluster.nodes[2].spare = true;
+    (0..3).rev().for_each(|index| nodes.resume(index));
+    assert_eq!(nodes.call(put("a", "1")), Ok(Output::Stored));
+}
+
+#[test]
 fn a_new_cluster_waits_for_all_its_nodes() {
     let mut nodes = Running::start_some("", &[0, 1]);
     nodes.wait_for(0, "Server[2] does not answer");

@@ -4,7 +4,7 @@
 use super::report::Heard;
 use super::{Action, Engine, LOST, Report, Stop, all};
 use crate::disk::Disk;
-use crate::folders::{Meeting, Standing};
+use crate::folders::{Meeting, Objection, Standing};
 use crate::node::Event;
 use crate::process::{Identity, Process, named};
 use crate::status::WITNESS;
@@ -306,6 +306,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             P::keeps_state(node) && self.node.process().relies_on(node) || self.catching_up() == Some(node);
         let judged = match self.settings.forgetful {
             true => Ok(Ok(())),
+            false if self.is_spare(node) => Ok(Err(Objection::Spare)),
             false => self.folders.judge(&other, self.is_new, relies_on, &self.settings.logic),
         };
         let judged = match self.check(judged) {
@@ -410,6 +411,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         }
     }
 
+    /// Whether a new cluster begins without a node. Such a node is refused: if it took part, emptied nodes
+    /// could found a second cluster while it is down.
     fn is_spare(&self, node: P::Node) -> bool {
         self.settings.spare.get(node.index()) == Some(&true)
     }
@@ -437,7 +440,9 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             }
         } else {
             let is_settled = |node: P::Node| {
-                self.talks_to(node) || self.is_spare(node) && self.peers[node.index()].absence.is_some()
+                let Peer { absence, standing, .. } = &self.peers[node.index()];
+                let is_new = standing.as_ref().is_some_and(|it| it.folder.is_new);
+                self.talks_to(node) || self.is_spare(node) && (absence.is_some() || is_new)
             };
             let is_agreed = !P::DURABLE || self.folders.promised() <= self.folders.generation() + 1;
             let is_excluded = self.has_members() && self.accepted().any(|other| excludes(&other));
@@ -523,7 +528,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
             match (&peer.welcomed, &peer.absence) {
                 (Some(Err(reason)), _) => refusals.entry(reason).or_default().push(node.name()),
                 (None, Some(reason)) if self.is_new && !self.is_spare(node) => reasons.push(format!(
-                    "{node} does not answer ({reason}). To start without it, set `spare = true` for it in the cluster file"
+                    "{node} does not answer ({reason}). If it has never run, set `spare = true` for it in the \
+                     cluster file to start without it"
                 )),
                 _ => {}
             }

@@ -7,6 +7,8 @@ pub(crate) enum Objection {
     OldCopy,
     /// The other node was removed, and this one has discarded what it knew of it.
     Retired,
+    /// The cluster file of this node marks the other as spare.
+    Spare,
     Other(String),
 }
 
@@ -31,6 +33,10 @@ impl Objection {
             Self::Retired => format!(
                 "{node} was removed, and the values about it were discarded. To add it again, stop it, move its \
                  folder away, and {replace}"
+            ),
+            Self::Spare => format!(
+                "{node} is marked as spare. To let it take part, remove its `spare = true` from all cluster \
+                 files, and restart the other nodes one at a time"
             ),
             Self::Other(reason) => reason,
         }
