@@ -34,7 +34,7 @@ pub enum JournalError {
         /// Whom it was opened for.
         wanted: String,
     },
-    /// The log was written by a program with the same types and other handlers.
+    /// The log was written by a program with the same types and other or unknown handlers.
     OtherHandlers {
         /// The folder.
         folder: String,
@@ -130,7 +130,8 @@ impl fmt::Display for JournalError {
             ),
             Self::OtherHandlers { folder } => write!(
                 f,
-                "`{folder}` was written by a program with other handlers, so this one would replay its log differently: \
+                "`{folder}` was written by a program with other handlers, or by one that did not record them, so \
+                 this one might replay its log differently: \
                  emit this program with `--upgrade-from` and the earlier crate. If the earlier program has the \
                  command `migrate` and no state machine, you can instead start it once and stop it with SIGTERM, \
                  or let it run `migrate --back`"

@@ -38,9 +38,15 @@ impl Sections<'_> {
         if let Some(me) = process::named(node).ok().filter(|me| process::is_plain_extern::<P>(*me)) {
             return Ok(Some((P::new(me)?, Deadlines::default())));
         }
-        let of_predecessor =
-            || Some(Schema::clone(&*(P::PREDECESSOR?.find(0, self.head.protocol)?.schema)()?));
 
+        let (name, predecessor) = (self.name, P::PREDECESSOR.and_then(|last| last.find(0, self.head.protocol)));
+        // Equal types do not show that the fields have kept their order.
+        ensure!(
+            stored.is_some() || predecessor.is_some() || !P::DURABLE || Schema::for_migration::<P>().is_none(),
+            "`{name}` does not name its fields, so this program might mix them up: {USE_UPGRADE}"
+        );
+
+        let of_predecessor = || Some(Schema::clone(&*(predecessor?.schema)()?));
         if let Some(mut from) = stored.or_else(of_predecessor) {
             let history = from.trace_history::<P>(self.changes, &[]);
             if history.is_empty() && Schema::of::<P>().is_some_and(|own| own.is_equivalent(&from)) {
@@ -53,7 +59,6 @@ impl Sections<'_> {
             }
         }
 
-        let name = self.name;
         ensure!(
             self.changes.is_empty(),
             "`--discard` and `--rename` do not apply to `{name}`: {USE_UPGRADE}"

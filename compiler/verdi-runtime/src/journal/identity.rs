@@ -83,10 +83,11 @@ impl Identity {
         self.protocol == P::PROTOCOL && (self.system == P::SYSTEM || crate::process::has_machine::<P>())
     }
 
-    /// Whether the folder is known to have a log that the handlers of a program did not write.
+    /// Whether the folder has a log that the handlers of a program must not replay.
     pub(super) fn has_other_handlers<P: Process>(&self) -> bool {
-        // A program that names its predecessor does not guess who wrote a folder without a fingerprint.
-        let is_known = self.handlers != 0 || P::PREDECESSOR.is_some();
+        // A program that can take over from a predecessor does not guess who wrote a folder without a
+        // fingerprint.
+        let is_known = self.handlers != 0 || P::PREDECESSOR.is_some() || Schema::for_migration::<P>().is_some();
         let has_log = self.begun && (P::DURABLE || self.newest.is_some());
         has_log && is_known && P::HANDLERS != 0 && self.handlers != P::HANDLERS
     }

@@ -292,10 +292,21 @@ fn inputs_inside_inputs_are_kept() {
 }
 
 #[test]
-fn a_program_with_a_predecessor_replays_no_unknown_folder() {
+fn only_its_upgrade_opens_a_folder_of_unknown_handlers() {
+    data! { struct Upgrade { note: Text, value: i64 } }
+    impl Fields for Upgrade {
+        const HANDLERS: u64 = 6;
+        const PREDECESSOR: Option<Predecessor> = Some(Predecessor::of::<Member<One<i64, 0>>>());
+    }
+
     let disk = Simulated::new(0);
-    drop(run::<One<i64, 0>>(&disk));
-    assert!(refusal::<Second<true>>(&disk).contains("other handlers"));
+    let first = Snapshot::new(1, Member::with(One::<i64, 0> { value: 7 }));
+    Journal::begin_with(disk.clone(), "test", Node(0), &first, SIZES).unwrap();
+
+    for error in [refusal::<One<i64, 5>>(&disk), refusal::<Second<true>>(&disk)] {
+        assert!(error.contains("did not record them") && error.contains("--upgrade-from"), "{error}");
+    }
+    assert_eq!(fields::<Upgrade>(&disk).value, 7);
 }
 
 #[test]
