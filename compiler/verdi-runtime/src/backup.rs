@@ -19,7 +19,7 @@ mod tests;
 #[cfg(feature = "net")]
 pub use copying::backup;
 #[cfg(feature = "net")]
-pub(crate) use copying::survivors;
+pub(crate) use copying::{copy_nodes, survivors};
 #[cfg(feature = "net")]
 pub use restoring::restore;
 #[cfg(feature = "net")]

@@ -35,11 +35,23 @@ const PAUSE: Duration = Duration::from_millis(300);
 /// from its data folder. Calls `report` with the name and the size of each state.
 ///
 /// # Errors
-/// If a node neither answers nor has a usable folder on this host, or the file cannot be written.
+/// If a node neither answers nor has a usable folder on this host, if the nodes in `without` may be the only
+/// ones with a committed entry of a replicated log, or if the file cannot be written.
 pub fn backup<P: Process>(
     cluster: &Cluster,
     path: &Path,
     without: &[P::Node],
+    report: impl FnMut(&str, u64),
+) -> Result<()> {
+    copy_nodes::<P>(cluster, path, without, false, report)
+}
+
+/// Does what [`backup`] does. With `accepts_loss`, it also copies a minority of the members.
+pub(crate) fn copy_nodes<P: Process>(
+    cluster: &Cluster,
+    path: &Path,
+    without: &[P::Node],
+    accepts_loss: bool,
     report: impl FnMut(&str, u64),
 ) -> Result<()> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
@@ -49,7 +61,8 @@ pub fn backup<P: Process>(
         let nodes: Vec<P::Node> = crate::engine::all::<P>().filter(|node| !without.contains(node)).collect();
         ensure!(!nodes.is_empty(), "there is no node left to copy");
 
-        let stopped = survey::<P>(cluster, &operator, &nodes).await?;
+        let needs_quorum = !accepts_loss && P::new(nodes[0])?.replicated_log().is_some();
+        let stopped = survey::<P>(cluster, &operator, &nodes, needs_quorum).await?;
         let running: Vec<P::Node> =
             nodes.iter().copied().filter(|node| !stopped.contains_key(node)).collect();
 
@@ -77,23 +90,28 @@ pub fn backup<P: Process>(
 }
 
 /// Finds and reads the stopped nodes, and checks that all nodes have one history. Other nodes that do not
-/// answer are reported later.
+/// answer are reported later. With `needs_quorum`, it also checks that they have every committed entry.
 async fn survey<P: Process>(
     cluster: &Cluster,
     operator: &Introduction,
     nodes: &[P::Node],
+    needs_quorum: bool,
 ) -> Result<BTreeMap<P::Node, Stopped>> {
     let asked = nodes.iter().map(|node| ask::<Status>(operator, cluster, node.index(), &Request::Status));
     let statuses = join_all(asked).await;
 
     let mut stopped = BTreeMap::new();
-    let mut histories = Vec::new();
+    let (mut histories, mut memberships) = (Vec::new(), Vec::new());
     for (&node, status) in nodes.iter().zip(statuses) {
         match status {
-            Ok(status) => histories.push((node, status.is_witness())),
+            Ok(status) => {
+                histories.push((node, status.is_witness()));
+                memberships.push(status.relies_on);
+            }
             Err(silence) => match Stopped::read::<P>(cluster, node) {
                 Ok(Some(read)) => {
                     histories.push((node, read.is_witness));
+                    memberships.push(read.standing.relies_on.clone());
                     stopped.insert(node, read);
                 }
                 Ok(None) => {}
@@ -106,6 +124,9 @@ async fn survey<P: Process>(
     }
 
     check_histories(&histories)?;
+    if needs_quorum {
+        memberships.iter().try_for_each(|members| check_quorum(members, nodes))?;
+    }
     Ok(stopped)
 }
 
@@ -127,6 +148,20 @@ fn check_histories<N: Identity>(nodes: &[(N, bool)]) -> Result<()> {
              {witness} or all others with `--without`"
         );
     }
+    Ok(())
+}
+
+/// Checks that the members which are not copied cannot have committed an entry among themselves.
+fn check_quorum(members: &[String], copied: &[impl Identity]) -> Result<()> {
+    let is_left_out = |member: &&str| copied.iter().all(|node| node.name() != *member);
+    let left_out = Vec::from_iter(members.iter().map(String::as_str).filter(is_left_out));
+    ensure!(
+        2 * left_out.len() <= members.len(),
+        "the backup would leave out a majority of the members ({}), so it could lack acknowledged writes. \
+         Include more of them: a stopped node is read from its folder on this host. If their data is lost, add \
+         `--accept-loss`",
+        left_out.join(", ")
+    );
     Ok(())
 }
 

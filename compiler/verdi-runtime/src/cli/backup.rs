@@ -14,6 +14,9 @@ pub(super) struct Backup {
     /// Leave out this node, for example because it is down
     #[arg(long, value_name = "NODE")]
     without: Vec<String>,
+    /// Leave out even a majority of the members, and give up the acknowledged writes that only they have
+    #[arg(long, requires = "without")]
+    accept_loss: bool,
 }
 
 /// What `restore` needs.
@@ -31,7 +34,7 @@ pub(super) struct Restore {
 pub(super) fn backup<P: Process>(cluster: &Cluster, options: &Backup) -> Result<()> {
     let without = options.without.iter().map(|name| super::find::<P>(name)).collect::<Result<Vec<_>>>()?;
     let mut out = std::io::stdout();
-    backup::backup::<P>(cluster, &options.file, &without, |node, bytes| {
+    backup::copy_nodes::<P>(cluster, &options.file, &without, options.accept_loss, |node, bytes| {
         // If this fails, there is nowhere to report it.
         let _ = writeln!(out, "{node}: {bytes} bytes");
     })?;

@@ -3,11 +3,12 @@
 
 use crate::cluster::Cluster;
 use crate::disk::Folder;
+use crate::engine::all;
 use crate::folders::first_states::FirstStates;
 use crate::folders::{Folders, Standing, check_first_states, check_program};
 use crate::journal;
 use crate::node::Position;
-use crate::process::{Identity, Process};
+use crate::process::{Effects, Identity, Process};
 use anyhow::{Context, Result, ensure};
 
 /// What a backup needs of a stopped node.
@@ -42,12 +43,23 @@ impl Stopped {
             tracing::warn!("the end of the log of {node} is uncertain, so its copy may lack its last writes");
         }
 
+        let relies_on = members(&last.snapshot.process);
         Ok(Some(Self {
             at: last.snapshot.at,
             state: last.snapshot.to_bytes()?,
-            standing: folders.standing(node.name(), false, P::LOGIC),
+            standing: Standing { relies_on, ..folders.standing(node.name(), false, P::LOGIC) },
             is_witness: folders.is_witness(),
             _locked: folder,
         }))
     }
+}
+
+/// The members that a stopped node would know after its reboot.
+fn members<P: Process>(stored: &P) -> Vec<String> {
+    let mut state = stored.clone();
+    if state.replicated_log().is_some() {
+        // If this faults, the node reports it when it starts.
+        let _ = state.reboot(&mut Effects::new());
+    }
+    all::<P>().filter(|node| state.relies_on(*node)).map(|node| node.name().to_owned()).collect()
 }

@@ -207,7 +207,15 @@ fn one_node_restores_a_cluster_twice() {
     store.eventually(&["put", "a", "1"]);
     store.eventually(&["get", "a", "--node", "0"]);
     (1..3).for_each(|node| store.kill(node));
-    store.succeeds(&["backup", "copy", "--without", "1", "--without", "2"]);
+    let minority = ["backup", "copy", "--without", "1", "--without", "2"];
+    let stopped_minority = ["backup", "copy", "--without", "0", "--without", "2"];
+    for command in [minority, stopped_minority] {
+        let (told, is_made) = store.run(&command);
+        assert!(!is_made && told.contains("leave out a majority of the members"), "{told}");
+    }
+    assert!(!store.folder.path().join("copy").exists());
+
+    store.succeeds(&[&minority[..], &["--accept-loss"]].concat());
     run(async {
         let (first, second) = (store.client(), store.client());
         store.restore("copy");
@@ -269,7 +277,7 @@ fn keeps_what_a_majority_has_lost(is_suspended: bool) {
     store.eventually(&["put", "a", "later"]);
     let (told, is_made) = store.run(&["backup", "mixed"]);
     assert!(!is_made && told.contains("only one history"), "{told}");
-    store.succeeds(&["backup", "kept", "--without", "1", "--without", "2"]);
+    store.succeeds(&["backup", "kept", "--without", "1", "--without", "2", "--accept-loss"]);
     store.restore("kept");
     assert_eq!(store.eventually(&["get", "a"]), "Found(value: \"3\")\n");
 }
@@ -485,7 +493,7 @@ fn folders_of_the_first_release_open() {
 fn a_snapshot_of_the_first_release_opens() {
     let mut store = store_of_release("release-1/with-snapshot");
     let since = Instant::now();
-    while !store.run(&["backup", "saved", "--without", "0", "--without", "2"]).1 {
+    while !store.run(&["backup", "saved", "--without", "0", "--without", "2", "--accept-loss"]).1 {
         assert!(since.elapsed() < PATIENCE);
     }
     store.restore("saved");
