@@ -5,6 +5,7 @@ use std::process::Command;
 
 use rustix::process::Signal;
 
+use super::cluster::Cluster;
 use super::{cargo, emit_crate, shared_target};
 use crate::common::book::{shell, texts};
 use crate::ports::free_ports;
@@ -19,9 +20,8 @@ fn a_saga_that_is_killed_halfway_undoes_its_calls_and_repeats_none() {
     let printed = texts(PAGE, "text,deployed");
     let mut service = saga.start_service();
 
-    // A simulation and a torture run the model.
+    // A simulation runs the model.
     succeed(&mut saga.program(&["simulate", "--seeds", "1", "--faults", "none"]));
-    succeed(&mut saga.program(&["torture", "--minutes", "0.02", "--seed", "9"]));
     assert_eq!(saga.requests(), "");
 
     succeed(&mut saga.program(&["init", "--port", &free_ports(9).to_string()]));
@@ -45,6 +45,32 @@ fn a_saga_that_is_killed_halfway_undoes_its_calls_and_repeats_none() {
     let requests = saga.requests();
     let later = requests.strip_prefix(printed[0].as_str()).expect("the service only appends");
     assert!(printed[1].lines().all(|line| later.contains(line)) && !later.contains("/do"), "{requests}");
+}
+
+const TILL: &str = "system Till {
+  node Shop {
+    input Buy
+    output Paid | Late
+    on input Buy {
+      if await Bank.Charge within 1s == Some(true) { output Paid } else { output Late }
+    }
+  }
+  node Bank {
+    on call Charge: bool { true }
+  }
+}";
+
+/// The stub of `Bank` fails every call, so only the model lets a customer pay.
+#[test]
+fn a_torture_runs_the_model_of_an_extern_node() {
+    for (name, system) in [("tortured_till", "Till"), ("tortured_logged_till", "reliable_durable(logged(Till))")] {
+        let mut cluster = Cluster::new();
+        cluster.build(name, TILL, &["--system", system, "--extern", "Bank"], |_| {});
+        cluster.install(name);
+
+        cluster.succeed(&["torture", "--minutes", "0.01", "--seed", "9", "buy"]);
+        assert!(cluster.folder.read("torture/history.jsonl").contains("Paid"), "{system}");
+    }
 }
 
 /// The folder in which the page is followed.
