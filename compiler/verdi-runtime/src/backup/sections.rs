@@ -39,10 +39,14 @@ impl Sections<'_> {
             return Ok(Some((P::new(me)?, Deadlines::default())));
         }
 
-        let (name, predecessor) = (self.name, P::PREDECESSOR.and_then(|last| last.find(0, self.head.protocol)));
+        let (name, predecessor) =
+            (self.name, P::PREDECESSOR.and_then(|last| last.find(0, self.head.protocol)));
         // Equal types do not show that the fields have kept their order.
         ensure!(
-            stored.is_some() || predecessor.is_some() || !P::DURABLE || Schema::for_migration::<P>().is_none(),
+            stored.is_some()
+                || predecessor.is_some()
+                || !P::DURABLE
+                || Schema::for_migration::<P>().is_none(),
             "`{name}` does not name its fields, so this program might mix them up: {USE_UPGRADE}"
         );
 

@@ -87,7 +87,8 @@ impl Identity {
     pub(super) fn has_other_handlers<P: Process>(&self) -> bool {
         // A program that can take over from a predecessor does not guess who wrote a folder without a
         // fingerprint.
-        let is_known = self.handlers != 0 || P::PREDECESSOR.is_some() || Schema::for_migration::<P>().is_some();
+        let is_known =
+            self.handlers != 0 || P::PREDECESSOR.is_some() || Schema::for_migration::<P>().is_some();
         let has_log = self.begun && (P::DURABLE || self.newest.is_some());
         has_log && is_known && P::HANDLERS != 0 && self.handlers != P::HANDLERS
     }

@@ -63,7 +63,9 @@ const TILL: &str = "system Till {
 /// The stub of `Bank` fails every call, so only the model lets a customer pay.
 #[test]
 fn a_torture_runs_the_model_of_an_extern_node() {
-    for (name, system) in [("tortured_till", "Till"), ("tortured_logged_till", "reliable_durable(logged(Till))")] {
+    for (name, system) in
+        [("tortured_till", "Till"), ("tortured_logged_till", "reliable_durable(logged(Till))")]
+    {
         let mut cluster = Cluster::new();
         cluster.build(name, TILL, &["--system", system, "--extern", "Bank"], |_| {});
         cluster.install(name);

@@ -114,7 +114,8 @@ impl Store {
     /// The response of the first node to a request, which is given up to its headers.
     pub fn http(&self, start: &str, headers: &str, body: &str) -> String {
         let secret = std::fs::read_to_string(self.folder.path().join("secret")).unwrap();
-        let headers = format!("{headers}Authorization: Bearer {}\r\nContent-Length: {}", secret.trim(), body.len());
+        let headers =
+            format!("{headers}Authorization: Bearer {}\r\nContent-Length: {}", secret.trim(), body.len());
         let mut stream = self.connect_http();
         stream.write_all(format!("{start} HTTP/1.0\r\n{headers}\r\n\r\n{body}").as_bytes()).unwrap();
 
