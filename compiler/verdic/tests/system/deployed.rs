@@ -13,6 +13,8 @@ mod faults;
 #[cfg(unix)]
 mod tutorial;
 mod upgrades;
+#[cfg(unix)]
+mod workflow;
 
 use crate::common::root;
 use crate::{Ended, Folder, verdic};

@@ -122,12 +122,28 @@ impl Cluster {
     }
 
     fn request(&self, node: u16, route: &str, body: &str) -> Option<(u16, String)> {
-        let mut stream =
-            TcpStream::connect(("127.0.0.1", self.first_port + (node + 1) * PORTS_PER_NODE - 1)).ok()?;
+        self.client(node).request(route, body)
+    }
+
+    pub(super) fn client(&self, node: u16) -> Client {
+        Client { port: self.first_port + (node + 1) * PORTS_PER_NODE - 1, secret: self.folder.read("secret") }
+    }
+}
+
+/// An HTTP client of one node, which other threads can use while the cluster changes.
+pub(super) struct Client {
+    port: u16,
+    secret: String,
+}
+
+impl Client {
+    /// The status and the body of the response. `None` if the node is down, or stops meanwhile.
+    pub(super) fn request(&self, route: &str, body: &str) -> Option<(u16, String)> {
+        let mut stream = TcpStream::connect(("127.0.0.1", self.port)).ok()?;
         let head = format!(
             "{route} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nAuthorization: Bearer {}\r\n\
              Content-Length: {}",
-            self.folder.read("secret").trim(),
+            self.secret.trim(),
             body.len()
         );
         write!(stream, "{head}\r\n\r\n{body}").ok()?;
