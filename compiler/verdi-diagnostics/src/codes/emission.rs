@@ -52,7 +52,8 @@ Declare what the warning expects, and make `raft` the outermost transformer. A c
 messages and constructors: to remember who got a vote, keep `voted` and add a durable field beside it."#;
     V0766 "this kind of node cannot be extern" r#"With `verdic emit --extern KIND`, your own code answers the
 calls of a kind of node. That code can only return answers. So the kind must have an `on call`, and must not have
-inputs or outputs, handle or send messages, or make calls. The system must not be inside a transformer.
+inputs or outputs, handle or send messages, or make calls. The only transformers around the system may be
+the library's `logged`, `reliable_durable`, `reliable`, `seq_num` and `in_order`.
 
 Move the calls that need I/O to a kind of their own, and name that kind."#;
     V0767 "a deployed node notices a crash only after the restart" r#"In a check, `on down` runs some time after
