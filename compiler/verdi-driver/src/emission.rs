@@ -129,6 +129,12 @@ fn violation(check: &hir::Check) -> Option<Span> {
     check.claims.iter().find(is_violation).map(|claim| claim.span)
 }
 
+/// The first line of a check, at which reports about its system are shown.
+fn heading(session: &Session, check: &hir::Check) -> Span {
+    let first_line = session.files.slice(check.span).lines().next().unwrap_or_default();
+    Span { end: check.span.start + first_line.len() as u32, ..check.span }
+}
+
 fn applied(
     session: &Session,
     subject: &hir::Subject,

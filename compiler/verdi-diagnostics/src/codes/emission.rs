@@ -42,7 +42,8 @@ goes away once the file has a check of the system with these faults.
 
 A check counts if it allows inputs, claims no violation, and its system differs from the emitted one only in arguments
 of type `int`. Each invariant of these checks must be claimed with each fault, and a fault counts only if it is
-allowed for every node. `verdic emit` does not run the checks."#;
+allowed for every node. An invariant under `proves` is claimed with all faults of the network, whatever the bounds.
+`verdic emit` does not run the checks."#;
     V0765 "the runtime does not recognize all of `raft`" r#"The runtime of a deployed node reads the state of
 `raft` to repair a damaged log, to change members and to restore backups. It finds this state by the names and
 types that the library gives it. Here, a copy of `raft` declares something differently, or another transformer

@@ -1,11 +1,12 @@
 //! The warnings about faults of a deployment that no check covers.
 
-use super::{applied, violation};
+use super::{applied, heading, violation};
 use crate::check::prepare::try_lower;
 use crate::check::rules::{NetworkFault, bound_name, gives_inputs};
 use crate::numbers::alternatives;
 use crate::options::{BoundFlag, CheckOptions};
 use crate::session::{Overrides, Session};
+use smol_str::SmolStr;
 use verdi_core::{Program, PropertyKind, Selector, Value};
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_hir::hir::{Check, CheckOrigin, Event};
@@ -26,19 +27,17 @@ pub fn unchecked_faults(session: &Session, emitted: &Check) -> Option<Diagnostic
     ];
 
     let checks = session.checks().filter(|check| vouches_for(session, check, emitted));
-    let programs = checks.filter_map(|check| try_lower(session, check, &CheckOptions::default()));
-    let programs: Vec<Program> =
-        programs.filter(|program| !excludes_inputs(program, members.inputs.len())).collect();
+    let evidence: Vec<Evidence<'_>> =
+        checks.filter_map(|check| Evidence::of(session, check, members.inputs.len())).collect();
 
     // The first invariant that lacks a fault is named, unless no check at all has that fault.
     let mut names = Vec::new();
     for (fault, _, name) in faults.into_iter().filter(|(_, can_happen, _)| *can_happen) {
-        let covering: Vec<&Program> = programs.iter().filter(|program| allows(program, fault)).collect();
-        let is_covered =
-            |invariant: &&str| covering.iter().copied().flat_map(invariants).any(|it| it == *invariant);
-        if covering.is_empty() {
+        let covered: Vec<Vec<&str>> = evidence.iter().filter_map(|it| it.invariants_with(fault)).collect();
+        let is_lacking = |invariant: &&str| !covered.iter().any(|it| it.contains(invariant));
+        if covered.is_empty() {
             names.push(name.to_owned());
-        } else if let Some(invariant) = programs.iter().flat_map(invariants).find(|it| !is_covered(it)) {
+        } else if let Some(invariant) = evidence.iter().flat_map(Evidence::invariants).find(is_lacking) {
             names.push(format!("{name} for `{invariant}`"));
         }
     }
@@ -46,12 +45,43 @@ pub fn unchecked_faults(session: &Session, emitted: &Check) -> Option<Diagnostic
     let names = alternatives(names.iter())?;
     let message = format!("no check of `{}` covers {names}", emitted.subject_text);
     let advice = format!("add a check of this system with `under {NETWORK}`, and bounds on the faults");
+    let warning = Diagnostic::warning(codes::V0764, heading(session, emitted), message);
+    Some(warning.label("a deployment has these faults").note(advice))
+}
 
-    let first_line = session.files.slice(emitted.span).lines().next().unwrap_or_default();
-    let place = Span { end: emitted.span.start + first_line.len() as u32, ..emitted.span };
-    Some(
-        Diagnostic::warning(codes::V0764, place, message).label("a deployment has these faults").note(advice),
-    )
+/// What a check shows if it passes.
+struct Evidence<'a> {
+    program: Program,
+    /// The invariants that it proves. Its bounds limit only the search, and not these proofs.
+    proved: &'a [SmolStr],
+    /// Whether its search gives inputs to the system, if that has any.
+    has_inputs: bool,
+}
+
+impl<'a> Evidence<'a> {
+    /// `None` if the check shows nothing. `inputs` is the number of inputs that the system declares.
+    fn of(session: &Session, check: &'a Check, inputs: usize) -> Option<Self> {
+        let program = try_lower(session, check, &CheckOptions::default())?;
+        let has_inputs = !excludes_inputs(&program, inputs);
+        (has_inputs || !check.proves.is_empty()).then_some(Self { program, proved: &check.proves, has_inputs })
+    }
+
+    /// The invariants that it claims.
+    fn invariants(&self) -> Vec<&str> {
+        let invariants = self.program.properties.values().filter(|it| it.kind == PropertyKind::Invariant);
+        invariants.filter(|it| self.has_inputs || self.proved.contains(&it.name)).map(|it| it.name.as_str()).collect()
+    }
+
+    /// The invariants that it claims in spite of a fault. `None` if it says nothing about that fault.
+    fn invariants_with(&self, fault: NetworkFault) -> Option<Vec<&str>> {
+        if self.has_inputs && allows(&self.program, fault) {
+            return Some(self.invariants());
+        }
+
+        let mut rules = self.program.network.rules.keys();
+        let has_fault = rules.any(|rule| NetworkFault::of(&self.program, rule) == Some(fault));
+        (has_fault && !self.proved.is_empty()).then(|| self.proved.iter().map(SmolStr::as_str).collect())
+    }
 }
 
 /// A warning if the user's code of an emitted system has `on down`.
@@ -80,10 +110,6 @@ fn vouches_for(session: &Session, check: &Check, emitted: &Check) -> bool {
         Some((applied.system, applied.params))
     };
     check.origin == CheckOrigin::Written && violation(check).is_none() && variant(check) == variant(emitted)
-}
-
-fn invariants(program: &Program) -> impl Iterator<Item = &str> {
-    program.properties.values().filter(|it| it.kind == PropertyKind::Invariant).map(|it| it.name.as_str())
 }
 
 /// Whether bounds of 0 exclude every input. `inputs` is the number of inputs that the system declares.

@@ -232,6 +232,19 @@ fn emit_warns_of_faults_that_no_check_covers() {
 }
 
 #[test]
+fn a_proof_covers_the_faults_that_its_search_excludes() {
+    let emit = |network: &str, claims: &str| {
+        let check = ONE_JOB.replace("async", &format!("{network}; {claims}")).replace("<= 1", "<= 0");
+        Model::new(&check).expect(0, "emit --system Printing --out DIR/crate --runtime .").err
+    };
+    let crash = "crash; without drop, duplicate, crash";
+
+    assert_eq!(emit(crash, "proves once"), "");
+    assert_has(&emit(crash, "holds once"), "covers lost packets, duplicated packets or crashes");
+    assert_has(&emit("busy", "proves once"), "covers crashes\n");
+}
+
+#[test]
 fn the_bounds_of_a_trial_do_not_hide_the_counterexample() {
     let text = "system T {
       message Job
