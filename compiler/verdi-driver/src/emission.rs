@@ -93,6 +93,13 @@ pub fn is_same_system(
     Ok((one.system, one.ty_args, one.params) == (other.system, other.ty_args, other.params))
 }
 
+/// The names of the kinds of the innermost system of a check. There are none if lowering reports an error.
+pub fn kind_names(session: &Session, check: &hir::Check) -> Vec<String> {
+    let Ok(lowered) = applied(session, &check.subject, &check.subject_text) else { return Vec::new() };
+    let system = &session.program.systems[verdi_hir::innermost(&session.program, lowered.system)];
+    system.members.kinds.values().map(|kind| kind.name.to_string()).collect()
+}
+
 /// A warning if the system of a check is a variant that its file claims to be broken: in that check, or under
 /// a network under which another system is claimed to be right.
 pub fn broken_variant(session: &Session, chosen: &hir::Check) -> Option<Diagnostic> {

@@ -26,7 +26,10 @@ transformer such as `raft` replicates, and the new one must have a place for all
 
 Without `--upgrade-from`, the new program is for a new cluster.
 
-A system without such a machine can take over only from a program that has none either."#;
+A system without such a machine can take over only from a program that has none either. Under `logged`, its waiting
+handlers and armed timers are stored too, so the same options name waits, as in
+`--discard 'Shop, on input Order, after Charge'`, their variables, and timers, as in `--rename Shop.retry=resend`.
+`on reboot` never runs under `logged`. If you have changed it, accept that with `--discard 'Shop, on reboot'`."#;
     V0763 "the emitted system is claimed to be broken" r#"Without `--system`, `verdic emit` writes the system of
 the first check, with its arguments. A file that shows a bug and its fix often begins with the bug, and here a
 check says `violates` about the system that was written.
@@ -56,7 +59,11 @@ calls of a kind of node. That code can only return answers. So the kind must hav
 inputs or outputs, handle or send messages, or make calls. The only transformers around the system may be
 the library's `logged`, `reliable_durable`, `reliable`, `seq_num` and `in_order`.
 
-Move the calls that need I/O to a kind of their own, and name that kind."#;
+Move the calls that need I/O to a kind of their own, and name that kind.
+
+A kind is also extern if it is so in the crate that is overwritten, or in that of `--upgrade-from`. If you have
+removed the kind, or want to run its model, say so with `--model KIND`. If you have renamed it, pass
+`--model OLD --extern NEW`, and move your code to the new file in `src/externs/`."#;
     V0767 "a deployed node notices a crash only after the restart" r#"In a check, `on down` runs some time after
 each crash of a caller. A deployed node learns of the crash from the caller's next process, so it never notices a
 caller that stays down. The crate is still written.

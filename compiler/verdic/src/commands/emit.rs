@@ -1,16 +1,17 @@
 //! `verdic emit`.
 
+mod externs;
 mod lock;
 mod manifest;
 mod record;
 mod replaced;
-mod unused_code;
 mod workspace;
 
 use crate::console::Console;
 use crate::files::read_trace;
 use crate::options::SystemArgs;
 use anyhow::Context;
+use externs::Externs;
 use replaced::Replaced;
 use std::fs;
 use std::io::Write;
@@ -20,7 +21,7 @@ use verdi_driver::Error;
 use verdi_driver::Session;
 use verdi_driver::emission::{
     Changes, Check, Earlier, LOCK, PackageOptions, Regression, Runtime, broken_variant, check_with_faults,
-    crate_name, emit, regressions, unchecked_faults, unnoticed_crashes, unrecognized_raft,
+    crate_name, emit, kind_names, regressions, unchecked_faults, unnoticed_crashes, unrecognized_raft,
 };
 use verdi_driver::fs::Disk;
 use verdi_driver::report::Exit;
@@ -49,23 +50,39 @@ pub(crate) struct EmitArgs {
     /// backups of that crate, but you may have to replace all nodes at once.
     #[arg(long, value_name = "DIR")]
     upgrade_from: Option<PathBuf>,
-    /// Keep the stored values of a renamed field or constructor
+    /// Keep what is stored under a name that has changed
     ///
-    /// Name a field with its kind or its constructor, as in `Table.users=accounts`, and a constructor alone,
-    /// as in `Open=Pending`. This flag can be given several times.
+    /// Name a field or a timer with its kind, as in `Table.users=accounts`, the field of a constructor with
+    /// that, and a constructor alone, as in `Open=Pending`.
+    ///
+    /// Handlers that wait go on at the wait that you name, as in `'Shop, on input Order, after Charge=Shop,
+    /// on input Order, after Pay'`. Name a variable with its wait, as in `'Shop, on input Order, after
+    /// Charge.sum=total'`. This flag can be given several times.
     #[arg(long, value_name = "OLD=NEW", requires = "upgrade_from")]
     rename: Vec<String>,
-    /// Delete the stored values of a field, or those that hold a removed constructor or node
+    /// Delete what is stored under a name that is gone
     ///
-    /// Nothing is deleted unless you name it, as in `Table.users`. This flag can be given several times.
+    /// Nothing is deleted unless you name it: a field or a timer, as in `Table.users`, or a constructor or a
+    /// node, with the values that hold it.
+    ///
+    /// A wait, as in `'Shop, on input Order, after Charge'`, ends the handlers that wait there. `'Shop, on
+    /// reboot'` accepts that a changed `on reboot` never runs under `logged`. This flag can be given several
+    /// times.
     #[arg(long, value_name = "NAME", requires = "upgrade_from")]
     discard: Vec<String>,
     /// Answer the calls of this kind of node with your own code
     ///
     /// The calls become a Rust trait, which you implement in `src/externs/`. Simulations and tests still run
-    /// the model. This flag can be given several times.
+    /// the model. The kind stays extern when you emit into the same folder again, or upgrade from it. This
+    /// flag can be given several times.
     #[arg(long = "extern", value_name = "KIND")]
     extern_kinds: Vec<String>,
+    /// Run the model of a service, or of a kind that was extern
+    ///
+    /// The node then answers as it does in a check, and connects to nothing real. This flag can be given
+    /// several times.
+    #[arg(long = "model", value_name = "KIND")]
+    model_kinds: Vec<String>,
     /// Add a counterexample as a regression test
     ///
     /// TRACE is a file that `verdic check --out FILE --format json` wrote. This flag can be given several
@@ -91,13 +108,15 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
     let changes = Changes::parse(&args.rename, &args.discard).map_err(anyhow::Error::msg)?;
     let earlier = args.upgrade_from.as_deref().map(earlier).transpose()?;
     let earlier = earlier.map(|earlier| earlier.with_changes(changes));
+    let externs = Externs::choose(args, earlier.as_ref(), &kind_names(&session, check))?;
+
     let layout = |text: String| rustfmt(&text).unwrap_or(text);
     let formatted = |(path, text): (String, String)| match path.ends_with(".rs") {
         true => (path, layout(text)),
         false => (path, text),
     };
-    let options = PackageOptions { name: &name, extern_kinds: &args.extern_kinds, runtime, earlier, layout };
-    let package = emit(&session, check, &options);
+    let options = PackageOptions { name: &name, extern_kinds: &externs.kinds, runtime, earlier, layout };
+    let package = emit(&session, check, &options).map_err(|errors| externs.explain(errors));
     let package = package.map_err(Error::from).and_then(|mut package| {
         package.files.extend(tests(&session, check, &name, args)?.into_iter().map(formatted));
         Ok(package)
@@ -108,14 +127,15 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
     };
 
     warn(args, &session, check, console);
-    unused_code::warn(&args.out, &package.own, console);
 
     fs::create_dir_all(&args.out)
         .with_context(|| format!("cannot create the folder `{}`", args.out.display()))?;
-    let manifest = fs::read_to_string(args.out.join("Cargo.toml")).ok();
+    let manifest = fs::read_to_string(args.out.join(manifest::FILE)).ok();
+    externs::keep_manifest(&args.out, &mut package);
     package.fit_into(workspace::around(&args.out), &name, manifest.as_deref());
 
     let replaced = Replaced::find(&args.out, &package, options.earlier.as_ref());
+    let stubs: Files = package.files.iter().filter(|(path, _)| package.own.contains(path)).cloned().collect();
     let is_kept = |path: &String| package.own.contains(path) && args.out.join(path).exists();
     let (kept, written): (Files, Files) = package.files.into_iter().partition(|(path, _)| is_kept(path));
     let list = record::updated(&args.out, &written, &package.own)?;
@@ -128,6 +148,10 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
     for (path, text) in &written {
         write(&args.out.join(path), text)?;
     }
+    let copied = match &args.upgrade_from {
+        Some(from) => externs::carry_over(from, &args.out, &stubs)?,
+        None => Vec::new(),
+    };
     if let Some(text) = lock::updated(&args.out) {
         write(&args.out.join(LOCK), &text)?;
     }
@@ -138,11 +162,20 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
     for note in &package.notes {
         console.out(&format!("  {note}\n"));
     }
-    let kept: Vec<&str> = kept.iter().map(|(path, _)| path.as_str()).filter(|path| *path != LOCK).collect();
+    report_own_files(args, &kept, &copied, console);
+    Ok(Exit::AsExpected)
+}
+
+/// Says which of the user's files were in the folder already, and which come from the earlier crate.
+fn report_own_files(args: &EmitArgs, kept: &Files, copied: &[String], console: &Console) {
+    let kept = kept.iter().map(|(path, _)| path).filter(|path| *path != LOCK && !copied.contains(path));
+    let kept: Vec<&str> = kept.map(String::as_str).collect();
     if !kept.is_empty() {
         console.out(&format!("kept your {}\n", kept.join(" and ")));
     }
-    Ok(Exit::AsExpected)
+    if let Some(from) = args.upgrade_from.as_ref().filter(|_| !copied.is_empty()) {
+        console.out(&format!("took your {} from {}\n", copied.join(" and "), from.display()));
+    }
 }
 
 /// Prints the reasons to doubt the system of a check.
