@@ -1,11 +1,13 @@
 //! `verdic emit`: a system as a Rust crate.
 
 mod faults;
+mod objections;
 mod raft_copies;
 mod regressions;
 pub mod script;
 
 pub use faults::{check_with_faults, unchecked_faults, unnoticed_crashes};
+pub use objections::{Choices, Objections, objections};
 pub use raft_copies::unrecognized_raft;
 pub use regressions::{Regression, regressions};
 
@@ -100,9 +102,9 @@ pub fn kind_names(session: &Session, check: &hir::Check) -> Vec<String> {
     system.members.kinds.values().map(|kind| kind.name.to_string()).collect()
 }
 
-/// A warning if the system of a check is a variant that its file claims to be broken: in that check, or under
+/// An error if the system of a check is a variant that its file claims to be broken: in that check, or under
 /// a network under which another system is claimed to be right.
-pub fn broken_variant(session: &Session, chosen: &hir::Check) -> Option<Diagnostic> {
+fn broken_variant(session: &Session, chosen: &hir::Check) -> Option<Diagnostic> {
     let is_same = |one: &hir::Check, other: &hir::Check| {
         let (one, other) = ((&one.subject, &one.subject_text), (&other.subject, &other.subject_text));
         is_same_system(session, one, other).unwrap_or(false)
@@ -116,13 +118,13 @@ pub fn broken_variant(session: &Session, chosen: &hir::Check) -> Option<Diagnost
     if violation(chosen).is_none() && other.is_none_or(|other| other.network != claiming.network) {
         return None;
     }
-    let message = format!("`{}` is emitted, but the file claims that it is broken", chosen.subject_text);
+    let message = format!("the file claims that `{}` is broken", chosen.subject_text);
     let advice = match other {
         Some(other) => format!("choose another with `--system {}`", quote(&other.subject_text)),
         None => "choose the system and its arguments with `--system`".to_owned(),
     };
-    let warning = Diagnostic::warning(codes::V0763, violation(claiming)?, message);
-    Some(warning.label("claimed here").note(format!("it is the system of the first check; {advice}")))
+    let error = Diagnostic::error(codes::V0763, violation(claiming)?, message);
+    Some(error.label("claimed here").note(format!("it is the system of the first check; {advice}")))
 }
 
 /// The first clause of a check that claims a violation.

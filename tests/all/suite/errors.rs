@@ -58,6 +58,9 @@ const TESTED_ELSEWHERE: &[(Code, &str)] = &[
     (codes::V0765, "compiler/verdic/tests/system/emit/raft_copies.rs"),
     (codes::V0766, "compiler/verdic/tests/system/emit/extern_kinds.rs"),
     (codes::V0763, "compiler/verdic/tests/cli/emit.rs"),
+    (codes::V0768, "compiler/verdic/tests/cli/emit/refusals.rs"),
+    (codes::V0769, "compiler/verdic/tests/cli/emit/refusals.rs"),
+    (codes::V0770, "compiler/verdic/tests/cli/emit/refusals.rs"),
 ];
 
 /// The codes of lowering for programs that the checker already rejects with another code: no input leads to them.

@@ -30,6 +30,9 @@ FIRST_RELEASE = {
 # The last release that can run a program, if a later one has made it an error.
 LAST_RELEASE = {"corrected": 4}
 
+# The first release that runs the model of a service only with `--model`.
+FIRST_RELEASE_WITH_MODEL = 6
+
 # Pairs of a node and an input. A snapshot has the first number, and the log after it has the second.
 INPUTS = [["0", {"Save": {"n": 40}}], ["0", {"Save": {"n": 2}}]]
 
@@ -51,10 +54,12 @@ incremental = false
 """
 
 
-def emit(verdic: str, name: str, work: Path) -> None:
+def emit(verdic: str, release: int, name: str, work: Path) -> None:
     """Emits a program, and puts its modules and inputs into `data`."""
     crate = work / "crates" / name
     command = [verdic, "emit", f"{name}.verdi", "--system", "Stored", "--out", str(crate)]
+    if release >= FIRST_RELEASE_WITH_MODEL and "std.services" in (HERE / f"{name}.verdi").read_text():
+        command += ["--model", "Keeper"]
     subprocess.run(command, cwd=HERE, check=True)
 
     data = work / "data" / name
@@ -115,7 +120,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         work = Path(folder)
         for name in names:
-            emit(str(arguments.verdic.resolve()), name, work)
+            emit(str(arguments.verdic.resolve()), release, name, work)
         write_runtime(arguments.release, work)
         write_crate(names, work)
 

@@ -32,16 +32,20 @@ handlers and armed timers are stored too, so the same options name waits, as in
 `on reboot` never runs under `logged`. If you have changed it, accept that with `--discard 'Shop, on reboot'`."#;
     V0763 "the emitted system is claimed to be broken" r#"Without `--system`, `verdic emit` writes the system of
 the first check, with its arguments. A file that shows a bug and its fix often begins with the bug, and here a
-check says `violates` about the system that was written.
+check says `violates` about that system. So nothing is written.
 
 Name the system that you want to deploy: `verdic emit store.verdi --system 'Store(fixed: true)'`. A system that
-is named in this way gets no warning."#;
+is named in this way is written, whatever the file claims about it."#;
     V0764 "no check covers the faults of a deployment" r#"An emitted program runs on a real network: packets are lost or arrive twice,
 timers fire, and nodes crash. That is the network `crash`. No check of the emitted system allows the faults that the
-warning names, so nothing shows that the system tolerates them. The crate is still written.
+message names, so nothing shows that the system tolerates them.
 
-Run the command below the warning. If it finds a violation, `verdic check --ladder` may suggest a transformer. The warning
-goes away once the file has a check of the system with these faults.
+Without `--system`, this is an error, and nothing is written. The commands below it name the systems that you can
+deploy: `reliable_durable(logged(S))`, which stores the state of `S` and resends its packets, or `S` as it is. With
+`--system`, this is a warning, and the crate is written.
+
+The first command checks the faults. If it finds a violation, `verdic check --ladder` may suggest a transformer. The
+message goes away once the file has a check of the system with these faults.
 
 A check counts if it allows inputs, claims no violation, and its system differs from the emitted one only in arguments
 of type `int`. Each invariant of these checks must be claimed with each fault, and a fault counts only if it is
@@ -70,4 +74,25 @@ caller that stays down. The crate is still written.
 
 Restart crashed nodes, for example with a service manager. If what a caller holds must be freed without that, give
 it a lease."#;
+    V0768 "this transformer does not survive a restart" r#"`reliable`, `seq_num` and `in_order` number the packets
+between two nodes, and `primary_backup` copies a machine. They keep all of that in memory, but every deployed node
+restarts some day, if only for an upgrade. It then counts from 0 again, and its peers ignore what it sends.
+
+Write `reliable_durable` instead of `reliable` or `seq_num`, and `primary_backup_durable` instead of
+`primary_backup`. Or put `logged` around the transformer, which stores its state:
+`reliable_durable(logged(in_order(S)))`. Checks and runs are not affected."#;
+    V0769 "a service is only a model" r#"A node of `std.services`, such as a `Database`, describes how a server
+behaves. It is not that server, and does not connect to one. So `verdic emit` asks what the deployed node should do.
+
+With `--extern KIND`, your own code answers its calls, and can use the real service. With `--model KIND`, the node
+runs the model, which is enough for `verdic simulate` or a demonstration. Pass `--model` each time you emit."#;
+    V0770 "a call may wait forever" r#"A deployed node loses a request or its answer if the called node restarts, if
+the network fails, or if the code of an extern node returns an error. Unless a transformer repeats the call, an
+`await` without `within` then never ends. A check of invariants does not notice that.
+
+Limit the wait, as in `await Bank.Charge(sum) within 5s`, and handle the result `None`. Or deploy
+`reliable_durable(logged(S))`, which repeats each call until it is answered.
+
+If you name the system with `--system`, only the calls of extern nodes are refused, and `verdic emit` lists the
+other waits."#;
 }

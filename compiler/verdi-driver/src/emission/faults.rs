@@ -63,13 +63,20 @@ impl<'a> Evidence<'a> {
     fn of(session: &Session, check: &'a Check, inputs: usize) -> Option<Self> {
         let program = try_lower(session, check, &CheckOptions::default())?;
         let has_inputs = !excludes_inputs(&program, inputs);
-        (has_inputs || !check.proves.is_empty()).then_some(Self { program, proved: &check.proves, has_inputs })
+        (has_inputs || !check.proves.is_empty()).then_some(Self {
+            program,
+            proved: &check.proves,
+            has_inputs,
+        })
     }
 
     /// The invariants that it claims.
     fn invariants(&self) -> Vec<&str> {
         let invariants = self.program.properties.values().filter(|it| it.kind == PropertyKind::Invariant);
-        invariants.filter(|it| self.has_inputs || self.proved.contains(&it.name)).map(|it| it.name.as_str()).collect()
+        invariants
+            .filter(|it| self.has_inputs || self.proved.contains(&it.name))
+            .map(|it| it.name.as_str())
+            .collect()
     }
 
     /// The invariants that it claims in spite of a fault. `None` if it says nothing about that fault.

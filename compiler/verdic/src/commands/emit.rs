@@ -17,13 +17,16 @@ use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use verdi_diagnostics::{Diagnostic, codes};
 use verdi_driver::Error;
 use verdi_driver::Session;
 use verdi_driver::emission::{
-    Changes, Check, Earlier, LOCK, PackageOptions, Regression, Runtime, broken_variant, check_with_faults,
-    crate_name, emit, kind_names, regressions, unchecked_faults, unnoticed_crashes, unrecognized_raft,
+    Changes, Check, Choices, Earlier, LOCK, Objections, Package, PackageOptions, Regression, Runtime,
+    check_with_faults, crate_name, emit, kind_names, objections, regressions, unchecked_faults,
+    unnoticed_crashes, unrecognized_raft,
 };
 use verdi_driver::fs::Disk;
+use verdi_driver::options::quote;
 use verdi_driver::report::Exit;
 use verdi_driver::session::Overrides;
 
@@ -109,6 +112,15 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
     let earlier = args.upgrade_from.as_deref().map(earlier).transpose()?;
     let earlier = earlier.map(|earlier| earlier.with_changes(changes));
     let externs = Externs::choose(args, earlier.as_ref(), &kind_names(&session, check))?;
+    let choices = Choices {
+        is_system_named: args.system.system.is_some(),
+        extern_kinds: &externs.kinds,
+        model_kinds: &args.model_kinds,
+    };
+    if let Some(objections) = objections(&session, check, &choices) {
+        object(&session, check, &objections, console);
+        return Ok(Exit::BadInput);
+    }
 
     let layout = |text: String| rustfmt(&text).unwrap_or(text);
     let formatted = |(path, text): (String, String)| match path.ends_with(".rs") {
@@ -121,20 +133,33 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
         package.files.extend(tests(&session, check, &name, args)?.into_iter().map(formatted));
         Ok(package)
     });
-    let mut package = match package {
+    let package = match package {
         Ok(package) => package,
         Err(error) => return console.reject(&session.files, error),
     };
 
-    warn(args, &session, check, console);
+    let warnings = unrecognized_raft(&session, check).into_iter().chain(unnoticed_crashes(&session, check));
+    report(&session, check, &Vec::from_iter(warnings.chain(unchecked_faults(&session, check))), console);
+    save(args, &name, package, options.earlier.as_ref(), check, console)?;
+    Ok(Exit::AsExpected)
+}
 
+/// Writes the crate `name` to its folder. It takes over from the `upgraded` one.
+fn save(
+    args: &EmitArgs,
+    name: &str,
+    mut package: Package,
+    upgraded: Option<&Earlier>,
+    check: &Check,
+    console: &Console,
+) -> anyhow::Result<()> {
     fs::create_dir_all(&args.out)
         .with_context(|| format!("cannot create the folder `{}`", args.out.display()))?;
     let manifest = fs::read_to_string(args.out.join(manifest::FILE)).ok();
     externs::keep_manifest(&args.out, &mut package);
-    package.fit_into(workspace::around(&args.out), &name, manifest.as_deref());
+    package.fit_into(workspace::around(&args.out), name, manifest.as_deref());
 
-    let replaced = Replaced::find(&args.out, &package, options.earlier.as_ref());
+    let replaced = Replaced::find(&args.out, &package, upgraded);
     let stubs: Files = package.files.iter().filter(|(path, _)| package.own.contains(path)).cloned().collect();
     let is_kept = |path: &String| package.own.contains(path) && args.out.join(path).exists();
     let (kept, written): (Files, Files) = package.files.into_iter().partition(|(path, _)| is_kept(path));
@@ -163,7 +188,7 @@ pub(crate) fn run(args: &EmitArgs, console: &Console) -> anyhow::Result<Exit> {
         console.out(&format!("  {note}\n"));
     }
     report_own_files(args, &kept, &copied, console);
-    Ok(Exit::AsExpected)
+    Ok(())
 }
 
 /// Says which of the user's files were in the folder already, and which come from the earlier crate.
@@ -178,17 +203,23 @@ fn report_own_files(args: &EmitArgs, kept: &Files, copied: &[String], console: &
     }
 }
 
-/// Prints the reasons to doubt the system of a check.
-fn warn(args: &EmitArgs, session: &Session, check: &Check, console: &Console) {
-    let broken = broken_variant(session, check).filter(|_| args.system.system.is_none());
-    let unchecked = unchecked_faults(session, check);
-    let command = unchecked.as_ref().and_then(|_| check_with_faults(session, check));
+/// Prints why no crate is written, and this command with each system that the user could name.
+fn object(session: &Session, check: &Check, objections: &Objections, console: &Console) {
+    report(session, check, &objections.errors, console);
 
-    let warnings = broken.into_iter().chain(unrecognized_raft(session, check));
-    let warnings = warnings.chain(unnoticed_crashes(session, check)).chain(unchecked);
-    console.diagnostics(&session.files, &Vec::from_iter(warnings));
-    // A note of the warning would be wrapped, and could not be pasted.
-    if let Some(command) = command {
+    let words: Vec<String> = std::env::args_os().skip(1).map(|word| quote(&word.to_string_lossy())).collect();
+    for (purpose, system) in &objections.systems {
+        console.err(&format!("{purpose}: verdic {} --system {}\n", words.join(" "), quote(system)));
+    }
+}
+
+/// Prints the reasons to doubt the system of a check.
+fn report(session: &Session, check: &Check, reasons: &[Diagnostic], console: &Console) {
+    console.diagnostics(&session.files, reasons);
+    // A note of the diagnostic would be wrapped, and could not be pasted.
+    if reasons.iter().any(|reason| reason.code == codes::V0764)
+        && let Some(command) = check_with_faults(session, check)
+    {
         console.err(&format!("to check these faults: {command}\n\n"));
     }
 }

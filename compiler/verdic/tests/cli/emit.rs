@@ -1,6 +1,7 @@
 //! `emit`, and the commands that run emitted crates.
 
 mod extern_machines;
+mod refusals;
 
 use crate::{Folder, verdic};
 
@@ -24,7 +25,7 @@ fn tests_and_counterexamples_are_emitted_as_tests() {
 }
 
 #[test]
-fn a_variant_that_the_file_calls_broken_is_warned_of() {
+fn a_variant_that_the_file_calls_broken_is_deployed_only_by_name() {
     let system = "system S(fixed: bool) {
       node App {
         input Add
@@ -38,7 +39,7 @@ fn a_variant_that_the_file_calls_broken_is_warned_of() {
         let file = folder.file("a.verdi", format!("{system}\n{}\n", checks.join("\n")));
         let command = ["emit", &file, "--out", &folder.path("s"), "--runtime", "."];
         let ended = verdic(&[&command[..], flags].concat());
-        assert_eq!(ended.code, 0, "{}", ended.err);
+        assert_eq!(ended.code, if flags.is_empty() { 2 } else { 0 }, "{}", ended.err);
         ended.err
     };
     let table = "check \"both\" S(it) for it in [false, true] { under async; violates once if !it }";
@@ -46,8 +47,8 @@ fn a_variant_that_the_file_calls_broken_is_warned_of() {
     let bug = "check \"bug\" S(false) { under async; violates once }";
     let fix = "check \"fix\" S(true) { under async }";
     for checks in [&[table][..], &[goal, bug, fix]] {
-        let warned = emit(checks, &[]);
-        assert!(warned.contains("V0763") && warned.contains("\"S(true)\""), "{warned}");
+        let refused = emit(checks, &[]);
+        assert!(refused.contains("V0763") && refused.contains("\"S(true)\""), "{refused}");
     }
     assert!(emit(&[bug], &[]).contains("V0763"));
     assert!(!emit(&[fix, bug], &[]).contains("V0763"));
@@ -58,7 +59,7 @@ fn a_variant_that_the_file_calls_broken_is_warned_of() {
 fn the_types_of_waits_do_not_have_the_comment_of_their_system() {
     let folder = Folder::new();
     let (file, out) = ("examples/damaged_log.verdi", folder.path("log"));
-    assert_eq!(verdic(&["emit", file, "--out", &out, "--runtime", "."]).code, 0);
+    assert_eq!(verdic(&["emit", file, "--system", "DamagedLog", "--out", &out, "--runtime", "."]).code, 0);
     let types = folder.read("log/src/types.rs");
     assert!(types.contains("/// `Ticket`.\n") && !types.contains("the first replica leads"), "{types}");
 }
@@ -92,28 +93,6 @@ fn operators_learn_about_replicas() {
     assert!(system.contains("members.contains(&other)"), "{system}");
     for field in ["term", "role", "leader", "commit"] {
         assert!(system.contains(&format!("(\"{field}\", format!(")), "{system}");
-    }
-}
-
-#[test]
-fn models_of_services_and_waits_without_a_limit_are_named() {
-    let program = "use std.services.{ObjectStore}
-system Reader {
-  node Bucket = ObjectStore<int>()
-  node Front {
-    input Read | Glance
-    on input Read { await Bucket.Get(\"a\") }
-    on input Glance { await Bucket.Get(\"a\") within 1s }
-  }
-}
-";
-    let folder = Folder::new();
-    let file = folder.file("reader.verdi", program);
-    let ended = verdic(&["emit", &file, "--system", "Reader", "--out", &folder.path("r"), "--runtime", "."]);
-    assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
-    assert_eq!(ended.out.matches("is only a model").count(), 1, "{}", ended.out);
-    for note in ["`Bucket` is only a model", "no `within` in line 6:"] {
-        assert!(ended.out.contains(note), "{}", ended.out);
     }
 }
 
@@ -162,7 +141,7 @@ fn every_handler_of_an_input_counts_for_its_answers_and_numbers() {
     // The first function lists the inputs without an answer.
     assert_eq!(function("Meter", "system", "may_answer"), [false, true, false]);
     assert_eq!(function("sessions(Meter)", "service", "is_numbered"), [true, true, false]);
-    assert_eq!(function("seq_num(Meter)", "system", "may_answer"), [false, true, false]);
+    assert_eq!(function("reliable_durable(Meter)", "system", "may_answer"), [false, true, false]);
     assert_eq!(function("sessions(Bell)", "service", "is_numbered"), [true, false, false]);
     assert_eq!(function("sessions(armed(Bell))", "service", "is_numbered"), [false, true, false]);
 }
@@ -188,6 +167,6 @@ fn an_invariant_about_queues_is_no_obstacle() {
     }";
     let folder = Folder::new();
     let file = folder.file("a.verdi", text);
-    let ended = verdic(&["emit", &file, "--out", &file.replace("a.verdi", "notes")]);
+    let ended = verdic(&["emit", &file, "--system", "Notes", "--out", &file.replace("a.verdi", "notes")]);
     assert_eq!(ended.code, 0, "{}", ended.err);
 }

@@ -101,7 +101,8 @@ fn an_event_log_that_names_processes_is_not_read_as_an_older_one() {
 fn emitted_services_let_a_journal_pass_what_they_now_refuse() {
     let folder = Folder::new();
     let program = "tests/data/releases/corrected.verdi";
-    let emitted = verdic(&["emit", program, "--system", "Stored", "--out", &folder.path("crate")]);
+    let command = ["emit", program, "--system", "Stored", "--out", &folder.path("crate")];
+    let emitted = verdic(&[&command[..], &["--model", "Redis", "--model", "Db"]].concat());
     assert_eq!(emitted.code, 0, "{}", emitted.err);
 
     assert!(folder.read("crate/src/redis.rs").contains("is_replayed("));
@@ -152,7 +153,9 @@ fn a_checkpoint_of_an_earlier_database_is_refused() {
 #[test]
 fn an_emitted_crate_has_lines_only_in_the_identifiers_of_its_variants() {
     let folder = Folder::new();
-    let emitted = verdic(&["emit", &format!("{DATABASE}.verdi"), "--out", &folder.path("crate")]);
+    let file = format!("{DATABASE}.verdi");
+    let emitted =
+        verdic(&["emit", &file, "--system", "Waiting", "--model", "Db", "--out", &folder.path("crate")]);
     assert_eq!(emitted.code, 0, "{}", emitted.err);
     let [types, app, db] =
         ["types", "app", "db"].map(|module| folder.read(&format!("crate/src/{module}.rs")));

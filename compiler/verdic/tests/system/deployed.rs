@@ -92,7 +92,11 @@ fn a_write_behind_a_handler_that_only_reads_is_kept() {
 fn the_emitted_lock_file_is_complete() {
     let folder = Folder::new();
     for name in ["alpha", "locks", "zulu"] {
-        assert_eq!(verdic(&["emit", "examples/lock_server.verdi", "--out", &folder.path(name)]).code, 0);
+        let out = folder.path(name);
+        assert_eq!(
+            verdic(&["emit", "examples/lock_server.verdi", "--system", "LockServ", "--out", &out]).code,
+            0
+        );
         let ended = cargo(&folder.path(name), &["tree", "--locked"]);
         assert_eq!(ended.code, 0, "{}", ended.err);
     }

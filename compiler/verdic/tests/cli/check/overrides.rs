@@ -145,17 +145,17 @@ fn a_system_that_needs_no_check_runs_without_bounds() {
 
 #[test]
 fn saved_runs_remember_their_system() {
+    let system = "logged(seq_num(Printing(0)))";
     for (checks, command) in [(ONE_JOB, "check"), (ONE_JOB, "run"), ("", "check"), ("", "run")] {
         let model = Model::new(checks);
-        let command = format!(
-            "{command} --system seq_num(Printing(0)) --under duplicating --bound input=4 --bound duplicate=1"
-        );
+        let command =
+            format!("{command} --system {system} --under duplicating --bound input=4 --bound duplicate=1");
         model.expect(1, &format!("{command} --out DIR/run.html"));
         assert_has(&model.folder.read("run.html"), "Numbered");
 
         model.expect(1, &format!("{command} --out DIR/run.json"));
         assert_has(&model.expect(1, "check --replay DIR/run.json").out, "Numbered");
-        model.expect(0, "emit --system seq_num(Printing(0)) --out DIR/crate --runtime . --test DIR/run.json");
+        model.expect(0, &format!("emit --system {system} --out DIR/crate --runtime . --test DIR/run.json"));
     }
 }
 
@@ -202,10 +202,11 @@ fn the_ladder_suggests_in_order_for_a_packet_that_is_overtaken() {
 }
 
 #[test]
-fn emit_warns_of_faults_that_no_check_covers() {
+fn emit_names_the_faults_that_no_check_covers() {
     let warning = |checks: &str, flags: &str| {
         let model = Model::new(checks);
-        let warning = model.expect(0, &format!("emit --out DIR/crate --runtime .{flags}")).err;
+        let code = if flags.is_empty() { 2 } else { 0 };
+        let warning = model.expect(code, &format!("emit --out DIR/crate --runtime .{flags}")).err;
         let command = warning.lines().find_map(|line| line.strip_prefix("to check these faults: "));
         (command.map(|command| follow(command).code), warning)
     };

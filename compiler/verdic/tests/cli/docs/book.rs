@@ -71,7 +71,7 @@ fn the_tutorial_leads_from_an_empty_folder_to_a_crate() {
     let checked = reader.run("verdic emit service.verdi --out service");
     assert!(checked.code == 0 && checked.err.is_empty(), "{}", checked.err);
     let unchecked = reader.run("verdic emit lock.verdi --out lock");
-    assert!(unchecked.code == 0 && unchecked.err.contains("--under crash"), "{}", unchecked.err);
+    assert!(unchecked.code == 2 && unchecked.err.contains("--under crash"), "{}", unchecked.err);
 }
 
 /// An installed `verdic` comes without these folders.

@@ -74,7 +74,18 @@ fn traces_are_read_with_a_byte_order_mark() {
         let ended = verdic(&["check", &file, "--replay", &trace]);
         assert_eq!(ended.code, 1, "{}", ended.err);
     }
-    let emitted = verdic(&["emit", &file, "--out", &folder.path("door"), "--test", &trace, "--runtime", "."]);
+    let emitted = verdic(&[
+        "emit",
+        &file,
+        "--system",
+        "Door",
+        "--out",
+        &folder.path("door"),
+        "--test",
+        &trace,
+        "--runtime",
+        ".",
+    ]);
     assert_eq!(emitted.code, 0, "{}", emitted.err);
 }
 
@@ -160,7 +171,7 @@ fn a_dash_is_standard_output() {
 fn emit_replaces_only_what_it_wrote() {
     let folder = Folder::new();
     let (file, out) = (folder.file("door.verdi", DOOR), folder.path("door"));
-    let emit = || verdic(&["emit", &file, "--out", &out, "--runtime", "."]);
+    let emit = || verdic(&["emit", &file, "--system", "Door", "--out", &out, "--runtime", "."]);
     let exists = |name: &str| std::fs::exists(folder.path(name)).expect("the folder can be read");
     let remove = |name: &str| std::fs::remove_file(folder.path(name)).expect("it exists");
     std::fs::create_dir(&out).expect("the folder can be written to");
@@ -187,7 +198,7 @@ fn emit_replaces_only_what_it_wrote() {
 fn emit_adopts_the_recorded_runs_of_a_crate_without_a_list() {
     let folder = Folder::new();
     let (file, out) = (folder.file("door.verdi", DOOR), folder.path("door"));
-    let emit = || verdic(&["emit", &file, "--out", &out, "--runtime", "."]).code;
+    let emit = || verdic(&["emit", &file, "--system", "Door", "--out", &out, "--runtime", "."]).code;
     assert_eq!(emit(), 0);
     std::fs::remove_file(folder.path("door/.verdic-emit")).expect("it was written");
     std::fs::create_dir_all(folder.path("door/tests/bug")).expect("the folder can be written to");

@@ -92,8 +92,8 @@ fn files_have_no_markup_of_the_user() {
 #[test]
 fn emitted_comments_stay_text() {
     let folder = Folder::new();
-    let ended =
-        verdic(&["emit", &folder.file("a.verdi", program()), "--out", &folder.path("s"), "--runtime", "."]);
+    let file = folder.file("a.verdi", program());
+    let ended = verdic(&["emit", &file, "--system", "S", "--out", &folder.path("s"), "--runtime", "."]);
     assert_eq!(ended.code, 0, "{}", ended.err);
     for name in ["src/a.rs", "src/b.rs", "tests/model_tests.rs"] {
         assert_inert(name, &folder.read(&format!("s/{name}")));

@@ -158,7 +158,8 @@ fn invariants_reveal_state_that_should_be_durable() {
         let folder = Folder::new();
         let path = folder.path(name);
         let file = folder.file("counter.verdi", COUNTER.replace("STATE", state));
-        let ended = verdic(&["emit", &file, "--runtime", "compiler/verdi-runtime", "--out", &path]);
+        let runtime = ["--runtime", "compiler/verdi-runtime"];
+        let ended = verdic(&[&["emit", &file, "--system", "Counter", "--out", &path][..], &runtime].concat());
         assert_eq!(ended.code, 0, "{}", ended.err);
 
         let counter = Store { folder, name: name.to_owned(), path };

@@ -115,7 +115,7 @@ fn the_warning_shows_a_field_that_is_declared_differently() {
 
 #[test]
 fn a_transformer_around_raft_has_a_warning() {
-    Emitted::from_file("examples/kv_raft.verdi", "seq_num(raft(KV))").assert_warns("`seq_num` hides `raft`");
+    Emitted::from_file("examples/kv_raft.verdi", "ghost(raft(KV))").assert_warns("`ghost` hides `raft`");
 }
 
 #[test]

@@ -182,7 +182,7 @@ fn the_fault_of_a_waiting_condition_goes_to_the_runtime() {
 fn emit_till(folder: &Folder, to: &str, flags: &[&str]) {
     let file = folder.file("a.verdi", TILL);
     let out = folder.path(to);
-    let mut args = vec!["emit", &file, "--system", "Till", "--out", &out];
+    let mut args = vec!["emit", &file, "--system", "reliable_durable(Till)", "--out", &out];
     args.extend_from_slice(flags);
 
     let ended = verdic(&args);

@@ -328,15 +328,6 @@ fn only_a_machine_that_may_fault_is_cloned() {
     assert!(table.contains(&format!("(\"functions.rs\", {line}, \"counter.verdi:8\")")), "{table}");
 }
 
-#[test]
-fn a_transformer_that_forgets_at_a_restart_is_named() {
-    let folder = Folder::new();
-    for (name, warns) in [("reliable", true), ("reliable_durable", false)] {
-        let ended = emit_as(&folder, &counter("1", ""), &format!("{name}(Counter)"), name, None);
-        assert_eq!((ended.code, ended.out.contains("Write `reliable_durable`")), (0, warns), "{}", ended.out);
-    }
-}
-
 /// The counter with a timer, a `Duration` as a parameter, and a type whose name a function of every timed machine has.
 fn timed_counter(step: &str, more: &str) -> String {
     let timer = format!(

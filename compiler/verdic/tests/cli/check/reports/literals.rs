@@ -67,7 +67,8 @@ fn a_captured_message_is_emitted_in_a_box() {
         .replace("on start {", "on start { let note = Ping")
         .replace("before - 1", "if note == Ping { 0 } else { before }");
     let file = folder.file("tickets.verdi", program);
-    let ended = verdic(&["emit", &file, "--out", &folder.path("out"), "--runtime", "compiler/verdi-runtime"]);
+    let ended =
+        verdic(&["emit", &file, "--system", "Tickets", "--out", &folder.path("out"), "--runtime", "."]);
     assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
 
     let types = folder.read("out/src/types.rs");

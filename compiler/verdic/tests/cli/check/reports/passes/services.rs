@@ -141,7 +141,8 @@ fn emit_warns_that_a_caller_must_restart_to_be_noticed() {
     }";
     let folder = Folder::new();
     let file = folder.file("a.verdi", text);
-    let emitted = verdic(&["emit", &file, "--out", &file.replace("a.verdi", "presence")]);
+    let emitted =
+        verdic(&["emit", &file, "--system", "Presence", "--out", &file.replace("a.verdi", "presence")]);
     assert!(emitted.err.contains("V0767"), "{}", emitted.err);
 }
 
