@@ -2,9 +2,11 @@
 //!
 //! All systems are written into a few crates, which are built side by side. They then repeat runs of the model, event by event.
 
+mod advice;
 mod edits;
 mod judge;
 mod releases;
+mod remote;
 mod rollouts;
 mod stored;
 mod translations;

@@ -6,7 +6,6 @@
 
 mod changes;
 mod operator;
-mod remote;
 
 use super::stored::{Executable, ProgramId, Programs, emit_with};
 use super::{Modules, as_earlier};

@@ -1,6 +1,7 @@
 //! Edits that leave the writes of a system as they are, and what their author means by them.
 
 use super::Subject;
+use crate::emitted::advice::{commands_in, words};
 use crate::emitted::edits::generator::{Edit, Item, NEW_NAME, tokens};
 
 const NEW_CONSTRUCTOR: &str = "Novel";
@@ -198,11 +199,7 @@ impl Intent {
     /// The words of a command or of some options that an error advises. The author of the edit prefers advice
     /// that suits this intent, and otherwise trusts the first.
     pub(super) fn choose_advice(&self, error: &str) -> Option<Vec<String>> {
-        let is_command = |text: &&str| {
-            ["migrate ", "replace ", "--rename ", "--discard "].iter().any(|it| text.starts_with(it))
-        };
-        let mut advice: Vec<String> =
-            error.split('`').skip(1).step_by(2).filter(is_command).map(Into::into).collect();
+        let mut advice = commands_in(error);
         if let Self::Merge(name) = self {
             advice = advice.iter().map(|command| command.replace("=NAME", &format!("={name}"))).collect();
         }
@@ -214,6 +211,6 @@ impl Intent {
             Self::Keep | Self::Add(_) | Self::Split(_) => false,
         };
         let chosen = advice.iter().find(suits).or(advice.first())?;
-        Some(chosen.split(' ').map(|word| word.trim_matches('\'').to_owned()).collect())
+        Some(words(chosen))
     }
 }

@@ -2,7 +2,7 @@
 
 use super::Rollout;
 use super::changes::{Change, Intent};
-use super::remote::Remote;
+use crate::emitted::remote::Remote;
 use crate::emitted::stored::{Executable, ProgramId};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,6 +1,6 @@
 //! The connection with a cluster of `harness/live.rs`.
 
-use crate::emitted::stored::Executable;
+use super::stored::Executable;
 use serde_json::Value;
 use std::io::{BufRead, BufReader, Write};
 use std::path::PathBuf;
