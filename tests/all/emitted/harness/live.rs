@@ -2,6 +2,7 @@
 //!
 //! The test is the operator. It writes an [`Order`] on each line of the standard input, and reads the reply.
 
+mod commands;
 mod program;
 
 pub use program::register;
@@ -30,6 +31,8 @@ enum Order {
     Cut(Option<String>),
     /// Lets so many milliseconds pass.
     Run(u64),
+    /// Says how many milliseconds have passed.
+    Now,
     /// Sends an input. Time passes only until it is answered.
     Input(String, Value),
     /// Says why a node does not serve.
@@ -98,6 +101,7 @@ impl Cluster {
             Order::Kill(node) => drop(self.remove(&node)),
             Order::Cut(node) => self.cut = node,
             Order::Run(ms) => (0..ms / STEP.as_millis() as u64).for_each(|_| self.step()),
+            Order::Now => return Ok(json!(self.now.as_millis() as u64)),
             Order::Input(node, input) => return self.ask(&node, input),
             Order::Complaint(node) => return Ok(json!(self.complaint(&node))),
             Order::Command(number, words) => return self.command(program(number), &words).map(Value::from),

@@ -1,15 +1,14 @@
 //! Programs and their nodes, without their types. They take the steps that `serve` and the command line take.
 
 use super::super::cluster::{NAME, SIZES};
+use super::commands;
 use crate::disk::Folder;
 use crate::engine::{self, Action, Answer, Engine, Packet, PacketOf, Stop, Visit};
 use crate::folders::Standing;
 use crate::journal::doubt::Reach;
-use crate::journal::{Journal, Opened, Snapshot, state_in};
-use crate::maintenance::{self, Survivor};
+use crate::journal::{Journal, Opened, Snapshot};
 use crate::node::Batch;
 use crate::process::{Identity, named};
-use crate::schema::{Changes, parse_renaming};
 use crate::succession::{Encoded, Translation, prepare_folder};
 use crate::{Process, Time, clock};
 use serde_json::{Value, json};
@@ -88,7 +87,7 @@ pub(super) trait Host {
 
 struct Typed<P>(PhantomData<P>);
 
-fn folder(root: &Path, node: impl Identity) -> Folder {
+pub(super) fn folder(root: &Path, node: impl Identity) -> Folder {
     Folder::create(root.join(node.name())).unwrap()
 }
 
@@ -127,36 +126,14 @@ impl<P: Process> Program for Typed<P> {
 
     fn command(&self, root: &Path, words: &[String], running: &mut Hosts<'_>) -> Result<String, String> {
         let lines = match words[0].as_str() {
-            "migrate" => migrate::<P>(root, &words[1..]),
-            "replace" => replace::<P>(root, named(&words[1]).unwrap(), running),
+            "backup" => commands::backup::<P>(root, &words[1]),
+            "restore" => commands::restore::<P>(root, &words[1], &words[2..]),
+            "migrate" => commands::migrate::<P>(root, &words[1..]),
+            "replace" => commands::replace::<P>(root, named(&words[1]).unwrap(), running),
             other => return Err(format!("there is no command {other}")),
         };
         lines.map(|lines| lines.join("\n")).map_err(|error| format!("{error:#}"))
     }
-}
-
-fn migrate<P: Process>(root: &Path, options: &[String]) -> anyhow::Result<Vec<String>> {
-    let values =
-        |flag: &'static str| options.windows(2).filter(move |pair| pair[0] == flag).map(|pair| &pair[1]);
-    let me: P::Node = named(values("--node").next().unwrap()).unwrap();
-    if options.iter().any(|option| option == "--back") {
-        return Ok(vec![maintenance::migrate_back::<P>(&folder(root, me), NAME, me)?]);
-    }
-
-    let changes = Changes {
-        discarded: values("--discard").cloned().collect(),
-        renamed: values("--rename").map(|text| parse_renaming(text).unwrap()).collect(),
-    };
-    maintenance::migrate::<P>(NAME, &[(me, folder(root, me))], &format!("migrate --node '{me}'"), &changes)
-}
-
-fn replace<P: Process>(root: &Path, me: P::Node, running: &mut Hosts<'_>) -> anyhow::Result<Vec<String>> {
-    let mut survivors = Vec::new();
-    for host in running.values_mut() {
-        let (standing, bytes) = host.survive(me.name()).map_err(anyhow::Error::msg)?;
-        survivors.push(Survivor { standing, state: state_in::<P>(bytes).unwrap() });
-    }
-    maintenance::replace(&folder(root, me), NAME, me, &survivors, Time::now().as_micros() as u64)
 }
 
 struct Served<P: Process> {
