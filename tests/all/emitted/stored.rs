@@ -1,5 +1,7 @@
 //! Builds and runs programs that write and open stored data. They run the code in `harness/`.
 
+pub(super) mod shared;
+
 use super::{Batch, Modules};
 use serde_json::Value;
 use std::fmt::Write;
@@ -7,7 +9,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use verdi_driver::Session;
-use verdi_driver::emission::{Changes, Earlier, modules};
+use verdi_driver::emission::{self, Changes, Earlier, PackageOptions, Runtime};
 use verdi_driver::fs::Memory;
 use verdi_driver::session::Overrides;
 use verdi_tests::root;
@@ -24,6 +26,16 @@ pub(super) fn emit_with(
     earlier: Option<&Earlier>,
     options: &[String],
 ) -> Result<Modules, String> {
+    emit_with_notes(text, system, earlier, options).map(|(modules, _)| modules)
+}
+
+/// Like [`emit_with`], but also returns the notes that `verdic emit` prints.
+pub(super) fn emit_with_notes(
+    text: &str,
+    system: &str,
+    earlier: Option<&Earlier>,
+    options: &[String],
+) -> Result<(Modules, Vec<String>), String> {
     let files = Memory::new().with("program.verdi", text);
     let overrides = Overrides::deployed(Some(system));
     let session = Session::load_for(&files, &[PathBuf::from("program.verdi")], &overrides);
@@ -34,14 +46,22 @@ pub(super) fn emit_with(
     let values =
         |flag: &str| Vec::from_iter(options.chunks(2).filter(|it| it[0] == flag).map(|it| it[1].clone()));
     let changes = Changes::parse(&values("--rename"), &values("--discard"))?;
-    let earlier = earlier.map(|earlier| earlier.clone().with_changes(changes));
+    let options = PackageOptions {
+        name: "program",
+        runtime: Runtime::Path("runtime".into()),
+        earlier: earlier.map(|earlier| earlier.clone().with_changes(changes)),
+        extern_kinds: &[],
+        layout: |text| text,
+    };
 
-    let check = session.main_check().unwrap();
-    modules(&session, &check.subject, &check.subject_text, earlier.as_ref())
-        .map_err(|errors| format!("{system}: {errors:?}"))
+    let package = emission::emit(&session, session.main_check().unwrap(), &options)
+        .map_err(|errors| format!("{system}: {errors:?}"))?;
+    let files = package.files.into_iter().filter(|(path, _)| path != "src/main.rs");
+    let modules = files.filter_map(|(path, text)| Some((path.strip_prefix("src/")?.to_owned(), text)));
+    Ok((modules.collect(), package.notes))
 }
 
-#[derive(Clone, Copy, PartialEq, serde::Serialize)]
+#[derive(Clone, Copy, PartialEq, serde::Serialize, serde::Deserialize)]
 pub(super) struct ProgramId(usize);
 
 /// Programs that are compiled together.
@@ -90,14 +110,14 @@ impl Programs {
             let message: Value = line.parse().ok()?;
             message["executable"].as_str().map(PathBuf::from)
         });
-        Executable { path: path.expect("Cargo names the executable"), _batch: self.batch }
+        Executable { path: path.expect("Cargo names the executable"), _lock: self.batch._lock }
     }
 }
 
 pub(super) struct Executable {
     path: PathBuf,
-    /// Its lock keeps other tests from replacing the file.
-    _batch: Batch,
+    /// Keeps other tests from replacing the file.
+    _lock: fs::File,
 }
 
 impl Executable {
@@ -129,7 +149,7 @@ fn write_runtime(folder: &Path) {
     fs::write(folder.join("Cargo.toml"), standalone).unwrap();
 }
 
-/// Copies a folder to a path that does not exist yet.
+/// Copies a file or a folder to a path that does not exist yet.
 pub(super) fn copy(from: &Path, to: &Path) {
     output_of(Command::new("cp").arg("-R").arg(from).arg(to)).unwrap();
 }
@@ -138,6 +158,7 @@ pub(super) fn copy(from: &Path, to: &Path) {
 pub(super) fn files_in(folder: &Path) -> Vec<(String, Vec<u8>)> {
     let entries = fs::read_dir(folder).into_iter().flatten().map(Result::unwrap);
     let mut files: Vec<_> = entries
+        .filter(|entry| entry.path().is_file())
         .map(|entry| (entry.file_name().into_string().unwrap(), fs::read(entry.path()).unwrap()))
         .collect();
     files.sort();

@@ -1,7 +1,7 @@
 //! Edits that leave the writes of a system as they are, and what their author means by them.
 
 use super::Subject;
-use crate::emitted::advice::{commands_in, words};
+use crate::emitted::advice::{self, commands_in};
 use crate::emitted::edits::generator::{Edit, Item, NEW_NAME, tokens};
 
 const NEW_CONSTRUCTOR: &str = "Novel";
@@ -211,6 +211,6 @@ impl Intent {
             Self::Keep | Self::Add(_) | Self::Split(_) => false,
         };
         let chosen = advice.iter().find(suits).or(advice.first())?;
-        Some(words(chosen))
+        Some(advice::words(chosen))
     }
 }

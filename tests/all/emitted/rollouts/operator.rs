@@ -305,7 +305,7 @@ impl<'a> Operator<'a> {
     }
 
     fn wait(&mut self, ms: u64) -> Outcome {
-        self.cluster.order(&json!({ "Run": ms })).map(drop)
+        self.cluster.wait(ms)
     }
 
     fn nodes_of(&mut self, program: ProgramId) -> Result<Vec<String>, String> {
