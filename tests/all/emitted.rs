@@ -10,6 +10,7 @@ mod remote;
 mod rollouts;
 mod stored;
 mod translations;
+mod workflows;
 
 use serde_json::json;
 use std::collections::BTreeSet;

@@ -24,8 +24,7 @@ pub(super) fn words(command: &str) -> Vec<String> {
 /// The names of the stored values and of the waits for which a program refuses a folder or a backup.
 pub(super) fn misfits_in(refusal: &str) -> Vec<&str> {
     let parts: Vec<&str> = refusal.split('`').collect();
-    let is_misfit =
-        |after: &str| after.starts_with(", and cannot go on") || after.contains(") does not fit");
+    let is_misfit = |after: &str| after.starts_with(", and cannot go on") || after.contains(") does not fit");
     parts.windows(2).skip(1).step_by(2).filter(|pair| is_misfit(pair[1])).map(|pair| pair[0]).collect()
 }
 
