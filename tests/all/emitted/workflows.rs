@@ -6,6 +6,7 @@
 
 mod changes;
 mod client;
+mod deadlines;
 mod operator;
 mod pinned;
 mod program;

@@ -1,12 +1,13 @@
 //! Edits that version 0.4.0 has accepted although they lost or repeated work, or has refused without a reason.
 
 use super::changes::{Change, RENAME_INTERNAL_FIELD, RENAME_TIMER};
+use super::deadlines;
 use super::operator::{Operator, Passage, Plan, Report};
 use super::program::{Intake, Step, Workflow};
 use super::upgrade::{Edit, Originals, Upgrade};
 use crate::emitted::advice::misfits_in;
 use crate::emitted::stored::shared::build_once;
-use crate::emitted::stored::{Executable, Programs};
+use crate::emitted::stored::{Executable, ProgramId, Programs};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -16,6 +17,8 @@ const AT_APPROVAL: &str = "Office, on input File, after condition";
 #[derive(Serialize, Deserialize)]
 pub(super) struct Shared {
     upgrades: BTreeMap<String, Result<Upgrade, String>>,
+    /// The program of the tests of deadlines, and its upgrade.
+    pub(super) alarms: [ProgramId; 2],
 }
 
 pub(super) fn shared_programs() -> (Executable, Shared) {
@@ -23,7 +26,7 @@ pub(super) fn shared_programs() -> (Executable, Shared) {
         let mut originals = Originals::default();
         let upgrades =
             edits().map(|(name, edit)| (name.to_owned(), originals.upgrade(programs, &edit, false)));
-        Shared { upgrades: upgrades.into() }
+        Shared { upgrades: upgrades.into(), alarms: deadlines::add_programs(programs) }
     })
 }
 
