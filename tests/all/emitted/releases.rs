@@ -2,7 +2,7 @@
 
 use super::as_earlier;
 use super::judge::{MayRefuse, Reader, Source, Verdict};
-use super::stored::{Programs, copy, emit, files_in, output_of};
+use super::stored::{Executable, ProgramId, Programs, copy, emit, files_in, output_of};
 use serde_json::{Value, json};
 use std::fs;
 use std::ops::RangeInclusive;
@@ -12,9 +12,10 @@ use tempfile::TempDir;
 use verdi_driver::emission::Earlier;
 use verdi_tests::{root, shard_by};
 
-const LATEST: u32 = 5;
+const LATEST: u32 = 6;
 const FIRST_WITH_BACKUPS: u32 = 2;
 const FIRST_WITH_CLEAN_STOPS: u32 = 5;
+const FIRST_WITH_WAITS: u32 = 6;
 
 /// The system that each program declares.
 const SYSTEM: &str = "Stored";
@@ -38,6 +39,15 @@ fn unpack_archives() -> TempDir {
         output_of(Command::new("tar").arg("-xzf").arg(archive).current_dir(unpacked.path())).unwrap();
     }
     unpacked
+}
+
+/// Lets a program open a copy of a folder, and run on with some inputs. Returns its report.
+fn resume(executable: &Executable, program: ProgramId, original: &Path, inputs: &Value) -> Value {
+    let scratch = tempfile::tempdir().unwrap();
+    let folder = scratch.path().join("data");
+    copy(original, &folder);
+    fs::write(folder.join("inputs.json"), inputs.to_string()).unwrap();
+    executable.run(program, &folder).unwrap().parse().unwrap()
 }
 
 fn open_stored_data(cases: &[Case]) {
@@ -147,16 +157,55 @@ fn functions_that_a_release_has_stored_keep_their_meanings_in_swapped_branches()
     let executable = programs.build();
 
     for source in ["log", "snapshot", "stopped", "backup"] {
-        let report = |program| {
-            let scratch = tempfile::tempdir().unwrap();
-            let folder = scratch.path().join("data");
-            copy(&data.join(source), &folder);
-            fs::write(folder.join("inputs.json"), json!([["0", "Load"]]).to_string()).unwrap();
-            executable.run(program, &folder).unwrap().parse::<Value>().unwrap()
-        };
+        let report = |program| resume(&executable, program, &data.join(source), &json!([["0", "Load"]]));
 
         assert_eq!(report(upgraded)["outputs"], json!([{ "Loaded": { "sum": 42 } }]), "{source}");
         let refusal = report(plain)["outcomes"][0]["Refused"]["message"].to_string();
         assert!(refusal.contains("--upgrade-from"), "{source}: {refusal}");
     }
+}
+
+/// Requires that the stored handlers of a program still wait, and that each goes on once after the input
+/// `Open`. They add their numbers to `sums` fields.
+fn resume_waiting_handlers(name: &str, sums: usize) {
+    let unpacked = unpack_archives();
+    let text = source_of(name);
+    let mut programs = Programs::new();
+    let plain = programs.add(emit(&text, SYSTEM, None).unwrap(), "resume");
+    let mut upgrades = Vec::new();
+    for release in FIRST_WITH_WAITS..=LATEST {
+        let data = unpacked.path().join(format!("release-{release}/{name}"));
+        let modules = emit(&text, SYSTEM, Some(&read_crate(&data.join("src")))).unwrap();
+        upgrades.push((data, programs.add(modules, "resume")));
+    }
+
+    let executable = programs.build();
+    let inputs = json!([["0", "Load"], ["0", "Open"], ["0", "Load"]]);
+    let loaded = |sum: i64| json!({ "Loaded": { "sums": vec![sum; sums] } });
+    let expected = json!([loaded(0), loaded(42)]);
+    for (data, upgraded) in upgrades {
+        for source in ["log", "snapshot", "stopped", "backup"] {
+            let folder = data.join(source);
+            let report = resume(&executable, upgraded, &folder, &inputs);
+            assert_eq!(report["outputs"], expected, "{}, upgraded: {report}", folder.display());
+
+            // Only the handlers that wrote a journal can replay it.
+            let report = resume(&executable, plain, &folder, &inputs);
+            let has_journal = ["log", "snapshot"].contains(&source);
+            if !has_journal || report["outcomes"][0]["Refused"]["is_other_handlers"] != true {
+                assert_eq!(report["outputs"], expected, "{}, plain: {report}", folder.display());
+            }
+        }
+    }
+}
+
+#[test]
+fn handlers_that_a_release_has_left_waiting_go_on() {
+    resume_waiting_handlers("waiting", 3);
+}
+
+#[test]
+#[ignore = "long"]
+fn handlers_at_the_only_wait_of_a_release_go_on() {
+    resume_waiting_handlers("one_wait", 1);
 }

@@ -25,6 +25,8 @@ FIRST_RELEASE = {
     "persistent_cache": 4,
     "corrected": 4,
     "functions": 5,
+    "waiting": 6,
+    "one_wait": 6,
 }
 
 # The last release that can run a program, if a later one has made it an error.
