@@ -1,8 +1,9 @@
-//! A workflow is edited while its handlers wait and its timers are armed. The edit is deployed by an upgrade or
-//! a restore, and is taken back. In the end, every accepted claim must have been paid exactly once.
+//! A workflow is edited while its handlers wait and its timers are armed. The edit is deployed by an upgrade
+//! or a restore, and is taken back. In the end, every accepted claim must have been paid exactly once.
 //!
-//! A program may refuse an edit that is not harmless. It must then change no file, `verdic emit` must have named
-//! what does not fit, and the advice must work: an option, or letting the program before finish its claims.
+//! A program may refuse an edit that is not harmless. It must then change no file, `verdic emit` must have
+//! named what does not fit, and the advice must work: an option, or letting the program before finish its
+//! claims.
 
 mod changes;
 mod client;

@@ -168,8 +168,8 @@ impl Change {
         }
     }
 
-    /// Whether a node may still refuse it when all claims are closed. A loop always waits, and the fields of a
-    /// transformer never become empty.
+    /// Whether a node may still refuse it when all claims are closed. A loop always waits, and the fields of
+    /// a transformer never become empty.
     pub(super) fn may_be_impossible(self, old: &Workflow) -> bool {
         let ends_loop = old.intake == Intake::Loop && [RENAME_PROC, Self::RemoveLogged].contains(&self);
         ends_loop || matches!(self, Self::AddReliable | Self::RemoveReliable)

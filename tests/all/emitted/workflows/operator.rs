@@ -234,8 +234,8 @@ impl<'a> Operator<'a> {
         self.cluster.wait_for(&NODES)
     }
 
-    /// Gives an order. If the program refuses it, runs the advised command that suits the edit. Returns whether
-    /// the order was carried out.
+    /// Gives an order. If the program refuses it, runs the advised command that suits the edit. Returns
+    /// whether the order was carried out.
     fn insist(
         &mut self,
         order: &Value,

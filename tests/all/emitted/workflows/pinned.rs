@@ -1,4 +1,5 @@
-//! Edits that version 0.4.0 has accepted although they lost or repeated work, or has refused without a reason.
+//! Edits that version 0.4.0 has accepted although they lost or repeated work, or has refused without a
+//! reason.
 
 use super::changes::{Change, RENAME_INTERNAL_FIELD, RENAME_TIMER};
 use super::deadlines;
