@@ -1,5 +1,5 @@
-//! Where a waiting handler of one program goes on in another. `verdi-emit` compiles this file too, and so warns
-//! of exactly the waits that a node would refuse.
+//! Where a waiting handler of one program goes on in another. `verdi-emit` compiles this file too, to warn of
+//! the waits that a node would refuse.
 //!
 //! A wait goes on if the other program has it beyond doubt, with no variable that was not stored, and if nothing
 //! with an effect has moved across it. That would happen twice or never.

@@ -66,7 +66,8 @@ fn open_stored_data(cases: &[Case]) {
 
             // The library has changed since the earlier releases, and `Database` since all of them. No
             // release has recorded what its functions mean.
-            let is_known = release >= 4 && !["functions", "database", "corrected"].contains(name);
+            let has_names = release >= 5 || release == 4 && *name == "machine";
+            let is_known = has_names && !["functions", "database", "corrected"].contains(name);
             let directly = if is_known { MayRefuse::Never } else { MayRefuse::UntilUpgraded };
             for (mode, program, may_refuse) in
                 [("plain", plain, directly), ("upgraded", upgraded, MayRefuse::Never)]

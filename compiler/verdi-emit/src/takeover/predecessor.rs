@@ -58,13 +58,16 @@ impl Predecessor {
         new: &Side,
     ) -> Result<Successors, Refusal> {
         let old = Side::new(&self.module, earlier.modules(), "", &earlier.manifest.nodes);
-        let waits = StoredWaits::new(emitter, earlier, &old);
+        let waits = StoredWaits::new(emitter, earlier, &old, new);
         check_names(&earlier.changes.without(|name| waits.has(name)), &old, new)?;
         waits.check()?;
 
+        let mut notes = unnamed_fields(&earlier.changes, &old, new);
+        notes.extend(lost_transformer(&earlier.changes, &old, new));
+        notes.extend(waits.notes());
         Ok(Successors {
             modules: vec![(self.module.clone(), earlier.as_module())],
-            notes: [unnamed_fields(&earlier.changes, &old, new), waits.notes()].concat(),
+            notes,
             needs_carriers: false,
         })
     }
@@ -119,4 +122,24 @@ fn unnamed_fields(changes: &Changes, old: &Side, new: &Side) -> Vec<String> {
         }
     }
     notes
+}
+
+/// A note if durable fields of a transformer are gone, and no option names them.
+fn lost_transformer(changes: &Changes, old: &Side, new: &Side) -> Option<String> {
+    let kept = new.durable_fields();
+    let mut names = Vec::new();
+    for DurableField { kind, label, .. } in old.durable_fields().iter().filter(|field| !field.is_users) {
+        let is_kept = kept.iter().any(|it| it.kind == *kind && it.label == *label && !it.is_users);
+        if !is_kept && changes.fate(&[kind], label).0 == Fate::Kept {
+            names.push(format!("`{kind}.{label}`"));
+        }
+    }
+
+    (!names.is_empty()).then(|| {
+        format!(
+            "a transformer's fields are gone ({}), so nodes that have stored them will not start. Its \
+             guarantees depend on them, so keep the transformer in its place",
+            names.join(", ")
+        )
+    })
 }

@@ -2,11 +2,11 @@
 //!
 //! The emitter cannot see whether any handler waits. So it lists what a node would refuse.
 
-use super::types::Side;
+use super::types::{Constructor, Field, Side};
 use super::{Earlier, Refusal};
 use crate::Emitter;
 use crate::outline::{KindOutline, Outline, Place, TimerOutline};
-use crate::pairing::{Objection, Pairing, Renames};
+use crate::pairing::{Counterpart, Objection, Pairing, Renames};
 use verdi_hir::hir::PlaceRoot;
 use verdi_hir::visit::{TreeNode, preorder};
 
@@ -17,6 +17,7 @@ pub(super) struct StoredWaits<'e, 'a> {
     emitter: &'e Emitter<'a>,
     earlier: &'e Earlier,
     old_types: &'e Side,
+    new_types: &'e Side,
     old: Outline,
     new: Outline,
 }
@@ -27,9 +28,14 @@ pub(super) fn is_reboot_handler(name: &str) -> bool {
 }
 
 impl<'e, 'a> StoredWaits<'e, 'a> {
-    pub(super) fn new(emitter: &'e Emitter<'a>, earlier: &'e Earlier, old_types: &'e Side) -> Self {
+    pub(super) fn new(
+        emitter: &'e Emitter<'a>,
+        earlier: &'e Earlier,
+        old_types: &'e Side,
+        new_types: &'e Side,
+    ) -> Self {
         let old = earlier.manifest.outline.clone().unwrap_or_else(|| inferred(earlier, old_types));
-        Self { emitter, earlier, old_types, old, new: emitter.outline() }
+        Self { emitter, earlier, old_types, new_types, old, new: emitter.outline() }
     }
 
     /// Whether the earlier program has a wait, a variable of a wait, a timer or a kind's `on reboot` with a name.
@@ -108,9 +114,9 @@ impl<'e, 'a> StoredWaits<'e, 'a> {
             let new = self.new.kinds.get(kind);
             let pairing = Pairing { kind, stored, new, renames: &renames };
             for place in places(stored).filter(|place| !changes.discarded.contains(&place.name)) {
-                notes.extend(
-                    pairing.counterpart(&place.name).err().map(|objection| wait_note(place, objection)),
-                );
+                let found =
+                    pairing.counterpart(&place.name).and_then(|it| self.compare_types(kind, place, &it));
+                notes.extend(found.err().map(|objection| wait_note(place, objection)));
             }
 
             for (timer, _) in stored.timers.iter().filter(|(_, timer)| timer.period_us.is_none()) {
@@ -129,6 +135,37 @@ impl<'e, 'a> StoredWaits<'e, 'a> {
         }
         notes
     }
+
+    /// Objects if a variable has another type at the new place. As with fields, only a node compares what is
+    /// inside the declared types, because that depends on the values that it has stored.
+    fn compare_types(&self, kind: &str, stored: &Place, new: &Counterpart<'_>) -> Result<(), Objection> {
+        let variables = |types: &Side, place: &Place| {
+            let mut constructors = wait_constructors(types, kind).into_iter().flatten();
+            constructors.find(|it| it.label == place.name).map(|it| it.fields).unwrap_or_default()
+        };
+
+        let old_variables = variables(self.old_types, stored);
+        for (variable, source) in variables(self.new_types, new.place).iter().zip(&new.sources) {
+            if let Some(old) = old_variables.get(*source).filter(|old| !old.ty.is_similar(&variable.ty)) {
+                let name = old.label.trim_start_matches('#');
+                return Err(
+                    format!("its variable `{name}` is `{}`, and was `{}`", variable.ty, old.ty).into()
+                );
+            }
+        }
+        Ok(())
+    }
+}
+
+fn durable_fields(types: &Side, kind: &str) -> Vec<Field> {
+    let durable = types.kinds().into_iter().find(|it| it.label == kind).and_then(|it| it.durable);
+    durable.and_then(|ty| types.record(&ty)).map(|it| it.fields).unwrap_or_default()
+}
+
+/// A constructor for each place. `None` if the kind stores no waits.
+fn wait_constructors(types: &Side, kind: &str) -> Option<Vec<Constructor>> {
+    let waits = durable_fields(types, kind).into_iter().find(|field| field.label.ends_with("#waits"))?;
+    types.constructors(waits.ty.args.last()?)
 }
 
 fn wait_note(Place { name, .. }: &Place, Objection { reason, renaming }: Objection) -> String {
@@ -149,12 +186,10 @@ fn inferred(earlier: &Earlier, types: &Side) -> Outline {
     let is_logged = name.contains("logged(");
     let mut outline = Outline::default();
     for kind in types.kinds() {
-        let fields = kind.durable.and_then(|ty| types.record(&ty)).map(|it| it.fields).unwrap_or_default();
-        let waits = fields.iter().find(|field| field.label.ends_with("#waits"));
-        let constructors =
-            waits.and_then(|field| types.constructors(field.ty.args.last()?)).unwrap_or_default();
-        let names =
-            constructors.into_iter().map(|it| (it.label, it.fields.into_iter().map(|it| it.label).collect()));
+        let fields = durable_fields(types, &kind.label);
+        let waits = wait_constructors(types, &kind.label);
+        let labels = |it: &Constructor| it.fields.iter().map(|field| field.label.clone()).collect();
+        let names = waits.iter().flatten().map(|it| (it.label.clone(), labels(it)));
         let mut own = KindOutline::inferred(&kind.label, names);
 
         let timers = fields.iter().filter_map(|field| Some(field.label.split_once("#armed_")?.1));

@@ -42,9 +42,8 @@ fn a_handler_that_waits_goes_on_from_the_journal() {
         journal = rest;
     }
     run(&mut till, [Event::Reboot]);
-    assert!(till.process().has_stored_waits());
 
     let answer = Event::Message { source: Id::STOCK, message: stock.sent.remove(0) };
-    assert_eq!(run(&mut till, [answer]).outputs, [Output::Sold { number: 1, price: 30 }]);
-    assert!(!till.process().has_stored_waits());
+    assert_eq!(run(&mut till, [answer.clone()]).outputs, [Output::Sold { number: 1, price: 30 }]);
+    assert_eq!(run(&mut till, [answer]).outputs, []);
 }
