@@ -7,6 +7,7 @@ use std::fs;
 const TWINS: &str = "compiler/verdic/tests/cli/moved_lines/twins";
 const POOL: &str = "compiler/verdic/tests/cli/moved_lines/pool";
 const WRAPPED: &str = "compiler/verdic/tests/cli/moved_lines/wrapped";
+const TELLER: &str = "compiler/verdic/tests/cli/moved_lines/teller";
 const DATABASE: &str = "compiler/verdic/tests/system/services/saved";
 
 fn read(path: &str) -> String {
@@ -84,6 +85,16 @@ fn an_event_log_of_a_transformed_database_that_noticed_no_crashes_is_read() {
         ended.out,
         ended.err
     );
+}
+
+/// Version 0.3.0 wrote the logs. The client was killed twice in a transaction, and its pool has two
+/// connections.
+#[test]
+fn an_event_log_of_a_transformed_database_that_exceeds_the_pool_is_explained() {
+    let [program, app, db] = [".verdi", "_app.jsonl", "_db.jsonl"].map(|end| format!("{TELLER}{end}"));
+    let ended = verdic(&["trace", "check", &program, "--system", "Deployed", &app, &db]);
+    assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
+    assert!(ended.out.contains("143 events of 2 nodes"), "{}", ended.out);
 }
 
 #[test]
