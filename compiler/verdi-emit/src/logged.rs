@@ -1,5 +1,6 @@
 //! What the runtime needs to know of a system whose nodes survive a crash whole, as under `logged`.
 
+mod effects;
 mod flow;
 
 use crate::Emitter;

@@ -66,6 +66,20 @@ pub(crate) struct Place {
     pub(crate) variables: Vec<Variable>,
     /// Given for `sleep` and `within`. It is 0 if the duration is computed.
     pub(crate) timeout_us: Option<u64>,
+    /// The kind whose answer it waits for, if that is known.
+    pub(crate) callee: Option<String>,
+    /// The branches and loops around it, the outermost first.
+    pub(crate) blocks: Vec<Block>,
+}
+
+/// A branch or a loop. Some have the source of their pattern.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) enum Block {
+    Then,
+    Else,
+    Arm(String),
+    For(String),
+    Loop,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -84,7 +98,7 @@ impl KindOutline {
         let mut handlers: BTreeMap<String, Handler> = BTreeMap::new();
         for (name, fields) in constructors {
             let variables = fields.into_iter().map(|name| Variable { name, level: None }).collect();
-            let place = Place { name, variables, timeout_us: None };
+            let place = Place { name, variables, ..Place::default() };
             let handler = match place.name.split(", ").collect::<Vec<&str>>()[..] {
                 [only] => only,
                 // Under a transformer, no request waits for its guard.
@@ -135,7 +149,7 @@ impl Place {
     /// See [`Step::effect`].
     pub(crate) fn effect(&self) -> String {
         match (self.call(), self.awaited().as_str()) {
-            (Some(call), _) => format!("a call of `{call}`"),
+            (Some(call), _) => call_effect(&call),
             (None, "sleep") => "a `sleep`".to_owned(),
             (None, "condition") => "an `await until`".to_owned(),
             (None, _) => String::new(),
@@ -145,4 +159,8 @@ impl Place {
 
 pub(crate) fn is_spawn(name: &str) -> bool {
     name.starts_with("spawn ")
+}
+
+pub(crate) fn call_effect(call: &str) -> String {
+    format!("a call of `{call}`")
 }

@@ -2,10 +2,14 @@
 //! the waits that a node would refuse.
 //!
 //! A wait goes on if the other program has it beyond doubt, with no variable that was not stored, and if nothing
-//! with an effect has moved across it. That would happen twice or never.
+//! with an effect has moved across it. That would happen twice or never. `--rename` says which wait is meant.
+//! Only if it gives a wait its own name does it also accept what has moved.
 
-use crate::outline::{Handler, KindOutline, Place, Step, Variable, is_spawn};
+use crate::outline::{Block, Handler, KindOutline, Place, Step, Variable, is_spawn};
 use std::collections::BTreeMap;
+
+/// The variable with the elements that a `for` loop has yet to take.
+const REST_OF_LOOP: &str = "#left";
 
 /// The values of `--rename` between two programs. A wait is named as in [`Place::name`], a variable as
 /// `WAIT.variable`, and a timer as `Kind.timer`.
@@ -76,13 +80,19 @@ impl<'o> Pairing<'o> {
         let stored = stored.ok_or_else(|| "the earlier program has not described this wait".to_owned())?;
 
         let site = match self.renames.of(["", ""], name) {
-            Some(renamed) => chosen(stored, new, renamed)?,
-            None => {
-                let site = self.find(stored, new).ok_or_else(|| self.absence(stored, new))?;
-                moved_across(stored, site).map_or(Ok(site), Err)?
-            }
+            Some(renamed) => chosen(new, renamed)?,
+            None => self.find(stored, new).ok_or_else(|| self.absence(stored, new))?,
         };
-        Ok(Counterpart { place: site.place, sources: self.sources(stored, site)? })
+        if waits_for_something_else(stored.place, site.place) {
+            return Err(format!("`{}` waits for something else in the new program", site.place.name).into());
+        }
+
+        let is_forced = self.renames.forward.get(name).is_some_and(|renamed| renamed == name);
+        let objection = moved_across(stored, site).or_else(|| moved_elsewhere(stored, site));
+        if let Some(reason) = objection.filter(|_| !is_forced) {
+            return Err(reason.into());
+        }
+        Ok(Counterpart { place: site.place, sources: self.sources(stored, site, is_forced)? })
     }
 
     /// The stem of a stored place, with the new name of its timer.
@@ -104,7 +114,7 @@ impl<'o> Pairing<'o> {
         }
 
         let stem = self.stem(stored.place);
-        let mut old = Vec::from_iter(sites(self.stored).filter(|site| self.stem(site.place) == stem));
+        let old = Vec::from_iter(sites(self.stored).filter(|site| self.stem(site.place) == stem));
         let mut new = Vec::from_iter(sites(new).filter(|site| site.place.stem() == stem));
         if is_spawn(&stem) || old.len() == 1 && new.len() == 1 {
             return new.pop();
@@ -115,17 +125,20 @@ impl<'o> Pairing<'o> {
         }
 
         // Among equal paths, the source decides, and never the numbers: first that of the handler, then that of
-        // the wait, and then what comes before or after it.
+        // the wait, and then what comes before and after it.
         let is_twin = |site: &&Site<'_>| site.handler.code == stored.handler.code && site.at == stored.at;
         if let Some(twin) = only(&old, is_twin).and(only(&new, is_twin)) {
             return Some(twin);
         }
-        old.retain(|site| site.step().code == stored.step().code);
-        new.retain(|site| site.step().code == stored.step().code);
-        let contexts: [fn(&Site<'o>) -> Vec<&'o Step>; 3] = [|_| Vec::new(), Site::before, Site::after];
-        contexts.into_iter().find_map(|context| {
-            let wanted = codes(&context(&stored));
-            let is_alike = |site: &&Site<'o>| codes(&context(site)) == wanted;
+        let keys: [fn(&Site<'o>) -> [Vec<u64>; 2]; 4] = [
+            |site| [vec![site.step().code], Vec::new()],
+            |site| [vec![site.step().code], codes(&site.before())],
+            |site| [vec![site.step().code], codes(&site.after())],
+            |site| [codes(&site.before()), codes(&site.after())],
+        ];
+        keys.into_iter().find_map(|key| {
+            let wanted = key(&stored);
+            let is_alike = |site: &&Site<'o>| key(site) == wanted;
             only(&old, is_alike).and(only(&new, is_alike))
         })
     }
@@ -146,7 +159,7 @@ impl<'o> Pairing<'o> {
     }
 
     /// See [`Counterpart::sources`].
-    fn sources(&self, stored: Site<'o>, new: Site<'o>) -> Result<Vec<usize>, Objection> {
+    fn sources(&self, stored: Site<'o>, new: Site<'o>, is_forced: bool) -> Result<Vec<usize>, Objection> {
         let owners = [stored.place.name.as_str(), &new.place.name];
         let stored_name =
             |variable: &'o Variable| self.renames.of(owners, &variable.name).unwrap_or(bare(variable));
@@ -163,7 +176,8 @@ impl<'o> Pairing<'o> {
             let needed = positions(new.place, |it| is_namesake(bare(it), it));
 
             // Variables of one name are told apart by their order, which other code may have changed.
-            let is_clear = offered.len() == needed.len() && (needed.len() == 1 || has_same_past);
+            let keeps_order = has_same_past || is_forced || bare(wanted) == REST_OF_LOOP;
+            let is_clear = offered.len() == needed.len() && (needed.len() == 1 || keeps_order);
             match offered.iter().zip(&needed).find(|(_, position)| **position == at) {
                 Some((source, _)) if is_clear => sources.push(*source),
                 _ => return Err(missing_variable(stored.place, new.place, wanted, offered.is_empty())),
@@ -173,16 +187,17 @@ impl<'o> Pairing<'o> {
     }
 }
 
-/// The wait that `--rename` names. The answer or the deadline that the stored one waits for must suit it.
-fn chosen<'o>(stored: Site<'o>, new: &'o KindOutline, name: &str) -> Result<Site<'o>, Objection> {
+/// The wait that `--rename` names.
+fn chosen<'o>(new: &'o KindOutline, name: &str) -> Result<Site<'o>, Objection> {
     let site = sites(new).find(|site| site.place.name == name);
-    let site = site.ok_or_else(|| format!("the new program has no wait `{name}`"))?;
-    let awaited = site.place.awaited();
-    let is_particular = site.place.call().is_some() || awaited == "sleep";
-    if is_particular && awaited != stored.place.awaited() && !stored.place.is_nameless() {
-        return Err(format!("`{name}` waits for something else").into());
-    }
-    Ok(site)
+    site.ok_or_else(|| format!("the new program has no wait `{name}`").into())
+}
+
+/// Whether the answer or the deadline that a stored wait expects would not end the new one.
+fn waits_for_something_else(stored: &Place, new: &Place) -> bool {
+    let is_particular = new.call().is_some() || new.awaited() == "sleep";
+    let has_other_callee = stored.callee.is_some() && stored.callee != new.callee;
+    is_particular && !stored.is_nameless() && (new.awaited() != stored.awaited() || has_other_callee)
 }
 
 fn missing_variable(stored: &Place, new: &Place, wanted: &Variable, is_absent: bool) -> Objection {
@@ -204,7 +219,7 @@ fn missing_variable(stored: &Place, new: &Place, wanted: &Variable, is_absent: b
 }
 
 /// An objection if an effect has moved from one side of a wait to the other.
-fn moved_across(stored: Site<'_>, new: Site<'_>) -> Option<Objection> {
+fn moved_across(stored: Site<'_>, new: Site<'_>) -> Option<String> {
     let sides = [stored.before(), stored.after(), new.before(), new.after()];
     for step in sides[..2].iter().flatten().filter(|step| !step.effect.is_empty()) {
         // A statement may have been edited on its way, or have changed places with a similar one.
@@ -215,14 +230,43 @@ fn moved_across(stored: Site<'_>, new: Site<'_>) -> Option<Objection> {
                 sides.each_ref().map(|side| side.iter().filter(is_alike).count());
 
             if is_before < was_before && is_after > was_after {
-                return Some(format!("{} has moved after it, and would happen twice", step.effect).into());
+                return Some(format!("{} has moved after it, and would happen twice", step.effect));
             }
             if is_after < was_after && is_before > was_before {
-                return Some(format!("{} has moved before it, and would be skipped", step.effect).into());
+                return Some(format!("{} has moved before it, and would be skipped", step.effect));
             }
         }
     }
     None
+}
+
+/// An objection if a wait is in another branch or loop, or if an effect that followed it is in another branch.
+fn moved_elsewhere(stored: Site<'_>, new: Site<'_>) -> Option<String> {
+    stored.handler.code?;
+    let loops = |site: Site<'_>| {
+        site.place.blocks.iter().filter(|block| matches!(block, Block::For(_) | Block::Loop)).count()
+    };
+    if loops(new) < loops(stored) {
+        return Some("a loop around it is gone, so the remaining rounds would be skipped".to_owned());
+    }
+    // A handler may leave a branch, but it has not passed the test of a new one.
+    let mut blocks = stored.place.blocks.iter();
+    if !new.place.blocks.iter().all(|block| blocks.any(|it| it == block)) {
+        return Some("it is in another branch or loop".to_owned());
+    }
+
+    let count =
+        |steps: &mut dyn Iterator<Item = &Step>, effect: &str| steps.filter(|it| it.effect == effect).count();
+    let elsewhere = |site: Site<'_>, effect: &str| {
+        let on_path = [site.before(), vec![site.step()], site.after()].concat();
+        count(&mut site.handler.steps.iter(), effect) - count(&mut on_path.into_iter(), effect)
+    };
+    let is_lost = |effect: &&String| {
+        let [was_after, is_after] = [stored, new].map(|site| count(&mut site.after().into_iter(), effect));
+        !effect.is_empty() && is_after < was_after && elsewhere(new, effect) > elsewhere(stored, effect)
+    };
+    let lost = stored.after().into_iter().map(|step| &step.effect).find(is_lost)?;
+    Some(format!("{lost} has moved to another branch, and would be skipped"))
 }
 
 impl<'o> Site<'o> {

@@ -33,7 +33,7 @@ FIRST_RELEASE = {
 LAST_RELEASE = {"corrected": 4}
 
 # The first release that runs the model of a service only with `--model`.
-FIRST_RELEASE_WITH_MODEL = 6
+FIRST_RELEASE_WITH_MODEL = 7
 
 # Pairs of a node and an input. A snapshot has the first number, and the log after it has the second.
 INPUTS = [["0", {"Save": {"n": 40}}], ["0", {"Save": {"n": 2}}]]

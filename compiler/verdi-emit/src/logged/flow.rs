@@ -1,25 +1,27 @@
 //! The order of the waits and effects in each handler that waits, read from the code as it is written.
 
 use super::as_written;
+use super::effects::{Effects, change_effect, effect};
 use crate::Emitter;
 use crate::fingerprint::hash;
+use crate::forms::bound_variables;
 use crate::handlers::without_layout;
-use crate::outline::{Handler, Place, Step, Variable};
+use crate::outline::{Block, Handler, Place, Step, Variable};
 use crate::waits::stored_name;
 use std::collections::{BTreeMap, BTreeSet};
-use verdi_core::Durability;
 use verdi_diagnostics::Span;
 use verdi_hir::hir::{
-    Condition, CtorRef, Expr, ExprKind, Kind, KindId, Label, PlaceRoot, ProcId, Stmt, StmtKind, Wait,
+    Code, Condition, Expr, ExprKind, Kind, KindId, Label, PlaceRoot, Proc, ProcId, Stmt, StmtKind, Wait,
     WaitFor, WaitPlace,
 };
-use verdi_hir::visit::{TreeNode, Visitor, preorder};
+use verdi_hir::visit::Visitor;
 
 /// The steps after which control may be at some point. It is empty if control never gets there.
 type Frontier = Vec<usize>;
 
 struct Flow<'e, 'a> {
     emitter: &'e Emitter<'a>,
+    id: KindId,
     kind: &'a Kind,
     /// The places that no step has yet, by the waits that lead to them. The first one comes last.
     places: BTreeMap<Vec<Span>, Vec<&'a WaitPlace>>,
@@ -27,8 +29,11 @@ struct Flow<'e, 'a> {
     /// The source of the handler, and of the procs that it awaits.
     source: String,
     frontier: Frontier,
-    /// The waits for the procs around the current code.
+    /// The handler or the proc that is being followed.
+    code: Option<&'a Code>,
+    /// The waits for the procs around the current code, and the branches and loops around it.
     awaiting: Vec<Span>,
+    blocks: Vec<Block>,
     /// Where the current proc has returned, and where the scopes around the current code were left.
     returns: Frontier,
     scopes: Vec<(Label, Frontier)>,
@@ -36,27 +41,33 @@ struct Flow<'e, 'a> {
 
 /// The handlers and spawned procs that wait in a kind of the innermost system.
 pub(super) fn handlers(emitter: &Emitter<'_>, id: KindId) -> Vec<Handler> {
-    let Some(written) = &emitter.innermost().written else { return Vec::new() };
+    let system = emitter.innermost();
+    let Some(written) = &system.written else { return Vec::new() };
     let kind = &written.members.kinds[id];
-    let mut flow = Flow::new(emitter, kind);
+    let mut flow = Flow::new(emitter, id, kind);
     for place in written.places.0.iter().rev().filter(|place| place.kind == id) {
         flow.places.entry(place.levels.iter().map(|level| level.span).collect()).or_default().push(place);
     }
 
     let mut handlers = Vec::new();
+    let mut spawners = Vec::new();
     let calls =
         written.members.calls.iter().filter(|call| call.kind == id).map(|call| (call.span, &call.code));
     for (head, code) in kind.handlers.iter().map(|handler| (handler.span, &handler.code)).chain(calls) {
         flow.begin(head);
-        flow.run(&code.body);
+        flow.run(code);
         handlers.extend(flow.finish());
+        spawners.push((head, Effects::of(system, id, &code.body)));
     }
 
-    for (proc, first_wait) in written.members.spawned_procs(id) {
+    let threads = Vec::from_iter(written.members.spawned_procs(id));
+    spawners.extend(threads.iter().map(|(proc, _)| (proc.span, Effects::of(system, id, &proc.code.body))));
+    for (proc, first_wait) in threads {
         flow.begin(proc.span);
+        flow.add_past(proc, &spawners);
         flow.awaiting.push(proc.span);
         flow.add_wait(proc.span, first_wait);
-        flow.run(&proc.code.body);
+        flow.run(&proc.code);
         flow.awaiting.clear();
         handlers.extend(flow.finish());
     }
@@ -64,15 +75,18 @@ pub(super) fn handlers(emitter: &Emitter<'_>, id: KindId) -> Vec<Handler> {
 }
 
 impl<'e, 'a> Flow<'e, 'a> {
-    fn new(emitter: &'e Emitter<'a>, kind: &'a Kind) -> Self {
+    fn new(emitter: &'e Emitter<'a>, id: KindId, kind: &'a Kind) -> Self {
         Self {
             emitter,
+            id,
             kind,
             places: BTreeMap::new(),
             steps: Vec::new(),
             source: String::new(),
             frontier: Vec::new(),
+            code: None,
             awaiting: Vec::new(),
+            blocks: Vec::new(),
             returns: Vec::new(),
             scopes: Vec::new(),
         }
@@ -91,18 +105,19 @@ impl<'e, 'a> Flow<'e, 'a> {
     /// The handler so far, if it waits.
     fn finish(&mut self) -> Option<Handler> {
         let steps = std::mem::take(&mut self.steps);
-        steps
-            .iter()
-            .any(|step| step.place.is_some())
-            .then(|| Handler { code: Some(hash(&self.source)), steps })
+        let waits = steps.iter().any(|step| step.place.is_some());
+        waits.then(|| Handler { code: Some(hash(&self.source)), steps })
     }
 
     /// Follows the body of a handler, or of a proc that is awaited.
-    fn run(&mut self, body: &Expr) {
-        self.source += &self.text(body.span);
-        let outer = std::mem::take(&mut self.returns);
-        self.visit_expr(body);
-        let returns = std::mem::replace(&mut self.returns, outer);
+    fn run(&mut self, code: &'a Code) {
+        self.source += &self.text(code.body.span);
+        let outer_code = self.code.replace(code);
+        let outer_returns = std::mem::take(&mut self.returns);
+        self.visit_expr(&code.body);
+
+        self.code = outer_code;
+        let returns = std::mem::replace(&mut self.returns, outer_returns);
         self.join(returns);
     }
 
@@ -111,6 +126,29 @@ impl<'e, 'a> Flow<'e, 'a> {
             let follows = std::mem::replace(&mut self.frontier, vec![self.steps.len()]);
             self.steps.push(Step { follows, ..step });
         }
+    }
+
+    fn add_effects(&mut self, effects: impl IntoIterator<Item = String>, code: u64) {
+        for effect in effects {
+            self.add(Step { effect, code, ..Step::default() });
+        }
+    }
+
+    /// Lets a thread begin with the effects of the other threads that start it. It must not repeat these.
+    fn add_past(&mut self, proc: &Proc, spawners: &[(Span, Effects<'_>)]) {
+        let mut past = BTreeSet::new();
+        for (head, effects) in spawners {
+            if *head != proc.span && effects.spawned.iter().any(|id| self.kind.procs[*id].span == proc.span) {
+                past.extend(effects.all.iter().cloned());
+            }
+        }
+        self.add_effects(past, 0);
+    }
+
+    /// Adds the effects of a proc that is called or spawned, and of the threads that it starts.
+    fn add_effects_of(&mut self, proc: ProcId, call: Span) {
+        let effects = Effects::of(self.emitter.innermost(), self.id, &self.kind.procs[proc].code.body);
+        self.add_effects(effects.with_threads(), hash(&self.text(call)));
     }
 
     /// Lets other paths meet the current one.
@@ -123,13 +161,19 @@ impl<'e, 'a> Flow<'e, 'a> {
         }
     }
 
+    fn visit_block(&mut self, block: Block, code: &Expr) {
+        self.blocks.push(block);
+        self.visit_expr(code);
+        self.blocks.pop();
+    }
+
     /// Follows branches of which one runs. `None` is one without code.
-    fn branch<'b>(&mut self, branches: impl IntoIterator<Item = Option<&'b Expr>>) {
+    fn branch<'b>(&mut self, branches: impl IntoIterator<Item = Option<(Block, &'b Expr)>>) {
         let start = std::mem::take(&mut self.frontier);
         let mut ends = Vec::new();
         for branch in branches {
             self.frontier.clone_from(&start);
-            branch.into_iter().for_each(|code| self.visit_expr(code));
+            branch.into_iter().for_each(|(block, code)| self.visit_block(block, code));
             ends.append(&mut self.frontier);
         }
         self.join(ends);
@@ -148,58 +192,41 @@ impl<'e, 'a> Flow<'e, 'a> {
             variables.push(Variable { name: name.to_string(), level });
         }
 
-        let place = Place { name: stored_name(variant).to_owned(), variables, timeout_us: wait.timeout_us };
+        let members = as_written(self.emitter.innermost());
+        let callee = match wait.until {
+            WaitFor::Answer(call) | WaitFor::Answers(call, _) => {
+                Some(members.kinds[members.calls[call as usize].kind].name.to_string())
+            }
+            WaitFor::Proc(_) | WaitFor::Condition | WaitFor::Step => None,
+        };
+        let place = Place {
+            name: stored_name(variant).to_owned(),
+            variables,
+            timeout_us: wait.timeout_us,
+            callee,
+            blocks: self.blocks.clone(),
+        };
         let code = hash(&path.iter().map(|span| self.text(*span)).collect::<String>());
         self.add(Step { follows: Vec::new(), effect: place.effect(), code, place: Some(place) });
     }
 
-    /// Adds the effects of a proc that does not wait, with those of the procs that it calls.
-    fn add_effects_of(&mut self, proc: ProcId, call: Span) {
-        let mut effects = BTreeSet::new();
-        let (mut open, mut called) = (vec![proc], BTreeSet::from([proc]));
-        while let Some(proc) = open.pop() {
-            let mut spawned = BTreeSet::new();
-            preorder(&self.kind.procs[proc].code.body, |node| match node {
-                TreeNode::Stmt(stmt) => {
-                    effects.extend(self.effect(stmt));
-                    if let StmtKind::Spawn { call, .. } = &stmt.kind {
-                        spawned.insert(call.span);
-                    }
-                }
-                TreeNode::Expr(Expr { kind: ExprKind::CallProc(id, _), span, .. })
-                    if !spawned.contains(span) =>
-                {
-                    open.extend(called.insert(*id).then_some(*id));
-                }
-                _ => {}
-            });
+    /// The changes of variables in a statement. A variable that hides another one counts as a change of that.
+    fn changes_of_variables(&self, stmt: &Stmt) -> Vec<String> {
+        let Some(Code { locals, .. }) = self.code else { return Vec::new() };
+        let mut changed = Vec::new();
+        match &stmt.kind {
+            StmtKind::Assign(place, _) | StmtKind::Update(place, ..) => {
+                changed.extend(if let PlaceRoot::Local(local) = place.root { Some(local) } else { None });
+            }
+            StmtKind::Let(pattern, _) => {
+                bound_variables(pattern, &mut changed);
+                changed.retain(|own| locals.iter().any(|(id, it)| id < *own && it.name == locals[*own].name));
+            }
+            _ => {}
         }
 
-        let code = hash(&self.text(call));
-        effects.into_iter().for_each(|effect| self.add(Step { effect, code, ..Step::default() }));
-    }
-
-    /// See [`Step::effect`]. An output that comes twice or never loses no work.
-    fn effect(&self, stmt: &Stmt) -> Option<String> {
-        let system = self.emitter.innermost();
-        let timer = |timer: &u32| &as_written(system).timers[*timer as usize].name;
-        Some(match &stmt.kind {
-            StmtKind::Assign(place, _) | StmtKind::Update(place, ..) => {
-                let PlaceRoot::Field(field) = place.root else { return None };
-                let field = Some(&self.kind.fields[field]).filter(|it| it.durability != Durability::Ghost)?;
-                format!("a change of `{}`", field.name.trim_start_matches(verdi_core::HIDDEN))
-            }
-            StmtKind::Send(message, _) | StmtKind::Broadcast(message, _) => match message.kind {
-                ExprKind::Make(CtorRef::Message(at), _) => {
-                    format!("the message `{}`", system.members.messages.get(at as usize)?.name)
-                }
-                _ => "a message".to_owned(),
-            },
-            StmtKind::Spawn { proc, .. } => format!("`spawn {}`", self.kind.procs[*proc].name),
-            StmtKind::Start(at) => format!("`start {}`", timer(at)),
-            StmtKind::Stop(at) => format!("`stop {}`", timer(at)),
-            _ => return None,
-        })
+        let names = changed.into_iter().map(|local| &locals[local].name);
+        names.filter(|name| !verdi_core::is_hidden(name)).map(|name| change_effect(name)).collect()
     }
 }
 
@@ -208,11 +235,12 @@ impl Visitor for Flow<'_, '_> {
         match &e.kind {
             ExprKind::If(Condition::Expr(test) | Condition::Let(_, test), then, otherwise) => {
                 self.visit_expr(test);
-                self.branch([Some(&**then), otherwise.as_deref()]);
+                self.branch([Some((Block::Then, &**then)), otherwise.as_deref().map(|it| (Block::Else, it))]);
             }
             ExprKind::Match(value, arms) => {
                 self.visit_expr(value);
-                self.branch(arms.iter().map(|arm| Some(&arm.body)));
+                let arms = arms.iter().map(|arm| Some((Block::Arm(self.text(arm.pattern.span)), &arm.body)));
+                self.branch(Vec::from_iter(arms));
             }
             ExprKind::Scope(label, body) => {
                 self.scopes.push((*label, Vec::new()));
@@ -227,7 +255,7 @@ impl Visitor for Flow<'_, '_> {
             ExprKind::Wait(Wait { until: WaitFor::Proc(proc), .. }, _) => {
                 self.walk_expr(e);
                 self.awaiting.push(e.span);
-                self.run(&self.kind.procs[*proc].code.body);
+                self.run(&self.kind.procs[*proc].code);
                 self.awaiting.pop();
             }
             ExprKind::Wait(wait, _) => {
@@ -241,13 +269,14 @@ impl Visitor for Flow<'_, '_> {
     /// The end of the body of a loop leads to the code after the loop, by way of further rounds.
     fn visit_stmt(&mut self, stmt: &Stmt) {
         match &stmt.kind {
-            StmtKind::For(_, source, body) => {
+            StmtKind::For(pattern, source, body) => {
                 self.visit_expr(source);
-                self.branch([Some(body), None]);
+                self.branch([Some((Block::For(self.text(pattern.span)), body)), None]);
             }
-            // The thread has its own steps.
-            StmtKind::Spawn { call, .. } if matches!(call.kind, ExprKind::CallProc(..)) => {
-                self.walk_expr(call)
+            StmtKind::Loop(body) => self.visit_block(Block::Loop, body),
+            StmtKind::Spawn { proc, call, .. } => {
+                self.walk_expr(call);
+                self.add_effects_of(*proc, call.span);
             }
             StmtKind::Return(_) => {
                 self.walk_stmt(stmt);
@@ -261,8 +290,10 @@ impl Visitor for Flow<'_, '_> {
             _ => self.walk_stmt(stmt),
         }
 
-        if let Some(effect) = self.effect(stmt) {
-            self.add(Step { effect, code: hash(&self.text(stmt.span)), ..Step::default() });
+        let mut effects = self.changes_of_variables(stmt);
+        effects.extend(effect(self.emitter.innermost(), self.kind, stmt));
+        if !effects.is_empty() {
+            self.add_effects(effects, hash(&self.text(stmt.span)));
         }
     }
 }

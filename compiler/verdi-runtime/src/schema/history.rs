@@ -68,7 +68,7 @@ impl History {
         renames
     }
 
-    /// Whether the operator has given up those waits with a stored name that cannot go on.
+    /// Whether the operator has given up the waits with a stored name.
     pub(super) fn discards_wait(&self, name: &str) -> bool {
         let first = self.steps.first().filter(|_| !self.is_going_back).map(|step| &step.changes);
         first.into_iter().chain([&self.given]).any(|changes| changes.discarded.iter().any(|it| it == name))

@@ -92,6 +92,11 @@ impl<'a> Threads<'a, '_> {
         for [ticket, wait] in stored.parts().iter().filter_map(|entry| entry.parts().as_array()) {
             let wait = if wait.ty.form == Form::Enum { &wait.parts()[0] } else { wait };
             let name = wait.ty.constructor_name();
+            if history.discards_wait(name) {
+                encoder.note_discarded(name.to_owned(), 1);
+                continue;
+            }
+
             let counterpart = counterparts.entry(name).or_insert_with(|| pairing.counterpart(name)).as_ref();
             let written = counterpart.map_err(Objection::clone).and_then(|counterpart| {
                 Ok((counterpart.place, encode_wait(encoder, wait, counterpart, wanted.and_then(wait_type))?))
@@ -104,7 +109,6 @@ impl<'a> Threads<'a, '_> {
                     converted.held.extend(place.timer().map(str::to_owned));
                     converted.deadlines.waits.insert(ticket, self.times(ticket, place, &restarted));
                 }
-                Err(_) if history.discards_wait(name) => encoder.note_discarded(name.to_owned(), 1),
                 Err(Objection { reason, renaming }) => {
                     let misfit = Misfit { reason, values: 1, new_name: None, remedy: Remedy::Finish };
                     encoder.losses.misfits.add_wait(name, misfit, renaming);

@@ -2,6 +2,7 @@
 
 mod extern_machines;
 mod refusals;
+mod waits;
 
 use crate::{Folder, verdic};
 
