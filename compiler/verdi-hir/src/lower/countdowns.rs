@@ -137,8 +137,9 @@ impl<'a> FunctionBuilder<'_, 'a> {
 
     /// At a reboot: lets `late` count from now for what has become due while the node was down.
     pub(super) fn forgive_lateness(&mut self, span: Span, kind: KindId) {
-        let countdown_ty = self.lowering.countdown_ty();
         for field in self.lowering.kept_countdowns(kind) {
+            // A type that nothing needs would change the number that identifies an emitted protocol.
+            let countdown_ty = self.lowering.countdown_ty();
             let ty = self.lowering.core.kinds[kind].fields[field].ty;
             let Ty::Map(key_ty, _) = *self.lowering.core.types.get(ty) else { continue };
             let entry_ty = self.lowering.tuple(vec![key_ty, countdown_ty]);
