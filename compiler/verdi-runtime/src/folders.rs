@@ -359,6 +359,11 @@ impl<D: Disk> Folders<D> {
         self.contents.others.get(node).map(|seen| seen.mark)
     }
 
+    /// Whether it has met a node. A restored folder knows the first mark of each without that.
+    pub(crate) fn has_met(&self, node: &str) -> bool {
+        self.mark_of(node).is_some_and(|mark| mark != first_mark(self.contents.marks.backup, node))
+    }
+
     /// The number of logics that the program of a node shared with this one when it was last seen.
     pub(crate) fn logics_of(&self, node: &str) -> usize {
         self.contents.others.get(node).map_or(0, |seen| seen.logics)

@@ -28,6 +28,7 @@ use crate::cluster::{Cluster, Place, Transport};
 use crate::disk::Folder;
 use crate::engine::{self, Action, Counters, Engine, PacketOf, Refusal, Stop};
 use crate::events::{EventLog, Rotated};
+use crate::folders::Folders;
 use crate::journal::{Journal, JournalError, Opened};
 use crate::net::handshake::{Introduction, Party, UNKNOWN};
 use crate::net::nonces::Dialled;
@@ -190,6 +191,7 @@ async fn run<P: Process>(
     };
 
     let folder = data_folder(&place)?;
+    check_spares::<P>(&cluster, &folder)?;
     let Opened { node, journal, fresh } = match runs_extern_code && process::is_plain_extern::<P>(me) {
         true => Journal::open_extern(folder.clone(), &cluster.name, me, seed()?)?,
         false => open_journal::<P>(&folder, &cluster.name, me)?,
@@ -267,6 +269,18 @@ async fn run<P: Process>(
         log.close(&mut engine);
     }
     ended
+}
+
+/// Checks that no node is marked as spare that has taken part. This one would go on without it.
+fn check_spares<P: Process>(cluster: &Cluster, folder: &Folder) -> Result<()> {
+    let folders = Folders::inspect(folder.clone())?;
+    for (name, place) in P::Node::NAMES.iter().zip(&cluster.nodes) {
+        anyhow::ensure!(
+            !place.spare || !folders.has_met(name),
+            "{name} has run, but is marked as spare: remove its `spare = true` from all cluster files"
+        );
+    }
+    Ok(())
 }
 
 fn open_journal<P: Process>(folder: &Folder, cluster: &str, me: P::Node) -> Result<Opened<P, Folder>> {

@@ -36,7 +36,7 @@ const BYTES_MAX: u64 = 2 << 30;
 pub(crate) struct EmittedArgs {
     /// Folder of the crate that `verdic emit` wrote
     #[arg(value_name = "DIR")]
-    folder: PathBuf,
+    pub(crate) folder: PathBuf,
     /// State machine to check client histories against, such as `kv_raft.verdi:KV`
     ///
     /// MACHINE has the same syntax as in `verdic history --as`. Without this option, `--traces` is implied.

@@ -43,6 +43,17 @@ fn a_spare_node_takes_part_only_after_its_mark_is_removed() {
 }
 
 #[test]
+fn a_node_does_not_start_if_one_that_has_run_is_marked_as_spare() {
+    let mut nodes = Running::start("");
+    nodes.stop(0).unwrap();
+    nodes.cluster.nodes[2].spare = true;
+
+    let served = verdi_runtime::serve::serve_until::<Store>(nodes.cluster.clone(), Server(0), async {});
+    let error = served.unwrap_err().to_string();
+    assert!(error.contains("Server[2] has run, but is marked as spare"), "{error}");
+}
+
+#[test]
 fn a_spare_node_that_is_up_does_not_hold_up_a_new_cluster() {
     let mut nodes = Running::start_some("", &[]);
     nodes.cluster.nodes[2].spare = true;

@@ -3,7 +3,7 @@
 use super::{applied, broken_variant, heading, unchecked_faults};
 use crate::session::{Overrides, Session};
 use verdi_diagnostics::{Diagnostic, Severity, Span, codes};
-use verdi_hir::hir::{Check, ExprKind, System, Transformer, WaitFor};
+use verdi_hir::hir::{Check, ExprKind, Kind, System, Transformer, WaitFor};
 use verdi_hir::known;
 use verdi_hir::visit::{TreeNode, preorder};
 
@@ -45,6 +45,8 @@ pub struct Objections {
     pub errors: Vec<Diagnostic>,
     /// The systems that the user could name, each after what it is for, as in `to deploy it as it is`.
     pub systems: Vec<(&'static str, String)>,
+    /// The library services that are neither extern nor meant as models.
+    pub services: Vec<String>,
 }
 
 /// `None` if the system of a check may be deployed, or if lowering reports an error in it.
@@ -62,6 +64,10 @@ pub fn objections(session: &Session, check: &Check, choices: &Choices<'_>) -> Op
     }
     errors.extend(doubts);
 
+    let modelled = deployed.modelled_services(choices);
+    let services = Vec::from_iter(modelled.iter().map(|kind| kind.name.to_string()));
+    let can_be_named = can_be_named && deployed.endless_waits(&services).iter().all(|wait| !wait.is_extern);
+
     let mut systems = Vec::new();
     if !errors.is_empty() && !choices.is_system_named {
         let checked = checked_system(session, check);
@@ -71,8 +77,14 @@ pub fn objections(session: &Session, check: &Check, choices: &Choices<'_>) -> Op
         systems.extend(can_be_named.then(|| ("to deploy it as it is", check.subject_text.to_string())));
     }
 
-    errors.extend(deployed.modelled_services(choices));
-    (!errors.is_empty()).then_some(Objections { errors, systems })
+    errors.extend(modelled.into_iter().map(only_a_model));
+    (!errors.is_empty()).then_some(Objections { errors, systems, services })
+}
+
+fn only_a_model(Kind { name, span, .. }: &Kind) -> Diagnostic {
+    Diagnostic::error(codes::V0769, *span, format!("`{name}` is only a model of a service"))
+        .note(format!("to call the real service from your own code, add `--extern {name}`"))
+        .note(format!("to run the model, which connects to nothing, add `--model {name}`"))
 }
 
 /// An error if the file says that the system of a check is broken, and one if no check covers its faults.
@@ -132,24 +144,20 @@ impl<'a> Deployed<'a> {
         .collect()
     }
 
-    /// An error for each instance of a library service about which the user has not decided.
-    fn modelled_services(&self, choices: &Choices<'_>) -> Vec<Diagnostic> {
+    /// The instances of library services about which the user has not decided.
+    fn modelled_services(&self, choices: &Choices<'_>) -> Vec<&'a Kind> {
         let members = &self.innermost.members;
         let is_of_service = |span: Span| self.session.files.name(span.file).contains(known::services::FOLDER);
 
-        let mut errors = Vec::new();
+        let mut kinds = Vec::new();
         for (id, kind) in &members.kinds {
             let name = kind.name.as_str();
             let is_decided = choices.extern_kinds.iter().chain(choices.model_kinds).any(|it| it == name);
             if !is_decided && members.calls.iter().any(|call| call.kind == id && is_of_service(call.span)) {
-                let message = format!("`{name}` is only a model of a service");
-                let error = Diagnostic::error(codes::V0769, kind.span, message)
-                    .note(format!("to call the real service from your own code, add `--extern {name}`"))
-                    .note(format!("to run the model, which connects to nothing, add `--model {name}`"));
-                errors.push(error);
+                kinds.push(kind);
             }
         }
-        errors
+        kinds
     }
 
     /// The waits for an answer that one lost packet blocks forever.

@@ -69,6 +69,11 @@ impl Earlier {
         &self.manifest.extern_kinds
     }
 
+    /// Whether its `torture` would run the user's code, as in the releases up to 0.4.0.
+    pub fn tortures_extern_code(&self) -> bool {
+        self.manifest.outline.is_none() && !self.manifest.extern_kinds.is_empty()
+    }
+
     /// Whether two folders have the same crate.
     pub fn is_same_crate(&self, other: &Self) -> bool {
         self.modules == other.modules

@@ -198,8 +198,16 @@ fn report_own_files(args: &EmitArgs, kept: &Files, copied: &[String], console: &
     if !kept.is_empty() {
         console.out(&format!("kept your {}\n", kept.join(" and ")));
     }
-    if let Some(from) = args.upgrade_from.as_ref().filter(|_| !copied.is_empty()) {
+
+    let Some(from) = &args.upgrade_from else { return };
+    if !copied.is_empty() {
         console.out(&format!("took your {} from {}\n", copied.join(" and "), from.display()));
+    }
+    for name in kept.into_iter().filter(|name| name.starts_with("src/")) {
+        let [own, earlier] = [&args.out, from].map(|folder| folder.join(name));
+        if fs::read(&earlier).is_ok_and(|code| fs::read(&own).is_ok_and(|it| it != code)) {
+            console.out(&format!("  {} differs from {}\n", own.display(), earlier.display()));
+        }
     }
 }
 
@@ -207,7 +215,8 @@ fn report_own_files(args: &EmitArgs, kept: &Files, copied: &[String], console: &
 fn object(session: &Session, check: &Check, objections: &Objections, console: &Console) {
     report(session, check, &objections.errors, console);
 
-    let words: Vec<String> = std::env::args_os().skip(1).map(|word| quote(&word.to_string_lossy())).collect();
+    let mut words = Vec::from_iter(std::env::args_os().skip(1).map(|word| quote(&word.to_string_lossy())));
+    words.extend(objections.services.iter().map(|kind| format!("--extern {kind}")));
     for (purpose, system) in &objections.systems {
         console.err(&format!("{purpose}: verdic {} --system {}\n", words.join(" "), quote(system)));
     }
@@ -225,7 +234,7 @@ fn report(session: &Session, check: &Check, reasons: &[Diagnostic], console: &Co
 }
 
 /// The crate in a folder, which the new one takes over from.
-fn earlier(folder: &Path) -> anyhow::Result<Earlier> {
+pub(super) fn earlier(folder: &Path) -> anyhow::Result<Earlier> {
     let read = |name: &str| {
         let path = folder.join("src").join(name);
         fs::read_to_string(&path).map_err(|error| format!("cannot read `{}`: {error}", path.display()))

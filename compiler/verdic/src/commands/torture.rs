@@ -41,6 +41,16 @@ pub(crate) fn run(args: &TortureArgs, console: &Console) -> anyhow::Result<Exit>
         bail!("`verdic torture` needs Linux or macOS: on Windows, run it in WSL");
     }
 
+    for folder in [&args.emitted.folder].into_iter().chain(&args.upgrade_to) {
+        if super::emit::earlier(folder).is_ok_and(|it| it.tortures_extern_code()) {
+            bail!(
+                "an earlier version of verdic wrote `{}`, whose extern code would get random calls: emit the \
+                 system again",
+                folder.display()
+            );
+        }
+    }
+
     let judge = Judge::new(&args.emitted, &console.style)?;
     let successor = args.upgrade_to.as_deref().map(build).transpose()?;
     let scratch = tempfile::tempdir().context("cannot create a temporary folder")?;

@@ -74,7 +74,9 @@ impl Client {
                 "of {last} claims, {paid:?} are paid and {closed:?} closed, with fees {fees:?}"
             ));
         }
-        Ok(())
+
+        // A statement may have been a call, whose answer is still to be acknowledged.
+        cluster.wait(POLL_MS)
     }
 
     fn file(&mut self, cluster: &mut Remote, count: usize) -> Result<(), String> {

@@ -31,12 +31,13 @@ pub(super) fn refusal<P: Process>(
             Some(text(StatusCode::PRECONDITION_FAILED, reason.into()))
         }
         None if has_machine::<P>() && host.engine.borrow().is_restored() => {
-            let field =
-                if P::is_in_session(input) { "client" } else { host.issued_numbers.field_in(input)? };
+            // Only a machine that knows the time can have leases.
+            let lease = || host.issued_numbers.field_in(input).filter(|_| P::READS_CLOCK);
+            let field = if P::is_in_session(input) { "client" } else { lease()? };
             let reason = format!(
                 "this cluster was restored from a backup, so the number in `{field}` may be another client's. Send \
                  the header `Verdi-Epoch` of the response that gave you the number. If you have not kept it, ask \
-                 for a new number\n"
+                 for a new number. If it is no session or lease, send the header of this response\n"
             );
             Some(text(StatusCode::PRECONDITION_REQUIRED, reason))
         }

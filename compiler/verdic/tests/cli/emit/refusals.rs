@@ -98,6 +98,9 @@ check \"harsh\" Reader { under crash; bound input <= 1 }
     for flag in ["--extern", "--model"] {
         assert_eq!(emit(0, program, &[flag, "Bucket"]).err, "");
     }
+
+    let error = emit(2, &program.replace("under crash", "under timed"), &[]).err;
+    assert!(error.contains("--extern Bucket --system Reader"), "{error}");
 }
 
 #[test]
