@@ -168,8 +168,8 @@ impl<'a> Emitter<'a> {
     /// Adds the code for a call, whose request is at a position among the messages.
     fn add_call_method(&mut self, methods: &mut CallMethods, call: &Call, request: u32, method: &str) {
         let name = call.request.name.as_str();
-        let ((request, all), (answer, answer_fields)) =
-            (self.innermost_ctor(request), self.innermost_ctor(request + 1));
+        let (answer, answer_fields) = self.innermost_ctor(request + 1);
+        let (request, all) = self.innermost_ctor(request);
         let declared = &all[..call.request.fields.len()];
         let has_key = self.has_wrapped_extern_kinds();
 

@@ -37,8 +37,8 @@
 //! journal of other handlers. Instead, `verdi-runtime/src/journal/migration.rs` takes the last state from the
 //! snapshot of a clean stop, or from the embedded earlier program, and reads it by name. The folder records
 //! what each migration has renamed and added, so an earlier program can undo the migrations. `takeover.rs`
-//! explains `--upgrade-from`. Under `logged`, waits and timers are stored values too. `logged.rs` describes them,
-//! and `verdi-runtime/src/pairing.rs` decides where each goes on in another program.
+//! explains `--upgrade-from`. Under `logged`, waits and timers are stored values too. `logged.rs` describes
+//! them, and `verdi-runtime/src/pairing.rs` decides where each goes on in another program.
 //!
 //! `verdi-runtime/src/maintenance/replacement.rs` brings back a node that has lost its folder. `recovery.rs`
 //! emits what transformers then learn from the other nodes.

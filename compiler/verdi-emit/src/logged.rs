@@ -33,8 +33,8 @@ impl<'a> Emitter<'a> {
         &self.program.systems[verdi_hir::innermost(self.program, self.applied.system)]
     }
 
-    /// The procs that run other ones instead in the first event after `logged` was added. To the earlier program,
-    /// its stop was a crash. So the transformer starts, and its subject reboots.
+    /// The procs that run other ones instead in the first event after `logged` was added. To the earlier
+    /// program, its stop was a crash. So the transformer starts, and its subject reboots.
     pub(crate) fn first_event_detours(&self, kind: &Kind) -> Vec<(ProcId, ProcId)> {
         let Some(depth) = self.logged_depth().filter(|_| !self.is_for_fingerprint) else { return Vec::new() };
         let handlers = |depth: u32, class: EventClass| {

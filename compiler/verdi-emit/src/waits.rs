@@ -1,8 +1,9 @@
-//! What a crate tells the runtime about its waiting handlers, so that an event looks only at those that it can
-//! wake. `verdi-runtime/src/waits.rs` is the other side.
+//! What a crate tells the runtime about its waiting handlers, so that an event looks only at those that it
+//! can wake. `verdi-runtime/src/waits.rs` is the other side.
 //!
-//! The model's timer tests all waits. An emitted one tests only the wait that its node offers, and no code arms
-//! it. Neither changes what a journal replays to, so fingerprints are made of the code without these changes.
+//! The model's timer tests all waits. An emitted one tests only the wait that its node offers, and no code
+//! arms it. Neither changes what a journal replays to, so fingerprints are made of the code without these
+//! changes.
 
 pub(crate) mod conditions;
 
@@ -80,7 +81,8 @@ impl DeployedKind {
     }
 }
 
-/// If some statements choose the wait that a timer ends: the arms that say whether one is ready, with the timer.
+/// If some statements choose the wait that a timer ends: the arms that say whether one is ready, with the
+/// timer.
 fn tests_of_waits(stmts: &[Stmt]) -> impl Iterator<Item = (u32, &Arm)> {
     let found = stmts.windows(2).find_map(|pair| {
         if let StmtKind::Countdown(timer, Countdown::Require(_)) = pair[1].kind
@@ -118,7 +120,8 @@ impl<'a> Emitter<'a> {
             let ending = self.kinds.iter().find_map(|kind| kind.places.get(&ctor)?.as_ref());
             let timer =
                 ending.map_or_else(|| "None".to_owned(), |it| format!("Some({})", self.timer(it.timer)));
-            let (name, source) = (stored_name(variant), self.source.line_of(variant.span));
+            let name = stored_name(variant);
+            let source = self.source.line_of(variant.span);
             let _ = write!(places, "{PLACE} {{ name: {name:?}, source: {source:?}, timer: {timer} }},");
         }
 
@@ -213,7 +216,8 @@ impl<'a> Emitter<'a> {
                     let method = if *access == Access::Number { "watch_limit" } else { "watch_key" };
                     match operand {
                         Some(it) => {
-                            let (ty, value) = (body.emitter.ty(&it.ty), body.value_of(it));
+                            let ty = body.emitter.ty(&it.ty);
+                            let value = body.value_of(it);
                             format!("condition.{method}::<{ty}>({number}, || Ok({value}));")
                         }
                         None => format!("condition.watch_field({number});"),

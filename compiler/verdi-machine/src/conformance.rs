@@ -179,8 +179,8 @@ impl Machine {
     }
 
     /// Takes a step in place. Parts that no other world shares are changed without a copy, so the cost does
-    /// not depend on the size of the state. The handler chooses the elements at the positions `chosen`. A timer ends
-    /// the wait whose ticket has the number `wait`, if that is given.
+    /// not depend on the size of the state. The handler chooses the elements at the positions `chosen`. A
+    /// timer ends the wait whose ticket has the number `wait`, if that is given.
     ///
     /// # Errors
     /// The fault of the rule or the handler. The step is then half done, and the node of a failed handler has

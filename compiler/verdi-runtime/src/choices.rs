@@ -151,8 +151,8 @@ pub fn offered<T: Data, W: Data>(waits: &Map<T, W>, ticket: fn(i64) -> T) -> imp
     offer.and_then(|number| waits.entry(&ticket(number))).into_iter().chain(all)
 }
 
-/// The wait that a timer ends, among those of the [`offered`] ones that are ready. `number` gives the number of
-/// a ticket.
+/// The wait that a timer ends, among those of the [`offered`] ones that are ready. `number` gives the number
+/// of a ticket.
 ///
 /// # Errors
 /// If there is none.

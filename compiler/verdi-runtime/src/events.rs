@@ -7,10 +7,10 @@
 //! `n` is the position of the event, `at` the time in microseconds, and `sent` the number of messages that were sent. Each output is
 //! a pair of its caller and its value. An event is `"Start"`, `"Reboot"`, `{"Input": …}`,
 //! `{"Message": {"source": …, "message": …}}` or `{"Timeout": "election"}`. If the handler faulted, the object has the reason as
-//! `fault`, and neither `sent` nor `outputs`. If it chose, `chose` has the position of each chosen element. If a timer has fired
-//! for a wait, `wait` is the number of its ticket. If the system reads the clock, `now` is what it showed, in
-//! microseconds since 1970.
-//! If the node reserves tickets in blocks, a start or reboot has `tickets`: the counter before its handler.
+//! `fault`, and neither `sent` nor `outputs`. If it chose, `chose` has the position of each chosen element.
+//! If a timer has fired for a wait, `wait` is the number of its ticket. If the system reads the clock, `now`
+//! is what it showed, in microseconds since 1970. If the node reserves tickets in blocks, a start or reboot
+//! has `tickets`: the counter before its handler.
 
 mod rotated;
 #[cfg(test)]
@@ -112,7 +112,8 @@ impl<W: Write> EventLog<W> {
         };
         // Two objects become one.
         let middle = self.line.len();
-        let (tickets, wait) = (node.initial_tickets(), node.offered_wait());
+        let tickets = node.initial_tickets();
+        let wait = node.offered_wait();
         serde_json::to_writer(&mut self.line, &Outcome { now: node.clock(), tickets, wait, chose, after })?;
         self.line.remove(middle - 1);
         self.line[middle - 1] = b',';

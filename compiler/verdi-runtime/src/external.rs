@@ -3,8 +3,8 @@
 //! Only a node on a real host runs that code. Recovery never does, and a simulation runs the model.
 //!
 //! - In a plain system, requests never become events, so the node needs no journal.
-//! - Under a transformer, the node keeps the transformer's handlers and its journal. The event that hands over a
-//!   request is put off until the user's code has returned, and then happens with that [answer].
+//! - Under a transformer, the node keeps the transformer's handlers and its journal. The event that hands
+//!   over a request is put off until the user's code has returned, and then happens with that [answer].
 
 mod outside;
 
@@ -28,7 +28,7 @@ pub(crate) struct Call {
     pub(crate) asker: usize,
     /// The encoding of a message of the innermost system.
     pub(crate) request: Vec<u8>,
-    /// The same for every repetition of the request. Empty in a plain system, which repeats none.
+    /// All repetitions of the request share it. Empty in a plain system, which repeats none.
     pub(crate) key: String,
 }
 

@@ -243,7 +243,8 @@ impl<D: Disk> Journal<D> {
         first: &Snapshot<P>,
         sizes: Sizes,
     ) -> Result<(), JournalError> {
-        let (at, snapshot) = (first.at, first.write(&disk)?);
+        let at = first.at;
+        let snapshot = first.write(&disk)?;
         record::settle(&disk, &snapshot::new_name(at), &snapshot::name(at))?;
         Self::begin_after(disk, Identity::new::<P>(cluster, me), snapshot, sizes)
     }

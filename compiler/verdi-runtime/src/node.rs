@@ -220,7 +220,8 @@ impl<P: Process> Node<P> {
             self.resume_clock(stamp);
             time = Some(clock::since_1970(stamp));
         }
-        let (is_restart, timer) = (event.is_restart(), event.timer());
+        let is_restart = event.is_restart();
+        let timer = event.timer();
         let before = (P::IS_LOGGED && !P::PLACES.is_empty()).then(|| self.process.clone());
         let mut fx = Effects::new();
         replaying(|| self.run(event, &mut fx))?;
@@ -247,7 +248,8 @@ impl<P: Process> Node<P> {
         if P::READS_CLOCK || P::IS_LOGGED {
             self.clock.read(now);
         }
-        let (is_restart, timer) = (event.is_restart(), event.timer());
+        let is_restart = event.is_restart();
+        let timer = event.timer();
         let asked = if let Event::Input { caller, .. } = event { caller } else { Caller::ANYBODY };
         let may_be_lost = matches!(event, Event::Input { .. } | Event::Message { .. });
         let needs_copy = self.undoes_faults() || P::CHOOSES || !P::PLACES.is_empty();

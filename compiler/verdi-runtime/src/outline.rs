@@ -92,8 +92,8 @@ pub(crate) struct Variable {
 }
 
 impl KindOutline {
-    /// What the constructors of waits show of a program of version 0.4.0, which has no outline. They are in the
-    /// order of the source, and each comes with its fields.
+    /// What the constructors of waits show of a program of version 0.4.0, which has no outline. They are in
+    /// the order of the source, and each comes with its fields.
     pub(crate) fn inferred(kind: &str, constructors: impl Iterator<Item = (String, Vec<String>)>) -> Self {
         let mut handlers: BTreeMap<String, Handler> = BTreeMap::new();
         for (name, fields) in constructors {
@@ -115,7 +115,8 @@ impl KindOutline {
 }
 
 impl Place {
-    /// Whether it is the only place of a program of version 0.4.0, which is stored under the name of its type.
+    /// Whether it is the only place of a program of version 0.4.0, which is stored under the name of its
+    /// type.
     pub(crate) fn is_nameless(&self) -> bool {
         !self.name.contains(' ')
     }

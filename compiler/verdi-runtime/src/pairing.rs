@@ -1,9 +1,9 @@
 //! Where a waiting handler of one program goes on in another. `verdi-emit` compiles this file too, to warn of
 //! the waits that a node would refuse.
 //!
-//! A wait goes on if the other program has it beyond doubt, with no variable that was not stored, and if nothing
-//! with an effect has moved across it. That would happen twice or never. `--rename` says which wait is meant.
-//! Only if it gives a wait its own name does it also accept what has moved.
+//! A wait goes on if the other program has it beyond doubt, with no variable that was not stored, and if
+//! nothing with an effect has moved across it. That would happen twice or never. `--rename` says which wait
+//! is meant. Only if it gives a wait its own name does it also accept what has moved.
 
 use crate::outline::{Block, Handler, KindOutline, Place, Step, Variable, is_spawn};
 use std::collections::BTreeMap;
@@ -22,8 +22,8 @@ pub(crate) struct Renames {
 }
 
 impl Renames {
-    /// The other name of something. Options have an `owner` and a dot before it, which differs between the two
-    /// programs.
+    /// The other name of something. Options have an `owner` and a dot before it, which differs between the
+    /// two programs.
     fn of(&self, [stored_owner, owner]: [&str; 2], name: &str) -> Option<&str> {
         let prefix = |owner: &str| if owner.is_empty() { String::new() } else { format!("{owner}.") };
         let mut undone = self.backward.iter().filter(|(_, new)| *new == name);
@@ -39,6 +39,9 @@ struct Site<'o> {
     at: usize,
     place: &'o Place,
 }
+
+/// Some hashes of the source by which a wait may be recognized.
+type Key<'o> = fn(&Site<'o>) -> [Vec<u64>; 2];
 
 /// The place at which a stored wait goes on.
 pub(crate) struct Counterpart<'o> {
@@ -124,13 +127,13 @@ impl<'o> Pairing<'o> {
             return new.into_iter().find(|site| is_unchanged && site.place.name == stored.place.name);
         }
 
-        // Among equal paths, the source decides, and never the numbers: first that of the handler, then that of
-        // the wait, and then what comes before and after it.
+        // Among equal paths, the source decides, and never the numbers: first that of the handler, then that
+        // of the wait, and then what comes before and after it.
         let is_twin = |site: &&Site<'_>| site.handler.code == stored.handler.code && site.at == stored.at;
         if let Some(twin) = only(&old, is_twin).and(only(&new, is_twin)) {
             return Some(twin);
         }
-        let keys: [fn(&Site<'o>) -> [Vec<u64>; 2]; 4] = [
+        let keys: [Key<'o>; 4] = [
             |site| [vec![site.step().code], Vec::new()],
             |site| [vec![site.step().code], codes(&site.before())],
             |site| [vec![site.step().code], codes(&site.after())],
@@ -240,7 +243,8 @@ fn moved_across(stored: Site<'_>, new: Site<'_>) -> Option<String> {
     None
 }
 
-/// An objection if a wait is in another branch or loop, or if an effect that followed it is in another branch.
+/// An objection if a wait is in another branch or loop, or if an effect that followed it is in another
+/// branch.
 fn moved_elsewhere(stored: Site<'_>, new: Site<'_>) -> Option<String> {
     stored.handler.code?;
     let loops = |site: Site<'_>| {

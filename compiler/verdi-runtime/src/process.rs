@@ -313,8 +313,8 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
     /// Whether durable state may have changed since the last call.
     fn take_changed(&mut self) -> bool;
 
-    /// Compares this state with the one `before` an event, as far as waiting handlers are concerned. Without an
-    /// earlier state, all waits are new.
+    /// Compares this state with the one `before` an event, as far as waiting handlers are concerned. Without
+    /// an earlier state, all waits are new.
     fn note_changes(&self, _before: Option<&Self>, _changes: &mut Changes) {}
 
     /// What a message is to the outermost transformer, if that is `reliable` or `reliable_durable`.

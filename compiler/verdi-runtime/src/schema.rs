@@ -4,7 +4,8 @@
 //! - `reflection` derives the types from `Deserialize`, so they cannot differ from the encoding.
 //! - `decoding` reads a value by the types that wrote it, and `encoding` writes it for other types.
 //! - `migration` uses both for the durable fields of a node.
-//! - `roles` tells the compiler's fields from declared ones, and `threads` converts those with waits and timers.
+//! - `roles` tells the compiler's fields from declared ones, and `threads` converts those with waits and
+//!   timers.
 //! - `changes` has the names that the operator has renamed or discarded, and `misfits` those that need this.
 //! - `names` says which of these names need their types.
 //! - `json_input` reads the inputs of clients that know fewer fields.
@@ -170,7 +171,8 @@ impl Schema {
         })
     }
 
-    /// The part of a snapshot that has the schema. The deadlines come last, where earlier releases read nothing.
+    /// The part of a snapshot that has the schema. The deadlines come last, where earlier releases read
+    /// nothing.
     pub(crate) fn to_bytes(&self, deadlines: &Deadlines) -> std::io::Result<Vec<u8>> {
         let outline = serde_json::to_string(&self.outline)?;
         postcard::to_allocvec(&(self, &self.origin, outline, deadlines)).map_err(std::io::Error::other)

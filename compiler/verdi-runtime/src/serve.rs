@@ -447,7 +447,8 @@ impl<P: Process> Host<P> {
     /// Passes the requests that have arrived at an extern node to the user's code.
     fn submit_calls(&self) {
         let Some(pool) = &self.call_pool else { return };
-        let (mut engine, now) = (self.engine.borrow_mut(), self.now());
+        let mut engine = self.engine.borrow_mut();
+        let now = self.now();
         for call in engine.take_calls(now) {
             if let Err(dropped) = pool.submit(call) {
                 self.counters.calls_failed.add(1);

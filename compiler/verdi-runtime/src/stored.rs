@@ -7,8 +7,8 @@ thread_local! {
     static IS_NEWLY_LOGGED: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Whether the current event is the first reboot of a node since its system got `logged`. To the earlier program,
-/// its stop was a crash, so `logged` starts and its subject reboots.
+/// Whether the current event is the first reboot of a node since its system got `logged`. To the earlier
+/// program, its stop was a crash, so `logged` starts and its subject reboots.
 pub fn is_newly_logged() -> bool {
     IS_NEWLY_LOGGED.get()
 }

@@ -1,5 +1,5 @@
-//! What an emitted program tells its node about waiting handlers, so that an event looks only at those that it
-//! can wake.
+//! What an emitted program tells its node about waiting handlers, so that an event looks only at those that
+//! it can wake.
 //!
 //! After each event, [`Process::note_changes`](crate::Process::note_changes) compares the state with the one
 //! before. It reports the waits that have begun or ended, and the changes of the fields that conditions read.
@@ -22,7 +22,8 @@ pub struct Place<T> {
     pub timer: Option<T>,
 }
 
-/// A source, and a number or the hash of a key. A condition that watches it is tested when a change covers it.
+/// A source, and a number or the hash of a key. A condition that watches it is tested when a change covers
+/// it.
 pub(crate) type Watch = (u32, i64);
 
 /// The source that every event changes.

@@ -48,7 +48,8 @@ fn a_node_does_not_start_if_one_that_has_run_is_marked_as_spare() {
     nodes.stop(0).unwrap();
     nodes.cluster.nodes[2].spare = true;
 
-    let served = verdi_runtime::serve::serve_until::<Store>(nodes.cluster.clone(), Server(0), async {});
+    let node = Server::from_index(0).unwrap();
+    let served = verdi_runtime::serve::serve_until::<Store>(nodes.cluster.clone(), node, async {});
     let error = served.unwrap_err().to_string();
     assert!(error.contains("Server[2] has run, but is marked as spare"), "{error}");
 }

@@ -223,7 +223,8 @@ impl<'a> Body<'_, 'a> {
             return (self.nodes(*kind), ScrutineeKind::Value);
         }
         if let (true, Ty::Map(ticket, _)) = (std::mem::take(&mut self.seeks_wait), &source.ty) {
-            let (waits, ticket) = (self.iterated(source, inside), self.emitter.ty(ticket));
+            let waits = self.iterated(source, inside);
+            let ticket = self.emitter.ty(ticket);
             let offered =
                 format!("verdi_runtime::choices::offered(&{waits}, |number| {ticket} {{ number }})");
             return (offered, ScrutineeKind::LoopItem);

@@ -1,5 +1,5 @@
-//! Extern kinds under transformers. Their nodes run the transformers' handlers, and only the model's handlers of
-//! requests give way to the user's code.
+//! Extern kinds under transformers. Their nodes run the transformers' handlers, and only the model's handlers
+//! of requests give way to the user's code.
 
 use crate::Emitter;
 use std::fmt::Write;
@@ -23,7 +23,8 @@ impl Emitter<'_> {
         self.extern_kinds.iter().flat_map(|kinds| kinds.ids.iter().copied()).collect()
     }
 
-    /// The code with which the model's handlers of messages begin. `params` declare the message and its source.
+    /// The code with which the model's handlers of messages begin. `params` declare the message and its
+    /// source.
     pub(crate) fn answers_of_users_code(
         &mut self,
         kind: &Kind,
@@ -54,7 +55,8 @@ impl Emitter<'_> {
         )
     }
 
-    /// A result of handlers with no effects but `sends`. Each further transformer pairs it with its own effects.
+    /// A result of handlers with no effects but `sends`. Each further transformer pairs it with its own
+    /// effects.
     fn only_sends(&mut self, result: &Ty) -> String {
         let effects = |emitter: &mut Self, ty: &Ty, sends: &str| match ty {
             Ty::Data(id, _) => {
@@ -70,8 +72,8 @@ impl Emitter<'_> {
         }
     }
 
-    /// If a constructor with some fields is a request to an extern node that expects no answer: the code for its
-    /// last field. Its ticket gives the call a key.
+    /// If a constructor with some fields is a request to an extern node that expects no answer: the code for
+    /// its last field. Its ticket gives the call a key.
     pub(crate) fn one_way_ticket(&mut self, ctor: CtorRef, fields: &[Expr]) -> Option<String> {
         let last = fields.last().filter(|_| self.has_wrapped_extern_kinds())?;
         let (ExprKind::Make(_, content), Ty::Data(_, ticket)) = (&last.kind, &last.ty) else { return None };

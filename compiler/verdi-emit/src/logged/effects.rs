@@ -1,4 +1,5 @@
-//! What code does that must happen neither twice nor never. See [`Step::effect`](crate::outline::Step::effect).
+//! What code does that must happen neither twice nor never. See
+//! [`Step::effect`](crate::outline::Step::effect).
 
 use super::as_written;
 use crate::outline::call_effect;

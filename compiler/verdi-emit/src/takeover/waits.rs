@@ -38,7 +38,8 @@ impl<'e, 'a> StoredWaits<'e, 'a> {
         Self { emitter, earlier, old_types, new_types, old, new: emitter.outline() }
     }
 
-    /// Whether the earlier program has a wait, a variable of a wait, a timer or a kind's `on reboot` with a name.
+    /// Whether the earlier program has a wait, a variable of a wait, a timer or a kind's `on reboot` with a
+    /// name.
     pub(super) fn has(&self, name: &str) -> bool {
         let (owner, part) = name.rsplit_once('.').unwrap_or_default();
         self.old.kinds.iter().any(|(kind, outline)| {

@@ -1,7 +1,7 @@
 //! What the condition of an `await until` depends on.
 //!
-//! Every field that it reads is watched. If it only looks up a key there, or compares the field with a value that
-//! stays the same during the wait, then only the changes that concern that value wake it.
+//! Every field that it reads is watched. If it only looks up a key there, or compares the field with a value
+//! that stays the same during the wait, then only the changes that concern that value wake it.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 use verdi_core::Op;

@@ -116,8 +116,8 @@ impl KeptTimer {
     }
 }
 
-/// The name of a timer in stored data: that of the source. If a transformer's timer has the name of one that it
-/// wraps, it gets `outer.` before that.
+/// The name of a timer in stored data: that of the source. If a transformer's timer has the name of one that
+/// it wraps, it gets `outer.` before that.
 fn stored_name(timers: &[Timer], kind: &Kind, timer: u32) -> String {
     let written = |timer: &u32| timers[*timer as usize].name.trim_start_matches(TransformedSystem::INNER);
     let wrapped = kind.timers.iter().skip_while(|it| **it != timer).skip(1);

@@ -101,7 +101,8 @@ async fn survey<P: Process>(
     let statuses = join_all(asked).await;
 
     let mut stopped = BTreeMap::new();
-    let (mut histories, mut memberships) = (Vec::new(), Vec::new());
+    let mut histories = Vec::new();
+    let mut memberships = Vec::new();
     for (&node, status) in nodes.iter().zip(statuses) {
         match status {
             Ok(status) => {

@@ -39,8 +39,8 @@ impl Sections<'_> {
             return Ok(Some((P::new(me)?, Deadlines::default())));
         }
 
-        let (name, predecessor) =
-            (self.name, P::PREDECESSOR.and_then(|last| last.find(0, self.head.protocol)));
+        let name = self.name;
+        let predecessor = P::PREDECESSOR.and_then(|last| last.find(0, self.head.protocol));
         // Equal types do not show that the fields have kept their order.
         ensure!(
             stored.is_some()

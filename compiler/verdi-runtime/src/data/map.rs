@@ -101,7 +101,8 @@ impl<K: Data, V: Data> Map<K, V> {
         self.0.iter()
     }
 
-    /// The keys that only one of two maps has, or that have different values. It skips the parts that they share.
+    /// The keys that only one of two maps has, or that have different values. It skips the parts that they
+    /// share.
     pub(crate) fn differences<'m>(&'m self, other: &'m Self) -> impl Iterator<Item = &'m K> {
         self.0.diff(&other.0).map(|item| match item {
             DiffItem::Add(key, _) | DiffItem::Remove(key, _) | DiffItem::Update { new: (key, _), .. } => key,

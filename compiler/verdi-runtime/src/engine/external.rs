@@ -26,8 +26,8 @@ pub(super) struct Calls<P: Process> {
     open: BTreeMap<String, Open<P>>,
     /// When failed calls run again.
     retries: BTreeMap<(Duration, String), Call>,
-    /// By node, if the system [keeps the order](Process::KEEPS_ORDER) and one of its messages waits for a call:
-    /// its later messages. The transformer would take them, and have them all wait for the last call.
+    /// By node, if the system [keeps the order](Process::KEEPS_ORDER) and one of its messages waits for a
+    /// call: its later messages. The transformer would take them, and have them all wait for the last call.
     behind: BTreeMap<P::Node, Line<P::Message>>,
 }
 
@@ -56,8 +56,13 @@ impl<M: Clone + Ord> Line<M> {
 
 impl<P: Process> Calls<P> {
     pub(super) fn new() -> Self {
-        let (open, retries, behind) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-        Self { queue: VecDeque::new(), running: 0, open, retries, behind }
+        Self {
+            queue: VecDeque::new(),
+            running: 0,
+            open: BTreeMap::new(),
+            retries: BTreeMap::new(),
+            behind: BTreeMap::new(),
+        }
     }
 
     /// When the next failed call runs again.
@@ -90,8 +95,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         }
     }
 
-    /// Runs the event of a message. Returns false if it has to wait for a call. A copy does not start the call
-    /// again.
+    /// Runs the event of a message. Returns false if it has to wait for a call. A copy does not start the
+    /// call again.
     fn deliver_or_call(&mut self, source: P::Node, message: P::Message, now: Duration) -> bool {
         self.happen(Event::Message { source, message: message.clone() }, now);
         let (Some(call), Some(calls)) = (self.node.outside().take_call(), &mut self.calls) else {
@@ -121,8 +126,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
         taken
     }
 
-    /// Reports the [reply](crate::external::Reply) of the user's code. Under a transformer, a call without one
-    /// runs again.
+    /// Reports the [reply](crate::external::Reply) of the user's code. Under a transformer, a call without
+    /// one runs again.
     pub(crate) fn finish_call(&mut self, call: Call, reply: Option<Vec<u8>>, now: Duration) {
         let (Some(calls), Some(asker)) = (&mut self.calls, P::Node::from_index(call.asker)) else { return };
         calls.running -= 1;

@@ -1,10 +1,11 @@
 //! Keeps `reliable` and `reliable_durable` from flooding a peer.
 //!
-//! Their timer sends every packet again that has no acknowledgement. The model lets a timer be late and a packet
-//! be lost, so the engine fires that timer only if some packet is probably lost, and drops the other copies.
+//! Their timer sends every packet again that has no acknowledgement. The model lets a timer be late and a
+//! packet be lost, so the engine fires that timer only if some packet is probably lost, and drops the other
+//! copies.
 //!
-//! As in TCP's RACK-TLP (RFC 8985), a packet counts as lost if a later one was acknowledged. The newest packets
-//! have no later ones, so they are sent again as probes.
+//! As in TCP's RACK-TLP (RFC 8985), a packet counts as lost if a later one was acknowledged. The newest
+//! packets have no later ones, so they are sent again as probes.
 
 use super::{Engine, all};
 use crate::disk::Disk;
@@ -12,7 +13,8 @@ use crate::process::{Identity, Numbered, Process};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// The least pause between two copies of a packet, at first and later. Each is twice as long as the one before.
+/// The least pause between two copies of a packet, at first and later. Each is twice as long as the one
+/// before.
 const PAUSE: (Duration, Duration) = (Duration::from_millis(50), Duration::from_secs(2));
 
 /// After this time, a packet is sent again without any sign that it was lost.
@@ -134,8 +136,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
 mod tests {
     use super::*;
 
-    /// Sends packets over a link that is `late` by some rounds, and loses the transmissions that `is_lost` names.
-    /// Returns the number of transmissions, and the time until all packets are acknowledged.
+    /// Sends packets over a link that is `late` by some rounds, and loses the transmissions that `is_lost`
+    /// names. Returns the number of transmissions, and the time until all packets are acknowledged.
     fn transfer(packets: i64, late: usize, is_lost: impl Fn(u64) -> bool) -> (u64, Duration) {
         let mut channel = Channel::default();
         let mut kept = std::collections::BTreeSet::from_iter(0..packets);

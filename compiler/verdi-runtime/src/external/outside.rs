@@ -1,7 +1,7 @@
 //! The values that an event gets from outside the model: the answers of the user's code, and random numbers.
 //!
-//! On a real host, the journal records them with the event. A replay takes them from there, so it never runs the
-//! user's code. Anywhere else there are none, and the model answers.
+//! On a real host, the journal records them with the event. A replay takes them from there, so it never runs
+//! the user's code. Anywhere else there are none, and the model answers.
 
 use super::Call;
 use crate::process::{Identity, Wire};
@@ -123,8 +123,8 @@ pub fn one_way_ticket() -> Option<i64> {
     draw().map(|number| number.cast_signed() | i64::MIN)
 }
 
-/// What the user's code makes of a request under a transformer: its answer, if the asker expects one. `None` if
-/// the model has to handle the request. `ticket` is the number of the request's ticket.
+/// What the user's code makes of a request under a transformer: its answer, if the asker expects one. `None`
+/// if the model has to handle the request. `ticket` is the number of the request's ticket.
 ///
 /// # Errors
 /// If the user's code has yet to return. The node then puts the event off.

@@ -65,8 +65,8 @@ impl<P: Process> Snapshot<P> {
     /// Writes the snapshot. This can be done on any thread.
     ///
     /// The file consists of the large collections of the state in parts, a part with the rest of the state, a
-    /// part with the schema and the deadlines if there is one, and the offset of the rest (8 bytes). Each part has its length
-    /// (4), its checksum as in the log (4), and its bytes.
+    /// part with the schema and the deadlines if there is one, and the offset of the rest (8 bytes). Each
+    /// part has its length (4), its checksum as in the log (4), and its bytes.
     ///
     /// # Errors
     /// Those of the disk: the node must stop.

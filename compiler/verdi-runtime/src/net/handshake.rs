@@ -1,8 +1,9 @@
 //! The handshake at the beginning of a connection.
 //!
 //! Both ends send a greeting with their identity and protocol. Each then accepts or rejects the other. If the cluster has a secret,
-//! each also proves that it knows it, with an HMAC over both greetings, which contain a fresh nonce each. This keeps out
-//! strangers and misconfigured nodes. Only TLS protects against someone who can change the traffic.
+//! each also proves that it knows it, with an HMAC over both greetings, which contain a fresh nonce each.
+//! This keeps out strangers and misconfigured nodes. Only TLS protects against someone who can change the
+//! traffic.
 
 use super::Stream;
 use super::frame::{self, Frames};

@@ -1,4 +1,5 @@
-//! The random bytes that make a greeting unique. By them, a node recognizes the connections that it has opened.
+//! The random bytes that make a greeting unique. By them, a node recognizes the connections that it has
+//! opened.
 
 use anyhow::{Context, Result};
 use ring::rand::{SecureRandom, SystemRandom};

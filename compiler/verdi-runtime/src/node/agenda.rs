@@ -1,8 +1,8 @@
 //! What a node does by itself, and when: its timers fire, and its waits end.
 //!
 //! Under `logged`, times are those of the node's clock, counted from 1970. They then survive a restart, in
-//! the stamps of the journal's events and in the [`Deadlines`] of snapshots. Otherwise they count from the start
-//! of the process.
+//! the stamps of the journal's events and in the [`Deadlines`] of snapshots. Otherwise they count from the
+//! start of the process.
 
 use super::timers::Timers;
 use super::waiting::Waits;

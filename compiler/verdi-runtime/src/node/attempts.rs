@@ -1,4 +1,5 @@
-//! Runs an event whose handler may have nothing to choose from. Such an event has not happened, and is put off.
+//! Runs an event whose handler may have nothing to choose from. Such an event has not happened, and is put
+//! off.
 
 use super::agenda::ends_waits;
 use super::conditions::POLL;

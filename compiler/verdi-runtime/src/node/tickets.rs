@@ -4,8 +4,8 @@
 //! event that takes the counter into another block waits for the disk. So the counter on the disk is in the
 //! block of the last ticket that has left the node, or in a later block. A reboot skips to the next block.
 //!
-//! The key of a call to an extern node is made of its ticket. So a node that may make such calls counts from a
-//! random number, which sets it apart from other clusters and from its own past.
+//! The key of a call to an extern node is made of its ticket. So a node that may make such calls counts from
+//! a random number, which sets it apart from other clusters and from its own past.
 
 use crate::{Process, Time};
 

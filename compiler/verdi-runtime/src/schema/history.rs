@@ -56,8 +56,8 @@ impl History {
         matches!(self.fate(&[String::new()], node, []), Fate::Discarded(_))
     }
 
-    /// The options for waits. The name of a wait may mean another one in each program, so those of a step count
-    /// only between its own two programs.
+    /// The options for waits. The name of a wait may mean another one in each program, so those of a step
+    /// count only between its own two programs.
     pub(super) fn renames_of_waits(&self) -> Renames {
         let mut renames = Renames::default();
         if let [only] = &self.steps[..] {

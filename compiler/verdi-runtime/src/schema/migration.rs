@@ -1,5 +1,6 @@
 //! Gives a node the durable fields that another program has stored for it. This is the one rule for upgrades,
-//! rollbacks, `migrate` and `restore`: a stored value is kept, or the operator has named it, or it is a misfit.
+//! rollbacks, `migrate` and `restore`: a stored value is kept, or the operator has named it, or it is a
+//! misfit.
 
 use super::changes::Fate;
 use super::decoding::{Decoder, take};

@@ -46,7 +46,8 @@ pub(super) fn ends_waits(timer: &str) -> bool {
     matches!(timer.trim_start_matches(INNER), "sleep" | "within")
 }
 
-/// The label of a declared field as the source spells it. The compiler hides an internal one, such as `_rows`.
+/// The label of a declared field as the source spells it. The compiler hides an internal one, such as
+/// `_rows`.
 pub(super) fn spelled(label: &str) -> String {
     label.replacen("#_", "_", 1)
 }

@@ -1,7 +1,7 @@
 //! Checks that a connection comes from the node that it names.
 //!
-//! Clients have the secret and the certificates of nodes, and a copy of a node even has its folder. Only the node
-//! itself is at its address. So it is asked there whether it has opened the connection.
+//! Clients have the secret and the certificates of nodes, and a copy of a node even has its folder. Only the
+//! node itself is at its address. So it is asked there whether it has opened the connection.
 
 use super::Host;
 use super::meeting::is_unaware;

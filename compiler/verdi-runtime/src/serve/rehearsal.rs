@@ -1,5 +1,5 @@
-//! Lets the nodes of a [torture](crate::torture) run their models instead of the user's extern code. Its random
-//! inputs must not reach real services.
+//! Lets the nodes of a [torture](crate::torture) run their models instead of the user's extern code. Its
+//! random inputs must not reach real services.
 
 use crate::cluster::Cluster;
 

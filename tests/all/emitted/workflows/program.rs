@@ -54,7 +54,7 @@ pub(super) enum Step {
     /// A call with a timeout.
     Verify,
     Reserve,
-    /// The same call as [`Self::Pay`], for the negated claim.
+    /// Makes the call of [`Self::Pay`] for the negated claim.
     Fee,
     Pay,
     /// Pays with a message, and so does not wait.

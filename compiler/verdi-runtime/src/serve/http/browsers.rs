@@ -1,7 +1,8 @@
 //! Refuses the requests that a web page can make a browser send.
 //!
-//! A page of another site is named in `Origin`. If that site lets its name resolve to the node (DNS rebinding),
-//! the name is in `Host`. A secret or a certificate keeps such a page out, so then proxies may send any `Host`.
+//! A page of another site is named in `Origin`. If that site lets its name resolve to the node (DNS
+//! rebinding), the name is in `Host`. A secret or a certificate keeps such a page out, so then proxies may
+//! send any `Host`.
 
 use hyper::HeaderMap;
 use hyper::header::{HOST, HeaderValue, ORIGIN};
