@@ -8,7 +8,7 @@ use crate::fingerprint::hash;
 use crate::handlers::without_layout;
 use crate::outline::{KindOutline, Outline, TimerOutline};
 use std::fmt::Write;
-use verdi_core::{FieldRole, TimerRole};
+use verdi_core::{FieldRole, Span, TimerRole};
 use verdi_hir::hir::{
     Code, Event, EventClass, Expr, Kind, KindId, Members, ProcId, ProcRole, Stmt, StmtKind, System,
 };
@@ -112,6 +112,11 @@ impl<'a> Emitter<'a> {
             outline.kinds.insert(kind.name.to_string(), own);
         }
         outline
+    }
+
+    /// The hash of some source without its layout.
+    fn hash_of(&self, span: Span) -> u64 {
+        hash(&without_layout(self.source.files.slice(span)))
     }
 
     /// The bodies of the handlers `on reboot` that the user has written for a kind.

@@ -32,13 +32,15 @@ pub(crate) struct TimerOutline {
     pub(crate) can_stop: bool,
 }
 
-/// The order of what a handler does, with the procs that it runs. It ignores later rounds of loops.
+/// The order of what a handler does, with the procs that it runs. Each loop has one round.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Handler {
     /// A hash of all its source. `None` in an [inferred](KindOutline::inferred) outline.
     pub(crate) code: Option<u64>,
     pub(crate) steps: Vec<Step>,
+    /// The hashes of the tests of its `if`s.
+    pub(crate) tests: Vec<u64>,
 }
 
 /// A wait, a statement with an effect, or a point at which branches meet.
@@ -47,6 +49,9 @@ pub(crate) struct Handler {
 pub(crate) struct Step {
     /// The positions of the steps that it may follow directly. They are all before it.
     pub(crate) follows: Vec<usize>,
+    /// The numbers of the loops around it, the outermost first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) loops: Vec<usize>,
     /// What it does, such as "a change of `paid`". Empty if doing that twice or never makes no difference.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(crate) effect: String,
@@ -72,11 +77,11 @@ pub(crate) struct Place {
     pub(crate) blocks: Vec<Block>,
 }
 
-/// A branch or a loop. Some have the source of their pattern.
+/// A branch or a loop. Some have the hash of their test, or the source of their pattern.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) enum Block {
-    Then,
-    Else,
+    Then(u64),
+    Else(u64),
     Arm(String),
     For(String),
     Loop,
@@ -108,9 +113,15 @@ impl KindOutline {
 
             let steps = &mut handlers.entry(handler.to_owned()).or_default().steps;
             let follows = Vec::from_iter(steps.len().checked_sub(1));
-            steps.push(Step { follows, effect: place.effect(), code: 0, place: Some(place) });
+            steps.push(Step { follows, effect: place.effect(), place: Some(place), ..Step::default() });
         }
         Self { handlers: handlers.into_values().collect(), ..Self::default() }
+    }
+}
+
+impl Block {
+    pub(crate) fn is_loop(&self) -> bool {
+        matches!(self, Self::For(_) | Self::Loop)
     }
 }
 

@@ -3,10 +3,13 @@
 //!
 //! A wait goes on if the other program has it beyond doubt, with no variable that was not stored, and if
 //! nothing with an effect has moved across it. That would happen twice or never. `--rename` says which wait
-//! is meant. Only if it gives a wait its own name does it also accept what has moved.
+//! is meant, and accepts what has moved only if the new name is [marked](FORCED).
 
 use crate::outline::{Block, Handler, KindOutline, Place, Step, Variable, is_spawn};
 use std::collections::BTreeMap;
+
+/// After the new name of a wait in `--rename`, this accepts what has moved.
+pub(crate) const FORCED: char = '!';
 
 /// The variable with the elements that a `for` loop has yet to take.
 const REST_OF_LOOP: &str = "#left";
@@ -26,7 +29,7 @@ impl Renames {
     /// two programs.
     fn of(&self, [stored_owner, owner]: [&str; 2], name: &str) -> Option<&str> {
         let prefix = |owner: &str| if owner.is_empty() { String::new() } else { format!("{owner}.") };
-        let mut undone = self.backward.iter().filter(|(_, new)| *new == name);
+        let mut undone = self.backward.iter().filter(|(_, new)| new.trim_end_matches(FORCED) == name);
         let forward = self.forward.get(&(prefix(stored_owner) + name)).map(String::as_str);
         forward.or_else(|| undone.find_map(|(old, _)| old.strip_prefix(&prefix(owner))))
     }
@@ -82,18 +85,20 @@ impl<'o> Pairing<'o> {
         let stored = sites(self.stored).find(|site| site.place.name == name);
         let stored = stored.ok_or_else(|| "the earlier program has not described this wait".to_owned())?;
 
-        let site = match self.renames.of(["", ""], name) {
-            Some(renamed) => chosen(new, renamed)?,
+        let renamed = self.renames.of(["", ""], name);
+        let site = match renamed {
+            Some(renamed) => chosen(new, renamed.trim_end_matches(FORCED))?,
             None => self.find(stored, new).ok_or_else(|| self.absence(stored, new))?,
         };
         if waits_for_something_else(stored.place, site.place) {
             return Err(format!("`{}` waits for something else in the new program", site.place.name).into());
         }
 
-        let is_forced = self.renames.forward.get(name).is_some_and(|renamed| renamed == name);
-        let objection = moved_across(stored, site).or_else(|| moved_elsewhere(stored, site));
-        if let Some(reason) = objection.filter(|_| !is_forced) {
-            return Err(reason.into());
+        let is_forced = renamed.is_some_and(|it| it.ends_with(FORCED));
+        let objections = [moved_across, moved_elsewhere, moved_between_rounds];
+        if !is_forced && let Some(reason) = objections.iter().find_map(|objection| objection(stored, site)) {
+            let remedy = format!("to accept that, rename it to `{}{FORCED}`", site.place.name);
+            return Err(format!("{reason} ({remedy})").into());
         }
         Ok(Counterpart { place: site.place, sources: self.sources(stored, site, is_forced)? })
     }
@@ -247,15 +252,19 @@ fn moved_across(stored: Site<'_>, new: Site<'_>) -> Option<String> {
 /// branch.
 fn moved_elsewhere(stored: Site<'_>, new: Site<'_>) -> Option<String> {
     stored.handler.code?;
-    let loops = |site: Site<'_>| {
-        site.place.blocks.iter().filter(|block| matches!(block, Block::For(_) | Block::Loop)).count()
-    };
-    if loops(new) < loops(stored) {
+    if new.step().loops.len() < stored.step().loops.len() {
         return Some("a loop around it is gone, so the remaining rounds would be skipped".to_owned());
     }
-    // A handler may leave a branch, but it has not passed the test of a new one.
+
+    // A handler may leave a branch, but it has not passed the test of a new one. A test may have been edited.
+    let is_same = |old: &Block, new: &Block| match (old, new) {
+        (Block::Then(old), Block::Then(new)) | (Block::Else(old), Block::Else(new)) => {
+            old == new || !stored.handler.tests.contains(new)
+        }
+        _ => old == new,
+    };
     let mut blocks = stored.place.blocks.iter();
-    if !new.place.blocks.iter().all(|block| blocks.any(|it| it == block)) {
+    if !new.place.blocks.iter().all(|block| blocks.any(|it| is_same(it, block))) {
         return Some("it is in another branch or loop".to_owned());
     }
 
@@ -271,6 +280,31 @@ fn moved_elsewhere(stored: Site<'_>, new: Site<'_>) -> Option<String> {
     };
     let lost = stored.after().into_iter().map(|step| &step.effect).find(is_lost)?;
     Some(format!("{lost} has moved to another branch, and would be skipped"))
+}
+
+/// An objection if an effect has left or entered a loop around a wait. Its rounds so far have had that
+/// effect, or have lacked it.
+fn moved_between_rounds(stored: Site<'_>, new: Site<'_>) -> Option<String> {
+    let effects = stored.handler.steps.iter().map(|step| &step.effect).filter(|effect| !effect.is_empty());
+    for effect in effects {
+        for (old_loop, new_loop) in stored.step().loops.iter().zip(&new.step().loops) {
+            let count = |site: Site<'_>, id: &usize| {
+                let steps = site.handler.steps.iter().filter(|step| step.effect == *effect);
+                let inside = steps.clone().filter(|step| step.loops.contains(id)).count();
+                (inside, steps.count() - inside)
+            };
+            let (was_inside, was_outside) = count(stored, old_loop);
+            let (is_inside, is_outside) = count(new, new_loop);
+
+            if is_inside < was_inside && is_outside > was_outside {
+                return Some(format!("{effect} has left its loop, and would be repeated or skipped"));
+            }
+            if is_inside > was_inside && is_outside < was_outside {
+                return Some(format!("{effect} has entered its loop, and would be repeated or skipped"));
+            }
+        }
+    }
+    None
 }
 
 impl<'o> Site<'o> {

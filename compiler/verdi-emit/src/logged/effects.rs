@@ -2,35 +2,38 @@
 //! [`Step::effect`](crate::outline::Step::effect).
 
 use super::as_written;
+use crate::Emitter;
 use crate::outline::call_effect;
 use std::collections::BTreeSet;
 use verdi_core::Durability;
 use verdi_hir::hir::{
-    CtorRef, Expr, ExprKind, Kind, KindId, PlaceRoot, ProcId, Stmt, StmtKind, System, Wait, WaitFor,
+    CtorRef, Expr, ExprKind, Kind, PlaceRoot, ProcId, Stmt, StmtKind, System, Wait, WaitFor,
 };
 use verdi_hir::visit::Visitor;
 
 /// The effects of some code and of the procs that it runs, in no order.
-pub(super) struct Effects<'a> {
-    system: &'a System,
+#[derive(Clone)]
+pub(super) struct Effects<'e, 'a> {
+    emitter: &'e Emitter<'a>,
     kind: &'a Kind,
-    pub(super) all: BTreeSet<String>,
+    /// Each with the hash of its source.
+    all: BTreeSet<(String, u64)>,
     /// The procs whose threads it starts. Their effects are not among the others.
     pub(super) spawned: BTreeSet<ProcId>,
     seen: BTreeSet<ProcId>,
 }
 
-impl<'a> Effects<'a> {
-    pub(super) fn of(system: &'a System, kind: KindId, code: &Expr) -> Self {
-        let kind = &as_written(system).kinds[kind];
+impl<'e, 'a> Effects<'e, 'a> {
+    pub(super) fn of(emitter: &'e Emitter<'a>, kind: &'a Kind, code: &Expr) -> Self {
         let mut effects =
-            Self { system, kind, all: BTreeSet::new(), spawned: BTreeSet::new(), seen: BTreeSet::new() };
+            Self { emitter, kind, all: BTreeSet::new(), spawned: BTreeSet::new(), seen: BTreeSet::new() };
         effects.visit_expr(code);
         effects
     }
 
-    /// Its effects, with those of all threads that it leads to.
-    pub(super) fn with_threads(mut self) -> BTreeSet<String> {
+    /// Its effects, with those of all threads that it leads to, `except` that of one proc.
+    pub(super) fn with_threads(mut self, except: Option<ProcId>) -> BTreeSet<(String, u64)> {
+        self.seen.extend(except);
         while let Some(proc) = self.spawned.pop_first() {
             self.enter(proc);
         }
@@ -44,14 +47,15 @@ impl<'a> Effects<'a> {
     }
 }
 
-impl Visitor for Effects<'_> {
+impl Visitor for Effects<'_, '_> {
     fn visit_expr(&mut self, e: &Expr) {
         match e.kind {
             ExprKind::CallProc(proc, _) | ExprKind::Wait(Wait { until: WaitFor::Proc(proc), .. }, _) => {
                 self.enter(proc);
             }
             ExprKind::Wait(Wait { until: WaitFor::Answer(call) | WaitFor::Answers(call, _), .. }, _) => {
-                self.all.insert(call_effect(&as_written(self.system).calls[call as usize].request.name));
+                let call = &as_written(self.emitter.innermost()).calls[call as usize];
+                self.all.insert((call_effect(&call.request.name), self.emitter.hash_of(e.span)));
             }
             _ => {}
         }
@@ -59,7 +63,8 @@ impl Visitor for Effects<'_> {
     }
 
     fn visit_stmt(&mut self, stmt: &Stmt) {
-        self.all.extend(effect(self.system, self.kind, stmt));
+        let own = effect(self.emitter.innermost(), self.kind, stmt);
+        self.all.extend(own.map(|it| (it, self.emitter.hash_of(stmt.span))));
         match &stmt.kind {
             StmtKind::Spawn { proc, call, .. } => {
                 self.spawned.insert(*proc);

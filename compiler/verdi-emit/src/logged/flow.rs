@@ -21,7 +21,6 @@ type Frontier = Vec<usize>;
 
 struct Flow<'e, 'a> {
     emitter: &'e Emitter<'a>,
-    id: KindId,
     kind: &'a Kind,
     /// The places that no step has yet, by the waits that lead to them. The first one comes last.
     places: BTreeMap<Vec<Span>, Vec<&'a WaitPlace>>,
@@ -34,6 +33,10 @@ struct Flow<'e, 'a> {
     /// The waits for the procs around the current code, and the branches and loops around it.
     awaiting: Vec<Span>,
     blocks: Vec<Block>,
+    /// See [`Step::loops`] and [`Handler::tests`].
+    loops: Vec<usize>,
+    tests: Vec<u64>,
+    loop_count: usize,
     /// Where the current proc has returned, and where the scopes around the current code were left.
     returns: Frontier,
     scopes: Vec<(Label, Frontier)>,
@@ -41,10 +44,9 @@ struct Flow<'e, 'a> {
 
 /// The handlers and spawned procs that wait in a kind of the innermost system.
 pub(super) fn handlers(emitter: &Emitter<'_>, id: KindId) -> Vec<Handler> {
-    let system = emitter.innermost();
-    let Some(written) = &system.written else { return Vec::new() };
+    let Some(written) = &emitter.innermost().written else { return Vec::new() };
     let kind = &written.members.kinds[id];
-    let mut flow = Flow::new(emitter, id, kind);
+    let mut flow = Flow::new(emitter, kind);
     for place in written.places.0.iter().rev().filter(|place| place.kind == id) {
         flow.places.entry(place.levels.iter().map(|level| level.span).collect()).or_default().push(place);
     }
@@ -57,11 +59,11 @@ pub(super) fn handlers(emitter: &Emitter<'_>, id: KindId) -> Vec<Handler> {
         flow.begin(head);
         flow.run(code);
         handlers.extend(flow.finish());
-        spawners.push((head, Effects::of(system, id, &code.body)));
+        spawners.push((head, Effects::of(emitter, kind, &code.body)));
     }
 
     let threads = Vec::from_iter(written.members.spawned_procs(id));
-    spawners.extend(threads.iter().map(|(proc, _)| (proc.span, Effects::of(system, id, &proc.code.body))));
+    spawners.extend(threads.iter().map(|(proc, _)| (proc.span, Effects::of(emitter, kind, &proc.code.body))));
     for (proc, first_wait) in threads {
         flow.begin(proc.span);
         flow.add_past(proc, &spawners);
@@ -75,10 +77,9 @@ pub(super) fn handlers(emitter: &Emitter<'_>, id: KindId) -> Vec<Handler> {
 }
 
 impl<'e, 'a> Flow<'e, 'a> {
-    fn new(emitter: &'e Emitter<'a>, id: KindId, kind: &'a Kind) -> Self {
+    fn new(emitter: &'e Emitter<'a>, kind: &'a Kind) -> Self {
         Self {
             emitter,
-            id,
             kind,
             places: BTreeMap::new(),
             steps: Vec::new(),
@@ -87,6 +88,9 @@ impl<'e, 'a> Flow<'e, 'a> {
             code: None,
             awaiting: Vec::new(),
             blocks: Vec::new(),
+            loops: Vec::new(),
+            tests: Vec::new(),
+            loop_count: 0,
             returns: Vec::new(),
             scopes: Vec::new(),
         }
@@ -100,13 +104,15 @@ impl<'e, 'a> Flow<'e, 'a> {
         self.source = self.text(head);
         self.steps = vec![Step::default()];
         self.frontier = vec![0];
+        self.loop_count = 0;
     }
 
     /// The handler so far, if it waits.
     fn finish(&mut self) -> Option<Handler> {
         let steps = std::mem::take(&mut self.steps);
+        let tests = std::mem::take(&mut self.tests);
         let waits = steps.iter().any(|step| step.place.is_some());
-        waits.then(|| Handler { code: Some(hash(&self.source)), steps })
+        waits.then(|| Handler { code: Some(hash(&self.source)), steps, tests })
     }
 
     /// Follows the body of a handler, or of a proc that is awaited.
@@ -124,31 +130,32 @@ impl<'e, 'a> Flow<'e, 'a> {
     fn add(&mut self, step: Step) {
         if !self.frontier.is_empty() {
             let follows = std::mem::replace(&mut self.frontier, vec![self.steps.len()]);
-            self.steps.push(Step { follows, ..step });
+            self.steps.push(Step { follows, loops: self.loops.clone(), ..step });
         }
     }
 
-    fn add_effects(&mut self, effects: impl IntoIterator<Item = String>, code: u64) {
-        for effect in effects {
+    fn add_effects(&mut self, effects: impl IntoIterator<Item = (String, u64)>) {
+        for (effect, code) in effects {
             self.add(Step { effect, code, ..Step::default() });
         }
     }
 
-    /// Lets a thread begin with the effects of the other threads that start it. It must not repeat these.
-    fn add_past(&mut self, proc: &Proc, spawners: &[(Span, Effects<'_>)]) {
+    /// Lets a thread begin with the effects of the other threads that start it, and of the threads that
+    /// these start too. It must not repeat them.
+    fn add_past(&mut self, proc: &Proc, spawners: &[(Span, Effects<'_, '_>)]) {
         let mut past = BTreeSet::new();
-        for (head, effects) in spawners {
-            if *head != proc.span && effects.spawned.iter().any(|id| self.kind.procs[*id].span == proc.span) {
-                past.extend(effects.all.iter().cloned());
+        for (_, effects) in spawners.iter().filter(|(head, _)| *head != proc.span) {
+            if let Some(own) = effects.spawned.iter().find(|id| self.kind.procs[**id].span == proc.span) {
+                past.extend(effects.clone().with_threads(Some(*own)));
             }
         }
-        self.add_effects(past, 0);
+        self.add_effects(past);
     }
 
     /// Adds the effects of a proc that is called or spawned, and of the threads that it starts.
-    fn add_effects_of(&mut self, proc: ProcId, call: Span) {
-        let effects = Effects::of(self.emitter.innermost(), self.id, &self.kind.procs[proc].code.body);
-        self.add_effects(effects.with_threads(), hash(&self.text(call)));
+    fn add_effects_of(&mut self, proc: ProcId) {
+        let effects = Effects::of(self.emitter, self.kind, &self.kind.procs[proc].code.body);
+        self.add_effects(effects.with_threads(None));
     }
 
     /// Lets other paths meet the current one.
@@ -162,9 +169,16 @@ impl<'e, 'a> Flow<'e, 'a> {
     }
 
     fn visit_block(&mut self, block: Block, code: &Expr) {
+        let outer_loops = self.loops.len();
+        if block.is_loop() {
+            self.loops.push(self.loop_count);
+            self.loop_count += 1;
+        }
         self.blocks.push(block);
         self.visit_expr(code);
+
         self.blocks.pop();
+        self.loops.truncate(outer_loops);
     }
 
     /// Follows branches of which one runs. `None` is one without code.
@@ -207,7 +221,7 @@ impl<'e, 'a> Flow<'e, 'a> {
             blocks: self.blocks.clone(),
         };
         let code = hash(&path.iter().map(|span| self.text(*span)).collect::<String>());
-        self.add(Step { follows: Vec::new(), effect: place.effect(), code, place: Some(place) });
+        self.add(Step { effect: place.effect(), code, place: Some(place), ..Step::default() });
     }
 
     /// The changes of variables in a statement. A variable that hides another one counts as a change of that.
@@ -235,7 +249,12 @@ impl Visitor for Flow<'_, '_> {
         match &e.kind {
             ExprKind::If(Condition::Expr(test) | Condition::Let(_, test), then, otherwise) => {
                 self.visit_expr(test);
-                self.branch([Some((Block::Then, &**then)), otherwise.as_deref().map(|it| (Block::Else, it))]);
+                let test = self.emitter.hash_of(test.span);
+                self.tests.push(test);
+                self.branch([
+                    Some((Block::Then(test), &**then)),
+                    otherwise.as_deref().map(|it| (Block::Else(test), it)),
+                ]);
             }
             ExprKind::Match(value, arms) => {
                 self.visit_expr(value);
@@ -250,7 +269,7 @@ impl Visitor for Flow<'_, '_> {
             }
             ExprKind::CallProc(proc, _) => {
                 self.walk_expr(e);
-                self.add_effects_of(*proc, e.span);
+                self.add_effects_of(*proc);
             }
             ExprKind::Wait(Wait { until: WaitFor::Proc(proc), .. }, _) => {
                 self.walk_expr(e);
@@ -276,7 +295,7 @@ impl Visitor for Flow<'_, '_> {
             StmtKind::Loop(body) => self.visit_block(Block::Loop, body),
             StmtKind::Spawn { proc, call, .. } => {
                 self.walk_expr(call);
-                self.add_effects_of(*proc, call.span);
+                self.add_effects_of(*proc);
             }
             StmtKind::Return(_) => {
                 self.walk_stmt(stmt);
@@ -292,8 +311,7 @@ impl Visitor for Flow<'_, '_> {
 
         let mut effects = self.changes_of_variables(stmt);
         effects.extend(effect(self.emitter.innermost(), self.kind, stmt));
-        if !effects.is_empty() {
-            self.add_effects(effects, hash(&self.text(stmt.span)));
-        }
+        let emitter = self.emitter;
+        self.add_effects(effects.into_iter().map(|effect| (effect, emitter.hash_of(stmt.span))));
     }
 }

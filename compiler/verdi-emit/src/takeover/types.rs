@@ -302,7 +302,7 @@ impl Side {
 
     /// The durable fields of all kinds, without those that the compiler adds.
     pub(super) fn durable_fields(&self) -> Vec<DurableField> {
-        let depth = |label: &str| label.matches("inner.").count();
+        let depth = |label: &str| label.split_inclusive('.').take_while(|part| *part == "inner.").count();
         let fields_of = |ty: &Type| self.record(ty).map(|record| record.fields).unwrap_or_default();
         let kinds = self.kinds();
         let all = kinds.iter().flat_map(|kind| kind.durable.iter().chain([&kind.ty])).flat_map(fields_of);

@@ -5,8 +5,8 @@
 use super::types::{Constructor, Field, Side};
 use super::{Earlier, Refusal};
 use crate::Emitter;
-use crate::outline::{KindOutline, Outline, Place, TimerOutline};
-use crate::pairing::{Counterpart, Objection, Pairing, Renames};
+use crate::outline::{KindOutline, Outline, Place, TimerOutline, is_spawn};
+use crate::pairing::{Counterpart, FORCED, Objection, Pairing, Renames};
 use verdi_hir::hir::PlaceRoot;
 use verdi_hir::visit::{TreeNode, preorder};
 
@@ -54,8 +54,9 @@ impl<'e, 'a> StoredWaits<'e, 'a> {
     /// Checks that the new names in the options exist, and that no `on reboot` was edited in vain.
     pub(super) fn check(&self) -> Result<(), Refusal> {
         for (old, new) in self.earlier.changes.renamed.iter().filter(|(old, _)| self.has(old)) {
-            let is_it =
-                |place: &Place| place.name == *new || place.variables.iter().any(|it| it.name == *new);
+            let is_it = |place: &Place| {
+                place.name == new.trim_end_matches(FORCED) || place.variables.iter().any(|it| it.name == *new)
+            };
             if !self.new.kinds.values().any(|kind| kind.timers.contains_key(new) || places(kind).any(is_it)) {
                 return Err(Refusal::unknown_new_name(old, new));
             }
@@ -98,8 +99,10 @@ impl<'e, 'a> StoredWaits<'e, 'a> {
                     && let PlaceRoot::Field(field) = place.root
                     && own.fields[field].durability != verdi_core::Durability::Ghost
                 {
-                    fills_new_field |=
-                        !stored.iter().any(|it| it.kind == kind && it.name == own.fields[field].name);
+                    fills_new_field |= !stored.iter().any(|it| {
+                        it.kind == kind
+                            && it.name == own.fields[field].name.trim_start_matches(verdi_core::HIDDEN)
+                    });
                 }
             });
         }
@@ -115,6 +118,9 @@ impl<'e, 'a> StoredWaits<'e, 'a> {
             let new = self.new.kinds.get(kind);
             let pairing = Pairing { kind, stored, new, renames: &renames };
             for place in places(stored).filter(|place| !changes.discarded.contains(&place.name)) {
+                if self.is_spawn_of_other_kind(kind, place) {
+                    continue;
+                }
                 let found =
                     pairing.counterpart(&place.name).and_then(|it| self.compare_types(kind, place, &it));
                 notes.extend(found.err().map(|objection| wait_note(place, objection)));
@@ -135,6 +141,14 @@ impl<'e, 'a> StoredWaits<'e, 'a> {
             }
         }
         notes
+    }
+
+    /// The types of version 0.4.0 do not say which kind spawns a thread, so each kind seems to have its wait.
+    fn is_spawn_of_other_kind(&self, kind: &str, place: &Place) -> bool {
+        let mut others = self.new.kinds.iter().filter(|(name, _)| *name != kind);
+        self.earlier.manifest.outline.is_none()
+            && is_spawn(&place.name)
+            && others.any(|(_, other)| places(other).any(|it| it.name == place.name))
     }
 
     /// Objects if a variable has another type at the new place. As with fields, only a node compares what is

@@ -63,6 +63,11 @@ fn an_effect_may_not_move_across_a_wait() {
             "spawn go(c) | proc go(c: int) { WAIT; CLOSE }",
             twice,
         ),
+        (
+            "mark(c); WAIT | proc mark(c: int) { CLOSE; closed.push(0) }",
+            "mark(c); WAIT; CLOSE | proc mark(c: int) { closed.push(0) }",
+            twice,
+        ),
         ("sleep 1s; PAY", "spawn go(c); sleep 1s | proc go(c: int) { PAY }", "has moved before it"),
     ]);
 }
@@ -72,6 +77,12 @@ fn a_wait_may_not_move_to_another_branch_or_loop() {
     let branch = "it is in another branch or loop";
     assert_warns(&[
         ("for c in [c, 2] { PAY }", "PAY", "a loop around it is gone"),
+        (
+            "for c in [c, 2] { CLOSE; PAY }",
+            "for c in [c, 2] { CLOSE }; for c in [c, 2] { PAY }",
+            "has left its loop",
+        ),
+        ("if c > 9 { WAIT }; if c < 0 { CLOSE }", "if c < 0 { WAIT; CLOSE }", branch),
         ("sleep 2s; PAY", "if c > 9 { sleep 2s; CLOSE; return }; sleep 1s; PAY", branch),
         ("if c > 9 { WAIT; PAY } else { CLOSE }", "if c > 9 { PAY } else { WAIT; CLOSE }", branch),
         (
@@ -109,12 +120,12 @@ fn harmless_edits_get_no_warning() {
 }
 
 #[test]
-fn only_the_own_name_of_a_wait_accepts_what_has_moved() {
+fn only_a_marked_name_accepts_what_has_moved() {
     let extracted = format!("{CONDITION}=Office, on input File, in go, after condition");
     let said =
         upgrade("CLOSE; WAIT", "await go(c) | proc go(c: int) { WAIT; CLOSE }", &["--rename", &extracted]);
     assert!(said.contains("would happen twice"), "{said}");
 
-    let said = upgrade("CLOSE; WAIT", "WAIT; CLOSE", &["--rename", &format!("{CONDITION}={CONDITION}")]);
+    let said = upgrade("CLOSE; WAIT", "WAIT; CLOSE", &["--rename", &format!("{CONDITION}={CONDITION}!")]);
     assert!(!said.contains("will not start"), "{said}");
 }
