@@ -274,7 +274,7 @@ fn an_idle_node_tries_a_thread_again_that_has_faulted() {
     };
     let mut node = Node::<Watch>::new(Server(0), 1).unwrap();
     give(&mut node, Order::Yield, 0);
-    assert!(fire(&mut node, 0).is_err());
+    assert!(fire(&mut node, 0).is_err() && node.has_rolled_back());
 
     // Other threads do not wait for the retry.
     give(&mut node, Order::Note, 1);

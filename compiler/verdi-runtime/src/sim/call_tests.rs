@@ -1,7 +1,6 @@
 //! A system that makes calls: its first packets, its tickets and its faults.
 
 use super::{Clients, Cluster, Settings};
-use crate::choices::choose_wait;
 use crate::data::{add, check};
 use crate::process::Handled;
 use crate::testing::{Resend, Server};
@@ -78,9 +77,6 @@ impl Process for Worker {
 
     fn timeout(&mut self, _: Resend, _: &mut Effects<Self>) -> Handled {
         check(!self.waits.is_empty(), "a handler waits")?;
-        let ticket = choose_wait(&self.waits, |ticket| *ticket)?;
-        self.end_wait(ticket);
-        check(ticket > 1, "the first call is answered")?;
         Ok(true)
     }
 
@@ -179,15 +175,7 @@ fn a_call_that_faults_stops_no_node() {
 }
 
 #[test]
-fn a_wait_that_faults_blocks_no_other() {
+fn a_declared_timer_that_faults_is_not_rolled_back() {
     let mut node = node(0);
     assert!(node.handle(Event::Timeout(Resend), NOW).is_err() && !node.has_rolled_back());
-
-    node.handle(input(0), NOW).unwrap();
-    node.handle(input(0), NOW).unwrap();
-    assert!(node.handle(Event::Timeout(Resend), NOW).is_err() && node.has_rolled_back());
-
-    let timer = node.due(NOW).unwrap();
-    node.handle(Event::Timeout(timer), NOW).unwrap();
-    assert_eq!(node.process().waits, List::from([1_i64]));
 }

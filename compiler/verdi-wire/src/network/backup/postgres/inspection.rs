@@ -77,9 +77,11 @@ impl ClientList for Activity {
         let logins =
             self.client.column(&logins)?.pop().context("the server does not count logins")?.parse()?;
 
-        // The times of another user's connections may be hidden. Autovacuum has no user.
+        // The times of another user's connections may be hidden. Autovacuum has no user. A client that
+        // has written in an open transaction may commit at any moment.
         let clients = format!(
-            "SELECT pid, CASE WHEN state LIKE 'idle%' THEN extract(epoch FROM now() - state_change) ELSE 0 END
+            "SELECT pid, CASE WHEN state LIKE 'idle%' AND backend_xid IS NULL
+                THEN extract(epoch FROM now() - state_change) ELSE 0 END
              FROM pg_stat_get_activity(NULL) JOIN pg_database d ON d.oid = datid
              WHERE datname = {} AND usesysid IS NOT NULL AND application_name NOT LIKE 'verdic%'",
             self.database
