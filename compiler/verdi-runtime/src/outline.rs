@@ -119,12 +119,6 @@ impl KindOutline {
     }
 }
 
-impl Block {
-    pub(crate) fn is_loop(&self) -> bool {
-        matches!(self, Self::For(_) | Self::Loop)
-    }
-}
-
 impl Place {
     /// Whether it is the only place of a program of version 0.4.0, which is stored under the name of its
     /// type.

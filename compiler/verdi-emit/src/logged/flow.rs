@@ -170,7 +170,7 @@ impl<'e, 'a> Flow<'e, 'a> {
 
     fn visit_block(&mut self, block: Block, code: &Expr) {
         let outer_loops = self.loops.len();
-        if block.is_loop() {
+        if matches!(block, Block::For(_) | Block::Loop) {
             self.loops.push(self.loop_count);
             self.loop_count += 1;
         }
