@@ -360,6 +360,7 @@ impl<D: Disk> Folders<D> {
     }
 
     /// Whether it has met a node. A restored folder knows the first mark of each without that.
+    #[cfg(feature = "net")]
     pub(crate) fn has_met(&self, node: &str) -> bool {
         self.mark_of(node).is_some_and(|mark| mark != first_mark(self.contents.marks.backup, node))
     }
