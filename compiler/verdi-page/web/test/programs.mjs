@@ -184,7 +184,7 @@ program "a shop" for Checkout {
     output Failed = "502 ..."
   }
   node Bank is http {
-    call Charge = "POST /charges ..." { _ = "200 {}" }
+    call Charge = "POST /charges ${ODD_REQUEST}" { _ = "200 {}" }
   }
 }
 `;
