@@ -130,7 +130,7 @@ const FINGERPRINT_REVISION: u32 = 3;
 const CLASS_REVISION: u32 = 4;
 
 /// Changes with the messages of a search.
-const PROTOCOL: u32 = 18;
+const PROTOCOL: u32 = 19;
 
 /// The version of `verdic`. All processes need the same one.
 pub(crate) fn version() -> String {

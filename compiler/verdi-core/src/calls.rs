@@ -17,6 +17,12 @@ pub const HIDDEN: char = '#';
 /// The label of the field in which a ticket that is released has the place of its wait.
 pub const TICKET_PLACE: &str = "#place";
 
+/// The label of the field in which a ticket has the tag of a handle; see `verdi-hir/src/waits/handles.rs`.
+pub const TICKET_TAG: &str = "#tag";
+
+/// The constructor of the ticket that stands for the number of a handle; see [`Calls::statements`].
+pub const HANDLE_TICKET: u32 = 1;
+
 /// The label of the field in which a request to a node with `on down` says which process has sent it. It
 /// precedes the ticket. Where tickets are released, it says only whether that process has crashed.
 pub const PROCESS: &str = "#process";
@@ -51,6 +57,10 @@ pub struct Calls {
     pub watched: Vec<(u32, u32)>,
     /// Whether some `loop` or `while` waits. It may then ask again after each timeout, without an end.
     pub has_loops: bool,
+    /// The constructors of the requests whose first field is a handle that is used again, in order. Once nobody
+    /// waits for such a *statement*, it has the ticket of its handle, and counts as that of a dead process. It
+    /// leaves the network when its receiver releases that ticket.
+    pub statements: Vec<u32>,
 }
 
 impl Calls {
@@ -62,17 +72,30 @@ impl Calls {
         ticket: Option<&Value>,
     ) -> Option<Value> {
         let [src, dst, body, ..] = packet.fields() else { return Some(packet.clone()) };
-        let (ends, is_meant) =
-            ((src.as_node(), dst.as_node()), |it| ticket.is_none_or(|ticket| it == ticket));
+        let ends = (src.as_node(), dst.as_node());
+        let is_meant = |it: &Value| ticket.is_none_or(|ticket| it == ticket);
+        if ends == (peer, asker) && self.ticket_of_handle(body).as_ref().is_some_and(is_meant) {
+            return None;
+        }
+
         let left = match self.ticket(body) {
             Some(held) if self.is_answer(body) && ends == (peer, asker) && is_meant(held) => return None,
             Some(held) if !self.is_answer(body) && ends == (asker, peer) && is_meant(held) => {
-                self.without_ticket(packet)
+                self.abandoned(packet)
             }
             _ => packet.clone(),
         };
-        let dies = ticket.is_none() && ends == (asker, peer) && self.has_living_sender(&left);
+        let dies = ticket.is_none()
+            && ends == (asker, peer)
+            && self.has_living_sender(&left)
+            && self.ticket_of_handle(&left.fields()[2]).is_none();
         Some(if dies { Self::with_dead_sender(&left) } else { left })
+    }
+
+    /// The ticket of the handle in a [statement](Self::statements) that nobody waits for.
+    pub fn ticket_of_handle(&self, message: &Value) -> Option<Value> {
+        let is_abandoned = self.statements.contains(&message.tag()) && self.ticket(message).is_none();
+        is_abandoned.then(|| Value::data(HANDLE_TICKET, vec![message.fields()[0].fields()[1].clone()]))
     }
 
     /// Whether a packet is a request to a node that watches its sender, and that process has not crashed.
@@ -93,6 +116,13 @@ impl Calls {
         }
         parts[2] = Value::data(parts[2].tag(), fields);
         Value::data(0, parts)
+    }
+
+    /// A request once nobody waits for it.
+    pub fn abandoned(&self, packet: &Value) -> Value {
+        let left = self.without_ticket(packet);
+        let dies = self.statements.contains(&left.fields()[2].tag()) && self.has_living_sender(&left);
+        if dies { Self::with_dead_sender(&left) } else { left }
     }
 
     /// A packet with `None` in place of its ticket, if it has one.

@@ -68,7 +68,7 @@ mod verify;
 mod walk;
 
 pub use build::FunctionBuilder;
-pub use calls::{Calls, FAIRNESS, HIDDEN, PROCESS, TICKET_PLACE, is_hidden};
+pub use calls::{Calls, FAIRNESS, HANDLE_TICKET, HIDDEN, PROCESS, TICKET_PLACE, TICKET_TAG, is_hidden};
 pub use ir::*;
 
 pub use cold_sort::ColdSort;

@@ -8,7 +8,7 @@ use crate::results::TestOutcome;
 use crate::session::Session;
 use crate::trace::{Builder, Layer, Trace, fault_text, list};
 use verdi_core::{
-    ColdSort, Expect, FuncId, Property, PropertyId, PropertyKind, PropertyPart, RuleId, Span, Value,
+    ColdSort, Expect, Fire, FuncId, Property, PropertyId, PropertyKind, PropertyPart, RuleId, Span, Value,
 };
 use verdi_hir::lower::{LoweredTest, StepKind};
 use verdi_interp::Interp;
@@ -17,6 +17,20 @@ use verdi_syntax::one_line;
 
 /// Plays lowered steps until one fails. The trace has the steps that were taken.
 pub(crate) fn play(session: &Session, lowered: LoweredTest, layer: Layer) -> (TestOutcome, Trace) {
+    play_steps(session, lowered, layer, false)
+}
+
+/// Like [`play`], but with a step of `down` before each delivery that implies one, as a check needs it.
+pub(crate) fn play_for_check(session: &Session, lowered: LoweredTest) -> (TestOutcome, Trace) {
+    play_steps(session, lowered, Layer::All, true)
+}
+
+fn play_steps(
+    session: &Session,
+    lowered: LoweredTest,
+    layer: Layer,
+    adds_down: bool,
+) -> (TestOutcome, Trace) {
     let mut program = lowered.program;
     assert_verified(&program);
     // A failed expectation is explained like a violated invariant, so each expectation becomes one.
@@ -29,7 +43,7 @@ pub(crate) fn play(session: &Session, lowered: LoweredTest, layer: Layer) -> (Te
         })
         .collect();
     let machine = Machine::new(Interp::new(program));
-    let mut player = Player { session, machine: &machine, builder: Builder::new(&machine) };
+    let mut player = Player { session, machine: &machine, builder: Builder::new(&machine), adds_down };
     // Where a test says nothing, it takes the first element.
     let first = player
         .builder
@@ -98,6 +112,7 @@ struct Player<'a> {
     session: &'a Session,
     machine: &'a Machine,
     builder: Builder<'a>,
+    adds_down: bool,
 }
 
 impl Player<'_> {
@@ -127,6 +142,10 @@ impl Player<'_> {
 
     /// Takes the one enabled firing of a rule for which `select` is true.
     fn fire(&mut self, rule: RuleId, select: FuncId, choosing: &[FuncId]) -> Result<(), Failure> {
+        if let Some(down) = self.implied_down(rule, select) {
+            self.take(&down)?;
+        }
+
         let world = self.world()?;
         let choices = self.machine.choices(&world);
         let enabled: Vec<Choice> = choices.enabled.into_iter().filter(|choice| choice.rule == rule).collect();
@@ -172,6 +191,30 @@ impl Player<'_> {
                 ))
             }
         }
+    }
+
+    /// The step of `down` that a request of a new process waits for, if this step delivers one.
+    fn implied_down(&self, rule: RuleId, select: FuncId) -> Option<Choice> {
+        let program = self.machine.program();
+        let calls = program.calls.as_ref().filter(|_| self.adds_down)?;
+        let draws_packet =
+            matches!(&program.network.rules[rule].binders[..], [it] if it.ty == program.special.packet);
+        if !draws_packet || !program.fires(rule, |fire| matches!(fire, Fire::Deliver(_))) {
+            return None;
+        }
+
+        let world = self.builder.world()?;
+        let is_selected = |packet: &&Value| {
+            calls.has_living_sender(packet)
+                && self.machine.evaluate(world, select, std::slice::from_ref(packet)) == Ok(Value::Bool(true))
+        };
+        let packets = world.packets();
+        let [caller, watcher, ..] = packets.iter().find(is_selected)?.fields() else { return None };
+
+        self.machine.choices(world).enabled.into_iter().find(|choice| {
+            let mut notices = choice.chosen(program).filter(|(ty, _)| program.is_notice(*ty));
+            notices.any(|(_, notice)| notice.fields()[0] == *caller) && choice.args[0] == *watcher
+        })
     }
 
     fn take(&mut self, choice: &Choice) -> Result<(), Failure> {

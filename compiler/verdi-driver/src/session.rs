@@ -14,7 +14,6 @@ pub mod services;
 pub mod stamps;
 pub mod stdlib;
 pub(crate) mod strict;
-mod unwatched;
 
 pub use overrides::{Overrides, Purpose};
 pub use select::select_checks;

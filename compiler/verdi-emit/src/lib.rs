@@ -50,11 +50,8 @@
 //! hosts therefore live in the engine, and use only what the model allows: they drop messages and reboot
 //! nodes.
 //!
-//! The library's services have the same duty. An instance therefore gets the fields, timers and handlers of a
-//! newer feature only if it uses that feature. If a service has gained a `choose`, a replay chooses what the
-//! release did (`replaying` in `verdi-runtime/src/choices.rs`). If a service has gained `on down`, its
-//! requests have another field, which stored requests get by default. `verdi-driver/src/session/unwatched.rs`
-//! follows event logs without that field.
+//! The library's services have no such duty. After a change of one, the user's earlier crate replays its own
+//! journals, and the stored fields are migrated.
 //!
 //! # The user's code
 //!

@@ -6,7 +6,6 @@
 //! brokers, transactions and the test of an `Update`.
 
 pub mod raft;
-pub(crate) mod released_lines;
 
 /// The transformer that drops duplicated messages.
 pub const SEQ_NUM: &str = "seq_num";
@@ -62,12 +61,16 @@ pub mod services {
     /// The folder with the module's files.
     pub const FOLDER: &str = "stdlib/services/";
 
-    /// How many calls of each node, from its first, every instance has.
-    pub const FIXED_CALLS: [(&str, usize); 5] =
-        [("ObjectStore", 4), ("Cache", 7), (BROKER, 3), (DATABASE, 16), (WATCHED, 6)];
-
     /// A node that declares a function of this name loses its unused calls, like those of the library.
     pub const DROPS_UNUSED_CALLS: &str = "_drops_unused_calls";
+
+    /// The waiting handlers of a node that declares a function of this name go on after its crash.
+    pub const KEEPS_WAITS: &str = "_keeps_waits";
+
+    /// The proc with which a node makes the handle of a new transaction. `waits/handles.rs` may replace it.
+    pub const FRESH_HANDLE: &str = "_fresh_handle";
+    /// The calls after which such a node forgets a handle.
+    pub const ENDS_OF_TRANSACTIONS: [&str; 3] = ["Commit", "TryCommit", "Rollback"];
 
     /// A function of a node whose name begins like this states an invariant of the node.
     pub const INVARIANT: &str = "_invariant_";
@@ -111,22 +114,6 @@ pub mod services {
         "DeleteWhere",
         "Upsert",
     ];
-    /// The database's calls that need a connection of their own.
-    pub const SINGLE_STATEMENTS: [&str; 13] = [
-        "Next",
-        "Get",
-        "GetAll",
-        "Put",
-        "PutIfAbsent",
-        "Remove",
-        "CompareAndSet",
-        "GetFirst",
-        "Modify",
-        "GetWhere",
-        "ModifyWhere",
-        "RemoveWhere",
-        "PutOrModify",
-    ];
     /// The database's calls by which transactions can take turns.
     pub const ADVISORY_LOCKS: [&str; 4] =
         ["AdvisoryLock", "TryAdvisoryLock", "SessionLock", "TrySessionLock"];
@@ -135,17 +122,6 @@ pub mod services {
     pub const IS_AMONG: &str = "is_among";
     /// The parameters of [`IS_AMONG`].
     pub const IS_AMONG_PARAMS: [&str; 2] = ["value", "changes"];
-
-    /// The database's proc that leaves a request in flight. Earlier releases have handled such requests, so
-    /// journals and event logs get past it.
-    pub const PUT_OFF: &str = "put_off";
-    /// The proc of the cache with an `assert` that earlier releases lacked. Journals get past it.
-    pub const CHECK_TTL: &str = "check_ttl";
-
-    /// Whether a proc in a file is the `wanted` one of a service. Its name may have prefixes.
-    pub fn is_proc(file: &str, name: &str, wanted: &str) -> bool {
-        name.rsplit('.').next() == Some(wanted) && file.contains(FOLDER)
-    }
 
     /// The constructor of the handle of a database's transaction.
     pub const TRANSACTION: &str = "Transaction";

@@ -10,8 +10,17 @@ pub(crate) use downtime::Downtime;
 pub use halting::unrestricted_resume;
 pub use queues::{UnorderedClaim, unordered_claims};
 
-use crate::hir::{Code, Effect, Expr, ExprKind, FiredEvent, NetVar, Place, PlaceRoot, Rule};
+use crate::hir::{Code, Effect, Expr, ExprKind, FiredEvent, NetVar, Place, PlaceRoot, Rule, Stmt, StmtKind};
 use crate::visit::{TreeNode, preorder};
+
+impl Rule {
+    /// Whether it draws a packet, and does nothing but add a copy of it.
+    pub fn only_copies(&self) -> bool {
+        let ExprKind::Block(stmts, None) = &self.body.body.kind else { return false };
+        let [Stmt { kind: StmtKind::AddPacket(packet), .. }] = stmts.as_slice() else { return false };
+        matches!((&packet.kind, self.body.params.as_slice()), (ExprKind::Local(it), [drawn]) if it == drawn)
+    }
+}
 
 fn reads(code: &Code, var: &NetVar) -> bool {
     contains(code, |node| match node {

@@ -12,6 +12,7 @@
 //! - [`naming`] gives each wait a name that depends on no line.
 //! - [`dispatch`] adds the handlers that end waits.
 //! - [`down`] lets a node notice the crashes of its callers.
+//! - [`handles`] keeps the handles of transactions fresh.
 //! - [`views`] describes the places, and defines what properties read of them.
 //!
 //! A request whose guard is false stays in flight: its step is [not enabled](Stmt::is_not_enabled). With
@@ -23,6 +24,7 @@ mod cut;
 mod dispatch;
 mod down;
 mod ghost_code;
+mod handles;
 mod naming;
 mod prepare;
 mod reach;
@@ -42,12 +44,13 @@ use crate::hir::{
 use crate::visit::{TreeNode, preorder};
 use cranelift_entity::PrimaryMap;
 use ghost_code::Ghosts;
+use handles::Handles;
 use rustc_hash::{FxHashMap, FxHashSet};
 use smol_str::{SmolStr, format_smolstr};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use verdi_core::{
-    CtorRole, DataRole, Fairness, FieldRole, FileId, HIDDEN, Op, PROCESS, PlaceNames, TICKET_PLACE, TimerRole,
+    CtorRole, DataRole, Fairness, FieldRole, HIDDEN, Op, PROCESS, PlaceNames, TICKET_PLACE, TimerRole,
 };
 
 pub(crate) use reach::reached;
@@ -113,6 +116,12 @@ impl System {
     pub fn added_rules<'s>(&'s self, network: &'s Network) -> impl Iterator<Item = (&'s Rule, &'s [Code])> {
         let at_nodes = self.resume.iter().chain(&self.down).map(|rule| (rule, &network.resume_guards[..]));
         at_nodes.chain(self.announcing.iter().map(|rule| (rule, &rule.guards[..])))
+    }
+
+    /// The guards of a rule of the network, with the one that keeps it from copying statements.
+    pub fn guards_of<'s>(&'s self, rule: &'s Rule) -> impl Iterator<Item = &'s Code> {
+        let written = self.written.as_deref().filter(|_| rule.only_copies());
+        rule.guards.iter().chain(written.and_then(|written| written.copy_guard.as_ref()))
     }
 
     /// The rule that fires the timer with a role, if there is such a timer.
@@ -198,8 +207,9 @@ pub(crate) fn rewrite(program: &mut Program, system: SystemId) -> Result<(), Fai
         program.types.push(def)
     });
     let notice = down::declare(program, system, &members);
-    program.systems[system].written =
-        Some(Box::new(Written { members, ticket, wait, notice, places: WaitPlaces::default() }));
+    let places = WaitPlaces::default();
+    let written = Written { members, ticket, wait, notice, places, statements: Vec::new(), copy_guard: None };
+    program.systems[system].written = Some(Box::new(written));
     rewrite_with(program, system, Tickets::Numbered)
 }
 
@@ -289,6 +299,7 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
     let first = members.messages.len() as u32;
     let mut shared = Shared {
         written: written.members.clone(),
+        handles: Handles::of(program, written, tickets != Tickets::Numbered),
         watchers,
         notice: written.notice,
         is_down_fns: down::is_down_fns(program),
@@ -306,7 +317,6 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
         unlimited: BTreeSet::new(),
         lines: FxHashSet::default(),
         path_counts: FxHashMap::default(),
-        services: naming::services(program),
         timeless_places: FxHashMap::default(),
         count: 0,
         ghost_code: members.proof.as_ref().map(|proof| proof.annotations.clone()),
@@ -328,6 +338,7 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
             handler_places: 0,
             proc_names: FxHashMap::default(),
             arming_procs: FxHashMap::default(),
+            free_tag: None,
         }
         .run()?;
     }
@@ -341,7 +352,10 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
     }
     let mut fields = vec![("#number".into(), Ty::Int)];
     fields.extend(shared.releases().then(|| (TICKET_PLACE.into(), shared.wait_ty())));
-    program.types[ticket].ctors = vec![Variant { name: TICKET.into(), role: CtorRole::Plain, span, fields }];
+    let of_wait = Variant { name: TICKET.into(), role: CtorRole::Plain, span, fields };
+    program.types[ticket].ctors = shared.ticket_ctors(of_wait);
+    let statements = shared.statements();
+    let copy_guard = shared.copy_guard(span, messages);
     members.wait_spans = shared.spans;
     members.has_loops = shared.has_loops;
     members.unlimited_waits = shared.unlimited.into_iter().collect();
@@ -364,6 +378,8 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
     program.systems[system].define_rules();
     if let Some(written) = &mut program.systems[system].written {
         written.places = WaitPlaces(shared.described);
+        written.statements = statements;
+        written.copy_guard = copy_guard;
     }
     for view in program.thread_views.clone().iter().filter(|it| it.system == system) {
         define_view(program, view);
@@ -377,6 +393,7 @@ struct Shared {
     /// The system before this rewriting.
     written: Members,
     watchers: Watchers,
+    handles: Handles,
     /// See [`Written::notice`].
     notice: Option<TypeId>,
     is_down_fns: BTreeSet<FnId>,
@@ -401,8 +418,6 @@ struct Shared {
     lines: FxHashSet<u32>,
     /// How many waits have each path, apart from their numbers.
     path_counts: FxHashMap<SmolStr, u32>,
-    /// The name of the service in each file of the library that has one.
-    services: FxHashMap<FileId, SmolStr>,
     /// For each place with instants or durations, the one without fields that stands for it in tickets.
     timeless_places: FxHashMap<u32, u32>,
     /// The number of places, and of copies of procs.
@@ -574,6 +589,8 @@ struct Rewriter<'r> {
     proc_names: FxHashMap<SmolStr, u32>,
     /// For each timer that ends very many waits, the proc that arms it if one of them is left.
     arming_procs: FxHashMap<u32, ProcId>,
+    /// The proc that picks the tag of a new handle.
+    free_tag: Option<ProcId>,
 }
 
 impl Rewriter<'_> {
@@ -587,6 +604,7 @@ impl Rewriter<'_> {
             self.pass_callers();
             self.hold_timers();
             self.split_all()?;
+            self.define_free_tag();
             self.add_ends_of_waits();
             self.describe_places(id);
             for Site { wait, span, ctor, rests, .. } in &self.sites {

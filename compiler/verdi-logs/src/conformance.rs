@@ -35,7 +35,7 @@ use model_run::ModelRun;
 use std::path::PathBuf;
 use std::time::Duration;
 use survey::Survey;
-use verdi_core::{Block, Op, Program, Rvalue, StmtKind};
+use verdi_core::Program;
 use verdi_driver::Error;
 use verdi_driver::Reporter;
 use verdi_driver::limits::{budget, stopped_by};
@@ -44,7 +44,6 @@ use verdi_driver::prepare::{lowering_options, prepare};
 use verdi_driver::report::Exit;
 use verdi_driver::session::Session;
 use verdi_driver::trace::Ending;
-use verdi_hir::known::services;
 use verdi_hir::{Tickets, hir};
 use verdi_interp::Interp;
 use verdi_machine::{Machine, Meter};
@@ -97,8 +96,6 @@ pub struct ConformanceReport {
     pub torn: u64,
     /// The number of events of nodes whose state is unknown, and of packets that such nodes are assumed to have sent.
     pub assumed: u64,
-    /// Whether the logs are explained only by services that notice no crashes, as those of the releases.
-    pub has_older_services: bool,
     /// The first event that the model cannot repeat.
     pub unexplained: Option<UnexplainedEvent>,
     /// The first violation of each invariant, and faults of handlers.
@@ -174,39 +171,6 @@ pub fn check_logs(
     options: &ConformanceOptions,
     reporter: &mut dyn Reporter,
 ) -> Result<ConformanceReport, Error> {
-    let current = follow_logs(session, check, logs, options, reporter);
-    if current.as_ref().is_ok_and(|report| report.unexplained.is_none()) {
-        return current;
-    }
-
-    // A log from before the services had `on down` has neither numbers of processes nor their announcements.
-    let Some(older) = session.without_watching_services() else { return current };
-    let Some(check) = older.same_check(check) else { return current };
-    match follow_logs(&older, check, logs, options, reporter) {
-        Ok(report) if report.unexplained.is_none() => {
-            Ok(ConformanceReport { has_older_services: true, ..report })
-        }
-        Ok(mut report) if current.is_err() => {
-            if let Some(event) = &mut report.unexplained {
-                event.why.push(OLDER_SERVICES.to_owned());
-            }
-            Ok(report)
-        }
-        _ => current,
-    }
-}
-
-/// Why the model may not repeat an event of such a log.
-const OLDER_SERVICES: &str = "the log is from before the services noticed crashes; a pool no longer gets back \
-                              a connection that its client has not returned";
-
-fn follow_logs(
-    session: &Session,
-    check: &hir::Check,
-    logs: &[PathBuf],
-    options: &ConformanceOptions,
-    reporter: &mut dyn Reporter,
-) -> Result<ConformanceReport, Error> {
     let meter = Meter::new(budget(options.time, options.memory, 1, reporter));
     let under = CheckOptions { under: Some(options.under.clone()), ..CheckOptions::default() };
     let lowering = lowering_options(session, &under)?;
@@ -229,8 +193,7 @@ fn follow_logs(
         ..lowering
     };
     let prepared = prepare(session, check, &lowering)?;
-    let model = without_put_off(session, unbounded(prepared.lowered.program));
-    let machine = Machine::without_keys(Interp::new(model));
+    let machine = Machine::without_keys(Interp::new(unbounded(prepared.lowered.program)));
     let program = machine.program();
     let mut report = ConformanceReport {
         system: program.name.to_string(),
@@ -265,26 +228,4 @@ fn follow_logs(
 fn unbounded(program: Program) -> Program {
     let bounds = Vec::new();
     Program { bounds, packets_max: None, depth_max: None, constraint: None, keeps_trace: false, ..program }
-}
-
-/// Lets [`services::PUT_OFF`] return. A request that a node has put off is in no log.
-fn without_put_off(session: &Session, mut program: Program) -> Program {
-    for function in program.functions.values_mut().filter(|it| it.name.ends_with(services::PUT_OFF)) {
-        if services::is_proc(session.file_of(function.span), &function.name, services::PUT_OFF) {
-            remove_choices(&mut function.body);
-        }
-    }
-    program
-}
-
-/// Replaces each choice among ints by the length of its list.
-fn remove_choices(block: &mut Block) {
-    for stmt in &mut block.stmts {
-        stmt.blocks_mut().for_each(remove_choices);
-        if let StmtKind::Assign(_, value) = &mut stmt.kind
-            && let Rvalue::Choose(among) = *value
-        {
-            *value = Rvalue::Op(Op::ListLen, vec![among]);
-        }
-    }
 }

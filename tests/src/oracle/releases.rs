@@ -60,7 +60,7 @@ impl Scene<'_> {
     }
 
     /// A released answer is gone, and a released request has no ticket. After a crash, a request to a watcher
-    /// also says that its process is dead.
+    /// also says that its process is dead. So does a statement, which is gone once its handle is released.
     fn survivor(&self, release: &Release, packet: Value) -> Option<Value> {
         let body = &packet.fields()[2];
         let calls = self.program().calls.as_ref();
@@ -74,13 +74,19 @@ impl Scene<'_> {
         if !is_request {
             return (pair(&packet) != (release.peer, release.asker) || !is_released(last)).then_some(packet);
         }
+        let is_statement = calls.statements.contains(&body.tag());
+        if is_statement && last.fields().is_empty() {
+            let of_handle = Value::data(verdi_core::HANDLE_TICKET, others[0].fields()[1..].to_vec());
+            return (pair(&packet) != (release.peer, release.asker) || !is_released(&of_handle))
+                .then_some(packet);
+        }
         if pair(&packet) != (release.asker, release.peer) || !last.fields().iter().all(is_released) {
             return Some(packet);
         }
 
         let mut fields = [others, &[Value::unit(0)]].concat();
         let is_crash = release.message.fields()[0].fields().is_empty();
-        if is_crash && calls.watched.contains(&(release.asker, release.peer)) {
+        if (is_crash || is_statement) && calls.watched.contains(&(release.asker, release.peer)) {
             fields[others.len() - 1] = Value::Bool(true);
         }
         let body = Value::data(body.tag(), fields);

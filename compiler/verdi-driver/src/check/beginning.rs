@@ -2,11 +2,11 @@
 
 use super::evidence::observers::{Overlap, overlap_in_prefix};
 use crate::notes::{Note, SetupNote};
-use crate::player::play;
+use crate::player::play_for_check;
 use crate::results::TestOutcome;
 use crate::session::Session;
 use crate::session::constants::evaluate;
-use crate::trace::{Layer, Trace, fault_text};
+use crate::trace::{Trace, fault_text};
 use verdi_core::{Prefix, Program};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_hir::lower::{self, LoweredTest, StepKind};
@@ -37,7 +37,7 @@ pub(super) fn begin(
                 test begins with clocks that agree";
             return Err(vec![refusal("the clocks of this test differ from those of the check").note(note)]);
         }
-        match play(session, lowered, Layer::All) {
+        match play_for_check(session, lowered) {
             (TestOutcome::Failed { span, message, .. }, _) => {
                 Err(vec![refusal("this test does not pass").also(span, message)])
             }

@@ -1,7 +1,7 @@
 //! Replays a trace on the check that it is from, and decides the check's properties on that run.
 
 mod file;
-mod handles;
+mod numbers;
 mod places;
 mod processes;
 mod verdicts;

@@ -75,7 +75,7 @@ fn explain_within(session: &Session, program: &Program, property: PropertyId, tr
 
     let forced = case.steps_without_choice();
     let remark = case.unfired_timer().or_else(|| case.ignored_durations());
-    let doubts = case.doubts_about_services();
+    let doubts = Vec::from_iter(case.abandoned_receive());
     let reasons = [case.reasons(), doubts].concat();
 
     let Case { reads, claim, .. } = case;

@@ -1,13 +1,12 @@
 //! Statements.
 
+use super::Body;
 use super::ops::{Method, in_place};
 use super::pattern::ScrutineeKind;
 use super::rust_expr::{Ownership, Precedence};
 use super::uses::{ReadSet, VariableUses};
-use super::{Body, Site};
 use verdi_core::Op;
 use verdi_hir::hir::{Expr, ExprKind, Pattern, PatternKind, Place, PlaceRoot, Stmt, StmtKind, Ty};
-use verdi_hir::known::services;
 use verdi_hir::visit::{self, TreeNode};
 
 impl<'a> Body<'_, 'a> {
@@ -50,12 +49,6 @@ impl<'a> Body<'_, 'a> {
 
     fn stmt(&mut self, stmt: &'a Stmt) -> String {
         match &stmt.kind {
-            StmtKind::Let(_, value) | StmtKind::Expr(value)
-                if matches!(value.kind, ExprKind::Choose(_))
-                    && self.is_in_service_proc(services::PUT_OFF) =>
-            {
-                self.put_off_request()
-            }
             StmtKind::Let(pattern, value) => {
                 let initializer = self.initializer(value);
                 format!("let {}{initializer};\n", self.pattern(pattern, ScrutineeKind::Value).text)
@@ -86,9 +79,7 @@ impl<'a> Body<'_, 'a> {
             }
             StmtKind::Assert(test, reason) => {
                 let test = self.owned(test).text();
-                let is_waived = self.is_in_service_proc(services::CHECK_TTL);
-                let waiver = if is_waived { " || verdi_runtime::choices::is_replayed()" } else { "" };
-                let check = self.checked("check", &format!("{test}{waiver}, {reason:?}"));
+                let check = self.checked("check", &format!("{test}, {reason:?}"));
                 format!("{};\n", check.text())
             }
             StmtKind::Return(Some(value)) => {
@@ -115,20 +106,7 @@ impl<'a> Body<'_, 'a> {
         if self.emitter.system.transformed.is_none() {
             return String::new();
         }
-        self.put_off_request()
-    }
-
-    fn put_off_request(&mut self) -> String {
         format!("{};\n", self.checked("verdi_runtime::choices::put_off_request", "").text())
-    }
-
-    /// Whether this is the code of a proc of `std.services` with this name.
-    fn is_in_service_proc(&self, name: &str) -> bool {
-        let Site::Node(kind) = self.site else { return false };
-        let own = kind.procs.values().find(|proc| std::ptr::eq(&proc.code, self.code));
-        own.is_some_and(|proc| {
-            services::is_proc(self.emitter.source.files.name(proc.span.file), &proc.name, name)
-        })
     }
 
     /// Reports a statement that cannot be emitted.

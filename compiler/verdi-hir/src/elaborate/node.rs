@@ -50,6 +50,7 @@ impl Elaboration<'_> {
             count: declared.count.clone(),
             wraps_subject: false,
             invariants: Vec::new(),
+            keeps_waits: false,
             fields: PrimaryMap::new(),
             inputs: Vec::new(),
             outputs: Vec::new(),

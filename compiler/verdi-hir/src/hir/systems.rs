@@ -60,6 +60,11 @@ pub struct Written {
     pub notice: Option<TypeId>,
     /// These places, without those at which only a deployed node waits.
     pub places: super::WaitPlaces,
+    /// See [`verdi_core::Calls::statements`].
+    pub statements: Vec<u32>,
+    /// Whether the network may copy a packet. A connection repeats nothing, so this is false for the requests
+    /// and answers of the calls that issue or take a handle. `None` if there are no such calls.
+    pub copy_guard: Option<Code>,
 }
 
 /// `on call`: a request, and the handler that answers it.
@@ -185,13 +190,34 @@ impl Members {
         self.messages.partition_point(|message| !message.role.has_ticket()) as u32
     }
 
+    /// In a system as it is written: the handlers, calls and procs of a kind.
+    fn code_of(&self, id: KindId) -> impl Iterator<Item = &Code> {
+        let kind = &self.kinds[id];
+        let calls = self.calls.iter().filter(move |call| call.kind == id).map(|call| &call.code);
+        let handlers = kind.handlers.iter().map(|handler| &handler.code);
+        handlers.chain(calls).chain(kind.procs.values().map(|proc| &proc.code))
+    }
+
+    /// In a system as it is written: the waits in the code of a kind.
+    pub(crate) fn waits_of(&self, id: KindId) -> Vec<Wait> {
+        let mut waits = Vec::new();
+        for code in self.code_of(id) {
+            preorder(&code.body, |node| {
+                if let TreeNode::Expr(expr) = node
+                    && let ExprKind::Wait(wait, _) = expr.kind
+                {
+                    waits.push(wait);
+                }
+            });
+        }
+        waits
+    }
+
     /// In a system as it is written: the procs that the nodes of a kind spawn, each with the wait before its first step.
     pub fn spawned_procs(&self, id: KindId) -> impl Iterator<Item = (&Proc, Wait)> {
         let kind = &self.kinds[id];
-        let calls = self.calls.iter().filter(|call| call.kind == id).map(|call| &call.code);
-        let handlers = kind.handlers.iter().map(|handler| &handler.code);
         let mut lines = std::collections::BTreeMap::new();
-        for code in handlers.chain(calls).chain(kind.procs.values().map(|proc| &proc.code)) {
+        for code in self.code_of(id) {
             preorder(&code.body, |node| {
                 if let TreeNode::Stmt(Stmt { kind: StmtKind::Spawn { proc, line, .. }, .. }) = node {
                     lines.insert(*proc, *line);
@@ -327,6 +353,8 @@ pub struct Kind {
     pub procs: PrimaryMap<ProcId, Proc>,
     /// Of a node from a library: the functions that state its invariants. Only proofs read them.
     pub invariants: Vec<FnId>,
+    /// Of a node from a library: whether its waiting handlers go on after a crash.
+    pub keeps_waits: bool,
 }
 
 impl Kind {

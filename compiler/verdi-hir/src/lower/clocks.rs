@@ -143,7 +143,7 @@ impl<'a> Lowering<'a> {
                 let error = Diagnostic::error(codes::V0526, namesake.span, "this rule needs another name");
                 self.diagnostics.push(error.also(clause.span, format!("this adds a rule `{}`", rule.name)));
             }
-            let rule = self.rule(rule, &rule.guards);
+            let rule = self.rule(rule, &Vec::from_iter(&rule.guards));
             Some(self.core.network.rules.push(rule))
         });
         if let (Some(clocks), Some(tick)) = (&mut self.core.clocks, tick) {

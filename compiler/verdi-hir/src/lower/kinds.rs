@@ -70,11 +70,18 @@ impl<'a> Lowering<'a> {
                 role: field.role,
                 depth: field.depth,
                 ty,
-                durability: field.durability,
+                durability: self.durability(kind, field),
                 init,
                 is_chosen: field.is_chosen,
             };
             self.core.kinds[id].fields.push(field);
+        }
+    }
+
+    pub(super) fn durability(&self, kind: &hir::Kind, field: &hir::Field) -> core::Durability {
+        match self.tests_all_conditions {
+            true => field.durability,
+            false => kind.durability_under(field, &self.hir.networks[self.network]),
         }
     }
 

@@ -22,18 +22,24 @@ impl<'a> Lowering<'a> {
             let init = self.add_function(&var.name, Context::Pure, &var.init, Some(ty));
             self.core.network.vars.push(core::Var { name: var.name.clone(), ty, init });
         }
+
+        let system = &self.hir.systems[self.system];
         for rule in &network.rules {
-            let rule = self.rule(rule, &rule.guards);
+            // A test of deployed nodes may repeat any packet.
+            let guards = match self.keeps_requests {
+                true => Vec::from_iter(&rule.guards),
+                false => Vec::from_iter(system.guards_of(rule)),
+            };
+            let rule = self.rule(rule, &guards);
             self.core.network.rules.push(rule);
         }
 
-        let system = &self.hir.systems[self.system];
         for (added, guards) in system.added_rules(network) {
             // A deployed node learns of a crash only from the next process.
             if self.keeps_requests && system.announcing.as_ref().is_some_and(|it| it.name == added.name) {
                 continue;
             }
-            let mut rule = self.rule(added, guards);
+            let mut rule = self.rule(added, &Vec::from_iter(guards));
             if rule.name == DOWN && network.rules.iter().any(|own| own.name == DOWN) {
                 rule.name = "on down".into();
             }
@@ -72,7 +78,7 @@ impl<'a> Lowering<'a> {
             || all > 0 && nested.any(|it| matches!(it.kind, StmtKind::Return(_)))
     }
 
-    pub(super) fn rule(&mut self, rule: &'a hir::Rule, guards: &'a [Code]) -> core::Rule {
+    pub(super) fn rule(&mut self, rule: &'a hir::Rule, guards: &[&'a Code]) -> core::Rule {
         let mut binders = Vec::new();
         for ((name, ty), domain) in rule.binders.iter().zip(&rule.domains) {
             let ty = self.ty(ty);
@@ -104,7 +110,7 @@ impl<'a> Lowering<'a> {
     fn guard(
         &mut self,
         rule: &'a hir::Rule,
-        guards: &'a [Code],
+        guards: &[&'a Code],
         binders: &[core::RuleBinder],
     ) -> Option<FuncId> {
         let fired = self.time.clause.and_then(|_| super::clocks::fired_timer(rule));

@@ -1,4 +1,4 @@
-//! Keeps a node that is down from running the threads that `durable inner` has stored.
+//! Keeps a node that is down from running the threads that have survived its crash.
 //!
 //! A crash ends other threads, so networks need not restrict `resume` and `down`. If a node is
 //! [down until its reboot](Downtime), these rules test a volatile field instead, which the start and each
@@ -24,8 +24,11 @@ impl Lowering<'_> {
             .fields
             .values()
             .any(|it| matches!(it.role, FieldRole::Waits | FieldRole::Running) && is_stored(it));
+        let keeps_waits = kind.waits().is_some_and(|it| {
+            kind.keeps_waits && self.durability(kind, &kind.fields[it]) == Durability::Durable
+        });
         let resumes = kind.timers.iter().any(|timer| self.core.timers[*timer as usize].role.has_own_rule());
-        if !has_stored_threads || !resumes || self.ignores_downtime {
+        if !(has_stored_threads || keeps_waits) || !resumes || self.ignores_downtime {
             return;
         }
 
@@ -36,6 +39,7 @@ impl Lowering<'_> {
                 self.hidden_field(id, field, self.core.special.bool, Value::Bool(false));
             }
             Downtime::AsRestricted => {}
+            Downtime::Unclear(_) if !has_stored_threads => {}
             Downtime::Unclear(var) => {
                 let error = unclear_downtime(network, var);
                 if !self.diagnostics.contains(&error) {

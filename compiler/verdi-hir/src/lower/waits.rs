@@ -33,12 +33,14 @@ impl<'a> Lowering<'a> {
             }
         }
 
+        let written = self.hir.systems[self.system].written.as_deref();
         self.core.calls = Some(core::Calls {
             first: members.first_request(),
             release: release as u32,
             holders,
             watched,
             has_loops: members.has_loops,
+            statements: written.map(|written| written.statements.clone()).unwrap_or_default(),
         });
     }
 

@@ -1,8 +1,9 @@
-//! How long a crashed node is down, which matters for the threads that `durable inner` keeps.
+//! How long a crashed node is down, which matters for the threads that survive its crash, and for `on down`.
 
 use super::{contains, fires, reads, writes};
-use crate::hir::{Expr, ExprKind, FiredEvent, NetVar, Network, Rule};
+use crate::hir::{Durability, Expr, ExprKind, Field, FiredEvent, Kind, NetVar, Network, Rule};
 use crate::visit::TreeNode;
+use verdi_core::FieldRole;
 
 /// When the threads that have survived a crash may run again.
 pub(crate) enum Downtime<'a> {
@@ -35,6 +36,25 @@ impl<'a> Downtime<'a> {
             unclear.get_or_insert(var);
         }
         unclear.filter(|_| !is_said).map_or(Self::AsRestricted, Self::Unclear)
+    }
+}
+
+impl Kind {
+    /// Whether a field survives a crash in checks, tests and proofs. A deployed node keeps only those that are
+    /// declared durable: it loses its waits as a network loses requests, and always restarts.
+    pub fn durability_under(&self, field: &Field, network: &Network) -> Durability {
+        let crashes = || network.rules.iter().any(|rule| fires(rule, FiredEvent::Crash));
+        let survives = match field.role {
+            FieldRole::Waits | FieldRole::Replies => self.keeps_waits,
+            // A watcher that is up again at once goes on noticing crashes. A numbered process needs the reset.
+            FieldRole::Running => {
+                self.fields.values().all(|it| it.role != FieldRole::Process)
+                    && crashes()
+                    && matches!(Downtime::of(network), Downtime::AsRestricted)
+            }
+            _ => false,
+        };
+        if survives { Durability::Durable } else { field.durability }
     }
 }
 

@@ -20,10 +20,9 @@ use super::{Rewriter, Shared, Tickets, assign, countdown, update};
 use crate::build::{self, and, block, boolean, fresh, named, op, run, unit, when};
 use crate::hir::{
     Clauses, Code, Countdown, CtorRef, Durability, Event, Expr, ExprKind, FnId, FnRole, Handler, KindId,
-    Members, Pattern, ProcId, Program, Span, Stmt, SystemId, Ty, TypeDef, TypeId, Variant, Wait, WaitFor,
-    Watch, Watchers,
+    Members, Pattern, ProcId, Program, Span, Stmt, SystemId, Ty, TypeDef, TypeId, Variant, WaitFor, Watch,
+    Watchers,
 };
-use crate::visit::{TreeNode, preorder};
 use smol_str::{SmolStr, format_smolstr};
 use std::collections::BTreeSet;
 use verdi_core::{CtorRole, DataRole, FieldRole, Op, PROCESS, TimerRole, Value};
@@ -52,22 +51,11 @@ impl Members {
             call.kind == watcher && (watch.calls.is_empty() || watch.calls.contains(&call.request.name))
         };
 
-        let mut found = BTreeSet::new();
-        for (id, kind) in self.kinds.iter().filter(|(id, _)| watch.kind.is_none_or(|only| only == *id)) {
-            let calls = self.calls.iter().filter(|call| call.kind == id).map(|call| &call.code);
-            let handlers = kind.handlers.iter().map(|handler| &handler.code);
-            for code in handlers.chain(calls).chain(kind.procs.values().map(|proc| &proc.code)) {
-                preorder(&code.body, |node| {
-                    if let TreeNode::Expr(Expr { kind: ExprKind::Wait(Wait { until, .. }, _), .. }) = node
-                        && let WaitFor::Answer(call) | WaitFor::Answers(call, _) = until
-                        && is_meant(*call)
-                    {
-                        found.insert(id);
-                    }
-                });
-            }
-        }
-        found
+        let calls_it = |id: &KindId| {
+            let mut waits = self.waits_of(*id).into_iter().map(|wait| wait.until);
+            waits.any(|it| matches!(it, WaitFor::Answer(call) | WaitFor::Answers(call, _) if is_meant(call)))
+        };
+        self.kinds.keys().filter(|id| watch.kind.is_none_or(|only| only == *id)).filter(calls_it).collect()
     }
 }
 

@@ -66,6 +66,7 @@ impl Rewriter<'_> {
         let none = system.none(span, self.asker_ty());
         let reply = build::either(pair.ty.clone(), system.is_some(ticket, binds_given), pair, none);
         let reply = named(&mut code.locals, &mut stmts, REPLY, reply);
+        system.reuse_handles(at, &mut code, &reply);
         end_with(&mut code, result.is_some(), |locals, value| {
             let mut stmts = Vec::new();
             let value = value.map(|value| named(locals, &mut stmts, "#answer", value));

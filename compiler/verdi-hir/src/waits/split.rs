@@ -2,7 +2,7 @@
 
 use super::cut::{LaterRounds, Remainder, remainders};
 use super::ghost_code::{Ghosts, with_ghost_code};
-use super::naming::{Owner, WaitNames};
+use super::naming::WaitNames;
 use super::rest::{
     Locals, change_exprs, change_stmts, free_variables, is_fixed, name_intermediates, prune, waits,
     with_used_variables,
@@ -23,7 +23,8 @@ use verdi_core::{CtorRole, FieldRole, HIDDEN, Op, PlaceNames, TimerRole};
 
 /// A handler, or a copy of a proc, that is being cut.
 struct Level {
-    owner: Owner,
+    /// The beginning of the paths of its waits.
+    owner: SmolStr,
     /// The parameters that hold the saved variables of what has awaited it.
     inherited: Vec<LocalId>,
     /// Positions in `inherited`.
@@ -37,7 +38,7 @@ struct Level {
 impl Level {
     /// The level of code that nothing awaits.
     fn root(kind: &str, name: &str) -> Self {
-        let owner = Owner { name: name.into(), path: format_smolstr!("{kind}, {name}") };
+        let owner = format_smolstr!("{kind}, {name}");
         Self { owner, inherited: Vec::new(), ghosts: Ghosts::default(), outer: Vec::new(), result: None }
     }
 }
@@ -105,10 +106,14 @@ impl Rewriter<'_> {
 
         let (mut rests, mut targets) = (Vec::new(), Vec::new());
         for found in &cuts {
-            let names = self.name_wait(&level.owner, found, &cuts);
+            let names = self.name_wait(&level.owner, found);
             let result = level.result.clone().map(|ty| self.system.option_of(ty));
-            let proc =
-                self.add_proc(&format!("after_line_{}", names.line), found.span, result, no_code(found.span));
+            let proc = self.add_proc(
+                &format!("after_line_{}", found.wait.line),
+                found.span,
+                result,
+                no_code(found.span),
+            );
             self.kind.procs[proc].emitted_name = Some(format_smolstr!("after_{}", names.awaited));
             let rest = Rest {
                 proc,
@@ -203,7 +208,7 @@ impl Rewriter<'_> {
     fn copy_proc(
         &mut self,
         id: ProcId,
-        path: SmolStr,
+        owner: SmolStr,
         saved: Vec<Local>,
         ghosts: Ghosts,
         outer: Vec<Rest>,
@@ -227,7 +232,6 @@ impl Rewriter<'_> {
         };
         let result = result.unwrap_or_else(unit);
         self.open.push(id);
-        let owner = Owner { name: name.clone(), path };
         self.split(&mut code, &Level { owner, inherited, ghosts, outer, result: Some(result.clone()) })?;
         self.open.pop();
         Ok(self.add_proc(&name, span, Some(self.system.option_of(result)), code))
@@ -267,13 +271,14 @@ impl Rewriter<'_> {
         let ghosts = Ghosts(found.ghosts.0.iter().map(in_place).collect());
         let fields = ghosts.move_to_end(fields);
 
-        let WaitNames { awaited, path, line } = names;
+        let WaitNames { awaited, path } = names;
+        let line = wait.line;
         let ctor = self.system.places.len() as u32;
         let mut name = format_smolstr!("line {line}");
         if !self.system.lines.insert(line) {
             name = format_smolstr!("{name}{HIDDEN}{ctor}");
         }
-        let role = CtorRole::Place(PlaceNames { stored: path, shown: format_smolstr!("line {}", wait.line) });
+        let role = CtorRole::Place(PlaceNames { stored: path, shown: format_smolstr!("line {line}") });
         self.system.places.push(Variant { name, role, span, fields });
 
         let is_ready = (wait.until == WaitFor::Condition).then(|| {
@@ -384,7 +389,12 @@ impl Rewriter<'_> {
         match wait.until {
             WaitFor::Answer(call) => {
                 let peer = operands.remove(0);
-                let ticket = self.begin((site, duration), saved, vec![peer.clone()], (locals, &mut stmts));
+                let ticket = self.begin(
+                    (site, duration, operands.first()),
+                    saved,
+                    vec![peer.clone()],
+                    (locals, &mut stmts),
+                );
                 operands.push(self.system.some(ticket));
                 stmts.push(send(self.system.request(call), operands, peer));
             }
@@ -393,7 +403,7 @@ impl Rewriter<'_> {
                 let answers = Expr { span, ty: self.answers_ty(call), kind: ExprKind::Map(Vec::new()) };
                 let mut waiting = Vec::new();
                 let ticket = self.begin(
-                    (site, duration),
+                    (site, duration, operands.first()),
                     saved,
                     vec![asked.clone(), answers.clone(), needed.clone()],
                     (locals, &mut waiting),
@@ -416,17 +426,17 @@ impl Rewriter<'_> {
                 return block_with(span, stmts, either(ty, must_wait, waiting, at_once));
             }
             WaitFor::Proc(_) | WaitFor::Condition | WaitFor::Step => {
-                drop(self.begin((site, duration), saved, Vec::new(), (locals, &mut stmts)))
+                drop(self.begin((site, duration, None), saved, Vec::new(), (locals, &mut stmts)))
             }
         }
         stmts.push(leave);
         Expr { ty, ..block(span, stmts) }
     }
 
-    /// Stores a wait, and starts its timer. Returns its ticket.
+    /// Stores a wait, and starts its timer. Returns its ticket. `argument` is the first of its call.
     fn begin(
         &mut self,
-        (site, duration): (usize, Expr),
+        (site, duration, argument): (usize, Expr, Option<&Expr>),
         saved: Vec<Expr>,
         asked: Vec<Expr>,
         (locals, stmts): (&mut Locals, &mut Vec<Stmt>),
@@ -440,7 +450,8 @@ impl Rewriter<'_> {
         let fields = self.sites[site].ghosts.move_to_end(fields);
         let wait = named(locals, stmts, "#wait", self.system.wait_at(span, ctor, fields));
         let place = self.system.timeless(ctor, &wait);
-        let ticket = self.new_ticket(&place, (locals, stmts));
+        let tag = self.tag_of_wait((self.sites[site].wait.until, argument), &wait, (locals, stmts));
+        let ticket = self.new_ticket(&place, tag, (locals, stmts));
         let ticket = named(locals, stmts, "#ticket", ticket);
         stmts.push(update(&self.waits(span), Op::MapInsert, vec![ticket.clone(), wait]));
         if let Some(reply) = reply {
@@ -455,7 +466,12 @@ impl Rewriter<'_> {
         ticket
     }
 
-    fn new_ticket(&mut self, wait: &Expr, (locals, stmts): (&mut Locals, &mut Vec<Stmt>)) -> Expr {
+    fn new_ticket(
+        &mut self,
+        wait: &Expr,
+        tag: Option<Expr>,
+        (locals, stmts): (&mut Locals, &mut Vec<Stmt>),
+    ) -> Expr {
         let (span, waits) = (wait.span, self.waits(wait.span));
         let (ty, ctor, place) = (
             self.system.ticket_ty(),
@@ -465,7 +481,10 @@ impl Rewriter<'_> {
         let ticket = |number: Expr| Expr {
             span,
             ty: ty.clone(),
-            kind: ExprKind::Make(ctor, std::iter::once(number).chain(place.cloned()).collect()),
+            kind: ExprKind::Make(
+                ctor,
+                std::iter::once(number).chain(place.cloned()).chain(tag.clone()).collect(),
+            ),
         };
         if !matches!(self.system.tickets, Tickets::Reused | Tickets::OfOlderRun) {
             let count = self.field("#tickets", FieldRole::Tickets, Durability::Durable, int(span, 0));

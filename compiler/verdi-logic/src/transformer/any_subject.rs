@@ -198,6 +198,7 @@ fn values(span: Span) -> Kind {
         count: None,
         wraps_subject: false,
         invariants: Vec::new(),
+        keeps_waits: false,
         fields: Default::default(),
         inputs: Vec::new(),
         outputs: Vec::new(),

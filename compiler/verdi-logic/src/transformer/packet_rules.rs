@@ -15,10 +15,7 @@ pub(crate) fn packet_rule(rule: &Rule) -> Option<PacketRule> {
         [Stmt { kind: StmtKind::RemovePacket(packet), .. }] if is_drawn(rule, packet) => {
             Some(PacketRule::Lose)
         }
-        [Stmt { kind: StmtKind::AddPacket(packet), .. }] if is_drawn(rule, packet) => {
-            Some(PacketRule::Repeat)
-        }
-        _ => None,
+        _ => rule.only_copies().then_some(PacketRule::Repeat),
     }
 }
 

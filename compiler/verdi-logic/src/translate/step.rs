@@ -191,7 +191,9 @@ impl<'p> Translator<'p> {
         let crate::Problem { system, network, .. } = self.problem;
         let added =
             position.checked_sub(network.rules.len()).and_then(|at| system.added_rules(network).nth(at));
-        for guard in added.map_or(&rule.guards[..], |(_, guards)| guards) {
+        let guards =
+            added.map_or_else(|| Vec::from_iter(system.guards_of(rule)), |(_, it)| Vec::from_iter(it));
+        for guard in guards {
             let holds = self.call(guard, args.clone(), Vec::new()).term();
             self.assume(holds);
         }
@@ -257,7 +259,10 @@ impl<'p> Translator<'p> {
 
     /// Gives some volatile fields of the running node their initial values.
     fn reset_volatile_fields(&mut self, kind: &'p Kind, is_reset: fn(&Code) -> bool) {
-        let volatile = kind.fields.iter().filter(|(_, field)| field.durability == Durability::Volatile);
+        let network = self.problem.network;
+        let fields = kind.fields.iter();
+        let volatile =
+            fields.filter(|(_, field)| kind.durability_under(field, network) == Durability::Volatile);
         for (id, field) in volatile.filter(|(_, field)| is_reset(&field.init)) {
             let value = self.call(&field.init, Vec::new(), Vec::new());
             self.assign(Slot::State(id.as_u32() as usize), &value);

@@ -104,9 +104,6 @@ pub fn deployed_text(report: &ConformanceReport, style: &Style) -> String {
     if report.assumed > 0 {
         work.push(format!("{} assumed", grouped(report.assumed)));
     }
-    if report.has_older_services {
-        work.push("read as logs of 0.3.0 or earlier, whose services notice no crashes".to_owned());
-    }
     out.push_str(&format!("  {}\n", style.paint(Paint::Faint, &work.join(" · "))));
     out
 }

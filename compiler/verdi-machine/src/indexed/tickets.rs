@@ -1,7 +1,8 @@
 //! The tickets of waits as ids; see [`verdi_core::Calls`].
 //!
 //! A crash also changes the requests without tickets that it has sent to a watcher, and the watcher itself.
-//! These have the *ticket of the process*, which no other release covers.
+//! These have the *ticket of the process*, which no other release covers. A statement that nobody waits for has
+//! the ticket of its handle instead.
 
 use super::{IndexedMachine, Numbers, PacketOp, Threads, Update};
 use verdi_core::{Calls, FieldId, FieldRole, Value};
@@ -140,6 +141,14 @@ impl Tickets for IndexedMachine<'_> {
     fn of_packet(&self, packet: u32) -> Option<Ticket> {
         let (calls, packet) = (self.machine.program().calls.as_ref()?, self.packets.get(packet));
         let [src, dst, body] = [0, 1, 2].map(|field| &packet.fields()[field]);
+        if let Some(ticket) = calls.ticket_of_handle(body) {
+            return Some(Ticket {
+                asker: dst.as_node(),
+                peer: src.as_node(),
+                id: self.ticket_to_id(&ticket),
+            });
+        }
+
         let Some(ticket) = calls.ticket(body) else {
             return calls
                 .has_living_sender(&packet)
@@ -154,8 +163,9 @@ impl Tickets for IndexedMachine<'_> {
         let (calls, packet) = (self.machine.program().calls.as_ref()?, self.packets.get(packet));
         let body = &packet.fields()[2];
         match calls.ticket(body) {
+            None if calls.ticket_of_handle(body).is_some() => None,
             None => Some(self.packets.id(Calls::with_dead_sender(&packet))),
-            Some(_) => (!calls.is_answer(body)).then(|| self.packets.id(calls.without_ticket(&packet))),
+            Some(_) => (!calls.is_answer(body)).then(|| self.packets.id(calls.abandoned(&packet))),
         }
     }
 

@@ -6,7 +6,7 @@
 //! reading whose steps have the effects that the trace records is taken.
 
 use super::file::{SavedStep, effects};
-use super::handles::Handles;
+use super::numbers::renumbered;
 use super::processes::readings;
 use super::{begins_with, enabled_for};
 use crate::trace::values::{is_name, json_name};
@@ -30,7 +30,7 @@ pub(super) fn follow(machine: &Machine, start: Vec<Choice>, steps: &[SavedStep])
 
     let waits = machine.program().types.all_data().filter(|(_, data)| data.role == DataRole::Wait);
     let names = waits.flat_map(|(_, data)| &data.ctors).map(|ctor| json_name(ctor.stored_name())).collect();
-    let reader = Reader { machine, start, steps, names, handles: Handles::of(steps) };
+    let reader = Reader { machine, start, steps, names };
     let mut forks = Vec::new();
     let mut best = reader.read(&mut forks);
     if forks.is_empty() {
@@ -79,7 +79,6 @@ struct Reader<'a> {
     steps: &'a [SavedStep],
     /// The names of the program's places.
     names: BTreeSet<String>,
-    handles: Handles,
 }
 
 impl Reader<'_> {
@@ -138,7 +137,7 @@ impl Reader<'_> {
         for reading in readings(step) {
             let mut found = self.candidates(&reading, enabled, renaming);
             if found.is_empty() {
-                found = self.candidates_with_spares(&reading, enabled, renaming);
+                found = self.renumbered_candidates(&reading, enabled, renaming);
             }
 
             // A reading with fewer chosen values adds nothing if one with all of them fits.
@@ -178,8 +177,8 @@ impl Reader<'_> {
         choices.into_iter().filter_map(with_renaming).collect()
     }
 
-    /// The candidates of a step whose transactions have other [`Handles`] today.
-    fn candidates_with_spares(
+    /// The candidates of a step that has [other numbers](renumbered) today.
+    fn renumbered_candidates(
         &self,
         step: &SavedStep,
         enabled: &[Choice],
@@ -187,7 +186,7 @@ impl Reader<'_> {
     ) -> Vec<(Choice, Renaming)> {
         let mut found = Vec::new();
         for choice in enabled {
-            let renamed = self.handles.with_spares(step, choice_args(self.machine.program(), choice));
+            let renamed = renumbered(step, &choice_args(self.machine.program(), choice));
             found.extend(self.candidates(&renamed, std::slice::from_ref(choice), renaming));
         }
         found.dedup();

@@ -18,7 +18,7 @@ use crate::hir::{
     Code, Event, Expr, ExprKind, FnDef, FnId, KindId, Span, Stmt, StmtKind, SystemId, Timer, Ty, TyParamId,
     Wait, WaitFor,
 };
-use crate::known::services::INVARIANT;
+use crate::known::services::{INVARIANT, KEEPS_WAITS};
 use crate::visit::VisitorMut;
 use rustc_hash::FxHashMap;
 use verdi_core::FieldRole;
@@ -101,7 +101,10 @@ impl<'a> Checker<'a> {
 
             let copied = self.program.fns.iter().skip(first_fn);
             let invariants = copied.filter(|(_, def)| is_invariant(def)).map(|(id, _)| id).collect();
-            self.program.systems[system].members.kinds[instance.kind].invariants = invariants;
+            let keeps_waits = self.program.fns.values().skip(first_fn).any(|def| def.name == KEEPS_WAITS);
+            let kind = &mut self.program.systems[system].members.kinds[instance.kind];
+            kind.invariants = invariants;
+            kind.keeps_waits = keeps_waits;
         }
     }
 

@@ -1,14 +1,12 @@
 //! Removes the calls of services that a system does not make, so that they cost it nothing.
 //!
-//! Saved traces tell messages and waits of one name apart by their positions. The calls that a node has
-//! always had therefore stay, and those that follow them move nothing in a system that does without them.
-//! For the same reason, a user's node keeps all its calls, unless it declares [`DROPS_UNUSED_CALLS`].
+//! A user's node keeps all its calls, unless it declares [`DROPS_UNUSED_CALLS`].
 
 use super::instances::Instance;
 use super::unused_procs::remove_unused_procs;
 use crate::check::Checker;
 use crate::hir::{Expr, ExprKind, Members, SystemId, Wait, WaitFor};
-use crate::known::services::{DROPS_UNUSED_CALLS, FIXED_CALLS};
+use crate::known::services::DROPS_UNUSED_CALLS;
 use crate::visit::VisitorMut;
 
 impl Checker<'_> {
@@ -56,10 +54,8 @@ impl Checker<'_> {
         let calls = &self.program.systems[system].members.calls;
         let mut optional = Vec::new();
         for instance in self.tailored_instances(system) {
-            let node = &self.program.systems[instance.node];
-            let fixed = FIXED_CALLS.iter().find(|(name, _)| node.name == *name).map_or(0, |it| it.1);
             let own = (0_u32..).zip(calls).filter(|(_, call)| call.kind == instance.kind);
-            optional.extend(own.skip(fixed).map(|(at, _)| at));
+            optional.extend(own.map(|(at, _)| at));
         }
         optional
     }

@@ -399,6 +399,7 @@ impl<'a> Checker<'a> {
             count: None,
             wraps_subject,
             invariants: Vec::new(),
+            keeps_waits: false,
             fields: PrimaryMap::new(),
             inputs: Vec::new(),
             outputs: Vec::new(),

@@ -94,11 +94,8 @@ impl Rewriter<'_> {
 
         // A node that has lost its disk begins with a high number of tickets.
         let tickets = self.field("#tickets", FieldRole::Tickets, Durability::Durable, int(span, 0));
-        let last = op(Ty::Int, Op::Max, vec![process.clone(), tickets]);
-        let mut begins = vec![
-            assign(&is_running, boolean(span, true)),
-            assign(&process, op(Ty::Int, Op::Add, vec![last, int(span, 1)])),
-        ];
+        let mut begins =
+            vec![assign(&is_running, boolean(span, true)), assign(&process, next_process(&process, tickets))];
 
         let mut locals = Locals::new();
         for watcher in watchers {
@@ -112,6 +109,12 @@ impl Rewriter<'_> {
         let code = Code { params: Vec::new(), locals, body };
         self.down.own_process = Some(self.add_proc("own_process", span, Some(Ty::Int), code));
     }
+}
+
+/// The number of the process that follows the last one. A crash announces it, and the restart takes it.
+fn next_process(last: &Expr, tickets: Expr) -> Expr {
+    let highest = op(Ty::Int, Op::Max, vec![last.clone(), tickets]);
+    op(Ty::Int, Op::Add, vec![highest, int(last.span, 1)])
 }
 
 impl System {
@@ -162,7 +165,7 @@ fn announcements(
     let (caller, binds_caller) = fresh(locals, "caller", span, Ty::Node);
 
     let last = field(&caller, caller_kind, FieldRole::Process)?;
-    let next = op(Ty::Int, Op::Add, vec![last.clone(), int(span, 1)]);
+    let next = next_process(&last, field(&caller, caller_kind, FieldRole::Tickets)?);
     let process = build::either(Ty::Int, field(&caller, caller_kind, FieldRole::Running)?, last, next);
     let processes = field(&watcher, watcher_kind, FieldRole::Processes)?;
     let known = op(Ty::Int, Op::MapGetOr, vec![processes, caller.clone(), int(span, 0)]);

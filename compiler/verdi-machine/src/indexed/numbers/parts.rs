@@ -10,7 +10,9 @@ fn number(ticket: &Value) -> u32 {
 }
 
 fn with_number(ticket: &Value, number: u32) -> Value {
-    Value::data(0, vec![Value::Int(number.into()), ticket.fields()[1].clone()])
+    let mut fields = ticket.fields().to_vec();
+    fields[0] = Value::Int(number.into());
+    Value::data(0, fields)
 }
 
 /// Whether a field has an entry for some of the waits of its node.
