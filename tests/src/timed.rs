@@ -164,7 +164,9 @@ impl Writer {
             if ["await", "sleep", "yield"].iter().any(|word| body.contains(word)) {
                 self.uses.insert("timer whose handler waits");
             }
-            all += &format!("timer {name} {schedule}\non timeout {name}{guard} {{\n{body}\n}}\n");
+            // The choice draws no random number, so that each seed keeps the rest of its system.
+            let fairness = if body.len() % 5 == 0 { "unfair " } else { "" };
+            all += &format!("timer {name} {schedule}\n{fairness}on timeout {name}{guard} {{\n{body}\n}}\n");
         }
         all
     }

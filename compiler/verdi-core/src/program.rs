@@ -170,6 +170,8 @@ pub struct Kind {
     pub fields: PrimaryMap<FieldId, Field>,
     /// Its timers, by their positions in [`Program::timers`].
     pub timers: Vec<u32>,
+    /// Its timers that only `unfair` handlers take. They have no deadline, even with `late`.
+    pub unfair_timers: Vec<u32>,
     /// Its handlers, in order of declaration, for traces.
     pub handlers: Vec<Handler>,
     /// Node function `() -> int`: runs `on start`. Like the functions of all events, it returns the position in

@@ -13,8 +13,8 @@
 //! `verdi-driver/src/check/time.rs` explains how a search ends although time passes without a bound.
 
 use crate::{
-    Ambient, DataStyle, Field, FieldRole, ObserverKind, Program, RuleId, Rvalue, Span, StmtKind, Timer, Ty,
-    TyId, Types, Value,
+    Ambient, DataStyle, Field, FieldRole, Kind, ObserverKind, Program, RuleId, Rvalue, Span, StmtKind, Timer,
+    Ty, TyId, Types, Value,
 };
 use serde::{Deserialize, Serialize};
 use std::fmt::{self, Display, Formatter};
@@ -39,7 +39,7 @@ pub struct Clocks {
     pub skew: i64,
     /// The greatest age at which a packet is delivered. If it is given, packets have their age as a fourth field.
     pub delay: Option<i64>,
-    /// How long after it is due a timer fires at the latest.
+    /// How long after it is due a timer fires at the latest, unless it is one of [`Kind::unfair_timers`].
     pub late: Option<i64>,
     /// The longest duration that can limit the age of an instant.
     pub longest: i64,
@@ -62,16 +62,27 @@ impl Clocks {
         rule == self.tick || Some(rule) == self.slip
     }
 
-    /// How long after its end a countdown in a field with this role holds time. The range of a notice is the
-    /// delay, and it is never late.
-    pub fn late_in(&self, role: FieldRole) -> Option<i64> {
-        if role == FieldRole::Notices { Some(0) } else { self.late }
+    /// How long after the end of its range a timer of a kind fires at the latest.
+    pub fn late_of(&self, kind: &Kind, timer: u32) -> Option<i64> {
+        self.late.filter(|_| !kind.unfair_timers.contains(&timer))
     }
 
-    /// The countdown of a timer that has just been armed.
-    pub fn countdown(&self, timer: &Timer) -> Countdown {
+    /// How long after its end a countdown holds time, given the role of its field and its key there. The
+    /// range of a notice is the delay, and it is never late.
+    pub fn late_in(&self, kind: &Kind, role: FieldRole, key: &Value) -> Option<i64> {
+        match role {
+            FieldRole::Notices => Some(0),
+            FieldRole::Countdowns => self.late_of(kind, key.tag()),
+            _ => self.late,
+        }
+    }
+
+    /// The countdown of a timer of a kind that has just been armed. Without a deadline, the end of its range
+    /// does not matter.
+    pub fn countdown(&self, kind: &Kind, timers: &[Timer], id: u32) -> Countdown {
+        let timer = &timers[id as usize];
         let us = |us: u64| i64::try_from(us).unwrap_or(i64::MAX);
-        let slack = if self.late.is_some() { us(timer.to_us - timer.from_us) } else { 0 };
+        let slack = if self.late_of(kind, id).is_some() { us(timer.to_us - timer.from_us) } else { 0 };
         Countdown { left: us(timer.from_us), slack, over: 0 }
     }
 }

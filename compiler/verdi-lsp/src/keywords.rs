@@ -386,7 +386,11 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     ),
     ("skew", "clocks(skew: 2s)", "At first, no two clocks differ by more than this."),
     ("delay", "clocks(delay: 3s)", "A packet is delivered within this time, unless it is lost."),
-    ("late", "clocks(late: 1s)", "A timer or a wait that is due fires within this time."),
+    (
+        "late",
+        "clocks(late: 1s)",
+        "A timer or a wait that is due fires within this time, unless it is `unfair`.",
+    ),
     (
         "slip",
         "bound slip <= n",

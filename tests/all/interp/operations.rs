@@ -82,6 +82,7 @@ fn add_nodes(program: &mut Program) {
         is_inert: false,
         fields: Default::default(),
         timers: Vec::new(),
+        unfair_timers: Vec::new(),
         handlers: Vec::new(),
         on_start: None,
         on_input: None,

@@ -214,6 +214,7 @@ impl World {
                 is_inert: false,
                 fields: Default::default(),
                 timers: vec![0],
+                unfair_timers: Vec::new(),
                 handlers: Vec::new(),
                 on_start: None,
                 on_input: None,

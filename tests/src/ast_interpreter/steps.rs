@@ -224,7 +224,9 @@ impl<'a> Evaluator<'a> {
                 let (timer, node) = (self.value(timer)?, self.value(at)?.as_node()?);
                 let Value::Timer(layer, name) = timer else { return unsupported("a timer of another form") };
                 let timer = (layer, name.clone());
-                if let Some(deadline) = self.world.nodes[node].timers.remove(&timer) {
+                if let Some(deadline) = self.world.nodes[node].timers.remove(&timer)
+                    && !self.is_unfair(node, &timer)
+                {
                     self.meet(node, deadline);
                 }
                 if self.periodic_timers(node).contains(&timer) {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use smol_str::SmolStr;
 use verdi_diagnostics::Span;
-use verdi_syntax::ast::{Expr, NodeItem, Schedule};
+use verdi_syntax::ast::{Event, Expr, Fairness, NodeItem, Schedule};
 
 use super::evaluator::{Access, Evaluator, Frame, Namespace};
 use super::names::Program;
@@ -165,18 +165,45 @@ impl<'a> Evaluator<'a> {
             _ => None,
         });
         let Some((from, to)) = range else { return unsupported("a timer without a duration") };
+        self.in_declaration(node, *layer, |it| it.deadline_after(from, to))
+    }
+
+    /// Evaluates something in the declaration of a node, where its state is not known.
+    fn in_declaration<T>(&mut self, node: usize, layer: usize, evaluate: impl FnOnce(&mut Self) -> T) -> T {
         let frame = Frame {
-            namespace: Namespace::Layer(*layer),
+            namespace: Namespace::Layer(layer),
             access: Access::Nothing,
             node: Some(node),
             caller: None,
         };
-        // No variable is in scope, and whether the timer was armed is no part of the context of a wait.
+        // No variable is in scope, and whether a timer was armed is no part of the context of a wait.
         let before =
             (std::mem::replace(&mut self.frame, frame), std::mem::take(&mut self.locals), self.run.take());
-        let deadline = self.deadline_after(from, to);
+        let result = evaluate(self);
         (self.frame, self.locals, self.run) = before;
-        deadline
+        result
+    }
+
+    /// Whether only `unfair` handlers take a timer, so that it has no deadline. An instance lacks the
+    /// handlers whose guards are false in every state.
+    pub(super) fn is_unfair(&mut self, node: usize, (layer, name): &(usize, SmolStr)) -> bool {
+        let is_instance = self.system.nodes[node].library.is_some();
+        let items = self.system.declaration(*layer, node).map_or(&[][..], |decl| &decl.items);
+
+        let mut declared = Vec::new();
+        for item in items {
+            let NodeItem::Handler(handler) = item else { continue };
+            if !matches!(&handler.event, Event::Timeout { inner: false, timer } if timer.text == *name) {
+                continue;
+            }
+            if let Some(guard) = handler.guard.as_ref().filter(|_| is_instance)
+                && let Ok(Value::Bool(false)) = self.in_declaration(node, *layer, |it| it.value(guard))
+            {
+                continue;
+            }
+            declared.push(handler.fairness);
+        }
+        !declared.is_empty() && declared.iter().all(|it| matches!(it, Some(Fairness::None)))
     }
 
     /// Arms the timers that are not armed yet.

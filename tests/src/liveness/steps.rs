@@ -258,7 +258,9 @@ impl World {
         let mut step = Step::new(Rule::Timeout, self.clone());
         step.after.nodes[node].timers[timer] =
             kind.timers[timer].map(|period| self.due_after(system, period));
-        step.is_urgent = self.is_overdue(system, due);
+        let mut handlers = kind.handlers.iter().filter(|handler| handler.event == event).peekable();
+        let is_unfair = handlers.peek().is_some() && handlers.all(|it| it.fairness == Some(Fairness::Unfair));
+        step.is_urgent = !is_unfair && self.is_overdue(system, due);
         let taker = step.after.handle(system, node, event, None);
         Some(step.owed_to(&[Creditor::Timer(node, timer)], fairness, taker))
     }

@@ -70,6 +70,11 @@ impl Program {
             let when = if timer.every { "every" } else { "after" };
             writeln!(f, "  timer {} {when} {}us..{}us", timer.name, timer.from_us, timer.to_us)?;
         }
+        if self.clocks.as_ref().is_some_and(|clocks| clocks.late.is_some()) {
+            for timer in kind.unfair_timers.iter().filter_map(|timer| self.timers.get(*timer as usize)) {
+                writeln!(f, "  no deadline: {}", timer.name)?;
+            }
+        }
         for (event, func) in [
             ("start", kind.on_start),
             ("input", kind.on_input),

@@ -28,7 +28,7 @@ check "one duplicate is survived" LockServ(clients: 2) {
 network are a `set`, adding a packet that is already there changes nothing, and no bound is needed.
 
 Do not bound `timeout` in a check with `late`, where that can stop time, or with liveness or `settled`, where
-it can make the property fail. Let the node stop sending instead.
+it can make the property fail. Let the node stop sending instead. A bound on an `unfair` timer does neither.
 "#;
     V0703 "no checks" r#"
 The file is well formed but has no `check`, so nothing was explored. A check names a system, a network and the

@@ -1,7 +1,7 @@
 //! Which faults the rules of a network are, what their bounds are called, and what these do to time.
 
 use smol_str::{SmolStr, format_smolstr};
-use verdi_core::{Bound, Fire, Program, RuleAction, RuleId, StmtKind, TimerRole};
+use verdi_core::{Bound, Fire, Program, RuleAction, RuleId, Selector, StmtKind, TimerRole};
 
 /// The name by which `--bound` replaces a bound, such as `drop` or `crash Db`.
 pub(crate) fn bound_name(program: &Program, bound: &Bound) -> SmolStr {
@@ -12,12 +12,26 @@ pub(crate) fn bound_name(program: &Program, bound: &Bound) -> SmolStr {
 /// The argument of `clocks` that makes time wait for the steps that a bound forbids, if there is one.
 pub(super) fn limit_that_waits_for(program: &Program, bound: &Bound) -> Option<&'static str> {
     let clocks = program.clocks.as_ref()?;
-    let late = clocks.late.is_some() && program.fires(bound.rule, |it| matches!(it, Fire::Timeout { .. }));
+    let late = clocks.late.is_some()
+        && program.fires(bound.rule, |it| matches!(it, Fire::Timeout { .. }))
+        && !counts_only_unfair_timers(program, bound);
     let delay = clocks.delay.is_some() && program.fires(bound.rule, |it| matches!(it, Fire::Deliver(_)));
     if program.own_timer(bound.rule) == Some(TimerRole::Down) {
         return clocks.delay.map(|_| "delay");
     }
     late.then_some("late").or(delay.then_some("delay"))
+}
+
+/// Whether all timers that a bound on timeouts counts are unfair, so that time waits for none of them.
+fn counts_only_unfair_timers(program: &Program, bound: &Bound) -> bool {
+    let is_unfair = |timer: u32| {
+        let mut owners = program.kinds.values().filter(|kind| kind.timers.contains(&timer));
+        !program.timers[timer as usize].ends_waits() && owners.all(|kind| kind.unfair_timers.contains(&timer))
+    };
+    match &bound.only {
+        Some(only) if matches!(only.by, Selector::Timer(_)) => only.among.iter().copied().all(is_unfair),
+        _ => !program.timers.is_empty() && (0..program.timers.len() as u32).all(is_unfair),
+    }
 }
 
 /// Whether a rule fires timers, and the program has some.

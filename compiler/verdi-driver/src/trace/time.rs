@@ -47,7 +47,8 @@ impl Stopwatch {
             let since =
                 self.over_since.remove(&(ran.node, ticket.map_or(Value::unit(timer), |it| it.1.clone())))?;
             // Without a limit on lateness, a countdown is over where its range begins.
-            Some(since + if clocks.late.is_none() { (info.to_us - info.from_us) as i64 } else { 0 })
+            let late = clocks.late_of(program.kind_of(ran.node), timer);
+            Some(since + if late.is_none() { (info.to_us - info.from_us) as i64 } else { 0 })
         });
 
         let countdowns = (0..world.node_count()).flat_map(|node| {

@@ -64,7 +64,7 @@ impl Labels {
     /// Gives the promises their `assumed` fairness, except for those that a doubt covers. Returns whether
     /// there are any.
     pub(super) fn doubt(&mut self, assumed: &[Fairness], doubt: &Doubt<'_>) -> bool {
-        // Time waits for an unfair timer too.
+        // Time waits for a timer even if the network's rule for timeouts is not fair.
         let is_forced = |it: usize| assumed[it] != Fairness::None || doubt.holds_time;
         let is_doubted = |it: &usize| is_forced(*it) && (doubt.covers)(&self.firings[*it]);
         let doubted: Vec<u32> = (0..assumed.len()).filter(is_doubted).map(|it| it as u32).collect();

@@ -4,12 +4,38 @@
 
 use super::Lowering;
 use super::function::FunctionBuilder;
-use crate::hir::{Countdown, Delay, Expr, ExprKind};
+use crate::hir::{self, Countdown, Delay, Event, Expr, ExprKind, Fairness, SystemId};
 use verdi_core::{
     self as core, Ambient, Context, Durability, FieldId, FieldRole, KindId, Label, NodeAction, Op, Operand,
     Rvalue, Span, StmtKind, TimerRole, Ty, TyId, Value,
 };
 use verdi_diagnostics::{Diagnostic, codes};
+
+/// The timers of a kind that only `unfair` handlers take. One stays unfair when a transformer wraps its kind,
+/// although the transformer's handler takes it then.
+pub(super) fn unfair_timers(program: &hir::Program, system: SystemId, kind: &hir::Kind) -> Vec<u32> {
+    // `is_given` and its siblings decide some guards for a whole instance.
+    let can_run = |it: &&hir::Handler| !matches!(it.guard, Some(Expr { kind: ExprKind::Bool(false), .. }));
+    let is_unfair = |timer: u32| {
+        let takes_it = |it: &&hir::Handler| matches!(it.event, Event::Timeout(Some(own)) if own == timer);
+        let mut handlers = kind.handlers.iter().filter(takes_it).filter(can_run).peekable();
+        handlers.peek().is_some() && handlers.all(|it| it.fairness == Some(Fairness::None))
+    };
+
+    let inherited = wrapped_unfair_timers(program, system, kind).unwrap_or_default();
+    kind.timers.iter().copied().filter(|timer| inherited.contains(timer) || is_unfair(*timer)).collect()
+}
+
+/// The unfair timers of the kind that a kind wraps, by their positions in the transformed system.
+fn wrapped_unfair_timers(program: &hir::Program, system: SystemId, kind: &hir::Kind) -> Option<Vec<u32>> {
+    let (transformer, subject) = program.systems[system].transformed?;
+    // The timers of a replicated machine are data.
+    let transformer = Some(&program.transformers[transformer]).filter(|it| !it.machine)?;
+    let wrapped = program.systems[subject].members.kinds.values().find(|it| it.name == kind.name)?;
+
+    let first = transformer.members.timers.len() as u32;
+    Some(unfair_timers(program, subject, wrapped).into_iter().map(|timer| first + timer).collect())
+}
 
 impl Lowering<'_> {
     /// Adds the timers, with the values of their durations.
@@ -93,7 +119,8 @@ impl<'a> FunctionBuilder<'_, 'a> {
         let (Some(clocks), Context::Node(kind)) = (&self.lowering.core.clocks, self.context) else { return };
         let info = &self.lowering.core.timers[timer as usize];
         let notice = clocks.delay.map(|delay| core::Countdown { left: 0, slack: delay, over: 0 });
-        let (own, is_pause) = (clocks.countdown(info), info.role == TimerRole::Resume);
+        let own = clocks.countdown(&self.lowering.core.kinds[kind], &self.lowering.core.timers, timer);
+        let is_pause = info.role == TimerRole::Resume;
         let (role, key) = match change {
             _ if info.role == TimerRole::Down && notice.is_none() => return,
             _ if info.role == TimerRole::Down => (FieldRole::Notices, operands[0]),

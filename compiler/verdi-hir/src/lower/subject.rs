@@ -1,6 +1,7 @@
 //! Subjects of checks: the system, its arguments and its nodes.
 
 use super::Lowering;
+use super::countdowns::unfair_timers;
 use crate::hir::{self, Subject, Ty};
 use rustc_hash::FxHashMap;
 use verdi_core::{ConstId, NodeId, Span, Value};
@@ -130,6 +131,7 @@ impl<'a> Lowering<'a> {
                 is_inert: false,
                 fields: cranelift_entity::PrimaryMap::new(),
                 timers: kind.timers.clone(),
+                unfair_timers: unfair_timers(self.hir, self.system, kind),
                 handlers: Vec::new(),
                 on_start: None,
                 on_input: None,

@@ -125,7 +125,8 @@ impl Aging<'_> {
                 }
                 FieldRole::Countdowns | FieldRole::Deadlines | FieldRole::Notices => {
                     let run = |(key, countdown): &(Value, Value)| {
-                        (key.clone(), self.run(field.role, Countdown::of(countdown), advance).into())
+                        let late = self.clocks.late_in(&self.program.kinds[kind], field.role, key);
+                        (key.clone(), self.run(field.role, Countdown::of(countdown), advance, late).into())
                     };
                     &Value::map(value.as_map().iter().map(run).collect())
                 }
@@ -137,7 +138,7 @@ impl Aging<'_> {
     }
 
     /// The clock of its node decides when a countdown is over. How late it is then counts in steps.
-    fn run(&self, role: FieldRole, countdown: Countdown, advance: i64) -> Countdown {
+    fn run(&self, role: FieldRole, countdown: Countdown, advance: i64, late: Option<i64>) -> Countdown {
         // A notice ages like a packet.
         let advance = if role == FieldRole::Notices { self.passes_us } else { advance };
         let Countdown { left, slack, over } = countdown;
@@ -145,7 +146,7 @@ impl Aging<'_> {
         Countdown {
             left: (left - advance).max(0),
             slack: (slack - (advance - left).max(0)).max(0),
-            over: later.min(self.clocks.late_in(role).unwrap_or(0)),
+            over: later.min(late.unwrap_or(0)),
         }
     }
 

@@ -158,9 +158,10 @@ impl Machine {
         }
 
         for node in 0..world.node_count() {
+            let kind = self.program().kind_of(node);
             for role in COUNTDOWN_ROLES {
-                let late = clocks.late_in(role).unwrap_or(0);
-                for (_, countdown) in countdowns(self.program().kind_of(node), world.node(node), role) {
+                for (key, countdown) in countdowns(kind, world.node(node), role) {
+                    let late = clocks.late_in(kind, role, key).unwrap_or(0);
                     let Countdown { left, slack, over } = Countdown::of(countdown);
                     let distance_us = match role {
                         // A pause counts only while its thread is ready, which shows after one tick.

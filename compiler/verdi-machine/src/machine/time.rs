@@ -69,7 +69,7 @@ fn change_countdowns(
 /// Lets a timer be due after its own duration, if the program has clocks.
 pub(super) fn begin_countdown(program: &Program, kind: &Kind, state: &mut NodeState, timer: u32) {
     if let Some(clocks) = &program.clocks {
-        let entry = (Value::unit(timer), clocks.countdown(&program.timers[timer as usize]).into());
+        let entry = (Value::unit(timer), clocks.countdown(kind, &program.timers, timer).into());
         change_countdowns(kind, state, FieldRole::Countdowns, |entries| entries.push(entry));
     }
 }
@@ -275,12 +275,13 @@ impl Machine {
 
     /// The timers and the tickets of waits that are as late as they may be.
     pub(crate) fn at_limit<'a>(&'a self, node: u32, state: &'a NodeState) -> impl Iterator<Item = &'a Value> {
-        let clocks = self.program().clocks.as_ref();
-        let limits = COUNTDOWN_ROLES.into_iter().filter_map(move |role| Some((role, clocks?.late_in(role)?)));
-        limits.flat_map(move |(role, late)| {
-            let is_at_limit = move |countdown: Countdown| countdown.is_over() && countdown.over == late;
-            let entries = countdowns(self.program().kind_of(node), state, role).iter();
-            entries.filter(move |(_, countdown)| is_at_limit(Countdown::of(countdown))).map(|(key, _)| key)
+        let (clocks, kind) = (self.program().clocks.as_ref(), self.program().kind_of(node));
+        COUNTDOWN_ROLES.into_iter().flat_map(move |role| {
+            countdowns(kind, state, role).iter().filter_map(move |(key, countdown)| {
+                let late = clocks?.late_in(kind, role, key)?;
+                let countdown = Countdown::of(countdown);
+                (countdown.is_over() && countdown.over == late).then_some(key)
+            })
         })
     }
 

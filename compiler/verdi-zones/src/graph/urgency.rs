@@ -113,9 +113,10 @@ impl Builder<'_, '_, '_> {
 
         for node in 0..self.world.node_count() {
             for role in [FieldRole::Countdowns, FieldRole::Deadlines, FieldRole::Pauses, FieldRole::Notices] {
-                let field = self.graph.program.kind_of(node).own_field(role);
-                let Some((field, late)) = field.zip(code.clocks.late_in(role)) else { continue };
+                let kind = self.graph.program.kind_of(node);
+                let Some(field) = kind.own_field(role) else { continue };
                 for (key, countdown) in self.world.node(node).field(field).as_map().iter() {
+                    let Some(late) = code.clocks.late_in(kind, role, key) else { continue };
                     let due = Term::of(&countdown.fields()[0]).vars.plus;
                     let limit_us = late.saturating_add(countdown.fields()[1].as_int());
                     let is_pause = role == FieldRole::Pauses && late > 0;

@@ -101,6 +101,7 @@ pub(crate) fn sample() -> Sample {
         .into_iter()
         .collect(),
         timers: vec![0],
+        unfair_timers: Vec::new(),
         handlers: vec![Handler { name: "on message Add(n)".into(), span: span(), request: None }],
         on_start: None,
         on_input: None,

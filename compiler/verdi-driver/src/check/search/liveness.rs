@@ -77,7 +77,7 @@ pub(super) fn decide(
     let restarted = restarted_timers(program);
     let doubts = [
         Doubt { covers: &|firing| is_fair_by_input_rule(program, firing), holds_time: false },
-        Doubt { covers: &|firing| is_disconnect(program, firing), holds_time: is_punctual(program) },
+        Doubt { covers: &|firing| is_forced_disconnect(program, firing), holds_time: is_punctual(program) },
         Doubt {
             covers: &|firing| timer_of(program, firing).is_some_and(|it| restarted.contains(&it)),
             holds_time: false,
@@ -246,6 +246,11 @@ pub(crate) fn is_disconnect(program: &Program, firing: &Choice) -> bool {
         |node: u32| program.kind_of(node).fields.values().any(|it| it.role == FieldRole::Internal);
     timer_of(program, firing).is_some_and(|timer| program.timers[timer as usize].name == "disconnect")
         && rule.acts_on.is_some_and(|acts_on| is_library_node(acts_on.node(&firing.args)))
+}
+
+/// Whether a firing is a `disconnect` on which a run can rely. Time does not wait for an unfair one.
+fn is_forced_disconnect(program: &Program, firing: &Choice) -> bool {
+    is_disconnect(program, firing) && firing.own_fairness(program) != Some(Fairness::None)
 }
 
 /// Whether time waits for timers.

@@ -169,7 +169,8 @@ fn a_pass_says_if_it_needs_the_database_to_end_a_transaction() {
         ("", "under flaky; without drop", (1, false)),
         (impatient, "under flaky; without drop", (0, true)),
         (impatient, "under async; clocks", (0, true)),
-        ("", "under async; clocks(late: 0s)", (0, true)),
+        ("", "under async; clocks(late: 0s)", (1, false)),
+        (impatient, "under async; clocks(late: 0s)", (0, true)),
         ("await Db.Commit(t)", "under flaky; without drop", (0, false)),
         ("await Db.Commit(t)", "under async; clocks(delay: 1s, late: 0s)", (0, false)),
     ] {

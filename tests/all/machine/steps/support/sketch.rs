@@ -62,6 +62,7 @@ impl Sketch {
             is_inert: false,
             fields: Default::default(),
             timers: Vec::new(),
+            unfair_timers: Vec::new(),
             handlers: Vec::new(),
             on_start: None,
             on_input: None,

@@ -50,6 +50,7 @@ impl Domain {
             is_inert: true,
             fields: PrimaryMap::new(),
             timers: Vec::new(),
+            unfair_timers: Vec::new(),
             handlers: Vec::new(),
             on_start: None,
             on_input: None,
