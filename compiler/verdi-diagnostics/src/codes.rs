@@ -1,6 +1,6 @@
 //! The table of diagnostic codes. Each code is a row in the file of the phase that reports it.
 //!
-//! Codes are stable: a released code never gets another meaning.
+//! Codes are stable: a released code never gets another meaning. `V0754` is retired, and stays unused.
 //!
 //! | codes | subject |
 //! | --- | --- |

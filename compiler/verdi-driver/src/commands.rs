@@ -87,7 +87,7 @@ pub fn check_all(
                             add_reasons(session, result.machine.program(), own);
                         }
                         variants.add(&report.name, result);
-                        doubts.extend(follow_up.warnings(&mut report));
+                        doubts.extend(follow_up.warnings(&report));
                     }
                     let worlds_max = result.as_ref().and_then(SearchResult::worlds_of_next_search);
                     runs.push((*check, program, report.work, worlds_max));

@@ -1,13 +1,11 @@
 //! The fault ladder: a check under networks with more and more kinds of faults.
 //!
 //! `faults` says which bounds the ladder sets, `rung` searches one network, and `tolerance` varies the
-//! assumptions about time. `strict` makes the services stricter, and `repair` tries the library's
-//! transformers on what is broken.
+//! assumptions about time. `repair` tries the library's transformers on what is broken.
 
 mod faults;
 mod repair;
 mod rung;
-mod strict;
 mod tolerance;
 
 pub use repair::Repair;
@@ -227,9 +225,6 @@ pub(crate) fn climb(
     }
     ladder.drop_implicit(check.span);
     ladder.tolerances = tolerance::measure(climb, reporter)?;
-    if !request.base.budget.is_interrupted() {
-        ladder.notes.extend(strict::try_strict(climb, reporter)?);
-    }
     ladder.repairs = repair::find(climb, &ladder, reporter);
     Ok(ladder)
 }

@@ -13,7 +13,6 @@ mod select;
 pub mod services;
 pub mod stamps;
 pub mod stdlib;
-pub(crate) mod strict;
 
 pub use overrides::{Overrides, Purpose};
 pub use select::select_checks;
@@ -58,8 +57,6 @@ pub struct Session {
     /// The proofs of the library's modules that are loaded. They are read when the first proof begins.
     library_proofs: Vec<FileId>,
     with_proofs: OnceLock<Option<hir::Program>>,
-    /// It is made when the first check with a service has passed.
-    strict: OnceLock<Option<Box<strict::StrictSession>>>,
 }
 
 /// A loaded file.
@@ -97,7 +94,6 @@ impl Session {
             main_position: 0,
             library_proofs: Vec::new(),
             with_proofs: OnceLock::new(),
-            strict: OnceLock::new(),
         };
         let library: Vec<_> =
             stdlib::in_scope().map(|module| (module, session.files.add(module.path, module.text))).collect();

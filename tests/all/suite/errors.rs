@@ -47,7 +47,6 @@ const TESTED_ELSEWHERE: &[(Code, &str)] = &[
     (codes::V0739, "compiler/verdic/tests/cli/check/reports/passes/witnesses.rs"),
     (codes::V0750, "compiler/verdic/tests/cli/check/reports/passes/threads.rs"),
     (codes::V0751, "compiler/verdic/tests/cli/check/reports/passes/threads.rs"),
-    (codes::V0754, "compiler/verdic/tests/cli/check/reports/passes/services.rs"),
     (codes::V0755, "compiler/verdic/tests/cli/check/reports/passes/services.rs"),
     // Emission.
     (codes::V0767, "compiler/verdic/tests/cli/check/reports/passes/services.rs"),

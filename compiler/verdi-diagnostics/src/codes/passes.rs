@@ -25,13 +25,6 @@ An idle worker is not reported. A thread counts as idle at the first wait of a `
 unless it takes a lock or a connection there. A thread that needs many more inputs, such as one at a large barrier,
 is reported. Raise `bound input` in that case.
 "#;
-    V0754 "a strict service shows a violation" r#"
-`Database`, `Log` and `Cache` leave out some behaviours of real servers that make every search larger, such as a
-`Commit` that takes effect although its client gets an error. The argument `strict: true` adds them. A check that
-passes is repeated briefly with this argument, and that search has found a violation.
-
-Add `strict: true` to the service to see the run. If your server never behaves like this, write `strict: false`.
-"#;
     V0755 "rows are locked in an order that no query gives" r#"
 A query without `ORDER BY` answers with a map, and `for` visits a map by ascending key. A real server may return
 the rows in any order. Two transactions that lock them one by one can then deadlock, and the model hides that.

@@ -6,7 +6,6 @@
 
 mod acquiring;
 mod places;
-mod strict;
 mod threads;
 mod tick;
 mod time;
@@ -48,14 +47,12 @@ impl FollowUp<'_> {
         hang
     }
 
-    /// The warnings about the passes of a report. What remains undecided is added to its notes.
-    pub(crate) fn warnings(self, report: &mut CheckReport) -> Vec<Diagnostic> {
+    /// The warnings about the passes of a report.
+    pub(crate) fn warnings(self, report: &CheckReport) -> Vec<Diagnostic> {
         if !report.rows.iter().any(is_pass) {
             return Vec::new();
         }
-        let mut warnings = self.lost_loops();
-        warnings.extend(self.lenient_services(report));
-        warnings
+        self.lost_loops()
     }
 }
 

@@ -14,8 +14,6 @@ pub enum GapNote {
     HangsBeyond { limits: Vec<String> },
     HangsUndecided(StopReason),
     ShorterTickUndecided { tick: String },
-    StrictUndecided { services: String },
-    WithStrict { services: String, network: String, verdicts: String },
 }
 
 impl GapNote {
@@ -38,14 +36,6 @@ impl GapNote {
             }
             Self::HangsUndecided(reason) => {
                 format!("{} before it could tell whether individual threads hang", stop_reason(*reason))
-            }
-            Self::StrictUndecided { services } => {
-                format!(
-                    "a short search could not tell whether this also holds with `strict: true` for {services}"
-                )
-            }
-            Self::WithStrict { services, network, verdicts } => {
-                format!("with `strict: true` for {services}, under `{network}`: {verdicts}")
             }
             Self::ShorterTickUndecided { tick } => {
                 format!("a short search could not tell whether this also holds with `tick: {tick}`")

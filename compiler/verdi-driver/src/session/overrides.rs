@@ -201,7 +201,6 @@ impl Session {
             main_position: 0,
             library_proofs: self.library_proofs.clone(),
             with_proofs: OnceLock::new(),
-            strict: OnceLock::new(),
         }
     }
 }

@@ -4,7 +4,6 @@
 //! the code that `is_given` and similar tests rule out (`check/items/given.rs`,
 //! `check/items/idle_handlers.rs`).
 //!
-//! `verdi-driver/src/session/strict.rs` sets `strict` on instances for a second search.
 //! `verdi-driver/src/session/services.rs` handles the copies that users have made of services.
 
 use crate::check::Checker;

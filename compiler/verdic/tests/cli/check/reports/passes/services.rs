@@ -1,42 +1,6 @@
 use super::check;
 use crate::{Folder, verdic};
 
-/// Pays again whenever `Commit` answers `false`.
-const PAYS_AGAIN: &str = "use std.services.{Database, Isolation, Reply}
-system Shop {
-  node Db = Database<int, int>(ReadCommitted, initial: map[0: 0])
-  node App {
-    on start {
-      loop {
-        let t = await Db.Begin
-        await Db.UpdateWhere(t, fn(_, _) { true }, fn(paid) { paid + 1 })
-        if await Db.Commit(t) { break }
-      }
-    }
-  }
-  invariant paid_once: Db.rows[0] <= 1
-}
-check \"pay\" Shop { under timed; bound timeout disconnect <= 1 }";
-
-#[test]
-fn a_pass_that_a_strict_service_breaks_gets_a_warning() {
-    check(PAYS_AGAIN, &[]).assert_passes_with(&["V0754"]);
-    check(&PAYS_AGAIN.replace("0])", "0], strict: false)"), &[]).assert_passes_with(&[]);
-    check(&PAYS_AGAIN.replace("paid + 1", "max(paid, 1)"), &[]).assert_passes_with(&[]);
-    assert_eq!(check(&PAYS_AGAIN.replace("0])", "0], strict: true)"), &[]).verdicts(), ["violated"]);
-}
-
-#[test]
-fn the_ladder_tries_strict_services() {
-    let folder = Folder::new();
-    let report = verdic(&["check", &folder.file("a.verdi", PAYS_AGAIN), "--ladder", "--max-worlds", "500"]);
-    assert!(
-        report.out.contains("`strict: true` for `Db`, under `timed`: `paid_once` is violated"),
-        "{}",
-        report.out
-    );
-}
-
 #[test]
 fn a_loop_that_locks_the_rows_of_a_query_needs_an_order() {
     for (head, statement, codes) in [
