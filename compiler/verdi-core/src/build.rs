@@ -35,6 +35,7 @@ impl Program {
             symmetric: Vec::new(),
             domain_limited: false,
             only_inputs: Vec::new(),
+            lenient_services: Vec::new(),
             keeps_trace: false,
             observers: PrimaryMap::new(),
             transformed: None,

@@ -80,6 +80,8 @@ pub struct Program {
     pub domain_limited: bool,
     /// The inputs that `only` names, if it leaves out others.
     pub only_inputs: Vec<SmolStr>,
+    /// The services that have `strict: false`, and so leave out some faults.
+    pub lenient_services: Vec<SmolStr>,
     /// Whether the history is part of the world, because a property reads it.
     pub keeps_trace: bool,
     /// The observers of its runs.

@@ -20,6 +20,7 @@ mod watch;
 use crate::reporter::Reporter;
 use crate::results::Exit;
 use crate::session::Session;
+use crate::session::constants::evaluate;
 use cache::Cache;
 use certificates::with_certificates;
 use instances::{LONG, QUICK, find_violations, is_violated_if_switched, search_without_nodes, test_proofs};
@@ -291,8 +292,19 @@ fn described(prover: Prover<'_, '_>, target: &Target<'_>, mut report: ProofRepor
         has_any_size: !sizes.is_empty(),
         clocks: target.timing.assumed,
         assumptions,
+        lenient_services: lenient_services(session, target),
         ..report
     }
+}
+
+/// The services that have `strict: false` in all instances of a target.
+fn lenient_services(session: &Session, target: &Target<'_>) -> Vec<SmolStr> {
+    let program = &session.program;
+    if program.systems[target.system].members.kinds.values().all(|kind| kind.strict.is_none()) {
+        return Vec::new();
+    }
+    let is_open = |position: usize| target.arguments.get(position).is_none();
+    verdi_hir::lower::lenient_services(program, &target.check.subject, &is_open, &evaluate)
 }
 
 /// What a system or transformer requires of its parameters, each on one line.

@@ -186,6 +186,8 @@ pub enum Limit {
     Domain,
     /// `only`, with these inputs.
     Only(Vec<SmolStr>),
+    /// `strict: false`, for these services.
+    Lenient(Vec<SmolStr>),
     /// A runtime error, after which a run does not go on.
     RuntimeError,
 }
@@ -207,6 +209,7 @@ impl Display for Limit {
             Self::RuntimeError => f.write_str("a runtime error"),
             Self::Domain => f.write_str("domain"),
             Self::Only(inputs) => write!(f, "only {}", inputs.join(" and ")),
+            Self::Lenient(services) => write!(f, "strict: false for {}", services.join(" and ")),
         }
     }
 }

@@ -208,6 +208,7 @@ impl Elaboration<'_> {
         }
         self.functions();
         self.delays();
+        self.strict_arguments();
         self.properties();
     }
 
@@ -258,6 +259,16 @@ impl Elaboration<'_> {
             timer.constants_mut().for_each(|constant| *constant = self.function(origin, *constant));
         }
         self.program.systems[self.system].members.timers = timers;
+    }
+
+    /// Lets wrapped services refer to the copies of their `strict` arguments.
+    fn strict_arguments(&mut self) {
+        let kinds = self.subject.members.kinds.iter();
+        let services = kinds.filter_map(|(id, kind)| Some((*self.subject_kinds.get(&id)?, kind.strict?)));
+        for (kind, strict) in Vec::from_iter(services) {
+            let strict = self.function(Origin::Subject, strict);
+            self.program.systems[self.system].members.kinds[kind].strict = Some(strict);
+        }
     }
 
     /// The transformer's messages, and the inputs and outputs of both, the subject's first.

@@ -93,7 +93,7 @@ pub mod services {
     /// The broker's parameter that lets it repeat messages at any time.
     pub const REPEATS: &str = "repeats";
 
-    /// The parameter that adds the costly behaviours of a service.
+    /// The parameter by which an instance can leave out the rare faults of a service.
     pub const STRICT: &str = "strict";
 
     /// The node that models a database.

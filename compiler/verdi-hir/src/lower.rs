@@ -26,6 +26,7 @@ mod forgetting;
 mod function;
 mod inputs;
 mod kinds;
+mod lenient;
 mod linearizable;
 mod lowered_system;
 mod machine;
@@ -47,6 +48,7 @@ mod waits;
 mod wrapped;
 
 pub use clocks::{fired_timer, stopped_clocks};
+pub use lenient::lenient_services;
 pub use lowered_system::{LoweredSystem, lower_system};
 pub use machine::lower_machine;
 pub use refine::Refinement;
@@ -171,6 +173,7 @@ pub fn lower_check(
     if check.clocks.is_none() && !options.recorded_clocks {
         details.notes.extend(stopped_clocks(program, lowering.system));
     }
+    lowering.core.lenient_services = lowering.lenient_services(&|_| false);
 
     lowering.finish_clocks(check.span);
     match &check.from {

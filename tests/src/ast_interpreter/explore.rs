@@ -118,6 +118,9 @@ impl CheckModel<'_> {
         findings.histories = self.system.machine.is_some();
         findings.is_endless = self.system.clocks.is_some() && !self.is_bounded("tick");
         findings.held_back.extend(self.only.map(|_| "only".to_owned()));
+        if self.system.nodes.iter().any(|node| node.is_lenient) {
+            findings.held_back.insert("strict:".to_owned());
+        }
         if self.has_domains {
             findings.held_back.insert("domain".to_owned());
         }

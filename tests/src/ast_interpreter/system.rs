@@ -32,6 +32,8 @@ pub(super) struct Node<'a> {
     pub(super) library: Option<Layer<'a>>,
     /// The parameters for which the instance has an argument, and the calls that its system makes.
     pub(super) given: Vec<SmolStr>,
+    /// Whether it has `strict: false`, although its node is strict by default.
+    pub(super) is_lenient: bool,
 }
 
 /// A network with the networks that it extends, starting with the outermost base, and their files. Then the parameters of each.
@@ -97,6 +99,10 @@ impl<'a> System<'a> {
                 evaluator.frame.node = given.is_none().then_some(node);
                 evaluator.value(e)?
             };
+            let is_true_by_default =
+                param.default.as_ref().is_some_and(|it| self.program.text(it.span) == "true");
+            self.nodes[node].is_lenient |=
+                name == "strict" && is_true_by_default && value == Value::Bool(false);
             library.params.insert(name.clone(), value);
             self.nodes[node].library = Some(library.clone());
             self.nodes[node].given.extend(given.map(|_| name.clone()));
@@ -289,6 +295,7 @@ fn nodes<'a>(system: &System<'a>, layer: usize) -> Outcome<Vec<Node<'a>>> {
                     single,
                     library: None,
                     given: Vec::new(),
+                    is_lenient: false,
                 }));
             }
         }

@@ -60,7 +60,10 @@ pub(crate) fn verdict_of(program: &Program, outcome: &Outcome, id: PropertyId) -
                 return undecided(why);
             }
             Coverage::Complete(limits)
-                if limits.none() && !program.domain_limited && program.only_inputs.is_empty() =>
+                if limits.none()
+                    && !program.domain_limited
+                    && program.only_inputs.is_empty()
+                    && program.lenient_services.is_empty() =>
             {
                 Verdict::Exhaustive
             }
@@ -140,6 +143,7 @@ pub(crate) fn limits(program: &Program, coverage: &Coverage) -> Vec<Limit> {
         constraint.filter(|_| limits.constraint),
         program.domain_limited.then_some(Limit::Domain),
         (!program.only_inputs.is_empty()).then(|| Limit::Only(program.only_inputs.clone())),
+        (!program.lenient_services.is_empty()).then(|| Limit::Lenient(program.lenient_services.clone())),
         limits.error.map(|_| Limit::RuntimeError),
     ];
     bounds.chain(others.into_iter().flatten()).collect()

@@ -58,6 +58,8 @@ pub struct ProofReport {
     pub faults: bool,
     /// What the system requires of its parameters, as it is written. Proofs take it for granted.
     pub assumptions: Vec<String>,
+    /// The services that have `strict: false` in all instances that proofs cover.
+    pub lenient_services: Vec<SmolStr>,
     /// The inputs that proofs assume not to occur.
     pub limits: Limits,
     /// Why the proofs say nothing of the check that claims them.
@@ -94,6 +96,7 @@ impl ProofReport {
             certified: None,
             faults: false,
             assumptions: Vec::new(),
+            lenient_services: Vec::new(),
             limits: Limits::default(),
             uncovered: None,
             solvers: Vec::new(),
@@ -167,12 +170,14 @@ impl ProofReport {
             _ => " for all arguments".to_owned(),
         };
         let assumed: String = self.assumptions.iter().map(|it| format!(", assume `{it}`")).collect();
+        let lenient: String =
+            self.lenient_services.iter().map(|it| format!(", assume `strict: false` for `{it}`")).collect();
         let time = self.clocks.map(clocks::basis_part).unwrap_or_default();
         let without: String = self.limits.without.iter().map(|it| format!(" or the input `{it}`")).collect();
         let solvers: String = self.solvers.iter().map(|it| format!(" and `{it}`")).collect();
         Some(format!(
-            "cover runs without a runtime error{without}{values}{assumed}{time}, ignore the overflow of ints, and trust the translation and solver of \
-             `verdic`{solvers}"
+            "cover runs without a runtime error{without}{values}{assumed}{lenient}{time}, ignore the \
+             overflow of ints, and trust the translation and solver of `verdic`{solvers}"
         ))
     }
 

@@ -379,6 +379,9 @@ pub fn proofs_json(files: &Files, reports: &[ProofReport], exit: Exit) -> Value 
         if let Some(clocks) = report.clocks {
             object["clocks"] = json!({ "skew_us": clocks.skew_us, "slips": clocks.slips > 0 });
         }
+        if !report.lenient_services.is_empty() {
+            object["not_strict"] = report.lenient_services.iter().map(|it| it.as_str()).collect();
+        }
         if let Some(certified) = &report.certified {
             object["certificates"] = json!({ "files": certified.files, "solver": certified.solver });
         }

@@ -13,7 +13,10 @@ pub fn verdict_text(row: &Row, report: &CheckReport) -> String {
     match row.verdict {
         // A row about a whole run says nothing about a property.
         verdict if row.kind.is_none() => verdict.name().into(),
-        Verdict::Proved => "holds for any number of nodes".into(),
+        Verdict::Proved => match report.limits.iter().find(|limit| matches!(limit, Limit::Lenient(_))) {
+            Some(lenient) => format!("holds for any number of nodes, with {lenient}"),
+            None => "holds for any number of nodes".into(),
+        },
         Verdict::Exhaustive if row.kind == Some(PropertyKind::SettledInvariant) => {
             "holds in every settled world".into()
         }

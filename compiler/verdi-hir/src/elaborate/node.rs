@@ -51,6 +51,7 @@ impl Elaboration<'_> {
             wraps_subject: false,
             invariants: Vec::new(),
             keeps_waits: false,
+            strict: None,
             fields: PrimaryMap::new(),
             inputs: Vec::new(),
             outputs: Vec::new(),

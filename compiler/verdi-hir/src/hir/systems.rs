@@ -355,6 +355,8 @@ pub struct Kind {
     pub invariants: Vec<FnId>,
     /// Of a node from a library: whether its waiting handlers go on after a crash.
     pub keeps_waits: bool,
+    /// Of an instance of a node that is `strict` by default: the constant that has this argument.
+    pub strict: Option<FnId>,
 }
 
 impl Kind {

@@ -62,7 +62,7 @@ impl<'a> Lowering<'a> {
     }
 
     /// The positions of the parameters that code reads, directly or through functions.
-    fn params_read(&self, code: &Code) -> BTreeSet<usize> {
+    pub(super) fn params_read(&self, code: &Code) -> BTreeSet<usize> {
         let mut read = BTreeSet::new();
         preorder_with_calls(self.hir, [&code.body], |node| {
             if let TreeNode::Expr(Expr { kind: ExprKind::Param(at), .. }) = node {

@@ -199,6 +199,7 @@ fn values(span: Span) -> Kind {
         wraps_subject: false,
         invariants: Vec::new(),
         keeps_waits: false,
+        strict: None,
         fields: Default::default(),
         inputs: Vec::new(),
         outputs: Vec::new(),

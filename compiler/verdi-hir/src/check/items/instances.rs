@@ -14,10 +14,10 @@ use crate::check::resolve::suggest::did_you_mean;
 use crate::check::resolve::types::TypeScope;
 use crate::functions::expand_constant;
 use crate::hir::{
-    Code, Event, Expr, ExprKind, FnDef, FnId, KindId, Span, Stmt, StmtKind, SystemId, Timer, Ty, TyParamId,
-    Wait, WaitFor,
+    Code, Event, Expr, ExprKind, FnDef, FnId, KindId, Param, Span, Stmt, StmtKind, SystemId, Timer, Ty,
+    TyParamId, Wait, WaitFor,
 };
-use crate::known::services::{INVARIANT, KEEPS_WAITS};
+use crate::known::services::{INVARIANT, KEEPS_WAITS, STRICT};
 use crate::visit::VisitorMut;
 use rustc_hash::FxHashMap;
 use verdi_core::FieldRole;
@@ -85,6 +85,9 @@ impl<'a> Checker<'a> {
                     ..super::constants::constant_def(param.name.clone(), param.span)
                 }));
             }
+
+            let strict = params.iter().position(is_strict_by_default).map(|at| arguments[at]);
+            self.program.systems[system].members.kinds[instance.kind].strict = strict;
 
             let first_fn = self.program.fns.len();
             let fns = self.copy_node(&instance, &arguments);
@@ -238,6 +241,12 @@ impl<'a> Checker<'a> {
             (kind.fields, kind.procs, kind.handlers, kind.timers);
         fns
     }
+}
+
+/// Whether a parameter is `strict: bool = true`. A user's copy of a service is known by it too.
+fn is_strict_by_default(param: &Param) -> bool {
+    let is_true = |code: &Code| matches!(code.body.kind, ExprKind::Bool(true));
+    param.name == STRICT && param.default.as_ref().is_some_and(is_true)
 }
 
 fn is_invariant(function: &FnDef) -> bool {

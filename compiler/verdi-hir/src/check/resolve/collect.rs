@@ -400,6 +400,7 @@ impl<'a> Checker<'a> {
             wraps_subject,
             invariants: Vec::new(),
             keeps_waits: false,
+            strict: None,
             fields: PrimaryMap::new(),
             inputs: Vec::new(),
             outputs: Vec::new(),

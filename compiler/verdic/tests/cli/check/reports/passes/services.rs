@@ -1,6 +1,66 @@
 use super::check;
 use crate::{Folder, verdic};
 
+/// A service that may lose a write if it is strict, and a check of it.
+const STORE: &str = "use std.transformers.{logged}
+node Store(strict: bool = true) {
+  state is_lost: bool = false
+  on call Put {
+    if strict {
+      choose loses in [false, true]
+      is_lost := loses
+    }
+  }
+}
+system Shop(harsh: bool) {
+  node Db = Store(strict: harsh)
+  node App { on start { await Db.Put } }
+  invariant kept: !Db.is_lost
+}
+check \"shop\" Shop(false) { under async; holds kept }";
+
+const LENIENT: &str = "strict: false for Db";
+
+#[test]
+fn a_pass_names_the_service_that_is_not_strict() {
+    check(STORE, &[]).assert_gives(&["bounded"], LENIENT);
+    check(&STORE.replace("strict: harsh", "false"), &[]).assert_gives(&["bounded"], LENIENT);
+    check(&STORE.replace("Shop(false)", "logged(Shop(false))"), &[]).assert_gives(&["bounded"], LENIENT);
+
+    let strict = STORE.replace("Shop(false)", "Shop(true)");
+    assert_eq!(check(&strict, &[]).verdicts(), ["violated"]);
+    check(&strict, &["--system", "Shop(false)"]).assert_gives(&["bounded"], LENIENT);
+
+    let both = STORE.replace("Shop(false)", "Shop(harsh) for harsh in [false, true]");
+    assert_eq!(check(&both.replace("is_lost := loses", ""), &[]).verdicts(), ["bounded", "exhaustive"]);
+}
+
+#[test]
+fn a_parameter_that_is_false_by_default_limits_no_verdict() {
+    assert_eq!(check(&STORE.replace("bool = true", "bool = false"), &[]).verdicts(), ["exhaustive"]);
+}
+
+#[test]
+fn reports_ladders_and_proofs_name_the_service_that_is_not_strict() {
+    let folder = Folder::new();
+    let file = folder.file("a.verdi", STORE);
+    for (command, phrase) in [
+        (&["check", &file][..], "holds within strict: false for Db"),
+        (&["check", &file, "--ladder", "--max-worlds", "500"], "holds within strict: false for Db"),
+        (&["prove", &file], "assume `strict: false` for `Db`"),
+    ] {
+        let report = verdic(command).out.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(report.contains(phrase), "{report}");
+    }
+}
+
+#[test]
+fn a_proof_for_all_arguments_covers_the_strict_service_too() {
+    let folder = Folder::new();
+    let report = verdic(&["prove", &folder.file("a.verdi", STORE.replace("is_lost := loses", ""))]).out;
+    assert!(report.contains("proved") && !report.contains("strict"), "{report}");
+}
+
 #[test]
 fn a_loop_that_locks_the_rows_of_a_query_needs_an_order() {
     for (head, statement, codes) in [
