@@ -88,10 +88,6 @@ pub mod services {
     pub const BROKER: &str = "Broker";
     /// The broker's calls that deliver a message.
     pub const RECEIVES: [&str; 2] = ["Receive", "TryReceive"];
-    /// The broker's parameter that keeps messages in order.
-    pub const ORDERED: &str = "ordered";
-    /// The broker's parameter that lets it repeat messages at any time.
-    pub const REPEATS: &str = "repeats";
 
     /// The parameter by which an instance can leave out the rare faults of a service.
     pub const STRICT: &str = "strict";

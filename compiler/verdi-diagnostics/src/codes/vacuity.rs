@@ -80,10 +80,6 @@ check "timers are not tried" S {
 
 Add a check under a network that has such events. In the library, timers fire under `timed`,
 `flaky`, `busy` and `crash`, and nodes crash and reboot under `crash`.
-
-An unordered `Broker` of the library gets this warning too if a check fires no timers, or has `clocks`. Its
-timer `redeliver` then cannot repeat a message at any time, as a standard SQS queue may. Give it the argument
-`repeats: 1` to try this, or `repeats: 0` to state that your broker never does.
 "#;
     V0737 "property that no check claims" r#"
 A check that names properties with `holds`, `violates` or `proves` verifies only those properties. No check names this

@@ -21,7 +21,6 @@ mod property;
 pub(super) mod recursion;
 pub(crate) mod refines;
 mod row_order;
-mod services;
 mod settled;
 mod subject;
 pub(super) mod table;

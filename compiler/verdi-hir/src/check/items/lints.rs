@@ -45,7 +45,6 @@ impl Checker<'_> {
             }
         }
         found.extend(self.program.checks.iter().filter_map(|check| self.waits_without_timeouts(check)));
-        found.extend(self.brokers_without_repeats());
         // A name that could not be resolved may refer to any of these.
         if self.diagnostics.iter().any(Diagnostic::is_error) {
             return;

@@ -29,7 +29,7 @@ use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast;
 
 /// Whether a rule of a network can fire a timer.
-pub(crate) fn fires_timers(network: &Network) -> bool {
+fn fires_timers(network: &Network) -> bool {
     let mut fires = false;
     for rule in &network.rules {
         preorder(&rule.body.body, |node| {
