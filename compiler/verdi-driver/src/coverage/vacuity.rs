@@ -8,7 +8,7 @@ use crate::results::{CheckReport, Limit, Verdict};
 use crate::session::Session;
 use crate::trace::Trace;
 use std::collections::BTreeSet;
-use verdi_core::{ColdSort, PropertyKind, Span};
+use verdi_core::{ColdSort, PropertyKind, Span, is_hidden};
 use verdi_diagnostics::{Code, Diagnostic, codes};
 use verdi_hir::hir;
 
@@ -140,6 +140,7 @@ fn handlers(session: &Session, witnesses: &Witnesses) -> Vec<Diagnostic> {
         // it.
         *status == Status::Missing
             && !point.resumes
+            && !is_hidden(&point.name)
             && !is_explained(session, point)
             && !is_offered(session, point)
     });
@@ -157,6 +158,7 @@ fn unsupported_handlers(session: &Session, witnesses: &Witnesses) -> Vec<Diagnos
     let denied = counted.filter(|(point, chance)| {
         !chance.given
             && !chance.denied.is_empty()
+            && !is_hidden(&point.name)
             && !is_explained(session, point)
             && !is_offered(session, point)
     });

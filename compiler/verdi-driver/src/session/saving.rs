@@ -15,8 +15,8 @@ const LINKS_MAX: usize = 40;
 ///
 /// # Errors
 /// The file cannot be written.
-pub fn save(path: &Path, text: &str) -> anyhow::Result<()> {
-    save_if(path, text, || Ok(()))
+pub fn save(path: &Path, content: &(impl AsRef<[u8]> + ?Sized)) -> anyhow::Result<()> {
+    save_if(path, content.as_ref(), || Ok(()))
 }
 
 /// Like [`save`], for a program that had the text `read` when the command began.
@@ -24,7 +24,7 @@ pub fn save(path: &Path, text: &str) -> anyhow::Result<()> {
 /// # Errors
 /// The file cannot be written, or somebody has changed it since.
 pub fn save_source(path: &Path, read: &str, text: &str) -> anyhow::Result<()> {
-    save_if(path, text, || {
+    save_if(path, text.as_bytes(), || {
         let bytes = Disk.read(path)?;
         let is_unchanged = verdi_syntax::decode(FileId(0), &bytes).is_ok_and(|present| present == read);
         ensure!(is_unchanged, "it has changed since it was read, so it was left alone");
@@ -33,14 +33,18 @@ pub fn save_source(path: &Path, read: &str, text: &str) -> anyhow::Result<()> {
 }
 
 /// `may_replace` is asked as late as possible, once the new content is on the disk.
-fn save_if(path: &Path, text: &str, may_replace: impl FnOnce() -> anyhow::Result<()>) -> anyhow::Result<()> {
+fn save_if(
+    path: &Path,
+    content: &[u8],
+    may_replace: impl FnOnce() -> anyhow::Result<()>,
+) -> anyhow::Result<()> {
     let write = || -> anyhow::Result<()> {
         let Some(real) = regular_file(path)? else {
             may_replace()?;
-            return Ok(fs::write(path, text)?);
+            return Ok(fs::write(path, content)?);
         };
 
-        let temporary = write_beside(&real, text)?;
+        let temporary = write_beside(&real, content)?;
         may_replace()?;
         temporary
             .persist(&real)
@@ -70,7 +74,7 @@ fn regular_file(path: &Path) -> io::Result<Option<PathBuf>> {
 }
 
 /// Writes the successor of a file under a temporary name.
-fn write_beside(path: &Path, text: &str) -> anyhow::Result<NamedTempFile> {
+fn write_beside(path: &Path, content: &[u8]) -> anyhow::Result<NamedTempFile> {
     // A rename would also replace a file that is write-protected.
     let old = match File::options().write(true).open(path) {
         Ok(file) => Some(file.metadata()?),
@@ -87,7 +91,7 @@ fn write_beside(path: &Path, text: &str) -> anyhow::Result<NamedTempFile> {
         file.set_permissions(old.permissions())?;
     }
 
-    file.write_all(text.as_bytes())?;
+    file.write_all(content)?;
     if old.is_some() {
         file.sync_all()?;
     }

@@ -262,11 +262,11 @@ fn tests(session: &Session, check: &Check, name: &str, args: &EmitArgs) -> Resul
     Ok(files)
 }
 
-fn write(path: &Path, text: &str) -> anyhow::Result<()> {
+fn write(path: &Path, content: &(impl AsRef<[u8]> + ?Sized)) -> anyhow::Result<()> {
     let name = path.display();
     let folder = path.parent().map_or(Ok(()), fs::create_dir_all);
     folder.with_context(|| format!("cannot create the folder of `{name}`"))?;
-    verdi_driver::saving::save(path, text)
+    verdi_driver::saving::save(path, content)
 }
 
 /// Formats a file with `rustfmt`, if it is installed; the text is readable without. `rustfmt` gets the text

@@ -89,9 +89,7 @@ pub(super) fn carry_over(from: &Path, out: &Path, stubs: &Files) -> anyhow::Resu
         let target = out.join(&name);
         let is_stub = |there: Vec<u8>| there != code && stub_of(&name) == Some(there.as_slice());
         if !target.exists() || fs::read(&target).is_ok_and(is_stub) {
-            let created = target.parent().map_or(Ok(()), fs::create_dir_all);
-            let written = created.and_then(|()| fs::write(&target, &code));
-            written.with_context(|| format!("cannot write `{}`", target.display()))?;
+            write(&target, &code)?;
             copied.push(name);
         }
     }

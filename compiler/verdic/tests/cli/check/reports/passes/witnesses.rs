@@ -43,6 +43,22 @@ fn office(claim: &str) -> String {
 }
 
 #[test]
+fn no_warning_names_a_handler_that_the_compiler_has_added() {
+    let text = "use std.transformers.{logged}
+    system Alarm {
+      node Main {
+        state rings: int = 0
+        timer bell after 1s
+        on start { start bell }
+        on timeout bell { rings += 1 }
+      }
+      invariant once: Main.rings <= 1
+    }
+    check \"alarm\" logged(Alarm) { under timed }";
+    check(text, &[]).assert_passes_with(&[]);
+}
+
+#[test]
 fn the_left_side_of_an_implication_must_be_true_after_a_change() {
     assert_warnings(&office("invariant i: Archive.filed > 5 ==> Clerk.letters == 7"), &["V0730"]);
     assert_warnings(&office("invariant i: Archive.filed == 2 ==> Clerk.letters == 2"), &[]);
