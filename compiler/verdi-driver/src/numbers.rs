@@ -24,11 +24,6 @@ pub(crate) fn alternatives<'n>(names: impl Iterator<Item = &'n String>) -> Optio
     listed(names.cloned().collect(), "or")
 }
 
-/// `a, b and c`; `None` without names.
-pub(crate) fn together(names: impl Iterator<Item = String>) -> Option<String> {
-    listed(names.collect(), "and")
-}
-
 fn listed(names: Vec<String>, conjunction: &str) -> Option<String> {
     let (last, others) = names.split_last()?;
     Some(if others.is_empty() { last.clone() } else { format!("{} {conjunction} {last}", others.join(", ")) })
