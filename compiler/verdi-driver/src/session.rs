@@ -117,11 +117,6 @@ impl Session {
         self.program.checks.iter().filter(|check| self.roots.contains(&check.span.file))
     }
 
-    /// The check of this session that a check of another one with the same files stands for.
-    pub fn same_check(&self, check: &hir::Check) -> Option<&hir::Check> {
-        self.program.checks.iter().find(|it| it.span == check.span && it.title == check.title)
-    }
-
     /// The tests of the files that the command names, in order.
     pub fn tests(&self) -> impl Iterator<Item = &hir::Test> {
         self.program.tests.iter().filter(|test| self.roots.contains(&test.span.file))
