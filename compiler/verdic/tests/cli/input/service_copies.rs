@@ -104,7 +104,7 @@ fn a_failed_comparison_is_not_a_missing_entry_of_a_map() {
 #[test]
 fn only_an_unchanged_copy_of_watched_has_its_log_compacted() {
     let ends = |source: &str| {
-        let client = "while runs == 0 { await Service.Put(1, 1, Always) }";
+        let client = "while runs == 0 { await Service.Put(1, self.index, Always) }";
         let folder = Folder::new();
         let file = folder.file("main.verdi", program(source, "Etcd<int, int>()", client));
         let ended = verdic(&["check", &file, "--json", "--reduce", "--max-worlds", "300"]);
