@@ -33,7 +33,7 @@ fn main() -> std::io::Result<()> {
     std::fs::write(out.join("runtime.rs"), list + "]")?;
 
     let mut shared = String::new();
-    for module in ["outline", "pairing"] {
+    for module in ["former_services", "outline", "pairing"] {
         let path = root.join("src").join(module).with_extension("rs").display().to_string();
         let allowed = "#[allow(dead_code, reason = \"only the runtime needs some items\")]";
         let _ = writeln!(shared, "{allowed}\n#[path = {path:?}]\nmod {module};");

@@ -32,13 +32,15 @@ const FINDINGS: [(&str, &[&str]); 9] = [
 ];
 
 /// What the second implementation does not have.
-const UNSUPPORTED: [&str; 6] = [
+const UNSUPPORTED: [&str; 8] = [
     "`ordered` and `from`",
     "a transformer of a system that waits",
     "a transformer of machines",
     "all values of int",
     "all values of string",
+    "fresh handles",
     "the function threads",
+    "waits that survive a crash",
 ];
 
 #[test]

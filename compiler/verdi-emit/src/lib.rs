@@ -101,7 +101,7 @@ mod takeover;
 mod tokens;
 mod waits;
 
-// The modules `outline` and `pairing` of the runtime.
+// The modules `former_services`, `outline` and `pairing` of the runtime.
 include!(concat!(env!("OUT_DIR"), "/shared.rs"));
 
 pub use names::crate_name;

@@ -44,6 +44,7 @@ pub mod events;
 pub mod external;
 mod fault;
 mod folders;
+mod former_services;
 mod identity;
 pub mod journal;
 mod journal_error;

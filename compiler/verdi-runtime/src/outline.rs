@@ -106,6 +106,7 @@ impl KindOutline {
             let place = Place { name, variables, ..Place::default() };
             let handler = match place.name.split(", ").collect::<Vec<&str>>()[..] {
                 [only] => only,
+                [own, "thread", spawned, ..] if own == kind && spawned.starts_with("in ") => spawned,
                 // Under a transformer, no request waits for its guard.
                 [own, handler, ..] if own == kind && place.awaited() != "guard" => handler,
                 _ => continue,

@@ -353,11 +353,15 @@ fn codes(steps: &[&Step]) -> Vec<u64> {
     steps.iter().map(|step| step.code).filter(|code| *code != 0).collect()
 }
 
-/// The name of a variable without its position.
 fn bare(variable: &Variable) -> &str {
-    match variable.name.rsplit_once('#') {
-        Some((name, position)) if position.parse::<usize>().is_ok() => name,
-        _ => &variable.name,
+    without_position(&variable.name)
+}
+
+/// The name of a variable or a call, without the number that tells it from its namesakes.
+pub(crate) fn without_position(name: &str) -> &str {
+    match name.rsplit_once('#') {
+        Some((bare, position)) if position.parse::<usize>().is_ok() => bare,
+        _ => name,
     }
 }
 

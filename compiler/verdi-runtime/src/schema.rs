@@ -5,7 +5,7 @@
 //! - `decoding` reads a value by the types that wrote it, and `encoding` writes it for other types.
 //! - `migration` uses both for the durable fields of a node.
 //! - `roles` tells the compiler's fields from declared ones, and `threads` converts those with waits and
-//!   timers.
+//!   timers. `statements` converts the waits of the former `Database`.
 //! - `changes` has the names that the operator has renamed or discarded, and `misfits` those that need this.
 //! - `names` says which of these names need their types.
 //! - `json_input` reads the inputs of clients that know fewer fields.
@@ -26,6 +26,7 @@ mod names;
 mod origin;
 mod reflection;
 mod roles;
+mod statements;
 mod threads;
 
 pub(crate) use changes::Changes;

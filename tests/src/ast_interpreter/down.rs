@@ -41,6 +41,11 @@ impl<'a> System<'a> {
         has_kind && declared.any(|name| is_listed(name) && places_of(text, name).next().is_some())
     }
 
+    pub(super) fn keeps_waits(&self, node: usize) -> bool {
+        let items = self.declaration(self.nodes[node].home, node).map_or(&[][..], |decl| &decl.items);
+        items.iter().any(|item| matches!(item, NodeItem::Fn(decl) if decl.name.text == "_keeps_waits"))
+    }
+
     fn watches(&self, watcher: usize, caller: usize) -> bool {
         self.handlers(watcher).any(|handler| self.is_for(handler, watcher, caller))
     }
@@ -75,7 +80,9 @@ impl Evaluator<'_> {
     /// Tells the watchers of a node that it has crashed, and marks its requests to them.
     pub(super) fn report_crash(&mut self, node: usize) -> Outcome<()> {
         let all = 0..self.world.nodes.len();
-        self.world.nodes[node].is_halted = all.clone().any(|caller| self.system.watches(node, caller));
+        // A network without variables cannot keep a node down.
+        self.world.nodes[node].is_halted =
+            !self.world.vars.is_empty() && all.clone().any(|caller| self.system.watches(node, caller));
 
         for watcher in all.filter(|watcher| self.system.watches(*watcher, node)) {
             if self.system.layers.len() > 1 {

@@ -188,6 +188,7 @@ impl<'a> Evaluator<'a> {
     /// Calls a function or procedure.
     pub(super) fn call(&mut self, callee: &Callee<'a>, values: Vec<Value>) -> Outcome {
         let (params, body, frame): (&'a [Param], &'a Block, Frame) = match callee {
+            Callee::Proc(decl) if decl.name.text == "_fresh_handle" => return unsupported("fresh handles"),
             Callee::Proc(decl) => (&decl.params, &decl.body, self.frame),
             Callee::Fn(namespace, decl) => {
                 let access = match self.frame.access {

@@ -236,6 +236,9 @@ impl<'a> Evaluator<'a> {
             }
             StmtKind::FireCrash(at) => {
                 let node = self.value(at)?.as_node()?;
+                if self.system.keeps_waits(node) && !self.world.nodes[node].waits.is_empty() {
+                    return unsupported("waits that survive a crash");
+                }
                 self.world.nodes[node].timers.clear();
                 self.world.nodes[node].waits.clear();
                 self.report_crash(node)?;

@@ -9,6 +9,7 @@ use super::types::{DurableField, Side};
 use super::waits::{StoredWaits, is_reboot_handler};
 use super::{Changes, Earlier, Refusal, Successors};
 use crate::Emitter;
+use crate::former_services::is_obsolete;
 use crate::names::Names;
 use std::collections::BTreeSet;
 use std::fmt::Write;
@@ -113,7 +114,7 @@ fn unnamed_fields(changes: &Changes, old: &Side, new: &Side) -> Vec<String> {
         let is_kept = kept.iter().any(|it| it.kind == field.kind && it.name == field.name);
         let is_named =
             [&field.name, &field.label].iter().any(|name| changes.fate(&[&field.kind], name).0 != Fate::Kept);
-        if !is_kept && !is_named {
+        if !is_kept && !is_named && !is_obsolete(&field.name, old.has_former_database(&field.kind, new)) {
             let name = format!("{}.{}", field.kind, field.name);
             notes.push(format!(
                 "`{name}` is gone, so nodes that have stored it will not start. Emit again with \

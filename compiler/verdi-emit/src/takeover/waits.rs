@@ -116,14 +116,15 @@ impl<'e, 'a> StoredWaits<'e, 'a> {
         let mut notes = Vec::new();
         for (kind, stored) in &self.old.kinds {
             let new = self.new.kinds.get(kind);
+            let is_converted = new.is_some() && self.old_types.has_former_database(kind, self.new_types);
             let pairing = Pairing { kind, stored, new, renames: &renames };
             for place in places(stored).filter(|place| !changes.discarded.contains(&place.name)) {
-                if self.is_spawn_of_other_kind(kind, place) {
+                if is_converted || self.is_spawn_of_other_kind(kind, place) {
                     continue;
                 }
                 let found =
                     pairing.counterpart(&place.name).and_then(|it| self.compare_types(kind, place, &it));
-                notes.extend(found.err().map(|objection| wait_note(place, objection)));
+                notes.extend(found.err().map(|objection| wait_note(place, objection, new.is_some())));
             }
 
             for (timer, _) in stored.timers.iter().filter(|(_, timer)| timer.period_us.is_none()) {
@@ -183,11 +184,17 @@ fn wait_constructors(types: &Side, kind: &str) -> Option<Vec<Constructor>> {
     types.constructors(waits.ty.args.last()?)
 }
 
-fn wait_note(Place { name, .. }: &Place, Objection { reason, renaming }: Objection) -> String {
+/// `keeps_waits` says whether the new program has any wait to rename this one to.
+fn wait_note(
+    Place { name, .. }: &Place,
+    Objection { reason, renaming }: Objection,
+    keeps_waits: bool,
+) -> String {
     let (old, new) = renaming.unwrap_or_else(|| (name.clone(), "WAIT".to_owned()));
+    let renaming = if keeps_waits { format!("`--rename '{old}={new}'` or ") } else { String::new() };
     format!(
         "a node will not start while handlers wait at `{name}`: {reason}. `status` shows whether any do. Let them \
-         finish, or emit again with `--rename '{old}={new}'` or `--discard '{name}'`"
+         finish, or emit again with {renaming}`--discard '{name}'`"
     )
 }
 

@@ -10,6 +10,7 @@ use super::history::History;
 use super::misfits::{ANY_NAME, Misfit, Misfits, Remedy};
 use super::roles::spelled;
 use super::{Content, Form, Schema, Type, Value, hash};
+use crate::pairing::without_position;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -288,7 +289,7 @@ impl<'a> Encoder<'a> {
         let position = |name: &str| all.iter().position(|it| it.constructor_name() == name);
         let index = match &fate {
             Fate::Renamed(new) => position(new).or_else(|| position(name)),
-            Fate::Kept | Fate::Discarded(_) => position(name),
+            Fate::Kept | Fate::Discarded(_) => renumbered(fields.ty, stored, ty).or_else(|| position(name)),
             Fate::Unknown => None,
         };
         let Some(index) = index else {
@@ -413,6 +414,28 @@ impl<'a> Encoder<'a> {
         let name = format!("{}.{}", stored.constructor_name(), field.label);
         self.losses.misfits.add(self.conversion.history.names.in_option(&wanted.rust_type, &name), misfit);
     }
+}
+
+/// The position in `ty` of a constructor of `stored` that has namesakes. The calls of several nodes may have one
+/// name. They keep their order, but their numbers depend on which other calls a system makes.
+fn renumbered(constructor: &Type, stored: &Type, ty: &Type) -> Option<usize> {
+    let name = without_position(constructor.constructor_name());
+    let namesakes = |ty: &Type| {
+        let all = ty.constructors();
+        Vec::from_iter((0..all.len()).filter(|at| without_position(all[*at].constructor_name()) == name))
+    };
+    let old = namesakes(stored);
+    let mut new = namesakes(ty);
+    if old.len() == new.len() {
+        let is_it =
+            |at: &usize| stored.constructors()[*at].constructor_name() == constructor.constructor_name();
+        return Some(new[old.iter().position(is_it)?]);
+    }
+
+    if new.len() > 1 {
+        new.retain(|at| ty.constructors()[*at].parts == constructor.parts);
+    }
+    (old.len() > 1 && new.len() == 1).then(|| new[0])
 }
 
 /// The name that a stored field may have among the `added` ones. `None` if no type is similar.

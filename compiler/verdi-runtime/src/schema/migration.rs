@@ -7,10 +7,11 @@ use super::decoding::{Decoder, take};
 use super::encoding::{Conversion, Encoder, Losses, Stop, bytes_of, guess_name};
 use super::history::{History, Step};
 use super::misfits::{Misfit, Misfits, Remedy};
-use super::roles::{Role, spelled};
+use super::roles::{Role, in_source, spelled};
 use super::threads::{Converted, Threads};
 use super::{DURABLE, Form, Schema, Type, Value, hash};
 use crate::data::apart::PartsRead;
+use crate::former_services::{is_obsolete, replaces_database};
 use crate::node::{Deadlines, tickets};
 use crate::process::Process;
 use crate::stored::encoded;
@@ -115,11 +116,18 @@ fn merge<'a>(
 
     let mut fields = DurableFields::new(conversion, stored.ty, node.ty);
     let durable = stored.field(DURABLE).map_or(&[][..], Value::parts);
-    for field in durable.iter().filter(|field| !Role::of(&field.ty.label).is_of_logged()) {
-        fields.take(field);
+    let has = |all: &[Type], name: &str| all.iter().any(|field| in_source(&field.label) == name);
+    let is_former_database = replaces_database(|it| has(fields.stored, it), |it| has(fields.wanted, it));
+    for field in durable {
+        let label = &field.ty.label;
+        if !Role::of(label).is_of_logged() && !is_obsolete(&in_source(label), is_former_database) {
+            fields.take(field);
+        }
     }
-    let threads =
-        Threads { conversion, kind: &node.ty.label, stored: durable, wanted: fields.wanted, deadlines, now };
+
+    let kind = &node.ty.label;
+    let wanted = fields.wanted;
+    let threads = Threads { conversion, kind, stored: durable, wanted, deadlines, now, is_former_database };
     let Converted { fields: of_threads, deadlines, .. } = threads.convert(&mut fields.encoder);
     fields.kept.extend(of_threads);
 

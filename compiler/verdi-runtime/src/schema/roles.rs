@@ -14,7 +14,7 @@ pub(super) enum Role<'l> {
     Held(&'l str),
     /// In the data of version 0.4.0: the durations of this timer, or of its waits.
     Durations(&'l str),
-    /// The number of tickets or of restarts so far. Other nodes may remember its values.
+    /// The number of tickets, restarts or transactions so far. Other nodes may remember its values.
     Counter,
     /// What only the code that the compiler adds has a use for, such as the restarts that `on down` has seen.
     Bookkeeping,
@@ -25,7 +25,7 @@ impl<'l> Role<'l> {
         let name = label.trim_start_matches(INNER);
         match (name, name.split_once('_')) {
             ("#waits", _) => Self::Waits,
-            ("#tickets" | "#process", _) => Self::Counter,
+            ("#tickets" | "#process" | "#_issued", _) => Self::Counter,
             ("#processes" | "#crashed" | "#running", _) => Self::Bookkeeping,
             (_, Some(("#armed", timer))) if ends_waits(timer) => Self::Bookkeeping,
             (_, Some(("#armed", timer))) => Self::Armed(timer),
@@ -50,4 +50,9 @@ pub(super) fn ends_waits(timer: &str) -> bool {
 /// `_rows`.
 pub(super) fn spelled(label: &str) -> String {
     label.replacen("#_", "_", 1)
+}
+
+/// The name of a declared field in the source, whatever transformers are around its node.
+pub(super) fn in_source(label: &str) -> String {
+    spelled(label.trim_start_matches(INNER))
 }

@@ -4,7 +4,8 @@ use super::changes::Fate;
 use super::encoding::{Conversion, Encoder, Stop, bytes_of};
 use super::migration::INNER;
 use super::misfits::{ANY_NAME, Misfit, Remedy};
-use super::roles::{Role, ends_waits};
+use super::roles::{Role, ends_waits, in_source};
+use super::statements::interrupt;
 use super::{Form, Type, Value};
 use crate::Time;
 use crate::clock::later;
@@ -26,6 +27,8 @@ pub(super) struct Threads<'a, 'v> {
     pub(super) deadlines: &'v Deadlines,
     /// The time of the migration.
     pub(super) now: Time,
+    /// See [`crate::former_services`].
+    pub(super) is_former_database: bool,
 }
 
 #[derive(Default)]
@@ -87,8 +90,10 @@ impl<'a> Threads<'a, '_> {
 
         let wanted = self.wanted.iter().find(|field| Role::of(&field.label) == Role::Waits);
         let restarted = self.restarted(ends_waits);
+        let endless = Place::default();
         let mut counterparts = BTreeMap::new();
         let mut entries = Vec::new();
+        let mut busy = BTreeSet::new();
         for [ticket, wait] in stored.parts().iter().filter_map(|entry| entry.parts().as_array()) {
             let wait = if wait.ty.form == Form::Enum { &wait.parts()[0] } else { wait };
             let name = wait.ty.constructor_name();
@@ -97,10 +102,18 @@ impl<'a> Threads<'a, '_> {
                 continue;
             }
 
-            let counterpart = counterparts.entry(name).or_insert_with(|| pairing.counterpart(name)).as_ref();
-            let written = counterpart.map_err(Objection::clone).and_then(|counterpart| {
-                Ok((counterpart.place, encode_wait(encoder, wait, counterpart, wanted.and_then(wait_type))?))
-            });
+            let written = match wanted.and_then(wait_type) {
+                Some(ty) if self.is_former_database => interrupt(encoder, wait, ty).map(|statement| {
+                    busy.insert(statement.handle);
+                    (&endless, statement.bytes)
+                }),
+                ty => {
+                    let found =
+                        counterparts.entry(name).or_insert_with(|| pairing.counterpart(name)).as_ref();
+                    let found = found.map_err(Objection::clone);
+                    found.and_then(|found| Ok((found.place, encode_wait(encoder, wait, found, ty)?)))
+                }
+            };
 
             let ticket: i64 = self.read(ticket).unwrap_or_default();
             match written {
@@ -118,6 +131,11 @@ impl<'a> Threads<'a, '_> {
 
         let bytes = [encoded(&entries.len()), entries.concat()].concat();
         converted.fields.extend(wanted.map(|field| (field.label.clone(), bytes)));
+
+        let field =
+            self.wanted.iter().find(|field| self.is_former_database && in_source(&field.label) == "_busy");
+        let bytes = encoded(&busy.len()).into_iter().chain(busy.into_iter().flatten()).collect();
+        converted.fields.extend(field.map(|field| (field.label.clone(), bytes)));
     }
 
     /// When a wait began, and its deadline at its new place.

@@ -1,7 +1,7 @@
 //! Values in the JSON format of emitted programs: that of `serde`, with names for nodes and lists of pairs for maps.
 
 use serde_json::{Map, Value as Json, json};
-use verdi_core::{Ctor, Data, DataStyle, Micros, PROCESS, Program, Ty, TyId, Value};
+use verdi_core::{Ctor, Data, DataStyle, HIDDEN, Micros, PROCESS, Program, Ty, TyId, Value};
 
 /// The representation of a data type.
 enum Form {
@@ -145,13 +145,11 @@ fn data_from(
 ) -> Result<Value, String> {
     let mut fields = |ctor: &Ctor, json: &Json| -> Result<Vec<Value>, String> {
         let object = json.as_object().ok_or_else(wrong)?;
-        // A request that names its process is not one to a service that notices no crashes.
-        if object.contains_key(PROCESS) && ctor.fields.iter().all(|(label, _)| label != PROCESS) {
-            return Err(wrong());
-        }
-
-        let field = |(label, ty): &(smol_str::SmolStr, TyId)| {
-            from_plain(program, *ty, object.get(label.as_str()).ok_or_else(wrong)?, callers)
+        let field = |(label, ty): &(smol_str::SmolStr, TyId)| match object.get(label.as_str()) {
+            Some(json) => from_plain(program, *ty, json, callers),
+            // The logs of releases up to 0.3.0 do not say which process has sent a request.
+            None if label == PROCESS => Ok(Value::Int(0)),
+            None => Err(wrong()),
         };
         ctor.fields.iter().map(field).collect()
     };
@@ -178,7 +176,7 @@ fn data_from(
                 }
                 _ => return Err(wrong()),
             };
-            let tag = data.ctors.iter().position(|ctor| ctor.stored_name() == name).ok_or_else(wrong)?;
+            let tag = position_of(data, name).ok_or_else(wrong)?;
             let parts = match inner {
                 Some(inner) => fields(&data.ctors[tag], inner)?,
                 None if data.ctors[tag].fields.is_empty() => Vec::new(),
@@ -187,4 +185,14 @@ fn data_from(
             Ok(Value::data(tag as u32, parts))
         }
     }
+}
+
+/// The constructor with a name. Calls of one name have numbers, which were higher while services kept their
+/// unused calls. A number that is gone therefore stands for the last of these calls.
+fn position_of(data: &Data, name: &str) -> Option<usize> {
+    let renumbered = || {
+        let (written, _) = name.split_once(HIDDEN)?;
+        data.ctors.iter().rposition(|ctor| ctor.role.has_ticket() && ctor.shown_name() == written)
+    };
+    data.ctors.iter().position(|ctor| ctor.stored_name() == name).or_else(renumbered)
 }
