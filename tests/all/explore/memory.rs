@@ -112,7 +112,7 @@ fn a_search_for_deadlocks_has_one_memory() {
 fn a_lease_remembers_only_when_it_was_asked_for() {
     let text = "use std.services.{Cache}
         system Lease(ttl: Duration) {
-          node Redis = Cache<string, Worker>(evicts: false)
+          node Redis = Cache<string, Worker>(evicts: false, persists: false)
           node Worker[2] {
             timer job every 1s
             state until: Time = now
