@@ -144,7 +144,7 @@ fn a_source_is_the_start_of_every_raise() {
 fn the_versions_of_stores_have_a_source() {
     let client = "use std.services.{Condition, ObjectStore, Watched}
         system Client {
-          node Api = STORE()
+          node Api = STORE
           node Main[2] {
             on start {
               loop {
@@ -159,9 +159,9 @@ fn the_versions_of_stores_have_a_source() {
         check \"versions\" Client { under flaky; clocks(delay: 1s) }";
     let with = |store: &str| of_text(&client.replace("STORE", store)).remove(0).1;
 
-    assert_eq!(summary(&with("ObjectStore<bool>")), "Api.writes >0 +1 source");
+    assert_eq!(summary(&with("ObjectStore<bool>(content_tags: false)")), "Api.writes >0 +1 source");
 
-    let watched = with_compacted_logs(&with("Watched<string, bool>")).expect("nothing watches");
+    let watched = with_compacted_logs(&with("Watched<string, bool>()")).expect("nothing watches");
     assert_eq!(summary(&watched), "Api.version >0 +1 source");
 }
 
