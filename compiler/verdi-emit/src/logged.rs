@@ -10,7 +10,7 @@ use crate::outline::{KindOutline, Outline, TimerOutline};
 use std::fmt::Write;
 use verdi_core::{FieldRole, Span, TimerRole};
 use verdi_hir::hir::{
-    Code, Event, EventClass, Expr, Kind, KindId, Members, ProcId, ProcRole, Stmt, StmtKind, System,
+    Event, EventClass, Expr, Kind, KindId, Members, ProcId, ProcRole, Stmt, StmtKind, System,
 };
 use verdi_hir::visit::{TreeNode, preorder};
 
@@ -130,7 +130,7 @@ impl<'a> Emitter<'a> {
     fn can_stop(&self, id: KindId, name: &str) -> bool {
         let members = as_written(self.innermost());
         let mut can_stop = false;
-        for code in all_code(members, id) {
+        for code in members.code_of(id) {
             preorder(&code.body, |node| {
                 if let TreeNode::Stmt(Stmt { kind: StmtKind::Stop(timer), .. }) = node {
                     can_stop |= members.timers[*timer as usize].name == name;
@@ -144,11 +144,4 @@ impl<'a> Emitter<'a> {
 /// The members of a system with their calls and waits as they are written.
 pub(crate) fn as_written(system: &System) -> &Members {
     system.written.as_ref().map_or(&system.members, |written| &written.members)
-}
-
-/// The calls, handlers and procs of a kind.
-pub(crate) fn all_code(members: &Members, id: KindId) -> impl Iterator<Item = &Code> {
-    let kind = &members.kinds[id];
-    let calls = members.calls.iter().filter(move |call| call.kind == id).map(|call| &call.code);
-    calls.chain(kind.handlers.iter().map(|it| &it.code)).chain(kind.procs.values().map(|it| &it.code))
 }

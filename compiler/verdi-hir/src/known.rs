@@ -67,6 +67,9 @@ pub mod services {
     /// The waiting handlers of a node that declares a function of this name go on after its crash.
     pub const KEEPS_WAITS: &str = "_keeps_waits";
 
+    /// A function of this name in a node is false in a check whose network has no crashes.
+    pub const MAY_CRASH: &str = "_may_crash";
+
     /// The proc with which a node makes the handle of a new transaction. `waits/handles.rs` may replace it.
     pub const FRESH_HANDLE: &str = "_fresh_handle";
     /// The calls after which such a node forgets a handle.

@@ -10,8 +10,17 @@ pub(crate) use downtime::Downtime;
 pub use halting::unrestricted_resume;
 pub use queues::{UnorderedClaim, unordered_claims};
 
-use crate::hir::{Code, Effect, Expr, ExprKind, FiredEvent, NetVar, Place, PlaceRoot, Rule, Stmt, StmtKind};
+use crate::hir::{
+    Code, Effect, Expr, ExprKind, FiredEvent, NetVar, Network, Place, PlaceRoot, Rule, Stmt, StmtKind,
+};
 use crate::visit::{TreeNode, preorder};
+
+impl Network {
+    /// Whether some rule crashes nodes.
+    pub(crate) fn has_crashes(&self) -> bool {
+        self.rules.iter().any(|rule| fires(rule, FiredEvent::Crash))
+    }
+}
 
 impl Rule {
     /// Whether it draws a packet, and does nothing but add a copy of it.

@@ -308,6 +308,11 @@ impl<'a> Evaluator<'a> {
         if let Some(closure) = self.function_parameter(name) {
             return self.call_closure(closure, args);
         }
+        if name == "_may_crash" {
+            let mut bodies =
+                self.system.network.rules().map(|(_, rule)| self.system.program.text(rule.body.span));
+            return Ok(Value::Bool(bodies.any(|body| verdi_syntax::names(body).any(|word| word == "crash"))));
+        }
         if let Some(callee) = self.callee(name) {
             let values = self.arguments(&callee, args)?;
             return self.call(&callee, values);

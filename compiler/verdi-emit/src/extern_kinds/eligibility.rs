@@ -2,7 +2,7 @@
 //!
 //! State, timers, `on start` and `on reboot` are allowed. They model the inside of the real service.
 
-use crate::logged::{all_code, as_written};
+use crate::logged::as_written;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_hir::hir::{Event, ExprKind, KindId, Members, Program, StmtKind, SystemId, Transformer, WaitFor};
 use verdi_hir::known;
@@ -52,7 +52,7 @@ fn obstacle(members: &Members, id: KindId) -> Option<(Span, &'static str)> {
     }
 
     let mut found = None;
-    for code in all_code(members, id) {
+    for code in members.code_of(id) {
         preorder(&code.body, |node| found = found.or(outward_effect(node)));
     }
     found

@@ -50,7 +50,7 @@ impl Elaboration<'_> {
             count: declared.count.clone(),
             wraps_subject: false,
             invariants: Vec::new(),
-            keeps_waits: false,
+            keeps_waits: declared.keeps_waits,
             strict: None,
             fields: PrimaryMap::new(),
             inputs: Vec::new(),

@@ -191,7 +191,7 @@ impl Members {
     }
 
     /// In a system as it is written: the handlers, calls and procs of a kind.
-    fn code_of(&self, id: KindId) -> impl Iterator<Item = &Code> {
+    pub fn code_of(&self, id: KindId) -> impl Iterator<Item = &Code> {
         let kind = &self.kinds[id];
         let calls = self.calls.iter().filter(move |call| call.kind == id).map(|call| &call.code);
         let handlers = kind.handlers.iter().map(|handler| &handler.code);

@@ -179,22 +179,29 @@ impl<'a> Lowering<'a> {
         builder
     }
 
+    /// The result of a function with which a top-level node asks about the network. With numbered tickets it
+    /// keeps its code, as proofs and emitted programs have it.
+    fn answer_about_network(&self, def: &hir::FnDef) -> Option<bool> {
+        self.core.calls.as_ref()?;
+        if def.role == FnRole::HasQueues {
+            return Some(self.core.network.packets == PacketStore::Fifo);
+        }
+        let asks = def.of_node && def.name == services::MAY_CRASH && def.result == hir::Ty::Bool;
+        (asks && def.code.params.is_empty()).then(|| self.hir.networks[self.network].has_crashes())
+    }
+
     /// A function with these type arguments. It is pure, or reads the world.
     pub(super) fn fn_instance(&mut self, id: hir::FnId, ty_args: Vec<TyId>) -> FuncId {
         if let Some(&known) = self.fns.get(&(id, ty_args.clone())) {
             return known;
         }
         let def = &self.hir.fns[id];
-        // With numbered tickets it stays false, as proofs and emitted code have it.
-        if def.role == FnRole::HasQueues
-            && self.core.network.packets == PacketStore::Fifo
-            && self.core.calls.is_some()
-        {
+        if let Some(answer) = self.answer_about_network(def) {
             return self.constant_function(
                 def.span,
                 Context::Pure,
                 self.core.special.bool,
-                Value::Bool(true),
+                Value::Bool(answer),
             );
         }
 

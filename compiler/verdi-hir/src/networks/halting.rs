@@ -16,8 +16,7 @@ use verdi_diagnostics::{Diagnostic, codes};
 pub fn unrestricted_resume(program: &Program, check: &Check, network: &Network) -> Option<Diagnostic> {
     let (system, _) = crate::elaborate::resolve(program, &check.subject)?;
     let system = &program.systems[system];
-    let crashes = network.rules.iter().any(|rule| fires(rule, FiredEvent::Crash));
-    let has_threads = system.resume.is_some() || system.down.is_some() && crashes;
+    let has_threads = system.resume.is_some() || system.down.is_some() && network.has_crashes();
     if !has_threads || !network.resume_guards.is_empty() {
         return None;
     }

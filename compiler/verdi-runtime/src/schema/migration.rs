@@ -109,7 +109,7 @@ fn merge<'a>(
     now: Time,
 ) -> Option<Merged> {
     let to = conversion.to;
-    let kind: u32 = take(&mut &*initial)?;
+    let kind_index: u32 = take(&mut &*initial)?;
     let initial = Decoder::new(to, None).value(&to.state, &mut &*initial)?;
     let node = initial.parts().first()?;
     let stored = stored.parts().first()?;
@@ -139,7 +139,7 @@ fn merge<'a>(
         );
     }
 
-    let mut bytes = postcard::to_allocvec(&kind).ok()?;
+    let mut bytes = postcard::to_allocvec(&kind_index).ok()?;
     for field in node.parts() {
         if field.ty.label != DURABLE {
             bytes.extend(bytes_of(to, field)?);

@@ -287,7 +287,7 @@ impl Scheduler {
             };
             match result.map_err(|state| Failure::from_sqlstate(&state)) {
                 Ok(rows) => step.answer = step.statement.answer(&rows),
-                Err(Failure::Serialization) if step.statement.is_single() => {
+                Err(Failure::Serialization) if step.statement.is_repeated() => {
                     self.sessions.send(step.session, step.statement);
                     self.pending.push(index);
                 }

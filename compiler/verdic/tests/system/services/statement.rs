@@ -158,6 +158,11 @@ impl Statement {
         )
     }
 
+    /// Whether its call has no `Reply`, and so stands for a statement that is repeated until it is serialized.
+    pub(crate) fn is_repeated(self) -> bool {
+        self.is_single() && !matches!(self, ModifyWhere(..) | RemoveWhere(..) | PutOrModify(..))
+    }
+
     /// The parent that it may give to a row.
     pub(crate) fn parent(self) -> Option<i64> {
         let key = match self {
