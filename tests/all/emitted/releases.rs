@@ -206,6 +206,23 @@ fn handlers_that_a_release_has_left_waiting_go_on() {
     resume_waiting_handlers("waiting", 3);
 }
 
+/// The upgrade rolls the transaction back, so the statements that wait for its lock go on.
+#[test]
+fn a_database_that_a_release_has_left_with_an_open_transaction_goes_on() {
+    let unpacked = unpack_archives();
+    let data = unpacked.path().join("release-6/open_transaction");
+    let modules = emit(&source_of("open_transaction"), SYSTEM, Some(&read_crate(&data.join("src")))).unwrap();
+    let mut programs = Programs::new();
+    let upgraded = programs.add(modules, "resume");
+    let executable = programs.build();
+
+    for source in ["log", "snapshot", "stopped", "backup"] {
+        let report = resume(&executable, upgraded, &data.join(source), &json!([["0", "Open"], ["0", "Load"]]));
+
+        assert_eq!(report["outputs"], json!([{ "Loaded": { "sums": [42, 42] } }]), "{source}: {report}");
+    }
+}
+
 #[test]
 #[ignore = "long"]
 fn handlers_at_the_only_wait_of_a_release_go_on() {

@@ -27,6 +27,7 @@ FIRST_RELEASE = {
     "functions": 5,
     "waiting": 6,
     "one_wait": 6,
+    "open_transaction": 6,
 }
 
 # The last release that can run a program, if a later one has made it an error.

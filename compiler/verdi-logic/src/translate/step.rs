@@ -289,7 +289,6 @@ impl<'p> Translator<'p> {
             && runs_anyway
             && whole.ty == Ty::Tuple(Vec::new())
             && (3..=PLACE_CASES_MAX + 1).contains(&arms.len())
-            && self.proof().is_none()
             && !self.has_subject()
     }
 

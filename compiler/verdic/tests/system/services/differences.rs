@@ -1,4 +1,4 @@
-//! Recognizes runs that may show a difference which the book lists under "Where PostgreSQL differs".
+//! Recognizes runs that may show a difference which the book lists under "What is not modelled".
 
 use crate::services::schedules::{Failure, Run, Setup, Step};
 use crate::services::statement::Answer;
