@@ -74,6 +74,8 @@ pub mod services {
     pub const FRESH_HANDLE: &str = "_fresh_handle";
     /// The calls after which such a node forgets a handle.
     pub const ENDS_OF_TRANSACTIONS: [&str; 3] = ["Commit", "TryCommit", "Rollback"];
+    /// What a timer of the database chooses to break a connection during a later request.
+    pub const LATER_BREAKS: [&str; 2] = ["InNextRequest", "InNextSingleStatement"];
 
     /// A function of a node whose name begins like this states an invariant of the node.
     pub const INVARIANT: &str = "_invariant_";

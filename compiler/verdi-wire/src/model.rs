@@ -275,6 +275,11 @@ impl<'a, 'w> Graph<'a, 'w> {
                 continue;
             }
             let step = self.machine.step(&place.world, &choice);
+            if self.translator.breaks_connection_later(&step) {
+                self.uncompared.insert(Uncompared::Breaks);
+                continue;
+            }
+
             match self.translator.action(&step) {
                 Ok(Some(action)) => {
                     let (after, trail) = self.follow(place, step, Trail::default())?;

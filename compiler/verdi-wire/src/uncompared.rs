@@ -29,6 +29,8 @@ pub(crate) enum Uncompared {
     Horizon,
     /// Only some ways to pair equal requests with their calls were tried.
     Pairings,
+    /// No connection to a real database was broken during a request.
+    Breaks,
 }
 
 /// Why the real value of a field is not known.
@@ -72,6 +74,7 @@ impl Uncompared {
             Self::Output(_) => "output",
             Self::Horizon => "horizon",
             Self::Pairings => "pairings",
+            Self::Breaks => "breaks",
         }
     }
 
@@ -83,7 +86,7 @@ impl Uncompared {
             | Self::Argument(member)
             | Self::Answer(member)
             | Self::Output(member) => Some(member),
-            Self::Horizon | Self::Pairings => None,
+            Self::Horizon | Self::Pairings | Self::Breaks => None,
         }
     }
 
@@ -110,7 +113,9 @@ impl Uncompared {
                 format!("add `output {name} = \"…\"` to `{kind}`, with its values in braces")
             }
             Self::Pairings => "let the rules tell them apart, or send fewer at once".to_owned(),
-            Self::Guard(_) | Self::IgnoredInput(_) | Self::Field(..) | Self::Horizon => return None,
+            Self::Guard(_) | Self::IgnoredInput(_) | Self::Field(..) | Self::Horizon | Self::Breaks => {
+                return None;
+            }
         })
     }
 }
@@ -135,6 +140,7 @@ impl Display for Uncompared {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
             Self::Guard(call) => write!(f, "the guard of `{call}` was not tested"),
+            Self::Breaks => write!(f, "no connection was broken during a request"),
             Self::IgnoredInput(input) => write!(f, "`{input}` was not sent where the model ignores it"),
             Self::Field(field, Unread::Never(why)) => write!(f, "`{field}` was never read, because {why}"),
             Self::Field(field, Unread::Sometimes(why)) => write!(f, "`{field}` was not read when {why}"),

@@ -57,13 +57,13 @@ fn a_database_shows_transactions_locks_and_who_is_held_back() {
             "1-2  App line 6: Db.Begin → t1",
             r#"3-4  App line 7: Db.Write(t1, "a", 1) → true"#,
             r#"Db._open[t1].writes: map[] → map["a": Some(1)]"#,
-            r#"Db._open[t1].locks: set[] → set["a"]"#,
+            r#"Db._open[t1].locks: map[] → map["a": ForNoKeyUpdate]"#,
             r#"7  deliver Write(t2, "a", 2)  App → Db"#,
             "t1 is Transaction(client: App, connection: 0)",
             r#"start at App waits forever at line 13: `await Db.Write(own, "a", 2)`"#,
             "in `await audit()` (line 8)",
             r#"Db holds Write(t2, "a", 2) back at stdlib/services/database.verdi:"#,
-            r#"t1: Open(writes: map["a": Some(1)], locks: set["a"]), t2: Open(waits: "#,
+            r#"t1: Open(writes: map["a": Some(1)], locks: map["a": ForNoKeyUpdate]), t2: Open(waits: "#,
         ],
     );
     let drawn = chart(&trace, &Style::PLAIN);

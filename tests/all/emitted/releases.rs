@@ -217,7 +217,8 @@ fn a_database_that_a_release_has_left_with_an_open_transaction_goes_on() {
     let executable = programs.build();
 
     for source in ["log", "snapshot", "stopped", "backup"] {
-        let report = resume(&executable, upgraded, &data.join(source), &json!([["0", "Open"], ["0", "Load"]]));
+        let report =
+            resume(&executable, upgraded, &data.join(source), &json!([["0", "Open"], ["0", "Load"]]));
 
         assert_eq!(report["outputs"], json!([{ "Loaded": { "sums": [42, 42] } }]), "{source}: {report}");
     }

@@ -229,6 +229,7 @@ fn a_rename_reaches_checks_and_tests() {
 #[test]
 fn a_call_keeps_a_name_that_a_check_uses_for_two() {
     let text = SHOP.replace("Look", "Get").replace("ordered Take", "ordered Get");
+    let text = text.replace("await Sales.Add(1)", "await Prices.Get(1)");
     let mut client = Client::open("untitled:shop", &text);
     let refusal = client.rename("on call G¦et", "Look").expect_err("`Prices` has a `Get` too");
     assert!(refusal.contains("also stands for another declaration"), "{refusal}");

@@ -295,7 +295,7 @@ fn systems_with_a_database_are_proved_unless_they_have_a_bug() {
     let with_bug = text.replace("left >= 1", "left >= 0").replace("balance >= 1", "balance >= 0");
     let with_bug = reports(&with_bug);
     assert_eq!(proved(&with_bug), [""; 0]);
-    for (report, step) in with_bug.iter().zip(["`Api`, `line 12`", "`Teller`, `line 35`"]) {
+    for (report, step) in with_bug.iter().zip(["`Api`, `line 12`", "`Teller`, `line 38`"]) {
         let note = format!("`asked` is not proved after `deliver` at {step}");
         assert!(report.notes.iter().any(|it| it.contains(&note)), "{:?}", report.notes);
     }

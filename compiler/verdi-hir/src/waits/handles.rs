@@ -11,7 +11,7 @@
 //!   handle: the lowest that none of its handles has. The tag is the remainder of the handle's number. A
 //!   ticket has the tag of its call, so a request that is awaited keeps its tag in use.
 //!
-//! If handles can reach a third node, the proc stays as it is.
+//! If handles can reach a third node, a ghost field or a monitor, the proc stays as it is.
 
 use super::rest::{Locals, change_exprs};
 use super::{Rewriter, Shared, send};
@@ -101,7 +101,8 @@ impl Handles {
             || ty.parts().any(|part| self.are_in(definitions, part))
     }
 
-    /// Whether a handle can leave its client in another way than as the first argument of a call.
+    /// Whether a handle can leave its client in another way than as the first argument of a call. Ghost fields
+    /// and monitors count as outside, because they must not decide which handle comes next.
     fn are_shared(&self, program: &Program, members: &Members) -> bool {
         let events = members.messages.iter().chain(&members.inputs).chain(&members.outputs);
         let mut sent: Vec<&Ty> = events.flat_map(|event| &event.fields).map(|(_, ty)| ty).collect();
@@ -110,6 +111,10 @@ impl Handles {
             sent.extend(fields.map(|(_, ty)| ty));
             sent.extend(call.result.as_ref().filter(|_| !self.issuing.contains_key(&at)));
         }
+
+        let fields = members.kinds.values().flat_map(|kind| kind.fields.values());
+        sent.extend(fields.filter(|it| it.durability == Durability::Ghost).map(|it| &it.ty));
+        sent.extend(members.monitors.iter().flat_map(|monitor| monitor.fields.values()).map(|it| &it.ty));
         sent.into_iter().any(|ty| self.are_in(&program.types, ty))
     }
 
@@ -355,11 +360,9 @@ impl Rewriter<'_> {
         let of_threads = gather(pair(binds_ticket, binds_old), self.waits(span), of_thread, &mut locals);
 
         let mut all = vec![of_threads, self.tags_in_wait(&new, &mut locals)];
-        for (id, field) in self.kind.fields.iter().filter(|(_, it)| it.durability != Durability::Ghost) {
-            if !field.role.holds_threads() {
-                let value = Expr { span, ty: field.ty.clone(), kind: ExprKind::Field(id) };
-                all.extend(self.system.handles.tags_in(&value, &mut locals));
-            }
+        for (id, field) in self.kind.fields.iter().filter(|(_, it)| !it.role.holds_threads()) {
+            let value = Expr { span, ty: field.ty.clone(), kind: ExprKind::Field(id) };
+            all.extend(self.system.handles.tags_in(&value, &mut locals));
         }
 
         let mut stmts = Vec::new();

@@ -80,7 +80,9 @@ impl Shape {
         match self {
             Self::Bool(value) => key.term().equals(Term::bool(*value)),
             Self::Variable(variable) => {
-                pairs.push((*variable, key.term()));
+                if key.term() != *variable {
+                    pairs.push((*variable, key.term()));
+                }
                 Term::TRUE
             }
             Self::Data(tag, fields) => key.case(*tag).map_or(Term::FALSE, |case| {
@@ -204,26 +206,38 @@ impl Table {
 
     /// The same with another value for a key, or without it.
     pub(crate) fn with(&self, key: &Value, value: Option<&Value>) -> Self {
-        let ty = self.key.join(&key.ty());
         // Only a table of the key's type has a value at the key, which `changed` relies on.
-        if ty != self.key {
-            return Self::new(&ty, |other, _| self.entry(other)).with(key, value);
-        }
-        let replaced = self.entry(key).1;
-        Self::new(&ty, |other, _| {
-            let (is_key, (has, old)) = (other.equals(key), self.entry(other));
+        let table = self.widened(&key.ty());
+        let replaced = table.entry(key).1;
+        table.revised(|other, has, old| {
+            let is_key = other.equals(key);
             match value {
-                Some(value) => (is_key | has, changed(is_key, value, &replaced, &old)),
-                None => (!is_key & has, old),
+                Some(value) => (is_key | has, changed(is_key, value, &replaced, old)),
+                None => (!is_key & has, old.clone()),
             }
         })
     }
 
     pub(super) fn select(condition: Term, yes: &Self, no: &Self) -> Self {
-        Self::new(&yes.key.join(&no.key), |key, _| {
-            let (yes, no) = (yes.entry(key), no.entry(key));
-            (condition.select(yes.0, no.0), Value::select(condition, &yes.1, &no.1))
+        yes.widened(&no.key).revised(|key, has, value| {
+            let (has_else, value_else) = no.entry(key);
+            (condition.select(has, has_else), Value::select(condition, value, &value_else))
         })
+    }
+
+    /// This table, with a type of keys that includes another.
+    fn widened(&self, key: &Type) -> Self {
+        let ty = self.key.join(key);
+        if ty == self.key { self.clone() } else { Self::new(&ty, |other, _| self.entry(other)) }
+    }
+
+    /// A later version of this table. It keeps the variables, and so shares its terms with this one.
+    fn revised(&self, entry: impl Fn(&Value, Term, &Value) -> (Term, Value)) -> Self {
+        let revise = |old: &Entry| {
+            let (has, value) = entry(&old.shape.value(), old.has, &old.value);
+            Entry { shape: old.shape.clone(), has, value }
+        };
+        Self { key: self.key.clone(), entries: self.entries.iter().map(revise).collect() }
     }
 
     pub(super) fn equals(&self, other: &Self) -> Term {

@@ -5,6 +5,7 @@ use crate::rules::NodeId;
 use crate::uncompared::{Member, Uncompared, Unread};
 use verdi_core::{Durability, FieldId, FieldRole};
 use verdi_hir::hir::{Hole, LineRule, LocalId, Pattern, PatternKind, Piece};
+use verdi_hir::known::services::LATER_BREAKS;
 use verdi_lines::term::Term;
 use verdi_machine::{Effect, Event, NodeEvent, Step, World};
 
@@ -44,6 +45,13 @@ impl Translator<'_> {
         let Event::Input { body, .. } = &ran.event else { return None };
         let input = Term::of(self.program, self.program.special.input, body);
         Some(Uncompared::IgnoredInput(Member::new(self.program, ran.node as usize, input.name())))
+    }
+
+    /// Whether a step dooms a later request to a real database. The driver can only abort a transaction at once.
+    pub(super) fn breaks_connection_later(&self, step: &Step<World>) -> bool {
+        let is_real = step.ran.first().is_some_and(|ran| !self.rules.nodes[ran.node as usize].is_played());
+        let mut chosen = step.choice.chosen(self.program).filter(|(ty, _)| !self.program.is_hidden_ty(*ty));
+        is_real && chosen.any(|(ty, value)| LATER_BREAKS.contains(&Term::of(self.program, ty, value).name()))
     }
 
     /// The fields that a step changes in a real node, and that no rule reads.

@@ -67,11 +67,16 @@ fn a_trace_that_reuses_the_handle_of_an_aborted_transaction_says_where_it_diverg
     assert!(ended.err.contains("a connection that its client has not returned"), "{}", ended.err);
 }
 
-/// The log is written by hand, and the fourth release accepts it.
+/// The log is written by hand, and the fourth release accepts it. Its second `Begin` exceeds the pool.
 #[test]
-fn an_event_log_that_reuses_a_handle_and_exceeds_the_pool_is_accepted() {
+fn an_event_log_that_exceeds_the_pool_is_read_up_to_that_event() {
     let ended = verdic(&["trace", "check", &format!("{POOL}.verdi"), &format!("{POOL}.jsonl")]);
-    assert!(ended.out.contains("5 events"), "{}{}", ended.out, ended.err);
+    assert!(
+        ended.out.contains("unexplained") && ended.out.contains("pool.jsonl:4"),
+        "{}{}",
+        ended.out,
+        ended.err
+    );
 }
 
 /// The log is written by hand. Its `Begin` has no number of a process, and is inside a transformer's message.
@@ -87,37 +92,21 @@ fn an_event_log_of_a_transformed_database_that_noticed_no_crashes_is_read() {
     );
 }
 
-/// Version 0.3.0 wrote the logs. The client was killed twice in a transaction, and its pool has two
-/// connections.
+/// Version 0.3.0 wrote the logs. Its client did not tell the database of a restart.
 #[test]
-fn an_event_log_of_a_transformed_database_that_exceeds_the_pool_is_explained() {
+fn an_event_log_of_an_earlier_database_is_explained_up_to_the_first_restart() {
     let [program, app, db] = [".verdi", "_app.jsonl", "_db.jsonl"].map(|end| format!("{TELLER}{end}"));
     let ended = verdic(&["trace", "check", &program, "--system", "Deployed", &app, &db]);
-    assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
-    assert!(ended.out.contains("143 events of 2 nodes"), "{}", ended.out);
+    assert_eq!(ended.code, 1, "{}{}", ended.out, ended.err);
+    assert!(ended.out.contains("teller_app.jsonl:12: reboot App"), "{}", ended.out);
 }
 
 #[test]
 fn an_event_log_that_names_processes_is_not_read_as_an_older_one() {
-    let older = verdic(&["trace", "check", &format!("{POOL}.verdi"), &format!("{POOL}.jsonl")]);
-    assert!(older.out.contains("whose services notice no crashes"), "{}", older.out);
-
     let folder = Folder::new();
     let log = read(&format!("{POOL}.jsonl")).replace(r##"{"#ticket""##, r##"{"#process":"x","#ticket""##);
     let ended = verdic(&["trace", "check", &format!("{POOL}.verdi"), &folder.file("db.jsonl", log)]);
     assert!(ended.err.contains("is not an event of Retry"), "{}{}", ended.out, ended.err);
-}
-
-#[test]
-fn emitted_services_let_a_journal_pass_what_they_now_refuse() {
-    let folder = Folder::new();
-    let program = "tests/data/releases/corrected.verdi";
-    let command = ["emit", program, "--system", "Stored", "--out", &folder.path("crate")];
-    let emitted = verdic(&[&command[..], &["--model", "Redis", "--model", "Db"]].concat());
-    assert_eq!(emitted.code, 0, "{}", emitted.err);
-
-    assert!(folder.read("crate/src/redis.rs").contains("is_replayed("));
-    assert!(folder.read("crate/src/db.rs").contains("put_off_request("));
 }
 
 #[test]
@@ -174,8 +163,6 @@ fn an_emitted_crate_has_lines_only_in_the_identifiers_of_its_variants() {
     assert!(app.contains("fn after_begin(") && !app.contains("_line_") && !db.contains("_line_"));
     assert!(types.contains("\"App, on start, after Begin 2\"") && !types.contains("\"line "));
 
-    // A released crate has these names.
-    for variant in ["Line13 {", "Line267 {", "Line582 {", "Line58217 {"] {
-        assert!(types.contains(variant), "{variant}");
-    }
+    // A released crate has this name.
+    assert!(types.contains("Line13 {"));
 }

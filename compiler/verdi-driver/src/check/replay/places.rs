@@ -2,7 +2,8 @@
 //!
 //! A ticket in a trace has the name of a place and the variables of the wait. If the program has a place of
 //! that name, only variables that both have must agree. Any other name, such as `line 9` in an older trace,
-//! fits every wait with the same values, but stands for the same place throughout. If several waits fit, the
+//! fits every wait with the same values, but stands for the same place throughout. A wait that is resumed may
+//! also have other variables, because it may be in a service of an earlier release. If several waits fit, the
 //! reading whose steps have the effects that the trace records is taken.
 
 use super::file::{SavedStep, effects};
@@ -71,6 +72,13 @@ fn backtrack(forks: &mut Vec<Fork>) -> bool {
 struct Distance {
     missing_steps: usize,
     steps_with_other_effects: usize,
+}
+
+/// The variables that must agree if a trace names a place that the program lacks.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Variables {
+    All,
+    Shared,
 }
 
 struct Reader<'a> {
@@ -163,11 +171,15 @@ impl Reader<'_> {
         let mut choices = Vec::from_iter(literal.filter(|it| self.completed(enabled, it).is_some()));
 
         if choices.is_empty() || saved.iter().any(|place| !self.names.contains(&place.name)) {
-            for choice in enabled.iter().filter_map(|other| self.with_places_of(step, other)) {
+            for choice in enabled.iter().filter_map(|it| self.with_places_of(step, it, Variables::All)) {
                 if !choices.contains(&choice) {
                     choices.push(choice);
                 }
             }
+        }
+        if choices.is_empty() && step.rule == "resume" {
+            choices.extend(enabled.iter().filter_map(|it| self.with_places_of(step, it, Variables::Shared)));
+            choices.dedup();
         }
 
         let with_renaming = |choice: Choice| {
@@ -194,12 +206,12 @@ impl Reader<'_> {
     }
 
     /// A step with the places of an enabled choice, if they fit and the two differ in nothing else.
-    fn with_places_of(&self, step: &SavedStep, enabled: &Choice) -> Option<Choice> {
+    fn with_places_of(&self, step: &SavedStep, enabled: &Choice, compared: Variables) -> Option<Choice> {
         let program = self.machine.program();
         let mut args = step.args.clone();
         let mut enabled_args = choice_args(program, enabled);
         for (saved, current) in places(&mut args).into_iter().zip(places(&mut enabled_args)) {
-            if !self.fits(&Place::new(saved), &Place::new(current)) {
+            if !self.fits(&Place::new(saved), &Place::new(current), compared) {
                 return None;
             }
             *saved = current.take();
@@ -209,13 +221,13 @@ impl Reader<'_> {
         (choice.rule == enabled.rule && begins_with(program, enabled, &choice)).then_some(choice)
     }
 
-    fn fits(&self, saved: &Place, current: &Place) -> bool {
+    fn fits(&self, saved: &Place, current: &Place, compared: Variables) -> bool {
         let mut variables = saved.variables.iter();
         let agrees = variables.all(|(name, value)| current.variables.get(name).is_none_or(|it| it == value));
         if self.names.contains(&saved.name) {
             agrees && saved.name == current.name
         } else {
-            agrees && saved.sorted_values() == current.sorted_values()
+            agrees && (compared == Variables::Shared || saved.sorted_values() == current.sorted_values())
         }
     }
 

@@ -120,20 +120,32 @@ fn a_run_that_serves_an_abandoned_receive_names_the_cure() {
 }
 
 #[test]
-fn a_run_in_which_a_single_statement_blocks_its_queue_says_so() {
-    let text = "use std.services.{Database, Isolation}
-    system Pool {
-      node Db = Database<int, int>(ReadCommitted, connections: 1)
-      node App {
-        state done: int = 0
-        on start { spawn save(); spawn read() }
-        proc save() { await Db.Commit(await Db.Begin); done += 1 }
-        proc read() { await Db.Get(0); done += 1 }
-      }
-      liveness ends: eventually App.done == 2
-    }
-    check \"pool\" Pool { under sync }";
-    assert!(failure(text).contains("`Get` waits for a connection, and blocks the requests behind it"));
+fn connections_that_no_client_uses_add_no_worlds() {
+    let worlds = |connections: u32| {
+        let text = format!(
+            "use std.services.{{Database, Isolation}}
+             system Sweeping {{
+               node Db = Database<int, int>(ReadCommitted, connections: {connections}, initial: map[1: 0, 2: 1])
+               node Sweeper[3] {{
+                 on start {{
+                   loop {{
+                     let t = await Db.Begin
+                     await Db.DeleteWhere(t, fn(_, life) {{ life == 0 }})
+                     await Db.Commit(t)
+                   }}
+                 }}
+               }}
+               invariant keeps_new: 2 in Db.rows
+             }}
+             check \"sweeps\" Sweeping {{ under timed }}"
+        );
+        let folder = Folder::new();
+        let report = verdic(&["check", &folder.file("a.verdi", text)]).out;
+        assert!(report.contains("exhaustive"), "{report}");
+        report.lines().find(|line| line.contains(" worlds ")).expect("it counts them").to_owned()
+    };
+
+    assert_eq!(worlds(1), worlds(10));
 }
 
 #[test]
