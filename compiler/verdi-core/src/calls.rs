@@ -57,9 +57,9 @@ pub struct Calls {
     pub watched: Vec<(u32, u32)>,
     /// Whether some `loop` or `while` waits. It may then ask again after each timeout, without an end.
     pub has_loops: bool,
-    /// The constructors of the requests whose first field is a handle that is used again, in order. Once nobody
-    /// waits for such a *statement*, it has the ticket of its handle, and counts as that of a dead process. It
-    /// leaves the network when its receiver releases that ticket.
+    /// The constructors of the requests whose first field is a handle that is used again, in order. Once
+    /// nobody waits for such a *statement*, it has the ticket of its handle, and counts as that of a dead
+    /// process. It leaves the network when its receiver releases that ticket.
     pub statements: Vec<u32>,
 }
 

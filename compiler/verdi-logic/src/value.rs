@@ -3,8 +3,9 @@
 //! Whatever the functions and variables in a [`Value`] mean, it stands for one finite value. What is read where there is nothing, such as behind
 //! the end of a list, is some value, too.
 //!
-//! A collection has variables of its own, for its positions or keys. They occur nowhere else, except in the same role in other
-//! versions of a table: whoever reads it replaces them, by fresh ones if it is about all elements. So no replacement captures a variable.
+//! A collection has variables of its own, for its positions or keys. They occur nowhere else, except in the
+//! same role in other versions of a table: whoever reads it replaces them, by fresh ones if it is about all
+//! elements. So no replacement captures a variable.
 
 mod list;
 mod part;

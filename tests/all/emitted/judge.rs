@@ -15,6 +15,10 @@ const MACHINE: &str = "machine";
 /// The counter of a node's waits. It may skip numbers, but must not repeat one.
 const TICKETS: &str = "#tickets";
 
+/// The field in which the `Database` of version 0.4.0 and earlier took turns with its handles. It has no
+/// data.
+const TURNS: &str = "#_turns";
+
 /// What a program has left behind.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Source {
@@ -182,10 +186,10 @@ impl Recorded {
     }
 }
 
-/// The fields of an object, but for the tickets.
+/// The fields of an object, but for the tickets and the turns.
 fn fields(object: &Value) -> impl Iterator<Item = (&str, &Value)> {
     let all = object.as_object().into_iter().flatten();
-    all.map(|(name, value)| (name.as_str(), value)).filter(|(name, _)| *name != TICKETS)
+    all.map(|(name, value)| (name.as_str(), value)).filter(|(name, _)| ![TICKETS, TURNS].contains(name))
 }
 
 /// Checks that `found` has every stored field, and that its other fields have their initial values.

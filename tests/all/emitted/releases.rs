@@ -64,11 +64,10 @@ fn open_stored_data(cases: &[Case]) {
             let upgrade = upgrade.unwrap_or_else(|error| panic!("{name} of release {release}: {error}"));
             let upgraded = programs.add(upgrade, "resume");
 
-            // The library has changed since the earlier releases, and some services since all of them. No
+            // The library has changed since the earlier releases, and its services since all of them. No
             // release has recorded what its functions mean.
             let has_names = release >= 5 || release == 4 && *name == "machine";
-            let changed = ["functions", "database", "corrected", "cache", "persistent_cache", "object_store"];
-            let is_known = has_names && !changed.contains(name);
+            let is_known = has_names && ["plain", "machine"].contains(name);
             let directly = if is_known { MayRefuse::Never } else { MayRefuse::UntilUpgraded };
             for (mode, program, may_refuse) in
                 [("plain", plain, directly), ("upgraded", upgraded, MayRefuse::Never)]

@@ -325,7 +325,8 @@ impl Side {
         fields
     }
 
-    /// Whether a kind is the [former `Database`](crate::former_services), and the later one in a `new` program.
+    /// Whether a kind is the [former `Database`](crate::former_services), and the later one in a `new`
+    /// program.
     pub(super) fn has_former_database(&self, kind: &str, new: &Self) -> bool {
         let has = |side: &Self, name: &str| {
             side.durable_fields().iter().any(|it| it.kind == kind && it.name == name)

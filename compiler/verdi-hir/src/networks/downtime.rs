@@ -40,12 +40,13 @@ impl<'a> Downtime<'a> {
 }
 
 impl Kind {
-    /// Whether a field survives a crash in checks, tests and proofs. A deployed node keeps only those that are
-    /// declared durable: it loses its waits as a network loses requests, and always restarts.
+    /// Whether a field survives a crash in checks, tests and proofs. A deployed node keeps only those that
+    /// are declared durable: it loses its waits as a network loses requests, and always restarts.
     pub fn durability_under(&self, field: &Field, network: &Network) -> Durability {
         let survives = match field.role {
             FieldRole::Waits | FieldRole::Replies => self.keeps_waits,
-            // A watcher that is up again at once goes on noticing crashes. A numbered process needs the reset.
+            // A watcher that is up again at once goes on noticing crashes. A numbered process needs the
+            // reset.
             FieldRole::Running => {
                 self.fields.values().all(|it| it.role != FieldRole::Process)
                     && network.has_crashes()

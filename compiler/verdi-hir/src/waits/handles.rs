@@ -101,8 +101,8 @@ impl Handles {
             || ty.parts().any(|part| self.are_in(definitions, part))
     }
 
-    /// Whether a handle can leave its client in another way than as the first argument of a call. Ghost fields
-    /// and monitors count as outside, because they must not decide which handle comes next.
+    /// Whether a handle can leave its client in another way than as the first argument of a call. Ghost
+    /// fields and monitors count as outside, because they must not decide which handle comes next.
     fn are_shared(&self, program: &Program, members: &Members) -> bool {
         let events = members.messages.iter().chain(&members.inputs).chain(&members.outputs);
         let mut sent: Vec<&Ty> = events.flat_map(|event| &event.fields).map(|(_, ty)| ty).collect();
@@ -321,7 +321,8 @@ impl Shared {
 }
 
 impl Rewriter<'_> {
-    /// The tag in the ticket of a wait that begins, if tickets have tags. `argument` is the first of its call.
+    /// The tag in the ticket of a wait that begins, if tickets have tags. `argument` is the first of its
+    /// call.
     pub(super) fn tag_of_wait(
         &mut self,
         (until, argument): (WaitFor, Option<&Expr>),

@@ -1,8 +1,8 @@
 //! The tickets of waits as ids; see [`verdi_core::Calls`].
 //!
 //! A crash also changes the requests without tickets that it has sent to a watcher, and the watcher itself.
-//! These have the *ticket of the process*, which no other release covers. A statement that nobody waits for has
-//! the ticket of its handle instead.
+//! These have the *ticket of the process*, which no other release covers. A statement that nobody waits for
+//! has the ticket of its handle instead.
 
 use super::{IndexedMachine, Numbers, PacketOp, Threads, Update};
 use verdi_core::{Calls, FieldId, FieldRole, Value};

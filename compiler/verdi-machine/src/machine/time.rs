@@ -275,7 +275,8 @@ impl Machine {
 
     /// The timers and the tickets of waits that are as late as they may be.
     pub(crate) fn at_limit<'a>(&'a self, node: u32, state: &'a NodeState) -> impl Iterator<Item = &'a Value> {
-        let (clocks, kind) = (self.program().clocks.as_ref(), self.program().kind_of(node));
+        let clocks = self.program().clocks.as_ref();
+        let kind = self.program().kind_of(node);
         COUNTDOWN_ROLES.into_iter().flat_map(move |role| {
             countdowns(kind, state, role).iter().filter_map(move |(key, countdown)| {
                 let late = clocks?.late_in(kind, role, key)?;

@@ -416,8 +416,8 @@ impl<'a> Encoder<'a> {
     }
 }
 
-/// The position in `ty` of a constructor of `stored` that has namesakes. The calls of several nodes may have one
-/// name. They keep their order, but their numbers depend on which other calls a system makes.
+/// The position in `ty` of a constructor of `stored` that has namesakes. The calls of several nodes may have
+/// one name. They keep their order, but their numbers depend on which other calls a system makes.
 fn renumbered(constructor: &Type, stored: &Type, ty: &Type) -> Option<usize> {
     let name = without_position(constructor.constructor_name());
     let namesakes = |ty: &Type| {

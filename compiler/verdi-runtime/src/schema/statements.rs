@@ -1,8 +1,8 @@
 //! Converts the statements that wait inside the [former `Database`](crate::former_services) under `logged`.
 //!
 //! Each one moves to a wait of the same call, where it finds its transaction gone. It then answers `Aborted`,
-//! and needs only its handle and its caller for that. A call that cannot report an error begins again instead,
-//! and needs its arguments too.
+//! and needs only its handle and its caller for that. A call that cannot report an error begins again
+//! instead, and needs its arguments too.
 
 use super::encoding::Encoder;
 use super::misfits::Remedy;

@@ -47,7 +47,8 @@ impl Translator<'_> {
         Some(Uncompared::IgnoredInput(Member::new(self.program, ran.node as usize, input.name())))
     }
 
-    /// Whether a step dooms a later request to a real database. The driver can only abort a transaction at once.
+    /// Whether a step dooms a later request to a real database. The driver can only abort a transaction at
+    /// once.
     pub(super) fn breaks_connection_later(&self, step: &Step<World>) -> bool {
         let is_real = step.ran.first().is_some_and(|ran| !self.rules.nodes[ran.node as usize].is_played());
         let mut chosen = step.choice.chosen(self.program).filter(|(ty, _)| !self.program.is_hidden_ty(*ty));

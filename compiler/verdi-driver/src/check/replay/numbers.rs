@@ -47,7 +47,8 @@ fn take_numbers_of_fields(saved: &mut Map<String, Json>, current: &Map<String, J
     }
 }
 
-/// The name of a call or a label, without what tells it from its namesakes: `Get` for `Get (12)` and `Get#12`.
+/// The name of a call or a label, without what tells it from its namesakes: `Get` for `Get (12)` and
+/// `Get#12`.
 fn without_number(name: &str) -> &str {
     let written = name.trim_start_matches([HIDDEN, '(']);
     written.split([HIDDEN, '(', ')']).next().unwrap_or_default().trim_end()

@@ -158,7 +158,8 @@ impl Statement {
         )
     }
 
-    /// Whether its call has no `Reply`, and so stands for a statement that is repeated until it is serialized.
+    /// Whether its call has no `Reply`, and so stands for a statement that is repeated until it is
+    /// serialized.
     pub(crate) fn is_repeated(self) -> bool {
         self.is_single() && !matches!(self, ModifyWhere(..) | RemoveWhere(..) | PutOrModify(..))
     }
