@@ -182,7 +182,7 @@ for (const [form, opened] of Object.entries({ served: explored, saved })) {
       assert.match(await panel(page, 'Run').innerText(), /t1 is Transaction\(client: App, connection: 0\)/);
       await button(panel(page, 'Run'), /^Step 3-4: App line 8: Db\.Write\(t1, "a", 1\) → true/).click();
       await cursor(page, 4, 7);
-      assert.match(await panel(page, 'World').innerText(), /t1: Open\([^]*locks: set\["a"]/);
+      assert.match(await panel(page, 'World').innerText(), /t1: Open\([^]*locks: map\["a": ForNoKeyUpdate]/);
     }));
 
   test(`${form}: packets that never arrive are still in flight`, async () => {
@@ -637,7 +637,7 @@ test('a race can be played in the other order', () =>
   explored(browser, recipe('queue'), async (page, url) => {
     await page.goto(url);
     const reasons = page.getByRole('group', { name: 'Why this run fails' });
-    await reasons.getByText('a race at Index: Store(2) from Worker[0]').waitFor();
+    await reasons.getByText('a race at Index: Store(2) from Worker[1]').waitFor();
     await reasons.getByText('await Index.Store(version)').first().waitFor();
     assert.notEqual(await page.locator('.matters').count(), 0);
     await audit(page);
