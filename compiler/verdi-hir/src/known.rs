@@ -89,9 +89,7 @@ pub mod services {
     /// The store's log. [`verdi_core::reduce::with_compacted_logs`] depends on how the store uses it.
     pub const CHANGES: &str = "changes";
 
-    /// The node that models a message broker.
-    pub const BROKER: &str = "Broker";
-    /// The broker's calls that deliver a message.
+    /// The calls of `Broker` that deliver a message.
     pub const RECEIVES: [&str; 2] = ["Receive", "TryReceive"];
 
     /// The parameter by which an instance can leave out the rare faults of a service.
