@@ -4,7 +4,9 @@
 //! is a [fault](crate::UNDECIDED). Only code compares the instants of different sites. The machine itself
 //! compares packets with packets, and tickets, which have no instants.
 
-use crate::{DataStyle, FieldId, FieldRole, KindId, ObserverId, ObserverKind, Program, Ty, TyId, VarId};
+use crate::{
+    DataStyle, FieldId, FieldRole, KindId, ObserverId, ObserverKind, Program, Ty, TyId, Types, VarId,
+};
 use serde::{Deserialize, Serialize};
 
 /// How far an instant may be before the slowest clock until it is forgotten, in microseconds.
@@ -58,6 +60,24 @@ pub enum Part {
     Field(u32, u32),
 }
 
+impl Types {
+    /// The types directly inside one, each with the step that leads to it.
+    pub(crate) fn labelled_parts(&self, ty: TyId) -> Vec<(Part, TyId)> {
+        match *self.get(ty) {
+            Ty::Bool | Ty::Int | Ty::Str | Ty::Node | Ty::Caller => Vec::new(),
+            Ty::List(item) => vec![(Part::Items, item)],
+            Ty::Set(key) => vec![(Part::Keys, key)],
+            Ty::Map(key, item) => vec![(Part::Keys, key), (Part::Items, item)],
+            Ty::Data(id) => {
+                let fields = (0..).zip(&self.data(id).ctors).flat_map(|(tag, ctor)| {
+                    (0..).zip(&ctor.fields).map(move |(at, (_, ty))| (Part::Field(tag, at), *ty))
+                });
+                fields.collect()
+            }
+        }
+    }
+}
+
 impl Site {
     /// The site of a whole holder.
     pub fn of(holder: Holder) -> Self {
@@ -99,23 +119,11 @@ impl Program {
         if self.is_ticket(ty) || !self.types.has_instants(ty) {
             return;
         }
-        let mut parts = Vec::new();
-        match *self.types.get(ty) {
-            Ty::Bool | Ty::Int | Ty::Str | Ty::Node | Ty::Caller => {}
-            Ty::List(item) => parts.push((Part::Items, item)),
-            Ty::Set(key) => parts.push((Part::Keys, key)),
-            Ty::Map(key, item) => parts.extend([(Part::Keys, key), (Part::Items, item)]),
-            Ty::Data(id) if self.types.data(id).style == DataStyle::Time || self.types.is_recursive(id) => {
-                found.push(site.clone());
-            }
-            Ty::Data(id) => {
-                for (ctor, tag) in self.types.data(id).ctors.iter().zip(0..) {
-                    let fields = ctor.fields.iter().zip(0..);
-                    parts.extend(fields.map(|((_, ty), at)| (Part::Field(tag, at), *ty)));
-                }
-            }
+        let data = self.types.as_data(ty);
+        if data.is_some_and(|(id, data)| data.style == DataStyle::Time || self.types.is_recursive(id)) {
+            return found.push(site.clone());
         }
-        for (part, ty) in parts {
+        for (part, ty) in self.types.labelled_parts(ty) {
             site.inside(part, |site| self.add_sites(site, ty, found));
         }
     }

@@ -6,6 +6,7 @@
 mod change_logs;
 pub mod collapse;
 mod facts;
+mod flow;
 mod fold;
 mod keyed;
 mod machine;

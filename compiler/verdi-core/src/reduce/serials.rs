@@ -9,24 +9,16 @@
 //! The reason is that each number that a step computes is a stored number or a constant, plus at most the
 //! stride. Two such sums compare alike in both worlds, and nothing but comparisons reads them.
 //!
-//! - `places` unifies the places whose ints meet, and *pins* those whose exact values matter.
-//! - `machine` describes what the machine does with values, and `flow` what the code does.
-//! - `constants` finds the calls that nobody makes, whose handlers never run.
-//! - `origins` follows each raise back to where its operand comes from.
+//! A family is a class of [`super::flow`] that some statement raises, and that nothing pins.
+//!
 //! - `stride` adds up the raises of a step.
 //! - `shapes` finds the serials in a value.
 
-mod constants;
-mod flow;
-mod machine;
-mod origins;
-mod places;
 mod shapes;
 mod stride;
 
-use crate::{FieldId, FieldRole, KindId, ObserverId, Part, Program, Span, Value, VarId, is_hidden};
-use flow::Flow;
-use places::Place;
+use super::flow::{Flow, Place, Starts, Walk, WorldPlace};
+use crate::{FieldId, FieldRole, KindId, Op, Part, Program, Span, Value, is_hidden};
 use shapes::Shapes;
 use std::collections::BTreeMap;
 
@@ -61,17 +53,7 @@ pub struct Serial {
 }
 
 /// A part of a world that can hold serials.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum SerialPlace {
-    /// A field of the nodes of a kind.
-    Field(KindId, FieldId),
-    /// A packet in flight.
-    Packet,
-    /// A variable of the network.
-    Var(VarId),
-    /// The state of a monitor.
-    Monitor(ObserverId),
-}
+pub type SerialPlace = WorldPlace;
 
 impl Serials {
     /// The value at a place, with each serial replaced by `change(family, number)`. A family is given by its
@@ -83,8 +65,9 @@ impl Serials {
 
 /// Finds the serials of a program, in about linear time.
 pub fn serials(program: &Program) -> Serials {
-    let mut flow = Flow::new(program);
-    let step = flow.run_machine();
+    let mut flow = Flow::of(program, Walk::ByCall);
+    follow_uses(&mut flow);
+    let floors = floors(&flow);
     let holders = named_holders(&mut flow);
 
     // Families that no world holds, such as the counters of loops, need no renumbering.
@@ -101,12 +84,12 @@ pub fn serials(program: &Program) -> Serials {
     }
 
     let carried = flow.origins.carried();
-    let strides = stride::strides(&step, &flow.bodies, &family_of, &carried);
+    let strides = stride::strides(&flow.step, &flow.bodies, &family_of, &carried);
 
     let mut families = Vec::new();
     let mut classes = Vec::new();
     for (class, raises) in raises_by_class {
-        let floor = flow.places.floor(class);
+        let floor = floors.get(&class).copied().unwrap_or(0);
         let stride = strides.get(&class).copied().unwrap_or(1);
         if floor > FLOOR_MAX || stride > STRIDE_MAX {
             continue;
@@ -116,11 +99,65 @@ pub fn serials(program: &Program) -> Serials {
         let name = starts.fields.iter().find_map(|(kind, field)| field_name(program, *kind, *field));
         let name = name.unwrap_or_else(|| holders[names[&class]].0.clone());
         let shown = raises.iter().find(|raise| carried.contains(&raise.result)).unwrap_or(&raises[0]);
-        families.push(Serial { name, span: shown.span, floor, stride, source: starts.source(program) });
+        families.push(Serial { name, span: shown.span, floor, stride, source: source(program, &starts) });
         classes.push(class);
     }
 
     Serials { families, shapes: Shapes::new(&flow.places, &flow.world, &classes) }
+}
+
+/// Joins the places of each family, and pins those whose exact numbers matter.
+fn follow_uses(flow: &mut Flow<'_>) {
+    for operation in &flow.operations {
+        if let Some((operand, _)) = operation.as_sum() {
+            // Any other sum pins its operands. A number that falls could cross the floor.
+            flow.places.join(operation.result, operand);
+        } else if matches!(operation.op, Op::Range | Op::RangeInclusive)
+            && let Some(end) = &operation.known[1]
+        {
+            // The elements of a range are constants if its end is one.
+            flow.places.pin(operation.args[0]);
+            flow.constants.push((operation.result, Value::list(vec![end.clone()])));
+        } else {
+            // For `take_bytes`, all ints have the same size.
+            operation.follow_signature(&mut flow.places);
+        }
+    }
+
+    // The history is not renumbered, and a specification is another program, which may compute anything.
+    let program = flow.program;
+    if program.keeps_trace || program.limits_operations() {
+        flow.places.pin(flow.event);
+    }
+}
+
+/// The greatest constant of each class that has one, or 0 if that is greater. Renumbering does not reach the
+/// code, so it must fix these numbers.
+fn floors(flow: &Flow<'_>) -> BTreeMap<Place, i64> {
+    let mut floors = BTreeMap::new();
+    for (place, constant) in &flow.constants {
+        flow.places.visit_leaves(*place, constant, |class, leaf| {
+            if let Value::Int(number) = leaf {
+                let floor = floors.entry(class).or_default();
+                *floor = i64::max(*floor, *number);
+            }
+        });
+    }
+    floors
+}
+
+/// See [`Serial::source`].
+fn source(program: &Program, starts: &Starts) -> Option<(u32, FieldId)> {
+    let (kind, field) = *starts.fields.first()?;
+    let kind = &program.kinds[kind];
+
+    // A raise of any number but the greatest lands in a gap, whose size then matters.
+    let is_sole = !starts.has_others && starts.fields.len() == 1 && kind.nodes.len() == 1;
+
+    // A reboot resets such a field, and then runs a handler in the same step.
+    let is_reset = program.starts_from_clock(&kind.fields[field]);
+
+    (is_sole && !is_reset).then(|| (kind.nodes[0].as_u32(), field))
 }
 
 /// Places that cover the whole world, each with a name for the families in it. Better names come first.
@@ -148,7 +185,7 @@ fn named_holders(flow: &mut Flow<'_>) -> Vec<(String, Place)> {
 
     // The variables of waits and the fields of messages have labels.
     let message = (program.special.message, flow.message());
-    for (ty, place) in flow.hidden.clone().into_iter().chain([message]) {
+    for (ty, place) in flow.shared_types.clone().into_iter().chain([message]) {
         let ctors = program.types.as_data(ty).into_iter().flat_map(|(_, data)| &data.ctors);
         for (tag, ctor) in (0..).zip(ctors) {
             let owner = if ty == message.0 { format!("{}.", ctor.shown_name()) } else { String::new() };

@@ -1,7 +1,7 @@
 //! Where the serials are in the values of a world.
 
 use super::SerialPlace;
-use super::places::{Place, Places};
+use crate::reduce::flow::{Place, Places};
 use crate::{Part, Value};
 use std::collections::BTreeMap;
 

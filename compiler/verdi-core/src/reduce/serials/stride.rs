@@ -1,53 +1,11 @@
 //! The most that a step adds to one number of each family: the longest path through an outline of the code.
 
-use super::places::Place;
-use crate::{Label, Span};
-use cranelift_entity::{PrimaryMap, entity_impl};
+use crate::reduce::flow::{BodyId, Effect, Exit, Place, Raise};
+use cranelift_entity::PrimaryMap;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A count without a limit. All sums saturate at it.
 const UNBOUNDED: i64 = i64::MAX;
-
-/// The outline of an instance of a function. Callees come before their callers.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) struct BodyId(u32);
-entity_impl!(BodyId, "body");
-
-/// A statement `result = operand + amount`, with a positive amount.
-#[derive(Clone, Copy)]
-pub(super) struct Raise {
-    pub(super) span: Span,
-    pub(super) operand: Place,
-    pub(super) result: Place,
-    pub(super) amount: i64,
-}
-
-/// How a path leaves a block.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Exit {
-    End,
-    Leave(Label),
-    Return,
-}
-
-/// A statement of an outline.
-#[derive(Clone)]
-pub(super) enum Effect {
-    Raise(Raise),
-    /// An input or output, which monitors see.
-    Event,
-    Call(BodyId),
-    /// The machine runs one of these bodies. Later code may raise any number that the body has made.
-    Run(Vec<BodyId>),
-    /// So many nodes run one of these bodies each. No node sees the numbers of another.
-    RunAtNodes(Vec<BodyId>, i64),
-    /// A monitor's handler runs for each earlier event of the block.
-    ForEachEvent(BodyId),
-    Branch(Vec<Vec<Effect>>),
-    Loop(Vec<Effect>),
-    Scope(Label, Vec<Effect>),
-    Exit(Exit),
-}
 
 /// The most that some code adds to a number of one family.
 #[derive(Clone, Copy, Default)]

@@ -4,8 +4,9 @@
 //! only stored, sent, tested for equality, compared with a constant, shifted by a constant, or used as a
 //! position in a constant list.
 //!
-//! `flow` finds these ints, and `rewrite` gives them the type `Below(int) | Of(Node) | Above(int)`. Numbers
-//! that belong to no node, such as -1 for nobody, are `Below` or `Above`.
+//! `uses` and `classes` find these ints among the classes of [`crate::reduce::flow`]. `rewrite` gives them
+//! the type `Below(int) | Of(Node) | Above(int)`. Numbers that belong to no node, such as -1 for nobody, are
+//! `Below` or `Above`.
 //!
 //! The ints or strings of a `domain` can be names too. `domains` adds a node for each of them.
 //!
@@ -13,17 +14,17 @@
 //! both programs have the same worlds and steps, and only the kinds and texts of their faults differ. Whether
 //! the new program is symmetric is left to the analysis of symmetry.
 
+mod classes;
 mod constants;
 mod domains;
-mod flow;
 mod kinds;
 mod rewrite;
-mod shapes;
+mod uses;
 
+use crate::reduce::flow::Place;
 use crate::{KindId, Op, Program, RuleId, Rvalue, StmtKind, TyId, Value};
+use classes::{Classes, Encoding};
 pub use domains::{may_swap_domains, swappable_domains};
-use flow::Flow;
-use shapes::{ShapeId, Shapes};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -85,24 +86,24 @@ impl Numbering {
 
 /// Turns the values in a run of a program [with nodes for names](with_nodes_for_names) back into numbers.
 pub struct NameDecoder {
-    shapes: Shapes,
-    binders: BTreeMap<RuleId, Vec<ShapeId>>,
-    /// The shapes of the values that handlers choose, by their new types.
-    chosen: BTreeMap<TyId, ShapeId>,
+    encoding: Encoding,
+    binders: BTreeMap<RuleId, Vec<Place>>,
+    /// The original types and the places of the values that handlers choose, by their new types.
+    chosen: BTreeMap<TyId, (TyId, Place)>,
 }
 
 impl NameDecoder {
     /// The original values of the binders of a rule.
     pub fn drawn(&self, rule: RuleId, values: &[Value]) -> Vec<Value> {
         let binders = self.binders[&rule].iter().zip(values);
-        binders.map(|(shape, value)| self.shapes.convert(*shape, value, Numbering::decode)).collect()
+        binders.map(|(place, value)| self.encoding.convert(*place, value, Numbering::decode)).collect()
     }
 
     /// The original type and value of something that a step has chosen. What the machine chooses by itself,
     /// such as the offset of a clock, has no names, and a type without names is the same in both programs.
     pub fn chosen(&self, ty: TyId, value: &Value) -> (TyId, Value) {
         match self.chosen.get(&ty) {
-            Some(&shape) => (self.shapes.ty(shape), self.shapes.convert(shape, value, Numbering::decode)),
+            Some(&(original, place)) => (original, self.encoding.convert(place, value, Numbering::decode)),
             None => (ty, value.clone()),
         }
     }
@@ -122,13 +123,13 @@ pub fn with_nodes_for_names(program: &Program, domains: &[usize]) -> Option<(Pro
     }
 
     let program = &constants::propagated(program);
-    let mut flow = Flow::of(program);
-    let selected = domains::select(program, &mut flow, domains);
-    if !flow.shapes.has_names() {
+    let mut classes = Classes::of(program);
+    let selected = domains::select(program, &mut classes, domains);
+    if classes.encoding.numberings.is_empty() {
         return None;
     }
 
-    let (mut rewritten, decoder) = rewrite::rewrite(program, flow)?;
+    let (mut rewritten, decoder) = rewrite::rewrite(program, classes)?;
     for domain in &selected {
         domain.add_kind(&mut rewritten);
     }

@@ -4,21 +4,21 @@
 //! nodes from constants, which list only the real ones, and no code takes the node out of a name. So nothing
 //! acts on an inert node, and swapping two of them only swaps their values.
 
-use super::flow::Flow;
-use super::shapes::ShapeId;
+use super::classes::Classes;
 use super::{Numbering, constants};
+use crate::reduce::flow::Place;
 use crate::*;
 use cranelift_entity::PrimaryMap;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-/// The ints or strings that inputs bring to one shape.
+/// The ints or strings that inputs bring to one class.
 #[derive(Clone)]
 pub(super) struct Domain {
-    root: ShapeId,
+    class: Place,
     /// The first field of an input that has them, such as `Pay.id`.
     label: String,
-    /// All constants that flow to the shape, in order.
+    /// All constants that flow to the class, in order.
     values: Vec<Value>,
     /// The positions of those that get nodes: from the least to the greatest value of the inputs.
     positions: Range<usize>,
@@ -66,7 +66,7 @@ impl Domain {
 pub fn may_swap_domains(program: &Program) -> bool {
     // The ways to set the clocks depend on the number of nodes, and on which is the last.
     let has_skew = program.clocks.as_ref().is_some_and(|clocks| clocks.skew > 0);
-    // `Flow` pins the inputs of these.
+    // `Uses` pins the inputs of these.
     let shows_inputs = program.limits_operations()
         || program.properties.values().any(|property| property.kind.needs_graph());
     if !program.domain_limited || has_skew || shows_inputs || program.transformed.is_some() {
@@ -84,66 +84,75 @@ pub fn swappable_domains(program: &Program) -> Vec<usize> {
     }
 
     let program = &constants::propagated(program);
-    find(program, &mut Flow::of(program)).iter().map(|domain| domain.positions.len()).collect()
+    find(program, &Classes::of(program)).iter().map(|domain| domain.positions.len()).collect()
 }
 
 /// Turns the domains at some positions into names. Their kinds must be added in the order of the result.
-pub(super) fn select(program: &Program, flow: &mut Flow<'_>, wanted: &[usize]) -> Vec<Domain> {
+pub(super) fn select(program: &Program, classes: &mut Classes, wanted: &[usize]) -> Vec<Domain> {
     if wanted.is_empty() {
         return Vec::new();
     }
 
-    let all = find(program, flow);
+    let all = find(program, classes);
     let selected: Vec<Domain> = wanted.iter().map(|at| all[*at].clone()).collect();
     let mut first_node = program.nodes.len() as u32;
-    for Domain { root, values, positions, .. } in &selected {
+    for Domain { class, values, positions, .. } in &selected {
         let numbering = Numbering {
             first_node,
             node_count: positions.len() as i64,
             offset: positions.start as i64,
             values: Some(values.as_slice().into()),
         };
-        flow.shapes.add_name(*root, numbering);
+        classes.encoding.numberings.insert(*class, numbering);
         first_node += positions.len() as u32;
     }
     selected
 }
 
-fn find(program: &Program, flow: &mut Flow<'_>) -> Vec<Domain> {
-    let Some((_, data)) = program.types.as_data(program.special.input) else { return Vec::new() };
-    let input_shape = flow.shapes.instantiate(program.special.input);
-    let shapes = &flow.shapes;
+/// The domains, in the order in which they first occur in the inputs.
+fn find(program: &Program, classes: &Classes) -> Vec<Domain> {
+    let mut drawn = drawn(program, classes);
+    drawn.retain(|(class, _, values)| values.len() > 1 && classes.is_opaque(*class));
 
-    let mut drawn: BTreeMap<ShapeId, (String, BTreeSet<Value>)> = BTreeMap::new();
+    let mut possible: BTreeMap<Place, BTreeSet<Value>> =
+        drawn.iter().map(|it| (it.0, BTreeSet::new())).collect();
+    classes.visit_constants(|class, leaf| {
+        if let Some(values) = possible.get_mut(&class) {
+            values.insert(leaf.clone());
+        }
+    });
+
+    let domains = drawn.into_iter().filter_map(|(class, label, own)| {
+        let values = Vec::from_iter(possible.remove(&class)?);
+        let first = values.binary_search(own.first()?).ok()?;
+        let end = values.binary_search(own.last()?).ok()? + 1;
+        Some(Domain { class, label, values, positions: first..end })
+    });
+    domains.collect()
+}
+
+/// The classes to which inputs bring ints or strings, each with its label and these values.
+fn drawn(program: &Program, classes: &Classes) -> Vec<(Place, String, BTreeSet<Value>)> {
+    let Some((_, data)) = program.types.as_data(program.special.input) else { return Vec::new() };
+    let places = &classes.encoding.places;
+
+    let mut drawn: Vec<(Place, String, BTreeSet<Value>)> = Vec::new();
     for input in inputs(program) {
         let ctor = &data.ctors[input.tag() as usize];
-        for (at, field) in input.fields().iter().enumerate() {
-            shapes.map_leaves(shapes.field(input_shape, input.tag(), at), field, &mut |root, leaf| {
-                let label = || format!("{}.{}", ctor.name, ctor.fields[at].0);
-                drawn.entry(root).or_insert_with(|| (label(), BTreeSet::new())).1.insert(leaf.clone());
-                leaf.clone()
+        for (at, (field, (label, _))) in (0..).zip(input.fields().iter().zip(&ctor.fields)) {
+            let place = places.existing_part(classes.input, Part::Field(input.tag(), at));
+            places.visit_leaves(place, field, |class, leaf| {
+                if matches!(leaf, Value::Int(_) | Value::Str(_)) {
+                    let position = drawn.iter().position(|it| it.0 == class).unwrap_or(drawn.len());
+                    if position == drawn.len() {
+                        drawn.push((class, format!("{}.{label}", ctor.name), BTreeSet::new()));
+                    }
+                    drawn[position].2.insert(leaf.clone());
+                }
             });
         }
     }
-    drawn.retain(|root, (_, values)| values.len() > 1 && shapes.is_opaque(*root));
-
-    let mut possible: BTreeMap<ShapeId, BTreeSet<Value>> = BTreeMap::new();
-    for (shape, id) in &flow.constants {
-        shapes.map_leaves(*shape, &program.consts[*id].value, &mut |root, leaf| {
-            if drawn.contains_key(&root) {
-                possible.entry(root).or_default().insert(leaf.clone());
-            }
-            leaf.clone()
-        });
-    }
-
-    let domains = drawn.into_iter().filter_map(|(root, (label, own))| {
-        let values = Vec::from_iter(possible.remove(&root)?);
-        let first = values.binary_search(own.first()?).ok()?;
-        let end = values.binary_search(own.last()?).ok()? + 1;
-        Some(Domain { root, label, values, positions: first..end })
-    });
-    domains.collect()
+    drawn
 }
 
 /// The inputs of all kinds, once for each caller.

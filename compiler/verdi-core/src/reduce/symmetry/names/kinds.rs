@@ -1,14 +1,27 @@
 //! The kinds of the nodes that each value may contain, at any depth. Nodes of different kinds can have equal
 //! indices and would get different names, so an `index` is a name only if its node has one possible kind.
 
-use super::flow::Place;
 use crate::reduce::symmetry::renaming::find_node;
 use crate::*;
 use std::collections::{BTreeMap, BTreeSet};
 
+/// Something that holds values.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Variable {
+    Local(FuncId, LocalId),
+    Result(FuncId),
+    Field(KindId, FieldId),
+}
+
+impl Variable {
+    fn parameter(func: FuncId, position: usize) -> Self {
+        Self::Local(func, LocalId::from_u32(position as u32))
+    }
+}
+
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Vertex {
-    Place(Place),
+    Variable(Variable),
     Const(ConstId),
     /// `self` at the nodes of a kind.
     Own(KindId),
@@ -21,7 +34,7 @@ enum Vertex {
 impl Vertex {
     fn of(func: FuncId, operand: Operand) -> Self {
         match operand {
-            Operand::Local(local) => Self::Place(Place::Local(func, local)),
+            Operand::Local(local) => Self::Variable(Variable::Local(func, local)),
             Operand::Const(id) => Self::Const(id),
         }
     }
@@ -50,7 +63,7 @@ impl Kinds {
                     && with_nodes.contains(&function.locals[local].ty)
                 {
                     for source in sources(func, function.context, stmt) {
-                        kinds.add_edge(source, Place::Local(func, local));
+                        kinds.add_edge(source, Variable::Local(func, local));
                     }
                 }
             }
@@ -66,8 +79,8 @@ impl Kinds {
         kinds.first().copied().filter(|_| kinds.len() == 1)
     }
 
-    fn add_edge(&mut self, from: Vertex, to: Place) {
-        self.edges.entry(from).or_default().push(Vertex::Place(to));
+    fn add_edge(&mut self, from: Vertex, to: Variable) {
+        self.edges.entry(from).or_default().push(Vertex::Variable(to));
     }
 
     /// Adds the values that the machine passes on. It also delivers the releases of a crashed node, but their
@@ -79,10 +92,10 @@ impl Kinds {
             entries.extend(info.on_input);
             entries.extend(info.on_message.filter(|_| is_forged));
             if let Some(handler) = info.on_message {
-                self.add_edge(Vertex::Messages, Place::parameter(handler, 1));
+                self.add_edge(Vertex::Messages, Variable::parameter(handler, 1));
             }
             for (id, field) in &info.fields {
-                self.add_edge(Vertex::Place(Place::Result(field.init)), Place::Field(kind, id));
+                self.add_edge(Vertex::Variable(Variable::Result(field.init)), Variable::Field(kind, id));
             }
         }
 
@@ -95,7 +108,7 @@ impl Kinds {
         }
         for func in entries {
             for at in 0..program.functions[func].params {
-                self.add_edge(Vertex::Unknown, Place::parameter(func, at));
+                self.add_edge(Vertex::Unknown, Variable::parameter(func, at));
             }
         }
     }
@@ -104,16 +117,16 @@ impl Kinds {
     fn follow_outflow(&mut self, func: FuncId, context: Context, stmt: &Stmt) {
         if let Some(callee) = stmt.callee() {
             for (at, arg) in stmt.operands().into_iter().enumerate() {
-                self.add_edge(Vertex::of(func, arg), Place::parameter(callee, at));
+                self.add_edge(Vertex::of(func, arg), Variable::parameter(callee, at));
             }
         }
 
         match (&stmt.kind, context) {
             (StmtKind::Return(Some(value)), _) => {
-                self.add_edge(Vertex::of(func, *value), Place::Result(func))
+                self.add_edge(Vertex::of(func, *value), Variable::Result(func))
             }
             (StmtKind::Node(NodeAction::StoreField(field, value)), Context::Node(kind)) => {
-                self.add_edge(Vertex::of(func, *value), Place::Field(kind, *field));
+                self.add_edge(Vertex::of(func, *value), Variable::Field(kind, *field));
             }
             (StmtKind::Node(NodeAction::Send { to, body }), Context::Node(kind)) => {
                 self.senders.entry(Vertex::of(func, *to)).or_default().push(kind);
@@ -141,7 +154,7 @@ impl Kinds {
 
             todo.extend(self.edges.get(&vertex).into_iter().flatten().map(|to| (*to, kind)));
             if let Some(handler) = program.kinds[kind].on_message {
-                let source = Vertex::Place(Place::parameter(handler, 0));
+                let source = Vertex::Variable(Variable::parameter(handler, 0));
                 todo.extend(self.senders.get(&vertex).into_iter().flatten().map(|sender| (source, *sender)));
             }
         }
@@ -151,11 +164,11 @@ impl Kinds {
 /// Where the value that a statement assigns comes from.
 fn sources(func: FuncId, context: Context, stmt: &Stmt) -> Vec<Vertex> {
     match &stmt.kind {
-        StmtKind::Assign(_, Rvalue::Call(callee, _)) => vec![Vertex::Place(Place::Result(*callee))],
+        StmtKind::Assign(_, Rvalue::Call(callee, _)) => vec![Vertex::Variable(Variable::Result(*callee))],
         StmtKind::Assign(_, Rvalue::Read(ambient)) => vec![match (ambient, context) {
             (Ambient::SelfNode, Context::Node(kind)) => Vertex::Own(kind),
-            (Ambient::Field(field), Context::Node(kind)) => Vertex::Place(Place::Field(kind, *field)),
-            (Ambient::NodeField(_, kind, field), _) => Vertex::Place(Place::Field(*kind, *field)),
+            (Ambient::Field(field), Context::Node(kind)) => Vertex::Variable(Variable::Field(kind, *field)),
+            (Ambient::NodeField(_, kind, field), _) => Vertex::Variable(Variable::Field(*kind, *field)),
             _ => Vertex::Unknown,
         }],
         _ => stmt.operands().into_iter().map(|operand| Vertex::of(func, operand)).collect(),

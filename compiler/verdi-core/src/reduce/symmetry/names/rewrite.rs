@@ -1,75 +1,74 @@
 //! Gives names their own type, and encodes the constants that flow to them.
 
-use super::flow::{Flow, NameOp, Place};
-use super::shapes::{ShapeId, Shapes};
+use super::classes::{Classes, Encoding};
+use super::uses::NameOp;
 use super::{NameDecoder, Numbering, OF};
+use crate::reduce::flow::{Instance, Place, WorldPlace};
 use crate::reduce::fold::fold;
 use crate::*;
 use cranelift_entity::PrimaryMap;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The program with the type of names wherever `flow` has found one. `None` if its runs would be ambiguous.
-pub(super) fn rewrite(original: &Program, flow: Flow<'_>) -> Option<(Program, NameDecoder)> {
+/// The program with the type of names in each class that is one. `None` if its runs would be ambiguous.
+pub(super) fn rewrite(original: &Program, classes: Classes) -> Option<(Program, NameDecoder)> {
     let mut program = original.clone();
-    let mut rewriter = Rewriter::new(original, &flow);
+    let mut rewriter = Rewriter::new(original, &classes);
     rewriter.retype_nominal_data();
     for (func, function) in program.functions.iter_mut() {
-        rewriter.rewrite_function(func, function);
+        rewriter.rewrite_function(&classes.functions[&func], function);
     }
 
     for (kind, info) in program.kinds.iter_mut() {
         for (id, field) in info.fields.iter_mut() {
-            field.ty = rewriter.retype_place(Place::Field(kind, id));
+            field.ty = rewriter.retype(field.ty, classes.world[&WorldPlace::Field(kind, id)]);
         }
     }
     for (id, var) in program.network.vars.iter_mut() {
-        var.ty = rewriter.retype_place(Place::Var(id));
+        var.ty = rewriter.retype(var.ty, classes.world[&WorldPlace::Var(id)]);
     }
     let mut binders = BTreeMap::new();
     for (id, rule) in program.network.rules.iter_mut() {
-        let shapes: Vec<ShapeId> =
-            (0..rule.binders.len()).map(|at| flow.places[&Place::parameter(rule.body, at)]).collect();
-        for (binder, shape) in rule.binders.iter_mut().zip(&shapes) {
-            binder.ty = rewriter.retype(*shape);
+        let params = classes.functions[&rule.body].locals.values();
+        let places: Vec<Place> = params.take(rule.binders.len()).copied().collect();
+        for (binder, place) in rule.binders.iter_mut().zip(&places) {
+            binder.ty = rewriter.retype(binder.ty, *place);
         }
-        binders.insert(id, shapes);
+        binders.insert(id, places);
     }
 
     // A run has only the type of a chosen value, so the type must determine the numbers.
     let mut chosen = BTreeMap::new();
-    for shape in std::mem::take(&mut rewriter.chosen) {
-        let first = *chosen.entry(rewriter.retype(shape)).or_insert(shape);
-        if !flow.shapes.encode_alike(first, shape) {
+    for (ty, place) in std::mem::take(&mut rewriter.chosen) {
+        let (_, first) = *chosen.entry(rewriter.retype(ty, place)).or_insert((ty, place));
+        if !classes.encoding.is_alike(first, place) {
             return None;
         }
     }
 
     program.types = rewriter.types;
     program.consts = rewriter.consts;
-    Some((program, NameDecoder { shapes: flow.shapes, binders, chosen }))
+    Some((program, NameDecoder { encoding: classes.encoding, binders, chosen }))
 }
 
 struct Rewriter<'a> {
     original: &'a Program,
-    shapes: &'a Shapes,
-    places: &'a BTreeMap<Place, ShapeId>,
-    /// The shapes of the operands of the statements that are still to be rewritten.
-    operands: &'a [Vec<ShapeId>],
+    encoding: &'a Encoding,
+    nominal: &'a BTreeMap<TyId, Place>,
     types: Types,
     name_ty: TyId,
     constant_indices: BTreeSet<i64>,
-    /// The new type of each shape, by its root.
-    retyped: BTreeMap<ShapeId, TyId>,
+    /// The new type for each old type and class.
+    retyped: BTreeMap<(TyId, Place), TyId>,
     /// The copies of data types, by the original and the new types of its fields.
     copies: BTreeMap<(DataId, Vec<TyId>), DataId>,
     consts: PrimaryMap<ConstId, Const>,
     const_ids: BTreeMap<(TyId, Value), ConstId>,
-    /// The shapes of the results of `choose`.
-    chosen: Vec<ShapeId>,
+    /// The old types and the places of the results of `choose`.
+    chosen: Vec<(TyId, Place)>,
 }
 
 impl<'a> Rewriter<'a> {
-    fn new(original: &'a Program, flow: &'a Flow<'_>) -> Self {
+    fn new(original: &'a Program, classes: &'a Classes) -> Self {
         let special = original.special;
         let ctor = |name: &str, ty: TyId| Ctor {
             name: name.into(),
@@ -86,16 +85,14 @@ impl<'a> Rewriter<'a> {
         });
         let name_ty = types.intern(Ty::Data(data));
 
-        let shapes = &flow.shapes;
         let mut rewriter = Self {
             original,
-            shapes,
-            places: &flow.places,
-            operands: &flow.operands,
+            encoding: &classes.encoding,
+            nominal: &classes.nominal,
             types,
             name_ty,
-            constant_indices: flow.constant_indices(),
-            retyped: shapes.nominal().map(|shape| (shape, shapes.ty(shape))).collect(),
+            constant_indices: classes.constant_indices(),
+            retyped: BTreeMap::new(),
             copies: BTreeMap::new(),
             consts: PrimaryMap::new(),
             const_ids: BTreeMap::new(),
@@ -109,35 +106,33 @@ impl<'a> Rewriter<'a> {
     }
 
     fn retype_nominal_data(&mut self) {
-        let shapes = self.shapes;
-        for shape in shapes.nominal() {
-            if let Ty::Data(id) = *self.original.types.get(shapes.ty(shape)) {
-                let parts = self.retype_parts(shape);
+        for (ty, place) in self.nominal {
+            if let Ty::Data(id) = *self.original.types.get(*ty) {
+                let parts = self.retype_parts(*ty, *place);
                 self.types.set_data(id, with_fields(self.original.types.data(id), &parts));
             }
         }
     }
 
-    fn retype_place(&mut self, place: Place) -> TyId {
-        self.retype(self.places[&place])
+    fn retype_parts(&mut self, old: TyId, place: Place) -> Vec<TyId> {
+        let places = &self.encoding.places;
+        let parts = self.original.types.labelled_parts(old).into_iter();
+        parts.map(|(part, ty)| self.retype(ty, places.existing_part(place, part))).collect()
     }
 
-    fn retype_parts(&mut self, shape: ShapeId) -> Vec<TyId> {
-        let shapes = self.shapes;
-        shapes.parts(shape).iter().map(|part| self.retype(*part)).collect()
-    }
-
-    /// The new type of a shape.
-    fn retype(&mut self, shape: ShapeId) -> TyId {
-        let root = self.shapes.root(shape);
-        if let Some(known) = self.retyped.get(&root) {
+    /// The new type of a place.
+    fn retype(&mut self, old: TyId, place: Place) -> TyId {
+        let class = self.encoding.places.class(place);
+        if self.nominal.contains_key(&old) {
+            return old;
+        }
+        if let Some(known) = self.retyped.get(&(old, class)) {
             return *known;
         }
 
-        let old = self.shapes.ty(root);
-        let parts = self.retype_parts(root);
+        let parts = self.retype_parts(old, class);
         let new = match *self.original.types.get(old) {
-            Ty::Int | Ty::Str if self.shapes.numbering(root).is_some() => self.name_ty,
+            Ty::Int | Ty::Str if self.encoding.numbering(class).is_some() => self.name_ty,
             Ty::List(_) => self.types.intern(Ty::List(parts[0])),
             Ty::Set(_) => self.types.intern(Ty::Set(parts[0])),
             Ty::Map(..) => self.types.intern(Ty::Map(parts[0], parts[1])),
@@ -148,7 +143,7 @@ impl<'a> Rewriter<'a> {
             }
             Ty::Bool | Ty::Int | Ty::Str | Ty::Node | Ty::Caller | Ty::Data(_) => old,
         };
-        self.retyped.insert(root, new);
+        self.retyped.insert((old, class), new);
         new
     }
 
@@ -157,9 +152,9 @@ impl<'a> Rewriter<'a> {
         Operand::Const(*entry.or_insert_with(|| self.consts.push(Const { ty, value })))
     }
 
-    fn encode(&mut self, shape: ShapeId, value: &Value) -> Operand {
-        let ty = self.retype(shape);
-        self.intern(ty, self.shapes.convert(shape, value, Numbering::encode))
+    fn encode(&mut self, constant: &Const, place: Place) -> Operand {
+        let ty = self.retype(constant.ty, place);
+        self.intern(ty, self.encoding.convert(place, &constant.value, Numbering::encode))
     }
 
     /// The set of all possible names whose numbers pass a test.
@@ -175,40 +170,38 @@ impl<'a> Rewriter<'a> {
         self.intern(ty, names)
     }
 
-    fn rewrite_function(&mut self, func: FuncId, function: &mut Function) {
-        for (id, local) in function.locals.iter_mut() {
-            local.ty = self.retype_place(Place::Local(func, id));
-        }
-        if let Some(result) = &mut function.result {
-            *result = self.retype_place(Place::Result(func));
+    fn rewrite_function(&mut self, instance: &Instance, function: &mut Function) {
+        let mut todo: Vec<&mut Stmt> = function.body.stmts.iter_mut().rev().collect();
+        for args in &instance.operands {
+            // This is the order of `Block::walk`.
+            let Some(stmt) = todo.pop() else { unreachable!("each list of operands is that of a statement") };
+            let result = stmt.assigns().map(|local| (function.locals[local].ty, instance.locals[local]));
+            self.rewrite_stmt(&mut stmt.kind, args, result);
+            todo.extend(stmt.blocks_mut().flat_map(|block| &mut block.stmts).rev());
         }
 
-        // This is the order of `Block::walk`.
-        let mut todo: Vec<&mut Stmt> = function.body.stmts.iter_mut().rev().collect();
-        while let Some(stmt) = todo.pop() {
-            self.rewrite_stmt(func, &mut stmt.kind);
-            todo.extend(stmt.blocks_mut().flat_map(|block| &mut block.stmts).rev());
+        for (id, local) in function.locals.iter_mut() {
+            local.ty = self.retype(local.ty, instance.locals[id]);
+        }
+        if let Some(result) = &mut function.result {
+            *result = self.retype(*result, instance.result);
         }
     }
 
-    fn rewrite_stmt(&mut self, func: FuncId, stmt: &mut StmtKind) {
+    /// `result` is the old type and the place of the local that the statement assigns.
+    fn rewrite_stmt(&mut self, stmt: &mut StmtKind, args: &[Place], result: Option<(TyId, Place)>) {
         let original = self.original;
-        let remaining = self.operands;
-        let args = &remaining[0];
-        self.operands = &remaining[1..];
-
         let name_op = match stmt {
             StmtKind::Assign(_, Rvalue::Op(op, operands)) => NameOp::of(original, *op, operands),
             _ => None,
         };
-        for (operand, shape) in operands_mut(stmt).into_iter().zip(args) {
+        for (operand, place) in operands_mut(stmt).into_iter().zip(args) {
             if let Operand::Const(id) = *operand {
-                *operand = self.encode(*shape, &original.consts[id].value);
+                *operand = self.encode(&original.consts[id], *place);
             }
         }
 
-        let StmtKind::Assign(local, value) = stmt else { return };
-        let result = self.places[&Place::Local(func, *local)];
+        let (StmtKind::Assign(_, value), Some(result)) = (stmt, result) else { return };
         if matches!(value, Rvalue::Choose(_)) {
             self.chosen.push(result);
         }
@@ -222,16 +215,16 @@ impl<'a> Rewriter<'a> {
         &mut self,
         op: NameOp,
         operands: Vec<Operand>,
-        args: &[ShapeId],
-        result: ShapeId,
+        args: &[Place],
+        (old, result): (TyId, Place),
     ) -> Option<Rvalue> {
-        let ty = self.retype(result);
-        let gives_names = ty != self.shapes.ty(result);
+        let ty = self.retype(old, result);
+        let gives_names = ty != old;
         match op {
             NameOp::Index => gives_names.then_some(Rvalue::Make(OF, operands)),
             NameOp::Shift { operand, .. } => gives_names.then_some(Rvalue::Use(operands[operand])),
             NameOp::Compare { op, operand, limit } => {
-                let numbering = self.shapes.numbering(args[operand])?;
+                let numbering = self.encoding.numbering(args[operand])?;
                 let names = self.names_where(numbering, |number| {
                     let mut pair = [Value::Int(limit), Value::Int(limit)];
                     pair[operand] = number.clone();
@@ -240,9 +233,9 @@ impl<'a> Rewriter<'a> {
                 Some(Rvalue::Op(Op::SetContains, vec![names, operands[operand]]))
             }
             NameOp::Lookup(list) => {
-                let numbering = self.shapes.numbering(args[1])?;
+                let numbering = self.encoding.numbering(args[1])?;
                 let items =
-                    self.shapes.convert(args[0], &self.original.consts[list].value, Numbering::encode);
+                    self.encoding.convert(args[0], &self.original.consts[list].value, Numbering::encode);
                 let names = (0..).map(|position| numbering.encode(&Value::Int(position)));
                 let table = Value::map(names.zip(items.as_list().iter().cloned()).collect());
                 let table_ty = self.types.intern(Ty::Map(self.name_ty, ty));

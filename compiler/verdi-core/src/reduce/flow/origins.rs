@@ -1,8 +1,8 @@
 //! Where the values of variables come from. Unlike unification, this graph has directions. It ignores the
 //! order of statements, and does not tell the parts of a variable apart.
 
-use super::places::Place;
-use crate::{FieldId, KindId, Program};
+use super::Place;
+use crate::{FieldId, KindId};
 use cranelift_entity::SecondaryMap;
 use std::collections::BTreeSet;
 
@@ -16,7 +16,7 @@ struct Variable {
 }
 
 #[derive(Default)]
-pub(super) struct Origins {
+pub(in crate::reduce) struct Origins {
     variables: SecondaryMap<Place, Variable>,
     /// The variables whose values are raised, or are handed to code that may raise them.
     sinks: Vec<Place>,
@@ -24,10 +24,10 @@ pub(super) struct Origins {
 
 /// Where some chains of raises start.
 #[derive(Default)]
-pub(super) struct Starts {
-    pub(super) fields: BTreeSet<(KindId, FieldId)>,
+pub(in crate::reduce) struct Starts {
+    pub(in crate::reduce) fields: BTreeSet<(KindId, FieldId)>,
     /// Whether a chain can start anywhere else: at a constant, in a message, or inside another value.
-    has_others: bool,
+    pub(in crate::reduce) has_others: bool,
 }
 
 impl Origins {
@@ -51,13 +51,13 @@ impl Origins {
     }
 
     /// The variables whose values can be carried into a raise.
-    pub(super) fn carried(&self) -> BTreeSet<Place> {
+    pub(in crate::reduce) fn carried(&self) -> BTreeSet<Place> {
         self.ancestors(self.sinks.clone(), |_| true)
     }
 
     /// Where the values of some operands start. The search goes on through the assignments to a field,
     /// because a step may overwrite the field before it raises it.
-    pub(super) fn starts(&self, operands: impl Iterator<Item = Place>) -> Starts {
+    pub(in crate::reduce) fn starts(&self, operands: impl Iterator<Item = Place>) -> Starts {
         let mut starts = Starts::default();
         for place in self.ancestors(operands.collect(), |variable| !variable.is_opaque) {
             let variable = &self.variables[place];
@@ -78,21 +78,5 @@ impl Origins {
             }
         }
         found
-    }
-}
-
-impl Starts {
-    /// See [`super::Serial::source`].
-    pub(super) fn source(&self, program: &Program) -> Option<(u32, FieldId)> {
-        let (kind, field) = *self.fields.first()?;
-        let kind = &program.kinds[kind];
-
-        // A raise of any number but the greatest lands in a gap, whose size then matters.
-        let is_sole = !self.has_others && self.fields.len() == 1 && kind.nodes.len() == 1;
-
-        // A reboot resets such a field, and then runs a handler in the same step.
-        let is_reset = program.starts_from_clock(&kind.fields[field]);
-
-        (is_sole && !is_reset).then(|| (kind.nodes[0].as_u32(), field))
     }
 }

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// A variable, a use of a constant, or a part of another place. One place of each class stands for the class.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Place(u32);
+pub(in crate::reduce) struct Place(u32);
 entity_impl!(Place, "place");
 
 /// What is known of a place. Once it has a parent, the other fields mean nothing.
@@ -19,22 +19,25 @@ struct Class {
     parent: Option<Place>,
     rank: u32,
     parts: BTreeMap<Part, Place>,
-    floor: i64,
 }
 
 #[derive(Default)]
-pub(super) struct Places {
+pub(in crate::reduce) struct Places {
     classes: PrimaryMap<Place, Class>,
     pins: Vec<Place>,
 }
 
 impl Places {
-    pub(super) fn fresh(&mut self) -> Place {
+    pub(in crate::reduce) fn fresh(&mut self) -> Place {
         self.classes.push(Class::default())
     }
 
+    pub(super) fn count(&self) -> usize {
+        self.classes.len()
+    }
+
     /// The place that stands for the class of a place.
-    pub(super) fn class(&self, mut place: Place) -> Place {
+    pub(in crate::reduce) fn class(&self, mut place: Place) -> Place {
         while let Some(parent) = self.classes[place].parent {
             place = parent;
         }
@@ -42,7 +45,7 @@ impl Places {
     }
 
     /// A part of a place, which is added if it is new.
-    pub(super) fn part(&mut self, place: Place, part: Part) -> Place {
+    pub(in crate::reduce) fn part(&mut self, place: Place, part: Part) -> Place {
         let class = self.class(place);
         if let Some(known) = self.classes[class].parts.get(&part) {
             return *known;
@@ -53,13 +56,18 @@ impl Places {
         new
     }
 
+    /// A part that a place is known to have.
+    pub(in crate::reduce) fn existing_part(&self, place: Place, part: Part) -> Place {
+        self.classes[self.class(place)].parts[&part]
+    }
+
     /// The parts of a class, with their classes.
-    pub(super) fn parts(&self, class: Place) -> impl Iterator<Item = (Part, Place)> {
+    pub(in crate::reduce) fn parts(&self, class: Place) -> impl Iterator<Item = (Part, Place)> {
         self.classes[class].parts.iter().map(move |(part, place)| (*part, self.class(*place)))
     }
 
     /// Unifies two places, and their parts.
-    pub(super) fn join(&mut self, a: Place, b: Place) {
+    pub(in crate::reduce) fn join(&mut self, a: Place, b: Place) {
         let mut todo = vec![[a, b]];
         while let Some(pair) = todo.pop() {
             let mut pair = pair.map(|place| self.class(place));
@@ -74,7 +82,6 @@ impl Places {
 
             let class = &mut self.classes[parent];
             class.rank = class.rank.max(merged.rank + 1);
-            class.floor = class.floor.max(merged.floor);
             for (part, place) in merged.parts {
                 todo.push([*class.parts.entry(part).or_insert(place), place]);
             }
@@ -82,57 +89,80 @@ impl Places {
     }
 
     /// Unifies a part of `whole` with `place`.
-    pub(super) fn join_part(&mut self, whole: Place, part: Part, place: Place) {
+    pub(in crate::reduce) fn join_part(&mut self, whole: Place, part: Part, place: Place) {
         let inner = self.part(whole, part);
         self.join(inner, place);
     }
 
-    /// Records that the exact values of all ints in a place matter.
-    pub(super) fn pin(&mut self, place: Place) {
+    /// Records that the exact values of all ints and strings in a place matter.
+    pub(in crate::reduce) fn pin(&mut self, place: Place) {
         self.pins.push(place);
     }
 
-    pub(super) fn pin_part(&mut self, whole: Place, part: Part) {
+    pub(in crate::reduce) fn pin_part(&mut self, whole: Place, part: Part) {
         let inner = self.part(whole, part);
         self.pin(inner);
     }
 
-    /// Records that a place can hold a constant. Renumbering does not reach the code, so it must fix the
-    /// constant's ints.
-    pub(super) fn add_constant(&mut self, place: Place, value: &Value) {
-        let parts: Vec<(Part, &Value)> = match value {
-            Value::Int(number) => {
-                let class = self.class(place);
-                self.classes[class].floor = self.floor(class).max(*number);
-                return;
-            }
-            Value::Bool(_) | Value::Str(_) | Value::Node(_) | Value::Caller(_) => return,
-            Value::List(items) => items.iter().map(|item| (Part::Items, item)).collect(),
-            Value::Set(items) => items.iter().map(|item| (Part::Keys, item)).collect(),
-            Value::Map(entries) => {
-                entries.iter().flat_map(|(key, item)| [(Part::Keys, key), (Part::Items, item)]).collect()
-            }
-            Value::Data(tag, fields) => (0..).map(|at| Part::Field(*tag, at)).zip(fields.iter()).collect(),
-        };
+    /// A value at a place, with `replace(class, leaf)` for each *leaf*: an int, a string, or another value
+    /// whose class has no parts. A part that its class lacks stays as it is, because no code reaches it.
+    pub(in crate::reduce) fn map_leaves(
+        &self,
+        place: Place,
+        value: &Value,
+        replace: &mut dyn FnMut(Place, &Value) -> Value,
+    ) -> Value {
+        let class = self.class(place);
+        let parts = &self.classes[class].parts;
+        if parts.is_empty() {
+            return replace(class, value);
+        }
 
-        for (part, value) in parts {
-            let inner = self.part(place, part);
-            self.add_constant(inner, value);
+        let mut inner = |part: Part, value: &Value| match parts.get(&part) {
+            Some(place) => self.map_leaves(*place, value, replace),
+            None => value.clone(),
+        };
+        match value {
+            Value::List(items) => Value::list(items.iter().map(|item| inner(Part::Items, item)).collect()),
+            Value::Set(items) => Value::set(items.iter().map(|item| inner(Part::Keys, item)).collect()),
+            Value::Map(entries) => {
+                let entries =
+                    entries.iter().map(|(key, item)| (inner(Part::Keys, key), inner(Part::Items, item)));
+                Value::map(entries.collect())
+            }
+            Value::Data(tag, fields) => {
+                let fields = (0..).zip(fields.iter()).map(|(at, field)| inner(Part::Field(*tag, at), field));
+                Value::data(*tag, fields.collect())
+            }
+            Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Node(_) | Value::Caller(_) => {
+                replace(class, value)
+            }
         }
     }
 
-    /// The greatest constant of a class, or 0 if that is greater.
-    pub(super) fn floor(&self, class: Place) -> i64 {
-        self.classes[class].floor
+    /// Calls `visit` for each [leaf](Self::map_leaves) of a value.
+    pub(in crate::reduce) fn visit_leaves(
+        &self,
+        place: Place,
+        value: &Value,
+        mut visit: impl FnMut(Place, &Value),
+    ) {
+        self.map_leaves(place, value, &mut |class, leaf| {
+            visit(class, leaf);
+            leaf.clone()
+        });
     }
 
     /// The classes inside the pinned places.
-    pub(super) fn pinned(&self) -> BTreeSet<Place> {
+    pub(in crate::reduce) fn pinned(&self) -> BTreeSet<Place> {
         self.first_holders(self.pins.iter().copied()).into_keys().collect()
     }
 
     /// The classes in some holders at any depth, each with the position of the first holder that has it.
-    pub(super) fn first_holders(&self, holders: impl Iterator<Item = Place>) -> BTreeMap<Place, usize> {
+    pub(in crate::reduce) fn first_holders(
+        &self,
+        holders: impl Iterator<Item = Place>,
+    ) -> BTreeMap<Place, usize> {
         let mut found = BTreeMap::new();
         for (position, holder) in holders.enumerate() {
             let mut todo = vec![self.class(holder)];

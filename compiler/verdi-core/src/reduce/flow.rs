@@ -1,59 +1,99 @@
-//! Follows values through functions. One pass unifies their places, records their origins, and outlines the
-//! code for the strides.
+//! Where the values of a program flow. One walk unifies the places between which they are copied, and lists
+//! the operations on these places. Serials and names then only judge the classes.
 //!
-//! A small function has an *instance* for each call, so that a helper does not join the ints of its callers.
+//! The walk unifies nothing for an operation, because each judge has its own rule for a few of them. A judge
+//! must call [`Operation::follow_signature`] for all others.
+//!
+//! - `places` has the classes, and *pins* those whose exact values matter.
+//! - This module and `values` follow the code, and `machine` what the machine does with values.
+//! - `types` says which classes a type joins or pins.
+//! - `requests` finds the calls that nobody makes.
+//! - `origins` and `outline` record where a raised number comes from, and on which paths it is raised.
 
+mod machine;
+mod operations;
+mod origins;
+mod outline;
+mod places;
+mod requests;
+mod types;
 mod values;
 
-use super::SerialPlace;
-use super::constants::unused_requests;
-use super::machine::Handlers;
-use super::origins::Origins;
-use super::places::{Place, Places};
-use super::stride::{BodyId, Effect, Exit, Raise};
 use crate::{
     Block, Context, FieldId, FuncId, Function, Label, LocalId, NodeAction, Operand, Part, Program, Stmt,
     StmtKind, TyId, Value,
 };
 use cranelift_entity::{PrimaryMap, SecondaryMap};
+use machine::Handlers;
+pub(super) use machine::WorldPlace;
+pub(super) use operations::Operation;
+use origins::Origins;
+pub(super) use origins::Starts;
+pub(super) use outline::{BodyId, Effect, Exit, Raise};
+pub(super) use places::{Place, Places};
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 /// The most statements of a function, with those of its callees, for which each call has its own instance.
 const COPIED_STMTS_MAX: usize = 200;
 
+/// Which code a walk follows, and how often. Each time that it follows a function makes an *instance*.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Walk {
+    /// Only the code that can run, with constants folded. A small function has an instance for each call, so
+    /// that a helper does not join the values of its callers.
+    ByCall,
+    /// All code as it is written, with one instance for each function. Each place has all parts of its type.
+    /// So if a rewrite gives each class one type, the program stays well typed.
+    ByFunction,
+}
+
 pub(super) struct Flow<'p> {
     pub(super) program: &'p Program,
     pub(super) places: Places,
+    pub(super) operations: Vec<Operation<'p>>,
+    /// Each use of a constant.
+    pub(super) constants: Vec<(Place, Value)>,
+    pub(super) world: BTreeMap<WorldPlace, Place>,
+    /// The place of clients' events.
+    pub(super) event: Place,
+    /// The types whose values all have one class.
+    pub(super) nominal: BTreeSet<TyId>,
+    /// A place of each type whose further values join its class.
+    pub(super) shared_types: BTreeMap<TyId, Place>,
+    /// The functions that have only one instance.
+    pub(super) shared: BTreeMap<FuncId, Rc<Instance>>,
+
     pub(super) origins: Origins,
     pub(super) raises: Vec<Raise>,
     pub(super) bodies: PrimaryMap<BodyId, Vec<Effect>>,
-    pub(super) world: BTreeMap<SerialPlace, Place>,
-    /// The one place of each type that only the compiler uses.
-    pub(super) hidden: BTreeMap<TyId, Place>,
-    /// The place of clients' events.
-    pub(super) event: Place,
-    pub(super) handlers: Handlers,
+    /// The outline of any one step or property.
+    pub(super) step: Vec<Effect>,
+
+    walk: Walk,
+    handlers: Handlers,
     unused_requests: BTreeSet<(TyId, u32)>,
     /// The number of statements of each function, with those of its callees.
     sizes: BTreeMap<FuncId, usize>,
-    /// The one instance of each large function.
-    shared: BTreeMap<FuncId, Instance>,
 }
 
-#[derive(Clone)]
 pub(super) struct Instance {
-    params: Vec<Place>,
+    pub(super) locals: PrimaryMap<LocalId, Place>,
     pub(super) result: Place,
+    /// The places of the operands of each statement that was followed, in the order of [`Block::walk`].
+    pub(super) operands: Vec<Vec<Place>>,
     /// The result, if it is always the same. A top-level `let` is such a function.
     constant: Option<Value>,
-    pub(super) body: BodyId,
+    body: BodyId,
 }
 
 /// An instance while it is analyzed.
 struct Frame<'p> {
+    func: FuncId,
     function: &'p Function,
     locals: PrimaryMap<LocalId, Place>,
     result: Place,
+    operands: Vec<Vec<Place>>,
     /// The number of statements that assign each local. Being a parameter counts as one.
     assignments: SecondaryMap<LocalId, u32>,
     known: BTreeMap<LocalId, Value>,
@@ -73,45 +113,59 @@ impl Frame<'_> {
         }
     }
 
-    fn own_field(&self, field: FieldId) -> SerialPlace {
+    fn own_field(&self, field: FieldId) -> WorldPlace {
         let Context::Node(kind) = self.function.context else { unreachable!("only a node has fields") };
-        SerialPlace::Field(kind, field)
+        WorldPlace::Field(kind, field)
     }
 }
 
 impl<'p> Flow<'p> {
-    pub(super) fn new(program: &'p Program) -> Self {
+    pub(super) fn of(program: &'p Program, walk: Walk) -> Self {
         let mut places = Places::default();
         let event = places.fresh();
-        Self {
+        let mut flow = Self {
             program,
             places,
+            operations: Vec::new(),
+            constants: Vec::new(),
+            world: BTreeMap::new(),
+            event,
+            nominal: types::nominal_types(program, walk),
+            shared_types: BTreeMap::new(),
+            shared: BTreeMap::new(),
             origins: Origins::default(),
             raises: Vec::new(),
             bodies: PrimaryMap::new(),
-            world: BTreeMap::new(),
-            hidden: BTreeMap::new(),
-            event,
+            step: Vec::new(),
+            walk,
             handlers: Handlers::default(),
-            unused_requests: unused_requests(program),
+            unused_requests: requests::unused_requests(program),
             sizes: BTreeMap::new(),
-            shared: BTreeMap::new(),
+        };
+
+        flow.step = flow.run_machine();
+        if walk == Walk::ByFunction {
+            for func in program.functions.keys() {
+                flow.call(func, &[], &[]);
+            }
         }
+        flow
     }
 
     /// Follows a call. `known` has the values of the arguments that are constants, and may end early.
-    pub(super) fn call(&mut self, func: FuncId, args: &[Place], known: &[Option<Value>]) -> Instance {
-        let instance = if self.size(func) <= COPIED_STMTS_MAX {
+    fn call(&mut self, func: FuncId, args: &[Place], known: &[Option<Value>]) -> Rc<Instance> {
+        let instance = if self.walk == Walk::ByCall && self.size(func) <= COPIED_STMTS_MAX {
             self.instantiate(func, known)
         } else if let Some(shared) = self.shared.get(&func) {
-            shared.clone()
+            Rc::clone(shared)
         } else {
             let shared = self.instantiate(func, &[]);
-            self.shared.insert(func, shared.clone());
+            self.shared.insert(func, Rc::clone(&shared));
             shared
         };
 
-        for (param, arg) in instance.params.iter().zip(args) {
+        let params = instance.locals.values().take(self.program.functions[func].params);
+        for (param, arg) in params.zip(args) {
             self.copy(*param, *arg);
         }
         instance
@@ -131,13 +185,18 @@ impl<'p> Flow<'p> {
         size
     }
 
-    fn instantiate(&mut self, func: FuncId, known: &[Option<Value>]) -> Instance {
+    fn instantiate(&mut self, func: FuncId, known: &[Option<Value>]) -> Rc<Instance> {
         let program = self.program;
         let function = &program.functions[func];
         let mut frame = Frame {
+            func,
             function,
             locals: function.locals.values().map(|local| self.typed_place(local.ty)).collect(),
-            result: self.places.fresh(),
+            result: match function.result {
+                Some(ty) => self.typed_place(ty),
+                None => self.places.fresh(),
+            },
+            operands: Vec::new(),
             assignments: SecondaryMap::new(),
             known: BTreeMap::new(),
             returned: Vec::new(),
@@ -156,9 +215,14 @@ impl<'p> Flow<'p> {
         }
 
         let outline = self.follow_block(&mut frame, &function.body);
-        let params = frame.locals.values().take(function.params).copied().collect();
         let constant = if frame.returned.len() == 1 { frame.returned.remove(0) } else { None };
-        Instance { params, result: frame.result, constant, body: self.bodies.push(outline) }
+        Rc::new(Instance {
+            locals: frame.locals,
+            result: frame.result,
+            operands: frame.operands,
+            constant: constant.filter(|_| self.walk == Walk::ByCall),
+            body: self.bodies.push(outline),
+        })
     }
 
     fn copy(&mut self, to: Place, from: Place) {
@@ -167,28 +231,30 @@ impl<'p> Flow<'p> {
     }
 
     /// Follows a reachable block, and returns its outline.
-    fn follow_block(&mut self, frame: &mut Frame<'_>, block: &Block) -> Vec<Effect> {
+    fn follow_block(&mut self, frame: &mut Frame<'_>, block: &'p Block) -> Vec<Effect> {
         let mut outline = Vec::new();
         frame.is_reachable = true;
         for stmt in &block.stmts {
             outline.extend(self.follow_stmt(frame, stmt));
-            if !frame.is_reachable {
+            if !frame.is_reachable && self.walk == Walk::ByCall {
                 break;
             }
         }
         outline
     }
 
-    fn follow_stmt(&mut self, frame: &mut Frame<'_>, stmt: &Stmt) -> Option<Effect> {
-        match &stmt.kind {
-            StmtKind::Assign(local, value) => self.assign(frame, *local, value, stmt.span),
-            StmtKind::Call(callee, args) => Some(Effect::Call(self.call_from(frame, *callee, args).body)),
-            StmtKind::If(condition, then, other) => Some(self.branch(frame, *condition, then, other)),
-            StmtKind::For { label, element, list, body } => {
-                let list = self.operand(frame, *list);
-                self.places.join_part(list, Part::Items, frame.locals[*element]);
-                self.origins.add_opaque(frame.locals[*element], &[list]);
+    fn follow_stmt(&mut self, frame: &mut Frame<'_>, stmt: &'p Stmt) -> Option<Effect> {
+        let args: Vec<Place> = stmt.operands().into_iter().map(|it| self.operand(frame, it)).collect();
+        frame.operands.push(args.clone());
 
+        match &stmt.kind {
+            StmtKind::Assign(local, value) => self.assign(frame, *local, value, &args, stmt.span),
+            StmtKind::Call(callee, operands) => {
+                Some(Effect::Call(self.call(*callee, &args, &self.all_known(frame, operands)).body))
+            }
+            StmtKind::If(condition, then, other) => Some(self.branch(frame, *condition, then, other)),
+            StmtKind::For { label, element, body, .. } => {
+                self.project(frame.locals[*element], args[0], Part::Items);
                 let round = self.follow_block(frame, body);
                 frame.is_reachable = true;
                 Some(Effect::Scope(*label, vec![Effect::Loop(round)]))
@@ -207,24 +273,25 @@ impl<'p> Flow<'p> {
                 if let Some(value) = value {
                     let known = self.known(frame, *value);
                     frame.returned.push(known);
-
-                    let value = self.operand(frame, *value);
-                    self.copy(frame.result, value);
+                    self.copy(frame.result, args[0]);
                 }
                 frame.is_reachable = false;
                 Some(Effect::Exit(Exit::Return))
             }
             StmtKind::Assert(..) => None,
-            StmtKind::Node(action) => self.follow_node_action(frame, action),
-            StmtKind::Rule(action) => {
-                let subject = self.operand(frame, action.operands()[0]);
-                self.follow_rule_action(action, subject)
-            }
+            StmtKind::Node(action) => self.follow_node_action(frame, action, &args),
+            StmtKind::Rule(action) => self.follow_rule_action(action, args[0]),
         }
     }
 
-    fn branch(&mut self, frame: &mut Frame<'_>, condition: Operand, then: &Block, other: &Block) -> Effect {
-        let known = self.known(frame, condition);
+    fn branch(
+        &mut self,
+        frame: &mut Frame<'_>,
+        condition: Operand,
+        then: &'p Block,
+        other: &'p Block,
+    ) -> Effect {
+        let known = self.known(frame, condition).filter(|_| self.walk == Walk::ByCall);
         let mut outlines = Vec::new();
         let mut goes_on = false;
         for (block, skipped_if) in [(then, false), (other, true)] {
@@ -238,30 +305,28 @@ impl<'p> Flow<'p> {
         Effect::Branch(outlines)
     }
 
-    fn call_from(&mut self, frame: &Frame<'_>, callee: FuncId, args: &[Operand]) -> Instance {
-        let known: Vec<Option<Value>> = args.iter().map(|arg| self.known(frame, *arg)).collect();
-        let args: Vec<Place> = args.iter().map(|arg| self.operand(frame, *arg)).collect();
-        self.call(callee, &args, &known)
-    }
-
-    fn follow_node_action(&mut self, frame: &Frame<'_>, action: &NodeAction) -> Option<Effect> {
+    fn follow_node_action(
+        &mut self,
+        frame: &Frame<'_>,
+        action: &NodeAction,
+        args: &[Place],
+    ) -> Option<Effect> {
+        // The value that is stored or sent is the last operand.
+        let value = args[args.len() - 1];
         match action {
-            NodeAction::StoreField(field, value) => {
+            NodeAction::StoreField(field, _) => {
                 let field = self.stored(frame.own_field(*field));
-                let value = self.operand(frame, *value);
                 self.copy(field, value);
                 None
             }
-            NodeAction::Send { body, .. } => {
+            NodeAction::Send { .. } => {
                 let message = self.message();
-                let body = self.operand(frame, *body);
-                self.places.join(message, body);
+                self.places.join(message, value);
                 None
             }
-            NodeAction::Output { body, .. } => {
+            NodeAction::Output { .. } => {
                 let output = self.output();
-                let body = self.operand(frame, *body);
-                self.places.join(output, body);
+                self.places.join(output, value);
                 Some(Effect::Event)
             }
             NodeAction::StartTimer(_) | NodeAction::StopTimer(_) => None,

@@ -1,4 +1,4 @@
-//! Core keeps the code that serves a call which nobody makes. That code pins no family.
+//! Core keeps the code that serves a call which nobody makes. That code never runs.
 
 use crate::{CtorRole, Program, Rvalue, StmtKind, Ty, TyId, Value};
 use std::collections::BTreeSet;

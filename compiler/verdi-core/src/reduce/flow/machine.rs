@@ -1,19 +1,28 @@
 //! What the machine does by itself: the functions that it runs in a step, the values that it passes between
 //! them, and the ints that it computes with.
 
-use super::SerialPlace;
-use super::flow::Flow;
-use super::places::Place;
-use super::stride::{BodyId, Effect};
-use crate::{DataRole, DataStyle, FieldRole, Fire, FuncId, Part, Rule, RuleAction, TyId};
+use super::{BodyId, Effect, Flow, Place};
+use crate::{FieldId, FieldRole, Fire, FuncId, KindId, ObserverId, Part, Rule, RuleAction, VarId};
 
-// The layouts of `SpecialTypes` and of tickets.
+// The layouts of `SpecialTypes`.
 const PACKET_BODY: Part = Part::Field(0, 2);
 const PACKET_AGE: Part = Part::Field(0, 3);
 const INVOCATION_BODY: Part = Part::Field(0, 1);
 const INPUT_BODY: Part = Part::Field(0, 2);
 const OUTPUT_BODY: Part = Part::Field(1, 2);
-const TICKET_NUMBER: Part = Part::Field(0, 0);
+
+/// A part of a world that holds values.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum WorldPlace {
+    /// A field of the nodes of a kind.
+    Field(KindId, FieldId),
+    /// A packet in flight.
+    Packet,
+    /// A variable of the network.
+    Var(VarId),
+    /// The state of a monitor.
+    Monitor(ObserverId),
+}
 
 /// The functions of all kinds, by event.
 #[derive(Default)]
@@ -26,12 +35,12 @@ pub(super) struct Handlers {
 }
 
 impl Flow<'_> {
-    pub(super) fn stored(&mut self, holder: SerialPlace) -> Place {
+    pub(super) fn stored(&mut self, holder: WorldPlace) -> Place {
         *self.world.entry(holder).or_insert_with(|| self.places.fresh())
     }
 
-    pub(super) fn message(&mut self) -> Place {
-        let packet = self.stored(SerialPlace::Packet);
+    pub(in crate::reduce) fn message(&mut self) -> Place {
+        let packet = self.stored(WorldPlace::Packet);
         self.places.part(packet, PACKET_BODY)
     }
 
@@ -44,28 +53,6 @@ impl Flow<'_> {
         let input = self.places.part(self.event, INPUT_BODY);
         self.places.join_part(invocation, INVOCATION_BODY, input);
         invocation
-    }
-
-    /// A new place for a local or a constant. Code reaches the fields of a value only through such a place.
-    pub(super) fn typed_place(&mut self, ty: TyId) -> Place {
-        let program = self.program;
-        let place = self.places.fresh();
-        let Some((_, data)) = program.types.as_data(ty) else { return place };
-
-        // The machine advances and shifts instants, and renumbers tickets.
-        if matches!(data.style, DataStyle::Time | DataStyle::Duration) {
-            self.places.pin(place);
-        }
-        if data.role == DataRole::Ticket {
-            self.places.pin_part(place, TICKET_NUMBER);
-        }
-
-        // It compares tickets wherever they are, and a ticket has the variables of its wait.
-        if data.role != DataRole::Plain {
-            let shared = *self.hidden.entry(ty).or_insert(place);
-            self.places.join(shared, place);
-        }
-        place
     }
 
     /// Follows all functions that the machine runs. Returns the outline of any one step or property.
@@ -100,7 +87,7 @@ impl Flow<'_> {
         let program = self.program;
         for (kind, info) in &program.kinds {
             for (id, field) in &info.fields {
-                let place = self.stored(SerialPlace::Field(kind, id));
+                let place = self.stored(WorldPlace::Field(kind, id));
                 self.origins.add_field(place, kind, id);
                 match field.role {
                     FieldRole::Clock | FieldRole::Tickets => self.places.pin(place),
@@ -118,13 +105,8 @@ impl Flow<'_> {
             }
         }
 
-        let packet = self.stored(SerialPlace::Packet);
+        let packet = self.stored(WorldPlace::Packet);
         self.places.pin_part(packet, PACKET_AGE);
-
-        // The history is not renumbered, and a specification is another program, which may compute anything.
-        if program.keeps_trace || program.limits_operations() {
-            self.places.pin(self.event);
-        }
     }
 
     fn follow_handlers(&mut self) {
@@ -154,7 +136,7 @@ impl Flow<'_> {
         let mut outline = Vec::new();
         for (id, observer) in &program.observers {
             let Some(monitor) = observer.monitor() else { continue };
-            let state = self.stored(SerialPlace::Monitor(id));
+            let state = self.stored(WorldPlace::Monitor(id));
             let event = self.event;
             let mut follow = |func: FuncId, args: &[Place]| {
                 let instance = self.call(func, args, &[]);
@@ -180,15 +162,15 @@ impl Flow<'_> {
         for (kind, info) in &program.kinds {
             values.push((info.inputs, inputs));
             for (id, field) in &info.fields {
-                values.push((field.init, self.stored(SerialPlace::Field(kind, id))));
+                values.push((field.init, self.stored(WorldPlace::Field(kind, id))));
             }
         }
         for (id, var) in &program.network.vars {
-            values.push((var.init, self.stored(SerialPlace::Var(id))));
+            values.push((var.init, self.stored(WorldPlace::Var(id))));
         }
         for (id, observer) in &program.observers {
             if let Some(monitor) = observer.monitor() {
-                values.push((monitor.init, self.stored(SerialPlace::Monitor(id))));
+                values.push((monitor.init, self.stored(WorldPlace::Monitor(id))));
             }
         }
 
@@ -225,9 +207,9 @@ impl Flow<'_> {
         self.origins.add_sink(subject);
 
         let target = match action {
-            RuleAction::StoreVar(var, _) => self.stored(SerialPlace::Var(*var)),
+            RuleAction::StoreVar(var, _) => self.stored(WorldPlace::Var(*var)),
             RuleAction::AddPacket(_) | RuleAction::RemovePacket(_) | RuleAction::Fire(Fire::Deliver(_)) => {
-                self.stored(SerialPlace::Packet)
+                self.stored(WorldPlace::Packet)
             }
             RuleAction::Fire(Fire::Input { .. }) => self.invocation(),
             RuleAction::Fire(Fire::Timeout { .. } | Fire::Crash(_) | Fire::Reboot(_)) => subject,
