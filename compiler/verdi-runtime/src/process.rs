@@ -3,14 +3,13 @@
 //! A [`Process`] is the state of one node. Its handlers are deterministic functions of that state, an event, its
 //! [time](crate::Time::now) and what they [choose](crate::choices). They perform no I/O, and return the actions to take as [`Effects`].
 
+use crate::Fault;
 use crate::data::Data;
 use crate::external::Implementation;
 use crate::predecessor::Predecessor;
-use crate::status::{field, some_node};
 use crate::stored::{FieldDefault, Function};
 use crate::translation::Translation;
 use crate::waits::{Changes, Place};
-use crate::{Fault, FaultKind};
 use serde::de::{DeserializeOwned, Error};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::any::Any;
@@ -360,25 +359,13 @@ pub trait Process: Clone + PartialEq + fmt::Debug + Serialize + DeserializeOwned
     }
 
     /// What this node knows about who leads.
-    ///
-    /// Crates that earlier releases have emitted lack this method, so the default parses the
-    /// [summary](Self::summary).
     fn leadership(&self) -> Leadership<Self::Node> {
-        let summary = self.summary();
-        Leadership {
-            is_leader: field(&summary, "role").map(|role| role == "Leader"),
-            term: field(&summary, "term").and_then(|term| term.parse().ok()),
-            leader: some_node(&summary, "leader").and_then(|name| named(name).ok()),
-            joining: some_node(&summary, "joining").and_then(|name| named(name).ok()),
-        }
+        Leadership { is_leader: None, term: None, leader: None, joining: None }
     }
 
     /// Whether a fault means that the leader lacks entries which this node knows to be committed.
-    ///
-    /// Crates that earlier releases have emitted lack this method, so the default matches their assertion.
-    fn is_loss_of_entries(fault: &Fault) -> bool {
-        const RELEASED_WORDING: &str = "the leader lacks writes that this node knows to be committed";
-        matches!(fault.kind, FaultKind::Assert(reason) if reason.starts_with(RELEASED_WORDING))
+    fn is_loss_of_entries(_fault: &Fault) -> bool {
+        false
     }
 
     /// Whether this node relies on what another one has stored or promised. If no node does, the other may come back without its data.

@@ -49,21 +49,12 @@ impl Status {
             && field(&self.state, CHANGING).is_none()
     }
 
-    /// The number of entries of the replicated log that the node has applied.
-    pub(crate) fn commit(&self) -> i64 {
-        field(&self.state, "commit").and_then(|commit| commit.parse().ok()).unwrap_or(0)
-    }
-
     /// The node that this one is about to add to the members.
     pub(crate) fn catching_up(&self) -> Option<&str> {
-        some_node(&self.state, "joining")
+        field(&self.state, "joining")?.strip_prefix("Some(")?.strip_suffix(')')
     }
 }
 
 pub(crate) fn field<'s>(state: &'s [(impl AsRef<str>, String)], name: &str) -> Option<&'s str> {
     state.iter().find(|(field, _)| field.as_ref() == name).map(|(_, value)| value.as_str())
-}
-
-pub(crate) fn some_node<'s>(state: &'s [(impl AsRef<str>, String)], name: &str) -> Option<&'s str> {
-    field(state, name)?.strip_prefix("Some(")?.strip_suffix(')')
 }

@@ -21,7 +21,6 @@ pub enum HistoryFormat {
     /// A log of Jepsen or its `history.txt`, with lines such as `PROCESS :invoke :read nil`.
     Jepsen,
     /// EDN maps, in sequence or in a vector, as in Jepsen's `history.edn`.
-    #[value(alias = "maps")]
     Edn,
 }
 

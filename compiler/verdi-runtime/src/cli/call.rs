@@ -6,7 +6,7 @@ use crate::net::handshake::{Introduction, send};
 use crate::net::operators::{Credentials, NoOperator};
 use crate::net::request::Request;
 use crate::process::{Identity, Process};
-use crate::serve::operator::{self, conditions};
+use crate::serve::operator::conditions;
 use crate::service::{Constructor, JSON, Kind, Number, Service};
 use crate::stored::FieldDefault;
 use anyhow::{Context, Result, anyhow, bail};
@@ -216,17 +216,9 @@ async fn offer<S: Service>(
             let translated = greeted.before.map(|before| (before.input_before)(input));
             let input = translated.unwrap_or_else(|| Some(input.to_vec()));
             let input = input.context("its program does not have this input")?;
-            send(&mut greeted.writer, &Request::Instruct(input.clone())).await?;
+            send(&mut greeted.writer, &Request::Instruct(input)).await?;
             told.unanswered += 1;
-            let answer = match greeted.frames.read::<Result<(), Refusal>>().await {
-                // A node of an earlier version closes the connection at a request that it does not know.
-                Err(error) if error.kind() == std::io::ErrorKind::UnexpectedEof => {
-                    let is_accepted: bool =
-                        operator::ask(operator, cluster, index, &Request::Input(input)).await?;
-                    if is_accepted { Ok(()) } else { Err(Refusal::Unhandled) }
-                }
-                answer => answer?,
-            };
+            let answer = greeted.frames.read::<Result<(), Refusal>>().await?;
             told.unanswered -= 1;
             anyhow::Ok(answer)
         };

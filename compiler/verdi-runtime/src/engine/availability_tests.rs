@@ -121,7 +121,7 @@ impl Member {
         let own = Folders::open(Simulated::new(0), 7, false).unwrap().standing(node.name(), false, &[]);
         let clock = Time::from_micros((self.now + ahead).as_micros() as i64);
         let report = Report { reach: entry(index), host: clock, clock, ..Report::default() };
-        let visit = Visit::Answered(Box::new(Welcome { own, refusal: None }), Some(report));
+        let visit = Visit::Answered(Box::new(Welcome { own, refusal: None }), report);
         self.engine.visited(node, visit, self.now);
     }
 

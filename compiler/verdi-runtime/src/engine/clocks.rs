@@ -148,12 +148,10 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
                 all::<P>().filter(|node| self.node.process().is_member(*node)).collect();
             let said =
                 |node: &P::Node| self.peers[node.index()].heard.map(|it| Origin::of(it.report.clock, &it));
-            // Nodes of earlier releases do not say, and are taken to agree.
             let host = Origin { earliest: self.clocks.host, latest: self.clocks.host };
-            let is_as_host = |node: &P::Node| *node == self.node.me() || self.peers[node.index()].is_silent;
             let known: Vec<Origin> = members
                 .iter()
-                .filter_map(|node| if is_as_host(node) { Some(host) } else { said(node) })
+                .filter_map(|node| if *node == self.node.me() { Some(host) } else { said(node) })
                 .collect();
             let was_ahead = self.clocks.is_ahead;
             self.clocks.compare(

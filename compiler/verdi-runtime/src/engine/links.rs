@@ -138,7 +138,8 @@ mod tests {
     use crate::Node;
     use crate::disk::Simulated;
     use crate::engine::tests::settings;
-    use crate::engine::{Packet, Visit};
+    use crate::engine::{Packet, Report, Visit, Welcome};
+    use crate::folders::Folders;
     use crate::testing::{Message, Numbers, Server};
 
     const NOW: Duration = Duration::ZERO;
@@ -146,11 +147,17 @@ mod tests {
 
     type Follower = Engine<Numbers, Simulated, ()>;
 
+    /// How [`PEER`] answers a visit.
+    fn welcome() -> Visit {
+        let own = Folders::open(Simulated::new(0), 7, false).unwrap().standing(PEER.name(), false, &[]);
+        Visit::Answered(Box::new(Welcome { own, refusal: None }), Report::default())
+    }
+
     /// The engine of a node that talks to [`PEER`].
     fn connected() -> Follower {
         let node = Node::new(Server(2), 0).unwrap();
         let mut engine = Follower::start(node, false, Simulated::new(0), settings()).unwrap();
-        engine.visited(PEER, Visit::Unaware, NOW);
+        engine.visited(PEER, welcome(), NOW);
         assert!(engine.talks_to(PEER));
         engine
     }
@@ -167,7 +174,7 @@ mod tests {
         engine.transmit(PEER, Packet::Message(Message::Have { count: 0 }), NOW);
         assert!(!has_sent(&mut engine));
 
-        engine.visited(PEER, Visit::Unaware, NOW);
+        engine.visited(PEER, welcome(), NOW);
         assert!(has_sent(&mut engine));
     }
 

@@ -29,9 +29,7 @@ pub(crate) struct Welcome {
 /// How a visit ends.
 #[derive(Clone, Debug)]
 pub(crate) enum Visit {
-    Answered(Box<Welcome>, Option<Report>),
-    /// The node is of version 0.1.0, which neither shows its folder nor looks at that of others.
-    Unaware,
+    Answered(Box<Welcome>, Report),
     /// The two programs cannot run in one cluster, for this reason. Neither node has shown its folder.
     Incompatible(String),
     /// It did not answer, for this reason.
@@ -47,9 +45,8 @@ pub(super) struct Peer {
     welcomed: Option<Result<(), String>>,
     /// Why it seems to be down.
     pub(super) absence: Option<String>,
-    /// Its answer to the last visit, unless it has been absent since; or that its release gives no such answer.
+    /// Its answer to the last visit, unless it has been absent since.
     pub(super) heard: Option<Heard>,
-    pub(super) is_silent: bool,
     /// Whether the clock of its host was last reported to differ.
     pub(super) has_other_time: bool,
     /// The mark of a start after which it was in doubt, and the term and the time in which this node first saw that as a leader.
@@ -75,7 +72,6 @@ impl Peer {
             welcomed: verdict,
             absence: None,
             heard: None,
-            is_silent: false,
             has_other_time: false,
             repair: None,
             marks: Vec::new(),
@@ -252,9 +248,8 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     pub(crate) fn visited(&mut self, node: P::Node, visit: Visit, now: Duration) {
         let peer = &mut self.peers[node.index()];
         (peer.next_visit, peer.pause) = (Some(now + peer.pause), (2 * peer.pause).min(PAUSE.1));
-        peer.is_silent = matches!(visit, Visit::Unaware | Visit::Answered(_, None));
         peer.heard = match visit {
-            Visit::Answered(_, Some(report)) => Some(Heard { report, asked: peer.visited_at, answered: now }),
+            Visit::Answered(_, report) => Some(Heard { report, asked: peer.visited_at, answered: now }),
             _ => None,
         };
 
@@ -268,14 +263,6 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
                 peer.standing = None;
                 peer.absence = None;
                 peer.welcomed = verdict;
-            }
-            Visit::Unaware => {
-                let reason = format!(
-                    "{node} runs a program of version 0.1.0, which does not know how inputs are applied now"
-                );
-                let accepted = if self.folders.promised() > 1 { Err(reason) } else { Ok(()) };
-                (peer.standing, peer.absence) = (None, None);
-                (peer.accepted, peer.welcomed) = (Some(accepted), Some(Ok(())));
             }
             Visit::Answered(welcome, _) => {
                 let is_welcome = welcome.refusal.is_none();

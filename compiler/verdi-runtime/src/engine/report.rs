@@ -8,7 +8,7 @@ use crate::process::Process;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
-/// The part of the answer to a visit that earlier releases do not give.
+/// What a node says of its log and its clock when it answers a visit.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Report {
     pub(super) leads: bool,

@@ -55,8 +55,13 @@ impl Process for Replica {
         Ok(true)
     }
 
-    fn summary(&self) -> Vec<(&'static str, String)> {
-        vec![("leader", format!("{:?}", self.follows.then_some(0))), ("term", "1".into())]
+    fn leadership(&self) -> Leadership<Server> {
+        Leadership {
+            is_leader: None,
+            term: Some(1),
+            leader: self.follows.then_some(Server(0)),
+            joining: None,
+        }
     }
 
     fn reboot(&mut self, _: &mut Effects<Self>) -> Handled {
@@ -138,7 +143,7 @@ impl Joiner {
             let own = Standing { relies_on, leads: other == 0, commit, is_changing, ..folder };
             self.0.visited(
                 Server(other),
-                Visit::Answered(Box::new(Welcome { own, refusal: None }), None),
+                Visit::Answered(Box::new(Welcome { own, refusal: None }), Report::default()),
                 NOW,
             );
         }
@@ -247,7 +252,7 @@ fn a_restarted_node_is_not_heard_before_it_has_answered_whether_it_leads() {
         assert!(!engine.talks_to(Server(0)));
 
         let answer = Welcome { own: Standing { leads, ..candidate }, refusal: None };
-        engine.visited(Server(0), Visit::Answered(Box::new(answer), None), NOW);
+        engine.visited(Server(0), Visit::Answered(Box::new(answer), Report::default()), NOW);
         assert_eq!(engine.turn(NOW, &mut Vec::new()).is_err(), leads);
         assert_eq!(engine.talks_to(Server(0)), !leads);
         assert_eq!(start(disk, false).folders.is_witness(), leads);
@@ -266,7 +271,7 @@ fn a_node_stops_if_its_term_has_a_second_leader_and_then_talks_to_nobody() {
         let mut engine = start(disk, false);
         engine.visited(
             Server(0),
-            Visit::Answered(Box::new(Welcome { own: leader, refusal: None }), None),
+            Visit::Answered(Box::new(Welcome { own: leader, refusal: None }), Report::default()),
             NOW,
         );
         engine.turn(NOW, &mut Vec::new()).unwrap();
@@ -287,19 +292,4 @@ fn a_write_that_changes_an_extra_promise_is_not_repairable() {
     joiner.learn(Some(5), 4);
     assert!(joiner.0.begin_writing().is_none());
     assert!(joiner.0.begin_writing().is_some());
-}
-
-#[test]
-fn the_leadership_of_an_earlier_crate_is_read_from_its_summary() {
-    let follower = Replica { follows: true, ..Replica::default() };
-    let expected = Leadership { is_leader: None, term: Some(1), leader: Some(Server(0)), joining: None };
-    assert_eq!(follower.leadership(), expected);
-    assert_eq!(Replica::default().leadership().leader, None);
-}
-
-#[test]
-fn a_loss_in_an_earlier_crate_is_recognized_by_its_wording() {
-    let released = "the leader lacks writes that this node knows to be committed: other nodes have lost data";
-    assert!(Replica::is_loss_of_entries(&FaultKind::Assert(released).here()));
-    assert!(!Replica::is_loss_of_entries(&FaultKind::Assert("a term has one leader").here()));
 }

@@ -91,11 +91,8 @@ pub(crate) fn decode_front<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> io::
     read.map(|(value, _)| value).map_err(malformed)
 }
 
-/// Why a frame cannot be read. Version 0.1.0 refuses parties that it does not know with these words, so they must stay.
-pub(crate) const NO_MESSAGE: &str = "a frame that is no message";
-
 pub(crate) fn malformed(error: impl std::fmt::Display) -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidData, format!("{NO_MESSAGE}: {error}"))
+    io::Error::new(io::ErrorKind::InvalidData, format!("a frame that is no message: {error}"))
 }
 
 /// Appends a frame, and returns its length in bytes.

@@ -59,7 +59,7 @@ pub(crate) struct Hello {
     pub(crate) nonce: Nonce,
     /// [`Introduction::wire`], in little-endian order. Earlier releases have more random bytes here.
     pub(crate) wire: [u8; 8],
-    /// The number of the backup that a node's cluster was restored from, in little-endian order. Version 0.1.0 has more random bytes here.
+    /// The number of the backup that a node's cluster was restored from, in little-endian order.
     pub(crate) backup: [u8; 8],
 }
 

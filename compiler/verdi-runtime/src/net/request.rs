@@ -1,7 +1,7 @@
 //! What nodes that start and the tools of operators ask a node, and its answers.
 
 use super::nonces::Nonce;
-use crate::folders::{Meeting, Standing};
+use crate::folders::Standing;
 use crate::node::Position;
 use serde::{Deserialize, Serialize};
 
@@ -9,28 +9,29 @@ use serde::{Deserialize, Serialize};
 pub(crate) const CHUNK: usize = 1 << 20;
 
 /// What a node or a tool asks for. Each request has an answer.
+///
+/// A request is sent as its position, so one that is retired keeps its place.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum Request {
-    /// A node of an earlier version shows its folder. The answer is an [`EarlierWelcome`].
-    Meet(Meeting),
+    Retired0(Never),
     /// The node is to stand still, for a moment at most. The answer says whether it does.
     Hold,
     /// The answer is a [`Status`](crate::status::Status).
     Status,
-    /// An input that never has an output, in postcard's format. The answer says whether a handler accepted it.
-    Input(Vec<u8>),
+    Retired3(Never),
     /// The state of a node that stands still. Then it moves on. The answer is a [`Copied`], followed by the bytes.
     Copy,
     /// The proof that the sender knows the operators' secret; empty if it relies on its certificate. The answer says whether it is an
-    /// operator. Only sent in clusters that have operators: earlier versions do not know it.
+    /// operator. Only sent in clusters that have operators.
     Prove(Vec<u8>),
-    /// A node shows its standing. The answer is a [`Welcome`](crate::engine::Welcome).
-    Visit(Box<Standing>),
-    /// As `Input`, but the answer says why it was not accepted. Earlier versions do not know this.
+    Retired6(Never),
+    /// An input that never has an output, in postcard's format. The answer is `Ok` if a handler accepted it,
+    /// or a [`Refusal`](crate::engine::Refusal).
     Instruct(Vec<u8>),
-    /// The answer is the [`Standing`] of the node. Earlier versions do not know this.
+    /// The answer is the [`Standing`] of the node.
     Standing,
-    /// As `Visit`, but the answer also has a [`Report`](crate::engine::Report). Earlier versions do not know this.
+    /// A node shows its standing. The answer is a [`Welcome`](crate::engine::Welcome) and a
+    /// [`Report`](crate::engine::Report).
     Compare(Box<Standing>),
     /// The answer is the [`FirstStates`](crate::folders::first_states::FirstStates) of the node's program.
     /// Earlier versions do not know this.
@@ -43,25 +44,24 @@ pub(crate) enum Request {
     Vouch(Nonce),
 }
 
-impl Request {
-    /// The name of the node that shows its folder, if this is a visit.
-    pub(crate) fn visitor(&self) -> Option<&str> {
-        match self {
-            Self::Meet(folder) => Some(&folder.node),
-            Self::Visit(standing) | Self::Compare(standing) => Some(&standing.folder.node),
-            _ => None,
-        }
-    }
-}
-
-/// How a node answers another one that shows its folder.
+/// The content of a retired request. No bytes can be read as one.
 #[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct EarlierWelcome {
-    /// The folder of the node that answers.
-    pub(crate) own: Meeting,
-    /// The number of the backup that the cluster was restored from, or why the other node may not take part.
-    pub(crate) answer: Result<u64, String>,
-}
+pub(crate) enum Never {}
 
 /// The position and the size of the copy of a state, or why there is none.
 pub(crate) type Copied = Result<(Position, u64), String>;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn requests_keep_the_numbers_that_released_nodes_know() {
+        let requests = [Request::Hold, Request::Copy, Request::Instruct(Vec::new()), Request::FirstStates];
+        assert_eq!(requests.map(|request| postcard::to_stdvec(&request).unwrap()[0]), [1, 4, 7, 10]);
+
+        for retired in [0, 3, 6] {
+            assert!(postcard::from_bytes::<Request>(&[retired, 0]).is_err());
+        }
+    }
+}

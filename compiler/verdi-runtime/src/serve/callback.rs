@@ -4,7 +4,6 @@
 //! node itself is at its address. So it is asked there whether it has opened the connection.
 
 use super::Host;
-use super::meeting::is_unaware;
 use crate::net::handshake::{Introduction, Party, send};
 use crate::net::nonces::Nonce;
 use crate::net::request::Request;
@@ -41,10 +40,7 @@ pub(super) async fn confirm<P: Process>(host: &Host<P>, node: P::Node, nonce: No
 /// A node of an earlier release cannot say. While it runs, any greeting of such a release counts as its own.
 async fn ask<P: Process>(host: &Host<P>, node: P::Node, nonce: Nonce) -> Result<bool> {
     let introduction = Introduction { party: Party::Operator, ..host.introduction.clone() };
-    let mut greeted = match introduction.greet_node(&host.cluster, node.index()).await {
-        Err(error) if is_unaware(&error) => return Ok(!nonce.is_marked()),
-        greeted => greeted?,
-    };
+    let mut greeted = introduction.greet_node(&host.cluster, node.index()).await?;
     if !greeted.evidence.nonce.is_marked() {
         return Ok(!nonce.is_marked());
     }

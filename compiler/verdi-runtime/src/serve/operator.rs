@@ -3,13 +3,13 @@
 use super::{Host, callback, copy, meeting};
 use crate::cluster::Cluster;
 use crate::engine::{Answer, Engine, Refusal};
+use crate::folders::Standing;
 use crate::folders::first_states::FirstStates;
-use crate::folders::{Meeting, Standing};
 use crate::net::frame::decode;
 use crate::net::handshake::{Greeted, Introduction, send};
 use crate::net::operators::NoOperator;
-use crate::net::request::{CHUNK, Copied, EarlierWelcome, Request};
-use crate::process::{Identity, Process, named};
+use crate::net::request::{CHUNK, Copied, Request};
+use crate::process::{Process, named};
 use crate::status::Status;
 use crate::translation::Translation;
 use anyhow::Result;
@@ -72,11 +72,12 @@ pub(super) async fn serve<P: Process>(host: &Rc<Host<P>>, greeted: Greeted) -> i
     frames.accept(REQUEST_MAX);
     loop {
         let request = frames.read::<Request>().await?;
-        if let Some(visitor) = request.visitor().and_then(|name| named::<P::Node>(name).ok())
+        if let Request::Compare(standing) = &request
+            && let Ok(visitor) = named::<P::Node>(&standing.folder.node)
             && confirmed.replace(visitor) != Some(visitor)
             && let Err(error) = callback::confirm(host, visitor, evidence.nonce).await
         {
-            return meeting::turn_away(host, &request, format!("{error:#}"), &mut writer).await;
+            return meeting::turn_away(host, format!("{error:#}"), &mut writer).await;
         }
 
         match request {
@@ -106,11 +107,6 @@ pub(super) async fn serve<P: Process>(host: &Rc<Host<P>>, greeted: Greeted) -> i
                 send(&mut writer, &standing).await?;
             }
             Request::FirstStates => send(&mut writer, &FirstStates::of::<P>()).await?,
-            Request::Meet(other) => send(&mut writer, &meet_earlier(host, other)).await?,
-            Request::Visit(other) => {
-                let welcome = host.change(|engine, now| engine.receive(*other, now));
-                send(&mut writer, &welcome).await?;
-            }
             Request::Compare(other) => {
                 let answer = host.change(|engine, now| (engine.receive(*other, now), engine.report(now)));
                 send(&mut writer, &answer).await?;
@@ -119,9 +115,6 @@ pub(super) async fn serve<P: Process>(host: &Rc<Host<P>>, greeted: Greeted) -> i
             Request::Hold if before.is_some() => send(&mut writer, &true).await?,
             Request::Hold => send(&mut writer, &host.change(Engine::hold)).await?,
             Request::Status => send(&mut writer, &status(host)).await?,
-            Request::Input(bytes) => {
-                send(&mut writer, &input(host, bytes, before, is_operator).await?.is_ok()).await?
-            }
             Request::Instruct(bytes) => {
                 send(&mut writer, &input(host, bytes, before, is_operator).await?).await?
             }
@@ -147,14 +140,6 @@ async fn forget<P: Process>(host: &Host<P>, lost: &str) -> Result<Standing, Stri
         host.turned.notified().await;
     }
     Ok(host.engine.borrow().standing())
-}
-
-fn meet_earlier<P: Process>(host: &Host<P>, other: Meeting) -> EarlierWelcome {
-    // Whom it relies on shows when this node visits it.
-    let other = meeting::of_earlier(other, P::Node::NAMES.iter().map(|name| (*name).to_owned()).collect());
-    let welcome = host.change(|engine, now| engine.receive(other, now));
-    let answer = welcome.refusal.map_or(Ok(welcome.own.folder.marks.backup), Err);
-    EarlierWelcome { own: welcome.own.folder, answer }
 }
 
 /// `before` is how to understand the tool, if it is the program before this one.

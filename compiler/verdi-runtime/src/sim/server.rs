@@ -223,7 +223,7 @@ impl<P: Process> Server<P> {
             }
             Arrival::Visit { visitor, number, standing } => {
                 let answer = self.with_engine(world, |engine, now| {
-                    Visit::Answered(Box::new(engine.receive(*standing, now)), Some(engine.report(now)))
+                    Visit::Answered(Box::new(engine.receive(*standing, now)), engine.report(now))
                 });
                 let visit = answer.unwrap_or(Visit::Absent("it is down".into()));
                 world.call(self.me, visitor, Arrival::Visited { host: self.me, number, visit });

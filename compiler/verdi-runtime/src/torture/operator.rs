@@ -1,5 +1,6 @@
 use crate::client;
 use crate::cluster::Cluster;
+use crate::engine::Refusal;
 use crate::net::handshake::Introduction;
 use crate::net::request::Request;
 use crate::process::Identity;
@@ -84,10 +85,10 @@ impl<'a, S: Service> Operator<'a, S> {
             return true;
         }
         let input = postcard::to_stdvec(if takes_part { add } else { remove }).unwrap_or_default();
-        let request = Request::Input(input);
+        let request = Request::Instruct(input);
         for other in (0..self.cluster.nodes.len()).filter(|other| *other != node) {
-            let accepted = ask::<bool>(&self.introduction, self.cluster, other, &request);
-            if let Ok(Ok(true)) = timeout(PATIENCE, accepted).await {
+            let accepted = ask::<Result<(), Refusal>>(&self.introduction, self.cluster, other, &request);
+            if let Ok(Ok(Ok(()))) = timeout(PATIENCE, accepted).await {
                 break;
             }
         }

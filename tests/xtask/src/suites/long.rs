@@ -53,10 +53,9 @@ fn run_all_shards(runner: &mut Runner, tests: &[&Test], release: &[Test]) -> Res
     runner.run((2..=SHARDS).flat_map(|shard| sharded.iter().map(move |test| Job::test(test, shard))))
 }
 
-fn commands() -> Result<[Job; 4]> {
+fn commands() -> Result<[Job; 3]> {
     let instructions = "cargo run --package verdi-bench -- instructions --verdic target/release/verdic";
     Ok([
-        Job::shell("tests/semver", Vec::new()),
         Job::shell("cargo test --release -p verdi-bench -p verdi-tests -p verdic --lib", Vec::new()),
         Job::shell(instructions, vec![Tool::named("valgrind")?]),
         Job::shell("compiler/verdi-playground/test", vec![Tool::named("node")?, Tool::named("npm")?]),

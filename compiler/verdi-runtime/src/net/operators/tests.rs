@@ -1,5 +1,6 @@
 use super::*;
 use crate::cluster::{Cluster, Secret, Tls, template};
+use crate::engine::Refusal;
 use crate::net::request::Copied;
 use crate::process::{Effects, Handled, Identity};
 use crate::serve::operator::ask;
@@ -154,8 +155,8 @@ async fn call(cluster: &Cluster, input: &Input) -> bool {
 async fn instruct(cluster: &Cluster, credentials: &Credentials, input: &Input) -> Result<bool> {
     let mut node = client::operator::<Club>(cluster)?.greet_node(cluster, 0).await?;
     credentials.show(&mut node).await?;
-    send(&mut node.writer, &Request::Input(postcard::to_stdvec(input)?)).await?;
-    Ok(node.frames.read().await?)
+    send(&mut node.writer, &Request::Instruct(postcard::to_stdvec(input)?)).await?;
+    Ok(node.frames.read::<Result<(), Refusal>>().await?.is_ok())
 }
 
 async fn backup(cluster: &Cluster) -> Result<()> {

@@ -197,7 +197,7 @@ impl<P: Process> Host for Served<P> {
     }
 
     fn welcome(&mut self, visitor: Standing, now: Duration) -> Visit {
-        Visit::Answered(Box::new(self.engine.receive(visitor, now)), Some(self.engine.report(now)))
+        Visit::Answered(Box::new(self.engine.receive(visitor, now)), self.engine.report(now))
     }
 
     fn visited(&mut self, node: &str, visit: Visit, now: Duration) {
