@@ -1,107 +1,73 @@
 //! Reads logs and traces as UTF-8 with line feeds, whichever editor or shell has saved them.
 
-use std::io::{self, BufRead, Read};
+use encoding_rs_io::DecodeReaderBytesBuilder;
+use std::io::{self, BufRead, BufReader, Read};
 
 /// The number of bytes that are read at once.
 const CHUNK: usize = 1 << 16;
 
-/// Decodes a stream. UTF-16 is recognized by its byte-order mark, or by a first character in ASCII. The mark is
-/// removed, and CR and CRLF become LF. Bytes that are not UTF-8 are passed on: a crash may have cut a character.
-#[derive(Debug)]
-pub struct Decoded<R> {
+const UNMARKED: &str = "it is UTF-16 without a byte-order mark: save it as UTF-8";
+const LONE_CR: &str = r"it has a CR that no LF follows: replace each CR with LF, as `tr '\r' '\n'` does";
+
+/// Decodes a stream as its byte-order mark says, and removes the mark. CR LF becomes LF. Bytes that are not
+/// UTF-8 are passed on: a crash may have cut a character.
+///
+/// UTF-16 without a mark, and CR alone, are errors. Readers would skip such lines as noise or as comments.
+pub fn decoded(from: impl Read) -> impl BufRead {
+    let from = DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(from);
+    BufReader::with_capacity(CHUNK, Lines { from, is_at_start: true, is_after_cr: false, problem: None })
+}
+
+/// Removes each CR before an LF, and refuses text whose lines cannot be found.
+struct Lines<R> {
     from: R,
-    encoding: Option<Encoding>,
-    /// Bytes that are read but not decoded yet.
-    raw: Vec<u8>,
-    text: Vec<u8>,
-    consumed: usize,
+    is_at_start: bool,
     is_after_cr: bool,
+    /// It is reported once the bytes before it have been read.
+    problem: Option<&'static str>,
 }
 
-#[derive(Clone, Copy, Debug)]
-enum Encoding {
-    Utf8,
-    Utf16(fn([u8; 2]) -> u16),
-}
-
-impl Encoding {
-    /// The encoding of a stream that begins with these bytes, and the length of its mark.
-    fn of(begin: &[u8]) -> (Self, usize) {
-        match begin {
-            [0xff, 0xfe, ..] => (Self::Utf16(u16::from_le_bytes), 2),
-            [0xfe, 0xff, ..] => (Self::Utf16(u16::from_be_bytes), 2),
-            [1..0x80, 0, _, 0, ..] => (Self::Utf16(u16::from_le_bytes), 0),
-            [0, 1..0x80, 0, _, ..] => (Self::Utf16(u16::from_be_bytes), 0),
-            [0xef, 0xbb, 0xbf, ..] => (Self::Utf8, 3),
-            _ => (Self::Utf8, 0),
+impl<R> Lines<R> {
+    /// Edits the next bytes, and returns how many remain.
+    fn edit(&mut self, bytes: &mut [u8]) -> usize {
+        if std::mem::take(&mut self.is_at_start)
+            && matches!(bytes, [1..0x80, 0, _, 0, ..] | [0, 1..0x80, 0, _, ..])
+        {
+            self.problem = Some(UNMARKED);
+            return 0;
         }
-    }
-}
-
-impl<R: Read> Decoded<R> {
-    /// Decodes what a reader gives.
-    pub fn new(from: R) -> Self {
-        Self { from, encoding: None, raw: Vec::new(), text: Vec::new(), consumed: 0, is_after_cr: false }
-    }
-
-    /// Decodes the next chunk. Returns `false` at the end of the stream.
-    fn decode(&mut self) -> io::Result<bool> {
-        let has_more = self.from.by_ref().take(CHUNK as u64).read_to_end(&mut self.raw)? > 0;
-        let encoding = *self.encoding.get_or_insert_with(|| {
-            let (encoding, mark) = Encoding::of(&self.raw);
-            self.raw.drain(..mark);
-            encoding
-        });
-        self.text = match encoding {
-            Encoding::Utf8 => std::mem::take(&mut self.raw),
-            Encoding::Utf16(unit) => self.narrow(unit, has_more)?,
-        };
-        self.consumed = 0;
-        if self.is_after_cr || self.text.contains(&b'\r') {
-            self.text.retain_mut(|byte| {
-                let is_second_half =
-                    std::mem::replace(&mut self.is_after_cr, *byte == b'\r') && *byte == b'\n';
-                if self.is_after_cr {
-                    *byte = b'\n';
-                }
-                !is_second_half
-            });
+        if !self.is_after_cr && !bytes.contains(&b'\r') {
+            return bytes.len();
         }
-        Ok(has_more)
-    }
 
-    /// Converts the complete characters among the raw bytes from UTF-16.
-    fn narrow(&mut self, unit: fn([u8; 2]) -> u16, has_more: bool) -> io::Result<Vec<u8>> {
-        let mut units: Vec<u16> = self.raw.as_chunks().0.iter().copied().map(unit).collect();
-        units.pop_if(|last| (0xd800..0xdc00).contains(last));
-        self.raw.drain(..units.len() * 2);
-        let text = String::from_utf16(&units).ok().filter(|_| has_more || self.raw.is_empty());
-        let wrong = || {
-            io::Error::new(
-                io::ErrorKind::InvalidData,
-                "it begins as UTF-16, but the rest is not valid UTF-16",
-            )
-        };
-        text.map(String::into_bytes).ok_or_else(wrong)
+        let mut kept = 0;
+        for at in 0..bytes.len() {
+            if self.is_after_cr && !matches!(bytes[at], b'\r' | b'\n') {
+                self.problem = Some(LONE_CR);
+                break;
+            }
+            self.is_after_cr = bytes[at] == b'\r';
+            bytes[kept] = bytes[at];
+            kept += usize::from(!self.is_after_cr);
+        }
+        kept
     }
 }
 
-impl<R: Read> BufRead for Decoded<R> {
-    fn fill_buf(&mut self) -> io::Result<&[u8]> {
-        while self.consumed == self.text.len() && self.decode()? {}
-        Ok(&self.text[self.consumed..])
-    }
-
-    fn consume(&mut self, amount: usize) {
-        self.consumed += amount;
-    }
-}
-
-impl<R: Read> Read for Decoded<R> {
+impl<R: Read> Read for Lines<R> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
-        let read = self.fill_buf()?.read(into)?;
-        self.consume(read);
-        Ok(read)
+        loop {
+            if let Some(problem) = self.problem {
+                return Err(io::Error::new(io::ErrorKind::InvalidData, problem));
+            }
+
+            // A whole chunk shows how the text begins, and whether a short compressed log is cut off.
+            let count = io::copy(&mut self.from.by_ref().take(into.len() as u64), &mut &mut *into)? as usize;
+            let kept = self.edit(&mut into[..count]);
+            if kept > 0 || count == 0 {
+                return Ok(kept);
+            }
+        }
     }
 }
 
@@ -109,28 +75,31 @@ impl<R: Read> Read for Decoded<R> {
 mod tests {
     use super::*;
 
-    fn decoded(bytes: &[u8]) -> Option<String> {
-        io::read_to_string(Decoded::new(bytes)).ok()
+    /// The text, or the error.
+    fn read(bytes: &[u8]) -> String {
+        io::read_to_string(decoded(bytes)).unwrap_or_else(|error| error.to_string())
+    }
+
+    fn encodings(text: &str) -> [Vec<u8>; 3] {
+        let wide = |bytes: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(bytes).collect();
+        [wide(u16::to_le_bytes), wide(u16::to_be_bytes), text.into()]
     }
 
     #[test]
     fn characters_and_line_ends_may_cross_chunks() {
-        for before in (CHUNK / 2 - 8..CHUNK / 2).chain(CHUNK - 12..CHUNK) {
+        for before in CHUNK - 12..=CHUNK {
             let begin = "a".repeat(before);
-            let (text, plain) = (format!("{begin}\r\n😀\r\r\né\r"), format!("{begin}\n😀\n\né\n"));
-            for text in [format!("\u{feff}{text}"), text] {
-                let wide =
-                    |bytes: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(bytes).collect::<Vec<_>>();
-                for bytes in [wide(u16::to_le_bytes), wide(u16::to_be_bytes), text.clone().into_bytes()] {
-                    assert!(decoded(&bytes).as_ref() == Some(&plain), "after {before} characters");
-                }
+            for bytes in encodings(&format!("\u{feff}{begin}\r\n😀\r\r\né\r")) {
+                assert!(read(&bytes) == format!("{begin}\n😀\né"), "after {before} characters");
+            }
+            for bytes in encodings(&format!("\u{feff}{begin}\rb\n")) {
+                assert!(read(&bytes) == LONE_CR, "after {before} characters");
             }
         }
     }
 
     #[test]
-    fn half_a_character_of_utf_16_is_an_error() {
-        assert_eq!(decoded(b"\xff\xfea\0b"), None);
-        assert_eq!(decoded(b"\xff\xfea\0\x3d\xd8"), None);
+    fn utf_16_needs_its_mark() {
+        assert_eq!(encodings("ab\n").map(|bytes| read(&bytes)), [UNMARKED, UNMARKED, "ab\n"]);
     }
 }

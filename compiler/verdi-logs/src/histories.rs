@@ -23,7 +23,7 @@ pub use load::{file_of, load_machine};
 pub use render::{histories_exit, histories_json, histories_summary, history_text};
 pub use report::{Candidate, Counterexample, HistoryReport, HistoryVerdict, Lane, OrderedOperation};
 
-use crate::decoded::Decoded;
+use crate::decoded::decoded;
 use anyhow::{Context, anyhow};
 use readings::Readings;
 use std::fs::File;
@@ -201,7 +201,7 @@ fn read(path: &Path, meter: &Meter) -> Result<String, Failure> {
         return Err(too_large());
     }
     meter.reserve(size)?;
-    let (mut from, mut bytes) = (Decoded::new(file), Vec::with_capacity(size));
+    let (mut from, mut bytes) = (decoded(file), Vec::with_capacity(size));
     loop {
         let chunk = from.fill_buf().with_context(cannot)?;
         let (before, more) = (bytes.len(), chunk.len());

@@ -2,9 +2,9 @@
 
 use anyhow::{Context, bail};
 use std::fs::{self, File};
-use std::io::{ErrorKind, Read};
+use std::io::Read;
 use std::path::{Path, PathBuf};
-use verdi_logs::decoded::Decoded;
+use verdi_logs::decoded::decoded;
 use walkdir::{DirEntry, WalkDir};
 
 /// The most bytes of a trace from a pipe or a device, which may have no end.
@@ -90,15 +90,13 @@ pub(crate) fn read_trace(path: &Path) -> anyhow::Result<String> {
     let name = path.display();
     let limit = if path.is_file() { u64::MAX } else { STREAM_BYTES_MAX };
     let mut file = File::open(path).with_context(|| format!("cannot read `{name}`"))?.take(limit);
-    let mut text = String::new();
-    let read = Decoded::new(&mut file).read_to_string(&mut text);
+    let mut bytes = Vec::new();
+    let read = decoded(&mut file).read_to_end(&mut bytes);
     if file.limit() == 0 {
         bail!("`{name}` has not ended after {} MiB: write the trace to a file first", limit >> 20);
     }
-    match read {
-        Err(error) if error.kind() == ErrorKind::InvalidData => {
-            bail!("`{name}` is not text in UTF-8 or UTF-16: save it as UTF-8")
-        }
-        read => read.map(|_| text).with_context(|| format!("cannot read `{name}`")),
-    }
+
+    let text = String::from_utf8(bytes).ok();
+    let text = text.with_context(|| format!("`{name}` is not text in UTF-8 or UTF-16: save it as UTF-8"))?;
+    read.map(|_| text).with_context(|| format!("cannot read `{name}`"))
 }

@@ -7,7 +7,6 @@ use verdi_driver::trace::values::emitted::is_partly_unknown;
 use verdi_machine::{Event, NodeState, World};
 
 /// The next event in a node's log, and what is known about the node before it.
-#[derive(Debug)]
 pub(super) struct Cursor<'a> {
     pub(super) node: u32,
     log: Reader<'a>,

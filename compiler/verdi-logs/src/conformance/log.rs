@@ -1,6 +1,6 @@
 //! Reads the event log of a node of an emitted program. `verdi_runtime::events` defines its format.
 
-use crate::decoded::Decoded;
+use crate::decoded::decoded;
 use anyhow::{Context, bail, ensure};
 use serde_json::Value as Json;
 use std::fs::File;
@@ -44,11 +44,10 @@ pub(super) enum HandlerResult {
 }
 
 /// Reads the files of a log, the oldest first.
-#[derive(Debug)]
 pub(super) struct Reader<'a> {
     program: &'a Program,
     files: Vec<PathBuf>,
-    open: Option<(String, Decoded<File>)>,
+    open: Option<(String, Box<dyn BufRead>)>,
     next_file: usize,
     line: u64,
     text: Vec<u8>,
@@ -154,7 +153,7 @@ impl<'a> Reader<'a> {
                 "`{name}` is not a regular file: a log is read twice, so save it to a file first"
             );
             let file = File::open(path).with_context(cannot)?;
-            self.open = Some((name, Decoded::new(file)));
+            self.open = Some((name, Box::new(decoded(file))));
             (self.next_file, self.line) = (self.next_file + 1, 0);
         }
     }
@@ -168,7 +167,7 @@ pub fn is_emitted_log(path: &Path) -> bool {
     let first_line = || {
         let file = path.is_file().then(|| File::open(path).ok())??;
         let mut line = Vec::new();
-        Decoded::new(file).read_until(b'\n', &mut line).ok().map(|_| line)
+        decoded(file).read_until(b'\n', &mut line).ok().map(|_| line)
     };
     let is_event =
         |json: Json| json["n"].is_u64() && (json["outputs"].is_array() || json["fault"].is_string());

@@ -323,8 +323,6 @@ fn encodings_and_line_ends_are_detected() {
         for saved in [
             text.trim_end().as_bytes().to_vec(),
             text.replace('\n', "\r\n").into_bytes(),
-            text.replace('\n', "\r").into_bytes(),
-            text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
             format!("\u{feff}{text}\n\n").into_bytes(),
             wide(text, u16::to_le_bytes),
             wide(text, u16::to_be_bytes),

@@ -122,7 +122,6 @@ fn logs_are_read_as_editors_and_shells_save_them() {
     let text = std::fs::read_to_string(format!("../../{FIRST}")).expect("the log is there");
     let marked = format!("\u{feff}{text}");
     for saved in [
-        text.replace('\n', "\r").into_bytes(),
         text.replace('\n', "\r\n\r\n").into_bytes(),
         text.replace('\n', "").into_bytes(),
         text.replace('\n', "\n\u{feff}").into_bytes(),

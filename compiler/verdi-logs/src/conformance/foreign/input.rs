@@ -1,6 +1,6 @@
 //! Reads the lines of a log as people have them: compressed, coloured, in any encoding, or cut off.
 
-use crate::decoded::Decoded;
+use crate::decoded::decoded;
 use anyhow::Context;
 use flate2::read::MultiGzDecoder;
 use std::cell::Cell;
@@ -17,7 +17,7 @@ const ESCAPE: char = '\x1b';
 pub(super) struct LogFile {
     /// What reports call it.
     pub(super) name: String,
-    input: Decoded<UntilCut>,
+    input: Box<dyn BufRead>,
     /// The number of lines that have been read.
     pub(super) count: u64,
     /// Whether its compressed data has ended too early.
@@ -59,7 +59,7 @@ impl LogFile {
         let plain: Box<dyn Read> =
             if is_compressed { Box::new(MultiGzDecoder::new(whole)) } else { Box::new(whole) };
         let is_cut = Rc::default();
-        let input = Decoded::new(UntilCut { input: plain, is_cut: Rc::clone(&is_cut) });
+        let input = Box::new(decoded(UntilCut { input: plain, is_cut: Rc::clone(&is_cut) }));
         Ok(Self { name, input, count: 0, is_cut, bytes: Vec::new() })
     }
 

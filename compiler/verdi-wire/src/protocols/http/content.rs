@@ -2,6 +2,7 @@
 
 use super::head::Headers;
 use crate::protocols::text_of;
+use encoding_rs::{Encoding, UTF_8};
 use flate2::bufread::{DeflateDecoder, MultiGzDecoder, ZlibDecoder};
 use ruzstd::decoding::StreamingDecoder;
 use std::io::Read;
@@ -30,7 +31,7 @@ pub(super) fn text(headers: &Headers, mut content: Vec<u8>) -> Option<String> {
     let kind = headers.get("content-type").unwrap_or_default().to_lowercase();
     let charset = kind.split(';').find_map(|parameter| parameter.trim().strip_prefix("charset="));
     let text = decode(charset.unwrap_or_default().trim_matches('"'), &content);
-    Some(text.map_or_else(|| text_of(&content), |text| text.trim_start_matches('\u{feff}').to_owned()))
+    Some(text.unwrap_or_else(|| text_of(&content)))
 }
 
 fn decompress(coding: &str, bytes: &[u8]) -> Option<Vec<u8>> {
@@ -67,25 +68,24 @@ fn append(mut content: Vec<u8>, decoder: impl Read) -> Option<Vec<u8>> {
     Some(content)
 }
 
+/// The text without its byte-order mark. `None` if the bytes are not text in the charset.
 fn decode(charset: &str, bytes: &[u8]) -> Option<String> {
-    match (charset, str::from_utf8(bytes)) {
-        ("utf-16", _) if bytes.starts_with(b"\xff\xfe") => utf_16(bytes, u16::from_le_bytes),
-        ("utf-16le", _) => utf_16(bytes, u16::from_le_bytes),
-        ("utf-16" | "utf-16be", _) => utf_16(bytes, u16::from_be_bytes),
-        // UTF-8 under another label is common, and other text is hardly ever valid UTF-8.
-        (_, Ok(text)) => Some(text.to_owned()),
-        ("iso-8859-1" | "latin1" | "latin-1", _) => Some(bytes.iter().copied().map(char::from).collect()),
-        // The limit has cut a character in two.
-        (_, Err(error)) if bytes.len() == CONTENT_MAX && error.error_len().is_none() => {
-            Some(text_of(&bytes[..error.valid_up_to()]))
-        }
-        _ => None,
-    }
-}
+    // Browsers do not know Python's label, and disagree with RFC 2781 about the order of bytes.
+    let label = match charset {
+        "latin-1" => "latin1",
+        "utf-16" => "utf-16be",
+        other => other,
+    };
 
-fn utf_16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Option<String> {
-    let (pairs, []) = bytes.as_chunks::<2>() else { return None };
-    char::decode_utf16(pairs.iter().copied().map(unit)).collect::<Result<String, _>>().ok()
+    // UTF-8 under another label is common, and other text is hardly ever valid UTF-8.
+    let declared = Encoding::for_label_no_replacement(label.as_bytes())
+        .filter(|encoding| !encoding.is_ascii_compatible() || str::from_utf8(bytes).is_err());
+    let (text, _, has_errors) = declared.unwrap_or(UTF_8).decode(bytes);
+
+    // The limit may have cut a character in two.
+    let whole =
+        text.strip_suffix('\u{fffd}').filter(|rest| bytes.len() == CONTENT_MAX && !rest.contains('\u{fffd}'));
+    if has_errors { whole.map(str::to_owned) } else { Some(text.into_owned()) }
 }
 
 #[cfg(test)]
@@ -137,7 +137,10 @@ mod tests {
 
     #[test]
     fn a_charset_is_decoded() {
-        let cases: [(&str, &[u8]); 5] = [
+        let cases: [(&str, &[u8]); 8] = [
+            ("latin-1", b"\xe9"),
+            ("windows-1250", b"\xe9"),
+            ("utf-16", b"\0\xe9"),
             ("ISO-8859-1", b"\xe9"),
             ("ISO-8859-1", b"\xc3\xa9"),
             ("utf-8", b"\xef\xbb\xbf\xc3\xa9"),

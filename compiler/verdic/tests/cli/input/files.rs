@@ -63,6 +63,36 @@ fn line_ends_and_marks_change_nothing() {
 }
 
 #[test]
+fn files_whose_lines_cannot_be_found_are_refused_with_the_cause() {
+    let folder = Folder::new();
+    let door = folder.file("door.verdi", DOOR);
+    let counter = folder.file(
+        "counter.verdi",
+        "system Counter { node Server { input Add(n: int); on input Add(n) when n > 0 {} } }
+         program \"counter\" for Counter { node Server is log { input Add(n) = \"... add {n}\" } }",
+    );
+    let events = std::fs::read_to_string("../../tests/data/events/server.jsonl").expect("the log is there");
+
+    // Read as one line, the history would be a comment, and the log would have only its last input.
+    let readers: [(&[&str], &str); 4] = [
+        (&["history", "--as", "Register"], "; a comment\n{:process 0, :type :invoke, :f :read}\n"),
+        (&["trace", "check", &counter], "add 0\nadd 1\n"),
+        (&["trace", "check", "examples/lock_server.verdi", "--system", "LockServ(clients: 2)"], &events),
+        (&["check", &door, "--replay"], "{\n}\n"),
+    ];
+    for (command, text) in readers {
+        let unmarked: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        let with_cr = text.replace('\n', "\r").into_bytes();
+        for (bytes, cause) in
+            [(unmarked, "UTF-16 without a byte-order mark"), (with_cr, "a CR that no LF follows")]
+        {
+            let ended = verdic(&[command, &[&folder.file("saved", bytes)]].concat());
+            assert!(ended.code == 2 && ended.err.contains(cause), "{command:?}: {}{}", ended.out, ended.err);
+        }
+    }
+}
+
+#[test]
 fn traces_are_read_with_a_byte_order_mark() {
     let folder = Folder::new();
     let (file, trace) = (folder.file("door.verdi", DOOR), folder.path("trace.json"));

@@ -22,7 +22,6 @@ pub(super) enum Form {
     /// Keys are ints, and an empty string is `nil`.
     IntKeysAndNil,
     Drains,
-    CarriageReturns,
     NoBreakSpaces,
     /// The entries of one process after the other, with their times.
     JoinedWithTimes,
@@ -34,7 +33,7 @@ pub(super) enum Form {
 }
 
 impl Form {
-    pub(super) const ALL: [Self; 15] = [
+    pub(super) const ALL: [Self; 14] = [
         Self::Plain,
         Self::Deployed,
         Self::PairedKeys,
@@ -44,7 +43,6 @@ impl Form {
         Self::Doubles,
         Self::IntKeysAndNil,
         Self::Drains,
-        Self::CarriageReturns,
         Self::NoBreakSpaces,
         Self::JoinedWithTimes,
         Self::JoinedWithIndexes,
@@ -100,7 +98,6 @@ pub(super) fn write(random: &mut Random, machine: Machine, form: Form, history: 
         }),
     };
     let text = match form {
-        Form::CarriageReturns => text.replace('\n', "\r"),
         Form::NoBreakSpaces if !text.contains("\"type\"") => text.replace([' ', '\t'], "\u{a0}"),
         _ if random.below(3) == 0 => text.replace('\n', "\r\n"),
         _ => text,
