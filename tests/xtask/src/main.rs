@@ -22,7 +22,7 @@ enum Task {
     Test(suites::selected::Options),
     /// Run the long suite, except for the jobs that have already passed on this tree
     Long,
-    /// Run the tests on new seeds, until one fails or you stop it
+    /// Run all mutants, and then the tests on new seeds until one fails or you stop it
     Soak(suites::soak::Options),
     /// Show that the tests catch each planted mistake
     Mutants {

@@ -3,6 +3,7 @@
 //! All mistakes are built into one copy of the project, and a variable says which of them is made (R. Untch,
 //! A. Offutt and M. Harrold, "Mutation Analysis Using Mutant Schemata", 1993).
 
+mod caught;
 mod copy;
 
 use std::path::{Path, PathBuf};
@@ -11,6 +12,7 @@ use anyhow::{Context, Result, bail, ensure};
 use verdi_sample::SHARDS;
 
 use crate::repository::read;
+pub(crate) use caught::Caught;
 pub(crate) use copy::plant;
 
 /// The variable with the number of the mistake to make.
@@ -32,10 +34,12 @@ pub(crate) struct Mutant {
     pub(crate) guard: String,
     /// The shard in which the guard does so.
     pub(crate) shard: u64,
-    /// A piece of the file.
-    original: String,
-    /// The piece with a switch between the right expression and the wrong one.
-    switched: String,
+    /// A piece of the file, in three parts.
+    before: String,
+    right: String,
+    after: String,
+    /// The expression that replaces `right`.
+    wrong: String,
 }
 
 pub(crate) fn load() -> Result<Vec<Mutant>> {
@@ -79,24 +83,32 @@ impl Mutant {
         };
         ensure!((1..=SHARDS).contains(&shard), "the shards are 1 to {SHARDS}");
 
-        let switch = format!("(if *crate::MUTANT == Some({number}) {{ {wrong} }} else {{ {right} }})");
         Ok(Self {
             number,
             description: description.to_owned(),
             file: file.to_owned(),
             guard: guard.to_owned(),
             shard,
-            original: [before, right, after].concat(),
-            switched: [before, &switch, after].concat(),
+            before: before.to_owned(),
+            right: right.to_owned(),
+            after: after.to_owned(),
+            wrong: wrong.to_owned(),
         })
     }
 
-    /// The source of the mutant's file, with the switch in it.
+    fn crate_folder(&self) -> PathBuf {
+        self.file.iter().take(2).collect()
+    }
+
+    /// The source of the mutant's file, with a switch between the right expression and the wrong one.
     fn apply(&self, source: &str) -> Result<String> {
-        let Self { file, original, switched, .. } = self;
-        let count = source.matches(original).count();
+        let Self { number, file, before, right, after, wrong, .. } = self;
+        let original = format!("{before}{right}{after}");
+        let count = source.matches(&original).count();
         ensure!(count == 1, "{} has this piece {count} times instead of once: {original}", file.display());
-        Ok(source.replace(original, switched))
+
+        let switch = format!("(if *crate::MUTANT == Some({number}) {{ {wrong} }} else {{ {right} }})");
+        Ok(source.replace(&original, &format!("{before}{switch}{after}")))
     }
 }
 

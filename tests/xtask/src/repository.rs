@@ -1,5 +1,6 @@
 //! The files of the repository, as Git sees them.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::SystemTime;
@@ -59,6 +60,16 @@ pub(crate) fn tree_hash() -> Result<String> {
     git(&["read-tree", "HEAD"])?;
     git(&["add", "--all"])?;
     Ok(git(&["write-tree"])?.trim().to_owned())
+}
+
+/// Files, with the hashes of their contents.
+pub(crate) type Tree = BTreeMap<PathBuf, String>;
+
+/// The files of the tree with this hash.
+pub(crate) fn tree(hash: &str) -> Result<Tree> {
+    let listed = git(&["ls-tree", "-r", "-z", hash])?;
+    let entries = listed.split_terminator('\0').filter_map(|entry| entry.split_once('\t'));
+    Ok(entries.map(|(content, path)| (path.into(), content.to_owned())).collect())
 }
 
 /// Files, with the times at which they were last changed.

@@ -133,6 +133,16 @@ impl Runner {
         *self.seconds_by_module.entry(job.module.clone()).or_default() += pass.processor_seconds;
     }
 
+    pub(crate) fn has_passed(&self, job: &Job) -> bool {
+        self.journal.get(&job.name).is_some()
+    }
+
+    /// The processor time of the jobs that have passed, including those that the journal has spared.
+    pub(crate) fn processor_seconds(&self) -> f64 {
+        // A sum of no numbers is negative zero.
+        self.seconds_by_module.values().sum::<f64>().abs()
+    }
+
     /// Whether a job has passed, and its test has taken a shard.
     pub(crate) fn is_sharded(&self, job: &Job) -> bool {
         self.journal.get(&job.name).is_some_and(|pass| pass.is_sharded)
@@ -142,10 +152,10 @@ impl Runner {
     pub(crate) fn finish(self) -> Result<()> {
         ensure!(!self.seen.is_empty(), "nothing matches the selection");
 
-        let total: f64 = self.seconds_by_module.values().sum();
+        let total = self.processor_seconds();
         let mut modules = Vec::from_iter(self.seconds_by_module);
         modules.sort_by(|a, b| b.1.total_cmp(&a.1));
-        println!("\nThe most expensive modules, of {:.0} processor seconds:", total.abs());
+        println!("\nThe most expensive modules, of {total:.0} processor seconds:");
         for (module, seconds) in modules.iter().take(MODULES_SHOWN) {
             println!("{seconds:8.1} s  {module}");
         }

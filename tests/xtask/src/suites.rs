@@ -1,5 +1,6 @@
 //! The jobs of each command.
 
+mod costs;
 pub(crate) mod long;
 pub(crate) mod mutants;
 pub(crate) mod selected;

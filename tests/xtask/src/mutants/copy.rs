@@ -56,7 +56,7 @@ pub(super) fn mutated_sources(mutants: &[Mutant]) -> Result<BTreeMap<PathBuf, St
     for mutant in mutants {
         let source = sources.remove(&mutant.file).map_or_else(|| read(&mutant.file), Ok)?;
         sources.insert(mutant.file.clone(), mutant.apply(&source)?);
-        crate_roots.insert(PathBuf::from_iter(mutant.file.iter().take(2)).join("src/lib.rs"));
+        crate_roots.insert(mutant.crate_folder().join("src/lib.rs"));
     }
 
     for file in crate_roots {

@@ -6,9 +6,10 @@ use std::fs::{self, File};
 use anyhow::{Context, Result};
 use verdi_sample::SHARDS;
 
+use super::costs::Costs;
 use crate::catalog::{self, Test, Tier, Tool};
-use crate::mutants;
-use crate::repository::{Snapshot, files, root, tree_hash};
+use crate::mutants::{self, Caught, Mutant};
+use crate::repository::{Snapshot, Tree, files, root, tree, tree_hash};
 use crate::runner::{Job, Journal, MissingTool, Runner};
 
 /// CI's tests in these modules take no shards, and spend their time in other programs than `verdic`.
@@ -21,14 +22,18 @@ pub(crate) fn run() -> Result<()> {
     lock.try_lock().context("the long suite is already running")?;
 
     let sources = Snapshot::of(files()?);
-    let tree = tree_hash()?;
+    let hash = tree_hash()?;
     let mutants = mutants::load()?;
-    let release = catalog::build(root(), "release", &[])?;
-    let checked = super::mutants::build(&mutants)?;
-    let mutant_jobs = super::mutants::jobs(&mutants, &checked)?;
+    let caught = Caught::open(folder.join("mutants"))?;
+    let journal = Journal::open(&folder.join(&hash))?.valid_for(sources);
+    println!("{} jobs have already passed on the tree {hash}", journal.len());
 
-    let journal = Journal::open(&folder.join(&tree))?.valid_for(sources);
-    println!("{} jobs have already passed on the tree {tree}", journal.len());
+    let mut runner = Runner::new(MissingTool::Fail, journal);
+    let mut costs = Costs::default();
+    let release =
+        costs.measure("the release build", &mut runner, |_| catalog::build(root(), "release", &[]))?;
+    let checked =
+        costs.measure("the build with mutants", &mut runner, |_| super::mutants::build(&mutants))?;
 
     // CI has the first shard of its tests on the release build, so here that shard has overflow checks.
     let is_repeated = |test: &&Test| !NOT_REPEATED.iter().any(|module| test.id().starts_with(module));
@@ -36,11 +41,35 @@ pub(crate) fn run() -> Result<()> {
     let long = Vec::from_iter(release.iter().filter(|test| test.label.tier == Tier::Long));
 
     // A fix empties the journal, so the jobs that CI never runs come first.
-    let mut runner = Runner::new(MissingTool::Fail, journal);
-    runner.run(commands()?.into_iter().chain(mutant_jobs))?;
-    run_all_shards(&mut runner, &long, &release)?;
-    run_all_shards(&mut runner, &of_ci, &release)?;
+    costs.measure("commands", &mut runner, |runner| runner.run(commands()?))?;
+    costs.measure("mutants", &mut runner, |runner| {
+        run_changed(runner, mutants, &checked, caught, &tree(&hash)?)
+    })?;
+    costs.measure("long tests", &mut runner, |runner| run_all_shards(runner, &long, &release))?;
+    costs.measure("all shards of CI's tests", &mut runner, |runner| {
+        run_all_shards(runner, &of_ci, &release)
+    })?;
+
+    costs.print();
     runner.finish()
+}
+
+/// Runs the mutants whose crates or guards have changed since they were last caught.
+fn run_changed(
+    runner: &mut Runner,
+    mut mutants: Vec<Mutant>,
+    tests: &[Test],
+    mut caught: Caught,
+    tree: &Tree,
+) -> Result<()> {
+    let count = mutants.len();
+    mutants.retain(|mutant| !caught.has(mutant, tree));
+    println!("{} of {count} mutants have already been caught with this code", count - mutants.len());
+
+    for mutant in super::mutants::run_selected(runner, &mutants, tests)? {
+        caught.add(mutant, tree)?;
+    }
+    Ok(())
 }
 
 /// Runs the first shard of some tests, and then their other shards on the release build.

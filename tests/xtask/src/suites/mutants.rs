@@ -14,7 +14,7 @@ pub(crate) fn run(filter: &str) -> Result<()> {
     });
 
     let mut runner = Runner::new(MissingTool::Fail, Journal::default());
-    runner.run(jobs(&mutants, &tests)?)?;
+    run_selected(&mut runner, &mutants, &tests)?;
     runner.finish()
 }
 
@@ -23,14 +23,22 @@ pub(super) fn build(mutants: &[Mutant]) -> Result<Vec<Test>> {
     catalog::build(&mutants::plant(mutants)?, "checked", &[])
 }
 
-/// Each guard has to pass without its mistake, and to fail with it.
-pub(super) fn jobs(mutants: &[Mutant], tests: &[Test]) -> Result<Vec<Job>> {
-    let mut jobs = Vec::new();
-    for mutant in mutants {
+/// Runs some mutants, and returns those that were caught.
+pub(super) fn run_selected<'m>(
+    runner: &mut Runner,
+    mutants: &'m [Mutant],
+    tests: &[Test],
+) -> Result<Vec<&'m Mutant>> {
+    let guard_of = |mutant: &Mutant| {
         let guard = tests.iter().find(|test| test.id() == mutant.guard);
-        let guard =
-            guard.with_context(|| format!("{}: there is no test {}", mutant.description, mutant.guard))?;
-        jobs.extend([Job::test(guard, mutant.shard), Job::mutant(mutant, guard)]);
-    }
-    Ok(jobs)
+        guard.with_context(|| format!("{}: there is no test {}", mutant.description, mutant.guard))
+    };
+    let guards: Vec<&Test> = mutants.iter().map(guard_of).collect::<Result<_>>()?;
+
+    // Each guard has to pass without its mistake, and to fail with it.
+    let jobs = |at: usize| [Job::test(guards[at], mutants[at].shard), Job::mutant(&mutants[at], guards[at])];
+    runner.run((0..mutants.len()).flat_map(jobs))?;
+
+    let caught = (0..mutants.len()).filter(|at| jobs(*at).iter().all(|job| runner.has_passed(job)));
+    Ok(caught.map(|at| &mutants[at]).collect())
 }

@@ -12,15 +12,20 @@ use crate::runner::{Job, Journal, MissingTool, Runner};
 
 #[derive(Args)]
 pub(crate) struct Options {
-    /// Only the tests whose names contain this text
+    /// Only the tests whose names contain this text, and no mutants
     filter: Option<String>,
     /// The first round (default: the number of minutes since 1970, so that each run has new seeds)
     #[arg(long)]
     round: Option<u32>,
 }
 
-/// The first round has the tests of all tiers. Later rounds have the tests that take shards.
+/// All mutants come first, because the long suite repeats only some. The first round has the tests of all
+/// tiers. Later rounds have the tests that take shards.
 pub(crate) fn run(options: &Options) -> Result<()> {
+    if options.filter.is_none() {
+        super::mutants::run("")?;
+    }
+
     let mut tests = catalog::build(root(), "release", &[])?;
     tests.retain(|test| options.filter.iter().all(|filter| test.id().contains(filter)));
 
