@@ -1,4 +1,4 @@
-//! One test for each program of `examples` and `tests/suite`, named by its path.
+//! One test for each program of `examples`, `tests/suite` and `tests/transcripts`, named by its path.
 //!
 //! A new file is found by itself, and must have the verdicts that it states. [`test_program`] lists the
 //! folders with other rules.
@@ -10,6 +10,7 @@ mod common;
 
 mod errors;
 mod expectations;
+mod transcripts;
 mod verdicts;
 
 use std::process::ExitCode;
@@ -32,7 +33,7 @@ fn main() -> ExitCode {
         trial("the_buggy_raft_differs_only_by_its_bug", the_buggy_raft_differs_only_by_its_bug),
         trial("every_difference_is_described", expectations::every_difference_is_described),
     ];
-    for path in ["examples", "tests/suite"].into_iter().flat_map(programs) {
+    for path in ["examples", "tests/suite", "tests/transcripts"].into_iter().flat_map(programs) {
         let name = path.clone();
         trials.push(trial(&name, move || test_program(&path)));
     }
@@ -51,6 +52,7 @@ fn trial(name: &str, test: impl FnOnce() + Send + 'static) -> Trial {
 fn test_program(path: &str) {
     let parts: Vec<&str> = path.split('/').collect();
     match parts[..] {
+        ["tests", "transcripts", ..] => transcripts::assert_transcript(path),
         ["tests", "suite", "errors", subject, _] => errors::assert_stated(path, subject),
         ["tests", "suite", "large", ..] => verdicts::assert_well_typed(path),
         _ if SLOW_PROGRAMS.contains(&path) => verdicts::assert_well_typed(path),
