@@ -85,6 +85,8 @@ fn sources() -> Vec<Source> {
     let has_wait = |text: &str| ["await", "sleep", "yield", "spawn"].iter().any(|word| text.contains(word));
     let files = ["examples", "stdlib", "tests", "compiler/bench"].into_iter().flat_map(programs);
     let files = files.filter(|path| !shown(path).starts_with("tests/suite/errors"));
+    // Many of these programs have errors, or need the flags of their commands to end.
+    let files = files.filter(|path| !shown(path).starts_with("tests/transcripts"));
     // No full search ends on most of these programs.
     let files = files.filter(|path| !shown(path).starts_with("tests/suite/endless"));
     let files = files.filter(|path| !shown(path).starts_with("tests/suite/zones/durations"));

@@ -79,6 +79,8 @@ fn timed_files() -> Vec<PathBuf> {
     files.retain(|path| {
         !shown(path).starts_with("tests/suite/errors") && !path.ends_with("zones/obstacles.verdi")
     });
+    // Many of these programs have errors, or need the flags of their commands to end.
+    files.retain(|path| !shown(path).starts_with("tests/transcripts"));
     files.retain(|path| {
         read_to_string(path)
             .unwrap()
