@@ -42,12 +42,12 @@ const TESTED_ELSEWHERE: &[(Code, &str)] = &[
     // Variants of a network.
     (codes::V0532, "compiler/verdic/tests/cli/input/halting.rs"),
     // Passes that say little, each beside its correction.
-    (codes::V0424, "compiler/verdic/tests/cli/check/reports/passes/settled.rs"),
+    (codes::V0424, "tests/transcripts/settled/misplaced.verdi"),
     (codes::V0738, "compiler/verdic/tests/cli/check/reports/passes/witnesses.rs"),
     (codes::V0739, "compiler/verdic/tests/cli/check/reports/passes/witnesses.rs"),
-    (codes::V0750, "compiler/verdic/tests/cli/check/reports/passes/threads.rs"),
-    (codes::V0751, "compiler/verdic/tests/cli/check/reports/passes/threads.rs"),
-    (codes::V0755, "compiler/verdic/tests/cli/check/reports/passes/services.rs"),
+    (codes::V0750, "tests/transcripts/threads/crashed_loop.verdi"),
+    (codes::V0751, "tests/transcripts/threads/hotel.verdi"),
+    (codes::V0755, "tests/transcripts/services/lock_order.verdi"),
     // Emission.
     (codes::V0767, "compiler/verdic/tests/cli/check/reports/passes/services.rs"),
     (codes::V0760, "compiler/verdic/tests/cli/input/codes.rs"),

@@ -27,4 +27,4 @@ mod worker;
 
 #[cfg(unix)]
 use common::interrupt;
-use common::{COUNTER, Ended, Folder, counter, verdic, verdic_with};
+use common::{Ended, Folder, counter, verdic, verdic_with};

@@ -1,9 +1,7 @@
-//! What the reports of `verdic check` say.
+//! What `tests/transcripts` cannot test of reports: files, JSON, and comparisons between runs.
 
 mod advice;
 mod coverage;
-mod endless_procs;
-mod evidence;
 mod layer;
 mod literals;
 mod long_runs;

@@ -23,18 +23,6 @@ fn a_written_trace_can_be_replayed() {
 }
 
 #[test]
-fn the_operations_of_a_counterexample_include_those_of_its_test() {
-    let file = "tests/suite/lang/linearizable_after_test.verdi";
-    let ended = verdic(&["check", file, "--check", "it has to see the write"]);
-    for operation in [
-        "caller 0, in the test: Write(value: 1) at Front, answered Written",
-        "caller 0, from the test to step 2: Read at Front, answered Value(value: 0)",
-    ] {
-        assert!(ended.out.contains(operation), "{}{}", ended.out, ended.err);
-    }
-}
-
-#[test]
 fn a_trace_with_waits_has_no_names_of_the_compiler_and_can_be_replayed() {
     let folder = Folder::new();
     let file = folder.file(

@@ -20,20 +20,11 @@ check "a few" Counter {
 "#;
 
 #[test]
-fn the_report_shows_the_source() {
+fn colours_are_used_on_request() {
     let folder = Folder::new();
     let file = folder.file("a.verdi", IDLE);
-    let ended = verdic(&["check", &file, "--coverage"]);
-    assert_eq!(ended.code, 0, "warnings change no exit code: {}", ended.err);
-    assert!(ended.out.contains("never │  7     on input Down when n > 9"), "{}", ended.out);
-    assert!(ended.out.contains("handlers   1 of 2 ran"), "{}", ended.out);
-    assert!(!ended.out.contains('\u{1b}'), "colours without a terminal");
     let painted = verdic(&["check", &file, "--coverage", "--color", "always"]);
     assert!(painted.out.contains("\u{1b}[1;31mnever"), "{}", painted.out);
-    let narrow = verdic(&["check", &file, "--coverage", "--width", "40", "--ascii"]);
-    let text = narrow.out.split("coverage\n").nth(1).expect("it is there");
-    let is_unbroken = |line: &str| line.contains("to repeat:") || line == file;
-    assert!(text.lines().all(|line| is_unbroken(line) || line.len() <= 40), "{text}");
 }
 
 #[test]

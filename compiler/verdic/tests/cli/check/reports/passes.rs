@@ -1,10 +1,8 @@
 //! A pass says what it has not tested, and claims nothing behind an error.
 
-mod deadlocks;
 mod errors;
 mod services;
 mod settled;
-mod threads;
 mod time;
 mod witnesses;
 

@@ -59,29 +59,6 @@ fn a_refinement_changes_no_verdict() {
 }
 
 #[test]
-fn a_claim_is_about_the_property_of_every_layer() {
-    let pair = "system Pair {
-  message Ping
-  node A {
-    input Go
-    state gone: int = 0
-    on input Go when gone < 1 { gone := 1; send Ping to B }
-  }
-  node B { on message Ping {} }
-  invariant sent_is_given: A.gone == 0
-}
-";
-    for (claims, code) in [("", 1), ("\n  holds sent_is_given", 1), ("\n  violates sent_is_given", 0)] {
-        let program = format!("{pair}check \"c\" seq_num(Pair) {{\n  under async{claims}\n}}\n");
-        let (ended, found) = verdicts(&program, &[]);
-        assert_eq!(ended, code, "{found:?}");
-        for row in ["c: exhaustive sent_is_given", "c: violated inner.sent_is_given"] {
-            assert!(found.iter().any(|found| found == row), "{claims}: {found:?}");
-        }
-    }
-}
-
-#[test]
 fn without_an_initial_world_nothing_is_decided() {
     let program = |claim: &str| {
         format!(
@@ -205,94 +182,6 @@ check \"c\" S {{
             );
         }
     }
-}
-
-#[test]
-fn the_report_states_that_a_verdict_depends_on_fair_inputs() {
-    let folder = Folder::new();
-    let program = |left: &str| {
-        format!(
-            "system S {{
-  message Echo
-  node Honest {{
-    state done: bool = false
-    on message Echo {{ done := true }}
-  }}
-  node Traitor {{
-    input Lie
-    state lied: bool = false
-    on input Lie {{ lied := true; send Echo to Honest }}
-  }}
-  liveness ends: {left}Honest.done
-}}
-check \"c\" S {{
-  under async
-  bound input <= 1
-  holds ends
-}}
-"
-        )
-    };
-    for (left, rests) in [("eventually ", true), ("Traitor.lied ~> ", false)] {
-        let ended = verdic(&["check", &folder.file("s.verdi", program(left))]);
-        assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
-        assert_eq!(ended.out.contains("sending input(Traitor, Lie)"), rests, "{left}: {}", ended.out);
-    }
-}
-
-#[test]
-fn the_report_distinguishes_fair_firings_from_handlers_that_run() {
-    let folder = Folder::new();
-    let lock = "network strong {
-  packets: bag
-  strong fair rule input(n in nodes, i in inputs(n)) { input i at n }
-}
-system Lock {
-  node Memory {
-    input Take(who: int) | Give
-    state holder: int = -1
-    state had: Set<int> = set[]
-    on input Take(p) when holder == -1 { holder := p; had.insert(p) }
-    on input Give { holder := -1 }
-  }
-  liveness served(p in [0, 1]): eventually p in Memory.had
-}
-check \"c\" Lock {
-  under strong
-  domain Take.who = [0, 1]
-  violates served
-}
-";
-    let ended = verdic(&["check", &folder.file("lock.verdi", lock)]);
-    assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
-    let out = ended.out.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(out.contains("fairness guarantees that a rule fires, not that a handler runs"), "{}", ended.out);
-}
-
-#[test]
-fn a_quoted_formula_loses_its_comments_and_keeps_its_strings() {
-    let folder = Folder::new();
-    let program = "system S {
-      node A { state name: string = \"\"; state done: bool = false }
-      liveness named: eventually (A.done // or else
-        || A.name == \"a  // b\")
-    }
-    check \"c\" S { under async; holds named }";
-    let ended = verdic(&["check", &folder.file("names.verdi", program), "--json"]);
-    assert!(ended.out.contains(r#"A.done || A.name == \"a  // b\""#), "{}{}", ended.out, ended.err);
-}
-
-#[test]
-fn packets_in_flight_are_listed_in_the_order_of_their_queue() {
-    let folder = Folder::new();
-    let program = "system S {
-      message M | N
-      node A { on start { for m in [M, M, N, M] { send m to self } }; on message _ { } }
-      invariant quiet: packets.len() == 0
-    }
-    check \"c\" S { under sync }";
-    let ended = verdic(&["check", &folder.file("queue.verdi", program)]);
-    assert!(ended.out.contains("2 × M  A → A; N  A → A; M  A → A"), "{}{}", ended.out, ended.err);
 }
 
 #[test]

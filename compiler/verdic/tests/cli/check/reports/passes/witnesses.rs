@@ -43,22 +43,6 @@ fn office(claim: &str) -> String {
 }
 
 #[test]
-fn no_warning_names_a_handler_that_the_compiler_has_added() {
-    let text = "use std.transformers.{logged}
-    system Alarm {
-      node Main {
-        state rings: int = 0
-        timer bell after 1s
-        on start { start bell }
-        on timeout bell { rings += 1 }
-      }
-      invariant once: Main.rings <= 1
-    }
-    check \"alarm\" logged(Alarm) { under timed }";
-    check(text, &[]).assert_passes_with(&[]);
-}
-
-#[test]
 fn the_left_side_of_an_implication_must_be_true_after_a_change() {
     assert_warnings(&office("invariant i: Archive.filed > 5 ==> Clerk.letters == 7"), &["V0730"]);
     assert_warnings(&office("invariant i: Archive.filed == 2 ==> Clerk.letters == 2"), &[]);
@@ -196,18 +180,4 @@ fn each_claim_needs_its_own_witness_in_a_shared_function() {
     check \"signs\" Shop { under async; bound input <= 1 }";
     assert_warnings(text, &["V0731"]);
     assert_warnings(&text.replace("sales.push(1)", "sales.push(1); refunds.push(-1)"), &[]);
-}
-
-#[test]
-fn a_constraint_that_is_false_at_the_start_gives_no_pass() {
-    let text = "system Counter {
-      node Cell { input Add; state count: int = 0; on start { START }; on input Add { count += 1 } }
-      invariant is_small: Cell.count < 5
-    }
-    check \"counter\" Counter { under async; bound input <= 1; constraint Cell.count > 1 }";
-    for start in ["", "choose first in [0, 1]; count := first"] {
-        check(&text.replace("START", start), &[]).assert_gives(&["inconclusive"], "nothing was explored");
-    }
-    let some = text.replace("START", "choose first in [0, 2]; count := first");
-    assert_eq!(check(&some, &[]).verdicts(), ["bounded"]);
 }
