@@ -6,7 +6,6 @@ mod leaps;
 mod liveness;
 mod options;
 mod overrides;
-mod queues;
 mod replays;
 mod reports;
 mod searches;

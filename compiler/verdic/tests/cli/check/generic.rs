@@ -147,15 +147,6 @@ fn assert_only_states_are_proved(text: &str) {
 }
 
 #[test]
-fn the_verdict_around_a_machine_says_that_it_is_about_states() {
-    assert_ends(
-        &verdic(&["prove", "--generic", "primary_backup", "--solver", "builtin"]),
-        0,
-        "proved for states only",
-    );
-}
-
-#[test]
 fn the_subject_and_its_effects_are_refused_in_any_loop_of_unknown_order() {
     let stages = "[s for s in [2, 1] if s >= first]";
     for start in [

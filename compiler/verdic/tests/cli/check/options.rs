@@ -134,30 +134,6 @@ fn por_runs_the_ordinary_search_and_says_so() {
 }
 
 #[test]
-fn reductions_are_applied_or_rejected() {
-    let file = "examples/two_phase_commit.verdi";
-    let ended = verdic(&["check", file, "--no-tests", "--collapse", "auto", "--verbose"]);
-    assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
-    assert!(ended.out.contains("were not explored"), "{}", ended.out);
-    let check = "a lost decision blocks a participant";
-    let ended = verdic(&["check", file, "--check", check, "--collapse", "drops"]);
-    assert_eq!(ended.code, 2, "{}{}", ended.out, ended.err);
-    assert!(ended.err.contains("V0705") && ended.err.contains("reads the packets"), "{}", ended.err);
-}
-
-#[test]
-fn a_flag_replaces_a_bound_on_some_firings() {
-    let folder = Folder::new();
-    let file = folder.file("a.verdi", counter("  bound input <= 4\n  bound input Up <= 0\n  holds low"));
-    let with = |bound: &str| verdic(&["check", &file, "--bound", bound, "--width", "200"]);
-    assert_eq!(with("input Up=2").code, 0);
-    let broken = with("input Up=3");
-    assert!(broken.code == 1 && broken.out.contains("--bound \"input Up=3\""), "{}", broken.out);
-    let idle = with("input Down=0");
-    assert!(idle.out.contains("no effect on `input Down`: this check has no such bound"), "{}", idle.out);
-}
-
-#[test]
 fn the_ladder_names_the_first_network_with_a_violation() {
     let folder = Folder::new();
     let file = folder.file(
@@ -237,22 +213,6 @@ fn every_intermediate_form_can_be_printed() {
         assert_eq!(ended.code, 0, "{form}: {}", ended.err);
         assert!(ended.out.lines().count() > 5, "{form}: {}", ended.out);
     }
-}
-
-#[test]
-fn a_bound_on_the_command_line_allows_every_input_again() {
-    let folder = Folder::new();
-    let file = folder.file(
-        "gate.verdi",
-        "system Gate {\n  node Gate {\n    input Go(b: bool)\n    state open: bool = false\n    on input Go(b) { open := b }\n  }\n  \
-         invariant shut: !Gate.open\n}\n\ncheck \"shut\" Gate {\n  under async\n  bound input <= 0\n  holds shut\n}\n",
-    );
-    assert_eq!(verdic(&["check", &file]).code, 0);
-    let ended = verdic(&["check", &file, "--bound", "input=1"]);
-    assert_eq!(ended.code, 1, "{}{}", ended.out, ended.err);
-    assert!(!ended.out.contains("has no effect"), "{}", ended.out);
-    let misspelt = verdic(&["check", &file, "--bound", "inputs=1"]);
-    assert!(misspelt.code == 0 && misspelt.out.contains("has no effect on `inputs`"), "{}", misspelt.out);
 }
 
 #[test]

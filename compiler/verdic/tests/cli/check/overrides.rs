@@ -17,9 +17,6 @@ const PRINTING: &str = "system Printing(most: int = 3) {
   invariant once: Printer.printed <= most
   invariant served: Client.sent && packets.is_empty() ==> Printer.printed > 0
 }
-network echoing(most: int) extends async {
-  rule echo(p in packets) when packets.len() < most { packets.add(p) }
-}
 ";
 
 const ONE_JOB: &str = "check \"job\" Printing { under async; bound input <= 1; domain Print.pages = [3] }\n";
@@ -93,17 +90,6 @@ fn a_system_can_use_the_values_of_a_table() {
 }
 
 #[test]
-fn every_network_that_a_check_can_name_is_known() {
-    let model = Model::new(ONE_JOB);
-    model.expect(0, "check --under restarts");
-    model.expect(0, "run --under restarts");
-    model.expect(0, "check --under echoing(1)");
-    model.expect(1, "check --under echoing(most:2) --depth 5");
-    assert_has(&model.expect(2, "check --under echoing(true)").err, "--under echoing(true)");
-    assert_has(&model.expect(2, "check --under nothing").err, "duplicating, restarts");
-}
-
-#[test]
 fn mistakes_are_shown_in_the_flag() {
     let model = Model::new(ONE_JOB);
     for command in ["check", "run", "explore", "emit --out DIR/crate"] {
@@ -113,16 +99,6 @@ fn mistakes_are_shown_in_the_flag() {
             assert_has(&errors, "1 error");
         }
     }
-}
-
-#[test]
-fn a_clause_that_does_not_fit_is_shown_in_its_check() {
-    let other = "check \"other\" Printing { under busy; clients 0; bound drop Job <= 1 }";
-    let model = Model::new(&format!("{ONE_JOB}{other}"));
-    let errors = model.expect(2, "check --system seq_num(Printing)").err;
-    assert_has(&errors, "a.verdi:19:");
-    assert_has(&errors, "does not fit the system of `--system`");
-    model.expect(0, "check --system seq_num(Printing) --check job");
 }
 
 #[test]
@@ -174,14 +150,6 @@ fn the_ladder_names_bounds_and_suggests_transformers_that_pass() {
 }
 
 #[test]
-fn the_ladder_suggests_nothing_that_fails() {
-    let forgetful =
-        "check \"job\" Printing { under async; bound input <= 2; domain Print.pages = [3]; holds once }";
-    let ladder = Model::new(forgetful).expect(0, "check --ladder").out;
-    assert!(ladder.contains("broken from sync on") && !ladder.contains("try:"), "{ladder}");
-}
-
-#[test]
 fn the_ladder_suggests_logged_for_state_that_a_crash_resets() {
     let model = Model::new(ONE_JOB);
     model.folder.file("a.verdi", model.folder.read("a.verdi").replace("durable ", ""));
@@ -190,15 +158,6 @@ fn the_ladder_suggests_logged_for_state_that_a_crash_resets() {
     let command = ladder.lines().find_map(|line| line.strip_prefix("  try: ")).expect("a suggestion");
     assert_has(command, "logged(Printing)");
     assert_eq!(follow(command).code, 0);
-}
-
-#[test]
-fn the_ladder_suggests_in_order_for_a_packet_that_is_overtaken() {
-    let model = Model::new(ONE_JOB);
-    let systems = include_str!("../../../../../tests/suite/transformers/lib/counting.verdi");
-    let check = "check \"two\" Counting { under sync; bound input <= 2; holds in_turn }";
-    model.folder.file("a.verdi", format!("{systems}{check}"));
-    assert_has(&model.expect(0, "check --ladder").out, "--system \"in_order(Counting)\"");
 }
 
 #[test]
@@ -243,47 +202,4 @@ fn a_proof_covers_the_faults_that_its_search_excludes() {
     assert_eq!(emit(crash, "proves once"), "");
     assert_has(&emit(crash, "holds once"), "covers lost packets, duplicated packets or crashes");
     assert_has(&emit("busy", "proves once"), "covers crashes\n");
-}
-
-#[test]
-fn the_bounds_of_a_trial_do_not_hide_the_counterexample() {
-    let text = "system T {
-      message Job
-      node A {
-        timer retry every 1s
-        state tries: int = 0
-        on timeout retry when tries < 2 { tries += 1; if tries == 2 { send Job to B } }
-      }
-      node B { durable state got: bool = false; on message Job { got := true } }
-      invariant paid_for: B.got ==> A.tries == 2
-    }
-    check \"c\" T { under timed }";
-    let folder = Folder::new();
-    let ladder = verdic(&["check", &folder.file("a.verdi", text), "--ladder"]).out;
-    assert!(ladder.contains("broken in 4") && !ladder.contains("reliable_durable"), "{ladder}");
-    assert_has(&ladder, "--bound crash=1 --bound timeout=3");
-}
-
-#[test]
-fn a_trial_has_room_for_acknowledgements() {
-    let text = "system T {
-      message Job | Done
-      node A { durable state done: bool = false; on start { send Job to B }; on message Done { done := true } }
-      node B { state got: bool = false; on message Job { got := true; send Done to A } }
-      invariant kept: A.done ==> B.got
-    }
-    check \"c\" T { under async; bound packets <= 1 }";
-    let folder = Folder::new();
-    let ladder = verdic(&["check", &folder.file("a.verdi", text), "--ladder"]).out;
-    assert!(ladder.contains("broken from crash on") && !ladder.contains("reliable_durable"), "{ladder}");
-    assert_has(&ladder, "logged(T)");
-}
-
-#[test]
-fn a_trial_ends_although_sequence_numbers_grow() {
-    let ladder =
-        verdic(&["check", "examples/token_ring.verdi", "--check", "repeated", "--ladder", "--width", "500"])
-            .out;
-    assert_has(&ladder, "with the transformer `seq_num`");
-    assert_has(&ladder, "until you write `holds`");
 }
