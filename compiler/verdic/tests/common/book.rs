@@ -3,7 +3,7 @@
 pub(crate) mod reader;
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use super::root;
@@ -16,20 +16,40 @@ pub(crate) struct Block {
     /// What follows the backticks, such as `text,printed`.
     pub(crate) opening: String,
     pub(crate) text: String,
+    page: PathBuf,
+    /// How many earlier blocks of the page have the same opening.
+    position: usize,
+}
+
+impl Block {
+    /// Replaces the text of this block in its page.
+    pub(crate) fn rewrite(&self, text: &str) {
+        let mut page = fs::read_to_string(&self.page).expect("a page is readable text");
+        let opening = format!("\n```{}\n", self.opening);
+        let (at, _) =
+            page.match_indices(opening.as_str()).nth(self.position).expect("the page has the block");
+        let start = at + opening.len();
+        assert!(page[start..].starts_with(self.text.as_str()), "{} has changed", self.page.display());
+
+        let lines: String = text.lines().flat_map(|line| [line.trim_end(), "\n"]).collect();
+        page.replace_range(start..start + self.text.len(), &lines);
+        fs::write(&self.page, page).expect("the page can be written to");
+    }
 }
 
 pub(crate) fn tutorial() -> Vec<Block> {
     blocks(&root().join(TUTORIAL))
 }
 
-pub(crate) fn blocks(page: &Path) -> Vec<Block> {
-    let page = fs::read_to_string(page).expect("a page is readable text");
-    let mut found = Vec::new();
+pub(crate) fn blocks(path: &Path) -> Vec<Block> {
+    let page = fs::read_to_string(path).expect("a page is readable text");
+    let mut found: Vec<Block> = Vec::new();
     let mut lines = page.lines();
     while let Some(line) = lines.next() {
         let Some(opening) = line.strip_prefix("```") else { continue };
         let text = lines.by_ref().take_while(|line| *line != "```").map(|line| format!("{line}\n")).collect();
-        found.push(Block { opening: opening.to_owned(), text });
+        let position = found.iter().filter(|block| block.opening == opening).count();
+        found.push(Block { opening: opening.to_owned(), text, page: path.to_owned(), position });
     }
     found
 }

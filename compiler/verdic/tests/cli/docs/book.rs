@@ -49,7 +49,7 @@ fn pictures(folder: &Path) -> Vec<(String, String)> {
 
 /// Runs the commands of a page in a new folder. Returns the number of outputs, and a description of each that differs.
 fn differences(page: &Path, charts: &Path) -> (usize, Vec<String>) {
-    let mut reader = Reader::new();
+    let mut reader = Reader::updating();
     symlink(charts, reader.path().join("charts")).expect("links can be made");
     for block in tutorial() {
         reader.save(&block);
@@ -63,7 +63,7 @@ fn differences(page: &Path, charts: &Path) -> (usize, Vec<String>) {
 /// `deployed::tutorial` goes on to build and start the emitted crate.
 #[test]
 fn the_tutorial_leads_from_an_empty_folder_to_a_crate() {
-    let mut reader = Reader::new();
+    let mut reader = Reader::updating();
     reader.follow(&tutorial());
     assert!(reader.differences.is_empty(), "{}", reader.differences.join("\n"));
     assert!(reader.path().join("service/Cargo.toml").is_file());
@@ -147,4 +147,15 @@ fn omitted_lines_do_not_change_the_order() {
     let output = "a\nb \nc\nd\n";
     assert!(shows(output, "a\nb\n") && shows(output, "b\n…\nd\n") && shows(output, "…\nc\nd\n"));
     assert!(!shows(output, "a\nc\n") && !shows(output, "c\n…\na\n") && !shows(output, "b\n…\nb\n"));
+}
+
+#[test]
+fn a_block_is_rewritten_in_its_own_place() {
+    let page = |texts: [&str; 3]| texts.map(|text| ["\n```text,printed\n", text, "```\n"].concat()).concat();
+    let folder = Folder::new();
+    let found = blocks(Path::new(&folder.file("page.md", page(["old\n"; 3]))));
+
+    found[1].rewrite("two \nlines\n");
+    found[2].rewrite("last");
+    assert_eq!(folder.read("page.md"), page(["old\n", "two\nlines\n", "last\n"]));
 }

@@ -14,12 +14,25 @@ pub(crate) struct Reader {
     pub(crate) compared: usize,
     /// A description of each block that differs from the output of its commands.
     pub(crate) differences: Vec<String>,
+    /// Whether a block that differs and has no line `…` is replaced by the output.
+    rewrites: bool,
 }
 
 impl Reader {
     /// A reader in an empty folder.
     pub(crate) fn new() -> Self {
-        Self { folder: Folder::new(), last_saved: None, compared: 0, differences: Vec::new() }
+        Self {
+            folder: Folder::new(),
+            last_saved: None,
+            compared: 0,
+            differences: Vec::new(),
+            rewrites: false,
+        }
+    }
+
+    /// A reader that also regenerates blocks, if `INSTA_UPDATE` is `always`.
+    pub(crate) fn updating() -> Self {
+        Self { rewrites: std::env::var("INSTA_UPDATE").is_ok_and(|value| value == "always"), ..Self::new() }
     }
 
     pub(crate) fn path(&self) -> &Path {
@@ -44,7 +57,14 @@ impl Reader {
                 "text,printed" => {
                     let Ended { out, err, .. } = output.get_or_insert_with(|| self.run(&commands));
                     self.compared += 1;
-                    if !shows(out, &block.text) {
+                    if shows(out, &block.text) {
+                        continue;
+                    }
+
+                    // An empty block would match every output, and so hide a command that has failed.
+                    if self.rewrites && !out.is_empty() && block.text.lines().all(|line| line != "…") {
+                        block.rewrite(out);
+                    } else {
                         self.differences
                             .push(format!("{commands}\nprints\n\n{out}{err}\nnot\n\n{}", block.text));
                     }
