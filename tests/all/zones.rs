@@ -41,10 +41,11 @@ fn request_for(program: &Program, strategy: Strategy) -> Request {
 /// The report of a search, and its work up to the last poll.
 fn search(request: &Request, work_max: u64) -> (Report, u64) {
     let mut work = 0;
-    let report = verdi_zones::search(request, &mut |progress: Progress| {
+    let mut poll = |progress: Progress| {
         work = progress.work;
         if work > work_max { Err(StopReason::Worlds) } else { Ok(()) }
-    });
+    };
+    let report = verdi_explore::run_alone(async |turn| verdi_zones::search(request, turn, &mut poll).await);
     (report, work)
 }
 

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use verdi_core::{Program, PropertyKind};
 use verdi_explore::{
-    Answer, Coverage, FaultSite, Go, LivenessQuestion, Options, Outcome, Stats, StopReason, SymbolicUse,
-    explore, explore_indexed, explore_liveness, replay,
+    Answer, Coverage, FaultSite, Go, LivenessQuestion, Options, Outcome, Stats, StopReason, explore,
+    explore_indexed, explore_liveness, explore_symbolic, replay, run_alone,
 };
 use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
@@ -109,15 +109,13 @@ fn assert_fast_search_until(
 /// If they differ.
 pub fn assert_symbolic_search(place: &str, program: &Program, reference: &Outcome) -> bool {
     let machine = Machine::new(Interp::new(program.clone()));
-    let search = |symbolic, count_all| {
-        let options = Options { count_all, symbolic, ..Options::default() };
-        explore_indexed(|| IndexedMachine::new(&machine), &options, &mut |_| Go::On)
+    let search = |options: &Options| {
+        let model = Box::new(IndexedMachine::new(&machine));
+        let outcome = run_alone(async |turn| explore_symbolic(model, turn, options, &mut |_| Go::On).await);
+        outcome.filter(|outcome| !outcome.is_stopped())
     };
-    let outcome = search(SymbolicUse::Always, true);
+    let Some(outcome) = search(&Options { count_all: true, ..Options::default() }) else { return false };
     assert_same(&format!("{place}: symbolic"), &outcome, reference);
-    if outcome.stats.sets == 0 {
-        return false;
-    }
     for ((id, property), answer) in program.properties.iter().zip(&outcome.answers) {
         let Answer::Found(run) = answer else { continue };
         let last = last_world(place, &machine, &run.choices);
@@ -128,7 +126,8 @@ pub fn assert_symbolic_search(place: &str, program: &Program, reference: &Outcom
             property.name
         );
     }
-    let [symbolic, fast] = [SymbolicUse::Always, SymbolicUse::Never].map(|how| search(how, false));
+    let fast = explore_indexed(|| IndexedMachine::new(&machine), &Options::default(), &mut |_| Go::On);
+    let symbolic = search(&Options::default()).expect("it has visited all worlds before");
     assert_same(&format!("{place}: symbolic, until all is decided"), &symbolic, &fast);
     true
 }

@@ -8,7 +8,7 @@ use std::net::TcpStream;
 use std::path::Path;
 use std::time::Duration;
 use verdi_core::{Program, PropertyId};
-use verdi_explore::{Checkpoints, LevelFiles, OLDEST_VERSION, Options, SavedLevel, SearchIdentity, digest};
+use verdi_explore::{LevelFiles, Options, SavedLevel, SearchIdentity, digest};
 
 /// The maximum size of a message in bytes. The largest part is the program.
 const SIZE_MAX: u64 = 1 << 30;
@@ -66,28 +66,15 @@ pub(crate) struct Job {
 impl Job {
     /// The files in which a process saves its part. Their paths begin with `base`.
     pub(crate) fn files(&self, base: &Path) -> LevelFiles {
-        let older = LevelFiles::new(base, self.checkpoint_every, self.identity_with_lines());
-        if older.exist() { older } else { LevelFiles::new(base, self.checkpoint_every, self.identity()) }
+        LevelFiles::new(base, self.checkpoint_every, self.identity())
     }
 
     /// What distinguishes the part of this process from all others.
     pub(crate) fn identity(&self) -> SearchIdentity {
-        self.identity_for(&self.program.text_without_lines())
-    }
-
-    /// The identity in older files, which covers the lines of waits.
-    pub(crate) fn identity_with_lines(&self) -> SearchIdentity {
-        self.identity_for(&self.program.to_string())
-    }
-
-    fn identity_for(&self, program: &str) -> SearchIdentity {
-        let is_symmetric = !self.options.symmetric.is_empty() || !self.options.interchangeable.is_empty();
-        let revision = if is_symmetric { CLASS_REVISION } else { FINGERPRINT_REVISION };
-        let text = format!("{OLDEST_VERSION} {revision} {:?} {:?} {program}", self.options, self.anchors);
+        let program = self.program.text_without_lines();
+        let text = format!("{} {:?} {:?} {program}", env!("CARGO_PKG_VERSION"), self.options, self.anchors);
         let of = format!("{} of {}", self.index, self.workers.len() + 1);
-        let mut identity = vec![("search".to_owned(), digest(&text)), ("process".to_owned(), of)];
-        identity.extend(Checkpoints::deadlock_revision(&self.program));
-        identity
+        vec![("search".to_owned(), digest(&text)), ("process".to_owned(), of)]
     }
 }
 
@@ -122,12 +109,6 @@ impl SharedOptions {
         }
     }
 }
-
-/// Changes with the way in which worlds are recognized, so that no search continues from the checkpoint of another way.
-const FINGERPRINT_REVISION: u32 = 3;
-
-/// The same for searches with interchangeable nodes.
-const CLASS_REVISION: u32 = 4;
 
 /// Changes with the messages of a search.
 const PROTOCOL: u32 = 19;

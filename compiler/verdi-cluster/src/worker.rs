@@ -197,11 +197,7 @@ impl Worker {
         if !job.is_kept {
             return temporary;
         }
-        // Version 0.1.0 gave the same name to all searches of a check.
-        let oldest = named(&digest(&format!("{} {} {}", job.title, job.index, job.program)));
-        let older = named(&digest(&format!("{:?}", job.identity_with_lines())));
-        let saved = [oldest, older].into_iter().find(LevelFiles::exist);
-        saved.unwrap_or_else(|| named(&digest(&format!("{:?}", job.identity()))))
+        named(&digest(&format!("{:?}", job.identity())))
     }
 
     /// Connects to the workers after this one, and waits for those before it. An error names a worker that cannot be reached.

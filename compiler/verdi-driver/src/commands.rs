@@ -5,7 +5,7 @@ use crate::check::prepare::{COMPILING, abandoned, bound_options, lowering_option
 use crate::check::replay::{TracedCheck, find_traced_check, replay};
 use crate::check::request::Request;
 use crate::check::rounds::Variants;
-use crate::check::search::{self, SearchResult};
+use crate::check::search;
 use crate::check::why::add_reasons;
 use crate::check::{self, Checked, advice::unclaimed};
 use crate::coverage::{Witnesses, check_warnings, record_checks, warnings};
@@ -89,7 +89,7 @@ pub fn check_all(
                         variants.add(&report.name, result);
                         doubts.extend(follow_up.warnings(&report));
                     }
-                    let worlds_max = result.as_ref().and_then(SearchResult::worlds_of_next_search);
+                    let worlds_max = result.as_ref().and_then(|result| result.worlds_of_next_search);
                     runs.push((*check, program, report.work, worlds_max));
                     ended.push((*check, report));
                 }

@@ -97,18 +97,6 @@ pub enum ZoneUse {
     Off,
 }
 
-/// The values of `--por`. The search is the same for all of them.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
-pub enum PorUse {
-    /// The ordinary search.
-    #[default]
-    Off,
-    /// The ordinary search, with a note that says so.
-    On,
-    /// The same as `on`.
-    Auto,
-}
-
 /// `RULE=N` or `RULE=N/node`; the rule may be `depth` or `packets`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BoundFlag {
@@ -259,9 +247,6 @@ pub struct CheckOptions {
     /// Do not explore drops and duplicates if nothing depends on them
     #[arg(long, value_enum, default_value_t, value_name = "FAULTS", help_heading = REDUCTIONS, hide_short_help = true)]
     pub collapse: CollapseUse,
-    /// Deprecated: use `--reduce`
-    #[arg(long, value_enum, default_value_t, value_name = "WHEN", help_heading = REDUCTIONS, hide_short_help = true)]
-    pub por: PorUse,
     /// Group worlds that differ only in their packets into sets
     #[arg(long, value_enum, default_value_t, value_name = "WHEN", help_heading = REDUCTIONS, hide_short_help = true)]
     pub symbolic: SymbolicChoice,
@@ -368,7 +353,6 @@ impl CheckOptions {
             | StopReason::Endless
             | StopReason::NeedsTicks
             | StopReason::Uncovered
-            | StopReason::Overtaken
             | StopReason::PeerLost
             | StopReason::Disk(_)
             | StopReason::Asymmetry(_) => {}

@@ -68,36 +68,6 @@ pub trait Reporter {
     }
 }
 
-/// The reporter of a search, with a function that gets its progress first.
-pub(crate) struct ProgressHook<'a, F> {
-    inner: &'a mut dyn Reporter,
-    on_progress: F,
-}
-
-impl<'a, F: FnMut(&mut dyn Reporter, &str, &Stats)> ProgressHook<'a, F> {
-    pub(crate) fn new(inner: &'a mut dyn Reporter, on_progress: F) -> Self {
-        Self { inner, on_progress }
-    }
-}
-
-impl<F: FnMut(&mut dyn Reporter, &str, &Stats)> Reporter for ProgressHook<'_, F> {
-    fn progress(&mut self, check: &str, stats: &Stats) {
-        (self.on_progress)(self.inner, check, stats);
-    }
-
-    fn takes_advice(&self) -> bool {
-        self.inner.takes_advice()
-    }
-
-    fn advise(&mut self, text: &str) {
-        self.inner.advise(text);
-    }
-
-    fn done(&mut self) {
-        self.inner.done();
-    }
-}
-
 /// Ignores everything.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct SilentReporter;

@@ -7,6 +7,7 @@
 //! | module | job |
 //! | --- | --- |
 //! | `run`, `levels`, `worker`, `work_queue`, `crew`, `pace` | expands one level after the other, each on all cores |
+//! | `pacer` | pauses the search between two levels |
 //! | `setups`, `encodings`, `outgrown` | the encodings and reductions that are tried, and the change from one to the next |
 //! | `space`, `overflow`, `bit_moves` | what an encoding of worlds has to offer |
 //! | `words` | worlds packed into words; the visited set is exact |
@@ -64,11 +65,6 @@
 //! Before a world is stored, it takes its *eager* steps and loses its abandoned reads. The graph for liveness
 //! does the same. Such runs have detours, so only the runs that a check expects are kept. For other findings,
 //! the fast search is repeated without eager steps, and the graph is built without reductions.
-//!
-//! # The symbolic search
-//!
-//! The symbolic search may run between two levels, on a model of its own. If it ends first, its outcome is
-//! reported.
 
 mod bit_moves;
 mod counterexamples;
@@ -79,6 +75,7 @@ pub(crate) mod memo;
 mod outgrown;
 pub(crate) mod overflow;
 mod pace;
+pub(crate) mod pacer;
 pub(crate) mod prefetch;
 pub(crate) mod queues;
 mod recent_keys;
@@ -102,23 +99,20 @@ pub(crate) use records::{Delta, Deltas, ListedWorlds, NONE, RecordLayout, WorldS
 
 use crate::cache::Tally;
 use crate::findings::Findings;
-use crate::plan::{Feature, Plan};
+use crate::plan::Feature;
 use crate::progress::{Go, Progress};
-use crate::reduce::symmetry::FACTORIAL_MAX;
-use crate::storage::checkpoint::{CheckpointError, Checkpoints, SavedSearch};
-use crate::symbolic::Race;
-use crate::tuning::SYMMETRIC_STEP;
-use crate::turns::{Lead, Level, Rival, answered_by, followed_by, take_turns};
+use crate::storage::checkpoint::{CheckpointError, Checkpoints};
+use crate::turn::{InTurns, Turn, run_alone};
 use crate::{Answer, Coverage, Options, Outcome, Stats, StopReason};
 use counterexamples::rebuild;
 use encodings::try_encodings;
-use levels::{GiveTurns, NO_RIVALS, Settings};
+use levels::Settings;
+use pacer::Pacer;
 pub use records::expected_collisions;
 use retrace::retrace;
 use search_result::SearchResult;
 pub use setups::renaming_count;
 use setups::{Storage, plan};
-use std::cell::{Cell, RefCell};
 use verdi_machine::{BadSave, IndexedModel};
 
 /// Searches the model that `make` returns, breadth-first. `make` is called again if a second search has to rebuild the
@@ -131,118 +125,54 @@ pub fn explore_indexed<'m, M: IndexedModel + 'm>(
     options: &Options,
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> Outcome {
-    let outcome =
-        explore_with_checkpoints(&make, |_| Ok(make()), options, &mut Checkpoints::new(Vec::new()), progress);
-    outcome.unwrap_or_else(|error| unreachable!("no checkpoint was given: {error}"))
+    let make = || Box::new(make()) as Box<dyn IndexedModel + 'm>;
+    let mut unsaved = Checkpoints::new(Vec::new());
+    run_alone(async |turn| {
+        explore_in_turns(&make, &|_| Ok(make()), &mut unsaved, turn, options, progress).await
+    })
+    .unwrap_or_else(|error| unreachable!("no checkpoint was given: {error}"))
 }
 
-/// The same, with checkpoints. `load` returns the model with the ids that [`verdi_machine::Storage::save`] wrote. A search that is
+/// Returns a model with the ids that [`verdi_machine::Storage::save`] wrote.
+type Load<'a, 'm> = &'a dyn Fn(&[u8]) -> Result<Box<dyn IndexedModel + 'm>, BadSave>;
+
+/// The search of [`explore_indexed`], which pauses between levels and may have checkpoints. A search that is
 /// resumed ends as if it had never been interrupted.
 ///
 /// # Errors
 /// The search cannot be resumed from its checkpoint.
-pub fn explore_with_checkpoints<'m, M: IndexedModel + 'm>(
-    make: impl Fn() -> M,
-    load: impl FnOnce(&[u8]) -> Result<M, BadSave>,
-    options: &Options,
-    checkpoints: &mut Checkpoints,
-    progress: &mut dyn FnMut(&Stats) -> Go,
-) -> Result<Outcome, CheckpointError> {
-    // Loading counts as a part of the search.
-    let callback = RefCell::new(progress);
-    let mut callbacks = [|stats: &Stats| callback.borrow_mut()(stats); 2];
-    let progress = callbacks.each_mut().map(|callback| Progress::new(options, callback));
-    let (model, saved): (Box<dyn IndexedModel + 'm>, _) = match checkpoints.take_saved()? {
-        None => (Box::new(make()), None),
-        Some((saved, ids)) => (Box::new(load(&ids).map_err(|_| CheckpointError::Damaged)?), Some(saved)),
-    };
-    explore_from(model, saved, &|| Box::new(make()), &mut [], options, checkpoints, progress)
-}
-
-/// The search of [`explore_indexed`], which takes turns with some rivals.
-pub fn explore_with_rivals<'m>(
-    make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
-    rivals: &mut [&mut dyn Rival],
-    options: &Options,
-    progress: &mut dyn FnMut(&Stats) -> Go,
-) -> Outcome {
-    let callback = RefCell::new(progress);
-    let mut callbacks = [|stats: &Stats| callback.borrow_mut()(stats); 2];
-    let progress = callbacks.each_mut().map(|callback| Progress::new(options, callback));
-    explore_from(make(), None, make, rivals, options, &mut Checkpoints::new(Vec::new()), progress)
-        .unwrap_or_else(|error| unreachable!("no checkpoint was given: {error}"))
-}
-
-/// Begins with a saved search, if there is one. `make` returns the same model without ids. The rivals have a
-/// clock of their own.
-fn explore_from<'m>(
-    model: Box<dyn IndexedModel + 'm>,
-    saved: Option<SavedSearch>,
-    make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
-    rivals: &mut [&mut dyn Rival],
-    options: &Options,
-    checkpoints: &mut Checkpoints,
-    [mut progress, of_rivals]: [Progress<'_>; 2],
-) -> Result<Outcome, CheckpointError> {
-    let storage = if checkpoints.has_file() || saved.is_some() { Storage::Saved } else { Storage::Memory };
-    let plan = plan(model.shape(), options, storage);
-    // A second search has to take the same steps.
-    let options = &Options { skips_futile: plan.uses(Feature::FutileSteps), ..options.clone() };
-    let mut race = plan.uses(Feature::Symbolic).then(|| race(make, options));
-    let of_rivals = RefCell::new(of_rivals);
-
-    let result = {
-        let all = RefCell::new(followed_by(race.as_mut().map(|race| race as &mut dyn Rival), rivals));
-        let counted = Cell::new(0);
-        let give_turns = |found: &Tally, next_level: Option<Level>| {
-            let gain = if found.omitted > 0 { symmetry_gain(options) } else { 1 };
-            let steps = found.transitions.saturating_sub(counted.replace(found.transitions));
-            let steps = u64::try_from(steps.div_ceil(gain.into())).unwrap_or(u64::MAX);
-            let lead = Lead { found, steps, next_level };
-            if take_turns(&mut all.borrow_mut(), lead, &mut of_rivals.borrow_mut()) {
-                return Some(Coverage::Stopped(StopReason::Overtaken));
-            }
-
-            let answered = answered_by(&all.borrow());
-            let is_answered = |at: usize| {
-                found.answers[at].is_some() || answered.iter().any(|id| id.as_u32() as usize == at)
-            };
-            let is_decided = next_level.is_some() && options.is_decided(found.answers.len(), is_answered);
-            is_decided.then_some(Coverage::Decided)
+#[inline(never)]
+pub fn explore_in_turns<'a, 'm: 'a>(
+    make: &'a dyn Fn() -> Box<dyn IndexedModel + 'm>,
+    load: Load<'a, 'm>,
+    checkpoints: &'a mut Checkpoints,
+    turn: &'a Turn,
+    options: &'a Options,
+    progress: &'a mut dyn FnMut(&Stats) -> Go,
+) -> InTurns<'a, Result<Outcome, CheckpointError>> {
+    Box::pin(async move {
+        // Loading counts as a part of the search.
+        let mut progress = Progress::new(options, progress);
+        let (model, saved) = match checkpoints.take_saved()? {
+            None => (make(), None),
+            Some((saved, ids)) => (load(&ids).map_err(|_| CheckpointError::Damaged)?, Some(saved)),
         };
 
-        let done = |tally: &Tally| options.is_done(model.shape(), tally);
-        let settings = Settings { give_turns: &give_turns, ..settings_of(&*model, options, &done) };
-        try_encodings(&*model, &settings, &mut progress, checkpoints, saved)?
-    };
+        let storage =
+            if checkpoints.has_file() || saved.is_some() { Storage::Saved } else { Storage::Memory };
+        // A second search has to take the same steps.
+        let skips_futile = plan(model.shape(), options, storage).uses(Feature::FutileSteps);
+        let options = &Options { skips_futile, ..options.clone() };
+        let pacer = Pacer::new(turn, options);
 
-    // The search that finds the runs again takes no new steps.
-    let rivals = RefCell::new(rivals);
-    let give_turns = |found: &Tally, next_level: Option<Level>| {
-        let lead = Lead { found, steps: 0, next_level };
-        let has_won = take_turns(&mut rivals.borrow_mut(), lead, &mut of_rivals.borrow_mut());
-        has_won.then_some(Coverage::Stopped(StopReason::Overtaken))
-    };
-    let Some(race) = race else {
-        return finish(model, result, make, (&plan, options), &give_turns, progress);
-    };
-    match race.into_outcome(&result.coverage, &result.tally) {
-        Some(outcome) => {
-            Ok(Outcome { stats: Stats { elapsed: progress.elapsed(), ..outcome.stats }, ..outcome })
-        }
-        None => with_runs(model, result, make, options, &give_turns, progress),
-    }
-}
-
-fn race<'a, 'm>(make: &'a dyn Fn() -> Box<dyn IndexedModel + 'm>, options: &'a Options) -> Race<'a, 'm> {
-    // With more nodes, the fast search may have to give up symmetry.
-    let keeps_symmetry = options.interchangeable.iter().flatten().count() <= FACTORIAL_MAX;
-    Race::new(make, options, if keeps_symmetry { symmetry_gain(options) } else { 1 })
-}
-
-/// How many times faster automatic symmetry makes a search, at best.
-fn symmetry_gain(options: &Options) -> u64 {
-    (renaming_count(options.interchangeable.iter().map(Vec::len)) / SYMMETRIC_STEP).max(1)
+        let result = {
+            let done = |tally: &Tally| options.is_done(model.shape(), tally);
+            let settings = Settings { pacer: Some(&pacer), ..settings_of(&*model, options, &done) };
+            try_encodings(&*model, &settings, &mut progress, checkpoints, saved).await?
+        };
+        pacer.is_retracing.set(true);
+        with_runs(model, result, make, options, Some(&pacer), progress).await
+    })
 }
 
 /// How to search with some options.
@@ -253,47 +183,16 @@ pub(crate) fn settings_of<'a>(
 ) -> Settings<'a> {
     // A limit on worlds requires that they are visited in a fixed order.
     let workers = if options.worlds_max.is_some() { 1 } else { options.workers.max(1) };
-    Settings {
-        shape: model.shape(),
-        options,
-        workers,
-        parents_max: options.parents_max,
-        done,
-        give_turns: NO_RIVALS,
-    }
-}
-
-/// The outcome of a search that the symbolic one could not take over from. It has the runs of that one if that would have won, so that they do
-/// not depend on where worlds are stored.
-pub(crate) fn finish<'m>(
-    model: Box<dyn IndexedModel + 'm>,
-    result: SearchResult,
-    make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
-    (plan, options): (&Plan, &Options),
-    give_turns: GiveTurns<'_>,
-    mut progress: Progress<'_>,
-) -> Result<Outcome, CheckpointError> {
-    let mut race = race(make, options);
-    if plan.uses(Feature::SymbolicRuns)
-        && result.tally.has_findings()
-        && !matches!(result.coverage, Coverage::Stopped(_))
-    {
-        let lead = Lead { found: &result.tally, steps: 0, next_level: None };
-        take_turns(&mut [&mut race], lead, &mut progress);
-        if let Some(outcome) = race.into_outcome(&result.coverage, &result.tally) {
-            return Ok(Outcome { stats: result.stats, ..outcome });
-        }
-    }
-    with_runs(model, result, make, options, give_turns, progress)
+    Settings { shape: model.shape(), options, workers, parents_max: options.parents_max, done, pacer: None }
 }
 
 /// The outcome of a search. If it recorded no parents, another one rebuilds the runs to its findings.
-fn with_runs<'m>(
+pub(crate) async fn with_runs<'m>(
     model: Box<dyn IndexedModel + 'm>,
     mut result: SearchResult,
     make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
     options: &Options,
-    give_turns: GiveTurns<'_>,
+    pacer: Option<&Pacer<'_>>,
     mut progress: Progress<'_>,
 ) -> Result<Outcome, CheckpointError> {
     let is_asymmetric =
@@ -305,7 +204,7 @@ fn with_runs<'m>(
         None if untraced.has_findings() && !is_asymmetric(&result) => {
             // The second search needs its memory.
             drop(model);
-            let (fresh, again) = retrace(&result, &untraced, make, options, give_turns, &mut progress)?;
+            let (fresh, again) = retrace(&result, &untraced, make, options, pacer, &mut progress).await?;
             if !again.tally.covers(&untraced) || is_asymmetric(&again) {
                 result.coverage = again.coverage;
             }

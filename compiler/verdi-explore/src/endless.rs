@@ -6,8 +6,8 @@
 //!
 //! | module | job |
 //! | --- | --- |
-//! | `rival` | when the abstract search runs beside the fast one, and when it takes over |
 //! | `growth` | random runs that look for a loop in which worlds grow |
+//! | `proof` | the search in turns, from its first world to its outcome |
 //! | `rounds` | searches that keep more and more, until no finding is spurious |
 //! | `search`, `store`, `steps` | one of these searches |
 //! | `abstraction`, `piles`, `serials`, `symmetry` | from a world to its abstract worlds |
@@ -36,7 +36,7 @@ mod alone;
 mod growth;
 mod guard;
 pub(crate) mod piles;
-mod rival;
+mod proof;
 mod rounds;
 mod runs;
 mod search;
@@ -46,14 +46,10 @@ mod store;
 mod symmetry;
 mod time;
 
-use crate::bfs::explore_with_rivals;
-use crate::progress::{Go, Progress};
-use crate::reduce::symmetry_guard::SymmetryGuard;
-use crate::turns::{Rival, followed_by};
-use crate::{Coverage, Options, Outcome, Stats, StopReason};
+use crate::Options;
 pub use alone::explore_abstract;
-use rival::AbstractRival;
-use std::cell::{LazyCell, OnceCell};
+pub use growth::{Growth, find_growth};
+pub use proof::explore_endless;
 use verdi_core::Program;
 use verdi_core::reduce::{PacketUses, Serial, Serials, packet_uses, serials};
 use verdi_machine::{IndexedModel, Machine};
@@ -65,12 +61,8 @@ pub struct IfEndless<'a> {
     pub program: &'a Program,
     /// Makes its reference machine.
     pub reference: &'a dyn Fn() -> Machine,
-    /// Whether a rule without a bound adds packets.
-    pub is_likely: bool,
     /// Whether the real models have passed every milestone that the abstract search has.
     pub are_witnesses_real: &'a dyn Fn() -> bool,
-    /// Whether the caller would begin again with more reductions after [`StopReason::Endless`].
-    pub may_reduce: &'a dyn Fn() -> bool,
 }
 
 /// What the abstract search has forgotten.
@@ -88,70 +80,22 @@ struct Analysis {
     serials: Serials,
 }
 
-/// The parts of an abstract search, which are made when they are first needed.
+impl Analysis {
+    fn of(program: &Program) -> Self {
+        Self { packets: packet_uses(program), serials: serials(program) }
+    }
+}
+
+/// The parts of an abstract search.
 #[derive(Clone, Copy)]
 struct Context<'a> {
     question: IfEndless<'a>,
     options: &'a Options,
-    analysis: &'a dyn Fn() -> &'a Analysis,
-    /// A model that is asked only about worlds that can be reached, so that its milestones are real.
+    analysis: &'a Analysis,
+    /// A model that is asked only about worlds that can be reached, so that its milestones are real. It is
+    /// made when it is first needed.
     real: &'a dyn Fn() -> &'a dyn IndexedModel,
     /// The model for abstract worlds.
-    scratch: &'a dyn Fn() -> &'a dyn IndexedModel,
+    scratch: &'a dyn IndexedModel,
     groups: &'a [Vec<u32>],
-}
-
-/// The fast search, with an abstract one that takes over if it is endless. `make_real` and `make_scratch`
-/// return models of the question's program, which record different milestones.
-pub fn explore_to_end<'m, M: IndexedModel + 'm>(
-    make: impl Fn() -> M,
-    make_real: impl Fn() -> M,
-    make_scratch: impl Fn() -> M,
-    question: IfEndless<'_>,
-    rivals: &mut [&mut dyn Rival],
-    options: &Options,
-    progress: &mut dyn FnMut(&Stats) -> Go,
-) -> (Outcome, Option<Forgotten>) {
-    explore_boxed(
-        &|| Box::new(make()),
-        &|| Box::new(make_real()),
-        &|| Box::new(make_scratch()),
-        question,
-        rivals,
-        options,
-        progress,
-    )
-}
-
-fn explore_boxed<'m>(
-    make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
-    make_real: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
-    make_scratch: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
-    question: IfEndless<'_>,
-    rivals: &mut [&mut dyn Rival],
-    options: &Options,
-    progress: &mut dyn FnMut(&Stats) -> Go,
-) -> (Outcome, Option<Forgotten>) {
-    let program = question.program;
-    let groups = if options.symmetric.is_empty() { options.groups_for_records() } else { &options.symmetric };
-    let analysis = LazyCell::new(|| Analysis { packets: packet_uses(program), serials: serials(program) });
-    let real = LazyCell::new(make_real);
-    let scratch = LazyCell::new(make_scratch);
-    let guard = OnceCell::new();
-    let context = Context {
-        question,
-        options,
-        analysis: &|| &analysis,
-        real: &|| &**real,
-        scratch: &|| guard.get_or_init(|| SymmetryGuard::new(&**scratch, groups, options)).model(),
-        groups,
-    };
-
-    let mut rival = AbstractRival::new(context);
-    let fast = explore_with_rivals(make, &mut followed_by(Some(&mut rival), rivals), options, progress);
-    let (mut outcome, forgotten) = rival.into_outcome(fast, &mut Progress::new(options, progress));
-    if let Some(asymmetry) = guard.get().and_then(SymmetryGuard::asymmetry).filter(|_| forgotten.is_some()) {
-        outcome.coverage = Coverage::Stopped(StopReason::Asymmetry(asymmetry));
-    }
-    (outcome, forgotten)
 }

@@ -12,8 +12,8 @@
 //!
 //! A run may also stop forever if no fair step is enabled. So each world has an implicit self-loop.
 //!
-//! A large search first tries to show on a smaller graph that the properties hold (`reduced`). Of an
-//! infinite graph, only a part is built (`endless`).
+//! The graph can grow, and a part of it may have a counterexample already. Two smaller graphs give only
+//! passes: a reduced one (`reduced`), and one with piles for an infinite graph (`endless`).
 //!
 //! The same graph has the settled worlds (`own_steps`, `settled`), and the threads that hang in them
 //! (`hangs`).
@@ -38,21 +38,18 @@ mod suspects;
 mod tests;
 mod truth;
 
-pub use endless::EndlessGraph;
+pub use endless::prove_with_piles;
 pub use hangs::{Hang, HangQuestion, HangsUnknown, find_hang};
+pub use reduced::prove_reduced;
 pub use settled::Settling;
 
 use crate::progress::Go;
 use crate::progress::Progress;
-use crate::reduce::symmetry_guard::SymmetryGuard;
-use crate::reference::visited::WORLDS_MAX;
-use crate::tuning::GRAPH_GROWTH;
 use crate::{Answer, FaultSite, Lasso, Options, Phase, Run, Stats, StopReason, Unknown};
-use build::build;
+use build::Builder;
 use fair::FairComponents;
 use graph::{EvaluatedGraph, Graph};
 use pending::{Obligation, is_vacuous};
-use reduced::reductions::{self, Reductions};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use suspects::{OBLIGATIONS_MAX, Suspects};
@@ -62,7 +59,7 @@ use verdi_machine::{Choice, IndexedModel, Predicate, Promise};
 /// The results for the properties of infinite runs and of settled worlds.
 #[derive(Clone, Debug, Default)]
 pub struct LivenessOutcome {
-    /// An answer for each of them.
+    /// The answers. A graph that gives only passes has none for the other properties.
     pub answers: BTreeMap<PropertyId, Answer>,
     /// Properties that hold, but not under one of the [doubts](LivenessQuestion::doubts).
     pub doubted: Vec<Doubted>,
@@ -81,8 +78,8 @@ pub struct LivenessOutcome {
     pub stopped: Option<StopReason>,
     /// The positions of the bounds that held back a step in a graph with piles, if a pass rests on it.
     pub held_back: Vec<usize>,
-    /// Whether the passes come from a reduced graph.
-    pub is_reduced: bool,
+    /// The limit that has kept some worlds out of the graph.
+    pub cut_by: Option<StopReason>,
     /// The amount of work.
     pub stats: Stats,
 }
@@ -109,12 +106,8 @@ pub struct LivenessQuestion<'a> {
     pub ticks_max: Option<u64>,
     /// The probable number of worlds without reductions. Room is made for them in advance. It may be too low.
     pub expected: u64,
-    /// Whether the graph is known to be large, so that reductions are tried first.
-    pub is_large: bool,
     /// Whether the graph keeps its worlds. Properties of settled worlds imply this.
     pub keeps_worlds: bool,
-    /// It is given if the graph is expected to be infinite.
-    pub endless: Option<EndlessGraph<'a>>,
     /// If it is given, an own step that the bounds from this position on hold back counts as enabled. So no
     /// loop is fair only because of these bounds. It must not be combined with reductions.
     pub horizons_from: Option<usize>,
@@ -129,81 +122,56 @@ pub struct Doubt<'a> {
     pub holds_time: bool,
 }
 
-/// Decides the properties of infinite runs. The search is sequential and deterministic. A model with clocks
-/// must have no bound on ticks.
+impl LivenessQuestion<'_> {
+    /// The question with what the properties of a model imply.
+    fn for_model(self, model: &dyn IndexedModel) -> Self {
+        let has_settled = model.shape().properties.iter().any(|kind| kind.is_settled());
+        Self { keeps_worlds: self.keeps_worlds || has_settled, ..self }
+    }
+}
+
+/// The graph of all worlds and steps, as far as it has been built. The search is sequential and
+/// deterministic. A model with clocks must have no bound on ticks.
 ///
 /// A firing that a bound on its rule holds back is not enabled. The other limits of a check are *horizons*: the
 /// constraint, the bounds on depth, packets and ticks, a bound on a step that time waits for, and runtime
 /// errors. The runs beyond them are not explored. If a run gets there while a property is pending, the
 /// answer is unknown.
+pub struct GrowingGraph<'a> {
+    model: &'a dyn IndexedModel,
+    question: LivenessQuestion<'a>,
+    builder: Builder<'a>,
+}
+
+impl<'a> GrowingGraph<'a> {
+    /// A graph without worlds.
+    pub fn new(model: &'a dyn IndexedModel, question: LivenessQuestion<'a>, options: &Options) -> Self {
+        let question = question.for_model(model);
+        Self { model, question, builder: build::begin(model, question, options, None) }
+    }
+
+    /// Adds worlds up to the limits of some options, and decides the properties as far as the graph allows.
+    /// It can grow further only if a limit has [cut](LivenessOutcome::cut_by) it.
+    pub fn grow(&mut self, options: &Options, progress: &mut dyn FnMut(&Stats) -> Go) -> LivenessOutcome {
+        let mut progress = Progress::new(options, progress);
+        progress.begin_phase(Phase::Liveness);
+        self.builder.grow(options, &mut progress);
+
+        // A doubt changes the graph, and concerns only passes.
+        let evaluated = &mut self.builder.evaluated;
+        let doubts = if evaluated.stopped.is_none() { self.question.doubts } else { &[] };
+        decide(self.model, LivenessQuestion { doubts, ..self.question }, evaluated, &mut progress)
+    }
+}
+
+/// Builds a [`GrowingGraph`] in one piece.
 pub fn explore_liveness(
     model: &dyn IndexedModel,
     question: LivenessQuestion<'_>,
     options: &Options,
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> LivenessOutcome {
-    let mut progress = Progress::new(options, progress);
-    progress.begin_phase(Phase::Liveness);
-    let has_settled = model.shape().properties.iter().any(|kind| kind.is_settled());
-    let question = LivenessQuestion { keeps_worlds: question.keeps_worlds || has_settled, ..question };
-    if let Some(graph) = question.endless {
-        return endless::explore(model, question, graph, options, &mut progress);
-    }
-
-    let groups = reductions::groups(options);
-    let guard = SymmetryGuard::new(model, groups, options);
-    if let Some(reductions) = Reductions::of(guard.model(), groups, question, options) {
-        if !question.is_large && question.expected <= options.large_from {
-            let few = Options { worlds_max: Some(options.large_from), ..options.clone() };
-            let (mut evaluated, ..) = build(model, question, &few, None, &mut progress);
-            if evaluated.stopped != Some(StopReason::Worlds) {
-                return decide(model, question, &mut evaluated, &mut progress);
-            }
-        }
-        let proved = progress
-            .leaving_time(|progress| reduced::prove(guard.model(), question, options, reductions, progress));
-        if let Some(proved) = proved.filter(|_| guard.asymmetry().is_none()) {
-            return refute_others(model, question, options, proved, &mut progress);
-        }
-    }
-    let (mut evaluated, ..) = build(model, question, options, None, &mut progress);
-    decide(model, question, &mut evaluated, &mut progress)
-}
-
-/// Looks for counterexamples to the properties that the reduced graph has not proved, in ever larger parts of
-/// the graph without reductions.
-fn refute_others(
-    model: &dyn IndexedModel,
-    question: LivenessQuestion<'_>,
-    options: &Options,
-    mut proved: LivenessOutcome,
-    progress: &mut Progress<'_>,
-) -> LivenessOutcome {
-    let wanted = model.shape().properties.iter().filter(|kind| kind.needs_graph()).count();
-    let mut worlds = (options.large_from / GRAPH_GROWTH).max(1);
-    while proved.answers.len() < wanted {
-        worlds = worlds.saturating_mul(GRAPH_GROWTH);
-        let is_last = options.worlds_max.is_some_and(|max| max <= worlds) || worlds >= WORLDS_MAX;
-        let part = Options {
-            worlds_max: if is_last { options.worlds_max } else { Some(worlds) },
-            ..options.clone()
-        };
-        let (mut evaluated, ..) = build(model, question, &part, None, progress);
-        let outcome = decide(model, question, &mut evaluated, progress);
-        if evaluated.stopped.is_none() || outcome.fault.is_some() {
-            return outcome;
-        }
-
-        let mut others = outcome.answers;
-        others.retain(|id, _| !proved.answers.contains_key(id));
-        let are_refuted = others.values().all(|it| matches!(it, Answer::Lasso(_) | Answer::Found(_)));
-        if are_refuted || is_last || evaluated.stopped != Some(StopReason::Worlds) {
-            proved.answers.extend(others);
-            proved.stats = outcome.stats;
-            break;
-        }
-    }
-    proved
+    GrowingGraph::new(model, question, options).grow(options, progress)
 }
 
 /// Decides the properties on a graph without reductions.
@@ -233,7 +201,7 @@ fn decide(
         }),
         stopped: evaluated.stopped.filter(|_| model.shape().predicates.iter().any(may_fault)),
         held_back: Vec::new(),
-        is_reduced: false,
+        cut_by: evaluated.stopped,
         stats: evaluated.stats,
     };
     if evaluated.has_forgotten && question.ticks_max.is_some() {

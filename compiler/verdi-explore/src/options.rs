@@ -40,17 +40,6 @@ pub enum WaitReduction {
     Always,
 }
 
-/// When the symbolic search takes over from the fast one, in the models that it supports.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum SymbolicUse {
-    /// Worlds are visited one by one.
-    Never,
-    /// Where it turns out to be faster.
-    IfFaster,
-    /// From the beginning.
-    Always,
-}
-
 /// How to search, and when to stop.
 #[derive(Clone, Debug)]
 pub struct Options {
@@ -98,8 +87,6 @@ pub struct Options {
     pub reduces_waits: WaitReduction,
     /// Whether such a reduced search also takes eager steps.
     pub takes_eager_steps: bool,
-    /// When worlds that differ only in their packets are explored together.
-    pub symbolic: SymbolicUse,
     /// Whether to continue after every property that can be decided early has been, to count all worlds.
     pub count_all: bool,
     /// Whether the search for liveness does without its reductions.
@@ -135,7 +122,6 @@ impl Default for Options {
             skips_futile: false,
             reduces_waits: WaitReduction::Never,
             takes_eager_steps: true,
-            symbolic: SymbolicUse::Never,
             count_all: false,
             visits_all: false,
             background: Vec::new(),
@@ -157,7 +143,7 @@ impl Options {
     }
 
     /// The properties that end the search once all of them are answered, by position. None if it counts all worlds.
-    pub(crate) fn awaited(&self, properties: usize) -> impl Iterator<Item = usize> {
+    pub fn awaited(&self, properties: usize) -> impl Iterator<Item = usize> {
         let is_background =
             |property: usize| self.background.contains(&PropertyId::from_u32(property as u32));
         (0..properties).filter(move |property| !self.count_all && !is_background(*property))
@@ -170,7 +156,7 @@ impl Options {
     }
 
     /// Whether the search can end: some properties are awaited, and all of these are answered.
-    pub(crate) fn is_decided(&self, properties: usize, is_answered: impl Fn(usize) -> bool) -> bool {
+    pub fn is_decided(&self, properties: usize, is_answered: impl Fn(usize) -> bool) -> bool {
         let mut awaited = self.awaited(properties).peekable();
         awaited.peek().is_some() && awaited.all(is_answered)
     }

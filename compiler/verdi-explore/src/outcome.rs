@@ -43,29 +43,6 @@ impl Outcome {
             || self.answers.contains(&Answer::FAULTS)
             || answers.any(|(property, answer)| property.kind == PropertyKind::NoFault && answer.is_found())
     }
-
-    /// Adds what another search of the same program has found. Returns whether a run was added.
-    ///
-    /// Passes and counts stay those of this search, unless only the other one has come to its end. If both
-    /// have a run for a property, this one's stays.
-    pub fn absorb(&mut self, other: &Self) -> bool {
-        let is_outrun = self.is_stopped() && !other.is_stopped();
-        if is_outrun {
-            self.coverage = other.coverage.clone();
-            self.stats = other.stats;
-        }
-        self.fault = self.fault.take().or_else(|| other.fault.clone());
-
-        let mut has_new_run = false;
-        for (own, other) in self.answers.iter_mut().zip(&other.answers) {
-            let knows_nothing = own.knowledge() == Knowledge::Nothing;
-            if other.knowledge() > own.knowledge() || knows_nothing && is_outrun {
-                has_new_run |= other.knowledge() == Knowledge::Run;
-                own.clone_from(other);
-            }
-        }
-        has_new_run
-    }
 }
 
 /// What a search found about a property.
@@ -84,15 +61,6 @@ pub enum Answer {
     Unknown(Unknown),
 }
 
-/// What an answer says that stays true however far another search comes, from the least.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Knowledge {
-    Nothing,
-    Faults,
-    Finding,
-    Run,
-}
-
 impl Answer {
     /// The answer for a property that has no run, and whose evaluation faults in some world.
     pub const FAULTS: Self = Self::Unknown(Unknown::Faults);
@@ -104,16 +72,7 @@ impl Answer {
 
     /// Whether some run is known to answer the property.
     pub fn is_found(&self) -> bool {
-        self.knowledge() >= Knowledge::Finding
-    }
-
-    fn knowledge(&self) -> Knowledge {
-        match self {
-            Self::NotFound | Self::Unknown(Unknown::Stopped(_) | Unknown::Leaves) => Knowledge::Nothing,
-            Self::Unknown(Unknown::Faults) => Knowledge::Faults,
-            Self::Untraced => Knowledge::Finding,
-            Self::Found(_) | Self::Lasso(_) => Knowledge::Run,
-        }
+        matches!(self, Self::Found(_) | Self::Lasso(_) | Self::Untraced)
     }
 }
 
@@ -251,8 +210,6 @@ pub enum StopReason {
     Interrupted,
     /// Packets pile up or serials keep rising, so the search would not end.
     Endless,
-    /// A [`Rival`](crate::Rival) has won, whose outcome counts instead.
-    Overtaken,
     /// A real run has a world that the abstract search does not cover, so that search has a bug.
     Uncovered,
     /// Only zones have searched, and they cannot decide this.
@@ -311,7 +268,7 @@ pub struct Stats {
     pub has_detours: bool,
     /// In how many sets a symbolic search has explored the worlds; 0 for other searches.
     pub sets: u64,
-    /// Whether the worlds are those of an [abstract search](crate::explore_to_end).
+    /// Whether the worlds are those of an [abstract search](crate::explore_endless).
     pub is_abstract: bool,
     /// Whether zones are counted in place of worlds. There are no levels then.
     pub counts_zones: bool,
@@ -360,69 +317,4 @@ pub enum Phase {
     Hangs,
     /// Waiting until another process can be reached again.
     Reconnect,
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// Every state of a property, from the one that says least. `back` tells the runs of two searches apart.
-    fn states(back: usize) -> [Answer; 7] {
-        let choice = Choice { rule: verdi_core::RuleId::from_u32(0), args: Default::default() };
-        let choices = vec![choice; back];
-        [
-            Answer::NotFound,
-            Answer::Unknown(Unknown::Stopped(StopReason::Endless)),
-            Answer::Unknown(Unknown::Leaves),
-            Answer::FAULTS,
-            Answer::Untraced,
-            Answer::Found(Run { choices: choices.clone(), fault: None }),
-            Answer::Lasso(Lasso { choices, back, case: 0 }),
-        ]
-    }
-
-    /// For each state of this search and of the other: `s` if it stays, `o` if the other replaces it, and `e`
-    /// if that of the search counts whose coverage does.
-    const KEPT: [&str; 7] = ["eeeoooo", "eeeoooo", "eeeoooo", "ssssooo", "sssssoo", "sssssss", "sssssss"];
-
-    #[test]
-    fn every_pair_of_states_merges_without_a_loss_or_a_false_pass() {
-        let stopped = Coverage::Stopped(StopReason::Time);
-        let complete = Coverage::Complete(Limits::default());
-        let outcome = |answer: &Answer, coverage: &Coverage, distinct: u128| Outcome {
-            answers: vec![answer.clone()],
-            fault: None,
-            coverage: coverage.clone(),
-            stats: Stats { distinct, ..Stats::default() },
-        };
-
-        for (own_coverage, other_coverage, leader) in [
-            (&stopped, &stopped, 's'),
-            (&stopped, &complete, 'o'),
-            (&stopped, &Coverage::Decided, 'o'),
-            (&complete, &stopped, 's'),
-            (&Coverage::Decided, &complete, 's'),
-        ] {
-            for (own, row) in states(1).iter().zip(KEPT) {
-                for (other, kept) in states(2).iter().zip(row.chars()) {
-                    let mut merged = outcome(own, own_coverage, 1);
-                    let has_new_run = merged.absorb(&outcome(other, other_coverage, 2));
-
-                    let is_replaced = kept == 'o' || kept == 'e' && leader == 'o';
-                    assert_eq!(
-                        &merged.answers[0],
-                        if is_replaced { other } else { own },
-                        "{own:?} {other:?}"
-                    );
-                    assert_eq!(
-                        has_new_run,
-                        is_replaced && matches!(other, Answer::Found(_) | Answer::Lasso(_))
-                    );
-
-                    let expected = if leader == 'o' { (other_coverage, 2) } else { (own_coverage, 1) };
-                    assert_eq!((&merged.coverage, merged.stats.distinct), expected);
-                }
-            }
-        }
-    }
 }

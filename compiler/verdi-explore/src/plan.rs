@@ -100,9 +100,7 @@ pub enum Feature {
     Symmetry,
     /// A large search visits one of these worlds, and counts all.
     AutomaticSymmetry,
-    /// Symmetry extends to nodes of which the program names some, and to properties that have to be made strict.
-    WiderSymmetry,
-    /// It extends to numbers that only name nodes.
+    /// Symmetry extends to numbers that only name nodes.
     Ids,
     /// It extends to the values of a domain.
     DomainValues,
@@ -110,8 +108,6 @@ pub enum Feature {
     Columns,
     /// The symbolic search takes over where it is faster.
     Symbolic,
-    /// Where it would have, it finds the runs, so that they do not depend on where worlds are stored.
-    SymbolicRuns,
     /// Worlds are packed into words as long as they fit.
     Words,
     /// It records the parents of worlds until it has found the runs that are expected.
@@ -150,7 +146,6 @@ const fn leave_out(
 const OTHER_SEARCHES: &[Feature] = &[Interpreter, DepthFirst, RandomRuns, Swarm];
 const ALL_SYMMETRY: &[Feature] = &[Symmetry, AutomaticSymmetry, Ids, DomainValues];
 const FEWER_PACKETS: &[Feature] = &[DeadPacketsIfWorthwhile, FutileSteps];
-const ALL_SYMBOLIC: &[Feature] = &[Symbolic, SymbolicRuns];
 
 const ONLY_FAST: &str = "that requires a breadth-first search with `--engine jit`";
 const ALL_STEPS: &str = "a claim about whole runs needs every world and every step";
@@ -206,11 +201,6 @@ const EXCLUSIONS: &[Exclusion] = &[
     ),
     leave_out(FEWER_PACKETS, &[Checkpoint], NOT_SAVED),
     leave_out(FEWER_PACKETS, &[Hosts], NOT_SHARED),
-    leave_out(
-        &[WiderSymmetry, Ids, DomainValues, Columns, EagerSteps],
-        &[Checkpoint],
-        "checkpoints keep the format of earlier releases",
-    ),
     leave_out(&[Ids, DomainValues], &[TimeHorizon], "reports replay loops on the program that was searched"),
     leave_out(
         &[DomainValues],
@@ -227,12 +217,12 @@ const EXCLUSIONS: &[Exclusion] = &[
     leave_out(&[EagerSteps], &[Coverage], "an abandoned read may run code that no other step does"),
     leave_out(&[EagerSteps], &[OnlyRuns], "a search without them has to find the shortest runs anyway"),
     leave_out(&[AutomaticSymmetry], &[Symmetry], "not all worlds are counted"),
-    leave_out(&[AutomaticSymmetry], &[WorldLimit, Disk, Checkpoint], "the search cannot begin again"),
+    leave_out(&[AutomaticSymmetry], &[WorldLimit, Disk], "the search cannot begin again"),
     leave_out(&[Words], &[Symmetry], "this reduction needs records"),
     leave_out(&[Words], &[Tickets], "a release has to look at every packet in flight"),
-    leave_out(ALL_SYMBOLIC, &[Waits], ONE_RESULT),
-    leave_out(ALL_SYMBOLIC, &[WorldRules, PacketContents], "it takes a step in many bags of packets at once"),
-    leave_out(ALL_SYMBOLIC, &[Symmetry, DeadPackets, WorldLimit], "it counts all worlds"),
+    leave_out(&[Symbolic], &[Waits], ONE_RESULT),
+    leave_out(&[Symbolic], &[WorldRules, PacketContents], "it takes a step in many bags of packets at once"),
+    leave_out(&[Symbolic], &[Symmetry, DeadPackets, WorldLimit], "it counts all worlds"),
     leave_out(&[Symbolic], &[Disk, Checkpoint, Hosts], "its sets stay in the memory of one process"),
 ];
 

@@ -37,7 +37,7 @@ pub(crate) fn next_stride(units: u32, took: Duration, max: u32) -> u32 {
 }
 
 /// Counts units of work, and reads the clock now and then.
-pub struct Progress<'a> {
+pub(crate) struct Progress<'a> {
     callback: &'a mut dyn FnMut(&Stats) -> Go,
     started: Instant,
     /// The time that earlier parts of a resumed search took.
@@ -121,11 +121,6 @@ impl<'a> Progress<'a> {
         result
     }
 
-    /// Lets a whole interval pass before the next report.
-    pub(crate) fn postpone_report(&mut self) {
-        self.last_report = Instant::now();
-    }
-
     /// Sets how many bytes of the search grow in place or in small pieces, and so need no room to double, and whether it needs room to be saved.
     pub(crate) fn set_steady_bytes(&mut self, bytes: u64, is_saved: bool) {
         self.memory.iter_mut().for_each(|memory| (memory.steady, memory.is_saved) = (bytes, is_saved));
@@ -165,18 +160,6 @@ impl<'a> Progress<'a> {
         let now = Instant::now();
         self.ticks_per_read = next_stride(self.ticks_per_read, now - self.last_read, TICKS_MAX);
         (self.ticks_left, self.last_read) = (self.ticks_per_read - 1, now);
-    }
-
-    /// Shows the progress of a search that watches its own limits, if a report is due.
-    pub fn report(&mut self, stats: Stats) {
-        self.check(|| stats);
-    }
-
-    /// Shows that other work goes on, if a report is due. The report repeats the last figures.
-    pub fn report_phase(&mut self, phase: Phase) {
-        let own = std::mem::replace(&mut self.phase, phase);
-        self.check_time();
-        self.phase = own;
     }
 
     /// Reads the clock. Returns why the search has to stop, if it has to; reports progress if a report is

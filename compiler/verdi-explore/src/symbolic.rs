@@ -11,16 +11,16 @@
 //! | `steps` | what firings do to control states and packets |
 //! | `search` | expands one level after the other |
 //! | `runs` | walks back through the levels from what was found |
-//! | `race` | lets it run beside the fast search as long as it is the faster one |
+//! | `paced` | runs it in turns; it earns work with each world that it finds |
 
 mod controls;
 mod diagram;
-mod race;
+mod paced;
 mod runs;
 mod search;
 mod steps;
 
-pub(crate) use race::Race;
+pub use paced::{explore_symbolic, symbolic_gain};
 
 /// The model faults, or does something else that is left to the fast search.
 #[derive(Clone, Copy, Debug)]

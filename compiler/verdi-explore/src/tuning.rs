@@ -1,7 +1,6 @@
-//! Every threshold that selects a search or a reduction. None of them changes a count with `--no-reduce`.
-//! Only those for endless searches can leave a property undecided, or change the length of a run. The shares
-//! of zones and of rounds depend on the program, and are in the driver's `check/turns/pace.rs` and
-//! `check/rounds/pace.rs`.
+//! Every threshold that selects a reduction or an encoding. None of them changes a count with `--no-reduce`.
+//! Only those for endless searches can leave a property undecided, or change the length of a run. How the
+//! searches of a check share its work is in the driver's `check/shares.rs`.
 //!
 //! To measure what a mechanism gains, switch it off, and compare the two builds with `verdi-bench slow --against`.
 
@@ -15,10 +14,6 @@ pub(crate) const EAGER_STEPS_MAX: usize = 32;
 
 /// The most worlds in which the eager steps after one step may end.
 pub(crate) const EAGER_BRANCHES_MAX: usize = 64;
-
-/// A graph that is searched for counterexamples while it is incomplete grows by this factor between two
-/// searches.
-pub(crate) const GRAPH_GROWTH: u64 = 4;
 
 /// With fewer orders of interchangeable nodes, a search that recognizes them takes as long as one that visits all worlds: its steps take
 /// `SYMMETRIC_STEP` times as long.
@@ -78,54 +73,18 @@ pub(crate) const ENDS_MAX: u32 = 12;
 
 // ---- the symbolic search ----
 
-/// It begins when the fast search has taken so many steps.
-pub(crate) const SYMBOLIC_FROM: u64 = 60_000;
-
-/// The work that it is given when the fast search has taken so many steps. The first sets are small, so it
-/// gets some at once.
-pub(crate) fn symbolic_work(steps: u64) -> u64 {
-    (12_000 + steps / 256).min(4_000_000)
-}
-
 /// What it earns with a world. The fast search would need about twice as much.
 pub(crate) const WORK_PER_WORLD: u64 = 3;
 
-/// It may take up one in so many bytes of the memory.
-pub(crate) const SHARE_OF_MEMORY: u64 = 4;
-
 // ---- endless searches ----
 
-/// Random runs look for growth once the fast search has so many levels, and has cost so many steps.
-pub(crate) const ENDLESS_LEVELS: u64 = 5;
-pub(crate) const ENDLESS_FROM: u64 = 40_000;
-
-/// If a rule adds packets without a bound, they begin after so many steps, and may take as many at once.
-pub(crate) const LIKELY_ENDLESS_FROM: u64 = 4_000;
-
-/// How many steps they may have taken. Theirs are much slower, and a deep search is likelier to be endless.
-pub(crate) fn scouting_steps(steps: u64, levels: u64) -> u64 {
-    ((steps / 2048).min(1024 * levels) + levels.saturating_pow(2) / 8).min(1 << 18)
-}
-
-/// Every second run has so many steps, every fourth twice as many, and so on.
+/// Random runs look for growth. Every second one has so many steps, every fourth twice as many, and so on.
 pub(crate) const GROWTH_RUN_STEPS: usize = 48;
 
 /// A loop is taken to be endless if a world has grown in so many rounds.
 pub(crate) const GROWING_ROUNDS: u32 = 6;
 
-/// The work that the abstract search may have done. It is less if the fast one is expected to end by itself.
-pub(crate) fn abstract_work(effort: u64, expects_end: bool) -> u64 {
-    if expects_end {
-        LIKELY_ENDLESS_FROM + effort / 64
-    } else {
-        effort.max(ENDLESS_FROM).saturating_mul(4).min(2_000_000 + effort / 8)
-    }
-}
-
-/// While the fast search runs, it may take up one in so many bytes of the memory.
-pub(crate) const ABSTRACT_SHARE_OF_MEMORY: u64 = 3;
-
-/// It also renumbers a family that has risen by so many strides.
+/// The abstract search also renumbers a family that has risen by so many strides.
 pub(crate) const RISING_FROM: i64 = 8;
 
 /// It begins again with more precision after so many findings about a property without a real run.
@@ -137,14 +96,6 @@ pub(crate) const REFINEMENT_WORK: u64 = 1 << 21;
 
 /// The least work for finding real worlds that pass its milestones.
 pub(crate) const WITNESS_WORK: u64 = 200_000;
-
-/// After it has ended, the fast search may cost so many steps if it can find shorter runs, or so many if it
-/// can end.
-pub(crate) const PATIENCE_FOR_RUNS: u64 = 1 << 20;
-pub(crate) const PATIENCE_FOR_END: u64 = 1 << 24;
-
-/// If neither has ended after so many steps, a search whose packets pile up asks for `reduce`.
-pub(crate) const REDUCE_FROM: u64 = 1 << 21;
 
 // ---- words and records ----
 

@@ -97,10 +97,21 @@ pub struct Milestones {
     implied: Vec<(Milestone, usize)>,
     premises: Option<Premises>,
     /// Each is 0 or 1.
-    flags: Box<[AtomicU64]>,
+    flags: Arc<[AtomicU64]>,
 }
 
 impl Milestones {
+    /// These milestones with the flags of some equal ones, whose program may have other bounds. Code that was
+    /// compiled for those then records for both.
+    ///
+    /// # Panics
+    /// If the milestones differ.
+    #[must_use]
+    pub fn with_flags_of(self, other: &Self) -> Self {
+        assert!(self.positions == other.positions && self.flags.len() == other.flags.len());
+        Self { flags: Arc::clone(&other.flags), ..self }
+    }
+
     /// The milestones of a program, none of them passed. Each statement in `watched` is one too.
     pub fn new(program: Arc<Program>, watched: &BTreeSet<StmtId>) -> Self {
         let fields = program.kinds.values().flat_map(|kind| kind.fields.values());
@@ -115,7 +126,7 @@ impl Milestones {
             watched: FxHashMap::default(),
             implied: Vec::new(),
             premises: None,
-            flags: Box::default(),
+            flags: Arc::default(),
             program,
         };
 

@@ -10,20 +10,20 @@ pub use fast::jit;
 pub use metered::MeteredEngine;
 
 use clap::ValueEnum;
-use std::cell::LazyCell;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, OnceLock};
 use verdi_core::{Program, PropertyId};
 use verdi_explore::{
-    Among, CachedModel, CheckpointError, Checkpoints, Forgotten, Go, Hang, HangQuestion, HangsUnknown,
-    IfEndless, LevelFiles, LivenessOutcome, LivenessQuestion, Options, Outcome, Peers, RefinementModel,
-    Rival, Run, SamplingOptions, Stats, StopReason, SwarmCoverage, SwarmOptions, explore, explore_if_small,
-    explore_indexed, explore_liveness, explore_to_end, explore_with_checkpoints, explore_with_peers,
-    explore_with_rivals, find_hang, find_standstill, nearest_worlds, sample_indexed, shrink_within,
+    Among, CachedModel, CheckpointError, Checkpoints, Go, Hang, HangQuestion, HangsUnknown, InTurns,
+    LevelFiles, Options, Outcome, Peers, RefinementModel, Run, SamplingOptions, Stats, StopReason,
+    SwarmCoverage, SwarmOptions, Turn, explore, explore_if_small, explore_in_turns, explore_indexed,
+    explore_with_peers, find_hang, find_standstill, nearest_worlds, sample_indexed, shrink_within,
     swarm_indexed,
 };
 use verdi_interp::Interp;
-use verdi_machine::{Component, IndexedMachine, IndexedRefinement, Machine, Milestones, RefinementMachine};
+use verdi_machine::{
+    Component, IndexedMachine, IndexedModel, IndexedRefinement, Machine, Milestones, RefinementMachine,
+};
 
 /// What runs the functions of a program, and which search explores its worlds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
@@ -41,24 +41,40 @@ pub type Progress<'a> = &'a mut dyn FnMut(&Stats) -> Go;
 /// Shortens the run that answers a property, within some limits.
 pub type Shrink<'a> = &'a dyn Fn(PropertyId, &Run, &Options, Progress<'_>) -> Run;
 
+/// The compiled functions of a program, which several searches can share. Bounds play no part in them.
+#[derive(Clone, Default)]
+pub struct SharedCode(Arc<OnceLock<Arc<fast::Engine>>>);
+
 /// The searches of a program.
 pub struct Searcher<'p> {
     program: &'p Arc<Program>,
     /// The program with the reference engine. Every model is built on it.
     machine: Machine,
+    code: SharedCode,
 }
 
 impl<'p> Searcher<'p> {
     /// Builds the machine of a program.
     #[must_use]
     pub fn new(program: &'p Arc<Program>) -> Self {
-        Self { program, machine: Machine::new(Interp::new(Arc::clone(program))) }
+        Self { program, machine: Machine::new(Interp::new(Arc::clone(program))), code: SharedCode::default() }
     }
 
     /// Builds the machine of the program of some milestones. Its searches record those that they pass.
     #[must_use]
     pub fn recording(milestones: &'p Arc<Milestones>) -> Self {
-        Self { program: milestones.program(), machine: Machine::new(Interp::recording(milestones)) }
+        Self {
+            program: milestones.program(),
+            machine: Machine::new(Interp::recording(milestones)),
+            code: SharedCode::default(),
+        }
+    }
+
+    /// Uses the code of other searches, whose programs differ at most in their bounds. They must record to
+    /// the same flags, or not at all.
+    #[must_use]
+    pub fn sharing(self, code: &SharedCode) -> Self {
+        Self { code: code.clone(), ..self }
     }
 
     /// The fast engine, which records what the reference engine does.
@@ -69,67 +85,41 @@ impl<'p> Searcher<'p> {
         }
     }
 
+    /// A model without ids. All such models share their compiled code.
     fn compiled(&self) -> fast::Model<'_> {
-        fast::model(&self.machine, self.jit())
+        fast::model(&self.machine, Arc::clone(self.code.0.get_or_init(|| Arc::new(self.jit()))))
     }
 
-    /// Makes models without ids, which share their compiled code.
-    fn models<'m>(&'m self) -> impl Fn() -> fast::Model<'m> {
-        let machine = &self.machine;
-        let jit = Arc::new(self.jit());
-        move || fast::model(machine, Arc::clone(&jit))
+    /// A model without ids, for the searches of `verdi-explore` that take one.
+    #[must_use]
+    pub fn model(&self, engine: EngineKind) -> Box<dyn IndexedModel + '_> {
+        match engine {
+            EngineKind::Jit => Box::new(self.compiled()),
+            EngineKind::Interp => Box::new(IndexedMachine::new(&self.machine)),
+        }
     }
 
     /// The fast search.
     #[must_use]
     pub fn fast(&self, options: &Options, progress: Progress<'_>) -> Outcome {
-        explore_indexed(self.models(), options, progress)
+        explore_indexed(|| self.compiled(), options, progress)
     }
 
-    /// The fast search, which takes turns with some rivals.
-    #[must_use]
-    pub fn fast_with_rivals(
-        &self,
-        rivals: &mut [&mut dyn Rival],
-        options: &Options,
-        progress: Progress<'_>,
-    ) -> Outcome {
-        let make = self.models();
-        explore_with_rivals(&|| Box::new(make()), rivals, options, progress)
-    }
-
-    /// The fast search, or an abstract one if it is endless. That one records the milestones of `scratch`. If
-    /// its program is another one with the same runs, the real runs of that program record those of
-    /// `rewritten`.
-    #[must_use]
-    pub fn fast_to_end<'s>(
-        &self,
-        question: IfEndless<'_>,
-        rivals: &mut [&mut dyn Rival],
-        rewritten: Option<&Arc<Milestones>>,
-        scratch: &dyn Fn() -> &'s Arc<Milestones>,
-        options: &Options,
-        progress: Progress<'_>,
-    ) -> (Outcome, Option<Forgotten>) {
-        let scratch = LazyCell::new(|| Searcher::recording(scratch()));
-        let rewritten = rewritten.map(Searcher::recording);
-        let make = self.models();
-        let make_real = || rewritten.as_ref().map_or_else(&make, Searcher::compiled);
-        explore_to_end(&make, make_real, || scratch.compiled(), question, rivals, options, progress)
-    }
-
-    /// The fast search, with checkpoints.
+    /// The fast search, which pauses between levels and may have checkpoints.
     ///
     /// # Errors
     /// The search cannot be resumed from its checkpoint.
-    pub fn fast_with_checkpoints(
+    pub async fn fast_in_turns(
         &self,
-        options: &Options,
         checkpoints: &mut Checkpoints,
+        turn: &Turn,
+        options: &Options,
         progress: Progress<'_>,
     ) -> Result<Outcome, CheckpointError> {
-        let load = |ids: &[u8]| fast::load(&self.machine, self.jit(), ids);
-        explore_with_checkpoints(self.models(), load, options, checkpoints, progress)
+        let make = || self.model(EngineKind::Jit);
+        let load =
+            |ids: &[u8]| Ok(Box::new(fast::load(&self.machine, self.jit(), ids)?) as Box<dyn IndexedModel>);
+        explore_in_turns(&make, &load, checkpoints, turn, options, progress).await
     }
 
     /// The fast search, if it is small; see [`explore_if_small`].
@@ -137,7 +127,7 @@ impl<'p> Searcher<'p> {
     /// # Errors
     /// The search is too large.
     pub fn fast_if_small(&self, options: &Options, progress: Progress<'_>) -> Result<Outcome, Vec<u32>> {
-        explore_if_small(self.models(), options, progress)
+        explore_if_small(|| self.compiled(), options, progress)
     }
 
     /// The part of the fast search that this process has; see [`explore_with_peers`].
@@ -151,7 +141,7 @@ impl<'p> Searcher<'p> {
         progress: Progress<'_>,
     ) -> Outcome {
         let load = |ids: &[u8]| fast::load(&self.machine, self.jit(), ids);
-        explore_with_peers(self.models(), load, options, anchors, peers, files, progress)
+        explore_with_peers(|| self.compiled(), load, options, anchors, peers, files, progress)
     }
 
     /// The number of the first worlds of a search, and how many of them differ in more than each component. `None` if it is stopped.
@@ -255,23 +245,6 @@ impl<'p> Searcher<'p> {
     ) -> Result<Option<Hang>, HangsUnknown> {
         find_hang(&self.compiled(), question, options, progress)
     }
-
-    /// The search for fair cycles that violate liveness properties; see [`explore_liveness`].
-    #[must_use]
-    pub fn liveness(
-        &self,
-        engine: EngineKind,
-        question: LivenessQuestion<'_>,
-        options: &Options,
-        progress: Progress<'_>,
-    ) -> LivenessOutcome {
-        match engine {
-            EngineKind::Jit => explore_liveness(&self.compiled(), question, options, progress),
-            EngineKind::Interp => {
-                explore_liveness(&IndexedMachine::new(&self.machine), question, options, progress)
-            }
-        }
-    }
 }
 
 /// The reference search with any engine.
@@ -282,23 +255,28 @@ pub fn reference_with(machine: &Machine, options: &Options, progress: Progress<'
 
 /// The fast search for a step of a system that is no step of its subject. `refines` is the property that such a step
 /// violates.
-#[must_use]
-pub fn fast_refinement(
-    refining: &RefinementMachine<'_>,
-    machine: &Machine,
-    program: &Arc<Program>,
-    refines: PropertyId,
-    options: &Options,
-    progress: Progress<'_>,
-) -> Outcome {
-    // The search that reconstructs a run needs a model without ids from the first search.
-    let models = [(); 2].map(|()| fast::model(machine, jit(program)));
-    let made = AtomicUsize::new(0);
-    let make = || {
-        let model = &models[made.fetch_add(1, Ordering::Relaxed) % models.len()];
-        RefinementModel::new(model, IndexedRefinement::new(refining, fast::indexed(model)), refines)
-    };
-    explore_indexed(make, options, progress)
+#[inline(never)]
+pub fn fast_refinement<'a>(
+    (refining, machine): (&'a RefinementMachine<'a>, &'a Machine),
+    (program, refines): (&'a Arc<Program>, PropertyId),
+    turn: &'a Turn,
+    options: &'a Options,
+    progress: Progress<'a>,
+) -> InTurns<'a, Outcome> {
+    Box::pin(async move {
+        // The search that reconstructs a run needs a model without ids from the first search.
+        let models = [(); 2].map(|()| fast::model(machine, jit(program)));
+        let made = AtomicUsize::new(0);
+        let make = || {
+            let model = &models[made.fetch_add(1, Ordering::Relaxed) % models.len()];
+            let refinement = IndexedRefinement::new(refining, fast::indexed(model));
+            Box::new(RefinementModel::new(model, refinement, refines)) as Box<dyn IndexedModel>
+        };
+
+        let mut unsaved = Checkpoints::new(Vec::new());
+        let outcome = explore_in_turns(&make, &|_| Ok(make()), &mut unsaved, turn, options, progress).await;
+        outcome.unwrap_or_else(|error| unreachable!("no checkpoint was given: {error}"))
+    })
 }
 
 /// The reference search for the same.

@@ -28,9 +28,8 @@
 //! ticks (`verdi-machine/src/machine/leap.rs`). Reports fold its repeated rounds
 //! (`verdi-driver/src/trace/rounds.rs`).
 //!
-//! Zones take turns with ticks (`verdi-driver/src/check/turns.rs`). They have their own thread, which runs
-//! only while the fast search waits between two levels. Covering one zone by another keeps neither loops nor
-//! disabled steps, so liveness, deadlocks and `settled` stay with ticks.
+//! Zones take turns with ticks (`verdi-driver/src/check/agenda.rs`). Covering one zone by another keeps
+//! neither loops nor disabled steps, so liveness, deadlocks and `settled` stay with ticks.
 
 mod code;
 mod finding;
@@ -53,6 +52,7 @@ pub use work::{Poll, Progress};
 
 use std::sync::Arc;
 use verdi_core::{PropertyId, PropertyKind};
+use verdi_explore::{InTurns, Turn};
 use verdi_machine::Milestones;
 
 /// What to search.
@@ -106,13 +106,17 @@ pub fn decides(kind: PropertyKind) -> bool {
     matches!(kind, PropertyKind::Invariant | PropertyKind::Reach | PropertyKind::NoFault)
 }
 
-/// Searches a program on this thread. `poll` is called at the same points on every machine.
-pub fn search(request: &Request, poll: Poll<'_>) -> Report {
-    let work = work::Work::new(poll);
-    let mut results = report::Results::new(request);
-    let end = match obstacle_in(request.milestones.program()) {
-        Some(obstacle) => Err(obstacle.into()),
-        None => skew::search_all_offsets(request, &mut results, &work),
-    };
-    results.into_report(end, work.progress())
+/// Searches a program. `poll` is called at the same points on every machine, and the work of a turn is that
+/// of [`Progress`].
+#[inline(never)]
+pub fn search<'a>(request: &'a Request, turn: &'a Turn, poll: Poll<'a>) -> InTurns<'a, Report> {
+    Box::pin(async move {
+        let work = work::Work::new(poll, turn);
+        let mut results = report::Results::new(request);
+        let end = match obstacle_in(request.milestones.program()) {
+            Some(obstacle) => Err(obstacle.into()),
+            None => skew::search_all_offsets(request, &mut results, &work).await,
+        };
+        results.into_report(end, work.progress())
+    })
 }

@@ -23,7 +23,7 @@ const SHARED_CLOCK_WEIGHT: Ticks = 256;
 /// The work of setting up a graph.
 const GRAPH_WORK: usize = 200_000;
 
-pub(crate) fn search_all_offsets(
+pub(crate) async fn search_all_offsets(
     request: &Request,
     results: &mut Results<'_>,
     work: &Work<'_>,
@@ -33,7 +33,7 @@ pub(crate) fn search_all_offsets(
     let skew = graph.code.ticks(graph.code.clocks.skew).map_err(|reason| graph.code.obstacle(reason))?;
 
     let mut searched = extreme_offsets(node_count, skew);
-    let starts = search_exactly(&mut graph, &Vec::from_iter(searched.clone()), results)?;
+    let starts = search_exactly(&mut graph, &Vec::from_iter(searched.clone()), results).await?;
     // The first worlds are made with numbers, so they must not depend on two clocks. Only an observer of
     // their outputs could make them.
     let is_observed = graph.program.tells_events() && starts.iter().any(|start| start.has_outputs);
@@ -52,7 +52,7 @@ pub(crate) fn search_all_offsets(
             let mut loose = Graph::new(request, &ranges, work);
             loose.known.clone_from(&graph.known);
             let starts = loose.starts(&vec![0; node_count])?;
-            if rule_out_more(&mut loose, &starts, results, work_max)? {
+            if rule_out_more(&mut loose, &starts, results, work_max).await? {
                 continue;
             }
             compared = loose.code.compared_clocks();
@@ -67,7 +67,7 @@ pub(crate) fn search_all_offsets(
             });
         let corner: Vec<Ticks> = ranges.iter().map(|range| range.min).collect();
         if to_halve.is_none() && searched.insert(corner.clone()) {
-            search_exactly(&mut graph, &[corner], results)?;
+            search_exactly(&mut graph, &[corner], results).await?;
         }
         if let Some(node) = to_halve.or_else(|| widest(&ranges, |_| 1)) {
             boxes.extend(halves(&ranges, node));
@@ -91,7 +91,7 @@ fn extreme_offsets(node_count: usize, skew: Ticks) -> BTreeSet<Vec<Ticks>> {
     all
 }
 
-fn search_exactly(
+async fn search_exactly(
     graph: &mut Graph<'_, '_>,
     settings: &[Vec<Ticks>],
     results: &mut Results<'_>,
@@ -102,7 +102,7 @@ fn search_exactly(
     }
     results.real.extend(&graph.known);
 
-    decide(graph, &starts, results)?;
+    decide(graph, &starts, results).await?;
     Ok(starts)
 }
 

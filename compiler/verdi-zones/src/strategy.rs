@@ -91,7 +91,7 @@ impl<'s> Turns<'s> {
 }
 
 /// Adds all that the runs from some starts come to, or enough to answer all properties.
-pub(crate) fn decide(
+pub(crate) async fn decide(
     graph: &mut Graph<'_, '_>,
     starts: &[Start],
     results: &mut Results<'_>,
@@ -100,6 +100,7 @@ pub(crate) fn decide(
     let mut is_joined_complete = false;
     let mut next_confirmation = 0;
     loop {
+        graph.work.pause_if_due().await?;
         let completed = turns.advance(graph);
         while let Some((finding, route)) = turns.exact.found.pop_first() {
             results.add(graph, finding, route)?;
@@ -131,7 +132,7 @@ pub(crate) fn decide(
 
 /// Tries to show within some work that loose clocks find nothing new that affects a verdict. Returns whether
 /// it has, and then adds the new milestones.
-pub(crate) fn rule_out_more(
+pub(crate) async fn rule_out_more(
     graph: &mut Graph<'_, '_>,
     starts: &[Start],
     results: &mut Results<'_>,
@@ -140,6 +141,7 @@ pub(crate) fn rule_out_more(
     let end = graph.work.done() + work_max;
     let mut turns = Turns::new(starts, results.request.strategy);
     while graph.work.done() < end {
+        graph.work.pause_if_due().await?;
         let completed = match turns.advance(graph) {
             Err(Halt::Obstacle(_)) => break,
             other => other?,

@@ -1,8 +1,8 @@
-//! Counts the work of a search, and lets the caller stop it.
+//! Counts the work of a search, and lets the caller pause or stop it.
 
 use crate::Obstacle;
 use std::cell::{Cell, RefCell};
-use verdi_explore::StopReason;
+use verdi_explore::{Coverage, Headway, StopReason, Turn};
 
 /// The work between two polls.
 const POLL_INTERVAL: u64 = 1_000_000;
@@ -38,12 +38,13 @@ impl From<Obstacle> for Halt {
 
 pub(crate) struct Work<'a> {
     poll: RefCell<Poll<'a>>,
+    turn: &'a Turn,
     progress: Cell<Progress>,
 }
 
 impl<'a> Work<'a> {
-    pub(crate) fn new(poll: Poll<'a>) -> Self {
-        Self { poll: RefCell::new(poll), progress: Cell::default() }
+    pub(crate) fn new(poll: Poll<'a>, turn: &'a Turn) -> Self {
+        Self { poll: RefCell::new(poll), turn, progress: Cell::default() }
     }
 
     pub(crate) fn progress(&self) -> Progress {
@@ -62,6 +63,18 @@ impl<'a> Work<'a> {
             return Ok(());
         }
         (self.poll.borrow_mut())(after).map_err(Halt::Stopped)
+    }
+
+    /// Waits for the next turn if this one is used up.
+    pub(crate) async fn pause_if_due(&self) -> Result<(), Halt> {
+        let Progress { work, bytes, .. } = self.progress.get();
+        if work < self.turn.grant().until {
+            return Ok(());
+        }
+        match self.turn.pause(Headway { work, bytes, ..Headway::default() }).await {
+            Some(Coverage::Stopped(reason)) => Err(Halt::Stopped(reason)),
+            _ => Ok(()),
+        }
     }
 
     /// Counts an edge, after which the search has so many zones and bytes.

@@ -293,7 +293,7 @@ mod tests {
         (
             "ladder",
             "check system bound clocks no-tests engine workers search reduce no-reduce seed runs steps count-all symmetry collapse \
-             por symbolic depth max-worlds memory time checkpoint-every faults as history-format history-fail \
+             symbolic depth max-worlds memory time checkpoint-every faults as history-format history-fail \
              chart layer out format json no-progress junit sarif color ascii all-steps show verbose zones width help",
         ),
         (
@@ -305,7 +305,7 @@ mod tests {
         ),
         (
             "history",
-            "no-tests engine workers search reduce no-reduce seed runs steps count-all symmetry collapse por symbolic memory \
+            "no-tests engine workers search reduce no-reduce seed runs steps count-all symmetry collapse symbolic memory \
              time checkpoint-every faults as history-format history-fail layer format json no-progress color \
              ascii all-steps show verbose zones width help",
         ),

@@ -58,14 +58,7 @@ const OBSTACLES: [(Feature, &str); 20] = [
 ];
 
 /// The features that no user sees, or that share the row of another.
-const INTERNAL: [Feature; 6] = [
-    Feature::FutileSteps,
-    Feature::WiderSymmetry,
-    Feature::Columns,
-    Feature::SymbolicRuns,
-    Feature::Words,
-    Feature::MoreParents,
-];
+const INTERNAL: [Feature; 4] = [Feature::FutileSteps, Feature::Columns, Feature::Words, Feature::MoreParents];
 
 #[test]
 fn the_book_has_the_table_of_the_code() {

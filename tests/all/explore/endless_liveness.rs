@@ -1,34 +1,31 @@
 //! A graph with piles proves only liveness properties that hold.
 
-use super::reduced_liveness::first_answer;
 use verdi_core::{Expect, Program};
-use verdi_explore::{Answer, EndlessGraph, Go, LivenessOutcome, LivenessQuestion, Options, explore_liveness};
+use verdi_explore::{
+    Answer, Go, LivenessOutcome, LivenessQuestion, Options, explore_liveness, prove_with_piles,
+};
 use verdi_interp::Interp;
 use verdi_machine::{IndexedMachine, Machine};
 use verdi_tests::{assert_reached, liveness, models, on_all_cores, root, seeds};
 
-fn search(program: &Program, endless: Option<EndlessGraph<'_>>, worlds_max: Option<u64>) -> LivenessOutcome {
+/// Searches with piles after a few exact worlds. The outcome has only passes.
+fn search_with_piles(program: &Program, exact_worlds: u64) -> LivenessOutcome {
     let machine = Machine::new(Interp::new(program.clone()));
-    let question = LivenessQuestion { endless, ..LivenessQuestion::default() };
-    let options = Options { worlds_max, visits_all: true, ..Options::default() };
-    explore_liveness(&IndexedMachine::new(&machine), question, &options, &mut |_| Go::On)
+    let model = IndexedMachine::new(&machine);
+    let question = (LivenessQuestion::default(), exact_worlds);
+    prove_with_piles(&model, program, question, &Options::default(), &mut |_| Go::On).unwrap_or_default()
 }
 
-/// Searches with piles after a few exact worlds. No run is claimed, so no larger exact graph follows.
-fn search_with_piles(program: &Program, exact_worlds: u64) -> LivenessOutcome {
-    let mut program = program.clone();
-    for property in program.properties.values_mut() {
-        property.expect = Expect::Holds;
-    }
-    search(&program, Some(EndlessGraph { program: &program, exact_worlds, has_only_piles: true }), None)
+fn passes(outcome: &LivenessOutcome) -> bool {
+    outcome.answers.values().eq([&Answer::NotFound])
 }
 
 #[test]
 fn piles_hide_no_loop() {
     for (title, program) in models::as_written(&root().join("tests/suite/endless/conditions/loops.verdi")) {
-        for (id, answer) in search_with_piles(&program, 1).answers {
-            let holds = program.properties[id].expect == Expect::Holds;
-            assert_eq!(answer == Answer::NotFound, holds, "{title}: {answer:?}");
+        let answers = search_with_piles(&program, 1).answers;
+        for (id, property) in program.properties.iter().filter(|(_, property)| property.kind.is_live()) {
+            assert_eq!(answers.contains_key(&id), property.expect == Expect::Holds, "{title}");
         }
     }
 }
@@ -64,7 +61,7 @@ fn counter(property: &str, check: &str) -> LivenessOutcome {
 
 #[test]
 fn nothing_is_proved_beyond_a_horizon() {
-    assert_eq!(*first_answer(&counter(ENDS, "Counter(9) { under timed }")), Answer::NotFound);
+    assert!(passes(&counter(ENDS, "Counter(9) { under timed }")));
 
     for (property, check) in [
         (ENDS, "Counter(2) { under timed }"),
@@ -74,7 +71,7 @@ fn nothing_is_proved_beyond_a_horizon() {
         (ENDS, "Counter(9) { under timed; clocks(delay: 1s); bound deliver <= 2 }"),
         ("eventually 6 / (Main.count - 2) == 6", "Counter(9) { under timed }"),
     ] {
-        assert_ne!(*first_answer(&counter(property, check)), Answer::NotFound, "{property} in {check}");
+        assert!(!passes(&counter(property, check)), "{property} in {check}");
     }
 }
 
@@ -89,13 +86,13 @@ fn a_pass_knows_whether_it_is_vacuous() {
         counter(&format!("Main.gifts == {count} ~> Main.count == 3"), "Counter(9) { under timed }")
     };
     let real = gifts(0);
-    assert!(*first_answer(&real) == Answer::NotFound && real.vacuous.is_empty() && real.awaited.len() == 1);
+    assert!(passes(&real) && real.vacuous.is_empty() && real.awaited.len() == 1);
 
     let vacuous = gifts(12);
-    assert!(*first_answer(&vacuous) == Answer::NotFound && vacuous.vacuous.len() == 1);
+    assert!(passes(&vacuous) && vacuous.vacuous.len() == 1);
 
     // Only a pile has an eleventh gift.
-    assert_ne!(*first_answer(&gifts(11)), Answer::NotFound);
+    assert!(!passes(&gifts(11)));
 }
 
 #[test]
@@ -109,13 +106,19 @@ fn generated_systems_get_no_wrong_pass() {
         if let Some(clocks) = program.clocks.as_mut().filter(|it| it.needs_all_instants.is_none()) {
             clocks.memory = Some(verdi_core::Memory { us: 3 * clocks.step, longer: Default::default() });
         }
-        let exact = search(&program, None, Some(WORLDS_MAX));
+        let machine = Machine::new(Interp::new(program.clone()));
+        let options = Options { worlds_max: Some(WORLDS_MAX), ..Options::default() };
+        let exact = explore_liveness(
+            &IndexedMachine::new(&machine),
+            LivenessQuestion::default(),
+            &options,
+            &mut |_| Go::On,
+        );
         if exact.stats.distinct > u128::from(WORLDS_MAX) {
             return 0;
         }
 
-        let mut passes = search_with_piles(&program, 8).answers;
-        passes.retain(|_, answer| *answer == Answer::NotFound);
+        let passes = search_with_piles(&program, 8).answers;
         assert!(passes.iter().all(|(id, pass)| exact.answers.get(id) == Some(pass)), "{text}");
         passes.len()
     });

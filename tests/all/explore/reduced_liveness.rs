@@ -3,7 +3,7 @@
 use verdi_core::{Fire, Program, reduce};
 use verdi_explore::{
     Answer, Doubt, Go, LivenessOutcome, LivenessQuestion, Options, StopReason, Unknown, explore_liveness,
-    replay,
+    prove_reduced, replay,
 };
 use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
@@ -27,16 +27,21 @@ struct Compared {
     is_swapped: bool,
 }
 
-fn search(machine: &Machine, options: &Options) -> LivenessOutcome {
+/// The outcome of the reduced graph if that is asked for and has a pass, or else of the exact one. Also
+/// returns whether it is the former.
+fn search(machine: &Machine, options: &Options) -> (LivenessOutcome, bool) {
     let program = machine.program();
     let model = CompiledMachine::new(machine, Jit::compiling_after(64, program.clone()));
     let is_input = |firing: &Choice| program.fires(firing.rule, |fire| matches!(fire, Fire::Input { .. }));
     let doubts = [Doubt { covers: &is_input, holds_time: false }];
     let question = LivenessQuestion { doubts: &doubts, ..LivenessQuestion::default() };
-    explore_liveness(&model, question, options, &mut |_| Go::On)
+    match prove_reduced(&model, question, options, &mut |_| Go::On).filter(|it| !it.answers.is_empty()) {
+        Some(proved) => (proved, true),
+        None => (explore_liveness(&model, question, options, &mut |_| Go::On), false),
+    }
 }
 
-pub(super) fn first_answer(outcome: &LivenessOutcome) -> &Answer {
+fn first_answer(outcome: &LivenessOutcome) -> &Answer {
     outcome.answers.values().next().expect("the check has a claim about infinite runs")
 }
 
@@ -44,7 +49,7 @@ pub(super) fn first_answer(outcome: &LivenessOutcome) -> &Answer {
 fn compare(text: &str, program: &Program) -> Option<Compared> {
     let machine = Machine::new(Interp::new(program.clone()));
     let plain = Options { worlds_max: Some(WORLDS_MAX), large_from: 0, ..Options::default() };
-    let all = search(&machine, &Options { visits_all: true, ..plain.clone() });
+    let (all, _) = search(&machine, &Options { visits_all: true, ..plain.clone() });
     if all.stats.distinct > WORLDS_MAX.into() {
         return None;
     }
@@ -52,11 +57,11 @@ fn compare(text: &str, program: &Program) -> Option<Compared> {
     let groups = reduce::symmetry(program).into_all_groups(program).into_iter();
     let interchangeable = groups.filter(|group| group.provisos.is_empty()).map(|group| group.nodes).collect();
     let swapping = Options { interchangeable, ..plain.clone() };
-    let [eager, both] = [&plain, &swapping].map(|options| search(&machine, options));
+    let [(eager, _), (both, is_reduced)] = [&plain, &swapping].map(|options| search(&machine, options));
     let holds = *first_answer(&all) == Answer::NotFound;
     // A false alarm changes no verdict, but costs the search of all worlds. Eager steps may cause one.
     let is_provable = holds && !all.has_forgotten && !swapping.interchangeable.is_empty() && !program.waits();
-    assert!(both.is_reduced || !is_provable, "the reduced graph has a false alarm:\n{text}");
+    assert!(is_reduced || !is_provable, "the reduced graph has a false alarm:\n{text}");
     let result = |outcome: &LivenessOutcome| {
         // Of equally short lassos, a search may find any.
         let answer = Some(first_answer(outcome).clone()).filter(|it| !matches!(it, Answer::Lasso(_)));

@@ -3,9 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use verdi_core::{Program, reduce};
-use verdi_explore::{
-    Answer, Coverage, Go, Options, Outcome, StopReason, SymbolicUse, explore, explore_indexed,
-};
+use verdi_driver::notes::{Note, ReductionNote};
+use verdi_driver::options::{CheckOptions, SymbolicChoice};
+use verdi_driver::report::CheckReport;
+use verdi_explore::{Answer, Coverage, Go, Options, Outcome, StopReason, explore, explore_indexed};
 use verdi_interp::Interp;
 use verdi_jit::{CompiledMachine, Jit};
 use verdi_machine::{
@@ -423,14 +424,16 @@ fn the_symbolic_search_takes_over_from_one_with_interchangeable_nodes() {
       invariant few: forall t in Talker: t.said <= 7
     }
     check \"chatter\" Chatter { under async; holds few }";
-    let program = models::of_text(text).swap_remove(0).1;
-    let machine = Machine::new(Interp::new(program.clone()));
-    let [fast, raced] = [SymbolicUse::Never, SymbolicUse::IfFaster].map(|symbolic| {
-        let options = Options { symbolic, interchangeable: vec![vec![1, 2, 3]], ..Options::default() };
-        let model = || CompiledMachine::new(&machine, Jit::new(program.clone()));
-        explore_indexed(model, &options, &mut |_| Go::On).stats
+    let [fast, raced] = [SymbolicChoice::Off, SymbolicChoice::Auto].map(|symbolic| {
+        let options = CheckOptions { symbolic, ..CheckOptions::default() };
+        verdi_tests::run::check_text(text, &options).report.checks.swap_remove(0)
     });
-    assert!(fast.omitted > 0 && fast.sets == 0 && raced.sets > 0, "{fast:?} {raced:?}");
+    let has_sets = |report: &CheckReport| {
+        report.notes.iter().any(|note| matches!(note, Note::Reduction(ReductionNote::Symbolic { .. })))
+    };
+    assert!(!has_sets(&fast) && has_sets(&raced), "{:?} {:?}", fast.notes, raced.notes);
+
+    let [fast, raced] = [fast.work, raced.work];
     // A talker has said up to seven words, any of which may be in flight.
     assert_eq!((fast.distinct, raced.distinct), (255_u128.pow(3), 255_u128.pow(3)));
     assert_eq!((raced.transitions, raced.levels), (fast.transitions, fast.levels));

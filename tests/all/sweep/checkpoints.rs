@@ -8,10 +8,10 @@ use super::{Subject, Tally};
 use verdi_core::PacketStore;
 use verdi_explore::{
     CheckpointError, Checkpoints, Coverage, Go, Options, Outcome, SearchIdentity, Stats, StopReason, digest,
-    explore_indexed, explore_with_checkpoints,
+    explore_in_turns, explore_indexed, run_alone,
 };
 use verdi_interp::Interp;
-use verdi_machine::{IndexedMachine, Machine};
+use verdi_machine::{IndexedMachine, IndexedModel, Machine};
 use verdi_tests::models::peer;
 use verdi_tests::shard;
 
@@ -29,10 +29,18 @@ fn identity(machine: &Machine) -> SearchIdentity {
     vec![("program".into(), digest(&machine.program().to_string()))]
 }
 
+fn try_explore(
+    machine: &Machine,
+    options: &Options,
+    saves: &mut Checkpoints,
+) -> Result<Outcome, CheckpointError> {
+    let make = || Box::new(IndexedMachine::new(machine)) as Box<dyn IndexedModel>;
+    let load = |ids: &[u8]| Ok(Box::new(IndexedMachine::load(machine, ids)?) as Box<dyn IndexedModel>);
+    run_alone(async |turn| explore_in_turns(&make, &load, saves, turn, options, &mut |_| Go::On).await)
+}
+
 fn explore_with(machine: &Machine, options: &Options, saves: &mut Checkpoints) -> Outcome {
-    let load = |ids: &[u8]| IndexedMachine::load(machine, ids);
-    let outcome =
-        explore_with_checkpoints(|| IndexedMachine::new(machine), load, options, saves, &mut |_| Go::On);
+    let outcome = try_explore(machine, options, saves);
     assert!(saves.failure().is_none(), "{:?}", saves.failure());
     outcome.expect("the checkpoint is of this search")
 }
@@ -152,7 +160,7 @@ fn truncated_or_changed_checkpoints_are_rejected() {
         let refused = open(&damaged).expect_err("a bit is another");
         let expected = match at {
             0..8 => matches!(refused, CheckpointError::NotACheckpoint),
-            8..16 => matches!(refused, CheckpointError::OtherFormat(_)),
+            8..16 => matches!(refused, CheckpointError::OtherVersion),
             _ => matches!(refused, CheckpointError::Damaged),
         };
         assert!(expected, "{at}: {refused:?}");
@@ -180,11 +188,7 @@ fn a_checkpoint_that_cannot_be_written_does_not_end_the_search() {
     let file = checkpoint_file("no/such/folder");
     let mut saves = Checkpoints::new(identity(&machine)).save_to(&file, Duration::ZERO);
     let options = Options { count_all: true, ..Options::default() };
-    let load = |ids: &[u8]| IndexedMachine::load(&machine, ids);
-    let outcome =
-        explore_with_checkpoints(|| IndexedMachine::new(&machine), load, &options, &mut saves, &mut |_| {
-            Go::On
-        });
+    let outcome = try_explore(&machine, &options, &mut saves);
     assert_eq!(outcome.expect("it begins").stats.distinct, 306);
     assert!(saves.failure().is_some());
 }

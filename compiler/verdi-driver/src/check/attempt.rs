@@ -1,8 +1,8 @@
 //! How a search differs from the one that was requested, and what follows when it has to begin again.
 
 use super::request::{Groups, Wanted};
-use crate::options::CollapseUse;
-use verdi_explore::{Asymmetry, SymbolicUse, WaitReduction};
+use crate::options::{CollapseUse, SymbolicChoice};
+use verdi_explore::{Asymmetry, WaitReduction};
 
 /// One try at the search of a check. The default is the search as it was requested.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -29,6 +29,8 @@ pub(super) enum Restart {
     /// A strict property may fault where the one of the program does not, and names change the texts of
     /// faults.
     StrictPropertyFaulted,
+    /// A checkpoint is not of the program with strict properties. Its search may have given them up.
+    SavedWithoutStrictProperties,
     /// The memory is full, and `reduce` would add a reduction.
     OutOfMemory,
     /// Packets pile up, and `reduce` would add a reduction.
@@ -44,7 +46,9 @@ impl Attempt {
     pub(super) fn after(self, restart: Restart) -> Option<Self> {
         let give_up = |given_up: GivenUp| (given_up > self.given_up).then_some(Self { given_up, ..self });
         match restart {
-            Restart::StrictPropertyFaulted => give_up(GivenUp::StrictProperties),
+            Restart::StrictPropertyFaulted | Restart::SavedWithoutStrictProperties => {
+                give_up(GivenUp::StrictProperties)
+            }
             Restart::Asymmetry(_) => give_up(GivenUp::Symmetry),
             Restart::MissedByRandomRun => give_up(GivenUp::AllReductions),
             Restart::OutOfMemory | Restart::Endless
@@ -67,16 +71,11 @@ impl Attempt {
             GivenUp::AllReductions => Wanted {
                 symmetry: Groups::None,
                 collapse: CollapseUse::Off,
-                symbolic: SymbolicUse::Never,
+                symbolic: SymbolicChoice::Off,
                 waits: WaitReduction::Never,
                 ..wanted
             },
         }
-    }
-
-    /// Whether it continues from the checkpoint that was given. That has the reductions that were requested.
-    pub(super) fn may_resume(self) -> bool {
-        self.given_up < GivenUp::Symmetry
     }
 }
 
@@ -134,7 +133,7 @@ mod tests {
         let requested = Wanted {
             symmetry: Groups::Declared,
             collapse: CollapseUse::Off,
-            symbolic: SymbolicUse::IfFaster,
+            symbolic: SymbolicChoice::Auto,
             waits: WaitReduction::IfLarge,
             are_final: false,
         };
@@ -143,7 +142,7 @@ mod tests {
         assert_eq!(wanted(Symmetry), Wanted { symmetry: Groups::None, ..requested.with_reduce() });
         assert_eq!(
             (wanted(AllReductions).collapse, wanted(AllReductions).symbolic),
-            (CollapseUse::Off, SymbolicUse::Never)
+            (CollapseUse::Off, SymbolicChoice::Off)
         );
     }
 }

@@ -2,10 +2,8 @@
 //! nothing.
 
 use super::rules::NetworkFault;
-use super::search::SearchResult;
-use crate::numbers::grouped;
 use verdi_core::{Fire, PacketStore, Program, RuleId, Rvalue, Selection, Selector, StmtKind};
-use verdi_machine::{Machine, Milestone, Milestones};
+use verdi_machine::Machine;
 
 /// Why the rules of a program may hide a deadlock, with the remedy.
 pub(super) fn what_hides_deadlocks(program: &Program) -> Option<String> {
@@ -31,17 +29,6 @@ pub(super) fn what_hides_deadlocks(program: &Program) -> Option<String> {
     }
     let name = &rules[rules.keys().find(|rule| copies_without_end(program, *rule))?].name;
     Some(format!("copying a blocked packet counts as a step, which hides deadlocks: add `bound {name} <= 1`"))
-}
-
-/// Why a search may have missed a deadlock, if it has given up on some world.
-pub(super) fn unexplored_deadlocks(result: &SearchResult) -> Option<String> {
-    let passed = result.recording.as_ref()?.real(Milestones::passed);
-    passed.contains(&Milestone::DeadlockLimit).then(|| {
-        format!(
-            "more than {} worlds follow some world that may be a deadlock: use a liveness property instead",
-            grouped(Machine::DEADLOCK_WORLDS_MAX as u64)
-        )
-    })
 }
 
 /// Whether bounds leave a fault out at every node.

@@ -3,10 +3,13 @@
 
 mod conjunct;
 pub(super) mod observers;
+mod place;
+
+pub(crate) use place::place;
 
 use crate::trace::{Ending, Layer, Trace, fault_text, trace_of, waiters};
 use conjunct::{Call, Conjunct, false_conjunct};
-use verdi_core::{Program, PropertyId, PropertyKind, Span, show};
+use verdi_core::{Program, PropertyId, PropertyKind, show};
 use verdi_diagnostics::Files;
 use verdi_explore::{FaultSite, Run};
 use verdi_machine::{Explanation, Machine, Model, Source, World};
@@ -210,10 +213,4 @@ fn source_name(program: &Program, source: Source) -> String {
         Source::Trace => "trace".into(),
         Source::Monitor(observer) => program.observers[observer].name.to_string(),
     }
-}
-
-/// `at file:line:column`.
-pub(crate) fn place(files: &Files, span: Span) -> String {
-    let (line, column) = files.position(span.file, span.start);
-    format!("at {}:{line}:{column}", files.name(span.file))
 }

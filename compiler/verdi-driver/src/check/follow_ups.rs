@@ -5,31 +5,19 @@
 //! `verdi-explore/src/liveness/hangs.rs`.
 
 mod acquiring;
+mod pass;
 mod places;
 mod threads;
 mod tick;
 mod time;
 
-pub(in crate::check) use time::restarted_timers;
+pub(crate) use pass::FollowUp;
 
-use crate::check::request::Request;
-use crate::check::search::SearchResult;
 use crate::notes::{GapNote, Note};
 use crate::reporter::Reporter;
-use crate::results::{CheckReport, Row, Verdict};
-use crate::session::Session;
+use crate::results::CheckReport;
+use pass::is_pass;
 use verdi_diagnostics::Diagnostic;
-use verdi_hir::{hir, lower};
-
-/// A check whose search has ended.
-#[derive(Clone, Copy)]
-pub(crate) struct FollowUp<'a> {
-    pub(crate) session: &'a Session,
-    pub(crate) check: &'a hir::Check,
-    pub(crate) lowering: &'a lower::Options,
-    pub(crate) request: &'a Request,
-    pub(crate) result: &'a SearchResult,
-}
 
 impl FollowUp<'_> {
     /// Corrects the verdicts that rest on the length of a tick or on a timer that may never fire, and
@@ -54,16 +42,4 @@ impl FollowUp<'_> {
         }
         self.lost_loops()
     }
-}
-
-/// Whether a complete search has found no violation.
-fn is_pass(row: &Row) -> bool {
-    matches!(row.verdict, Verdict::Exhaustive | Verdict::Bounded)
-}
-
-/// Makes a verdict inconclusive.
-fn withdraw(row: &mut Row, reason: String) {
-    row.verdict = Verdict::Inconclusive;
-    row.expected = false;
-    row.reason = Some(reason);
 }

@@ -9,7 +9,7 @@ use verdi_diagnostics::{Diagnostic, codes};
 use verdi_explore::{Feature, LeftOut, Order, Plan, WaitReduction};
 
 /// The features of a request with some reductions.
-pub(super) fn requested(request: &Request, wanted: Wanted) -> [(Feature, bool); 20] {
+pub(super) fn requested(request: &Request, wanted: Wanted) -> [(Feature, bool); 19] {
     let is_auto = wanted.collapse == CollapseUse::Auto;
     [
         (Feature::Interpreter, request.engine == EngineKind::Interp),
@@ -31,7 +31,6 @@ pub(super) fn requested(request: &Request, wanted: Wanted) -> [(Feature, bool); 
         (Feature::EagerSteps, true),
         // Which sort of symmetry it is depends on the analysis.
         (Feature::Symmetry, wanted.symmetry != Groups::None),
-        (Feature::WiderSymmetry, true),
         (Feature::SecondTry, true),
     ]
 }

@@ -7,17 +7,15 @@ mod symmetry;
 use super::plan;
 use super::request::{Request, Wanted};
 use crate::notes::{Note, ReductionNote, SetupNote};
-use crate::options::CollapseUse;
+use crate::options::{CollapseUse, SymbolicChoice};
 use collapse::CollapseReduction;
 use std::sync::Arc;
 use symmetry::SymmetryReduction;
 pub(super) use symmetry::{is_worthwhile, worthwhile};
-use verdi_core::reduce::Reason;
 use verdi_core::{Program, Span};
-use verdi_diagnostics::{Diagnostic, codes};
+use verdi_diagnostics::Diagnostic;
 use verdi_explore::{
-    Answer, DeadPacketUse, Feature, Options, Outcome, Plan, Run, Stats, SymbolicUse, WaitReduction,
-    expected_collisions,
+    Answer, DeadPacketUse, Feature, Options, Outcome, Plan, Run, Stats, WaitReduction, expected_collisions,
 };
 
 /// The reductions that the search of a check uses.
@@ -43,8 +41,7 @@ impl Reductions {
         wanted: Wanted,
         span: Span,
     ) -> Result<Self, Vec<Diagnostic>> {
-        let features = plan::features(program, request, wanted);
-        let plan = Plan::new(features.iter().copied());
+        let plan = Plan::new(plan::features(program, request, wanted));
         if let Some(error) = plan::conflict(&plan, program, span) {
             return Err(vec![error]);
         }
@@ -52,14 +49,8 @@ impl Reductions {
         let searched = collapse.searched(program);
         let takes_out_dead = collapse.dead_packets != DeadPacketUse::Keep;
         let symmetry = SymmetryReduction::of(searched, wanted, &plan, takes_out_dead);
-        let could_be_wider = || {
-            let unsaved =
-                Plan::new(features.iter().copied().filter(|(feature, _)| *feature != Feature::Checkpoint));
-            SymmetryReduction::of(searched, wanted, &unsaved, takes_out_dead).orders() > symmetry.orders()
-        };
         let left_out = plan::notes(&plan, |feature| match feature {
             Feature::Symmetry => wanted.asks_for_symmetry(),
-            Feature::WiderSymmetry => wanted.asks_for_symmetry() && could_be_wider(),
             Feature::DeadPacketsIfWorthwhile | Feature::FutileSteps => collapse.may_leave_out_packets,
             // Nobody has to ask for these.
             Feature::SecondTry
@@ -118,7 +109,6 @@ impl Reductions {
     /// The options of a search with these reductions.
     pub(super) fn applied_to(&self, options: Options) -> Options {
         Options {
-            symbolic: self.wanted.symbolic,
             dead_packets: self.collapse.dead_packets,
             skips_futile: self.collapse.skips_futile,
             reduces_waits: self.waits,
@@ -126,6 +116,17 @@ impl Reductions {
             visits_all: self.wanted.waits == WaitReduction::Never,
             ..self.symmetry.applied_to(options)
         }
+    }
+
+    /// Some options with the groups that are interchangeable in the program as it is, unless all worlds are
+    /// to be visited.
+    pub(super) fn with_own_symmetry(&self, options: Options) -> Options {
+        let own = self.symmetry.rewritten.as_ref().map_or(&self.symmetry, |(_, plain)| plain);
+        if self.wanted.waits == WaitReduction::Never { options } else { own.applied_to(options) }
+    }
+
+    pub(super) fn symbolic(&self) -> SymbolicChoice {
+        self.wanted.symbolic
     }
 
     /// Whether a property may fault in only some orders of interchangeable nodes.
@@ -179,18 +180,11 @@ impl Reductions {
         notes.extend(collisions(stats));
         if stats.sets > 0 {
             notes.push(Note::Reduction(ReductionNote::Symbolic { sets: stats.sets }));
-        } else if self.wanted.symbolic == SymbolicUse::Always {
+        } else if self.wanted.symbolic == SymbolicChoice::On {
             notes.push(Note::Reduction(ReductionNote::SymbolicNotApplied));
         }
         notes
     }
-}
-
-/// The error for a flag that requests a reduction which cannot be shown to be sound.
-fn unsound(flag: &str, span: Span, reasons: &[Reason]) -> Diagnostic {
-    let message = format!("`{flag}` could change the results");
-    let error = Diagnostic::error(codes::V0705, span, message).label("in this check");
-    reasons.iter().fold(error, |error, why| error.also(why.span, why.text.clone()))
 }
 
 /// For fewer worlds, the probability that two share a fingerprint is less than one in a billion.

@@ -8,7 +8,9 @@ mod calls;
 mod carried;
 mod mismatch;
 mod specification;
+mod words;
 
+pub(super) use carried::{Carried, Extent, invariants as carried_invariants};
 pub(crate) use mismatch::ending;
 
 use super::evidence::{fault_ending, place};
@@ -18,16 +20,16 @@ use super::request::Request;
 use super::verdict::{PropertyVerdict, limits, verdict_of};
 use crate::internal::assert_verified;
 use crate::notes::{Note, ProofNote, stop_reason};
-use crate::reporter::Reporter;
 use crate::results::{CheckReport, Limit, Row, Verdict, Work};
 use crate::trace::{Ending, Layer, Trace, fault_text, trace_of};
 use smol_str::{SmolStr, format_smolstr};
+use std::ops::ControlFlow::{self, Break, Continue};
 use std::sync::Arc;
 use verdi_core::reduce::symmetry_of_refinement;
 use verdi_core::{Expect, FieldRole, MappingSource, Program, Property, PropertyId, PropertyKind};
 use verdi_diagnostics::Files;
 use verdi_explore::{
-    Answer, Coverage, FaultSite, Feature, Go, Options, Order, Outcome, Plan, Run, Stats, StopReason,
+    Answer, Coverage, FaultSite, Feature, Go, Options, Order, Outcome, Plan, Run, Stats, StopReason, Turn,
 };
 use verdi_hir::lower::Refinement;
 use verdi_interp::Interp;
@@ -38,6 +40,11 @@ use verdi_search::jit;
 const REFINES: u32 = 0;
 const NO_FAULT: u32 = 1;
 
+/// The variants of the search: the fast one with symmetry and without, and the reference search.
+const SYMMETRIC: usize = 0;
+const PLAIN: usize = 1;
+const REFERENCE: usize = 2;
+
 /// The result for a refinement claim.
 pub(super) struct RefinementResult {
     row: Row,
@@ -46,32 +53,45 @@ pub(super) struct RefinementResult {
     notes: Vec<Note>,
     limits: Vec<Limit>,
     work: Work,
+    /// The limit that has stopped the search.
+    pub(super) stopped: Option<StopReason>,
     /// The invariants of the subject that hold for the transformed system because the claim does, with the reason.
     carried: Vec<(SmolStr, String)>,
 }
 
-/// Decides a refinement claim.
-pub(super) fn decide(
-    program: &Program,
-    refinement: &Refinement,
+/// Decides a refinement claim with a variant of its search, or continues with the variant that has to.
+pub(super) async fn decide(
+    (program, refinement, variant): (&Program, &Refinement, usize),
     request: &Request,
     files: &Files,
-    reporter: &mut dyn Reporter,
-    report: &CheckReport,
-) -> RefinementResult {
+    turn: &Turn,
+    progress: &mut dyn FnMut(&Stats) -> Go,
+) -> ControlFlow<RefinementResult, usize> {
     assert_verified(&refinement.subject);
     let program = Arc::new(with_refinement_properties(program, refinement));
     let subject = Arc::new(refinement.subject.clone());
     let (machine, subject_machine) = (Machine::new(jit(&program)), Machine::new(jit(&subject)));
     let refining = refining(&machine, &subject_machine, refinement);
-    let title = format!("{}: refines {}", report.name, subject.name);
-    let mut progress = |stats: &Stats| {
-        reporter.progress(&title, stats);
-        Go::On
-    };
     let facts = [(Feature::Refinement, true), (Feature::History, program.keeps_trace)];
     let plan = Plan::new(plan::requested(request, request.reductions).into_iter().chain(facts));
-    let outcome = find_mismatch(&refining, &machine, &program, refinement, &plan, request, &mut progress);
+
+    let general = Options { background: vec![PropertyId::from_u32(NO_FAULT)], ..request.base.clone() };
+    let outcome = if request.is_fast() && variant != REFERENCE {
+        let lift = refinement.mapping.lift().filter(|_| variant == SYMMETRIC && plan.uses(Feature::Symmetry));
+        let groups = lift.map(|lift| symmetry_of_refinement(&program, lift, &refinement.subject));
+        let options = Options { interchangeable: worthwhile(&groups.unwrap_or_default()), ..general };
+        match find_mismatch((&refining, &machine), &program, turn, &options, progress).await {
+            Break(outcome) => outcome,
+            Continue(variant) => return Continue(variant),
+        }
+    } else {
+        let search = match general.search {
+            Order::DepthFirst if program.depth_max.is_none() => Order::BreadthFirst,
+            ref order => order.clone(),
+        };
+        verdi_search::reference_refinement(&refining, &Options { search, ..general }, progress)
+    };
+
     let refines = PropertyId::from_u32(REFINES);
     let PropertyVerdict { mut verdict, mut expected, mut reason } = verdict_of(&program, &outcome, refines);
     let faulting = outcome.answers[NO_FAULT as usize].run();
@@ -98,26 +118,29 @@ pub(super) fn decide(
     let is_own =
         |feature| plan.left_out.iter().any(|it| (it.feature, it.obstacle) == (feature, Feature::Refinement));
     let mut notes = plan::notes(&plan, is_own);
-    let mut carried = Vec::new();
     if matches!(verdict, Verdict::Exhaustive | Verdict::Bounded) {
         match &refinement.mapping.source {
             MappingSource::Lift(_) => notes.push(theorem(refinement, &program, outcome.stats.transitions)),
             MappingSource::Fields(mapping) => notes.extend(specification::notes(&refining, mapping)),
         }
-        let refined = (&outcome.stats, limits.as_slice());
-        let (invariants, note) = carried::invariants(
-            refinement,
-            &program.name,
-            &report.network,
-            refined,
-            &request.base,
-            &mut progress,
-        );
-        notes.extend(note);
-        carried = invariants;
     }
-    reporter.done();
-    RefinementResult { row, fault, notes, limits, work: Work::of(&outcome.stats), carried }
+
+    let work = Work::of(&outcome.stats);
+    let stopped = if let Coverage::Stopped(reason) = outcome.coverage { Some(reason) } else { None };
+    Break(RefinementResult { row, fault, notes, limits, work, stopped, carried: Vec::new() })
+}
+
+/// Whether all claims of a program are invariants that one of some refinements carries if it holds.
+pub(super) fn may_carry_all(
+    refinements: &[Refinement],
+    program: &Program,
+    implicit: Option<PropertyId>,
+) -> bool {
+    let mut subjects = refinements.iter().filter_map(|refinement| refinement.with_invariants.as_ref());
+    subjects.any(|subject| {
+        let is_of_subject = |name: &SmolStr| subject.properties.values().any(|it| it.name == *name);
+        program.properties.iter().all(|(id, property)| Some(id) == implicit || is_of_subject(&property.name))
+    })
 }
 
 /// The result for a claim whose search was abandoned.
@@ -132,6 +155,7 @@ pub(super) fn stopped(refinement: &Refinement, reason: StopReason) -> Refinement
         notes: Vec::new(),
         limits: Vec::new(),
         work: Work::default(),
+        stopped: Some(reason),
         carried: Vec::new(),
     }
 }
@@ -210,6 +234,20 @@ fn last_world(refining: &RefinementMachine<'_>, run: &Run) -> Option<RefinementW
 }
 
 impl RefinementResult {
+    pub(super) fn has_passed(&self) -> bool {
+        matches!(self.row.verdict, Verdict::Exhaustive | Verdict::Bounded)
+    }
+
+    /// What the search for the claim has covered.
+    pub(super) fn extent(&self) -> Extent {
+        Extent { worlds: self.work.distinct, limits: self.limits.clone() }
+    }
+
+    pub(super) fn carry(&mut self, (invariants, note): Carried) {
+        self.carried = invariants;
+        self.notes.extend(note);
+    }
+
     /// Removes the carried invariants from a program, so that a search need not evaluate them.
     pub(super) fn drop_carried(&self, program: &mut Program) {
         for property in program.properties.values_mut().filter(|property| self.carries(property).is_some()) {
@@ -246,11 +284,16 @@ impl RefinementResult {
     }
 
     /// Adds the claim and its runtime error to a report, and the reason to the rows of carried invariants.
-    pub(super) fn add_to_report(self, program: &Program, report: &mut CheckReport) {
+    pub(super) fn add_to_report(self, program: &Program, may_time_stop: bool, report: &mut CheckReport) {
         for row in &mut report.rows {
             let mut properties = program.properties.values();
             let property = properties.find(|property| *property.name == *row.property);
             if let Some(reason) = property.and_then(|property| self.carries(property)) {
+                // The search of the system itself may have begun before the refinement had ended.
+                if row.verdict == Verdict::Inconclusive && !may_time_stop {
+                    *row = Row { verdict: self.row.verdict, expected: true, reason: None, ..row.clone() };
+                    row.searched_within.clear();
+                }
                 row.reason.get_or_insert_with(|| reason.to_owned());
             }
         }
@@ -265,48 +308,32 @@ impl RefinementResult {
     }
 }
 
-/// Runs the fast search if the options allow it, and the reference search otherwise.
-fn find_mismatch(
-    refining: &RefinementMachine<'_>,
-    machine: &Machine,
+/// Runs the fast search. Continues with another variant if its outcome does not count.
+async fn find_mismatch(
+    (refining, machine): (&RefinementMachine<'_>, &Machine),
     program: &Arc<Program>,
-    refinement: &Refinement,
-    plan: &Plan,
-    request: &Request,
+    turn: &Turn,
+    options: &Options,
     progress: &mut dyn FnMut(&Stats) -> Go,
-) -> Outcome {
-    let general = Options { background: vec![PropertyId::from_u32(NO_FAULT)], ..request.base.clone() };
-    if request.is_fast() {
-        let refines = PropertyId::from_u32(REFINES);
-        let mut search_with = |interchangeable| {
-            let options = Options { interchangeable, ..general.clone() };
-            verdi_search::fast_refinement(refining, machine, program, refines, &options, progress)
-        };
-        let lift = refinement.mapping.lift().filter(|_| plan.uses(Feature::Symmetry));
-        let groups = lift.map(|lift| symmetry_of_refinement(program, lift, &refinement.subject));
-        let mut outcome = search_with(worthwhile(&groups.unwrap_or_default()));
-        if matches!(outcome.coverage, Coverage::Stopped(StopReason::Asymmetry(_))) {
-            outcome = search_with(Vec::new());
-        }
-        if let Answer::Found(run) = &mut outcome.answers[REFINES as usize] {
-            append_violating_step(refining, run);
-        }
-        if let Answer::Found(run) = &mut outcome.answers[NO_FAULT as usize] {
-            append_faulting_step(refining, run);
-        }
-
-        // The fast search has also checked the steps of the worlds at the bound on depth. A run that needs such a step
-        // is not within the bound, so the reference search decides.
-        let mut runs = outcome.answers.iter().filter_map(Answer::run);
-        if runs.all(|run| program.depth_max.is_none_or(|most| run.choices.len() as u64 <= most)) {
-            return outcome;
-        }
+) -> ControlFlow<Outcome, usize> {
+    let refines = (program, PropertyId::from_u32(REFINES));
+    let mut outcome =
+        verdi_search::fast_refinement((refining, machine), refines, turn, options, progress).await;
+    if matches!(outcome.coverage, Coverage::Stopped(StopReason::Asymmetry(_))) {
+        return Continue(PLAIN);
     }
-    let order = match general.search {
-        Order::DepthFirst if program.depth_max.is_none() => Order::BreadthFirst,
-        order => order,
-    };
-    verdi_search::reference_refinement(refining, &Options { search: order, ..general }, progress)
+    if let Answer::Found(run) = &mut outcome.answers[REFINES as usize] {
+        append_violating_step(refining, run);
+    }
+    if let Answer::Found(run) = &mut outcome.answers[NO_FAULT as usize] {
+        append_faulting_step(refining, run);
+    }
+
+    // The fast search has also checked the steps of the worlds at the bound on depth. A run that needs such a
+    // step is not within the bound, so the reference search decides.
+    let mut runs = outcome.answers.iter().filter_map(Answer::run);
+    let is_within = runs.all(|run| program.depth_max.is_none_or(|most| run.choices.len() as u64 <= most));
+    if is_within { Break(outcome) } else { Continue(REFERENCE) }
 }
 
 /// Appends the step that violates the claim: the fast search finds only the world before it. The run stays as it is if

@@ -4,11 +4,10 @@ mod file;
 mod numbers;
 mod places;
 mod processes;
-mod verdicts;
+pub(crate) mod verdicts;
 
 pub(crate) use file::add_overrides;
 pub use file::{TraceFile, test_trace_file, trace_file};
-pub(super) use verdicts::answers;
 
 use super::prepare::{Prepared, lowering_options, prepare};
 use super::refinement;
@@ -22,13 +21,13 @@ use crate::results::{CheckReport, Work};
 use crate::session::{Session, select_checks};
 use crate::trace::{choice_from, describe, fault_text};
 use anyhow::{anyhow, bail};
-use verdi_core::{Program, PropertyKind, Value};
+use verdi_core::{Program, Value};
 use verdi_diagnostics::codes;
 use verdi_explore::{FaultSite, Run};
 use verdi_hir::Tickets;
 use verdi_hir::{hir, lower};
 use verdi_interp::Interp;
-use verdi_machine::{Choice, Fault, Machine, Model, Refusal, World};
+use verdi_machine::{Choice, Machine, Model, Refusal, World};
 use verdicts::Judge;
 
 /// A trace and the check that it is from.
@@ -242,30 +241,4 @@ fn refusal_text(machine: &Machine, choices: &[Choice], at: usize, why: &Refusal)
     let step = choices.get(at).map_or(String::new(), |choice| describe(program, choice));
     let number = at + 1 - program.uncounted_steps();
     format!("step {number} of the trace is not possible: {step}: {reason} (see {})", codes::V0704)
-}
-
-/// The first fault in a world. The order is that of a search: properties, the constraint, rules.
-pub(crate) fn fault_in(machine: &Machine, world: &World) -> Option<(Fault, FaultSite)> {
-    let properties = machine.program().properties.iter().find_map(|(id, property)| {
-        let fault = match property.kind {
-            PropertyKind::Invariant | PropertyKind::Reach => machine.holds(id, world).err(),
-            // Whether their errors count depends on what follows the world.
-            PropertyKind::SettledInvariant | PropertyKind::SettledReach => None,
-            PropertyKind::NoFault
-            | PropertyKind::NoDeadlock
-            | PropertyKind::LeadsTo
-            | PropertyKind::Eventually(_) => {
-                (0..property.parts.len()).find_map(|part| machine.part_holds(id, part, world).err())
-            }
-        };
-        Some((fault?, FaultSite::Property(id)))
-    });
-    properties.or_else(|| match machine.expandable(world) {
-        Err(fault) => Some((fault, FaultSite::Constraint)),
-        Ok(false) => None,
-        Ok(true) => {
-            let mut faults = machine.choices(world).faults.into_iter();
-            faults.next().map(|(rule, fault)| (fault, FaultSite::Rule(rule)))
-        }
-    })
 }

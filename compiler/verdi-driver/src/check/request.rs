@@ -4,14 +4,14 @@ use crate::coverage::Points;
 use crate::limits::{budget, default_limit};
 use crate::notes::{Note, SetupNote};
 use crate::options::{
-    BoundFlag, CheckOptions, CollapseUse, EngineKind, Layer, PorUse, SearchOrder, SymbolicChoice,
-    SymmetryUse, ZoneUse,
+    BoundFlag, CheckOptions, CollapseUse, EngineKind, Layer, SearchOrder, SymbolicChoice, SymmetryUse,
+    ZoneUse,
 };
 use crate::reporter::Reporter;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
-use verdi_explore::{Options, Order, SamplingOptions, SymbolicUse, WaitReduction};
+use verdi_explore::{Options, Order, SamplingOptions, WaitReduction};
 use verdi_hir::hir::Check;
 
 /// The default limit on the memory of bitstate searches, in bytes.
@@ -41,8 +41,8 @@ pub(crate) struct Request {
     pub(crate) wants_advice: bool,
     /// Whether rounds may take turns with the search. Searches that verdic makes for its own ends have none.
     pub(crate) has_rounds: bool,
-    /// In a round: how many of the last bounds of the program it has added.
-    pub(crate) added_bounds: usize,
+    /// Given if zones get only so much work, and no verdict rests on their pass.
+    pub(crate) trial_of_zones: Option<u64>,
 }
 
 /// The search that explores the worlds.
@@ -59,7 +59,7 @@ pub(crate) enum Method {
 pub(crate) struct Wanted {
     pub(crate) symmetry: Groups,
     pub(crate) collapse: CollapseUse,
-    pub(crate) symbolic: SymbolicUse,
+    pub(crate) symbolic: SymbolicChoice,
     pub(crate) waits: WaitReduction,
     /// Whether the user has said that nothing may be added to these.
     pub(crate) are_final: bool,
@@ -111,7 +111,6 @@ impl Request {
             no_reduce,
             symmetry,
             collapse,
-            por,
             symbolic,
             zones,
             worlds_max,
@@ -143,11 +142,7 @@ impl Request {
                 SymmetryUse::Auto => Groups::All,
             },
             collapse: if reduce { CollapseUse::Auto } else { collapse },
-            symbolic: match symbolic {
-                SymbolicChoice::Off => SymbolicUse::Never,
-                SymbolicChoice::On => SymbolicUse::Always,
-                SymbolicChoice::Auto => SymbolicUse::IfFaster,
-            },
+            symbolic,
             waits: match (reduce, no_reduce || count_all) {
                 (true, _) => WaitReduction::Always,
                 (false, false) => WaitReduction::IfLarge,
@@ -168,7 +163,6 @@ impl Request {
         };
         let storage =
             Storage { disk, hosts, save_to: checkpoint, save_every: checkpoint_every, resume_from: resume };
-        let notes = Vec::from_iter((por != PorUse::Off).then_some(Note::Setup(SetupNote::PorHasNoEffect)));
         Self {
             method,
             engine,
@@ -180,11 +174,11 @@ impl Request {
             layer,
             bounds,
             depth,
-            notes,
+            notes: Vec::new(),
             watched: None,
             wants_advice: true,
             has_rounds: false,
-            added_bounds: 0,
+            trial_of_zones: None,
         }
     }
 
@@ -202,6 +196,11 @@ impl Request {
 
     pub(crate) fn is_fast(&self) -> bool {
         matches!(self.method, Method::Fast)
+    }
+
+    /// Whether the engine compiles. The interpreter gives a second opinion, without shortcuts.
+    pub(crate) fn is_compiled(&self) -> bool {
+        self.engine == EngineKind::Jit
     }
 
     /// Whether the search visits every world, given the time.

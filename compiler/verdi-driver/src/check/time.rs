@@ -16,11 +16,12 @@
 //! - A replay closes the cycle of a lasso with one memory, or with the least memory for each site that
 //!   decides the run. Otherwise, tests, random runs and replays forget nothing.
 //! - The search for liveness always shifts instants, and treats `bound tick` as a horizon
-//!   (`check/search/liveness.rs`).
+//!   (`check/search/graph.rs`).
 //! - Nothing may be forgotten where packets or answers are compared without code of the program
 //!   (`verdi-hir/src/lower/forgetting.rs`).
 
 mod memory;
+mod offsets;
 mod runs;
 mod schedule;
 pub(crate) mod standstill;
@@ -28,6 +29,7 @@ mod witness;
 
 pub(crate) use memory::is_endless;
 pub(super) use memory::with_all_instants;
+pub(super) use offsets::{has_many_offsets, offset_count};
 pub(crate) use runs::{differ_only_in_time, matching_choices, translate};
 pub(super) use schedule::Schedule;
 
@@ -116,12 +118,11 @@ pub(super) fn undecided(machine: &Machine, outcome: &Outcome) -> Option<Undecide
 /// Turns the outcome for a program that forgets into one for the same program that does not.
 pub(super) fn restore_instants(forgetful: &Machine, exact: &Machine, outcome: &mut Outcome) {
     let program = exact.program();
-    // A search notes only its first fault, which may hide that something was undecided. So may a finding without its run.
-    let may_hide = outcome.has_fault(program) && program.keeps_instants() && !outcome.is_stopped();
     let may_have_forgotten = outcome.is_stopped() && program.keeps_instants();
     for (id, answer) in program.properties.keys().zip(&mut outcome.answers) {
         let may_be_fault =
             program.properties[id].kind == PropertyKind::NoFault || program.observer_of(id).is_some();
+        // A finding without its run may only be that something was undecided.
         if *answer == Answer::Untraced && may_be_fault {
             *answer = Answer::NotFound;
         }
@@ -129,7 +130,6 @@ pub(super) fn restore_instants(forgetful: &Machine, exact: &Machine, outcome: &m
         match answer {
             // It may only have needed a forgotten instant. The limit leaves it open in any case.
             Answer::Unknown(Unknown::Faults) if may_have_forgotten => *answer = Answer::NotFound,
-            Answer::NotFound if may_hide => *answer = Answer::FAULTS,
             Answer::Found(run) => {
                 let kind = program.properties[id].kind;
                 let shows_it = |world: &_| match kind {
@@ -143,6 +143,14 @@ pub(super) fn restore_instants(forgetful: &Machine, exact: &Machine, outcome: &m
             }
             Answer::NotFound | Answer::Untraced | Answer::Lasso(_) | Answer::Unknown(_) => {}
         }
+    }
+}
+
+/// Withdraws the passes of a search that forgets instants, if it has had a fault. It notes only the first
+/// one, which may hide that something was undecided.
+pub(super) fn doubt_passes(forgetful: &Program, outcome: &mut Outcome) {
+    if doubt(forgetful, outcome).is_some() {
+        outcome.answers.iter_mut().filter(|it| **it == Answer::NotFound).for_each(|it| *it = Answer::FAULTS);
     }
 }
 

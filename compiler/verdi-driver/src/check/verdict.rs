@@ -80,6 +80,10 @@ pub(crate) fn verdict_of(program: &Program, outcome: &Outcome, id: PropertyId) -
     PropertyVerdict { verdict, expected: fails == (property.expect == Expect::Violates), reason }
 }
 
+pub(super) fn is_undecided(program: &Program, outcome: &Outcome, id: PropertyId) -> bool {
+    verdict_of(program, outcome, id).verdict == Verdict::Inconclusive
+}
+
 /// The most serious runtime error at which a run of the search ended.
 fn error_horizon(outcome: &Outcome) -> Option<ErrorHorizon> {
     let found = outcome.answers.iter().filter_map(Answer::run);

@@ -2,7 +2,7 @@
 
 use super::collector::{CoverageCollector, Exploration};
 use crate::check::request::Request;
-use crate::check::search::implicit_no_fault;
+use crate::check::search::target::implicit_no_fault;
 use crate::options::CheckOptions;
 use crate::reporter::Reporter;
 use crate::results::Work;

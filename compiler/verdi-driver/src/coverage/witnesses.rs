@@ -13,7 +13,7 @@ use super::report::FunctionKind;
 use super::rules::{is_ruled_out, triggers};
 use super::source::CountSource;
 use crate::check::advice::never::{Record, skipped_rows};
-use crate::check::search::SearchResult;
+use crate::check::result::SearchResult;
 use crate::results::{CheckReport, Verdict};
 use crate::session::Session;
 use std::collections::{BTreeMap, BTreeSet};

@@ -163,7 +163,7 @@ pub(super) fn measure(climb: Climb<'_>, reporter: &mut dyn Reporter) -> anyhow::
     else {
         return Ok(Vec::new());
     };
-    let implicit = crate::check::search::implicit_no_fault(program, check);
+    let implicit = crate::check::search::target::implicit_no_fault(program, check);
     let is_claimed = |id| Some(id) != implicit || program.properties.len() == 1;
     // Twice the longest duration is beyond whatever a program allows for.
     let timers = program.timers.iter().map(|timer| i64::try_from(timer.to_us).unwrap_or(i64::MAX));

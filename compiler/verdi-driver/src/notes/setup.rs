@@ -11,7 +11,6 @@ pub enum SetupNote {
     Lowering(String),
     BeganAfterTest { title: String, is_quiet: bool },
     ClauseReduceOverridden,
-    PorHasNoEffect,
     IdleBound { rule: String },
     NeedsQueues { property: String, network: String },
     LeftOut { features: Vec<Feature>, obstacle: Feature, reason: &'static str },
@@ -31,7 +30,6 @@ impl SetupNote {
             Self::ClauseReduceOverridden => {
                 "the clause `reduce` is overridden by `--symmetry` and `--collapse`".into()
             }
-            Self::PorHasNoEffect => "`--por` has no effect: it is deprecated; use `--reduce` instead".into(),
             Self::IdleBound { rule } => {
                 let what = if rule.contains(' ') { "bound" } else { "rule" };
                 format!("`--bound` has no effect on `{rule}`: this check has no such {what}")

@@ -30,7 +30,6 @@ impl CheckOptions {
             no_reduce,
             symmetry,
             collapse,
-            por,
             symbolic,
             zones,
             depth,
@@ -67,7 +66,6 @@ impl CheckOptions {
         }
         line.changed("symmetry", *symmetry);
         line.changed("collapse", *collapse);
-        line.changed("por", *por);
         line.changed("symbolic", *symbolic);
         line.changed("zones", *zones);
         line.changed("engine", *engine);
@@ -170,7 +168,7 @@ mod tests {
 
     #[test]
     fn a_command_yields_the_options_that_it_was_made_of() {
-        let flags = "--check c --system S --under busy --bound drop=1 --clocks skew=2s --depth 9 --symmetry auto --collapse drops --por auto \
+        let flags = "--check c --system S --under busy --bound drop=1 --clocks skew=2s --depth 9 --symmetry auto --collapse drops \
                      --engine interp --simulate=pct:5 --steps 7 --runs 8 --max-worlds 6 --memory 5G --disk d --time 1.5 --seed 3";
         let options = parsed(&flags.split_whitespace().collect::<Vec<_>>());
         assert_eq!(options.command("a.verdi", "c"), format!("verdic check a.verdi {flags}"));

@@ -4,7 +4,7 @@ use super::state_ids::reads_json;
 use super::{Followed, Walkable};
 use crate::check::evidence::trace_for;
 use crate::check::lasso::replay_lasso;
-use crate::check::replay::fault_in;
+use crate::check::replay::verdicts::fault_in;
 use crate::check::time;
 use crate::trace::{Layer, ending_json};
 use serde_json::{Value as Json, json};

@@ -1,22 +1,23 @@
 //! Tries the setups of a plan, one after the other, until one comes to an end.
 
 use super::counterexamples::rebuild;
-use super::levels::{NO_RIVALS, Settings};
+use super::levels::Settings;
 use super::memo::Memo;
 use super::outgrown;
 use super::records::Records;
 use super::run;
 use super::search_result::SearchResult;
-use super::setups::{Encoding, REDUCED_KIND, Setup, Storage, plan, setups, wait_reduction, within};
-use super::space::{RestartReason, StateSpace};
-use super::words::{Words, wide};
+use super::setups::{Encoding, Setup, Storage, from_saved, plan, setups, wait_reduction, within};
+use super::space::RestartReason;
+use super::words::Words;
 use crate::findings::Findings;
 use crate::plan::Feature;
 use crate::progress::Progress;
 use crate::reduce::dead::DeadPackets;
 use crate::reduce::symmetry_guard::SymmetryGuard;
-use crate::storage::checkpoint::{CheckpointError, Checkpoints, SavedSearch};
+use crate::storage::checkpoint::{CheckpointError, Checkpoints, SavedSearch, WordReader};
 use crate::tuning::WORTHWHILE_FROM;
+use crate::turn::run_alone;
 use crate::{Coverage, DeadPacketUse, Options, StopReason, WaitReduction};
 use verdi_machine::IndexedModel;
 
@@ -27,7 +28,7 @@ const RESERVED: u64 = 1 << 40;
 const RESERVED_MIN: u64 = 1 << 30;
 
 /// Searches a model in one process. A resumed search begins in the encoding that it was saved in.
-pub(crate) fn try_encodings(
+pub(crate) async fn try_encodings(
     model: &dyn IndexedModel,
     settings: &Settings<'_>,
     progress: &mut Progress<'_>,
@@ -35,14 +36,21 @@ pub(crate) fn try_encodings(
     mut saved: Option<SavedSearch>,
 ) -> Result<SearchResult, CheckpointError> {
     let storage = if checkpoints.has_file() || saved.is_some() { Storage::Saved } else { Storage::Memory };
-    let plan = plan(model.shape(), settings.options, storage);
+    // A limit on worlds does not take a symmetry from a search that has it already.
+    let worlds_max = settings.options.worlds_max.filter(|_| saved.is_none());
+    let plan = plan(model.shape(), &Options { worlds_max, ..settings.options.clone() }, storage);
     let reduces_waits = wait_reduction(model, settings.options, saved.as_ref().map(|it| it.kind))?;
     let (options, mut begun) = (Options { reduces_waits, ..within(&plan, settings.options) }, None);
     let (is_saved, mut unsaved) = (checkpoints.has_file(), Checkpoints::new(Vec::new()));
     let mut result = SearchResult::stopped(StopReason::Memory, model.shape(), progress);
     let mut lost_symmetry = false;
     let mut first_runs = Findings::new(&model.shape().properties);
-    for setup in setups(&plan, &options) {
+    let mut setups = setups(&plan, &options);
+    if let Some(saved) = &saved {
+        setups = from_saved(setups, saved.kind).ok_or(CheckpointError::OtherReductions)?;
+    }
+
+    for setup in setups {
         let options = &Options { worlds_max: setup.gives_way_at.or(options.worlds_max), ..options.clone() };
         let guard = SymmetryGuard::new(model, &setup.symmetry.groups, options);
         let memo = Memo::of_setup(&setup, &guard, options);
@@ -57,8 +65,8 @@ pub(crate) fn try_encodings(
         let settings = &Settings { options, parents_max, ..*settings };
 
         let ended = match setup.takes_out_dead {
-            true => without_dead_packets(model, &memo, &setup, settings, progress, checkpoints)?,
-            false => with_all_packets(&memo, &setup, settings, progress, checkpoints, saved.take())?,
+            true => without_dead_packets(model, &memo, &setup, settings, progress, checkpoints).await?,
+            false => with_all_packets(&memo, &setup, settings, progress, checkpoints, saved.take()).await?,
         };
         match ended {
             None => {
@@ -90,7 +98,7 @@ pub(crate) fn try_encodings(
 }
 
 /// Tries the encodings of a setup. `None` if none of them fits, or if an assumption of the setup is false.
-fn with_all_packets(
+async fn with_all_packets(
     memo: &Memo<'_>,
     setup: &Setup,
     settings: &Settings<'_>,
@@ -102,18 +110,16 @@ fn with_all_packets(
         memo.queues.load(&mut saved.body)?;
     }
     let memory = memory_of(settings.options);
-    let is_in_words =
-        !may_begin_in::<Records<'_>>(saved.as_ref()) && !setup.encodings.contains(&Encoding::Words);
-    for encoding in is_in_words.then_some(&Encoding::Words).into_iter().chain(&setup.encodings) {
+    let mut from = saved.map(|saved| saved.body);
+    for encoding in &setup.encodings {
+        let from = from.take();
         let result = match *encoding {
-            Encoding::Words => in_words(memo, settings, progress, checkpoints, &mut saved)?,
+            Encoding::Words => in_words(memo, settings, progress, checkpoints, from).await?,
             Encoding::Records(strategy) => match Records::new(memo, (&setup.symmetry, strategy), memory) {
-                Ok(space) if may_begin_in::<Records<'_>>(saved.as_ref()) => {
-                    run::begin(space, settings, progress, checkpoints, saved.take().map(|it| it.body), None)?
-                        .run_to_end()
-                        .ok()
+                Ok(space) => {
+                    run::begin(space, settings, progress, checkpoints, from, None)?.run_to_end().await.ok()
                 }
-                _ => None,
+                Err(_) => None,
             },
         };
         if result.is_some() || memo.is_refuted() {
@@ -125,7 +131,7 @@ fn with_all_packets(
 
 /// Takes packets out of flight that have no effect any more, and begins again until it is known which those are. `None` if that takes too
 /// long.
-fn without_dead_packets(
+async fn without_dead_packets(
     model: &dyn IndexedModel,
     memo: &Memo<'_>,
     Setup { symmetry, encodings, .. }: &Setup,
@@ -150,7 +156,10 @@ fn without_dead_packets(
         && !dead.is_hopeless()
         && let Ok(space) = Records::new(memo, (symmetry, *strategy), memory)
     {
-        match run::begin(space.without(&dead), settings, progress, checkpoints, None, None)?.run_to_end() {
+        match run::begin(space.without(&dead), settings, progress, checkpoints, None, None)?
+            .run_to_end()
+            .await
+        {
             Ok(mut result) => {
                 dead.into_found().into_iter().for_each(|found| result.recall(found));
                 return Ok(Some(result));
@@ -182,9 +191,10 @@ fn is_worthwhile(
         workers: 1,
         parents_max: few.parents_max,
         done: &|_| false,
-        give_turns: NO_RIVALS,
+        pacer: None,
     };
-    let all = try_encodings(model, &settings, progress, &mut Checkpoints::new(Vec::new()), None);
+    let mut unsaved = Checkpoints::new(Vec::new());
+    let all = run_alone(async |_| try_encodings(model, &settings, progress, &mut unsaved, None).await);
     let Ok(SearchResult { worlds: all, .. }) = all else { return false };
     let Some(all_last) = all.get(last) else { return true };
     let Some(early) = worlds.iter().position(|worlds| worlds * 16 >= *visited) else { return false };
@@ -199,33 +209,25 @@ pub(crate) fn memory_of(options: &Options) -> u64 {
 }
 
 /// Searches in words, and continues in records when worlds outgrow them. `None` if the search has to begin in records.
-fn in_words(
+async fn in_words(
     memo: &Memo<'_>,
     settings: &Settings<'_>,
     progress: &mut Progress<'_>,
     checkpoints: &mut Checkpoints,
-    saved: &mut Option<SavedSearch>,
+    from: Option<WordReader>,
 ) -> Result<Option<SearchResult>, CheckpointError> {
     let memory = memory_of(settings.options);
     let is_saved = checkpoints.has_file();
-    let in_records = if let Some(saved) = saved.take_if(|saved| saved.kind == wide::KIND) {
-        outgrown::from_wide_words(saved.body, memo, memory)?
-    } else if may_begin_in::<Words<'_>>(saved.as_ref())
-        && let Some(space) = Words::new(memo, memory)
-    {
-        let from = saved.take().map(|it| it.body);
-        match run::begin(space, settings, progress, checkpoints, from, None)?.run_until_outgrown() {
+    let Some(space) = Words::new(memo, memory) else { return Ok(None) };
+
+    let in_records =
+        match run::begin(space, settings, progress, checkpoints, from, None)?.run_until_outgrown().await {
             Ok(result) => return Ok(Some(result)),
             Err(Some(search)) => outgrown::into_records(*search, memo, memory, is_saved, progress),
             Err(None) => None,
-        }
-    } else {
-        None
-    };
-    Ok(in_records.and_then(|search| run::continued(search, settings, progress, checkpoints)))
-}
-
-/// Whether a search may begin in a space: nothing was saved, or it was saved in such a one.
-fn may_begin_in<S: StateSpace>(saved: Option<&SavedSearch>) -> bool {
-    saved.is_none_or(|saved| saved.kind == S::KIND || (saved.kind, S::KIND) == (REDUCED_KIND, Records::KIND))
+        };
+    match in_records {
+        Some(search) => Ok(run::continued(search, settings, progress, checkpoints).await),
+        None => Ok(None),
+    }
 }

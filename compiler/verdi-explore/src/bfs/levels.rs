@@ -7,6 +7,7 @@ use super::counterexamples::rebuild;
 use super::crew::{Crew, wait_until};
 use super::overflow::Overflow;
 use super::pace::LevelProgress;
+use super::pacer::Pacer;
 use super::search_result::SearchResult;
 use super::space::{Interruption, LevelChunk, LevelEnd, LevelWorker, RestartReason, StateSpace};
 use super::work_queue::WorkQueue;
@@ -16,16 +17,17 @@ use crate::findings::Findings;
 use crate::progress::Progress;
 use crate::reduce::futile::FutileSteps;
 use crate::reduce::waits::Waits;
-use crate::storage::checkpoint::{Checkpoints, RestoredSearch, SearchState, save_large_counts};
+use crate::storage::checkpoint::{Checkpoints, RestoredSearch, SearchState};
 use crate::storage::disk::{Disk, ParentLog};
 use crate::tuning::{EXPECTED_PARENTS_MAX, PARENTS_SHARE_OF_MEMORY};
-use crate::{Coverage, FaultSite, Level, Options, Stats, StopReason};
+use crate::turn::{Level, unless_exhausted};
+use crate::{Coverage, FaultSite, Options, Stats, StopReason};
 use link::Link;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, PoisonError};
 use std::time::Duration;
+use verdi_machine::Shape;
 use verdi_machine::platform::Instant;
-use verdi_machine::{Budget, Shape};
 
 /// Fewer worlds are not worth a thread.
 const SHARE_MIN: usize = 256;
@@ -47,14 +49,9 @@ pub(crate) struct Settings<'a> {
     pub(crate) parents_max: u64,
     /// Whether the search can end.
     pub(crate) done: &'a dyn Fn(&Tally) -> bool,
-    pub(crate) give_turns: GiveTurns<'a>,
+    /// Given if the search takes turns with others.
+    pub(crate) pacer: Option<&'a Pacer<'a>>,
 }
-
-/// Gives the [rivals](crate::Rival) their turns before a level, or at the end. Returns why the search
-/// ends, if a rival makes it end.
-pub(crate) type GiveTurns<'a> = &'a dyn Fn(&Tally, Option<Level>) -> Option<Coverage>;
-
-pub(crate) const NO_RIVALS: GiveTurns<'static> = &|_, _| None;
 
 /// A search between two portions of a level, which another one can continue.
 pub(crate) struct PausedSearch<S: StateSpace> {
@@ -91,8 +88,8 @@ pub(crate) struct Levels<'a, 'w, S: StateSpace> {
     traced: Option<Findings>,
     /// The number of visited worlds when the last level began.
     begun_with: u64,
-    /// Given if a rival has won, or has answered all that was open.
-    ended_by_rival: Option<Coverage>,
+    /// Given if the caller has ended the search at a pause.
+    ended_at_pause: Option<Coverage>,
     /// Given if the search may continue on the disk.
     pub(crate) disk: Option<Disk<S>>,
     /// Given if several processes share the search.
@@ -137,7 +134,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             has_more_parents: false,
             traced: None,
             begun_with: 0,
-            ended_by_rival: None,
+            ended_at_pause: None,
             disk: None,
             link: None,
         }
@@ -190,11 +187,11 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     }
 
     /// Explores level by level, from the initial world or from a saved level. Returns what ended the search early, if anything did.
-    pub(crate) fn search(
+    pub(crate) async fn search(
         &mut self,
         restored: Option<RestoredSearch<S::Chunk>>,
     ) -> Result<Option<Coverage>, RestartReason> {
-        match Budget::unless_exhausted(|| self.search_levels(restored)) {
+        match unless_exhausted(self.search_levels(restored)).await {
             Ok(Ok(coverage)) => Ok(coverage),
             Ok(Err(Interruption::RestartReason(reason))) => Err(reason),
             Ok(Err(Interruption::Stop(reason))) => Ok(Some(Coverage::Stopped(reason))),
@@ -202,13 +199,13 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         }
     }
 
-    fn search_levels(
+    async fn search_levels(
         &mut self,
         restored: Option<RestoredSearch<S::Chunk>>,
     ) -> Result<Option<Coverage>, Interruption> {
         let mut level = if let Some(restored) = restored {
             let level = self.resume(restored);
-            self.advance(level)?
+            self.advance(level).await?
         } else {
             match self.space.memo().model.initial() {
                 Ok(world) => self.space.insert_initial(&self.shared, &mut self.workers[0], &world)?,
@@ -218,7 +215,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
                     return Ok(self.early_end());
                 }
             }
-            self.next_level(None)?
+            self.next_level(None).await?
         };
         while !self.is_over(&level) {
             if let Some(coverage) = self.early_end() {
@@ -229,7 +226,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
             self.levels += 1;
             self.begin_level();
             self.limit_parents();
-            level = self.advance(level)?;
+            level = self.advance(level).await?;
         }
         Ok(self.early_end())
     }
@@ -255,9 +252,9 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     }
 
     /// Expands a level, and returns the next one.
-    fn advance(&mut self, level: Vec<S::Chunk>) -> Result<Vec<S::Chunk>, Interruption> {
+    async fn advance(&mut self, level: Vec<S::Chunk>) -> Result<Vec<S::Chunk>, Interruption> {
         let interruption = self.run_level(level).and_then(|()| self.add_delayed()).err();
-        self.next_level(interruption)
+        self.next_level(interruption).await
     }
 
     /// Adds the worlds to the next level that were found earlier, several steps away. Only a search that records
@@ -284,7 +281,10 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     }
 
     /// The worlds to expand next, after all processes have come as far. `interruption` is why this one has not, if so.
-    fn next_level(&mut self, interruption: Option<Interruption>) -> Result<Vec<S::Chunk>, Interruption> {
+    async fn next_level(
+        &mut self,
+        interruption: Option<Interruption>,
+    ) -> Result<Vec<S::Chunk>, Interruption> {
         if self.link.is_none()
             && let Some(interruption) = interruption
         {
@@ -292,7 +292,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         }
         let interruption = self.end_exchange(interruption).err();
         let level = self.collect_level(interruption)?;
-        self.end_level(&level)?;
+        self.end_level(&level).await?;
         if self.link.as_ref().is_some_and(|link| link.saves) && !self.is_over(&level) {
             self.checkpoints.begin_level(self.levels + 1);
             self.save(&level, self.levels + 1);
@@ -300,11 +300,13 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         Ok(level)
     }
 
-    /// Gives the rivals their turns, and lets the space learn from the level that was expanded.
-    fn end_level(&mut self, next: &[S::Chunk]) -> Result<(), Interruption> {
+    /// Pauses if that is due, and lets the space learn from the level that was expanded.
+    async fn end_level(&mut self, next: &[S::Chunk]) -> Result<(), Interruption> {
         let is_last = self.is_over(next) || self.early_end().is_some();
         let next_level = (!is_last).then(|| self.estimate_level());
-        self.ended_by_rival = (self.settings.give_turns)(&self.tally, next_level);
+        if let Some(pacer) = self.settings.pacer.filter(|pacer| pacer.count(&self.tally, next_level)) {
+            self.ended_at_pause = pacer.pause(&self.tally, next_level, self.bytes()).await;
+        }
 
         let end =
             LevelEnd { visited: self.visited(), is_over: next.is_empty() || self.early_end().is_some() };
@@ -352,10 +354,11 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         if (self.settings.done)(&self.tally) {
             return Some(Coverage::Decided);
         }
-        self.ended_by_rival.clone()
+        self.ended_at_pause.clone()
     }
 
     /// Collects the worlds of the next level, in the order of the workers, and the workers' counts.
+    #[inline(never)]
     fn collect_level(&mut self, interruption: Option<Interruption>) -> Result<Vec<S::Chunk>, Interruption> {
         let mut level = Vec::new();
         self.begin_level_on_disk()?;
@@ -397,6 +400,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
     }
 
     /// Expands all worlds of a level. If it is stopped early, it writes a checkpoint.
+    #[inline(never)]
     fn run_level(&mut self, mut level: Vec<S::Chunk>) -> Result<(), Interruption> {
         let reason = loop {
             match self.expand(&mut level) {
@@ -481,12 +485,7 @@ impl<'a, 'w, S: StateSpace> Levels<'a, 'w, S> {
         let next = self.workers.iter_mut().flat_map(|worker| worker.new_worlds().iter()).collect();
         let elapsed = self.progress.elapsed();
         let state = SearchState { elapsed, levels, visited, tally: &tally, level, next };
-        let is_shared = self.link.is_some();
-        self.checkpoints.write(|out| {
-            state.save(&self.space, out)?;
-            // Only a shared search that is saved leaves out worlds that it counts.
-            if is_shared { save_large_counts(&tally, out) } else { Ok(()) }
-        });
+        self.checkpoints.write(|out| state.save(&self.space, out));
         self.shared.halt.store(false, Ordering::Relaxed);
     }
 

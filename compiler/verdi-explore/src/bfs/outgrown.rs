@@ -5,10 +5,9 @@ use super::memo::Memo;
 use super::records::{self, Records};
 use super::setups::{Symmetry, SymmetryStrategy};
 use super::space::StateSpace;
-use super::words::{Words, wide};
+use super::words::Words;
 use crate::Stats;
 use crate::progress::Progress;
-use crate::storage::checkpoint::{CheckpointError, WordReader};
 
 /// After so many keys were moved, the clock is read.
 const KEYS_PER_CHECK: usize = 1 << 14;
@@ -23,7 +22,7 @@ pub(super) fn into_records<'a>(
     progress: &mut Progress<'_>,
 ) -> Option<PausedSearch<Records<'a>>> {
     let PausedSearch { space, search, disk, worlds, parents } = search;
-    let mut to = empty_records(memo, memory_max)?;
+    let mut to = Records::new(memo, (&Symmetry::default(), SymmetryStrategy::None), memory_max).ok()?;
     let key = |key: u64| records::key_of(memo, &space.world_of(key));
     let chunk = |chunk| records::chunk_of(memo, space.worlds_of(chunk));
 
@@ -52,25 +51,4 @@ pub(super) fn into_records<'a>(
     // Worlds may take several times as much memory as before.
     let search = search.try_map(|old| (progress.room_for(1) > 0).then(|| chunk(old)))?;
     Some(PausedSearch { search, space: to, disk, worlds, parents })
-}
-
-/// Reads into records a search that was saved in words of 128 bits. `None` if there is no address space.
-pub(super) fn from_wide_words<'a>(
-    mut from: WordReader,
-    memo: &'a Memo<'a>,
-    memory_max: u64,
-) -> Result<Option<PausedSearch<Records<'a>>>, CheckpointError> {
-    let Some(mut space) = empty_records(memo, memory_max) else { return Ok(None) };
-    let (search, layout) = wide::restore(memo.model.shape(), &mut from)?;
-    let world = |word: u128| layout.unpack(word, &memo.queues);
-    space.table_mut().reserve(search.visited).ok_or(CheckpointError::Memory(search.visited))?;
-    for _ in 0..search.visited {
-        space.table().insert(records::key_of(memo, &world(wide::word(&mut from)?)));
-    }
-    let search = search.try_map(|words| Some(records::chunk_of(memo, (0, words.into_iter().map(world)))));
-    Ok(search.map(|search| PausedSearch { space, search, disk: None, worlds: Vec::new(), parents: None }))
-}
-
-fn empty_records<'a>(memo: &'a Memo<'a>, memory_max: u64) -> Option<Records<'a>> {
-    Records::new(memo, (&Symmetry::default(), SymmetryStrategy::None), memory_max).ok()
 }

@@ -45,7 +45,7 @@ use super::memo::Memo;
 use super::overflow::Overflow;
 use super::queues::Queues;
 use super::recent_keys::RecentKeys;
-use super::setups::{self, REDUCED_KIND, SymmetryStrategy};
+use super::setups::{self, Encoding, SymmetryStrategy};
 use super::space::{Arrival, INITIAL_HOMES, Interruption, LevelEnd, LevelWorker, RestartReason, StateSpace};
 use super::steps::Usage;
 use super::visited::{Slots, VisitedSet};
@@ -97,6 +97,7 @@ pub(crate) struct Records<'a> {
     memo: &'a Memo<'a>,
     shape: &'a Shape,
     symmetry: Symmetry,
+    strategy: SymmetryStrategy,
     /// Whether any nodes are interchangeable, even if `symmetry` makes no use of that.
     has_groups: bool,
     table: VisitedSet,
@@ -130,6 +131,7 @@ impl<'a> Records<'a> {
             memo,
             shape: model.shape(),
             symmetry,
+            strategy,
             has_groups: !groups.is_empty(),
             table,
             dead: None,
@@ -171,7 +173,6 @@ impl StateSpace for Records<'_> {
     type Worker = Worker;
     type Chunk = Chunk;
 
-    const KIND: u64 = 0;
     const IS_EXACT: bool = false;
 
     fn memo(&self) -> &Memo<'_> {
@@ -182,8 +183,8 @@ impl StateSpace for Records<'_> {
         self.has_groups && self.symmetry.is_trivial()
     }
 
-    fn saved_kind(&self) -> u64 {
-        if self.memo.waits.is_some() { REDUCED_KIND } else { Self::KIND }
+    fn encoding(&self) -> Encoding {
+        Encoding::Records(self.strategy)
     }
 
     fn worker(&self, records_parents: bool) -> Worker {

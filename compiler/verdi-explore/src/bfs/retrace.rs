@@ -1,7 +1,8 @@
 //! Finds the runs to what a search found that recorded no parents.
 
 use super::encodings::try_encodings;
-use super::levels::{GiveTurns, Settings};
+use super::levels::Settings;
+use super::pacer::Pacer;
 use super::search_result::SearchResult;
 use crate::cache::Tally;
 use crate::progress::Progress;
@@ -12,12 +13,12 @@ use verdi_machine::IndexedModel;
 
 /// Searches again for the `wanted` findings, sequentially, and records parents. `make` returns the model
 /// without ids; the runs are those of the model that is returned.
-pub(super) fn retrace<'m>(
+pub(super) async fn retrace<'m>(
     first: &SearchResult,
     wanted: &Tally,
     make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
     options: &Options,
-    give_turns: GiveTurns<'_>,
+    pacer: Option<&Pacer<'_>>,
     progress: &mut Progress<'_>,
 ) -> Result<(Box<dyn IndexedModel + 'm>, SearchResult), CheckpointError> {
     let property = wanted.answers.iter().position(Option::is_some);
@@ -33,16 +34,16 @@ pub(super) fn retrace<'m>(
     };
     let options = Options { dead_packets, takes_eager_steps: false, ..options.clone() };
     let done = |tally: &Tally| tally.covers(wanted);
-    let mut search = |options: &Options| {
+    let mut search = async |options: &Options| {
         let model = make();
         let shape = model.shape();
-        let sequential =
-            Settings { shape, options, workers: 1, parents_max: u64::MAX, done: &done, give_turns };
-        let result = try_encodings(&*model, &sequential, progress, &mut Checkpoints::new(Vec::new()), None);
+        let sequential = Settings { shape, options, workers: 1, parents_max: u64::MAX, done: &done, pacer };
+        let result =
+            try_encodings(&*model, &sequential, progress, &mut Checkpoints::new(Vec::new()), None).await;
         result.map(|result| (model, result))
     };
     // A search on the disk cannot leave out interchangeable nodes, so it may come upon another run first.
-    let in_memory = search(&Options { disk: None, ..options.clone() })?;
+    let in_memory = search(&Options { disk: None, ..options.clone() }).await?;
     if options.disk.is_none()
         || in_memory.1.coverage != Coverage::Stopped(StopReason::Memory)
         || in_memory.1.tally.covers(wanted)
@@ -50,5 +51,5 @@ pub(super) fn retrace<'m>(
         return Ok(in_memory);
     }
     drop(in_memory);
-    search(&options)
+    search(&options).await
 }

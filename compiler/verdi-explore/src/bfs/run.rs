@@ -5,9 +5,7 @@ use super::levels::{Levels, PausedSearch, Settings};
 use super::search_result::SearchResult;
 use super::space::{LevelChunk, LevelWorker, RestartReason, StateSpace};
 use crate::progress::Progress;
-use crate::storage::checkpoint::{
-    CheckpointError, Checkpoints, RestoredSearch, WordReader, load_large_counts, restore,
-};
+use crate::storage::checkpoint::{CheckpointError, Checkpoints, RestoredSearch, WordReader, restore};
 use crate::storage::disk::Disk;
 use crate::storage::peers::Peers;
 
@@ -26,13 +24,13 @@ impl<S: StateSpace> Begun<'_, '_, S> {
     ///
     /// # Errors
     /// Worlds do not fit into the space.
-    pub(crate) fn run_to_end(mut self) -> Result<SearchResult, RestartReason> {
-        self.levels.search(self.restored).map(|coverage| self.levels.finish(coverage))
+    pub(crate) async fn run_to_end(mut self) -> Result<SearchResult, RestartReason> {
+        self.levels.search(self.restored).await.map(|coverage| self.levels.finish(coverage))
     }
 
     /// Explores worlds until they outgrow their words, so that the search can be continued in another space.
-    pub(crate) fn run_until_outgrown(mut self) -> UntilOutgrown<S> {
-        match self.levels.search(self.restored) {
+    pub(crate) async fn run_until_outgrown(mut self) -> UntilOutgrown<S> {
+        match self.levels.search(self.restored).await {
             Ok(coverage) => Ok(self.levels.finish(coverage)),
             Err(RestartReason::Width) => Err(self.levels.pause().map(Box::new)),
             Err(_) => Err(None),
@@ -41,7 +39,7 @@ impl<S: StateSpace> Begun<'_, '_, S> {
 }
 
 /// Continues a search to its end. `None` if worlds do not fit into the space.
-pub(crate) fn continued<S: StateSpace>(
+pub(crate) async fn continued<S: StateSpace>(
     paused: PausedSearch<S>,
     settings: &Settings<'_>,
     progress: &mut Progress<'_>,
@@ -55,7 +53,7 @@ pub(crate) fn continued<S: StateSpace>(
         let local = levels.workers[0].local();
         (local.parents, local.parents_offset) = (Some(parents), offset);
     }
-    Begun { levels, restored: Some(search) }.run_to_end().ok()
+    Begun { levels, restored: Some(search) }.run_to_end().await.ok()
 }
 
 /// Begins a search in an empty space, from the initial world or from a checkpoint. With peers, it has a part of the worlds.
@@ -71,11 +69,8 @@ pub(crate) fn begin<'a, 'w, S: StateSpace>(
     peers: Option<&'a mut dyn Peers>,
 ) -> Result<Begun<'a, 'w, S>, CheckpointError> {
     let restore = |mut from: WordReader| {
-        let mut restored = restore(settings.shape, &mut from, S::Chunk::load)?;
+        let restored = restore(settings.shape, &mut from, S::Chunk::load)?;
         space.load(restored.visited, &mut from)?;
-        if peers.is_some() {
-            load_large_counts(&mut restored.tally, &mut from)?;
-        }
         Ok::<_, CheckpointError>(restored)
     };
     let restored = from.map(restore).transpose()?;

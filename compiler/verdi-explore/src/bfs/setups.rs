@@ -4,12 +4,9 @@ use crate::plan::{Feature, Plan};
 use crate::reduce::symmetry::FACTORIAL_MAX;
 use crate::reduce::waits::Waits;
 use crate::tuning::WAITS_REDUCED_FROM;
-use crate::{CheckpointError, DeadPacketUse, Options, SymbolicUse, WaitReduction};
+use crate::{CheckpointError, DeadPacketUse, Options, WaitReduction};
 use verdi_core::{PacketStore, PropertyKind};
 use verdi_machine::{IndexedModel, Shape};
-
-/// What a checkpoint says of a search over records that is [reduced](crate::Options::reduces_waits).
-pub(crate) const REDUCED_KIND: u64 = 1;
 
 /// The most interchangeable nodes whose links are compared.
 pub(crate) const LINKED_NODES_MAX: usize = 16;
@@ -26,7 +23,6 @@ pub(crate) enum Storage {
 
 /// The plan of a fast search.
 pub(crate) fn plan(shape: &Shape, options: &Options, storage: Storage) -> Plan {
-    let is_symbolic = options.symbolic != SymbolicUse::Never;
     let packs_no_worlds = options.dead_packets != DeadPacketUse::Keep || shape.has_tickets;
     let uses_small_groups = packs_no_worlds && !options.small_groups.is_empty();
     Plan::new([
@@ -44,8 +40,7 @@ pub(crate) fn plan(shape: &Shape, options: &Options, storage: Storage) -> Plan {
         (Feature::FutileSteps, options.skips_futile),
         (Feature::Symmetry, !options.symmetric.is_empty()),
         (Feature::AutomaticSymmetry, !options.interchangeable.is_empty() || uses_small_groups),
-        (Feature::Symbolic, is_symbolic),
-        (Feature::SymbolicRuns, is_symbolic),
+        (Feature::Symbolic, true),
         (Feature::Columns, true),
         (Feature::Words, true),
         (Feature::MoreParents, true),
@@ -128,6 +123,46 @@ pub(crate) enum Links {
     Any,
 }
 
+/// How a checkpoint stores its worlds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct SavedKind {
+    pub(crate) encoding: Encoding,
+    /// See [`Setup::reduces_waits`].
+    pub(crate) reduces_waits: bool,
+}
+
+impl SavedKind {
+    const ENCODINGS: [Encoding; 6] = [
+        Encoding::Words,
+        Encoding::Records(SymmetryStrategy::None),
+        Encoding::Records(SymmetryStrategy::Renamings),
+        Encoding::Records(SymmetryStrategy::Columns(Links::None)),
+        Encoding::Records(SymmetryStrategy::Columns(Links::Pairs)),
+        Encoding::Records(SymmetryStrategy::Columns(Links::Any)),
+    ];
+
+    pub(crate) fn to_word(self) -> u64 {
+        let position = Self::ENCODINGS.iter().take_while(|it| **it != self.encoding).count();
+        2 * position as u64 + u64::from(self.reduces_waits)
+    }
+
+    pub(crate) fn of_word(word: u64) -> Option<Self> {
+        let encoding = *Self::ENCODINGS.get(usize::try_from(word / 2).ok()?)?;
+        Some(Self { encoding, reduces_waits: word % 2 == 1 })
+    }
+}
+
+/// The setups and encodings from those of a checkpoint on. `None` if it has others.
+pub(crate) fn from_saved(mut setups: Vec<Setup>, saved: SavedKind) -> Option<Vec<Setup>> {
+    let first =
+        setups.iter().position(|it| it.gives_way_at.is_none() && it.encodings.contains(&saved.encoding))?;
+    setups.drain(..first);
+
+    let encodings = &mut setups[0].encodings;
+    encodings.drain(..encodings.iter().position(|it| *it == saved.encoding)?);
+    Some(setups)
+}
+
 /// The setups of a search in one process, in order. The options must be [`within`] the plan.
 pub(crate) fn setups(plan: &Plan, options: &Options) -> Vec<Setup> {
     let setup = |symmetry: Symmetry, encodings| Setup {
@@ -196,16 +231,16 @@ pub(crate) fn shared_setup(plan: &Plan, options: &Options) -> Setup {
 pub(crate) fn wait_reduction(
     model: &dyn IndexedModel,
     options: &Options,
-    saved_kind: Option<u64>,
+    saved: Option<SavedKind>,
 ) -> Result<WaitReduction, CheckpointError> {
     let stays_small = options.worlds_max.is_some_and(|max| max <= WAITS_REDUCED_FROM.min(options.large_from));
-    Ok(match (options.reduces_waits, saved_kind) {
-        (WaitReduction::Never, Some(REDUCED_KIND)) => {
+    Ok(match (options.reduces_waits, saved.map(|it| it.reduces_waits)) {
+        (WaitReduction::Never, Some(true)) => {
             let [what, saved, current] = ["--no-reduce", "off", "on"].map(str::to_owned);
             return Err(CheckpointError::Differs { what, saved, current });
         }
-        (_, Some(REDUCED_KIND)) => WaitReduction::Always,
-        (WaitReduction::Never, _) | (_, Some(_)) => WaitReduction::Never,
+        (_, Some(true)) => WaitReduction::Always,
+        (WaitReduction::Never, _) | (_, Some(false)) => WaitReduction::Never,
         (WaitReduction::IfLarge, _) if stays_small => WaitReduction::Never,
         (wanted, None) if Waits::can_be_reduced(model) => wanted,
         (_, None) => WaitReduction::Never,
@@ -213,9 +248,9 @@ pub(crate) fn wait_reduction(
 }
 
 /// The reduced search of a system that waits. It does not count all worlds anyway, so it has symmetry from the
-/// beginning, except that a checkpoint has only the one that was asked for.
+/// beginning.
 fn waits_setup(plan: &Plan, options: &Options) -> Setup {
-    let is_automatic = options.symmetric.is_empty() && !plan.uses(Feature::Checkpoint);
+    let is_automatic = options.symmetric.is_empty();
     let groups = if is_automatic { options.groups_for_records() } else { &options.symmetric };
     let symmetry = Symmetry { groups: groups.to_vec(), counts_all: false, is_automatic };
     let encodings = all_records(plan, options, &symmetry);

@@ -4,6 +4,7 @@ use super::bit_moves::BitMoves;
 use super::crew::Crew;
 use super::memo::Memo;
 use super::overflow::Overflow;
+use super::setups::Encoding;
 use super::visited::VisitedSet;
 use super::worker::{SharedState, WorkerExit, WorkerState};
 use crate::StopReason;
@@ -19,8 +20,6 @@ pub(crate) trait StateSpace: Sync {
     type Worker: LevelWorker<Chunk = Self::Chunk>;
     type Chunk: LevelChunk;
 
-    /// The number of this representation in checkpoints.
-    const KIND: u64;
     /// Whether the visited set distinguishes all worlds.
     const IS_EXACT: bool;
 
@@ -31,10 +30,7 @@ pub(crate) trait StateSpace: Sync {
         false
     }
 
-    /// What a checkpoint says instead of [`Self::KIND`].
-    fn saved_kind(&self) -> u64 {
-        Self::KIND
-    }
+    fn encoding(&self) -> Encoding;
     fn worker(&self, records_parents: bool) -> Self::Worker;
     /// Why the search cannot continue, if workers have found out.
     fn restart_reason(&self, _: &[Self::Worker]) -> Option<RestartReason> {

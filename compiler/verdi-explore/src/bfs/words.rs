@@ -14,7 +14,6 @@
 //! | `sleep` | steps that need not be taken, because another order of the same steps is |
 //! | `slow` | steps that are no addition |
 //! | `sink`, `chunk` | looks successors up |
-//! | `wide` | reads checkpoints with words of 128 bits |
 
 mod chunk;
 mod context;
@@ -27,12 +26,12 @@ mod rows;
 mod sink;
 mod sleep;
 mod slow;
-pub(super) mod wide;
 
 use super::bit_moves::BitMoves;
 use super::crew::Crew;
 use super::memo::Memo;
 use super::overflow::Overflow;
+use super::setups::Encoding;
 use super::space::{INITIAL_HOMES, LevelChunk, RestartReason, StateSpace};
 use super::visited::VisitedSet;
 use super::word::{mix, unmix};
@@ -155,8 +154,11 @@ impl StateSpace for Words<'_> {
     type Worker = Worker;
     type Chunk = Chunk;
 
-    const KIND: u64 = 64;
     const IS_EXACT: bool = true;
+
+    fn encoding(&self) -> Encoding {
+        Encoding::Words
+    }
 
     fn memo(&self) -> &Memo<'_> {
         self.memo

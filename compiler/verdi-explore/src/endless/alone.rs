@@ -4,7 +4,6 @@ use super::rounds::Rounds;
 use super::serials::Gaps;
 use super::{Analysis, Context, Forgotten, IfEndless};
 use crate::{Coverage, Options, Outcome, StopReason};
-use verdi_core::reduce::{packet_uses, serials};
 use verdi_machine::{IndexedModel, Machine};
 
 /// Searches the abstract worlds of a model, with all its serials renumbered. `reference` makes its machine.
@@ -18,19 +17,13 @@ pub fn explore_abstract(
 ) -> Option<(Outcome, Forgotten)> {
     let machine = reference();
     let program = machine.program();
-    let analysis = Analysis { packets: packet_uses(program), serials: serials(program) };
+    let analysis = Analysis::of(program);
     let context = Context {
-        question: IfEndless {
-            program,
-            reference,
-            is_likely: true,
-            are_witnesses_real: &|| true,
-            may_reduce: &|| false,
-        },
+        question: IfEndless { program, reference, are_witnesses_real: &|| true },
         options,
-        analysis: &|| &analysis,
+        analysis: &analysis,
         real: &move || model,
-        scratch: &move || model,
+        scratch: model,
         groups: &options.symmetric,
     };
     let all = analysis.serials.families.iter().enumerate();

@@ -7,9 +7,13 @@ use super::Analysis;
 use super::piles::{Piles, copies};
 use super::serials::{Families, Gaps, Obstacle, Renumbering};
 use crate::cache::{IndexedView, PredicateCache};
+use crate::progress::{Go, Progress};
 use crate::tuning::{GROWING_ROUNDS, GROWTH_RUN_STEPS};
+use crate::turn::{Headway, InTurns, Turn};
+use crate::{Options, Stats};
 use crate::{Sampler, StepOutcome};
 use rustc_hash::FxHashMap;
+use verdi_core::Program;
 use verdi_core::reduce::PacketUse;
 use verdi_machine::{IndexedModel, IndexedWorld, hash_words};
 
@@ -20,9 +24,41 @@ const RETURNS_MAX: u64 = 6;
 const CHOICES_PER_STEP: u64 = 32;
 
 /// What grows in a loop.
-pub(super) struct Growth {
-    pub(super) has_piles: bool,
+pub struct Growth {
+    /// Whether equal packets pile up.
+    pub has_piles: bool,
+    /// The serials that rise.
     pub(super) families: Families,
+    pub(super) analysis: Analysis,
+}
+
+/// Takes random runs until one shows growth. The work is the number of their steps. `None` if nothing can
+/// grow that an abstract search would forget, or at a limit.
+#[inline(never)]
+pub fn find_growth<'a>(
+    model: &'a dyn IndexedModel,
+    program: &'a Program,
+    turn: &'a Turn,
+    options: &'a Options,
+) -> InTurns<'a, Option<Growth>> {
+    Box::pin(async move {
+        let analysis = Analysis::of(program);
+        let mut scout = GrowthScout::new(model, &analysis)?;
+        let mut unobserved = |_: &Stats| Go::On;
+        let mut progress = Progress::new(options, &mut unobserved);
+
+        let (has_piles, families) = loop {
+            if scout.steps >= turn.grant().until {
+                turn.pause(Headway { work: scout.steps, ..Headway::default() }).await;
+            }
+            progress.poll().continue_value()?;
+            if let Some(found) = scout.advance() {
+                break found;
+            }
+        };
+        drop(scout);
+        Some(Growth { has_piles, families, analysis })
+    })
 }
 
 /// What an abstract world forgets of a real one: the lengths of runs of packets, and the gaps between serials
@@ -39,7 +75,7 @@ struct Visit {
     idle_returns: u64,
 }
 
-pub(super) struct GrowthScout<'a> {
+struct GrowthScout<'a> {
     model: &'a dyn IndexedModel,
     analysis: &'a Analysis,
     sampler: Sampler<'a>,
@@ -47,12 +83,12 @@ pub(super) struct GrowthScout<'a> {
     serials: Renumbering<'a>,
     visits: FxHashMap<IndexedWorld, Visit>,
     run: u64,
-    pub(super) steps: u64,
+    steps: u64,
 }
 
 impl<'a> GrowthScout<'a> {
     /// `None` if nothing can grow that an abstract search would forget.
-    pub(super) fn new(model: &'a dyn IndexedModel, analysis: &'a Analysis) -> Option<Self> {
+    fn new(model: &'a dyn IndexedModel, analysis: &'a Analysis) -> Option<Self> {
         let all = analysis.serials.families.iter().enumerate();
         let families: Families = all.filter_map(|(family, it)| Some((family, Gaps::least(it)?))).collect();
         if families.is_empty() && analysis.packets.steps == PacketUse::Count {
@@ -71,8 +107,9 @@ impl<'a> GrowthScout<'a> {
         })
     }
 
-    /// Takes one step, or begins another run.
-    pub(super) fn advance(&mut self) -> Option<Growth> {
+    /// Takes one step, or begins another run. If worlds grow, returns whether packets pile up, and the
+    /// serials that rise.
+    fn advance(&mut self) -> Option<(bool, Families)> {
         self.steps += 1;
         let Some((image, sizes)) = self.split() else {
             self.restart();
@@ -93,7 +130,7 @@ impl<'a> GrowthScout<'a> {
                 |family: Option<usize>| pairs().any(|(now, before)| now.0 == family && now > before);
             let mut families = self.serials.families.clone();
             families.retain(|family, _| has_grown(Some(*family)));
-            return Some(Growth { has_piles: has_grown(None), families });
+            return Some((has_grown(None), families));
         }
         visit.sizes = sizes;
 

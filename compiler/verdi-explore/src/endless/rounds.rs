@@ -47,8 +47,8 @@ pub(super) struct Rounds<'a> {
 
 impl<'a> Rounds<'a> {
     pub(super) fn new(context: Context<'a>, families: Families) -> Option<Self> {
-        let model = (context.scratch)();
-        let packet_use = (context.analysis)().packets.steps;
+        let model = context.scratch;
+        let packet_use = context.analysis.packets.steps;
         let precision =
             Precision { piles: Piles::for_use(packet_use, 0), patience: 0, families: families.clone() };
         Some(Self {
@@ -72,7 +72,7 @@ impl<'a> Rounds<'a> {
     }
 
     fn kinds(&self) -> &'a [PropertyKind] {
-        &(self.context.scratch)().shape().properties
+        &self.context.scratch.shape().properties
     }
 
     /// Whether no search has a run for a property.
@@ -88,19 +88,19 @@ impl<'a> Rounds<'a> {
 
         let kind = self.kinds()[property];
         // The test for a stuck world looks several steps ahead, but a wide gap is wide only for one step.
-        let looks_ahead = kind == PropertyKind::NoDeadlock && (self.context.scratch)().shape().may_get_stuck;
+        let looks_ahead = kind == PropertyKind::NoDeadlock && self.context.scratch.shape().may_get_stuck;
         if kind.needs_graph() || looks_ahead && self.search.abstraction.serials.is_approximate() {
             return false;
         }
 
         let has_all_packets = !self.search.abstraction.piles.covers() && !self.search.has_piles;
-        has_all_packets || (self.context.analysis)().packets.properties[property] <= self.packet_use
+        has_all_packets || self.context.analysis.packets.properties[property] <= self.packet_use
     }
 
     /// What the steps and the open properties need of packets. A property that counts them is decided only if
     /// there are no piles, which is possible if serials are what grows.
     fn needed_use(&self) -> PacketUse {
-        let uses = &(self.context.analysis)().packets;
+        let uses = &self.context.analysis.packets;
         let open =
             (0..uses.properties.len()).filter(|it| self.is_open(*it) && !self.kinds()[*it].needs_graph());
         let needs = open.filter_map(|property| match uses.properties[property] {
@@ -122,7 +122,7 @@ impl<'a> Rounds<'a> {
             Ok(None) => return self.end_round(),
             Err(Obstacle::TooManyNumberings) => return Break(None),
             Err(Obstacle::SourceBehind(family)) => {
-                let serial = &(self.context.analysis)().serials.families[family];
+                let serial = &self.context.analysis.serials.families[family];
                 self.families.insert(family, Gaps::beyond_stride(serial));
                 return self.begin_proof();
             }
@@ -179,7 +179,7 @@ impl<'a> Rounds<'a> {
         let numbers = self.search.abstraction.serials.numbers(&self.search.store.world(id));
         let mut exact = numbers.iter().filter(|number| !self.families.contains_key(&number.family));
         let rising = exact.find_map(|number| {
-            let serial = &(self.context.analysis)().serials.families[number.family];
+            let serial = &self.context.analysis.serials.families[number.family];
             let gaps = Gaps::least(serial)?;
             (number.value > serial.floor + RISING_FROM * serial.stride).then_some((number.family, gaps))
         });
@@ -247,7 +247,7 @@ impl<'a> Rounds<'a> {
         self.abandoned.extend(demanding);
         self.refinements = 0;
         for (family, gaps) in self.families.iter_mut().filter(|(_, gaps)| **gaps != Gaps::Ignored) {
-            *gaps = Gaps::beyond_stride(&(self.context.analysis)().serials.families[*family]);
+            *gaps = Gaps::beyond_stride(&self.context.analysis.serials.families[*family]);
         }
         true
     }
@@ -261,7 +261,7 @@ impl<'a> Rounds<'a> {
     fn begin(&mut self, piles: Piles) -> ControlFlow<Option<Coverage>> {
         let precision =
             Precision { piles, patience: (1 << self.refinements) - 1, families: self.families.clone() };
-        let Some(search) = AbstractSearch::new((self.context.scratch)(), self.context, precision) else {
+        let Some(search) = AbstractSearch::new(self.context.scratch, self.context, precision) else {
             return Break(None);
         };
         self.earlier_work = self.work();
@@ -310,12 +310,12 @@ impl<'a> Rounds<'a> {
         let Context { scratch, question, .. } = self.context;
         let mut outcome = self.untested_outcome(coverage);
         if matches!(outcome.coverage, Coverage::Complete(_))
-            && !covers_real_runs(&mut self.search, &outcome.answers, scratch(), &(question.reference)())
+            && !covers_real_runs(&mut self.search, &outcome.answers, scratch, &(question.reference)())
         {
             outcome = self.untested_outcome(Coverage::Stopped(StopReason::Uncovered));
         }
 
-        let serials = &(self.context.analysis)().serials.families;
+        let serials = &self.context.analysis.serials.families;
         let serials = self.families.keys().map(|family| serials[*family].clone()).collect();
         (outcome, Forgotten { piles: self.search.has_piles, serials })
     }

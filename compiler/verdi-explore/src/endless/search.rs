@@ -43,7 +43,7 @@ impl<'a> AbstractSearch<'a> {
         let Precision { piles, patience, families } = precision;
         let abstraction = Abstraction {
             piles,
-            serials: Renumbering::new(model, &(context.analysis)().serials, families),
+            serials: Renumbering::new(model, &context.analysis.serials, families),
             symmetry: Representatives::new(model, context.groups),
         };
         Some(Self {

@@ -36,17 +36,29 @@ pub(super) fn keeps_all_self_loops(model: &dyn IndexedModel) -> bool {
 /// Builds the graph of the worlds within the limits. Also returns what has labelled and reduced it.
 pub(super) fn build<'a>(
     model: &'a dyn IndexedModel,
-    LivenessQuestion { ticks_max, expected, keeps_worlds, horizons_from, .. }: LivenessQuestion<'_>,
+    question: LivenessQuestion<'_>,
     options: &Options,
     reductions: Option<Reductions<'a>>,
     progress: &mut Progress<'_>,
 ) -> (EvaluatedGraph, Labeller<'a>, Option<Reductions<'a>>) {
+    let mut builder = begin(model, question, options, reductions);
+    builder.grow(options, progress);
+    (builder.evaluated, builder.labeller, builder.reductions)
+}
+
+/// A graph without worlds.
+pub(super) fn begin<'a>(
+    model: &'a dyn IndexedModel,
+    LivenessQuestion { ticks_max, expected, keeps_worlds, horizons_from, .. }: LivenessQuestion<'_>,
+    options: &Options,
+    reductions: Option<Reductions<'a>>,
+) -> Builder<'a> {
     let fitting = options.memory_max.unwrap_or(u64::MAX) / WORLD_BYTES;
     let room = expected.min(fitting).min(options.worlds_max.unwrap_or(WORLDS_MAX)) as usize;
     let shape = model.shape();
     let evaluator = Evaluator::new(shape);
     let properties = evaluator.properties();
-    let mut builder = Builder {
+    Builder {
         model,
         shape,
         labeller: Labeller::new(model, reductions.as_ref().map_or(Owed::All, Reductions::owed)),
@@ -54,12 +66,14 @@ pub(super) fn build<'a>(
         keeps_all_self_loops: keeps_all_self_loops(model),
         // A bound on depth needs the worlds in the order of their depth. It ends the search by itself.
         ticks_left: ticks_max.filter(|_| shape.depth_max.is_none()),
+        ticks_max,
         horizons_from,
         after_tick: AfterTick::default(),
         numbers: Numbers::with_room(room),
         layout: RecordLayout::new(shape),
         deltas: Deltas::new(model, model.promises().has_strong_rule() || keeps_all_self_loops(model)),
         simple: Vec::new(),
+        cursor: Cursor::default(),
         next: Level::default(),
         pending: Vec::new(),
         staged: Vec::new(),
@@ -79,13 +93,7 @@ pub(super) fn build<'a>(
             stats: Stats::default(),
         },
         evaluator,
-    };
-    builder.evaluated.stopped = builder.run(options, progress).break_value();
-    builder.evaluated.stats = builder.stats();
-    if let Some(ticks_max) = ticks_max.filter(|_| shape.depth_max.is_some()) {
-        builder.evaluated.graph.mark_beyond(ticks_max);
     }
-    (builder.evaluated, builder.labeller, builder.reductions)
 }
 
 /// What a simple step does in every world that has it.
@@ -142,7 +150,16 @@ struct Current<'w> {
     fingerprint: Fingerprint,
 }
 
-struct Builder<'a> {
+/// The level that is being expanded, and how far.
+#[derive(Debug, Default)]
+struct Cursor {
+    level: Level,
+    /// The number of its worlds that are expanded, and the position after their records.
+    expanded: usize,
+    at: usize,
+}
+
+pub(super) struct Builder<'a> {
     model: &'a dyn IndexedModel,
     shape: &'a Shape,
     labeller: Labeller<'a>,
@@ -150,6 +167,7 @@ struct Builder<'a> {
     keeps_all_self_loops: bool,
     /// How many more ticks a run may have than the worlds that are being expanded need.
     ticks_left: Option<u64>,
+    ticks_max: Option<u64>,
     /// See [`LivenessQuestion::horizons_from`].
     horizons_from: Option<usize>,
     after_tick: AfterTick,
@@ -158,6 +176,7 @@ struct Builder<'a> {
     deltas: Deltas<'a>,
     /// By the id of a step.
     simple: Vec<Option<SimpleStep>>,
+    cursor: Cursor,
     next: Level,
     pending: Vec<Successor>,
     /// The words of those pending successors that had to be built.
@@ -166,64 +185,103 @@ struct Builder<'a> {
     new: Vec<Successor>,
     evaluator: Evaluator,
     predicates: PredicateCache,
-    evaluated: EvaluatedGraph,
+    pub(super) evaluated: EvaluatedGraph,
 }
 
 impl Builder<'_> {
-    fn run(&mut self, options: &Options, progress: &mut Progress<'_>) -> ControlFlow<StopReason> {
+    /// Adds worlds up to the limits. A later call with higher limits goes on from there.
+    pub(super) fn grow(&mut self, options: &Options, progress: &mut Progress<'_>) {
+        let mut cursor = std::mem::take(&mut self.cursor);
+        self.evaluated.stopped = self.run(&mut cursor, options, progress).break_value();
+        self.cursor = cursor;
+
+        self.evaluated.stats = self.stats();
+        self.evaluated.forget_derived();
+        if let Some(ticks_max) = self.ticks_max.filter(|_| self.shape.depth_max.is_some()) {
+            self.evaluated.graph.mark_beyond(ticks_max);
+        }
+    }
+
+    fn run(
+        &mut self,
+        cursor: &mut Cursor,
+        options: &Options,
+        progress: &mut Progress<'_>,
+    ) -> ControlFlow<StopReason> {
         // Without an initial world there is no run. The search for faults reports it.
         let Ok(mut sampler) = Sampler::new(self.model) else { return ControlFlow::Continue(()) };
-        append(sampler.world(), &mut self.next.records);
-        let initial = Fingerprint::of(self.shape, Record::first_of(self.layout, &self.next.records));
-        self.numbers.number(initial);
-        self.next.worlds.push((initial, Change::ANY));
-        let (mut level, mut listed) = (Level::default(), ListedWorlds::default());
-        while !self.next.worlds.is_empty() || self.tick() {
+        if self.numbers.len() == 0 {
+            append(sampler.world(), &mut self.next.records);
+            let initial = Fingerprint::of(self.shape, Record::first_of(self.layout, &self.next.records));
+            self.numbers.number(initial);
+            self.next.worlds.push((initial, Change::ANY));
+        }
+
+        let mut listed = ListedWorlds::default();
+        loop {
+            self.expand_level(cursor, &mut sampler, &mut listed, options, progress)?;
+            if self.next.worlds.is_empty() && !self.tick() {
+                return ControlFlow::Continue(());
+            }
             // Neither graph would be of use.
             if self.evaluated.has_forgotten && self.ticks_left.is_some()
                 || self.evaluated.has_faults && self.reductions.is_some()
             {
-                break;
+                return ControlFlow::Continue(());
             }
+
             self.evaluated.stats.levels += 1;
-            level.records.clear();
-            level.worlds.clear();
-            std::mem::swap(&mut level, &mut self.next);
-            let (records, mut worlds) = (level.records.as_slice(), level.worlds.iter());
-            let deep = self.shape.depth_max.is_some_and(|max| self.evaluated.stats.levels > max);
-            let mut at = 0;
-            while at < records.len() {
-                self.list(&records[at..], deep, &mut listed, progress)?;
-                // Meanwhile, the slots of the pending successors have come from memory.
-                self.number_pending(records);
-                if self.numbers.len() as u64 > options.worlds_max.unwrap_or(WORLDS_MAX) {
-                    return ControlFlow::Break(StopReason::Worlds);
-                }
-                if self.bytes() > options.memory_max.unwrap_or(u64::MAX) {
-                    return ControlFlow::Break(StopReason::Memory);
-                }
-                for (steps, &(fingerprint, change)) in listed.worlds().zip(&mut worlds) {
-                    progress.tick(|| self.stats())?;
-                    let record = Record::first_of(self.layout, &records[at..]);
-                    let cache = (self.model, &mut self.predicates);
-                    self.evaluator.add_world(cache, &record, change, &mut self.evaluated);
-                    let (current, first) = (Current { at, record, fingerprint }, self.pending.len());
-                    self.expand(&mut sampler, &current, steps, deep);
-                    if let Some(first_bound) = self.horizons_from {
-                        self.add_held_back(&mut sampler, record, first_bound);
-                    }
-                    if self.reductions.is_some() {
-                        self.reduce(record, first);
-                    }
-                    if let Some(worlds) = &mut self.evaluated.worlds {
-                        worlds.push(record);
-                    }
-                    self.evaluated.graph.end_world();
-                    at += record.words.len();
-                }
-            }
-            self.number_pending(records);
+            cursor.level.records.clear();
+            cursor.level.worlds.clear();
+            (cursor.expanded, cursor.at) = (0, 0);
+            std::mem::swap(&mut cursor.level, &mut self.next);
         }
+    }
+
+    /// Expands the rest of a level.
+    fn expand_level(
+        &mut self,
+        Cursor { level, expanded, at }: &mut Cursor,
+        sampler: &mut Sampler<'_>,
+        listed: &mut ListedWorlds,
+        options: &Options,
+        progress: &mut Progress<'_>,
+    ) -> ControlFlow<StopReason> {
+        let records = level.records.as_slice();
+        let deep = self.shape.depth_max.is_some_and(|max| self.evaluated.stats.levels > max);
+        while *at < records.len() {
+            self.list(&records[*at..], deep, listed, progress)?;
+            // Meanwhile, the slots of the pending successors have come from memory.
+            self.number_pending(records);
+            if self.numbers.len() as u64 > options.worlds_max.unwrap_or(WORLDS_MAX) {
+                return ControlFlow::Break(StopReason::Worlds);
+            }
+            if self.bytes() > options.memory_max.unwrap_or(u64::MAX) {
+                return ControlFlow::Break(StopReason::Memory);
+            }
+
+            for (steps, &(fingerprint, change)) in listed.worlds().zip(&level.worlds[*expanded..]) {
+                progress.tick(|| self.stats())?;
+                let record = Record::first_of(self.layout, &records[*at..]);
+                let cache = (self.model, &mut self.predicates);
+                self.evaluator.add_world(cache, &record, change, &mut self.evaluated);
+                let first = self.pending.len();
+                self.expand(sampler, &Current { at: *at, record, fingerprint }, steps, deep);
+                if let Some(first_bound) = self.horizons_from {
+                    self.add_held_back(sampler, record, first_bound);
+                }
+                if self.reductions.is_some() {
+                    self.reduce(record, first);
+                }
+                if let Some(worlds) = &mut self.evaluated.worlds {
+                    worlds.push(record);
+                }
+                self.evaluated.graph.end_world();
+                *at += record.words.len();
+                *expanded += 1;
+            }
+        }
+        self.number_pending(records);
         ControlFlow::Continue(())
     }
 

@@ -1,9 +1,9 @@
-//! Decides what it can of an infinite graph.
+//! Shows that liveness properties hold although packets pile up.
 //!
-//! Violations, witnesses and the loops under doubts come from a part of the exact graph, so their runs are
-//! real. Passes come from a finite graph with piles (`piled`), which has a path for every real run. A loop of
-//! that graph does not count if it would use up a pile (`drain`). Any other fair loop leaves its property
-//! undecided.
+//! Passes come from a finite graph with piles (`piled`), which has a path for every real run. A loop of that
+//! graph does not count if it would use up a pile (`drain`). Any other fair loop leaves its property
+//! undecided. Witnesses and the loops under doubts come from a part of the exact graph, so their runs are
+//! real.
 //!
 //! Serials are not renumbered: fairness is owed to a packet by its value, which renumbering would change.
 
@@ -15,12 +15,11 @@ use super::graph::EvaluatedGraph;
 use super::pending::is_vacuous;
 use super::{LivenessOutcome, LivenessQuestion, decide, doubted};
 use crate::endless::piles::Piles;
-use crate::progress::Progress;
-use crate::reference::visited::WORLDS_MAX;
-use crate::{Answer, Options, StopReason, Unknown};
+use crate::progress::{Go, Progress};
+use crate::{Answer, Options, Phase, Stats, StopReason, Unknown};
 use piled::PiledGraph;
 use verdi_core::reduce::{PacketUse, packet_uses};
-use verdi_core::{Expect, Program, PropertyId};
+use verdi_core::{Program, PropertyId};
 use verdi_machine::IndexedModel;
 
 /// The work for all graphs with piles together, in steps. It takes about a second.
@@ -32,22 +31,8 @@ const WORK_PER_ALLOWED_WORLD: u64 = 16;
 /// How often piles are made larger after a graph has failed to prove a property.
 const REFINEMENTS_MAX: u32 = 3;
 
-/// Each part of the exact graph has so many times as many worlds as the one before.
-const GROWTH: u64 = 8;
-
 /// The answer to a property that a part of the exact graph leaves open.
 const OPEN: Answer = Answer::Unknown(Unknown::Stopped(StopReason::Worlds));
-
-/// What is known of a graph that is expected to be infinite.
-#[derive(Clone, Copy)]
-pub struct EndlessGraph<'a> {
-    /// The program of the model, apart from a bound on ticks.
-    pub program: &'a Program,
-    /// The number of exact worlds to explore first, at least 1.
-    pub exact_worlds: u64,
-    /// Whether nothing grows but piles of equal packets.
-    pub has_only_piles: bool,
-}
 
 /// The work that is left, in steps. It is counted and not timed, so verdicts are the same on every machine.
 struct Work(u64);
@@ -60,52 +45,34 @@ impl Work {
     }
 }
 
-pub(super) fn explore(
+/// The outcome for the liveness properties that hold on a graph with piles. It has no answers for the others.
+/// `program` is that of the model, in which nothing may grow but piles. The model is also asked about worlds
+/// that are not real. The part of the exact graph has `exact_worlds`, at least 1.
+pub fn prove_with_piles(
     model: &dyn IndexedModel,
-    question: LivenessQuestion<'_>,
-    endless: EndlessGraph<'_>,
+    program: &Program,
+    (question, exact_worlds): (LivenessQuestion<'_>, u64),
     options: &Options,
-    progress: &mut Progress<'_>,
-) -> LivenessOutcome {
-    let limited = |worlds: u64| Options { worlds_max: Some(worlds), ..options.clone() };
-    let worlds_max = options.worlds_max.unwrap_or(WORLDS_MAX);
-    let mut worlds = endless.exact_worlds.min(worlds_max);
-    let (mut exact, ..) = build(model, question, &limited(worlds), None, progress);
-    if exact.stopped != Some(StopReason::Worlds) {
-        return decide(model, question, &mut exact, progress);
+    progress: &mut dyn FnMut(&Stats) -> Go,
+) -> Option<LivenessOutcome> {
+    // A graph with piles counts neither ticks nor steps.
+    if question.ticks_max.is_some() || model.shape().depth_max.is_some() {
+        return None;
     }
+    let progress = &mut Progress::new(options, progress);
+    progress.begin_phase(Phase::Liveness);
+
+    let worlds_max = Some(exact_worlds.min(options.worlds_max.unwrap_or(u64::MAX)));
+    let (mut exact, ..) = build(model, question, &Options { worlds_max, ..options.clone() }, None, progress);
+    if exact.stopped != Some(StopReason::Worlds) || exact.fault.is_some() {
+        return None;
+    }
+
     let mut outcome = decide(model, LivenessQuestion { doubts: &[], ..question }, &mut exact, progress);
-
-    // A graph with piles counts neither ticks nor steps. A model with settled worlds records its witnesses,
-    // so it is asked only about real worlds.
-    let has_horizon = question.ticks_max.is_some() || model.shape().depth_max.is_some();
-    if endless.has_only_piles && !has_horizon && !question.keeps_worlds {
-        add_passes(model, endless.program, &exact, options, &mut outcome, progress);
-        outcome.doubted = doubted(model, question.doubts, &mut exact, &outcome.answers, progress);
-    }
-    drop(exact);
-
-    // Larger parts are searched only for a run that the check claims, or up to a limit that was asked for.
-    let is_sought = |(id, answer): (&PropertyId, &Answer)| {
-        let property = &endless.program.properties[*id];
-        let claims_run = property.expect != Expect::Holds || property.kind.is_reach();
-        *answer == OPEN && (claims_run || options.worlds_max.is_some())
-    };
-    while worlds < worlds_max && outcome.answers.iter().any(is_sought) {
-        worlds = worlds.saturating_mul(GROWTH).min(worlds_max);
-        let (mut exact, ..) = build(model, question, &limited(worlds), None, progress);
-        let larger = decide(model, question, &mut exact, progress);
-        if exact.stopped.is_none() || larger.answers.is_empty() {
-            return larger;
-        }
-        add_findings(&mut outcome, larger);
-    }
-
-    if options.worlds_max.is_none() {
-        restate_stop(&mut outcome, progress.check_time().unwrap_or(StopReason::Endless));
-    }
-    outcome.stats.elapsed = progress.elapsed();
-    outcome
+    add_passes(model, program, &exact, options, &mut outcome, progress);
+    outcome.answers.retain(|_, answer| *answer == Answer::NotFound);
+    outcome.doubted = doubted(model, question.doubts, &mut exact, &outcome.answers, progress);
+    Some(outcome)
 }
 
 /// Answers the open properties that a graph with piles proves.
@@ -133,8 +100,9 @@ fn add_passes(
         let piles = Piles::for_use(PacketUse::Presence, refinements);
         let Some(piled) = PiledGraph::of(model, piles, options, &mut work, progress) else { continue };
 
-        // No property has faulted in this graph.
-        if outcome.answers.keys().all(|id| ignores_copies(*id)) {
+        // No liveness property has faulted in this graph. It does not evaluate those of settled worlds.
+        let mut of_graph = program.properties.iter().filter(|(_, property)| property.kind.needs_graph());
+        if of_graph.all(|(id, property)| property.kind.is_live() && ignores_copies(id)) {
             outcome.stopped = None;
         }
 
@@ -154,33 +122,5 @@ fn add_passes(
                 outcome.held_back.extend(&piled.held_back);
             }
         }
-    }
-}
-
-/// Adds what a larger part of the exact graph says of the open properties.
-fn add_findings(outcome: &mut LivenessOutcome, larger: LivenessOutcome) {
-    for (id, answer) in larger.answers {
-        if outcome.answers.get(&id) == Some(&OPEN) {
-            outcome.answers.insert(id, answer);
-        }
-    }
-    if larger.settling.worlds >= outcome.settling.worlds {
-        outcome.settling = larger.settling;
-    }
-    outcome.awaited.retain(|id| !larger.awaited.contains(id));
-    outcome.awaited.extend(larger.awaited);
-    outcome.has_forgotten |= larger.has_forgotten;
-    outcome.fault = outcome.fault.take().or(larger.fault);
-    outcome.stopped = outcome.stopped.and(larger.stopped);
-    outcome.stats = larger.stats;
-}
-
-/// Gives another reason in place of a limit on worlds that nobody has asked for.
-fn restate_stop(outcome: &mut LivenessOutcome, reason: StopReason) {
-    for answer in outcome.answers.values_mut().filter(|answer| **answer == OPEN) {
-        *answer = Answer::Unknown(Unknown::Stopped(reason));
-    }
-    if outcome.stopped == Some(StopReason::Worlds) {
-        outcome.stopped = Some(reason);
     }
 }

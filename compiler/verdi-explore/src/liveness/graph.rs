@@ -256,6 +256,12 @@ pub(super) struct EvaluatedGraph {
 }
 
 impl EvaluatedGraph {
+    /// Forgets what was computed for a graph that has grown since.
+    pub(super) fn forget_derived(&mut self) {
+        self.everywhere.take();
+        self.graph.depths.take();
+    }
+
     /// An expanded world, in a graph that keeps them.
     pub(super) fn world(&self, number: u32) -> Record<'_> {
         self.worlds

@@ -7,10 +7,11 @@ use super::LivenessQuestion;
 use super::build::build;
 use super::graph::{Edge, EvaluatedGraph, Graph};
 use super::own_steps::OwnSteps;
-use super::reduced::reductions::Reductions;
+use super::reduced::reductions::{self, Reductions};
 use crate::cache::{IndexedView, PredicateCache, WorldView};
 use crate::progress::{Go, Progress};
 use crate::reduce::eager::{Claims, EagerRules};
+use crate::reduce::symmetry_guard::SymmetryGuard;
 use crate::{Options, Phase, Stats, StepOutcome, StopReason};
 use indexmap::{IndexMap, IndexSet};
 use rustc_hash::{FxBuildHasher, FxHashMap};
@@ -69,19 +70,15 @@ pub fn find_hang(
     let mut progress = Progress::new(options, progress);
     progress.begin_phase(Phase::Hangs);
     let with_worlds = LivenessQuestion { keeps_worlds: true, ..LivenessQuestion::default() };
-    let mut search = HangSearch {
-        model,
-        question,
-        steps,
-        predicates: PredicateCache::new(model.shape()),
-        threads: FxHashMap::default(),
-        partial: None,
-        worlds_left: options.worlds_max.unwrap_or(u64::MAX),
-    };
+    let mut search = HangSearch::new(model, question, steps, options);
 
-    let claims = Claims::FairRuns(Box::new(question.is_fault));
-    if let Some(eager) = EagerRules::of(model, claims).filter(|_| !options.visits_all) {
-        let (reduced, ..) = build(model, with_worlds, options, Some(Reductions::eager(eager)), &mut progress);
+    if !options.visits_all && settles_idle(model, question, options, &mut progress) {
+        return Ok(None);
+    }
+
+    let eager = EagerRules::of(model, Claims::FairRuns(Box::new(question.is_fault)));
+    if let Some(eager) = Reductions::for_hangs(model, eager, &[]).filter(|_| !options.visits_all) {
+        let (reduced, ..) = build(model, with_worlds, options, Some(eager), &mut progress);
         if reduced.stopped.is_none()
             && !reduced.has_faults
             && search.may_hang(&reduced, &mut progress) == Continue(false)
@@ -109,6 +106,40 @@ pub fn find_hang(
     }
 }
 
+/// Whether the graph with symmetry shows that each settled component has a world without a busy thread. There
+/// is then no suspect.
+fn settles_idle(
+    model: &dyn IndexedModel,
+    question: HangQuestion<'_>,
+    options: &Options,
+    progress: &mut Progress<'_>,
+) -> bool {
+    let groups = reductions::groups(options);
+    let guard = SymmetryGuard::new(model, groups, options);
+    let model = guard.model();
+    let Some(steps) = OwnSteps::new(model, question.is_fault).filter(|_| !groups.is_empty()) else {
+        return false;
+    };
+
+    let eager = EagerRules::of(model, Claims::FairRuns(Box::new(question.is_fault)));
+    let with_worlds = LivenessQuestion { keeps_worlds: true, ..LivenessQuestion::default() };
+    let (reduced, ..) =
+        build(model, with_worlds, options, Reductions::for_hangs(model, eager, groups), progress);
+    if reduced.stopped.is_some() || reduced.has_faults {
+        return false;
+    }
+
+    let mut search = HangSearch::new(model, question, steps, options);
+    let Continue(components) = search.healthy_components(&reduced, progress) else { return false };
+    let mut is_idle = |world: &u32| {
+        let states = reduced.world(*world).indexed().nodes;
+        (0..).zip(states).all(|(node, state)| search.busy_threads(node, state).is_empty())
+    };
+    components.iter().all(|component| component.iter().any(&mut is_idle))
+        && search.steps.bounds.is_empty()
+        && guard.asymmetry().is_none()
+}
+
 /// Some threads of a node that go through the same waits forever, unless an input helps.
 #[derive(Debug)]
 struct Suspect {
@@ -131,7 +162,36 @@ struct HangSearch<'a> {
     worlds_left: u64,
 }
 
-impl HangSearch<'_> {
+impl<'a> HangSearch<'a> {
+    fn new(
+        model: &'a dyn IndexedModel,
+        question: HangQuestion<'a>,
+        steps: OwnSteps<'a>,
+        options: &Options,
+    ) -> Self {
+        Self {
+            model,
+            question,
+            steps,
+            predicates: PredicateCache::new(model.shape()),
+            threads: FxHashMap::default(),
+            partial: None,
+            worlds_left: options.worlds_max.unwrap_or(u64::MAX),
+        }
+    }
+
+    /// The settled components of a reduced graph that are reached without faults.
+    fn healthy_components(
+        &mut self,
+        reduced: &EvaluatedGraph,
+        progress: &mut Progress<'_>,
+    ) -> ControlFlow<StopReason, Vec<Vec<u32>>> {
+        let parents = reached_without_faults(&reduced.graph, self.steps.classes_in(&reduced.graph));
+        let healthy: Vec<u32> =
+            parents.into_keys().filter(|it| (*it as usize) < reduced.graph.len()).collect();
+        self.steps.settled_components(reduced, &healthy, progress)
+    }
+
     /// Whether a graph with eager steps leaves room for a hang. Such a graph lacks some waits of a thread
     /// that goes round, so it cannot clear a thread that has to end.
     fn may_hang(
@@ -139,11 +199,7 @@ impl HangSearch<'_> {
         reduced: &EvaluatedGraph,
         progress: &mut Progress<'_>,
     ) -> ControlFlow<StopReason, bool> {
-        let parents = reached_without_faults(&reduced.graph, self.steps.classes_in(&reduced.graph));
-        let healthy: Vec<u32> =
-            parents.into_keys().filter(|it| (*it as usize) < reduced.graph.len()).collect();
-
-        for component in self.steps.settled_components(reduced, &healthy, progress)? {
+        for component in self.healthy_components(reduced, progress)? {
             for suspect in self.suspects(reduced, &component) {
                 let has_to_end = self.question.busy_places[&suspect.place].is_some();
                 if has_to_end

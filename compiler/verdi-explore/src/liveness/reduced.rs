@@ -30,8 +30,9 @@ use super::graph::{EvaluatedGraph, Graph};
 use super::pending::{Obligation, is_vacuous};
 use super::suspects::{OBLIGATIONS_MAX, Suspects};
 use super::{Doubt, Doubted, LivenessOutcome, LivenessQuestion, settled};
-use crate::progress::Progress;
-use crate::{Answer, Options, Stats, StopReason};
+use crate::progress::{Go, Progress};
+use crate::reduce::symmetry_guard::SymmetryGuard;
+use crate::{Answer, Options, Phase, Stats, StopReason};
 use cases::Unfolded;
 use follow::Follower;
 use normal::Normalizer;
@@ -40,8 +41,27 @@ use std::ops::ControlFlow;
 use verdi_core::{Eventuality, Fairness, PropertyId, PropertyKind};
 use verdi_machine::IndexedModel;
 
-/// The outcome for the properties that hold on the reduced graph. It has no answers for the others.
-pub(super) fn prove<'a>(
+/// The outcome for the properties that hold on the reduced graph. It has no answers for the others. `None` if
+/// no reduction applies, or if that graph has a fault or meets a limit. A third of the time is then left.
+pub fn prove_reduced(
+    model: &dyn IndexedModel,
+    question: LivenessQuestion<'_>,
+    options: &Options,
+    progress: &mut dyn FnMut(&Stats) -> Go,
+) -> Option<LivenessOutcome> {
+    let mut progress = Progress::new(options, progress);
+    progress.begin_phase(Phase::Liveness);
+    let question = question.for_model(model);
+
+    let groups = reductions::groups(options);
+    let guard = SymmetryGuard::new(model, groups, options);
+    let reductions = Reductions::of(guard.model(), groups, question, options)?;
+    let proved =
+        progress.leaving_time(|progress| prove(guard.model(), question, options, reductions, progress));
+    proved.filter(|_| guard.asymmetry().is_none())
+}
+
+fn prove<'a>(
     model: &'a dyn IndexedModel,
     question: LivenessQuestion<'_>,
     options: &Options,
@@ -78,7 +98,6 @@ pub(super) fn prove<'a>(
         doubted,
         vacuous: vacuous.map(|(property, _)| *property).collect(),
         awaited: super::awaited(model, &evaluated),
-        is_reduced: true,
         ..LivenessOutcome::default()
     };
     if question.keeps_worlds {

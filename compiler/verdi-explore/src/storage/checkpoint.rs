@@ -2,7 +2,7 @@
 //!
 //! A checkpoint is written next to the previous one and then renamed over it, so a complete one exists
 //! whenever the process ends. It does not contain the parents of worlds; a second search rebuilds
-//! counterexamples.
+//! counterexamples. Only the version of `verdic` that has written a checkpoint resumes it.
 //!
 //! A file is a sequence of 64-bit words: magic number, format, the identity of the search, the search itself,
 //! and a checksum of all words before.
@@ -12,14 +12,14 @@ mod level_files;
 mod state;
 mod stream;
 
+use crate::bfs::setups::SavedKind;
 pub use file::CheckpointError;
 pub use level_files::{LevelFiles, SavedLevel};
-pub(crate) use state::{RestoredSearch, SearchState, load_large_counts, restore, save_large_counts};
+pub(crate) use state::{RestoredSearch, SearchState, restore};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 pub(crate) use stream::{Checksum, WordReader, WordWriter};
-use verdi_core::{Program, PropertyKind};
 use verdi_machine::platform::Instant;
 
 /// The maximum share of the time that is spent on writing: one part in this number.
@@ -28,12 +28,6 @@ const COST: u32 = 10;
 /// What identifies a search, by name: the program, and all options on which the worlds or their order depend.
 /// A search can be resumed only with the same identity.
 pub type SearchIdentity = Vec<(String, String)>;
-
-/// The version of `verdic` in an identity: the first one whose checkpoints this one can resume.
-pub const OLDEST_VERSION: &str = "0.1.0";
-
-/// The name of [`Checkpoints::deadlock_revision`] in an identity.
-const DEADLOCK_REVISION: &str = "definition of deadlock";
 
 /// A short text that distinguishes a text from every other.
 pub fn digest(text: &str) -> String {
@@ -48,8 +42,7 @@ pub fn digest(text: &str) -> String {
 /// A search that is to be resumed.
 #[derive(Debug)]
 pub(crate) struct SavedSearch {
-    /// The representation of worlds: [`crate::bfs::space::StateSpace::KIND`].
-    pub(crate) kind: u64,
+    pub(crate) kind: SavedKind,
     pub(crate) body: WordReader,
 }
 
@@ -58,8 +51,6 @@ pub(crate) struct SavedSearch {
 pub struct Checkpoints {
     identity: SearchIdentity,
     file: Option<PathBuf>,
-    /// Whether the search acts as if it had a file.
-    is_dry_run: bool,
     /// Given if each level has a file of its own, with the way in which the search recognizes worlds.
     levels: Option<(LevelFiles, u8)>,
     every: Duration,
@@ -76,7 +67,6 @@ impl Checkpoints {
         Self {
             identity,
             file: None,
-            is_dry_run: false,
             levels: None,
             every: Duration::MAX,
             from: None,
@@ -85,20 +75,6 @@ impl Checkpoints {
             failure: None,
             written: false,
         }
-    }
-
-    /// The entry of an identity for a program in which version 0.2.0 could miss deadlocks. A resumed search
-    /// does not judge the saved worlds again, so it would miss them too.
-    pub fn deadlock_revision(program: &Program) -> Option<(String, String)> {
-        let seeks_deadlocks = program.properties.values().any(|it| it.kind == PropertyKind::NoDeadlock);
-        let has_deadlines = program.clocks.as_ref().is_some_and(|it| it.late.is_some() || it.delay.is_some());
-        let is_affected = seeks_deadlocks && (program.waits() || has_deadlines);
-        is_affected.then(|| (DEADLOCK_REVISION.to_owned(), "2".to_owned()))
-    }
-
-    /// Those of a search that visits the same worlds as one that is saved, but writes nothing.
-    pub fn dry_run() -> Self {
-        Self { is_dry_run: true, ..Self::new(Vec::new()) }
     }
 
     /// Saves the search to a file: about once every interval, and when it is stopped early.
@@ -123,23 +99,6 @@ impl Checkpoints {
         Ok(self)
     }
 
-    /// Like [`Self::resume`], and also accepts a file whose identity has the value `older` under a name.
-    ///
-    /// # Errors
-    /// The file cannot be used for this search.
-    pub fn resume_accepting(mut self, file: &Path, name: &str, older: &str) -> Result<Self, CheckpointError> {
-        let accepted = (name.to_owned(), older.to_owned());
-        let mut identity = self.identity.clone();
-        if file::identity_of(file).is_some_and(|saved| saved.contains(&accepted))
-            && let Some(entry) = identity.iter_mut().find(|entry| entry.0 == name)
-        {
-            *entry = accepted;
-        }
-
-        self.from = Some(file::open(file, &identity)?);
-        Ok(self)
-    }
-
     /// Why the last checkpoint could not be written.
     pub fn failure(&self) -> Option<&io::Error> {
         self.failure.as_ref()
@@ -153,13 +112,13 @@ impl Checkpoints {
     /// The search to resume, if there is one, and the ids of its model.
     pub(crate) fn take_saved(&mut self) -> Result<Option<(SavedSearch, Vec<u8>)>, CheckpointError> {
         let Some(mut body) = self.from.take() else { return Ok(None) };
-        let kind = body.word()?;
+        let kind = SavedKind::of_word(body.word()?).ok_or(CheckpointError::Damaged)?;
         let ids = body.bytes()?;
         Ok(Some((SavedSearch { kind, body }, ids)))
     }
 
     pub(crate) fn has_file(&self) -> bool {
-        self.file.is_some() || self.is_dry_run
+        self.file.is_some()
     }
 
     /// Whether it is time to write.

@@ -131,7 +131,8 @@ impl From<CheckpointError> for StopReason {
         match error {
             CheckpointError::Unreadable(error) => error.into(),
             CheckpointError::NotACheckpoint
-            | CheckpointError::OtherFormat(_)
+            | CheckpointError::OtherVersion
+            | CheckpointError::OtherReductions
             | CheckpointError::Damaged
             | CheckpointError::Differs { .. }
             | CheckpointError::Memory(_) => Self::Disk(io::ErrorKind::InvalidData),

@@ -2,16 +2,16 @@
 
 use super::checkpoint::{CheckpointError, Checkpoints, LevelFiles, SavedLevel, SavedSearch};
 use crate::bfs::encodings::{memory_of, try_encodings};
-use crate::bfs::levels::NO_RIVALS;
 use crate::bfs::memo::Memo;
 use crate::bfs::records::Records;
 use crate::bfs::run;
 use crate::bfs::search_result::SearchResult;
 use crate::bfs::setups::{Encoding, Storage, plan, shared_setup, wait_reduction, within};
-use crate::bfs::{finish, settings_of};
+use crate::bfs::{settings_of, with_runs};
 use crate::progress::{Go, Progress};
 use crate::reduce::symmetry_guard::SymmetryGuard;
 use crate::storage::peers::{PeerLost, Peers};
+use crate::turn::run_alone;
 use crate::{Coverage, Options, Outcome, Stats, StopReason};
 use rustc_hash::FxHashSet;
 use verdi_machine::{BadSave, IndexedModel};
@@ -36,18 +36,28 @@ pub fn explore_if_small<'m, M: IndexedModel + 'm>(
     let mut progress = Progress::new(&few, progress);
     let mut checkpoints = Checkpoints::new(Vec::new());
     let done = |tally: &_| few.is_done(model.shape(), tally);
+    let settings = settings_of(&model, &few, &done);
     let result =
-        try_encodings(&model, &settings_of(&model, &few, &done), &mut progress, &mut checkpoints, None);
+        run_alone(async |_| try_encodings(&model, &settings, &mut progress, &mut checkpoints, None).await);
     match result {
         Ok(result) if result.coverage == Coverage::Stopped(StopReason::Worlds) => {
             Err(anchors(&model, options))
         }
         result => Ok(result
-            .and_then(|result| {
-                finish(Box::new(model), result, &|| Box::new(make()), (&plan, &few), NO_RIVALS, progress)
-            })
+            .and_then(|result| finish(Box::new(model), result, &|| Box::new(make()), &few, progress))
             .unwrap_or_else(|error| unreachable!("no checkpoint was given: {error}"))),
     }
+}
+
+/// The outcome of a search, with the runs to its findings.
+fn finish<'m>(
+    model: Box<dyn IndexedModel + 'm>,
+    result: SearchResult,
+    make: &dyn Fn() -> Box<dyn IndexedModel + 'm>,
+    options: &Options,
+    progress: Progress<'_>,
+) -> Result<Outcome, CheckpointError> {
+    run_alone(async |_| with_runs(model, result, make, options, None, progress).await)
 }
 
 /// The nodes that determine which process has a world: those of the kind whose states differ most. Interchangeable nodes are of one kind.
@@ -127,7 +137,7 @@ pub fn explore_with_peers<'m, M: IndexedModel + 'm>(
         let plan = plan(model.shape(), options, Storage::Shared);
         // The search for the runs is not shared, so it can use the disk.
         let alone = Options { disk: options.disk.clone(), ..within(&plan, options) };
-        finish(Box::new(model), result, &|| Box::new(make()), (&plan, &alone), NO_RIVALS, progress)
+        finish(Box::new(model), result, &|| Box::new(make()), &alone, progress)
     });
     outcome.unwrap_or_else(|error| unreachable!("its checksum was right: {error}"))
 }
@@ -186,10 +196,8 @@ fn run_part(
     {
         let space = space.shared(place, anchors, &symmetry.groups);
         let mut checkpoints = files.checkpoints(encodings.len() as u8);
-        if let Ok(result) =
-            run::begin(space, &settings, progress, &mut checkpoints, from.take(), Some(&mut *peers))?
-                .run_to_end()
-        {
+        let begun = run::begin(space, &settings, progress, &mut checkpoints, from.take(), Some(&mut *peers))?;
+        if let Ok(result) = run_alone(async |_| begun.run_to_end().await) {
             return Ok(result);
         }
         files.remove();

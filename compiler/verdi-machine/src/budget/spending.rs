@@ -11,9 +11,12 @@ use super::{Budget, Exhausted};
 use crate::platform::{CAN_UNWIND, Instant, resident_bytes, unwind};
 use std::any::Any;
 use std::cell::RefCell;
+use std::future::poll_fn;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::pin::pin;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
+use std::task::Poll;
 use std::time::Duration;
 
 /// The limits are read after every so many steps of a list, but not more often than the interval allows.
@@ -69,13 +72,21 @@ impl Budget {
     /// # Errors
     /// The work was abandoned.
     pub fn spend<T>(&self, work: impl FnOnce() -> T) -> Result<T, Exhausted> {
-        let spending =
-            Arc::new(Spending { budget: self.clone(), is_active: true.into(), ..Spending::default() });
-        let outer = CURRENT.replace(Arc::clone(&spending));
-        let result = catch_unwind(AssertUnwindSafe(work));
-        CURRENT.set(outer);
-        spending.is_active.store(false, Ordering::Relaxed);
-        result.map_err(limit_of)
+        Arc::new(Spending { budget: self.clone(), ..Spending::default() }).enter(work)
+    }
+
+    /// Like [`Self::spend`], for work that pauses.
+    ///
+    /// # Errors
+    /// The work was abandoned.
+    pub async fn spend_in_turns<T>(&self, work: impl Future<Output = T>) -> Result<T, Exhausted> {
+        let spending = Arc::new(Spending { budget: self.clone(), ..Spending::default() });
+        let mut work = pin!(work);
+        poll_fn(|context| match spending.enter(|| work.as_mut().poll(context)) {
+            Ok(polled) => polled.map(Ok),
+            Err(limit) => Poll::Ready(Err(limit)),
+        })
+        .await
     }
 
     /// Abandons the work of this thread if it has used up the budget that it spends.
@@ -99,6 +110,16 @@ impl Budget {
 }
 
 impl Spending {
+    /// Makes this the budget that the thread spends during some work.
+    fn enter<T>(self: &Arc<Self>, work: impl FnOnce() -> T) -> Result<T, Exhausted> {
+        self.is_active.store(true, Ordering::Relaxed);
+        let outer = CURRENT.replace(Arc::clone(self));
+        let result = catch_unwind(AssertUnwindSafe(work));
+        CURRENT.set(outer);
+        self.is_active.store(false, Ordering::Relaxed);
+        result.map_err(limit_of)
+    }
+
     /// The budget that this thread spends.
     pub(crate) fn current() -> Arc<Self> {
         CURRENT.with_borrow(Arc::clone)

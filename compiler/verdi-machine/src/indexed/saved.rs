@@ -66,12 +66,7 @@ impl<'m> IndexedMachine<'m> {
         let (body, check) = bytes.split_last_chunk::<HASH>().ok_or(BadSave::Damaged)?;
         let rest = body.strip_prefix(FORMAT).filter(|_| hash(body) == *check).ok_or(BadSave::Damaged)?;
 
-        // In the tables of earlier releases, the hash covers the lines of waits.
-        let program = self.machine.program();
-        let with_lines = || rest.strip_prefix(&hash(program.to_string().as_bytes()));
-        let tables =
-            rest.strip_prefix(&program_hash(program)).or_else(with_lines).ok_or(BadSave::OtherProgram)?;
-
+        let tables = rest.strip_prefix(&program_hash(self.machine.program())).ok_or(BadSave::OtherProgram)?;
         let mut reader = Reader { bytes: tables };
         self.read(&mut reader).filter(|()| reader.bytes.is_empty()).ok_or(BadSave::Damaged)?;
         Ok(self)

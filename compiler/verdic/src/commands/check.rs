@@ -88,7 +88,7 @@ struct SubjectArgs {
     #[arg(
         long,
         value_name = "TRACE",
-        conflicts_with_all = ["reduce", "collapse", "por", "hosts", "disk", "checkpoint", "resume"],
+        conflicts_with_all = ["reduce", "collapse", "hosts", "disk", "checkpoint", "resume"],
         hide_short_help = true
     )]
     replay: Option<PathBuf>,
@@ -131,7 +131,7 @@ struct ReportArgs {
         long,
         value_enum,
         value_name = "FORM",
-        conflicts_with_all = ["reduce", "collapse", "por", "hosts", "disk", "checkpoint", "resume"],
+        conflicts_with_all = ["reduce", "collapse", "hosts", "disk", "checkpoint", "resume"],
         hide_short_help = true
     )]
     print: Option<Form>,

@@ -130,24 +130,10 @@ fn a_checkpoint_is_resumed_after_a_comment_but_not_after_an_edit() {
 
     let edited = folder.file("edited.verdi", read(&program).replace("\"key\", 2", "\"key\", 3"));
     let refused = verdic(&["check", &edited, "--resume", &file]);
-    assert!(refused.code == 2 && refused.err.contains("`Db`"), "{}", refused.err);
+    assert!(refused.code == 2 && refused.err.contains("have changed"), "{}", refused.err);
 
     let resumed = verdic(&["check", &moved(&folder, &program, 1), "--resume", &file]);
     assert_eq!(resumed.code, 0, "{}", resumed.err);
-}
-
-#[test]
-fn a_checkpoint_whose_digest_has_lines_is_resumed() {
-    let resumed = verdic(&["check", &format!("{TWINS}.verdi"), "--resume", &format!("{TWINS}.saved")]);
-    assert_eq!(resumed.code, 0, "{}", resumed.err);
-}
-
-/// In that release, a single statement needed no connection.
-#[test]
-fn a_checkpoint_of_an_earlier_database_is_refused() {
-    let file = "compiler/verdic/tests/cli/moved_lines/database.saved";
-    let refused = verdic(&["check", &format!("{DATABASE}.verdi"), "--resume", file]);
-    assert!(refused.code == 2 && refused.err.contains("`Db`"), "{}", refused.err);
 }
 
 #[test]

@@ -1,4 +1,5 @@
-//! Runs the commands in the first comments of a program, and compares their output with the snapshot beside it.
+//! Runs the commands in the first comments of a program, and compares their output with the snapshot beside
+//! it.
 //!
 //! ```text
 //! // $ verdic check hotel.verdi --check "one key"

@@ -440,3 +440,11 @@ fn the_searches_for_warnings_stop_at_the_time() {
 fn the_searches_for_warnings_keep_to_the_time() {
     search_for_warnings(DELAY_MAX);
 }
+
+#[test]
+#[ignore = "long"]
+fn a_refinement_takes_no_memory_from_the_other_claims() {
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/system/limits/refinement.verdi");
+    let ended = verdic(&["check", file, "--workers=1", "--memory=160M"]);
+    assert_eq!(ended.code, 0, "{}", ended.out);
+}

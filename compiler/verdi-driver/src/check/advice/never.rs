@@ -9,7 +9,7 @@ mod gaps;
 mod live;
 pub(crate) mod skipped_rows;
 
-use crate::check::search::SearchResult;
+use crate::check::result::SearchResult;
 use crate::notes::{Cause, Gap, GapNote, Note};
 use crate::results::Row;
 use crate::session::Session;
@@ -58,7 +58,7 @@ impl<'a> Record<'a> {
 
         let mut passed = &recording.real(Milestones::passed) - &unknown;
         let mut after_change = recording.real(Milestones::passed_after_change);
-        if let Some(of_graph) = &result.graph.milestones {
+        for of_graph in &result.graph.milestones {
             // That search also takes steps that bounds forbid.
             let settled = program.properties.values().filter(|property| property.kind.is_settled());
             let claims =

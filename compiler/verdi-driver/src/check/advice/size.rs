@@ -77,14 +77,14 @@ impl<'a> Subject<'a> {
     fn swaps_unasked(self) -> bool {
         let Request { storage, base, .. } = self.request;
         let may_begin_again = storage.disk.is_none() && base.worlds_max.is_none();
-        !storage.has_checkpoint() && (may_begin_again || self.reduces_waits())
+        may_begin_again || self.reduces_waits()
     }
 }
 
 /// Advises the user of a search that takes long, and again when it ends.
-pub(in crate::check) struct Adviser<'a> {
-    subject: Subject<'a>,
-    may_hint: bool,
+#[derive(Default)]
+pub(in crate::check) struct Adviser {
+    has_hinted: bool,
     /// What was measured while the search ran.
     measured: Option<Measured>,
     /// The notes on the parts of the world that keep growing, once they are known.
@@ -98,17 +98,14 @@ struct Measured {
     remedy: Option<Note>,
 }
 
-impl<'a> Adviser<'a> {
-    pub(in crate::check) fn new(subject: Subject<'a>) -> Self {
-        Self { subject, may_hint: subject.request.is_exhaustive(), measured: None, growing: None }
-    }
-
+impl Adviser {
     /// What the user of a search that has come so far should know.
-    pub(in crate::check) fn while_running(&mut self, stats: &Stats) -> Vec<Note> {
-        let searched = self.subject.searched();
+    pub(in crate::check) fn while_running(&mut self, subject: Subject<'_>, stats: &Stats) -> Vec<Note> {
+        let searched = subject.searched();
         if stats.elapsed >= HINT_FROM
             && matches!(stats.phase, Phase::Search | Phase::Liveness)
-            && std::mem::take(&mut self.may_hint)
+            && subject.request.is_exhaustive()
+            && !std::mem::replace(&mut self.has_hinted, true)
             && rules_to_bound(searched).iter().any(|rule| causes_handled_event(searched, *rule))
         {
             return bounds_note(searched).into_iter().collect();
@@ -118,57 +115,57 @@ impl<'a> Adviser<'a> {
             && matches!(stats.phase, Phase::Search | Phase::Liveness)
             && self.growing.is_none()
         {
-            return self.find_growing();
+            return self.find_growing(subject);
         }
 
         if stats.elapsed < MEASURE_FROM || stats.phase != Phase::Search || self.measured.is_some() {
             return Vec::new();
         }
         // Trials have the memory that the search has left.
-        self.measured = self.measure(stats, stats.bytes);
+        self.measured = self.measure(subject, stats, stats.bytes);
         let Some(Measured { multiplier, remedy }) = self.measured.clone() else { return Vec::new() };
         growth(stats)
             .into_iter()
             .chain(multiplier)
-            .chain(lost_reductions(self.subject, stats))
+            .chain(lost_reductions(subject, stats))
             .chain(remedy)
             .collect()
     }
 
     /// Notes on a search that has ended.
-    pub(in crate::check) fn notes(&mut self, outcome: &Outcome) -> Vec<Note> {
+    pub(in crate::check) fn notes(&mut self, subject: Subject<'_>, outcome: &Outcome) -> Vec<Note> {
         let stats = &outcome.stats;
-        let growing = if self.may_be_endless(outcome) { self.find_growing() } else { Vec::new() };
+        let growing =
+            if Self::may_be_endless(subject, outcome) { self.find_growing(subject) } else { Vec::new() };
         let Coverage::Stopped(reason) = outcome.coverage else {
-            return [growing, self.after_verdicts(outcome)].concat();
+            return [growing, Self::after_verdicts(subject, outcome)].concat();
         };
 
         // What was measured on the way depends on the speed of the machine.
         let again = match reason {
-            StopReason::Memory | StopReason::Worlds => self.measure(stats, 0),
+            StopReason::Memory | StopReason::Worlds => self.measure(subject, stats, 0),
             _ => None,
         };
         let Measured { multiplier, remedy } = again.or(self.measured.take()).unwrap_or_default();
         let mut notes: Vec<Note> = growth(stats).into_iter().chain(growing).chain(multiplier).collect();
         if !matches!(remedy, Some(Note::Size(SizeNote::ReduceWouldEnd { .. }))) {
-            notes.extend(lost_reductions(self.subject, stats));
-            notes.extend(bounds_note(self.subject.searched()));
+            notes.extend(lost_reductions(subject, stats));
+            notes.extend(bounds_note(subject.searched()));
         }
         notes.extend(remedy);
         notes
     }
 
     /// Whether a limit has stopped the search, or the one for liveness, before all worlds were known.
-    fn may_be_endless(&self, outcome: &Outcome) -> bool {
+    fn may_be_endless(subject: Subject<'_>, outcome: &Outcome) -> bool {
         let is_stopped = |answer: &Answer| matches!(answer, Answer::Unknown(Unknown::Stopped(_)));
-        self.subject.request.base.worlds_max.is_none_or(|max| max >= GROWING_FROM)
+        subject.request.base.worlds_max.is_none_or(|max| max >= GROWING_FROM)
             && (outcome.stats.is_abstract || !matches!(outcome.coverage, Coverage::Complete(_)))
             && (outcome.is_stopped() || outcome.answers.iter().any(is_stopped))
     }
 
     /// Notes on the parts of the world that keep growing. They are looked for only once.
-    fn find_growing(&mut self) -> Vec<Note> {
-        let subject = self.subject;
+    fn find_growing(&mut self, subject: Subject<'_>) -> Vec<Note> {
         let budget = &subject.request.base.budget;
         let budget = Budget {
             until: budget.until.map(|until| until.max(Instant::now() + OVERTIME)),
@@ -180,24 +177,24 @@ impl<'a> Adviser<'a> {
     }
 
     /// Notes on a search that no limit has stopped. They do not depend on the clock.
-    fn after_verdicts(&self, outcome: &Outcome) -> Vec<Note> {
+    fn after_verdicts(subject: Subject<'_>, outcome: &Outcome) -> Vec<Note> {
         let stats = &outcome.stats;
         if stats.distinct < LARGE_FROM || stats.is_abstract {
             return Vec::new();
         }
-        let mut notes = lost_reductions(self.subject, stats);
+        let mut notes = lost_reductions(subject, stats);
         if matches!(outcome.coverage, Coverage::Complete(_))
-            && let Some(limits) = self.limits(stats, SHARE_IF_COMPLETE)
+            && let Some(limits) = Self::limits(subject, stats, SHARE_IF_COMPLETE)
         {
             let budget = Budget { until: None, ..limits.budget.clone() };
-            notes.extend(Trials::new(self.subject, Options { budget, ..limits }).best_reduction());
+            notes.extend(Trials::new(subject, Options { budget, ..limits }).best_reduction());
         }
         notes
     }
 
     /// Measures a search that has come so far, if it is large enough and has time left.
-    fn measure(&self, stats: &Stats, bytes_in_use: u64) -> Option<Measured> {
-        let mut limits = self.limits(stats, SHARE)?;
+    fn measure(&self, subject: Subject<'_>, stats: &Stats, bytes_in_use: u64) -> Option<Measured> {
+        let mut limits = Self::limits(subject, stats, SHARE)?;
         if limits.budget.is_late(Instant::now() + MEASURE_FROM) {
             return None;
         }
@@ -205,13 +202,13 @@ impl<'a> Adviser<'a> {
 
         // What multiplies the first worlds would distract from what grows without end.
         let is_growing = self.growing.as_ref().is_some_and(|notes| !notes.is_empty());
-        let multiplier = if is_growing { None } else { multiplier(self.subject.searched(), &limits) };
-        Some(Measured { multiplier, remedy: Trials::new(self.subject, limits).best_reduction() })
+        let multiplier = if is_growing { None } else { multiplier(subject.searched(), &limits) };
+        Some(Measured { multiplier, remedy: Trials::new(subject, limits).best_reduction() })
     }
 
     /// The limits of a trial with one in `share` of the visited worlds. `None` if it would tell nothing.
-    fn limits(&self, stats: &Stats, share: u64) -> Option<Options> {
-        let request = self.subject.request;
+    fn limits(subject: Subject<'_>, stats: &Stats, share: u64) -> Option<Options> {
+        let request = subject.request;
         let worlds = (stats.visited() / share).min(WORLDS_MAX);
         (request.is_fast() && stats.sets == 0 && worlds >= WORLDS_MIN).then(|| Options {
             budget: request.base.budget.clone(),

@@ -1,7 +1,7 @@
 //! Explains the failure of an observer: the assertion of a monitor, or the operations of clients that are not
 //! linearizable.
 
-use super::place;
+use super::place::place;
 use crate::trace::{Ending, fault_text};
 use std::collections::BTreeMap;
 use verdi_core::{PropertyId, Specification, Value, show};

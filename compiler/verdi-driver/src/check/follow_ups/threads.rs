@@ -1,12 +1,14 @@
 //! Threads that hang, and threads that a crash ends for good.
 
+use super::pass::{FollowUp, is_pass, withdraw};
 use super::places::places;
-use super::{FollowUp, is_pass, withdraw};
 use crate::check::advice::never::Record;
 use crate::check::advice::never::events::{Event, Support, support};
+use crate::check::ledger::exact_worlds_max;
+use crate::check::reductions::Reductions;
 use crate::check::rules::{NetworkFault, gives_inputs};
-use crate::check::search::endless::exact_worlds_max;
-use crate::check::search::{is_disconnect, phase_title};
+use crate::check::search::doubts::is_disconnect;
+use crate::check::search::target::phase_title;
 use crate::check::verdict::bound_text;
 use crate::notes::{GapNote, Note, stop_reason};
 use crate::reporter::Reporter;
@@ -20,7 +22,7 @@ use verdi_explore::{Go, Hang, HangQuestion, HangsUnknown, Options, Stats, StopRe
 use verdi_machine::{Machine, Milestone};
 use verdi_search::Searcher;
 
-/// The search for hangs has no symmetry. It may visit so many worlds, or as many as the main search did.
+/// The search for hangs may visit so many worlds, or as many as the main search did.
 const HANG_WORLDS: u64 = 500_000;
 
 impl FollowUp<'_> {
@@ -89,8 +91,13 @@ impl FollowUp<'_> {
             is_fault: &|choice| is_disconnect(&program, choice),
         };
         let stats = &self.result.outcome.stats;
-        let worlds_max = exact_worlds_max(stats).or(Some(stats.visited().max(HANG_WORLDS)));
-        let options = Options { worlds_max, ..self.request.base.clone() };
+        let worlds_max =
+            if stats.is_abstract { exact_worlds_max(stats) } else { stats.visited().max(HANG_WORLDS) };
+        let options = Options { worlds_max: Some(worlds_max), ..self.request.base.clone() };
+        let options = match Reductions::of(&program, self.request, self.request.reductions, self.check.span) {
+            Ok(reductions) => reductions.with_own_symmetry(options),
+            Err(_) => options,
+        };
 
         let mut progress = |stats: &Stats| {
             reporter.progress(&phase_title(&self.check.title, &program, stats.phase), stats);

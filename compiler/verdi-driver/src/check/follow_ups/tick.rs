@@ -6,23 +6,20 @@
 //! these, they also try a quarter of it if that is cheap, and any tick that has found a run for another
 //! claim.
 
-use super::time::WORLDS_MAX;
-use super::{FollowUp, is_pass, withdraw};
-use crate::check::prepare::prepare;
+use super::pass::{FollowUp, Variant, WORLDS_MAX, is_pass, withdraw};
+use crate::check::agenda::LONG_TICKS;
+use crate::check::plan;
 use crate::check::request::Request;
-use crate::check::search::Search;
+use crate::check::search::target::{defers_first_worlds, overdue};
 use crate::check::time::ticks_max;
-use crate::check::turns::{LONG_TICKS, defers_first_worlds};
 use crate::check::why::add_reasons;
-use crate::check::{plan, row};
 use crate::notes::{GapNote, Note, stop_reason};
+use crate::options::ZoneUse;
 use crate::results::{CheckReport, Row, Verdict};
 use crate::trace::ShorterTick;
-use std::sync::Arc;
 use verdi_core::{Clocks, DataStyle, Expect, Micros, Program, PropertyKind, Stmt, TICK};
-use verdi_explore::{Feature, StopReason};
+use verdi_explore::Feature;
 use verdi_hir::lower;
-use verdi_machine::platform::Instant;
 
 /// Zones divide the tick into at least this many parts, if it has so many microseconds.
 const FINE_PARTS: i64 = 100;
@@ -52,7 +49,7 @@ enum Finding {
 struct Runs {
     rows: Vec<Row>,
     /// The program with that tick.
-    program: Arc<Program>,
+    program: Box<Program>,
     /// The number of parts into which the tick was divided.
     parts: i64,
 }
@@ -82,7 +79,7 @@ impl FollowUp<'_> {
         let mut refuting_parts = None;
         while report.rows.iter().any(has_no_run) {
             let subdivision = Subdivision { pass: self, report: &*report, program, clocks, refuting_parts };
-            match (subdivision.search(), self.stop_reason()) {
+            match (subdivision.search(), overdue(&self.request.base.budget)) {
                 (Finding::Refuted(runs), _) => {
                     refuting_parts = Some(runs.parts);
                     for row in subdivision.finish_rows(runs) {
@@ -105,15 +102,6 @@ impl FollowUp<'_> {
                 }
             }
         }
-    }
-
-    /// Whether the user or the time limit has stopped the check.
-    fn stop_reason(self) -> Option<StopReason> {
-        let budget = &self.request.base.budget;
-        if budget.is_interrupted() {
-            return Some(StopReason::Interrupted);
-        }
-        budget.is_late(Instant::now()).then_some(StopReason::Time)
     }
 
     /// Whether the user's code computes an instant. Timers alone cannot tell a moment between two ticks.
@@ -191,8 +179,8 @@ impl Subdivision<'_> {
             self.lowering(parts).and_then(|it| self.pass.repeat(self.pass.check.clone(), &it, worlds_max));
         let Some(checked) = checked else { return (Finding::Undecided, 0) };
 
-        let worlds = checked.result.as_ref().map_or(0, |result| result.outcome.stats.visited());
-        (self.finding(checked.report.rows, checked.program, parts), worlds)
+        let worlds = checked.result.outcome.stats.visited();
+        (self.finding(checked, parts), worlds)
     }
 
     /// Searches with zones and a much shorter tick.
@@ -228,37 +216,28 @@ impl Subdivision<'_> {
 
     /// Searches with zones, and subtracts their work.
     fn search_zones(self, parts: i64, work_left: &mut u64) -> Finding {
-        let Some(program) = self.lower(parts) else { return Finding::Undecided };
-        let FollowUp { session, check, .. } = self.pass;
-        let request = &Request { watched: None, ..self.pass.request.clone() };
-        let search = Search {
-            request,
-            check,
-            files: &session.files,
-            title: &check.title,
-            network: &self.report.network,
-        };
+        let request =
+            Request { zones: ZoneUse::Only, trial_of_zones: Some(*work_left), ..self.pass.request.clone() };
+        let checked =
+            self.lowering(parts).and_then(|it| self.pass.search(self.pass.check.clone(), &it, request));
+        let Some(checked) = checked else { return Finding::Undecided };
 
-        // No verdict rests on a pass of this search.
-        let mut zones = search.zones(&program, *work_left);
-        zones.tests_passes = false;
-        let found = zones.run(&mut |_| Ok(()));
-        *work_left = work_left.saturating_sub(found.outcome.stats.zone_work);
-
-        let result = search.result_of_zones(&program, found);
-        let rows = program.properties.keys().map(|id| row(session, &result, id, request.layer));
-        self.finding(rows.collect(), program, parts)
+        *work_left = work_left.saturating_sub(checked.result.outcome.stats.zone_work);
+        self.finding(checked, parts)
     }
 
-    /// Sums up the rows of a program whose tick is divided into `parts`.
-    fn finding(self, mut rows: Vec<Row>, program: Arc<Program>, parts: i64) -> Finding {
+    /// Sums up a search whose tick is divided into `parts`.
+    fn finding(self, Variant { result, mut rows }: Variant, parts: i64) -> Finding {
         rows.retain(|row| self.is_in_question(row));
         if !rows.is_empty() && rows.iter().all(has_no_run) {
             return Finding::Holds;
         }
 
         rows.retain(|row| matches!(row.verdict, Verdict::Violated | Verdict::Reached) && row.trace.is_some());
-        if rows.is_empty() { Finding::Undecided } else { Finding::Refuted(Runs { rows, program, parts }) }
+        if rows.is_empty() {
+            return Finding::Undecided;
+        }
+        Finding::Refuted(Runs { rows, program: Box::new(result.machine.program().clone()), parts })
     }
 
     /// Whether the check itself has found no run for a property. The implicit `no_fault` has no row while it
@@ -268,13 +247,6 @@ impl Subdivision<'_> {
             Some(own) => has_no_run(own),
             None => row.kind == Some(PropertyKind::NoFault) && row.expect == Expect::Holds,
         }
-    }
-
-    fn lower(self, parts: i64) -> Option<Arc<Program>> {
-        let FollowUp { session, check, request, .. } = self.pass;
-        let lowering = self.lowering(parts)?;
-        let prepared = request.base.budget.spend(|| prepare(session, check, &lowering)).ok()?.ok()?;
-        Some(Arc::new(prepared.lowered.program))
     }
 
     /// The options that divide the tick, with a `bound tick` that allows as much time as before. `None` if a

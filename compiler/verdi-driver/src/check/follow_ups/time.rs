@@ -1,24 +1,15 @@
 //! Repeats a check with `clocks` if it relies on a timer that is restarted.
 
-use super::{FollowUp, is_pass, withdraw};
-use crate::check::prepare::prepare;
-use crate::check::request::Request;
+use super::pass::{FollowUp, WORLDS_MAX, is_pass, withdraw};
+use crate::check::result::SearchResult;
 use crate::check::rules::is_timeout;
-use crate::check::search::SearchResult;
-use crate::check::{self, Checked};
+use crate::check::search::doubts::restarted_timers;
 use crate::numbers::alternatives;
-use crate::options::{CheckOptions, ZoneUse};
-use crate::reporter::Reporter;
 use crate::results::{CheckReport, Row, Verdict};
 use std::collections::BTreeSet;
-use verdi_core::{Micros, NodeAction, Operand, Program, PropertyKind, Stmt, StmtKind};
-use verdi_explore::WaitReduction;
+use verdi_core::{Micros, Program, PropertyKind};
 use verdi_explore::replay;
-use verdi_hir::hir::{self, ClaimKind};
-use verdi_hir::lower;
-
-/// The most worlds of a repeated check. They take about a second at most.
-pub(super) const WORLDS_MAX: u64 = 100_000;
+use verdi_hir::{hir, lower};
 
 impl FollowUp<'_> {
     /// Withdraws the pass of each liveness property that relies on a restarted timer, unless it also passes
@@ -30,7 +21,7 @@ impl FollowUp<'_> {
         }
         let timed = hir::Check { clocks: Some(hir::Clocks::bare(self.check.span)), ..self.check.clone() };
         let lowering = lower::Options { clocks: Default::default(), ..self.lowering.clone() };
-        let rows = self.repeat(timed, &lowering, WORLDS_MAX).map(|it| it.report.rows).unwrap_or_default();
+        let rows = self.repeat(timed, &lowering, WORLDS_MAX).map(|it| it.rows).unwrap_or_default();
 
         for (id, timers) in &self.result.graph.needs_timers {
             let property = &program.properties[*id].name;
@@ -57,7 +48,7 @@ impl FollowUp<'_> {
         let timed = hir::Check { clocks: Some(hir::Clocks::bare(self.check.span)), ..self.check.clone() };
         let clocks = lower::ClockArguments { delay: Some(delay), late: Some(0), ..Default::default() };
         let checked = self.repeat(timed, &lower::Options { clocks, ..self.lowering.clone() }, WORLDS_MAX);
-        let rows = checked.as_ref().map_or(&[][..], |checked| &checked.report.rows);
+        let rows = checked.as_ref().map_or(&[][..], |checked| &checked.rows);
         let clause = format!("clocks(delay: {}, late: 0s)", Micros::exact(delay));
         for own in report.rows.iter_mut().filter(|row| claims.contains(&row.property)) {
             let is_decided = |row: &Row| is_pass(row) || row.verdict == Verdict::Violated;
@@ -70,7 +61,7 @@ impl FollowUp<'_> {
             }
         }
 
-        let Some(SearchResult { machine, outcome, .. }) = checked.and_then(|it| it.result) else {
+        let Some(SearchResult { machine, outcome, .. }) = checked.map(|it| it.result) else {
             return;
         };
         for (property, answer) in machine.program().properties.values().zip(&outcome.answers) {
@@ -89,27 +80,6 @@ impl FollowUp<'_> {
             }
         }
     }
-
-    /// A short search of a variant of the check, with ticks. `None` if it is refused.
-    pub(super) fn repeat(
-        self,
-        mut check: hir::Check,
-        lowering: &lower::Options,
-        worlds_max: u64,
-    ) -> Option<Checked> {
-        check.claims.retain(|claim| !matches!(claim.kind, ClaimKind::Refines(..)));
-        let options =
-            CheckOptions { worlds_max: Some(worlds_max), zones: ZoneUse::Off, ..CheckOptions::default() };
-        let mut request =
-            Request { wants_advice: false, ..Request::new(&options, &Unobserved).for_check(&check) };
-        request.layer = self.request.layer;
-        request.reductions.waits = WaitReduction::Always;
-        request.base.budget = self.request.base.budget.clone();
-        request.base.memory_max = self.request.base.memory_max;
-
-        let prepared = request.base.budget.spend(|| prepare(self.session, &check, lowering)).ok()?.ok()?;
-        check::run(self.session, &check, prepared, &request, &options, &mut Unobserved).ok()
-    }
 }
 
 /// Makes a pass inconclusive that needs some timers to fire. `clause` would model their durations.
@@ -126,45 +96,4 @@ fn withdraw_for_timers(report: &mut CheckReport, property: &str, timers: &str, c
 fn timer_names(program: &Program, timers: &BTreeSet<u32>) -> String {
     let name = |timer: &u32| format!("`{}`", program.timers[*timer as usize].name);
     alternatives(BTreeSet::from_iter(timers.iter().map(name)).iter()).unwrap_or_default()
-}
-
-struct Unobserved;
-
-impl Reporter for Unobserved {
-    fn takes_advice(&self) -> bool {
-        false
-    }
-}
-
-/// The declared timers whose time one step may begin anew, in a program without clocks: by `start … after`,
-/// or by `stop` and `start`. Such a timer stays armed, so fairness lets it fire.
-pub(in crate::check) fn restarted_timers(program: &Program) -> BTreeSet<u32> {
-    if program.clocks.is_some() {
-        return BTreeSet::new();
-    }
-    let dispatchers =
-        program.kinds.values().flat_map(|kind| [kind.on_input, kind.on_message, kind.on_timeout]).flatten();
-
-    let mut timers = program.restarted_timers.clone();
-    for handler in dispatchers.flat_map(|func| &program.functions[func].body.stmts) {
-        let own = || std::iter::once(handler).chain(handler.blocks().flat_map(|block| block.walk()));
-        let called = program.with_callees(own().filter_map(Stmt::callee));
-
-        let mut started = BTreeSet::new();
-        let mut stopped = BTreeSet::new();
-        for stmt in own().chain(called.into_iter().flat_map(|func| program.functions[func].body.walk())) {
-            match stmt.kind {
-                StmtKind::Node(NodeAction::StartTimer(Operand::Const(timer))) => {
-                    started.insert(program.consts[timer].value.tag())
-                }
-                StmtKind::Node(NodeAction::StopTimer(Operand::Const(timer))) => {
-                    stopped.insert(program.consts[timer].value.tag())
-                }
-                _ => continue,
-            };
-        }
-        timers.extend(&started & &stopped);
-    }
-    timers.retain(|timer| !program.timers[*timer as usize].ends_waits());
-    timers
 }

@@ -1,12 +1,12 @@
 //! `--collapse`: leaves out rules that drop or duplicate packets if the properties cannot tell the difference.
 
-use super::unsound;
 use crate::notes::{Note, ReductionNote};
 use crate::options::{CollapseUse, flag_value};
 use std::sync::Arc;
 use verdi_core::reduce::{Collapse, Collapsed, Replay, collapse};
 use verdi_core::{Program, RuleId, Span};
 use verdi_diagnostics::Diagnostic;
+use verdi_diagnostics::codes;
 use verdi_explore::{Answer, DeadPacketUse, Feature, Outcome, Plan, Run, Stats};
 use verdi_machine::{Choice, what_sees_dead_packets};
 
@@ -146,4 +146,11 @@ fn copy_first(copy: RuleId, rules: &[(RuleId, Vec<usize>)], run: &mut Run) {
 
 fn names(program: &Program, rules: &[RuleId]) -> Vec<String> {
     rules.iter().map(|rule| program.network.rules[*rule].name.to_string()).collect()
+}
+
+/// The error for a flag that requests a reduction which cannot be shown to be sound.
+fn unsound(flag: &str, span: Span, reasons: &[verdi_core::reduce::Reason]) -> Diagnostic {
+    let message = format!("`{flag}` could change the results");
+    let error = Diagnostic::error(codes::V0705, span, message).label("in this check");
+    reasons.iter().fold(error, |error, why| error.also(why.span, why.text.clone()))
 }

@@ -36,14 +36,10 @@ fn choose(
     program: &Program,
     symmetry: Symmetry,
     wanted: Wanted,
-    plan: &Plan,
     pairs_pay: bool,
 ) -> (Vec<Group>, Vec<Group>) {
     let has_declared = !program.symmetric.is_empty();
-    let all = |symmetry: Symmetry| match plan.uses(Feature::WiderSymmetry) {
-        true => symmetry.into_all_groups(program),
-        false => symmetry.groups,
-    };
+    let all = |symmetry: Symmetry| symmetry.into_all_groups(program);
     if wanted.symmetry == Groups::All {
         return (all(symmetry), Vec::new());
     }
@@ -95,13 +91,13 @@ impl SymmetryReduction {
             return none;
         }
         let of = |program: &Program, symmetry: Symmetry| {
-            let (used, automatic) = choose(program, symmetry, wanted, plan, pairs_pay);
+            let (used, automatic) = choose(program, symmetry, wanted, pairs_pay);
             Self { used, automatic, ..none.clone() }
         };
         let symmetry = reduce::symmetry(program);
         let plain = of(program, symmetry.clone());
         // Groups that the user has asked for are used with their provisos.
-        if !plan.uses(Feature::WiderSymmetry) || plain.has_provisos() {
+        if plain.has_provisos() {
             return plain;
         }
 
@@ -136,7 +132,7 @@ impl SymmetryReduction {
     }
 
     /// The number of orders of nodes that a search may treat as one.
-    pub(super) fn orders(&self) -> u64 {
+    fn orders(&self) -> u64 {
         renaming_count(sizes(&self.used).chain(sizes(&self.automatic)))
     }
 

@@ -10,27 +10,35 @@ use verdi_explore::{Answer, Coverage, Go, Options, Order, Stats, StopReason};
 use verdi_hir::lower::Refinement;
 use verdi_search::Searcher;
 
-/// The carried invariants, each with the reason why it holds; and a note if there are none because the subject is too
-/// large.
+/// The carried invariants, each with the reason why it holds; and a note if there are none because the
+/// subject is too large.
+pub(in crate::check) type Carried = (Vec<(SmolStr, String)>, Option<Note>);
+
+/// What the search that has decided a refinement has covered.
+#[derive(Default)]
+pub(in crate::check) struct Extent {
+    pub(super) worlds: u128,
+    pub(super) limits: Vec<Limit>,
+}
+
+/// The invariants that a refinement carries to a system, which has a name and a network.
 ///
 /// A lifted run may be any run of the subject, so the subject is searched without bounds. This search stops when the
-/// subject has more worlds than the transformed system: then no invariant is carried. `refined` has the statistics and
-/// limits of the search that decided the claim.
-pub(super) fn invariants(
+/// subject has more worlds than the transformed system: then no invariant is carried.
+pub(in crate::check) fn invariants(
     refinement: &Refinement,
-    name: &str,
-    network: &str,
-    (refined, limits): (&Stats, &[Limit]),
+    (name, network): (&str, &str),
+    Extent { worlds, limits }: &Extent,
     base: &Options,
     progress: &mut dyn FnMut(&Stats) -> Go,
-) -> (Vec<(SmolStr, String)>, Option<Note>) {
+) -> Carried {
     let Some(program) = &refinement.with_invariants else { return (Vec::new(), None) };
     // The history of inputs and outputs is not part of the lifted world.
     if program.notes_events() {
         return (Vec::new(), None);
     }
     let program = Arc::new(program.clone());
-    let most = base.worlds_max.unwrap_or(u64::MAX).min(u64::try_from(refined.distinct).unwrap_or(u64::MAX));
+    let most = base.worlds_max.unwrap_or(u64::MAX).min(u64::try_from(*worlds).unwrap_or(u64::MAX));
     let options =
         Options { search: Order::BreadthFirst, worlds_max: Some(most), count_all: true, ..base.clone() };
     let outcome = Searcher::new(&program).fast(&options, progress);
@@ -43,14 +51,14 @@ pub(super) fn invariants(
         });
         return (Vec::new(), (outcome.coverage == Coverage::Stopped(StopReason::Worlds)).then_some(note));
     }
-    let within = match limits {
+    let within = match limits.as_slice() {
         [] => String::new(),
         limits => format!("{}; ", Limit::list(limits)),
     };
     let reason = format!(
         "by refinement: {name} under {network} refines {of} under {under} ({within}{} worlds), and it holds in all {} \
          worlds of {of} under {under}",
-        refined.distinct, outcome.stats.distinct,
+        worlds, outcome.stats.distinct,
     );
     // The two networks may order and count packets differently, so an invariant that reads packets is not carried.
     let properties = program.properties.iter().filter(|(id, property)| {

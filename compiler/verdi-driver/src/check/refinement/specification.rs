@@ -1,6 +1,6 @@
 //! What a report says of `refines … by { … }`: why a step fails, and what a pass has compared.
 
-use super::mismatch::{change_text, world_lines};
+use super::words::{change_text, world_lines};
 use crate::notes::{Note, ProofNote};
 use crate::trace::Ending;
 use verdi_core::{FieldMapping, Program, Ty, TyId, Value, show};

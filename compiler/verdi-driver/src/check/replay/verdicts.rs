@@ -1,9 +1,8 @@
 //! Decides the properties of a check in every world of a replayed run.
 
-use super::fault_in;
 use crate::check::evidence::trace_for;
 use crate::check::lasso::replay_lasso;
-use crate::check::search::implicit_no_fault;
+use crate::check::search::target::implicit_no_fault;
 use crate::check::settled;
 use crate::check::time::forgetful_runs;
 use crate::check::time::standstill::Standstill;
@@ -246,4 +245,30 @@ impl<'a> Judge<'a> {
             span: Span::default(),
         }
     }
+}
+
+/// The first fault in a world. The order is that of a search: properties, the constraint, rules.
+pub(crate) fn fault_in(machine: &Machine, world: &World) -> Option<(Fault, FaultSite)> {
+    let properties = machine.program().properties.iter().find_map(|(id, property)| {
+        let fault = match property.kind {
+            PropertyKind::Invariant | PropertyKind::Reach => machine.holds(id, world).err(),
+            // Whether their errors count depends on what follows the world.
+            PropertyKind::SettledInvariant | PropertyKind::SettledReach => None,
+            PropertyKind::NoFault
+            | PropertyKind::NoDeadlock
+            | PropertyKind::LeadsTo
+            | PropertyKind::Eventually(_) => {
+                (0..property.parts.len()).find_map(|part| machine.part_holds(id, part, world).err())
+            }
+        };
+        Some((fault?, FaultSite::Property(id)))
+    });
+    properties.or_else(|| match machine.expandable(world) {
+        Err(fault) => Some((fault, FaultSite::Constraint)),
+        Ok(false) => None,
+        Ok(true) => {
+            let mut faults = machine.choices(world).faults.into_iter();
+            faults.next().map(|(rule, fault)| (fault, FaultSite::Rule(rule)))
+        }
+    })
 }

@@ -1,18 +1,13 @@
 //! The bounds within which a round has ruled out a run for a property.
 
 use super::bounds::is_harmless;
+use crate::check::result::SearchResult;
 use crate::check::rules::gives_inputs;
-use crate::check::search::SearchResult;
 use crate::check::time;
-use crate::check::verdict::verdict_of;
+use crate::check::verdict::is_undecided;
 use crate::notes::AddedBound;
-use crate::results::Verdict;
 use verdi_core::{Bound, Program, PropertyId, PropertyKind};
-use verdi_explore::{Answer, Outcome, Unknown};
-
-pub(super) fn is_undecided(program: &Program, outcome: &Outcome, id: PropertyId) -> bool {
-    verdict_of(program, outcome, id).verdict == Verdict::Inconclusive
-}
+use verdi_explore::{Answer, Unknown};
 
 pub(super) fn added_bound(program: &Program, bound: &Bound) -> AddedBound {
     AddedBound {

@@ -1,6 +1,6 @@
 //! Bounds under which a faulty variant of a check passes would say nothing of the correct one.
 
-use crate::check::search::SearchResult;
+use crate::check::result::SearchResult;
 use crate::notes::{AddedBound, Note, RoundNote};
 use crate::results::CheckReport;
 use smol_str::SmolStr;

@@ -1,12 +1,11 @@
 //! `--checkpoint` and `--resume`: searches that are saved to a file and resumed from it.
 
+use super::target::Search;
 use crate::check::request::{Request, Storage};
 use crate::notes::{Note, StorageNote};
 use anyhow::{anyhow, bail};
-use verdi_core::{Kind, Program};
-use verdi_diagnostics::Files;
-use verdi_explore::{CheckpointError, Checkpoints, OLDEST_VERSION, Options, digest};
-use verdi_hir::known;
+use verdi_core::Program;
+use verdi_explore::{CheckpointError, Checkpoints, Options, digest};
 
 /// The name of the digest of Core in the identity of a search.
 const PROGRAM: &str = "program";
@@ -41,66 +40,42 @@ pub(super) fn validate(storage: &Storage, checks: usize) -> anyhow::Result<()> {
 /// # Errors
 /// The file to resume from cannot be used.
 pub(super) fn open(
-    request: &Request,
+    Search { request, title, network, .. }: Search<'_>,
+    storage: &Storage,
     options: &Options,
-    check: &str,
-    network: &str,
     program: &Program,
-    files: &Files,
 ) -> anyhow::Result<Checkpoints> {
     // Machines that share a search save it in files of their own.
-    if !request.storage.has_checkpoint() || request.storage.hosts.is_some() {
+    if !storage.has_checkpoint() || storage.hosts.is_some() {
         return Ok(Checkpoints::new(Vec::new()));
     }
-    let Request { storage, bounds, depth, .. } = request;
+    let Request { bounds, depth, .. } = request;
     let bounds: Vec<String> = bounds.iter().map(ToString::to_string).collect();
     let depth = depth.map_or_else(|| "as the check says".to_owned(), |most| most.to_string());
     let marks = [
-        ("version of verdic", OLDEST_VERSION.to_owned()),
-        ("check", format!("\"{check}\"")),
+        ("check", format!("\"{title}\"")),
         ("network", network.to_owned()),
         ("list of bounds", if bounds.is_empty() { "as the check says".to_owned() } else { bounds.join(" ") }),
         ("depth", depth),
         (PROGRAM, digest(&program.text_without_lines())),
-        ("symmetry", format!("{:?}", options.symmetric)),
-        // Version 0.1.0 had partial-order reduction. A search that used it cannot go on.
-        ("--por", "off".to_owned()),
+        ("symmetry", format!("{:?}", [&options.symmetric, &options.interchangeable, &options.small_groups])),
+        ("--coverage", if request.measures_coverage { "on" } else { "off" }.to_owned()),
         ("--count-all", if options.count_all { "on" } else { "off" }.to_owned()),
     ];
-    let mut identity = marks.map(|(what, value)| (what.to_owned(), value)).to_vec();
-    identity.extend(Checkpoints::deadlock_revision(program));
 
-    let mut checkpoints = Checkpoints::new(identity);
+    let mut checkpoints = Checkpoints::new(marks.map(|(what, value)| (what.to_owned(), value)).into());
     if let Some(file) = &storage.save_to {
         checkpoints = checkpoints.save_to(file, storage.save_every);
     }
     let Some(file) = &storage.resume_from else { return Ok(checkpoints) };
 
-    // In older checkpoints, the digest covers the lines of waits.
-    checkpoints.resume_accepting(file, PROGRAM, &digest(&program.to_string())).map_err(|why| match &why {
-        CheckpointError::Differs { what, .. } if what == PROGRAM => {
-            cannot_resume(storage, &other_program_text(program, files))
-        }
+    checkpoints.resume(file).map_err(|why| match &why {
+        CheckpointError::Differs { what, .. } if what == PROGRAM => cannot_resume(
+            storage,
+            &"the program or its reductions have changed: start again without `--resume`",
+        ),
         _ => cannot_resume(storage, &why),
     })
-}
-
-/// Explains that a checkpoint is of another program, and names the services that a release may have changed.
-fn other_program_text(program: &Program, files: &Files) -> String {
-    let is_service = |kind: &&Kind| {
-        kind.handlers.iter().any(|handler| files.name(handler.span.file).contains(known::services::FOLDER))
-    };
-    let services: Vec<String> =
-        program.kinds.values().filter(is_service).map(|kind| format!("`{}`", kind.name)).collect();
-    let cause = if services.is_empty() {
-        String::new()
-    } else {
-        format!(" (the library's service {} may store its state differently now)", services.join(" or "))
-    };
-    format!(
-        "either the program has changed, or this release checks it differently than the one that saved the \
-         search{cause}: start again without `--resume`"
-    )
 }
 
 /// The error for a file that a search cannot be resumed from.

@@ -1,13 +1,41 @@
-//! Where a search records which code it has run.
+//! The code of a search, and where it records which parts it has run.
 
-use crate::check::advice::never::skipped_rows;
-use crate::check::request::Request;
-use crate::coverage;
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 use verdi_core::{FuncId, Program};
-use verdi_explore::{DeadPacketUse, Options};
 use verdi_machine::{Milestone, Milestones};
+use verdi_search::SharedCode;
+
+/// The compiled code of a program, which the jobs of an attempt share.
+#[derive(Clone, Default)]
+pub(in crate::check) struct Code {
+    /// Where the searches of worlds record what they run, if they do.
+    pub(super) milestones: Option<Arc<Milestones>>,
+    pub(super) of_worlds: SharedCode,
+    /// It records nothing.
+    pub(super) of_graphs: SharedCode,
+    /// The text of the program without its bounds, if the code may be shared with another.
+    text: Option<Arc<str>>,
+}
+
+impl Code {
+    pub(super) fn new(milestones: Option<Milestones>) -> Self {
+        Self { milestones: milestones.map(Arc::new), ..Self::default() }
+    }
+
+    /// The code of the `last` round, if only the bounds of its program differ. Both then record to the same
+    /// flags, because all their runs are runs of the check.
+    pub(super) fn shared(program: &Program, milestones: Option<Milestones>, last: &mut Option<Self>) -> Self {
+        let text = Some(Program { bounds: Vec::new(), ..program.clone() }.to_string().into());
+        let code = match (milestones, last.take().filter(|last| last.text == text)) {
+            (Some(own), Some(Self { milestones: Some(earlier), of_worlds, of_graphs, .. })) => {
+                Self { milestones: Some(Arc::new(own.with_flags_of(&earlier))), of_worlds, of_graphs, text }
+            }
+            (milestones, _) => Self { text, ..Self::new(milestones) },
+        };
+        last.insert(code).clone()
+    }
+}
 
 /// What a search records for its notes.
 pub(crate) struct Recording {
@@ -21,33 +49,9 @@ pub(crate) struct Recording {
     pub(crate) tries_packets: bool,
 }
 
-/// The milestones of a program, with those of the witnesses that a request asks for.
-pub(super) fn milestones_of(program: &Arc<Program>, request: &Request) -> Arc<Milestones> {
-    Arc::new(match &request.watched {
-        Some(points) => coverage::milestones(program, points),
-        None => Milestones::new(Arc::clone(program), &skipped_rows::watched(program)),
-    })
-}
-
 impl Recording {
-    /// `None` unless all code that the search needs runs in this process, from the first world on.
-    pub(super) fn of(program: &Arc<Program>, request: &Request, options: &Options) -> Option<Self> {
-        let is_whole = request.storage.hosts.is_none() && request.storage.resume_from.is_none();
-        (is_whole && request.is_exhaustive()).then(|| Self {
-            milestones: milestones_of(program, request),
-            of_compacted: OnceLock::new(),
-            of_abstract_worlds: OnceLock::new(),
-            tries_packets: request.is_fast() && options.dead_packets != DeadPacketUse::Keep,
-        })
-    }
-
-    pub(super) fn for_zones(program: &Arc<Program>, request: &Request) -> Self {
-        Self {
-            milestones: milestones_of(program, request),
-            of_compacted: OnceLock::new(),
-            of_abstract_worlds: OnceLock::from(milestones_of(program, request)),
-            tries_packets: false,
-        }
+    pub(super) fn new(milestones: Arc<Milestones>, tries_packets: bool) -> Self {
+        Self { milestones, of_compacted: OnceLock::new(), of_abstract_worlds: OnceLock::new(), tries_packets }
     }
 
     /// What `read` finds in the milestones of all real runs.

@@ -1,184 +1,114 @@
 //! The search of a check with zones, within the limits of its request.
 
 use super::recording::Recording;
-use super::{Search, SearchResult, idle_bounds, implicit_no_fault, is_expected_run};
-use crate::check::request::Request;
-use crate::check::{plan, time};
-use crate::notes::{Line, Note, RestartNote, TimeNote};
+use super::setup::milestones_of;
+use super::target::Target;
+use super::task::Task;
+use crate::Error;
+use crate::check::entries::{Report, ZoneOutcome};
 use std::sync::Arc;
+use std::time::Duration;
+use verdi_core::Program;
 use verdi_core::reduce::{self, Group};
-use verdi_core::{Program, PropertyId, PropertyKind};
-use verdi_explore::{Answer, Coverage, FaultSite, Feature, Outcome, Run, Stats, StopReason, Unknown};
+use verdi_explore::{Answer, Coverage, FaultSite, Feature, Outcome, Run, Stats, StopReason};
 use verdi_machine::Meter;
-use verdi_zones::{Obstacle, Poll, Progress, Reason, Report, decides};
+use verdi_machine::platform::Instant;
+use verdi_zones::Progress;
 
-/// All that a thread needs to search with zones.
-#[derive(Clone)]
-pub(in crate::check) struct ZoneSearch {
-    program: Arc<Program>,
-    request: Request,
-    /// The `no_fault` that the check does not name.
-    implicit: Option<PropertyId>,
+/// The time between two reports of progress.
+const REPORT_INTERVAL: Duration = Duration::from_millis(250);
+
+/// The variant without strict properties. These keep a symmetry, but may fault where those of the program do
+/// not.
+const PLAIN: usize = 1;
+
+/// Searches with zones, up to so much work.
+pub(in crate::check) async fn search(task: Task<'_>, work_max: u64) -> Result<Report, Error> {
+    let target = &task.target;
+    let groups = groups_of(target, &target.program);
+    if task.variant == PLAIN || groups.iter().all(|group| group.provisos.is_empty()) {
+        return Ok(Report::Zones(Box::new(search_in(&task, &target.program, groups, work_max).await)));
+    }
+
+    let strict = Arc::new(reduce::with_strict_properties(&target.program, &groups));
+    let zones = search_in(&task, &strict, groups_of(target, &strict), work_max).await;
+    Ok(if may_have_faulty_claim(&strict, &zones.outcome) {
+        Report::Again(PLAIN)
+    } else {
+        Report::Zones(Box::new(zones))
+    })
+}
+
+/// Searches a program with those of its groups that have no provisos.
+async fn search_in(
+    task: &Task<'_>,
+    program: &Arc<Program>,
+    groups: Vec<Group>,
     work_max: u64,
-    /// See [`verdi_zones::Request::tests_passes`].
-    pub(in crate::check) tests_passes: bool,
-}
+) -> ZoneOutcome {
+    let request = &task.target.request;
+    let base = &request.base;
+    let recording = Recording::new(Arc::new(milestones_of(program, request)), false);
+    let possible = recording.of_abstract_worlds.get_or_init(|| Arc::new(milestones_of(program, request)));
+    let question = verdi_zones::Request {
+        possible: Some(Arc::clone(possible)),
+        tests_passes: request.trial_of_zones.is_none(),
+        background: task.target.implicit.into_iter().collect(),
+        groups: groups.into_iter().filter(|it| it.provisos.is_empty()).map(|it| it.nodes).collect(),
+        ..verdi_zones::Request::new(Arc::clone(&recording.milestones))
+    };
 
-/// What zones have found.
-pub(in crate::check) struct ZoneOutcome {
-    pub(in crate::check) outcome: Outcome,
-    pub(in crate::check) obstacle: Option<Obstacle>,
-    recording: Option<Recording>,
-}
-
-impl ZoneSearch {
-    /// Searches on this thread. `pause` is called at the same points on every machine.
-    pub(in crate::check) fn run(&self, pause: Poll<'_>) -> ZoneOutcome {
-        let groups = self.groups(&self.program);
-        if groups.iter().all(|group| group.provisos.is_empty()) {
-            return self.run_on(&self.program, groups, 0, pause);
+    let meter = Meter::new(base.budget.clone());
+    let mut last_report = Instant::now();
+    let mut poll = |Progress { work, zones, steps, bytes }| -> Result<(), StopReason> {
+        if base.worlds_max.is_some_and(|max| zones > max) || work > work_max {
+            return Err(StopReason::Worlds);
         }
-
-        // Strict properties keep the symmetry, but may fault where those of the program do not.
-        let strict = Arc::new(reduce::with_strict_properties(&self.program, &groups));
-        let first = self.run_on(&strict, self.groups(&strict), 0, pause);
-        if !first.may_have_faulty_claim(&strict) {
-            return first;
+        if base.memory_max.is_some_and(|max| bytes > max) {
+            return Err(StopReason::Memory);
         }
-        self.run_on(&self.program, groups, first.outcome.stats.zone_work, pause)
-    }
+        if last_report.elapsed() >= REPORT_INTERVAL {
+            last_report = Instant::now();
+            let counts = Stats { distinct: zones.into(), transitions: steps.into(), ..Stats::default() };
+            (task.show)(&Stats { bytes, counts_zones: true, ..counts });
+        }
+        Ok(meter.poll()?)
+    };
 
-    /// Searches a program after some earlier work, with those of its groups that have no provisos.
-    fn run_on(
-        &self,
-        program: &Arc<Program>,
-        groups: Vec<Group>,
-        earlier_work: u64,
-        pause: Poll<'_>,
-    ) -> ZoneOutcome {
-        let base = &self.request.base;
-        let recording = Recording::for_zones(program, &self.request);
-        let request = verdi_zones::Request {
-            possible: recording.of_abstract_worlds.get().cloned(),
-            tests_passes: self.tests_passes,
-            background: self.implicit.into_iter().collect(),
-            groups: groups.into_iter().filter(|it| it.provisos.is_empty()).map(|it| it.nodes).collect(),
-            ..verdi_zones::Request::new(Arc::clone(&recording.milestones))
-        };
-
-        let zones_max = base.worlds_max.unwrap_or(u64::MAX);
-        let meter = Meter::new(base.budget.clone());
-        let mut poll = |progress: Progress| -> Result<(), StopReason> {
-            let progress = Progress { work: earlier_work + progress.work, ..progress };
-            if progress.zones > zones_max || progress.work > self.work_max {
-                return Err(StopReason::Worlds);
+    let search = async { verdi_zones::search(&question, &task.desk.turn, &mut poll).await };
+    match base.budget.spend_in_turns(search).await {
+        Ok(verdi_zones::Report { mut outcome, obstacle, .. }) => {
+            if obstacle.is_some() {
+                outcome.coverage = Coverage::Stopped(StopReason::NeedsTicks);
             }
-            if base.memory_max.is_some_and(|max| progress.bytes > max) {
-                return Err(StopReason::Memory);
-            }
-            meter.poll()?;
-            pause(progress)
-        };
-        let Report { mut outcome, obstacle, .. } =
-            match base.budget.spend(|| verdi_zones::search(&request, &mut poll)) {
-                Ok(report) => report,
-                Err(limit) => return self.stopped(limit.into()),
-            };
-
-        outcome.stats.zone_work += earlier_work;
-        if obstacle.is_some() {
-            outcome.coverage = Coverage::Stopped(StopReason::NeedsTicks);
+            ZoneOutcome { outcome, obstacle, recording: Some(Arc::new(recording)) }
         }
-        ZoneOutcome { outcome, obstacle, recording: Some(recording) }
-    }
-
-    /// The outcome of a search that has found nothing.
-    pub(in crate::check) fn stopped(&self, reason: StopReason) -> ZoneOutcome {
-        let outcome = Outcome::stopped(self.program.properties.len(), reason, Stats::default());
-        ZoneOutcome { outcome, obstacle: None, recording: None }
-    }
-
-    /// The groups of nodes that are interchangeable, as far as the flags allow any.
-    fn groups(&self, program: &Program) -> Vec<Group> {
-        let plan = plan::of(&self.program, &self.request);
-        // Zones do not sort the queues of `ordered` again after a renaming.
-        if self.request.reductions.are_final || !plan.uses(Feature::Symmetry) || program.ordered.is_some() {
-            return Vec::new();
+        Err(limit) => {
+            let outcome = Outcome::stopped(program.properties.len(), limit.into(), Stats::default());
+            ZoneOutcome { outcome, obstacle: None, recording: None }
         }
-
-        reduce::symmetry(program).into_all_groups(program)
     }
 }
 
-impl ZoneOutcome {
-    /// Whether a runtime error of a property or of the constraint may have changed an answer.
-    fn may_have_faulty_claim(&self, program: &Program) -> bool {
-        let is_of_property = |answer: &Answer| {
-            matches!(answer, Answer::Found(Run { fault: Some((_, FaultSite::Property(_))), .. }))
-        };
-        self.outcome.answers.contains(&Answer::FAULTS)
-            || self.outcome.answers.iter().any(is_of_property)
-            || program.constraint.is_some() && self.outcome.has_fault(program)
+/// The groups of nodes that are interchangeable, as far as the flags allow any.
+fn groups_of(target: &Target, program: &Program) -> Vec<Group> {
+    // Zones do not sort the queues of `ordered` again after a renaming.
+    if target.request.reductions.are_final
+        || !target.plan.uses(Feature::Symmetry)
+        || program.ordered.is_some()
+    {
+        return Vec::new();
     }
 
-    /// Whether there is a run that the check does not expect.
-    pub(in crate::check) fn refutes_claim(&self, program: &Program) -> bool {
-        let mut answers = program.properties.values().zip(&self.outcome.answers);
-        answers.any(|(property, answer)| matches!(answer, Answer::Found(_)) && !is_expected_run(property))
-    }
+    reduce::symmetry(program).into_all_groups(program)
 }
 
-impl Search<'_> {
-    /// The search of a program with zones, which stops after some work.
-    pub(in crate::check) fn zones(self, program: &Arc<Program>, work_max: u64) -> ZoneSearch {
-        let implicit = implicit_no_fault(program, self.check);
-        ZoneSearch {
-            program: Arc::clone(program),
-            request: self.request.clone(),
-            implicit,
-            work_max,
-            tests_passes: true,
-        }
-    }
-
-    pub(in crate::check) fn obstacle_note(self, obstacle: Obstacle) -> Note {
-        if obstacle.reason == Reason::Uncovered {
-            return Note::Restart(RestartNote::ZonesMissedWorld);
-        }
-        Note::Time(TimeNote::NoZones {
-            line: Line::of(self.files, obstacle.span, self.check.span),
-            reason: obstacle.reason,
-        })
-    }
-
-    /// The result of a check of which only zones know anything.
-    pub(in crate::check) fn result_of_zones(
-        self,
-        program: &Arc<Program>,
-        zones: ZoneOutcome,
-    ) -> SearchResult {
-        let mut notes =
-            Vec::from_iter(zones.refutes_claim(program).then_some(Note::Time(TimeNote::RunsOfZones)));
-        let ZoneOutcome { mut outcome, obstacle, recording } = zones;
-        outcome.stats.counts_zones = true;
-
-        // Zones do not evaluate these properties, which may have runtime errors.
-        let may_hide_errors = program.properties.values().any(|property| property.kind.needs_graph());
-        for (property, answer) in program.properties.values().zip(&mut outcome.answers) {
-            let is_doubtful =
-                may_hide_errors && property.kind == PropertyKind::NoFault && *answer == Answer::NotFound;
-            if is_doubtful || !decides(property.kind) {
-                *answer = Answer::Unknown(Unknown::Stopped(StopReason::NeedsTicks));
-            }
-        }
-
-        notes.extend(obstacle.map(|obstacle| self.obstacle_note(obstacle)));
-        notes.extend(idle_bounds(program, self.request));
-        notes.extend(time::standstill::notes(program, &outcome.coverage));
-        if let (Some(recording), Coverage::Complete(_)) = (&recording, &outcome.coverage) {
-            notes.extend(self.unconfirmed_note(recording.milestones.program(), recording));
-        }
-
-        SearchResult { notes, recording, ..SearchResult::new(program, outcome) }
-    }
+/// Whether a runtime error of a property or of the constraint may have changed an answer.
+fn may_have_faulty_claim(program: &Program, outcome: &Outcome) -> bool {
+    let is_of_property = |answer: &Answer| {
+        matches!(answer, Answer::Found(Run { fault: Some((_, FaultSite::Property(_))), .. }))
+    };
+    outcome.answers.contains(&Answer::FAULTS)
+        || outcome.answers.iter().any(is_of_property)
+        || program.constraint.is_some() && outcome.has_fault(program)
 }

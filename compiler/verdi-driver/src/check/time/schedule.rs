@@ -8,7 +8,7 @@
 use super::memory::Memory;
 use super::witness::{Replays, Undecided};
 use verdi_core::Program;
-use verdi_explore::{Answer, Coverage, Outcome, StopReason, Unknown};
+use verdi_explore::Outcome;
 use verdi_machine::{Budget, Machine};
 
 /// How many steps of a search cost as much as one of a replay.
@@ -18,6 +18,7 @@ const REPLAY_COST: u128 = 8;
 const HEAD_START: u128 = 100_000;
 
 /// The next memory of each sequence, and what the earlier ones have cost.
+#[derive(Clone)]
 pub(in crate::check) struct Schedule {
     per_site: Memory,
     /// `None` if its searches have become too large.
@@ -73,14 +74,9 @@ impl Schedule {
         Some(self)
     }
 
-    /// Goes on after a search that has needed no forgotten instant. `None` unless it was too large, and one
-    /// with a memory for each site may be smaller.
-    pub(in crate::check) fn after_too_large(self, outcome: &Outcome) -> Option<Self> {
-        let is_size = |reason: &StopReason| matches!(reason, StopReason::Worlds | StopReason::Memory);
-        let is_open =
-            |answer: &Answer| matches!(answer, Answer::Unknown(Unknown::Stopped(it)) if is_size(it));
-        let is_too_large = matches!(&outcome.coverage, Coverage::Stopped(it) if is_size(it))
-            || outcome.answers.iter().any(is_open);
-        (is_too_large && self.uniform_in_turn().is_some()).then_some(Self { uniform: None, ..self })
+    /// Goes on after a search that was too large. `None` unless one with a memory for each site may be
+    /// smaller.
+    pub(in crate::check) fn after_too_large(self) -> Option<Self> {
+        self.uniform_in_turn().is_some().then_some(Self { uniform: None, ..self })
     }
 }

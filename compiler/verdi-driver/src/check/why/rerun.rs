@@ -5,7 +5,7 @@
 
 use super::Case;
 use super::goals::Goals;
-use crate::check::replay::fault_in;
+use crate::check::replay::verdicts::fault_in;
 use crate::check::rules::is_timeout;
 use crate::trace::is_ignored;
 use verdi_core::{FieldRole, Program, PropertyKind, TimerRole, Value};

@@ -25,7 +25,7 @@ pub(in crate::liveness) fn groups(options: &Options) -> &[Vec<u32>] {
 }
 
 impl<'a> Reductions<'a> {
-    /// Those that apply to a search which turns out to be large.
+    /// Those that apply to a model.
     pub(in crate::liveness) fn of(
         model: &'a dyn IndexedModel,
         groups: &[Vec<u32>],
@@ -35,9 +35,7 @@ impl<'a> Reductions<'a> {
         // These horizons depend on the run by which a world is first reached.
         let shape = model.shape();
         let has_horizon = question.ticks_max.is_some() || shape.depth_max.is_some();
-        let stays_small =
-            !question.is_large && options.worlds_max.is_some_and(|max| max <= options.large_from);
-        if options.visits_all || has_horizon || stays_small {
+        if options.visits_all || has_horizon {
             return None;
         }
 
@@ -53,9 +51,15 @@ impl<'a> Reductions<'a> {
         (eager.is_some() || renumberer.is_some() || normalizer.is_some()).then_some(reductions)
     }
 
-    /// Only eager steps.
-    pub(in crate::liveness) fn eager(rules: EagerRules<'a>) -> Self {
-        Self { eager: Some((rules, EagerSteps::default())), renumberer: None, normalizer: None }
+    /// Eager steps and the symmetry of some groups. `None` if there is neither.
+    pub(in crate::liveness) fn for_hangs(
+        model: &'a dyn IndexedModel,
+        eager: Option<EagerRules<'a>>,
+        groups: &[Vec<u32>],
+    ) -> Option<Self> {
+        let eager = eager.map(|rules| (rules, EagerSteps::default()));
+        let normalizer = (!groups.is_empty()).then(|| Normalizer::new(model, groups));
+        (eager.is_some() || normalizer.is_some()).then_some(Self { eager, renumberer: None, normalizer })
     }
 
     /// The promises that a run of the graph has to keep.

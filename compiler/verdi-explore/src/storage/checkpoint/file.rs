@@ -1,7 +1,7 @@
 //! The file of a checkpoint: its header, how it is replaced, and why it is rejected.
 
-use super::stream::{WordReader, WordWriter};
-use super::{DEADLOCK_REVISION, SearchIdentity};
+use super::SearchIdentity;
+use super::stream::{Checksum, WordReader, WordWriter};
 use std::ffi::OsString;
 use std::fmt;
 use std::fs::{self, File};
@@ -11,8 +11,12 @@ use std::path::{Path, PathBuf};
 /// The first word of every checkpoint.
 const MAGIC: u64 = u64::from_le_bytes(*b"verdisav");
 
-/// The version of the format.
-const FORMAT: u64 = 2;
+/// The second word: a hash of the version of `verdic`.
+fn format() -> u64 {
+    let mut sum = Checksum::new(0);
+    sum.bytes(env!("CARGO_PKG_VERSION").as_bytes());
+    sum.get()
+}
 
 /// Why a search cannot be resumed from a checkpoint.
 #[derive(Debug)]
@@ -21,8 +25,10 @@ pub enum CheckpointError {
     Unreadable(io::Error),
     /// It is not a checkpoint.
     NotACheckpoint,
-    /// It has another version of the format.
-    OtherFormat(u64),
+    /// Another version of `verdic` has written it.
+    OtherVersion,
+    /// Its search had reductions that this one cannot have.
+    OtherReductions,
     /// Its checksum is wrong.
     Damaged,
     /// It belongs to another search.
@@ -49,18 +55,12 @@ impl fmt::Display for CheckpointError {
         match self {
             Self::Unreadable(error) => write!(f, "it cannot be read: {error}"),
             Self::NotACheckpoint => f.write_str("it is not a checkpoint"),
-            Self::OtherFormat(form) => {
-                write!(
-                    f,
-                    "it has checkpoint format {form}, but this version of verdic reads format {FORMAT}: \
-                 start again without `--resume`"
-                )
-            }
-            Self::Damaged => f.write_str("it is damaged: its checksum is wrong"),
-            Self::Differs { what, .. } if what == DEADLOCK_REVISION => f.write_str(
-                "it is from a release that checks `deadlock free` differently, so its search may have missed \
-                 a deadlock: start again without `--resume`",
+            Self::OtherVersion => f.write_str(
+                "another version of verdic has saved it: resume it with that version, or start again without \
+                 `--resume`",
             ),
+            Self::OtherReductions => f.write_str("its search had other reductions: use the same flags"),
+            Self::Damaged => f.write_str("it is damaged: its checksum is wrong"),
             Self::Differs { what, saved, current } => {
                 write!(f, "its {what} differs: {saved} in the checkpoint, {current} now")
             }
@@ -83,9 +83,8 @@ pub(super) fn open(path: &Path, identity: &SearchIdentity) -> Result<WordReader,
     if head.word()? != MAGIC {
         return Err(CheckpointError::NotACheckpoint);
     }
-    match head.word()? {
-        FORMAT => {}
-        form => return Err(CheckpointError::OtherFormat(form)),
+    if head.word()? != format() {
+        return Err(CheckpointError::OtherVersion);
     }
     file.rewind()?;
     if bytes % 8 != 0 || !WordReader::new(file.try_clone()?, words).verify_checksum()? {
@@ -118,7 +117,7 @@ pub(super) fn identity_of(path: &Path) -> Option<SearchIdentity> {
     let file = has_magic(path).then(|| File::open(path))?.ok()?;
     let words = file.metadata().ok()?.len() / 8;
     let mut from = WordReader::new(file, words);
-    (from.word().ok()? == MAGIC && from.word().ok()? == FORMAT).then(|| read_identity(&mut from).ok())?
+    (from.word().ok()? == MAGIC && from.word().ok()? == format()).then(|| read_identity(&mut from).ok())?
 }
 
 fn read_identity(from: &mut WordReader) -> Result<SearchIdentity, CheckpointError> {
@@ -153,7 +152,7 @@ pub(super) fn replace(
     let mut out = WordWriter::new(file);
     let written = (|| {
         out.word(MAGIC)?;
-        out.word(FORMAT)?;
+        out.word(format())?;
         out.word(identity.len() as u64)?;
         for (what, value) in identity {
             out.bytes(what.as_bytes())?;

@@ -1,14 +1,12 @@
 //! The search in a checkpoint: all ids, the progress, the frontier and the visited set.
 
 use super::{CheckpointError, WordReader, WordWriter};
+use crate::bfs::setups::SavedKind;
 use crate::bfs::space::{LevelChunk, StateSpace};
 use crate::cache::{Finding, Tally};
 use std::io;
 use std::time::Duration;
 use verdi_machine::Shape;
-
-/// Says that time stops in none of the worlds so far. Releases that did not look have a count in its place.
-const TIME_GOES_ON: u64 = u64::MAX;
 
 /// The progress of a search.
 pub(crate) struct SearchState<'a, C> {
@@ -27,7 +25,9 @@ pub(crate) struct SearchState<'a, C> {
 
 impl<C: LevelChunk> SearchState<'_, C> {
     pub(crate) fn save<S: StateSpace<Chunk = C>>(&self, space: &S, out: &mut WordWriter) -> io::Result<()> {
-        out.word(space.saved_kind())?;
+        out.word(
+            SavedKind { encoding: space.encoding(), reduces_waits: space.memo().waits.is_some() }.to_word(),
+        )?;
         space.memo().save_ids(out)?;
         out.word(u64::try_from(self.elapsed.as_micros()).unwrap_or(u64::MAX))?;
         out.word(self.levels)?;
@@ -78,9 +78,11 @@ pub(crate) fn restore<C>(
 
 /// Only the existence of findings is saved: the search that rebuilds counterexamples finds them again.
 fn save_tally(tally: &Tally, out: &mut WordWriter) -> io::Result<()> {
-    // The upper half is left to `save_large_counts`.
-    out.word(tally.transitions as u64)?;
-    out.word(if tally.time_may_stop { 0 } else { TIME_GOES_ON })?;
+    for count in [tally.transitions, tally.omitted] {
+        out.word(count as u64)?;
+        out.word((count >> 64) as u64)?;
+    }
+    out.word(tally.time_may_stop.into())?;
     out.flags(&tally.answers.iter().map(Option::is_some).collect::<Vec<_>>())?;
     out.flags(&tally.undecided)?;
     out.word(tally.held_back.len() as u64)?;
@@ -91,8 +93,10 @@ fn save_tally(tally: &Tally, out: &mut WordWriter) -> io::Result<()> {
 fn load_tally(shape: &Shape, from: &mut WordReader) -> Result<Tally, CheckpointError> {
     let found = |saved: bool| saved.then_some(Finding { world: 0, choice: None, fault: None });
     let properties = shape.properties.len();
-    let transitions = from.word()?.into();
-    let time_may_stop = from.word()? != TIME_GOES_ON && shape.has_clocks;
+    let mut count = || Ok::<_, CheckpointError>(u128::from(from.word()?) | u128::from(from.word()?) << 64);
+    let transitions = count()?;
+    let omitted = count()?;
+    let time_may_stop = from.word()? != 0;
     let answers = from.flags(properties)?.into_iter().map(found).collect();
     let undecided = from.flags(properties)?;
     let bounds = from.count(2)?;
@@ -103,8 +107,8 @@ fn load_tally(shape: &Shape, from: &mut WordReader) -> Result<Tally, CheckpointE
 
     let tally = Tally {
         transitions,
-        // A search with a checkpoint visits all worlds that it counts, with all packets.
-        omitted: 0,
+        omitted,
+        // A search with a checkpoint keeps all packets.
         dead_packets: 0,
         answers,
         undecided,
@@ -117,22 +121,4 @@ fn load_tally(shape: &Shape, from: &mut WordReader) -> Result<Tally, CheckpointE
         time_may_stop,
     };
     Ok(tally.with_fault_code(faults))
-}
-
-/// Ends the checkpoint of a search that counts worlds which it leaves out: with their number, and the upper halves of the counts that this
-/// makes large.
-pub(crate) fn save_large_counts(tally: &Tally, out: &mut WordWriter) -> io::Result<()> {
-    [tally.omitted, tally.omitted >> 64, tally.transitions >> 64]
-        .into_iter()
-        .try_for_each(|half| out.word(half as u64))
-}
-
-/// Reads what [`save_large_counts`] wrote. Checkpoints of version 0.1.0 have no upper halves.
-pub(crate) fn load_large_counts(tally: &mut Tally, from: &mut WordReader) -> Result<(), CheckpointError> {
-    tally.omitted = from.word()?.into();
-    if from.remaining() > 0 {
-        tally.omitted |= u128::from(from.word()?) << 64;
-        tally.transitions |= u128::from(from.word()?) << 64;
-    }
-    Ok(())
 }

@@ -11,7 +11,7 @@ fn identity() -> SearchIdentity {
 }
 
 fn write(out: &mut WordWriter) -> io::Result<()> {
-    out.word(64)?;
+    out.word(3)?;
     out.bytes(b"the ids of parts")?;
     out.numbers(&[1, 2, 3])?;
     out.flags(&[true, false, true])?;
@@ -27,7 +27,7 @@ fn a_checkpoint_is_read_back() {
     assert!(checkpoints.failure().is_none(), "{:?}", checkpoints.failure());
     let mut checkpoints = Checkpoints::new(identity()).resume(&file).unwrap();
     let (mut from, ids) = checkpoints.take_saved().unwrap().unwrap();
-    assert_eq!((from.kind, &ids[..]), (64, &b"the ids of parts"[..]));
+    assert_eq!((from.kind.to_word(), &ids[..]), (3, &b"the ids of parts"[..]));
     assert_eq!(from.body.numbers().unwrap(), [1, 2, 3]);
     assert_eq!(from.body.flags(3).unwrap(), [true, false, true]);
     assert!(from.body.numbers().unwrap().is_empty());

@@ -79,7 +79,7 @@ fn options_that_leave_out_steps_are_rejected() {
         assert_eq!(ended.code, 2, "{flags:?}: {}{}", ended.out, ended.err);
         assert!(ended.err.contains("V0706"), "{flags:?}: {}", ended.err);
     }
-    let auto = ["--symmetry", "auto", "--collapse", "auto", "--por", "auto"];
+    let auto = ["--symmetry", "auto", "--collapse", "auto"];
     assert_eq!(verdic(&[&["check", LIVE], &auto[..]].concat()).code, 0);
 }
 

@@ -117,23 +117,6 @@ fn wrong_options_exit_with_2() {
 }
 
 #[test]
-fn por_runs_the_ordinary_search_and_says_so() {
-    let check = |flags: &[&str]| {
-        let ended =
-            verdic(&[&["check", "examples/two_phase_commit.verdi", "--no-tests", "--json"], flags].concat());
-        assert_eq!(ended.code, 0, "{flags:?}: {}{}", ended.out, ended.err);
-        ended.json()["checks"][0].clone()
-    };
-    let ordinary = check(&[]);
-    for flags in [&["--por", "on"][..], &["--por", "auto"], &["--por", "on", "--engine", "interp"]] {
-        let row = check(flags);
-        assert_eq!((&row["verdict"], &row["distinct"]), (&ordinary["verdict"], &ordinary["distinct"]));
-        assert!(row["notes"].to_string().contains("`--por` has no effect"), "{row}");
-    }
-    assert!(!ordinary["notes"].to_string().contains("--por"), "{ordinary}");
-}
-
-#[test]
 fn the_ladder_names_the_first_network_with_a_violation() {
     let folder = Folder::new();
     let file = folder.file(

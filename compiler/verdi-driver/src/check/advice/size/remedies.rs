@@ -13,7 +13,7 @@ use crate::options::CollapseUse;
 use std::cell::OnceCell;
 use std::sync::Arc;
 use verdi_core::{Program, reduce};
-use verdi_explore::{Checkpoints, Coverage, DeadPacketUse, Go, Options, Outcome, SymbolicUse, WaitReduction};
+use verdi_explore::{Coverage, DeadPacketUse, Go, Options, Outcome, WaitReduction};
 use verdi_interp::Interp;
 use verdi_machine::Machine;
 use verdi_search::Searcher;
@@ -158,11 +158,7 @@ impl<'a> Trials<'a> {
         depth: Option<u64>,
         worlds_max: Option<u64>,
     ) -> Trial {
-        let mut options = Options {
-            symbolic: SymbolicUse::Never,
-            worlds_max,
-            ..reductions.applied_to(self.limits.clone())
-        };
+        let mut options = Options { worlds_max, ..reductions.applied_to(self.limits.clone()) };
         if options.dead_packets == DeadPacketUse::TakeOutIfWorthwhile {
             options.dead_packets = DeadPacketUse::TakeOut;
         }
@@ -177,11 +173,7 @@ impl<'a> Trials<'a> {
         }
         let depth_max = depth.into_iter().chain(searched.depth_max).min();
         let program = Arc::new(Program { depth_max, ..Program::clone(searched) });
-        let is_saved = self.subject.request.storage.has_checkpoint();
-        let mut checkpoints = if is_saved { Checkpoints::dry_run() } else { Checkpoints::new(Vec::new()) };
-        let outcome = Searcher::new(&program)
-            .fast_with_checkpoints(&options, &mut checkpoints, &mut |_| Go::On)
-            .unwrap_or_else(|error| unreachable!("a trial resumes nothing: {error}"));
+        let outcome = Searcher::new(&program).fast(&options, &mut |_| Go::On);
         Trial { program, outcome }
     }
 }

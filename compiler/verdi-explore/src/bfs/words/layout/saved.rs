@@ -12,13 +12,13 @@ impl Field {
         [self.at, self.run, second.0, second.1, third.0, third.1, self.bits]
     }
 
-    /// Reads some fields of a word that has `width` bits.
-    pub(in crate::bfs) fn load_all(from: &mut WordReader, width: u32) -> Result<Vec<Self>, CheckpointError> {
+    /// Reads some fields of a word.
+    fn load_all(from: &mut WordReader) -> Result<Vec<Self>, CheckpointError> {
         let field = |numbers: &[u32]| {
             let [at, run, second, second_bits, third, third_bits, bits] = *numbers else { return None };
             let runs = [(at, run), (second, second_bits), (third, third_bits)];
             // A field without bits may lie one past the last bit.
-            let is_inside = runs.iter().all(|(at, bits)| *bits <= width && *at <= width - *bits);
+            let is_inside = runs.iter().all(|(at, bits)| *bits <= u64::BITS && *at <= u64::BITS - *bits);
             (is_inside && run + second_bits + third_bits == bits && bits <= u32::BITS).then_some(Self {
                 at,
                 run,
@@ -60,7 +60,7 @@ impl Layout {
 
     /// Reads a layout. It is rejected if two fields overlap.
     pub(in crate::bfs) fn load(shape: &Shape, from: &mut WordReader) -> Result<Self, CheckpointError> {
-        let mut fields = || Field::load_all(from, u64::BITS);
+        let mut fields = || Field::load_all(from);
         let nodes = fields()?;
         let [vars, trace] = fields()?[..] else { return Err(CheckpointError::Damaged) };
         let (remaining, queues, packets) = (fields()?, fields()?, fields()?);

@@ -44,51 +44,48 @@ fn a_search_with_choices_can_be_resumed() {
 }
 
 #[test]
-fn searches_with_calls_that_a_release_saved_can_be_resumed() {
-    let folder = "compiler/verdic/tests/cli/check/searches/checkpoint";
-    let program = format!("{folder}/calls.verdi");
-    for (name, flags) in
-        [("small", &["small"][..]), ("faults", &["faults"]), ("reduced", &["faults", "--reduce"])]
-    {
-        let check = [&["check", &program, "--json", "--check"], flags].concat();
-        let rest = verdic(&[&check[..], &["--resume", &format!("{folder}/{name}.saved")]].concat());
-        assert_eq!(rest.code, 0, "{name}: {}", rest.err);
-        let again = Folder::new();
-        let whole = verdic(&[&check[..], &["--checkpoint", &again.path("saved")]].concat());
-        let [mut rest, mut whole] = [rest, whole].map(|ended| counts(&ended.json()));
-        // The release had other reductions, and its search goes on without the new ones.
-        if name == "reduced" {
-            [&mut rest, &mut whole].into_iter().for_each(|all| drop(all.drain(1..4)));
-        }
-        assert_eq!(rest, whole, "{name}");
-    }
+fn a_checkpoint_of_another_version_is_refused() {
+    let saved = "compiler/verdic/tests/cli/check/searches/checkpoint/released.saved";
+    let refused = verdic(&["check", LOCKS, "--check", "lock(2, 2)", "--resume", saved]);
+    assert!(refused.code == 2 && refused.err.contains("another version of verdic"), "{}", refused.err);
+}
+
+/// Stops a search with some flags, and requires that it then ends as a whole one does. Returns the notes.
+fn assert_resumes(search: &[&str], stop: &[&str]) -> String {
+    let folder = Folder::new();
+    let file = folder.path("search");
+    let search = [&["check", "--json", "--verbose", "--no-tests", "--symbolic=off"], search].concat();
+    let first = verdic(&[&search[..], stop, &["--checkpoint", &file]].concat());
+    assert_eq!(first.code, 3, "{search:?}: {}{}", first.out, first.err);
+
+    let whole = verdic(&search).json();
+    let rest = verdic(&[&search[..], &["--resume", &file]].concat());
+    assert_eq!(rest.code, 0, "{search:?}: {}", rest.err);
+    assert_eq!(counts(&rest.json()), counts(&whole), "{search:?}");
+    rest.json()["checks"][0]["notes"].to_string()
 }
 
 #[test]
-fn searches_that_a_release_saved_in_wide_words_can_be_resumed() {
-    let folder = "compiler/verdic/tests/cli/check/searches/checkpoint";
-    for name in ["bag", "queues"] {
-        let check = ["check", &format!("{folder}/wide.verdi"), "--json", "--check", name];
-        let rest = verdic(&[&check[..], &["--resume", &format!("{folder}/wide_{name}.saved")]].concat());
-        assert_eq!(rest.code, 0, "{name}: {}", rest.err);
-        assert_eq!(counts(&rest.json()), counts(&verdic(&check).json()), "{name}");
+fn a_checkpoint_has_every_reduction() {
+    let models = "compiler/verdic/tests/cli/check/searches/checkpoint/reductions.verdi";
+    for (check, stop, note) in [
+        ("declared", "--max-worlds=100", "swapping `Voter`"),
+        ("strict", "--max-worlds=100", "swapping `Voter`"),
+        ("ids", "--max-worlds=30", "swapping `Teller`"),
+        ("values", "--max-worlds=10", "Put.value"),
+    ] {
+        let notes = assert_resumes(&[models, "--check", check, "--reduce"], &[stop]);
+        assert!(notes.contains(note), "{check}: {notes}");
     }
-}
 
-#[test]
-fn searches_that_a_release_checked_differently_must_start_again() {
-    let folder = "compiler/verdic/tests/cli/check/searches/checkpoint";
-    let program = format!("{folder}/outdated.verdi");
-    for (name, why) in [("condition", "checks it differently"), ("deadlock", "may have missed a deadlock")] {
-        let check = |flags: &[&str]| verdic(&[&["check", &program, "--check", name], flags].concat());
-        let refused = check(&["--resume", &format!("{folder}/outdated_{name}.saved")]);
-        assert!(refused.code == 2 && refused.err.contains(why), "{name}: {}", refused.err);
+    // It has lazy and eager steps, canonical tickets, and automatic symmetry.
+    let notes =
+        assert_resumes(&["compiler/bench/waiting/job_queue.verdi", "--reduce"], &["--max-worlds=6000"]);
+    assert!(notes.contains("swapping"), "{notes}");
 
-        let again = Folder::new();
-        let file = again.path("saved");
-        assert_eq!(check(&["--max-worlds", "5", "--checkpoint", &file]).code, 3, "{name}");
-        assert_eq!(check(&["--resume", &file]).code, 0, "{name}");
-    }
+    // This symmetry counts the worlds that it leaves out. A limit on worlds would rule it out.
+    let notes = assert_resumes(&[models, "--check", "automatic"], &["--memory=3M"]);
+    assert!(notes.contains("visited"), "{notes}");
 }
 
 #[test]

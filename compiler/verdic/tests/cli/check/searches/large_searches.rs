@@ -182,10 +182,3 @@ fn symmetry_that_would_be_given_up_is_not_advised() {
     let notes = notes(&check(&endless_sum("x := x + 1000000000000"), &["--max-worlds", "100000"]));
     assert!(!notes.contains("`reduce`") && notes.contains("no bound on `input`"), "{notes}");
 }
-
-#[test]
-fn symmetry_that_a_checkpoint_cannot_have_is_named() {
-    let (folder, text) = (Folder::new(), endless_sum("x := 1"));
-    let ended = check(&text, &["--reduce", "--checkpoint", &folder.path("saved")]);
-    assert!(notes(&ended).contains("part of its symmetry"), "{}", ended.out);
-}

@@ -248,7 +248,7 @@ fn a_round_does_not_rule_out_a_deadlock_behind_an_added_bound() {
     assert!(row["expected"] == false && row["searched_within"].is_null(), "{row}");
 }
 
-/// No bound can stop the ball, so only probes run beside the main search.
+/// No bound can stop the ball, so only the graph grows beside the main search.
 #[test]
 fn a_loop_ends_a_check_that_grows_without_inputs() {
     let text = "

@@ -87,15 +87,6 @@ fn two_nodes_that_call_are_swapped() {
 }
 
 #[test]
-fn a_search_that_is_saved_swaps_none_of_them() {
-    let folder = Folder::new();
-    let file = folder.file("poll.verdi", program(4, 2));
-    assert!(check(&file, &["--symmetry", "auto", "--verbose"]).0.contains(OTHERS));
-    let saved = check(&file, &["--symmetry", "auto", "--checkpoint", &folder.path("saved")]);
-    assert_eq!(saved.1, check(&file, &["--symmetry", "off"]).1);
-}
-
-#[test]
 fn numbers_that_name_nodes_are_swapped_in_a_service_and_shown_as_numbers() {
     let text = "use std.services.{Condition, ObjectStore}
     system Seats {
