@@ -8,14 +8,19 @@ const CHUNK: usize = 1 << 16;
 
 const UNMARKED: &str = "it is UTF-16 without a byte-order mark: save it as UTF-8";
 const LONE_CR: &str = r"it has a CR that no LF follows: replace each CR with LF, as `tr '\r' '\n'` does";
+const MIXED: &str = "it begins as UTF-16, but its end is not: save all of it as UTF-8";
 
 /// Decodes a stream as its byte-order mark says, and removes the mark. CR LF becomes LF. Bytes that are not
 /// UTF-8 are passed on: a crash may have cut a character.
 ///
-/// UTF-16 without a mark, and CR alone, are errors. Readers would skip such lines as noise or as comments.
+/// UTF-16 without a mark or with other text after it, and CR alone, are errors. Readers would skip such
+/// lines as noise or as comments.
 pub fn decoded(from: impl Read) -> impl BufRead {
     let from = DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(from);
-    BufReader::with_capacity(CHUNK, Lines { from, is_at_start: true, is_after_cr: false, problem: None })
+    BufReader::with_capacity(
+        CHUNK,
+        Lines { from, is_at_start: true, is_after_cr: false, end: [0; 3], problem: None },
+    )
 }
 
 /// Removes each CR before an LF, and refuses text whose lines cannot be found.
@@ -23,6 +28,8 @@ struct Lines<R> {
     from: R,
     is_at_start: bool,
     is_after_cr: bool,
+    /// The last bytes so far.
+    end: [u8; 3],
     /// It is reported once the bytes before it have been read.
     problem: Option<&'static str>,
 }
@@ -63,6 +70,17 @@ impl<R: Read> Read for Lines<R> {
 
             // A whole chunk shows how the text begins, and whether a short compressed log is cut off.
             let count = io::copy(&mut self.from.by_ref().take(into.len() as u64), &mut &mut *into)? as usize;
+            for &byte in &into[count.saturating_sub(3)..count] {
+                self.end = [self.end[1], self.end[2], byte];
+            }
+
+            // Read as UTF-16, a line of UTF-8 ends in half a character, or in one from U+0A00 to U+0A7F.
+            if count == 0
+                && !into.is_empty()
+                && matches!(self.end, [0xef, 0xbf, 0xbd] | [0xe0, 0xa8 | 0xa9, _])
+            {
+                return Err(io::Error::new(io::ErrorKind::InvalidData, MIXED));
+            }
             let kept = self.edit(&mut into[..count]);
             if kept > 0 || count == 0 {
                 return Ok(kept);
@@ -95,6 +113,14 @@ mod tests {
             for bytes in encodings(&format!("\u{feff}{begin}\rb\n")) {
                 assert!(read(&bytes) == LONE_CR, "after {before} characters");
             }
+        }
+    }
+
+    #[test]
+    fn utf_8_that_is_appended_to_utf_16_is_an_error() {
+        let [wide, ..] = encodings("\u{feff}write 1\n");
+        for appended in ["read 0\n", "read 10\n", "read 0\r\n"] {
+            assert_eq!(read(&[&wide, appended.as_bytes()].concat()), MIXED, "{appended:?}");
         }
     }
 
