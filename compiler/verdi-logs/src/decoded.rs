@@ -8,7 +8,7 @@ const CHUNK: usize = 1 << 16;
 
 const UNMARKED: &str = "it is UTF-16 without a byte-order mark: save it as UTF-8";
 const LONE_CR: &str = r"it has a CR that no LF follows: replace each CR with LF, as `tr '\r' '\n'` does";
-const MIXED: &str = "it begins as UTF-16, but its end is not: save all of it as UTF-8";
+const MIXED: &str = "it begins as UTF-16, but a part of it is not: save all of it as UTF-8";
 
 /// Decodes a stream as its byte-order mark says, and removes the mark. CR LF becomes LF. Bytes that are not
 /// UTF-8 are passed on: a crash may have cut a character.
@@ -16,11 +16,42 @@ const MIXED: &str = "it begins as UTF-16, but its end is not: save all of it as 
 /// UTF-16 without a mark or with other text after it, and CR alone, are errors. Readers would skip such
 /// lines as noise or as comments.
 pub fn decoded(from: impl Read) -> impl BufRead {
+    let from = Unmixed { from, mark: Vec::new(), separators: 0 };
     let from = DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(from);
-    BufReader::with_capacity(
-        CHUNK,
-        Lines { from, is_at_start: true, is_after_cr: false, end: [0; 3], problem: None },
-    )
+    BufReader::with_capacity(CHUNK, Lines { from, is_at_start: true, is_after_cr: false, problem: None })
+}
+
+/// Refuses UTF-16 with a line of ASCII in it: printable bytes with several separators among them. In UTF-16,
+/// each separator has a zero beside it.
+struct Unmixed<R> {
+    from: R,
+    /// The first two bytes.
+    mark: Vec<u8>,
+    /// The number of separators since the last byte that is not printable.
+    separators: usize,
+}
+
+impl<R: Read> Read for Unmixed<R> {
+    fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
+        let count = self.from.read(into)?;
+        self.mark.extend(into[..count].iter().take(2 - self.mark.len()));
+        if !matches!(self.mark[..], [0xff, 0xfe] | [0xfe, 0xff]) || into.is_empty() {
+            return Ok(count);
+        }
+
+        // The end of the stream ends its last line.
+        for &byte in if count == 0 { b"\n" } else { &into[..count] } {
+            match byte {
+                b'\n' | b'\r' if self.separators > 1 => {
+                    return Err(io::Error::new(io::ErrorKind::InvalidData, MIXED));
+                }
+                b' ' | b'\t' | b':' | b',' => self.separators += 1,
+                b'!'..=b'~' => {}
+                _ => self.separators = 0,
+            }
+        }
+        Ok(count)
+    }
 }
 
 /// Removes each CR before an LF, and refuses text whose lines cannot be found.
@@ -28,8 +59,6 @@ struct Lines<R> {
     from: R,
     is_at_start: bool,
     is_after_cr: bool,
-    /// The last bytes so far.
-    end: [u8; 3],
     /// It is reported once the bytes before it have been read.
     problem: Option<&'static str>,
 }
@@ -70,17 +99,6 @@ impl<R: Read> Read for Lines<R> {
 
             // A whole chunk shows how the text begins, and whether a short compressed log is cut off.
             let count = io::copy(&mut self.from.by_ref().take(into.len() as u64), &mut &mut *into)? as usize;
-            for &byte in &into[count.saturating_sub(3)..count] {
-                self.end = [self.end[1], self.end[2], byte];
-            }
-
-            // Read as UTF-16, a line of UTF-8 ends in half a character, or in one from U+0A00 to U+0A7F.
-            if count == 0
-                && !into.is_empty()
-                && matches!(self.end, [0xef, 0xbf, 0xbd] | [0xe0, 0xa8 | 0xa9, _])
-            {
-                return Err(io::Error::new(io::ErrorKind::InvalidData, MIXED));
-            }
             let kept = self.edit(&mut into[..count]);
             if kept > 0 || count == 0 {
                 return Ok(kept);
@@ -118,9 +136,21 @@ mod tests {
 
     #[test]
     fn utf_8_that_is_appended_to_utf_16_is_an_error() {
-        let [wide, ..] = encodings("\u{feff}write 1\n");
-        for appended in ["read 0\n", "read 10\n", "read 0\r\n"] {
-            assert_eq!(read(&[&wide, appended.as_bytes()].concat()), MIXED, "{appended:?}");
+        let first = encodings("\u{feff}0 :ok :write 1\n");
+        for (wide, more) in first.iter().zip(encodings("2 :invoke :read nil\n")).take(2) {
+            for appended in ["1 :ok :read 0\n", "1 :ok :read 10\r\n", "1 :ok :read 10", "1 :ok :read 0\né\n"]
+            {
+                assert_eq!(read(&[wide, appended.as_bytes()].concat()), MIXED, "{appended:?}");
+            }
+            assert_eq!(read(&[wide, &b"1 :ok :read 0\n"[..], &more].concat()), MIXED);
+        }
+    }
+
+    #[test]
+    fn text_in_other_scripts_is_read() {
+        for text in ["ਪੰਜਾਬੀ", "a\u{fffd}", "服务器不可用，请稍后重试上传", "もう一度試してください\n"]
+        {
+            assert_eq!(encodings(&format!("\u{feff}{text}")).map(|bytes| read(&bytes)), [text; 3]);
         }
     }
 
