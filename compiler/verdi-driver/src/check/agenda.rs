@@ -158,10 +158,11 @@ impl<'a, 'r> Agenda<'a, 'r> {
             .find(|(_, share)| *share != Share::Wait)
     }
 
-    /// The first refinement goes on instead of another job, if that one has had its share. Refinements run in
+    /// A refinement goes on instead of another job, if that one has had its share. Large refinements run in
     /// order, so that none takes memory from another.
     fn beside_refinements(&self, own: Option<(Job, Share)>) -> Option<(Job, Share)> {
-        let refinement = self.board.entries.iter().find(|entry| entry.job.method.refines());
+        let refinements = self.board.entries.iter().filter(|entry| entry.job.method.refines());
+        let refinement = refinements.min_by_key(|entry| entry.work() >= tuning::LARGE_REFINEMENT);
         match (refinement, &own) {
             (Some(next), Some((_, Share::Until(_)))) if !is_ahead_of(&self.board, next) => own,
             (Some(next), None | Some((_, Share::Until(_)))) => Some((next.job, share_of(&self.board, next))),

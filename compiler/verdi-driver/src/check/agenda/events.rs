@@ -187,12 +187,14 @@ pub(super) fn end(
 fn is_crowded_out(board: &Board, job: Job, report: &Report) -> bool {
     let is_full = |reason: Option<StopReason>| reason == Some(StopReason::Memory);
     let has_own_search = board.entries.iter().any(|it| it.job.method.is_of_attempt() && it.headway.is_some());
-    let is_beside = job.scope == Scope::Check && board.check.setup.is_some() && !board.is_postponed;
-    is_beside
+    job.scope == Scope::Check
+        && board.check.setup.is_some()
         && match report {
             Report::Explored(own) => board.is_refining() && is_full(stop_reason(&own.outcome)),
             Report::Graph(own) => board.is_refining() && is_full(own.cut_by),
-            Report::Refinement(refinement) => has_own_search && is_full(refinement.stopped),
+            Report::Refinement(refinement) => {
+                has_own_search && !board.is_postponed && is_full(refinement.stopped)
+            }
             _ => false,
         }
 }
@@ -206,6 +208,11 @@ fn make_room(board: &mut Board, job: Job, report: Report, monitor: &Monitor<'_>)
         Report::Explored(own) => board.check.ledger.record_runs(job.method, &own.outcome),
         Report::Graph(own) => _ = board.check.ledger.record_graph(*own),
         _ => _ = add(board, job)?,
+    }
+
+    // A search of worlds first ends, so that its runs are kept.
+    if board.headway(Scope::Check, Method::Worlds).is_some() {
+        return Ok(vec![(Scope::Check, Event::News)]);
     }
     begin_again(board, Scope::Check, Retry::Later, monitor)
 }

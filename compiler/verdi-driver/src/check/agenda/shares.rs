@@ -29,7 +29,12 @@ pub(super) fn share_of(board: &Board, entry: &Entry) -> Share {
         return Share::Drop;
     }
     if !method.refines() && board.is_postponed && board.is_refining() {
-        return Share::Wait;
+        let may_have_runs = matches!(method, Method::Worlds | Method::Symbolic) && entry.headway.is_some();
+        return if may_have_runs {
+            Share::End(Coverage::Stopped(StopReason::Memory), 0)
+        } else {
+            Share::Wait
+        };
     }
     let is_interrupted = entry.headway.is_none() && book.overdue == Some(StopReason::Interrupted);
 

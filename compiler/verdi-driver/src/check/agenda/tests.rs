@@ -50,6 +50,13 @@ fn an_endless_refinement_lets_the_other_claims_go_first() {
             on input Sell { total += 1 }
           }
         }
+        system Kiosk {
+          node Book {
+            input Sell
+            state total: int = 0
+            on input Sell when total < 1 { total += 1 }
+          }
+        }
         system Tills {
           node Till[2] {
             input Sell
@@ -62,10 +69,12 @@ fn an_endless_refinement_lets_the_other_claims_go_first() {
           under async
           holds level
           refines Takings under async by { Book.total = sum(t.part for t in Till) }
+          refines Kiosk under async by { Book.total = sum(t.part for t in Till) }
         }";
     let ended = ended(text, Some(200_000));
     let position = |method| ended.iter().position(|it| *it == method).unwrap();
     assert!(position(Method::Worlds) < position(Method::Refinement(0)), "{ended:?}");
+    assert!(position(Method::Refinement(1)) < position(Method::Refinement(0)), "{ended:?}");
 }
 
 /// A random run takes the dials to grow, so the check also has a round, which ends with the search of worlds.
@@ -125,4 +134,30 @@ fn rounds_share_their_code() {
         }
     });
     assert_eq!(rounds[..3], [(1, false), (2, true), (3, true)]);
+}
+
+#[test]
+fn nothing_goes_on_once_zones_have_decided_all_claims() {
+    let text = "
+        use std.services.{Cache}
+        system Lease {
+          node Redis = Cache<string, Worker>(evicts: false)
+          node Worker[3] {
+            timer job every 1s
+            state until: Time = now
+            on timeout job {
+              let asked = now
+              if await Redis.SetIfAbsentFor(\"lock\", self, 60s) { until := asked + 60s }
+            }
+          }
+          invariant one_holder: count(w in Worker if w.now < w.until) <= 1
+        }
+        check \"exclusive\" Lease { under async; clocks(tick: 1s); holds one_holder }";
+
+    let mut work = Vec::new();
+    observe(text, None, &mut |board| {
+        let all: u64 = board.entries.iter().map(Entry::work).sum();
+        work.extend(board.check.ledger.have_zones_won().then_some(all));
+    });
+    assert!(work.len() > 1 && work.iter().rev().is_sorted(), "{work:?}");
 }

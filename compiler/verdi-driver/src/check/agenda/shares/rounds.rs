@@ -14,6 +14,7 @@ pub(super) fn growth(board: &Board, entry: &Entry) -> Share {
         return UNLIMITED;
     }
     match check.stage {
+        _ if check.ledger.have_zones_won() => Share::Drop,
         _ if check.overdue.is_some() => Share::Wait,
         // A run may end the check as soon as growth is known.
         Stage::Exploring if check.ledger.has_early_run() => UNLIMITED,
