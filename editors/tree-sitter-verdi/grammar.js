@@ -271,7 +271,7 @@ module.exports = grammar({
       seq(
         'liveness',
         field('name', $.identifier),
-        optional(seq('(', commaSep($.draw), ')')),
+        optional(seq('(', commaSep($.draw), optional(seq('if', field('filter', $._expression))), ')')),
         ':',
         choice(seq($._eventuality, $._expression), seq($._expression, '~>', $._expression)),
       ),

@@ -412,12 +412,17 @@ impl<'a> Lowering<'a> {
 
     /// The value of code without parameters. Reports an error if it faults.
     fn constant_value(&mut self, code: &'a hir::Code, ty: TyId) -> Option<Value> {
-        self.limited_value(code, ty, &format!("a collection has at most {} elements", core::COLLECTION_MAX))
+        self.limited_value(code, ty, &collection_limit())
     }
 
     /// The value of code without parameters. If a collection in it is too large, the error has `limit` as its note.
     fn limited_value(&mut self, code: &'a hir::Code, ty: TyId, limit: &str) -> Option<Value> {
         let function = self.function("const", core::Context::Pure, FxHashMap::default(), code, Some(ty));
+        self.result_of(function, limit)
+    }
+
+    /// The result of a pure function without parameters. See [`Self::limited_value`] for `limit`.
+    fn result_of(&mut self, function: core::Function, limit: &str) -> Option<Value> {
         if let [core::Stmt { kind: core::StmtKind::Return(Some(core::Operand::Const(id))), .. }] =
             function.body.stmts.as_slice()
         {
@@ -426,16 +431,18 @@ impl<'a> Lowering<'a> {
         if !self.diagnostics.is_empty() {
             return None;
         }
+
+        let whole = function.span;
         let mut scratch = self.core.clone();
         let func = scratch.functions.push(function);
         match (self.evaluate)(&scratch, func) {
             Ok(value) => Some(value),
             Err((kind, span, detail)) => {
                 let detail = if detail.is_empty() { String::new() } else { format!(": {detail}") };
-                let error = Diagnostic::error(codes::V0720, code.body.span, "this has no value")
+                let error = Diagnostic::error(codes::V0720, whole, "this has no value")
                     .label(format!("{kind}{detail}"));
                 let error = if kind == FaultKind::TooLarge { error.note(limit) } else { error };
-                self.diagnostics.push(if span == code.body.span { error } else { error.also(span, "here") });
+                self.diagnostics.push(if span == whole { error } else { error.also(span, "here") });
                 None
             }
         }
@@ -456,4 +463,9 @@ impl<'a> Lowering<'a> {
             }
         }
     }
+}
+
+/// The note of an error about a collection that is too large.
+fn collection_limit() -> String {
+    format!("a collection has at most {} elements", core::COLLECTION_MAX)
 }

@@ -151,9 +151,9 @@ loop {
 while !is_done { sleep 1s }
 ```
 
-A wait that may not happen does not count: one in a `for`, `await all of` and `await n of`, and a
-`proc` that can return at once. Add `yield` on such a path. To repeat within one step, write
-`for _ in 0..n`, and leave it with `break`."#;
+A wait that may not happen does not count: one in a `for`, `await all of`, `await n of` unless `n` is
+a positive constant, and a `proc` that can return at once. Add `yield` on such a path. To repeat within
+one step, write `for _ in 0..n`, and leave it with `break`."#;
     V0423 "this cannot be spawned" r#"`spawn` starts a `proc` of the same node as a thread:
 
 ```verdi

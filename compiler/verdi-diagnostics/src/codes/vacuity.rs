@@ -29,7 +29,8 @@ Check that this is the collection you meant, and that the bounds and arguments o
 it.
 
 You also get this warning if a property ranges over a node kind that has no nodes, such as `Client` with
-`clients: 0`. In that case, it applies to `exists` and `count` as well as to `forall`.
+`clients: 0`. In that case, it applies to `exists` and `count` as well as to `forall`. And you get it if no
+values pass the filter of a liveness property.
 "#;
     V0732 "handler never ran" r#"
 No check ran this handler, although the networks of the checks allow events of its kind. What the handler does

@@ -43,6 +43,7 @@ use crate::order::WrittenOrder;
 use crate::visit::{Visitor, VisitorMut};
 use build::unit;
 use cranelift_entity::{PrimaryMap, SecondaryMap};
+use effects::EffectFree;
 use indexmap::IndexMap;
 use infer::{Infer, PARTS_MAX, subst};
 use loops::Loops;
@@ -176,8 +177,8 @@ pub(crate) struct BodyChecker<'c, 'a> {
     pub(crate) taint: Taint,
     /// Where ghost state was read to decide whether the current statement runs.
     pub(crate) ghost_control: Taint,
-    /// The number of enclosing guards, comprehensions and the like, in which effects are not allowed.
-    pub(crate) effect_free_depth: u32,
+    /// The enclosing guards, comprehensions and the like, outermost first.
+    pub(crate) effect_free: Vec<EffectFree>,
     /// The call whose arguments are being matched, for errors about their number.
     pub(crate) call_span: Span,
     /// The name in the declaration of what is called, if a file declares it.
@@ -221,7 +222,7 @@ impl<'c, 'a> BodyChecker<'c, 'a> {
             effects: Effects::default(),
             taint: Taint::default(),
             ghost_control: Taint::default(),
-            effect_free_depth: 0,
+            effect_free: Vec::new(),
             call_span: Span::default(),
             callee: Span::default(),
             awaited: None,

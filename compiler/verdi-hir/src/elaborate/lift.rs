@@ -63,7 +63,7 @@ impl Elaboration<'_> {
         for (_, ty) in &mut binders.names {
             *ty = self.ty(origin, ty);
         }
-        binders.domains.iter_mut().for_each(|domain| self.world_code(origin, domain));
+        binders.codes_mut().for_each(|code| self.world_code(origin, code));
     }
 
     fn monitor(&mut self, origin: Origin, monitor: &mut Monitor) {

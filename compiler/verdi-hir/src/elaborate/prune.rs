@@ -52,11 +52,9 @@ impl Elaboration<'_> {
         for property in &members.properties {
             match &property.kind {
                 PropertyKind::Invariant { code, .. } | PropertyKind::Settled { code, .. } => codes.push(code),
-                PropertyKind::Eventually(_, binders, code) => {
-                    codes.extend(binders.domains.iter().chain([code]))
-                }
+                PropertyKind::Eventually(_, binders, code) => codes.extend(binders.codes().chain([code])),
                 PropertyKind::LeadsTo(binders, from, to) => {
-                    codes.extend(binders.domains.iter().chain([from, to]));
+                    codes.extend(binders.codes().chain([from, to]));
                 }
             }
         }

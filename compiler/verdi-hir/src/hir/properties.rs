@@ -56,6 +56,20 @@ pub struct Binders {
     pub names: Vec<(SmolStr, Ty)>,
     /// The domain of each: a list, computed without parameters.
     pub domains: Vec<Code>,
+    /// Which combinations are claimed: a `bool` with the binders as its parameters.
+    pub filter: Option<Code>,
+}
+
+impl Binders {
+    /// The domains and the filter.
+    pub fn codes(&self) -> impl Iterator<Item = &Code> {
+        self.domains.iter().chain(&self.filter)
+    }
+
+    /// The domains and the filter, to change them.
+    pub fn codes_mut(&mut self) -> impl Iterator<Item = &mut Code> {
+        self.domains.iter_mut().chain(&mut self.filter)
+    }
 }
 
 /// A monitor: a state machine that observes a run.

@@ -286,7 +286,8 @@ impl<'l, 'a> FunctionBuilder<'l, 'a> {
         self.finish_with(name, span, fails, bool)
     }
 
-    fn take_function(&mut self, name: &str, span: Span, result: Option<TyId>) -> Function {
+    /// The function, without adding it to the program.
+    pub(super) fn take_function(&mut self, name: &str, span: Span, result: Option<TyId>) -> Function {
         Function {
             name: self.lowering.unique(name),
             role: FunctionRole::Plain,

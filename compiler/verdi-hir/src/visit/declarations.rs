@@ -64,12 +64,8 @@ pub(crate) fn members(visitor: &mut impl VisitorMut, members: &mut Members) {
             PropertyKind::Invariant { code, .. } | PropertyKind::Settled { code, .. } => {
                 visitor.visit_code(code)
             }
-            PropertyKind::LeadsTo(binders, from, to) => {
-                each(visitor, binders.domains.iter_mut().chain([from, to]))
-            }
-            PropertyKind::Eventually(_, binders, code) => {
-                each(visitor, binders.domains.iter_mut().chain([code]))
-            }
+            PropertyKind::LeadsTo(binders, from, to) => each(visitor, binders.codes_mut().chain([from, to])),
+            PropertyKind::Eventually(_, binders, code) => each(visitor, binders.codes_mut().chain([code])),
         }
     }
     for monitor in &mut members.monitors {

@@ -1,6 +1,6 @@
 //! Properties and monitors.
 
-use super::{Binder, Block, Doc, Expr, Name, Pattern, StateDecl};
+use super::{Binder, Block, Clauses, Doc, Expr, Name, Pattern, StateDecl};
 use verdi_diagnostics::Span;
 
 /// A property.
@@ -12,8 +12,8 @@ pub struct PropertyDecl {
     pub doc: Doc,
     /// Its name.
     pub name: Name,
-    /// Of `liveness`: `n in Kind`. The property is claimed for each combination of values.
-    pub binders: Vec<(Pattern, Expr)>,
+    /// Of `liveness`: `n in Kind if e`. The property is claimed for each combination of values that passes.
+    pub cases: Option<Clauses>,
     /// What it claims.
     pub kind: PropertyKind,
 }

@@ -6,9 +6,9 @@ use verdi_diagnostics::{Diagnostic, Span};
 
 use super::{Builder, LiftItem, MonitorItem, capitalised};
 use crate::ast::{
-    Durability, Expr, ExprKind, FieldDecl, Item, LiftDecl, MonitorDecl, Name, NetworkDecl, NetworkItem,
-    NetworkUse, Param, Pattern, PropertyDecl, PropertyKind, StateDecl, SystemBody, SystemDecl, SystemItem,
-    TestStepKind, TransformerDecl, Type, TypeKind, VariantDecl,
+    Clauses, Durability, Expr, ExprKind, FieldDecl, Item, LiftDecl, MonitorDecl, Name, NetworkDecl,
+    NetworkItem, NetworkUse, Param, PropertyDecl, PropertyKind, StateDecl, SystemBody, SystemDecl,
+    SystemItem, TestStepKind, TransformerDecl, Type, TypeKind, VariantDecl,
 };
 use crate::slips::initial_value;
 
@@ -220,10 +220,10 @@ impl Builder<'_> {
         &mut self,
         l: u32,
         r: u32,
-        (name, binders): (Name, Vec<(Pattern, Expr)>),
+        (name, cases): (Name, Option<Clauses>),
         kind: PropertyKind,
     ) -> SystemItem {
-        SystemItem::Property(PropertyDecl { span: self.span(l, r), doc: self.doc(l), name, binders, kind })
+        SystemItem::Property(PropertyDecl { span: self.span(l, r), doc: self.doc(l), name, cases, kind })
     }
 
     pub(crate) fn monitor(&mut self, l: u32, r: u32, name: Name, items: Vec<MonitorItem>) -> SystemItem {

@@ -275,7 +275,7 @@ impl BodyChecker<'_, '_> {
         let proc = &members.kinds[kind].procs[id];
         let (params, result, declaration) = (param_tys(&proc.code), proc.result.clone(), proc.span);
         self.checker.refer(name.span, declaration);
-        if !matches!(self.env.context, Context::Handler | Context::Proc(_)) || self.effect_free_depth > 0 {
+        if !matches!(self.env.context, Context::Handler | Context::Proc(_)) || !self.effect_free.is_empty() {
             let message = format!("the proc `{}` cannot be called here", name.text);
             let note = "a proc may change the node's state, so only handlers and procs can call one, and not in a \
                         guard or a comprehension";
@@ -384,7 +384,7 @@ impl BodyChecker<'_, '_> {
                 return self.failed(span, args);
             }
         };
-        if !matches!(self.env.context, Context::Handler | Context::Proc(_)) || self.effect_free_depth > 0 {
+        if !matches!(self.env.context, Context::Handler | Context::Proc(_)) || !self.effect_free.is_empty() {
             self.error(
                 codes::V0401,
                 span,

@@ -14,6 +14,45 @@ use verdi_syntax::ast;
 pub(crate) const REQUIREMENT_NOTE: &str = "a requirement is about the parameters and is checked before the initial world; \
      write an `invariant` for what must hold in every world";
 
+/// A place that only computes a value, even in a handler.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum EffectFree {
+    /// A comprehension, a quantifier or the like, with the collections that it draws from.
+    Clauses,
+    Guard,
+    /// The condition of `await until`.
+    Until,
+    /// The condition of `choose`.
+    Choose,
+    Literal,
+    GhostCode,
+}
+
+impl EffectFree {
+    /// Says in the error about an effect where it stands, and where it belongs.
+    fn explain(self, error: Diagnostic) -> Diagnostic {
+        let (label, note) = match self {
+            Self::Clauses => (
+                "in a comprehension or a quantifier",
+                "do this before it, and keep the result with `let`; to do it for each element, write a `for` loop",
+            ),
+            Self::Guard => {
+                ("in a guard", "a guard only computes a value; do this in the block of the handler")
+            }
+            Self::Until => (
+                "in the condition of `await until`",
+                "the condition is tested again and again; do this before it, or write a `while` loop",
+            ),
+            Self::Choose => {
+                ("in the condition of `choose`", "do this before it, and keep the result with `let`")
+            }
+            Self::Literal => ("in a function literal", PURE_NOTE),
+            Self::GhostCode => ("in ghost code", GHOST_NOTE),
+        };
+        error.label(label).note(note)
+    }
+}
+
 impl Context {
     pub(crate) fn class(self) -> ContextClass {
         match self {
@@ -95,14 +134,14 @@ impl BodyChecker<'_, '_> {
     /// Whether a statement of nodes is allowed here; reports if not. `what` names it in the message, such as "`send`".
     pub(crate) fn node_statement(&mut self, span: Span, what: &str) -> bool {
         let ok =
-            matches!(self.env.context, Context::Handler | Context::Proc(_)) && self.effect_free_depth == 0;
+            matches!(self.env.context, Context::Handler | Context::Proc(_)) && self.effect_free.is_empty();
         if ok {
             return true;
         }
         let report = Diagnostic::error(codes::V0401, span, format!("{what} is not allowed here"));
         self.report(match self.env.context {
-            _ if self.is_in_literal() => report.label("in a function literal").note(PURE_NOTE),
-            _ if self.ghost.is_current => report.label("in ghost code").note(GHOST_NOTE),
+            _ if self.is_in_literal() => EffectFree::Literal.explain(report),
+            _ if self.ghost.is_current => EffectFree::GhostCode.explain(report),
             Context::Fn => report.label("in a function").note(
                 "a function only computes a value; the actions of a node belong in a handler or a `proc`",
             ),
@@ -112,9 +151,7 @@ impl BodyChecker<'_, '_> {
             Context::Rule => report.label("in a network").note(
                 "a network decides which events happen; the handlers of the nodes define what they do then",
             ),
-            Context::Handler | Context::Proc(_) => {
-                report.label("inside an expression").note("guards and comprehensions only compute a value")
-            }
+            Context::Handler | Context::Proc(_) => self.effect_free[0].explain(report),
             Context::Const | Context::Requirement | Context::RefinementMapping => {
                 report.note("only handlers and procs can have effects")
             }
@@ -130,7 +167,7 @@ impl BodyChecker<'_, '_> {
 
     /// Whether a statement of rules is allowed here; reports if not.
     pub(crate) fn rule_statement(&mut self, span: Span, what: &str) -> bool {
-        if self.env.context == Context::Rule && self.effect_free_depth == 0 {
+        if self.env.context == Context::Rule && self.effect_free.is_empty() {
             return true;
         }
         self.report(

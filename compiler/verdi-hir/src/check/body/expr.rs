@@ -2,6 +2,7 @@
 
 use super::build::{error, make, unit};
 use super::cond;
+use super::effects::EffectFree;
 use super::taint::Taint;
 use super::{BodyChecker, Scope};
 use crate::hir::{Arm, Clauses, Condition, Expr, ExprKind, FoldKind, Ty};
@@ -72,10 +73,10 @@ impl BodyChecker<'_, '_> {
     }
 
     /// Runs `f`, in which effects are not allowed.
-    pub(crate) fn without_effects<R>(&mut self, f: impl FnOnce(&mut Self) -> R) -> R {
-        self.effect_free_depth += 1;
+    pub(crate) fn without_effects<R>(&mut self, place: EffectFree, f: impl FnOnce(&mut Self) -> R) -> R {
+        self.effect_free.push(place);
         let result = f(self);
-        self.effect_free_depth -= 1;
+        self.effect_free.pop();
         result
     }
 
@@ -228,7 +229,7 @@ impl BodyChecker<'_, '_> {
 
     /// Checks clauses, and runs `f` where their names are in scope. Neither may have effects.
     fn with_clauses<R>(&mut self, clauses: &ast::Clauses, f: impl FnOnce(&mut Self) -> R) -> (Clauses, R) {
-        self.without_effects(|b| b.scoped(|b| (b.clauses(clauses), f(b))))
+        self.without_effects(EffectFree::Clauses, |b| b.scoped(|b| (b.clauses(clauses), f(b))))
     }
 
     /// The element type of a collection that must be a list.

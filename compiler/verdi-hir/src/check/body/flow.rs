@@ -125,7 +125,7 @@ impl BodyChecker<'_, '_> {
 
     /// `return`, `return e`.
     pub(crate) fn return_stmt(&mut self, span: Span, e: Option<&ast::Expr>) -> StmtKind {
-        let is_expression = self.effect_free_depth > 0
+        let is_expression = !self.effect_free.is_empty()
             || matches!(
                 self.env.context,
                 Context::Const | Context::Requirement | Context::World | Context::RefinementMapping

@@ -2,6 +2,7 @@
 
 use super::BodyChecker;
 use super::build::error;
+use super::effects::EffectFree;
 use super::taint::Taint;
 use crate::hir::{Expr, Ty};
 use verdi_diagnostics::{Diagnostic, Span, codes};
@@ -89,7 +90,7 @@ impl BodyChecker<'_, '_> {
     fn check_body_for_method(&mut self, body: &ast::Expr, declare_params: impl FnOnce(&mut Self)) {
         self.scoped(|b| {
             declare_params(b);
-            b.without_effects(|b| b.expr(body, None));
+            b.without_effects(EffectFree::Literal, |b| b.expr(body, None));
         });
     }
 }

@@ -26,7 +26,7 @@ struct OpenLoop {
     whole: Label,
     /// What `continue` leaves.
     round: Label,
-    effect_free_depth: u32,
+    effect_free_depth: usize,
     /// Whether ghost state decides about all its rounds.
     is_ghost: bool,
 }
@@ -104,7 +104,7 @@ impl BodyChecker<'_, '_> {
         let open = OpenLoop {
             whole: Label(2 * self.loops.count),
             round: Label(2 * self.loops.count + 1),
-            effect_free_depth: self.effect_free_depth,
+            effect_free_depth: self.effect_free.len(),
             is_ghost: self.ghost_control.value.is_some(),
         };
         self.loops.count += 1;
@@ -124,7 +124,7 @@ impl BodyChecker<'_, '_> {
             report = report.also(span, why);
         }
         let can_wait = matches!(self.env.context, Context::Handler | Context::Proc(_))
-            && self.effect_free_depth == 0
+            && self.effect_free.is_empty()
             && !self.in_transformer();
         self.report(report.note(if can_wait {
             "add `yield` or `sleep` on that path; to repeat within one step, write `for _ in 0..n` and `break`"
@@ -143,7 +143,7 @@ impl BodyChecker<'_, '_> {
     /// `break`, `continue`.
     pub(crate) fn jump(&mut self, name: &ast::Name) -> StmtKind {
         let Some(&open) = self.loops.open.last() else { return error_stmt(name.span) };
-        if open.effect_free_depth != self.effect_free_depth {
+        if open.effect_free_depth != self.effect_free.len() {
             let report =
                 Diagnostic::error(codes::V0402, name.span, format!("`{}` is not allowed here", name.text));
             self.report(report.note(if self.is_in_literal() {

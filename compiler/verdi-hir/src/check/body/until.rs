@@ -6,6 +6,7 @@
 
 use super::BodyChecker;
 use super::build::make;
+use super::effects::EffectFree;
 use crate::build;
 use crate::hir::{Arm, Expr, ExprKind, Local, LocalId, PatternKind, Stmt, StmtKind};
 use crate::visit::{TreeNode, VisitorMut, preorder};
@@ -45,7 +46,7 @@ enum Meaning {
 impl BodyChecker<'_, '_> {
     /// Checks the condition of the `await until` at `wait`, and brings its new names into scope.
     pub(crate) fn until_condition(&mut self, wait: Span, e: &ast::Expr) -> Expr {
-        let (test, bound) = self.with_bindings(|b| b.without_effects(|b| b.cond(e)));
+        let (test, bound) = self.with_bindings(|b| b.without_effects(EffectFree::Until, |b| b.cond(e)));
         for local in bound {
             let name = self.locals[local].name.clone();
             let meaning = if self.has_meaning(&name) {

@@ -3,6 +3,7 @@
 
 use crate::build::fresh;
 use crate::check::body::build::{error, make};
+use crate::check::body::effects::EffectFree;
 use crate::check::body::summaries::{BodyId, Effects};
 use crate::check::body::taint::Taint;
 use crate::check::body::usefulness::refutation;
@@ -41,8 +42,8 @@ impl Literals {
 struct OpenLiteral {
     /// The number of variables before its own.
     first_local: usize,
-    /// [`BodyChecker::effect_free_depth`] directly in its body.
-    effect_free_depth: u32,
+    /// The length of [`BodyChecker::effect_free`] directly in its body.
+    effect_free_depth: usize,
 }
 
 /// A literal with variables of its own.
@@ -69,7 +70,7 @@ impl BodyChecker<'_, '_> {
 
     /// Whether a `return` at this place leaves a literal.
     pub(crate) fn returns_from_literal(&self) -> bool {
-        self.literals.current.is_some_and(|open| open.effect_free_depth == self.effect_free_depth)
+        self.literals.current.is_some_and(|open| open.effect_free_depth == self.effect_free.len())
     }
 
     /// Reports if a literal changes anything but its own variable. Returns whether it does.
@@ -125,13 +126,13 @@ impl BodyChecker<'_, '_> {
     /// Runs `check` in the scope of a new literal.
     fn in_literal<R>(&mut self, check: impl FnOnce(&mut Self) -> R) -> R {
         let open =
-            OpenLiteral { first_local: self.locals.len(), effect_free_depth: self.effect_free_depth + 1 };
+            OpenLiteral { first_local: self.locals.len(), effect_free_depth: self.effect_free.len() + 1 };
         let outer = self.literals.current.replace(open);
         let result = self.result.take();
         let settled_words = self.settled_words.take();
         let ghost_result = self.effects.ghost_result;
 
-        let checked = self.without_effects(|this| this.scoped(check));
+        let checked = self.without_effects(EffectFree::Literal, |this| this.scoped(check));
 
         self.literals.current = outer;
         self.result = result;

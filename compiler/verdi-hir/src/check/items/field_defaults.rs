@@ -79,7 +79,7 @@ impl Checker<'_> {
     }
 
     /// The value of literals, of constants that are literals, and of sums and products of such numbers.
-    fn literal_value(&self, expr: &Expr) -> Option<Value> {
+    pub(crate) fn literal_value(&self, expr: &Expr) -> Option<Value> {
         let all =
             |parts: &[Expr]| parts.iter().map(|part| self.literal_value(part)).collect::<Option<Vec<_>>>();
         Some(match &expr.kind {

@@ -1,6 +1,7 @@
 //! Handlers of events.
 
 use crate::check::Checker;
+use crate::check::body::effects::EffectFree;
 use crate::check::body::summaries::BodyId;
 use crate::check::body::taint::Taint;
 use crate::check::body::usefulness::{Earlier, shadowing};
@@ -186,7 +187,7 @@ impl BodyChecker<'_, '_> {
 
     /// `when e`. It has no effects, and for a handler it does not depend on ghost state.
     pub(crate) fn guard(&mut self, guard: &ast::Expr) -> Expr {
-        let (expr, ghost) = self.tracking_ghost(|b| b.without_effects(|b| b.cond(guard)));
+        let (expr, ghost) = self.tracking_ghost(|b| b.without_effects(EffectFree::Guard, |b| b.cond(guard)));
         self.expect(&expr, &Ty::Bool, format_args!("a guard"));
         if self.env.context == Context::Handler {
             self.real_value(guard.span, ghost, "whether this handler runs");

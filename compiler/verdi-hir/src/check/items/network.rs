@@ -1,6 +1,7 @@
 //! Networks. `extends` copies what is inherited, and `restrict` becomes a guard.
 
 use crate::check::Checker;
+use crate::check::body::effects::EffectFree;
 use crate::check::body::summaries::BodyId;
 use crate::check::body::{BodyChecker, Context, Env};
 use crate::check::resolve::collect::DeclaredNetwork;
@@ -320,7 +321,7 @@ pub(crate) fn acts_on(rule: &Rule) -> Option<usize> {
 impl BodyChecker<'_, '_> {
     /// The domain of a binder, and the type of its elements.
     fn rule_domain(&mut self, domain: &ast::Expr) -> (Expr, Ty) {
-        let mut expr = self.without_effects(|b| b.expr(domain, None));
+        let mut expr = self.without_effects(EffectFree::Clauses, |b| b.expr(domain, None));
         if let ExprKind::Packets = expr.kind {
             expr.kind = ExprKind::DistinctPackets;
         }

@@ -75,7 +75,8 @@ impl<'a> Checker<'a> {
         let (draws, binders) = self.draws(module, owner, at, decl);
         let reads_monitors = matches!(decl.kind, ast::PropertyKind::Invariant { .. });
         let env = Env { reads_monitors, ..Env::new(module, owner, Context::World) };
-        let mut claim = |e: &ast::Expr| self.claim(env.clone(), at, e, (&decl.name.text, &binders));
+        let what = format!("the property `{}`", decl.name.text);
+        let mut claim = |e: &ast::Expr| self.condition_of_case(env.clone(), at, e, (&what, &binders));
         let kind = match &decl.kind {
             ast::PropertyKind::Invariant { inductive, body } => {
                 self.invariant(env, at, &decl.name, body, *inductive)
@@ -132,7 +133,7 @@ impl<'a> Checker<'a> {
         decl: &'a ast::PropertyDecl,
     ) -> (Binders, Vec<(SmolStr, Span, Ty)>) {
         let (mut domains, mut binders) = (Vec::new(), Vec::new());
-        for (pattern, domain) in &decl.binders {
+        for (pattern, domain) in decl.cases.iter().flat_map(|cases| &cases.binders) {
             let mut body = BodyChecker::new(self, Env::new(module, owner, Context::World));
             let expr = body.expr(domain, None);
             let element = body.list_element(&expr);
@@ -142,20 +143,25 @@ impl<'a> Checker<'a> {
             domains.push(code);
             binders.push((name, span, element));
         }
-        let named = binders.iter().map(|(name, _, ty)| (name.clone(), ty.clone())).collect();
-        (Binders { names: named, domains }, binders)
+
+        let env = Env::new(module, owner, Context::World);
+        let filter = decl.cases.as_ref().and_then(|cases| cases.filter.as_deref());
+        let filter = filter.map(|filter| self.condition_of_case(env, at, filter, ("a filter", &binders)));
+        let names = binders.iter().map(|(name, _, ty)| (name.clone(), ty.clone())).collect();
+        (Binders { names, domains, filter }, binders)
     }
 
-    fn claim(
+    /// A condition with the binders of a liveness property as its parameters. `what` names it in errors.
+    fn condition_of_case(
         &mut self,
         env: Env,
         at: u32,
         e: &ast::Expr,
-        (name, binders): (&str, &[(SmolStr, Span, Ty)]),
+        (what, binders): (&str, &[(SmolStr, Span, Ty)]),
     ) -> Code {
         let (owner, mut body) = (env.owner, BodyChecker::new(self, env));
         let params = body.binders(binders);
-        let expr = body.check_cond(e, format_args!("the property `{name}`"));
+        let expr = body.check_cond(e, format_args!("{what}"));
         body.finish(BodyId::Property(owner, at), params, expr)
     }
 

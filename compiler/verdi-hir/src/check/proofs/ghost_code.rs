@@ -2,6 +2,7 @@
 
 use super::proof::{contains, on_one_line};
 use crate::check::body::build::make;
+use crate::check::body::effects::EffectFree;
 use crate::check::body::{BodyChecker, Context, Scope};
 use crate::check::resolve::owner::Owner;
 use crate::hir::{
@@ -106,7 +107,7 @@ impl<'a> BodyChecker<'_, 'a> {
             return false;
         }
         let is_allowed = self.ghost.is_current
-            || matches!(self.env.context, Context::Handler | Context::Proc(_)) && self.effect_free_depth == 0;
+            || matches!(self.env.context, Context::Handler | Context::Proc(_)) && self.effect_free.is_empty();
         if !is_allowed {
             let message =
                 "ghost code is only allowed in a handler or proc, outside guards and comprehensions";
@@ -120,7 +121,7 @@ impl<'a> BodyChecker<'_, 'a> {
         let control = std::mem::take(&mut self.ghost_control);
         let outer = (self.env.module, self.ghost.is_current, self.taint, control);
         (self.env.module, self.ghost.is_current) = (module, true);
-        let result = self.without_effects(check);
+        let result = self.without_effects(EffectFree::GhostCode, check);
         (self.env.module, self.ghost.is_current, self.taint, self.ghost_control) = outer;
         result
     }

@@ -6,7 +6,7 @@ use crate::check::body::BodyChecker;
 use crate::hir::{Condition, Expr, ExprKind, Label, ProcId, Quorum, Span, Stmt, StmtKind, WaitFor};
 use crate::waits::{operands, stmt_operands};
 use std::collections::BTreeMap;
-use verdi_core::Op;
+use verdi_core::{Op, Value};
 
 /// How a round of a loop can end without waiting.
 pub(crate) struct NextRound {
@@ -95,7 +95,7 @@ impl<'p, 'c, 'a> Paths<'p, 'c, 'a> {
             ExprKind::Wait(wait, operands) => {
                 let until = wait.until;
                 operands.iter_mut().all(|operand| self.passes(operand))
-                    && self.may_be_skipped(expr.span, until)
+                    && self.may_be_skipped(expr.span, until, operands)
             }
             _ => {
                 // What has no operands may still contain a `return`.
@@ -164,7 +164,7 @@ impl<'p, 'c, 'a> Paths<'p, 'c, 'a> {
         }
     }
 
-    fn may_be_skipped(&mut self, span: Span, until: WaitFor) -> bool {
+    fn may_be_skipped(&mut self, span: Span, until: WaitFor, operands: &[Expr]) -> bool {
         let why = match until {
             WaitFor::Answer(_)
             | WaitFor::Answers(_, Quorum::Majority)
@@ -173,10 +173,15 @@ impl<'p, 'c, 'a> Paths<'p, 'c, 'a> {
             WaitFor::Proc(id) if self.proc_always_waits(id) => return false,
             WaitFor::Proc(_) => "this proc can return without waiting",
             WaitFor::Answers(_, Quorum::All) => "this does not wait if there are no nodes",
-            WaitFor::Answers(_, Quorum::Count) => "this does not count, because a number can be 0",
+            WaitFor::Answers(_, Quorum::Count) if self.is_positive(&operands[0]) => return false,
+            WaitFor::Answers(_, Quorum::Count) => "this does not wait if its number is 0",
         };
         self.uncertain_wait.get_or_insert((span, why));
         true
+    }
+
+    fn is_positive(&self, number: &Expr) -> bool {
+        matches!(self.body.checker.literal_value(number), Some(Value::Int(1..)))
     }
 
     /// A proc without a summary is part of a cycle, which is reported.

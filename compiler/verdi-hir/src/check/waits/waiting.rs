@@ -12,6 +12,7 @@ use crate::build;
 use crate::check::Checker;
 use crate::check::body::build::{error, make, unit};
 use crate::check::body::cond::is_capital;
+use crate::check::body::effects::EffectFree;
 use crate::check::body::expr::ValueUse;
 use crate::check::body::place::error_stmt;
 use crate::check::body::summaries::BodyId;
@@ -519,8 +520,9 @@ impl BodyChecker<'_, '_> {
         self.scopes.push(Scope::default());
         let pattern = self.bind_inferred(pattern, &element, Taint::default(), true);
         let bound: Vec<LocalId> = self.scopes.last().into_iter().flat_map(Scope::values).copied().collect();
-        let (filter, read) =
-            self.tracking_ghost(|b| filter.map(|filter| b.without_effects(|b| b.cond(filter))));
+        let (filter, read) = self.tracking_ghost(|b| {
+            filter.map(|filter| b.without_effects(EffectFree::Choose, |b| b.cond(filter)))
+        });
         filter
             .iter()
             .for_each(|filter| _ = self.expect(filter, &Ty::Bool, format_args!("the condition of `choose`")));

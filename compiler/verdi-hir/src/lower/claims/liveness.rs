@@ -1,8 +1,8 @@
 //! Liveness properties. Each has the same parts for every combination of values that its binders can have.
 
 use crate::hir::{self, Binders, Code};
-use crate::lower::Lowering;
 use crate::lower::function::FunctionBuilder;
+use crate::lower::{Lowering, collection_limit};
 use verdi_core::{self as core, Context, Expect, PropertyKind, TyId, Value, show};
 use verdi_diagnostics::{Diagnostic, codes};
 
@@ -17,8 +17,13 @@ impl<'a> Lowering<'a> {
         binders: &'a Binders,
         codes: &[&'a Code],
     ) {
+        let mut cases = self.cases(binders);
+        if let Some(filter) = &binders.filter {
+            cases = self.filtered(cases, filter).unwrap_or_default();
+        }
+
         let mut parts = Vec::new();
-        for case in self.cases(binders) {
+        for case in cases {
             for &code in codes {
                 parts.push(self.case(property, code, binders, &case));
             }
@@ -48,6 +53,50 @@ impl<'a> Lowering<'a> {
         cases
     }
 
+    /// The cases that pass a filter. `None` after an error.
+    fn filtered(
+        &mut self,
+        cases: Vec<Vec<(TyId, Value)>>,
+        filter: &'a Code,
+    ) -> Option<Vec<Vec<(TyId, Value)>>> {
+        let bool = self.core.special.bool;
+        let mut passing = Vec::new();
+        for case in cases {
+            let known = self.diagnostics.len();
+            let mut builder = self.code_of_case(Context::Pure, filter, &case);
+            let function = builder.take_function("filter", filter.body.span, Some(bool));
+            for error in self.diagnostics[known..].iter_mut().filter(|it| it.code == codes::V0724) {
+                error.notes.push(
+                    "a filter selects the cases once; a condition on the state belongs before `~>`".into(),
+                );
+            }
+
+            if self.result_of(function, &collection_limit())?.as_bool() {
+                passing.push(case);
+            }
+        }
+        Some(passing)
+    }
+
+    /// Lowers a condition whose parameters have these values.
+    fn code_of_case(
+        &mut self,
+        context: Context,
+        code: &'a Code,
+        case: &[(TyId, Value)],
+    ) -> FunctionBuilder<'_, 'a> {
+        let bool = self.core.special.bool;
+        let mut builder = FunctionBuilder::new(self, context);
+        builder.enter(code);
+        for (&param, (ty, value)) in code.params.iter().zip(case) {
+            let local = builder.variable(param);
+            let value = builder.constant(*ty, value.clone());
+            builder.set(code.body.span, local, core::Rvalue::Use(value));
+        }
+        builder.code_body(code, Some(bool));
+        builder
+    }
+
     /// The part for code whose parameters have these values.
     fn case(
         &mut self,
@@ -66,15 +115,7 @@ impl<'a> Lowering<'a> {
             format!("{}: {values}", property.name)
         };
         let bool = self.core.special.bool;
-        let mut builder = FunctionBuilder::new(self, Context::World);
-        builder.enter(code);
-        for (&param, (ty, value)) in code.params.iter().zip(case) {
-            let local = builder.variable(param);
-            let value = builder.constant(*ty, value.clone());
-            builder.set(code.body.span, local, core::Rvalue::Use(value));
-        }
-        builder.code_body(code, Some(bool));
-        let func = builder.finish(&name, code.body.span, Some(bool));
+        let func = self.code_of_case(Context::World, code, case).finish(&name, code.body.span, Some(bool));
 
         let bindings = (!values.is_empty()).then(|| values.into());
         core::PropertyPart { func, span: code.body.span, bindings }
