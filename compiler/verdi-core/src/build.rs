@@ -41,6 +41,7 @@ impl Program {
             transformed: None,
             calls: None,
             restarted_timers: Default::default(),
+            restarts: Default::default(),
             change_logs: Vec::new(),
             wait_spans: Default::default(),
             start: None,

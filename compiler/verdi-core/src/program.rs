@@ -58,6 +58,9 @@ pub struct Program {
     pub timers: Vec<Timer>,
     /// The timers that some `start … after` sets anew. Without clocks, the code does not show this.
     pub restarted_timers: BTreeSet<u32>,
+    /// Without clocks: the place of each `start … after`, and its timer. The assignment at that place has
+    /// the duration in microseconds, which only reports read.
+    pub restarts: BTreeSet<(Span, u32)>,
     /// The list of all changes in each instance of the library's `Watched`; see
     /// [`crate::reduce::with_compacted_logs`].
     pub change_logs: Vec<(KindId, FieldId)>,

@@ -32,7 +32,7 @@ mod waiting;
 
 pub(crate) use build::is_ignored;
 pub use build::{Builder, trace_of};
-pub(crate) use calls::has_internals;
+pub(crate) use calls::{Part, has_internals, part_of_call};
 pub use choice::{choice_args, choice_from, rule_name};
 pub(crate) use choice::{choosing, describe, list};
 pub(crate) use describe::shorten;

@@ -10,6 +10,8 @@
 //!
 //! `always eventually p` is `true ~> p`. `eventually always p` is violated if `p` is false somewhere in a fair component.
 //!
+//! The goal of `p ~> q` is evaluated in every world, but its faults count only where it is owed (`goal_faults`).
+//!
 //! A run may also stop forever if no fair step is enabled. So each world has an implicit self-loop.
 //!
 //! The graph can grow, and a part of it may have a counterexample already. Two smaller graphs give only
@@ -22,6 +24,7 @@ mod build;
 mod endless;
 mod fair;
 mod fingerprint;
+mod goal_faults;
 mod graph;
 mod hangs;
 mod labeller;
@@ -208,9 +211,22 @@ fn decide(
         return outcome;
     }
     for property in (0..model.shape().properties.len() as u32).map(PropertyId::from_u32) {
-        let Some((answer, trigger)) = answer(model, evaluated, None, property, progress) else {
+        let Some((mut answer, trigger)) = answer(model, evaluated, None, property, progress) else {
             continue;
         };
+
+        let unknown = match goal_faults::shortest_run(model, evaluated, property, progress) {
+            ControlFlow::Continue(None) => None,
+            ControlFlow::Continue(Some(run)) => {
+                outcome.fault.get_or_insert(run);
+                Some(Unknown::Faults)
+            }
+            ControlFlow::Break(reason) => Some(Unknown::Stopped(*outcome.stopped.get_or_insert(reason))),
+        };
+        if let (Some(unknown), Answer::NotFound | Answer::Unknown(Unknown::Leaves)) = (unknown, &answer) {
+            answer = Answer::Unknown(unknown);
+        }
+
         if !trigger && answer == Answer::NotFound {
             outcome.vacuous.push(property);
         }
@@ -374,9 +390,10 @@ fn fair_run(
     if fair.is_empty() {
         return ControlFlow::Continue(None);
     }
-    let (world, mut labels) =
-        pending::nearest(graph, obligation, |world| fair.component_of(world).is_some(), progress)?;
+    let reached = pending::nearest(graph, obligation, |world| fair.component_of(world).is_some(), progress)?
+        .unwrap_or_else(|| unreachable!("a run reaches each suspect while the obligation is pending"));
+    let mut labels = reached.path(graph);
     let back = labels.len();
-    labels.extend(lasso::cycle(graph, &fair, world, progress)?);
+    labels.extend(lasso::cycle(graph, &fair, reached.world, progress)?);
     ControlFlow::Continue(Some((labels, back)))
 }

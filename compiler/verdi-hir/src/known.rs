@@ -88,6 +88,10 @@ pub mod services {
     pub const WATCHED: &str = "Watched";
     /// The store's log. [`verdi_core::reduce::with_compacted_logs`] depends on how the store uses it.
     pub const CHANGES: &str = "changes";
+    /// The store's map from a client and the name of an informer to the version that this has reached.
+    pub const INFORMERS: &str = "informers";
+    /// The store's calls that read from an informer. Its name is their first argument.
+    pub const INFORMER_READS: [&str; 2] = ["InformerList", "InformerGet"];
 
     /// The calls of `Broker` that deliver a message.
     pub const RECEIVES: [&str; 2] = ["Receive", "TryReceive"];

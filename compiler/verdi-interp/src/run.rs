@@ -116,6 +116,7 @@ impl<'a, F: Tracer> Run<'a, F> {
             }
             Instr::Assign(local, value) => {
                 let value = self.rvalue(*local, value, span)?;
+                self.tracer.assigned(&value);
                 self.release();
                 self.set(*local, value);
             }
@@ -123,6 +124,7 @@ impl<'a, F: Tracer> Run<'a, F> {
                 let value = self.env.take_field(*field);
                 self.set(*local, value);
             }
+
             Instr::Call(result, func, args) => self.enter(*result, *func, args),
             Instr::Return(value) => return Ok(self.leave(*value)),
             Instr::Jump { to, leaves } => {

@@ -10,6 +10,10 @@ pub trait Tracer {
     /// The condition of a running branch holds, or a running loop takes an element.
     fn entered(&mut self, func: FuncId, stmt: u32);
 
+    /// The running statement assigns a value that no operation or call has computed, such as that of a field.
+    #[inline]
+    fn assigned(&mut self, _value: &Value) {}
+
     /// A function is called by another. `env` is the environment at the call.
     fn called(&mut self, _func: FuncId, _args: &[Value], _env: &dyn Env) {}
 

@@ -62,6 +62,7 @@ fn counter(property: &str, check: &str) -> LivenessOutcome {
 #[test]
 fn nothing_is_proved_beyond_a_horizon() {
     assert!(passes(&counter(ENDS, "Counter(9) { under timed }")));
+    assert!(passes(&counter("Main.count == 0 ~> 6 / (Main.count - 3) == -6", "Counter(9) { under timed }")));
 
     for (property, check) in [
         (ENDS, "Counter(2) { under timed }"),
@@ -70,6 +71,7 @@ fn nothing_is_proved_beyond_a_horizon() {
         (ENDS, "Counter(9) { under timed; bound depth <= 2 }"),
         (ENDS, "Counter(9) { under timed; clocks(delay: 1s); bound deliver <= 2 }"),
         ("eventually 6 / (Main.count - 2) == 6", "Counter(9) { under timed }"),
+        ("Main.count == 0 ~> 6 / (Main.count - 2) == 6", "Counter(9) { under timed }"),
     ] {
         assert!(!passes(&counter(property, check)), "{property} in {check}");
     }

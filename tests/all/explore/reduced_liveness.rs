@@ -537,3 +537,27 @@ fn nodes_are_interchangeable_only_if_renamings_permute_the_cases() {
     assert_eq!(nodes("(c in Client): eventually Server.last == Some(c) || c.index == 0"), 0);
     assert_eq!(nodes("(c in Client): eventually Server.last == Some(c) || c == Client[0]"), 0);
 }
+
+#[test]
+fn a_goal_faults_on_the_reduced_graph_only_where_it_is_owed() {
+    for (forgets, holds) in [(false, true), (true, false)] {
+        let text = format!(
+            "system Jobs {{
+               message Ask | Run | Ran
+               node Queue {{
+                 state done: Map<Worker, bool> = map[]
+                 on message Ask from w: Worker {{ done[w] := false; send Run to w }}
+                 on message Ran from w: Worker {{ if {forgets} {{ done.remove(w) }} else {{ done[w] := true }} }}
+               }}
+               node Worker[3] {{
+                 on start {{ send Ask to Queue }}
+                 on message Run {{ send Ran to Queue }}
+               }}
+               liveness finishes(w in Worker): w in Queue.done ~> Queue.done[w]
+             }}
+             check \"jobs\" Jobs {{ under async }}"
+        );
+        let compared = compare_each(&text)[0];
+        assert_eq!((compared.holds, compared.is_swapped), (holds, holds), "{text}");
+    }
+}

@@ -5,20 +5,22 @@
 //!
 //! | module | job |
 //! | --- | --- |
-//! | `engine` | the interpreter with a limit on its work, which also notes where code writes and sends |
+//! | `engine` | the interpreter with a limit on its work, which notes where code reads, writes and sends |
 //! | `rerun` | takes the steps of the run again, without one or in another order |
 //! | `goals` | whether such a run has reached the goal of a liveness property |
 //! | `writes` | who wrote the values that the property has read |
 //! | `stale_reads` | operands that were read before a wait |
 //! | `faults` | the faults without which the run does not fail |
 //! | `races` | the pairs of steps that do not fail in the other order |
+//! | `delays` | the packet or timer that has to be late |
 //! | `timers` | timers that fire out of order, or cannot fire |
-//! | `services` | steps that a model of a service allows, although the real one may not |
+//! | `services` | steps of a service that a reader may not expect, or that the real one may not allow |
 //! | `words` | the names and the source lines of steps |
 //!
 //! The result is a list of `Reason`s in the `Trace`, from which all reports and the page take it.
 //! `trace/brief.rs` shortens a run for the terminal.
 
+mod delays;
 mod engine;
 mod faults;
 mod goals;
@@ -38,7 +40,7 @@ use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use verdi_core::{Program, PropertyId};
-use verdi_machine::{Explanation, Machine, Model, Source, World};
+use verdi_machine::{Effect, Explanation, Machine, Model, NodeEvent, Source, World};
 
 /// The work for all counterexamples of a check, in statements of the interpreter.
 const WORK_MAX: u64 = 4_000_000;
@@ -97,8 +99,10 @@ struct Case<'a> {
     trace: &'a Trace,
     /// The world after each step, by its number. A last step that faults has none.
     worlds: Vec<World>,
-    /// Where each step writes and sends.
+    /// Where each step reads, writes and sends.
     sites: Vec<Sites>,
+    /// The events of each step, with their effects.
+    events: Vec<Vec<NodeEvent>>,
     /// What the property has read of the last world.
     reads: Vec<Source>,
     /// The line of an invariant that is false.
@@ -119,9 +123,11 @@ impl<'a> Case<'a> {
         let ((started, first), at_start) = engine.with_sites(|| machine.initial_step());
         let mut worlds = vec![first.ok()?];
         let mut sites = vec![at_start.without_releases(&started)];
+        let mut events = vec![started];
         for choice in &trace.choices {
             let (step, of_step) = engine.with_sites(|| machine.step(&worlds[worlds.len() - 1], choice));
             sites.push(of_step.without_releases(&step.ran));
+            events.push(step.ran);
             match step.after {
                 Ok(after) => worlds.push(after),
                 Err(_) => break,
@@ -134,6 +140,7 @@ impl<'a> Case<'a> {
         }
         worlds.drain(..uncounted);
         sites.drain(..uncounted);
+        events.drain(..uncounted);
 
         let mut case = Self {
             session,
@@ -143,6 +150,7 @@ impl<'a> Case<'a> {
             trace,
             worlds,
             sites,
+            events,
             reads: Vec::new(),
             claim: None,
             has_undecided_rerun: Cell::new(false),
@@ -156,6 +164,11 @@ impl<'a> Case<'a> {
 
     fn program(&self) -> &'a Program {
         self.machine.program()
+    }
+
+    /// What the handlers of a node have done in a step, in order.
+    fn effects(&self, number: usize, node: u32) -> impl Iterator<Item = &Effect> {
+        self.events[number].iter().filter(move |event| event.node == node).flat_map(|event| &event.effects)
     }
 
     /// Why the property is false in the last world, if it is an invariant.
@@ -176,7 +189,10 @@ impl<'a> Case<'a> {
 
         let mut reasons = self.deciding_writes();
         let mut needs = self.needed_faults();
-        needs.extend(self.races());
+        needs.extend(self.older_informer());
+        let races = self.races();
+        let delay = self.needed_delay(&races);
+        needs.extend(races.into_iter().chain(delay));
         if self.engine.is_spent() || needs.is_empty() && self.trace.len() > races::STEPS_MAX {
             needs.push(not_all_tried());
         } else if needs.is_empty() && self.trace.len() > 1 {

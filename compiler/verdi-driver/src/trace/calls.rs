@@ -5,14 +5,14 @@ use verdi_machine::{Choice, Effect, Event, Machine, NodeEvent, World};
 
 /// A message of a call, with its ticket.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Part<'v> {
+pub(crate) enum Part<'v> {
     /// A request. It has no ticket if nobody waits for its answer.
     Request(Option<&'v Value>),
     Answer(&'v Value),
 }
 
 /// What a message is to a call; `None` if it is a declared message.
-pub(super) fn part_of_call<'v>(program: &Program, body: &'v Value) -> Option<Part<'v>> {
+pub(crate) fn part_of_call<'v>(program: &Program, body: &'v Value) -> Option<Part<'v>> {
     let ctor = program.types.as_data(program.special.message)?.1.ctors.get(body.tag() as usize)?;
     match ctor.role {
         CtorRole::Answer(_) => Some(Part::Answer(body.fields().last()?)),

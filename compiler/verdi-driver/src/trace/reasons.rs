@@ -17,7 +17,7 @@ pub struct Reason {
     pub steps: Vec<usize>,
     /// The user's code for those steps.
     pub lines: Vec<SourceLine>,
-    /// For a race: the run in the other order, which does not fail.
+    /// For a race or a delay: the run in the other order, which does not fail.
     pub other_order: Option<Box<Trace>>,
 }
 
@@ -32,6 +32,8 @@ pub enum ReasonKind {
     Fault,
     /// Two steps whose order matters.
     Race,
+    /// A packet or a timer that has to be late.
+    Delay,
     /// What the experiments have not found, or have not tried.
     Remark,
 }
@@ -57,6 +59,7 @@ impl ReasonKind {
             Self::StaleRead => "stale_read",
             Self::Fault => "fault",
             Self::Race => "race",
+            Self::Delay => "delay",
             Self::Remark => "remark",
         }
     }
@@ -88,7 +91,7 @@ impl Trace {
             ReasonKind::Write | ReasonKind::StaleRead => Some("the values that decide it"),
             ReasonKind::Fault if self.back.is_some() => Some("this run has these faults"),
             ReasonKind::Race if self.back.is_some() => Some("in the other order, this run reaches its goal"),
-            ReasonKind::Fault | ReasonKind::Race => Some("this run needs"),
+            ReasonKind::Fault | ReasonKind::Race | ReasonKind::Delay => Some("this run needs"),
             ReasonKind::Remark => None,
         }
     }

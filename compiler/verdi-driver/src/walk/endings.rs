@@ -48,7 +48,9 @@ impl Walkable {
 
     fn fault_ending(&self, run: &Followed) -> Option<Json> {
         let fault = match (run.worlds.as_slice(), run.choices.last()) {
-            ([.., Some(last)], _) if self.machine.has_started(last) => fault_in(&self.machine, last)?,
+            ([earlier @ .., Some(last)], _) if self.machine.has_started(last) => {
+                fault_in(&self.machine, &Vec::from_iter(earlier.iter().flatten().cloned()), last)?
+            }
             ([.., Some(before), None], Some(choice)) => {
                 (self.machine.step(before, choice).after.err()?, FaultSite::Step)
             }

@@ -64,11 +64,15 @@ pub fn prove_with_piles(
 
     let worlds_max = Some(exact_worlds.min(options.worlds_max.unwrap_or(u64::MAX)));
     let (mut exact, ..) = build(model, question, &Options { worlds_max, ..options.clone() }, None, progress);
-    if exact.stopped != Some(StopReason::Worlds) || exact.fault.is_some() {
+    if exact.stopped != Some(StopReason::Worlds) {
         return None;
     }
 
     let mut outcome = decide(model, LivenessQuestion { doubts: &[], ..question }, &mut exact, progress);
+    if outcome.fault.is_some() {
+        return None;
+    }
+
     add_passes(model, program, &exact, options, &mut outcome, progress);
     outcome.answers.retain(|_, answer| *answer == Answer::NotFound);
     outcome.doubted = doubted(model, question.doubts, &mut exact, &outcome.answers, progress);

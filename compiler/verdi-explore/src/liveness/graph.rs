@@ -242,7 +242,7 @@ pub(super) struct EvaluatedGraph {
     pub(super) everywhere: OnceCell<Vec<Option<bool>>>,
     /// The property of each predicate.
     pub(super) properties: Vec<PropertyId>,
-    /// The properties that faulted somewhere.
+    /// The properties that faulted somewhere, apart from their [goals](super::goal_faults).
     pub(super) faulted: Vec<PropertyId>,
     /// The first fault, and the world where it happened.
     pub(super) fault: Option<(PropertyId, u32, Fault)>,

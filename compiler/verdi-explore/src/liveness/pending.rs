@@ -18,11 +18,16 @@ impl Obligation<'_> {
     /// goal that faults as true.
     #[inline]
     pub(super) fn is_triggered(&self, world: u32) -> bool {
-        let triggered = match self.trigger {
+        self.arises(world) & self.is_pending(world)
+    }
+
+    /// Whether the obligation arises in a world, whatever its goal is there.
+    #[inline]
+    pub(super) fn arises(&self, world: u32) -> bool {
+        match self.trigger {
             None => world == 0,
             Some(trigger) => trigger.get(world as usize) == Some(&Some(true)),
-        };
-        triggered & self.is_pending(world)
+        }
     }
 
     #[inline]
@@ -37,6 +42,21 @@ pub(super) fn is_vacuous(obligations: &[Obligation<'_>]) -> bool {
     !obligations.is_empty() && obligations.iter().all(never_arises)
 }
 
+/// The nearest world in which a goal faults while a run waits for it.
+pub(super) fn nearest_fault(
+    graph: &Graph,
+    obligation: Obligation<'_>,
+    progress: &mut Progress<'_>,
+) -> ControlFlow<StopReason, Option<Reached>> {
+    if !obligation.goal.contains(&None) {
+        return ControlFlow::Continue(None);
+    }
+
+    let goal = Vec::from_iter(obligation.goal.iter().map(|value| value.or(Some(false))));
+    let faults = |world: u32| obligation.goal[world as usize].is_none();
+    nearest(graph, Obligation { goal: &goal, ..obligation }, faults, progress)
+}
+
 /// How a world was first reached while the obligation was pending.
 #[derive(Clone, Copy)]
 enum Parent {
@@ -45,14 +65,14 @@ enum Parent {
     Waiting(u32, u32),
 }
 
-/// The nearest of some suspects that is reached from one in which the obligation arises, through worlds in which it is pending. Returns it, and
-/// the labels of the path to it.
+/// The nearest wanted world that is reached from one in which the obligation arises, through worlds in which
+/// it is pending.
 pub(super) fn nearest(
     graph: &Graph,
     obligation: Obligation<'_>,
     is_wanted: impl Fn(u32) -> bool,
     progress: &mut Progress<'_>,
-) -> ControlFlow<StopReason, (u32, Vec<u32>)> {
+) -> ControlFlow<StopReason, Option<Reached>> {
     let (depths, mut parents) = (graph.depths(), vec![None; graph.len()]);
     // Both lists are ordered by depth, so the world that is taken first is the nearest.
     let mut triggered = (0..graph.len() as u32).filter(|world| obligation.is_triggered(*world)).peekable();
@@ -67,31 +87,40 @@ pub(super) fn nearest(
                 parents[world as usize] = Some(Parent::Triggered);
                 (world, depths[world as usize])
             }
-            None => reached.pop_front().unwrap_or_else(|| {
-                unreachable!("a run reaches each suspect while the obligation is pending")
-            }),
+            None => match reached.pop_front() {
+                Some(next) => next,
+                None => return ControlFlow::Continue(None),
+            },
         };
         if is_wanted(world) {
-            return ControlFlow::Continue((world, path_to(graph, &parents, world)));
+            return ControlFlow::Continue(Some(Reached { world, parents }));
         }
         for &Edge { label, to } in graph.edges(world) {
             if obligation.is_pending(to) && parents.get(to as usize).is_some_and(Option::is_none) {
                 parents[to as usize] = Some(Parent::Waiting(world, label));
-                reached.push_back((to, depth + 1));
+                reached.push_back((to, depth.saturating_add(1)));
             }
         }
     }
 }
 
-/// The labels of a shortest path to a pending world, on which the obligation arises.
-fn path_to(graph: &Graph, parents: &[Option<Parent>], world: u32) -> Vec<u32> {
-    let (mut labels, mut at) = (Vec::new(), world);
-    while let Some(Parent::Waiting(from, label)) = parents[at as usize] {
-        labels.push(label);
-        at = from;
+/// A world in which an obligation is pending.
+pub(super) struct Reached {
+    pub(super) world: u32,
+    parents: Vec<Option<Parent>>,
+}
+
+impl Reached {
+    /// The labels of a shortest path to it, on which the obligation arises.
+    pub(super) fn path(&self, graph: &Graph) -> Vec<u32> {
+        let (mut labels, mut at) = (Vec::new(), self.world);
+        while let Some(Parent::Waiting(from, label)) = self.parents[at as usize] {
+            labels.push(label);
+            at = from;
+        }
+        labels.reverse();
+        let mut path = graph.path_to(at);
+        path.append(&mut labels);
+        path
     }
-    labels.reverse();
-    let mut path = graph.path_to(at);
-    path.append(&mut labels);
-    path
 }

@@ -27,7 +27,7 @@ pub(super) mod reductions;
 use super::build::build;
 use super::fair::FairComponents;
 use super::graph::{EvaluatedGraph, Graph};
-use super::pending::{Obligation, is_vacuous};
+use super::pending::{Obligation, is_vacuous, nearest_fault};
 use super::suspects::{OBLIGATIONS_MAX, Suspects};
 use super::{Doubt, Doubted, LivenessOutcome, LivenessQuestion, settled};
 use crate::progress::{Go, Progress};
@@ -80,11 +80,13 @@ fn prove<'a>(
 
     let mut proved = Vec::new();
     for (property, kind) in (0..).map(PropertyId::from_u32).zip(model.shape().properties.iter().copied()) {
-        if kind.is_live()
-            && let Found::Nothing { leaves: false } =
-                search.find(&evaluated, property, kind, progress).continue_value()?
-        {
-            proved.push((property, kind));
+        if !kind.is_live() {
+            continue;
+        }
+        match search.find(&evaluated, property, kind, progress).continue_value()? {
+            Found::Nothing { leaves: false } => proved.push((property, kind)),
+            Found::Nothing { leaves: true } | Found::Loop { .. } => {}
+            Found::Fault => return None,
         }
     }
     let real = real_worlds(&evaluated.graph);
@@ -143,6 +145,8 @@ enum Found {
     Loop { world: u32, repeated: Vec<u32> },
     /// `leaves`: whether a step that is not explored is enabled while the property is pending.
     Nothing { leaves: bool },
+    /// A goal faults while it is owed.
+    Fault,
 }
 
 struct LoopSearch<'a> {
@@ -172,7 +176,7 @@ impl LoopSearch<'_> {
                     evaluated.graph.labels.doubt(assumed, doubt).then_some(())?;
                     match self.find(evaluated, property, kind, progress).continue_value()? {
                         Found::Loop { world, repeated } => Some((world, repeated)),
-                        Found::Nothing { .. } => None,
+                        Found::Nothing { .. } | Found::Fault => None,
                     }
                 };
                 let Some(found) = find_loop(&owed) else { continue };
@@ -215,7 +219,7 @@ impl LoopSearch<'_> {
                 Found::Loop { world, repeated } => {
                     Found::Loop { world: world / obligations.len() as u32, repeated }
                 }
-                nothing @ Found::Nothing { .. } => nothing,
+                other @ (Found::Nothing { .. } | Found::Fault) => other,
             },
         )
     }
@@ -227,6 +231,12 @@ impl LoopSearch<'_> {
         obligations: &[Obligation<'_>],
         progress: &mut Progress<'_>,
     ) -> ControlFlow<StopReason, Found> {
+        for obligation in obligations {
+            if nearest_fault(graph, *obligation, progress)?.is_some() {
+                return ControlFlow::Continue(Found::Fault);
+            }
+        }
+
         let mut leaves = false;
         for obligations in obligations.chunks(OBLIGATIONS_MAX) {
             let suspects = Suspects::of(graph, obligations, progress)?;

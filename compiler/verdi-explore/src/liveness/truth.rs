@@ -3,7 +3,7 @@
 use super::graph::EvaluatedGraph;
 use crate::bfs::{Delta, NONE};
 use crate::cache::{PredicateCache, WorldView};
-use verdi_core::PropertyId;
+use verdi_core::{PropertyId, PropertyKind, UNDECIDED};
 use verdi_machine::{IndexedModel, Predicate, Shape};
 
 /// How a world differs from one that is evaluated already.
@@ -60,6 +60,13 @@ impl Evaluator {
         self.predicates.iter().map(|(_, property)| *property).collect()
     }
 
+    /// Whether the predicate at a position is the right side of a `~>`; see [`super::goal_faults`].
+    fn is_goal(&self, shape: &Shape, at: usize) -> bool {
+        let (_, property) = self.predicates[at];
+        let first = self.predicates.partition_point(|(_, other)| *other < property);
+        shape.properties[property.as_u32() as usize] == PropertyKind::LeadsTo && (at - first) % 2 == 1
+    }
+
     /// Adds the values in the next world of a graph.
     #[inline]
     pub(super) fn add_world(
@@ -77,8 +84,9 @@ impl Evaluator {
             let (predicate, property) = self.predicates[at];
             evaluated.truth[at][world] = match cache.evaluate(predicate, model, view) {
                 Ok(holds) => Some(holds),
+                Err(fault) if self.is_goal(model.shape(), at) && fault.detail != UNDECIDED => None,
                 Err(fault) => {
-                    evaluated.has_forgotten |= fault.detail == verdi_core::UNDECIDED;
+                    evaluated.has_forgotten |= fault.detail == UNDECIDED;
                     if !evaluated.faulted.contains(&property) {
                         evaluated.faulted.push(property);
                     }

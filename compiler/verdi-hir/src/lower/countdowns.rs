@@ -108,8 +108,11 @@ impl Lowering<'_> {
 
 impl<'a> FunctionBuilder<'_, 'a> {
     pub(super) fn countdown(&mut self, span: Span, timer: u32, change: &'a Countdown) {
-        if matches!(change, Countdown::Set(_)) {
+        if let Countdown::Set(duration) = change {
             self.lowering.core.restarted_timers.insert(timer);
+            if !self.lowering.has_clocks() {
+                return self.restart_without_clocks(span, timer, duration);
+            }
         }
 
         let mut operands = change.operands();
@@ -160,6 +163,20 @@ impl<'a> FunctionBuilder<'_, 'a> {
         };
         let changed = self.assign(span, ty, changed);
         self.emit(span, StmtKind::Node(NodeAction::StoreField(field, changed)));
+    }
+
+    /// Computes the duration of a `start … after`; see [`core::Program::restarts`].
+    fn restart_without_clocks(&mut self, span: Span, timer: u32, duration: &'a Expr) {
+        let us = match duration.kind {
+            ExprKind::Duration(us) => Rvalue::Use(self.int(us)),
+            _ => {
+                let ty = self.ty(&hir::Ty::Duration);
+                let value = self.expr(duration);
+                Rvalue::Get(self.fit(value, ty), 0, 0)
+            }
+        };
+        self.assign(span, self.lowering.core.special.int, us);
+        self.lowering.core.restarts.insert((span, timer));
     }
 
     /// At a reboot: lets `late` count from now for what has become due while the node was down.

@@ -202,13 +202,13 @@ export interface PossibleStep {
 
 /** One statement about a counterexample. */
 export interface Reason {
-  kind: 'write' | 'stale_read' | 'fault' | 'race' | 'remark';
+  kind: 'write' | 'stale_read' | 'fault' | 'race' | 'delay' | 'remark';
   heading: string | null;
   text: string;
   /** The numbers of the steps that it is about. */
   steps: number[];
   lines: { file: string; line: number; source: string }[];
-  /** For a race: the path of the run in the other order. */
+  /** For a race or a delay: the path of the run in the other order. */
   other_order?: number[];
 }
 

@@ -154,7 +154,8 @@ impl<'a> Judge<'a> {
         let shorter = Choice::ticks(program, ticks);
         let fault = match kind {
             PropertyKind::NoFault => {
-                fault_in(self.machine, &self.machine.step(&self.worlds[at], &shorter).after.ok()?)
+                let inside = self.machine.step(&self.worlds[at], &shorter).after.ok()?;
+                fault_in(self.machine, &self.worlds[..=at], &inside)
             }
             _ => None,
         };
@@ -183,7 +184,7 @@ impl<'a> Judge<'a> {
 
     fn fault_at(&self, at: usize) -> Option<(Fault, FaultSite)> {
         let mut settled = self.machine.program().properties.iter().filter(|(_, it)| it.kind.is_settled());
-        fault_in(self.machine, &self.worlds[at]).or_else(|| {
+        fault_in(self.machine, &self.worlds[..at], &self.worlds[at]).or_else(|| {
             settled.find_map(|(id, _)| Some((self.settled_value(id, at)?.err()?, FaultSite::Property(id))))
         })
     }
@@ -247,17 +248,17 @@ impl<'a> Judge<'a> {
     }
 }
 
-/// The first fault in a world. The order is that of a search: properties, the constraint, rules.
-pub(crate) fn fault_in(machine: &Machine, world: &World) -> Option<(Fault, FaultSite)> {
+/// The first fault in a world that follows the `earlier` ones of a run. The order is that of a search:
+/// properties, the constraint, rules.
+pub(crate) fn fault_in(machine: &Machine, earlier: &[World], world: &World) -> Option<(Fault, FaultSite)> {
     let properties = machine.program().properties.iter().find_map(|(id, property)| {
         let fault = match property.kind {
             PropertyKind::Invariant | PropertyKind::Reach => machine.holds(id, world).err(),
             // Whether their errors count depends on what follows the world.
             PropertyKind::SettledInvariant | PropertyKind::SettledReach => None,
-            PropertyKind::NoFault
-            | PropertyKind::NoDeadlock
-            | PropertyKind::LeadsTo
-            | PropertyKind::Eventually(_) => {
+            PropertyKind::LeadsTo => (0..property.parts.len() / 2)
+                .find_map(|case| fault_of_case(machine, (id, case), earlier, world)),
+            PropertyKind::NoFault | PropertyKind::NoDeadlock | PropertyKind::Eventually(_) => {
                 (0..property.parts.len()).find_map(|part| machine.part_holds(id, part, world).err())
             }
         };
@@ -271,4 +272,23 @@ pub(crate) fn fault_in(machine: &Machine, world: &World) -> Option<(Fault, Fault
             faults.next().map(|(rule, fault)| (fault, FaultSite::Rule(rule)))
         }
     })
+}
+
+/// The fault of one case of `p ~> q`. That of `q` counts only if `p` has been true, and `q` false since then.
+fn fault_of_case(
+    machine: &Machine,
+    (property, case): (PropertyId, usize),
+    earlier: &[World],
+    world: &World,
+) -> Option<Fault> {
+    let trigger = |world: &World| machine.part_holds(property, 2 * case, world);
+    let goal = |world: &World| machine.part_holds(property, 2 * case + 1, world);
+    let is_triggered = match trigger(world) {
+        Ok(holds) => holds,
+        Err(fault) => return Some(fault),
+    };
+
+    let fault = goal(world).err()?;
+    let mut unmet = earlier.iter().rev().take_while(|it| machine.has_started(it) && goal(it) == Ok(false));
+    (is_triggered || unmet.any(|it| trigger(it) == Ok(true))).then_some(fault)
 }

@@ -1,10 +1,11 @@
-//! The interpreter with a limit on its work. It can also note where code writes and sends.
+//! The interpreter with a limit on its work. It can also note where code reads, writes and sends.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use verdi_core::{
-    Context, FaultKind, FieldId, FuncId, KindId, NodeAction, Op, Operand, Program, Span, StmtKind, Value,
+    Ambient, Context, FaultKind, FieldId, FuncId, KindId, NodeAction, Op, Operand, Program, Rvalue, Span,
+    StmtKind, Value,
 };
 use verdi_interp::{Interp, Tracer};
 use verdi_machine::{Effect, Engine, Env, Fault, NodeEvent};
@@ -19,6 +20,10 @@ pub(super) struct Sites {
     pub(super) writes: BTreeMap<(KindId, FieldId), BTreeSet<Span>>,
     /// Each `send` and call, in order.
     pub(super) sends: Vec<Span>,
+    /// The last value that each node has read from a field at each place.
+    pub(super) reads: BTreeMap<(u32, Span), (FieldId, Value)>,
+    /// Without clocks: the node, the timer and the microseconds of each `start … after`, in order.
+    pub(super) restarts: Vec<(u32, u32, i64)>,
 }
 
 impl Sites {
@@ -69,21 +74,29 @@ impl MeteredEngine {
         self.sites.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn note_sites(&self, statements: &[(FuncId, u32)]) {
+    fn note_sites(&self, node: u32, statements: Vec<Ran>) {
         let mut sites = self.sites();
         let Some(sites) = sites.as_mut() else { return };
 
+        let program = self.program();
         let mut bodies = BTreeMap::new();
-        for &(func, position) in statements {
-            let function = &self.program().functions[func];
+        for Ran { func, position, assigned } in statements {
+            let function = &program.functions[func];
             let Context::Node(kind) = function.context else { continue };
             let body = bodies.entry(func).or_insert_with(|| Vec::from_iter(function.body.walk()));
             let stmt = body[position as usize];
-            match stmt.kind {
-                StmtKind::Node(NodeAction::StoreField(field, _)) => {
-                    _ = sites.writes.entry((kind, field)).or_default().insert(stmt.span)
+            match (&stmt.kind, assigned) {
+                (StmtKind::Node(NodeAction::StoreField(field, _)), _) => {
+                    _ = sites.writes.entry((kind, *field)).or_default().insert(stmt.span)
                 }
-                StmtKind::Node(NodeAction::Send { .. }) => sites.sends.push(stmt.span),
+                (StmtKind::Node(NodeAction::Send { .. }), _) => sites.sends.push(stmt.span),
+                (StmtKind::Assign(_, Rvalue::Read(Ambient::Field(field))), Some(value)) => {
+                    _ = sites.reads.insert((node, stmt.span), (*field, value))
+                }
+                (StmtKind::Assign(..), Some(Value::Int(us))) => {
+                    let restarts = program.restarts.range((stmt.span, 0)..=(stmt.span, u32::MAX));
+                    sites.restarts.extend(restarts.map(|(_, timer)| (node, *timer, us)));
+                }
                 _ => {}
             }
         }
@@ -104,8 +117,9 @@ impl Engine for MeteredEngine {
         let mut meter = Meter { count: 0, work_left, statements: self.sites().is_some().then(Vec::new) };
         let result = self.interp.call_traced(func, args, env, &mut meter);
         self.charge(CALL_WORK + meter.count);
-        if let Some(statements) = meter.statements {
-            self.note_sites(&statements);
+        let is_at_node = matches!(self.program().functions[func].context, Context::Node(_));
+        if let Some(statements) = meter.statements.filter(|_| is_at_node) {
+            self.note_sites(env.self_node(), statements);
         }
         result
     }
@@ -136,14 +150,28 @@ struct Meter {
     /// The call faults at its first operation after so much work.
     work_left: u64,
     /// The statements that have run, if they are wanted.
-    statements: Option<Vec<(FuncId, u32)>>,
+    statements: Option<Vec<Ran>>,
+}
+
+/// A statement that has run.
+struct Ran {
+    func: FuncId,
+    position: u32,
+    /// See [`Tracer::assigned`].
+    assigned: Option<Value>,
 }
 
 impl Tracer for Meter {
     fn ran(&mut self, func: FuncId, stmt: u32) {
         self.count += 1;
         if let Some(statements) = &mut self.statements {
-            statements.push((func, stmt));
+            statements.push(Ran { func, position: stmt, assigned: None });
+        }
+    }
+
+    fn assigned(&mut self, value: &Value) {
+        if let Some(ran) = self.statements.as_mut().and_then(|statements| statements.last_mut()) {
+            ran.assigned.get_or_insert_with(|| value.clone());
         }
     }
 

@@ -3,9 +3,9 @@
 use super::Case;
 use super::rerun::Change;
 use super::words::sent_packets;
-use crate::trace::{Act, Event, Fate, Packet, Reason, ReasonKind, SourceLine, Step};
-use verdi_core::{ColdSort, FieldRole, Timer, TimerRole};
-use verdi_machine::StepClass;
+use crate::trace::{Act, Event, Fate, Packet, Part, Reason, ReasonKind, SourceLine, Step, part_of_call};
+use verdi_core::{ColdSort, FieldRole, Timer, TimerRole, Value};
+use verdi_machine::{Effect, StepClass, World};
 
 /// The most faults that are listed. The latest ones are kept.
 const FAULTS_MAX: usize = 6;
@@ -157,12 +157,7 @@ impl Case<'_> {
     fn timeout_of_wait(&self, step: &Step) -> Reason {
         let number = step.number;
         let line = self.line_of(step);
-        let is_request = |packet: &&Packet| {
-            self.sending_line(packet).map(|it| it.number) == line.as_ref().map(|it| it.number)
-        };
-        let sent = self.start_of_wait(step).into_iter().flat_map(sent_packets);
-        let requests =
-            Vec::from_iter(sent.filter(|packet| Some(packet.src) == step.event.node()).filter(is_request));
+        let requests = self.requests_of_wait(step).unwrap_or_default();
 
         let mut text = match requests.as_slice() {
             [] => {
@@ -184,6 +179,30 @@ impl Case<'_> {
             steps.push(arrival.number);
         }
         Reason::new(ReasonKind::Fault, text, steps, Vec::from_iter(line))
+    }
+
+    /// The requests with the ticket of the wait that a step ends. An earlier wait may have had it too.
+    fn requests_of_wait(&self, step: &Step) -> Option<Vec<&Packet>> {
+        let program = self.program();
+        let node = step.event.node()? as u32;
+        let ticket = self.trace.choice(step.number).ticket(program)?;
+        let waits = program.kind_of(node).own_field(FieldRole::Waits)?;
+        let is_waiting =
+            |world: &World| world.node(node).field(waits).as_map().iter().any(|(key, _)| key == ticket);
+
+        let since =
+            self.trace.steps[..step.number].iter().rev().take_while(|it| is_waiting(&self.worlds[it.number]));
+        let is_request = |(packet, body): &(&Packet, &Value)| {
+            packet.src == node as usize && part_of_call(program, body) == Some(Part::Request(Some(ticket)))
+        };
+        let requests_in = |earlier: &Step| {
+            let effects = self.events[earlier.number].iter().flat_map(|event| &event.effects);
+            let bodies =
+                effects.filter_map(|it| if let Effect::Send { body, .. } = it { Some(body) } else { None });
+            let sent = sent_packets(&self.trace.steps[earlier.number]).zip(bodies);
+            Vec::from_iter(sent.filter(is_request).map(|(packet, _)| packet))
+        };
+        since.map(requests_in).find(|requests| !requests.is_empty())
     }
 }
 

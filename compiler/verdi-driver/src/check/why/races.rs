@@ -1,6 +1,7 @@
 //! The pairs of steps at one node that do not fail in the other order.
 //!
 //! Many such pairs are true but beside the point. Those that change what the property has read come first.
+//! To hold a step back also moves it past the steps in between, so a race names the first that suffices.
 
 use super::Case;
 use super::rerun::Change;
@@ -50,7 +51,7 @@ impl Case<'_> {
 
         let mut races: Vec<Reason> = Vec::new();
         let mut nodes = BTreeSet::new();
-        for Pair { first, second, relevance } in pairs {
+        for &Pair { first, second, relevance } in &pairs {
             let is_filler = relevance == Relevance::None && !races.is_empty();
             if races.len() == RACES_MAX || is_filler || self.engine.is_spent() {
                 break;
@@ -59,12 +60,19 @@ impl Case<'_> {
             if nodes.contains(&first.event.node()) {
                 continue;
             }
-            if let Ok(choices) = self.rerun(Change::Delay { step: first.number, until: second.number }) {
-                races.push(self.race(first, second, &choices));
+            if let Some(race) = self.race(first, second) {
+                races.push(self.narrower_race(first, second, &pairs).unwrap_or(race));
                 nodes.insert(first.event.node());
             }
         }
         races
+    }
+
+    /// The race of a step with the earliest one before `second`.
+    fn narrower_race(&self, first: &Step, second: &Step, pairs: &[Pair<'_>]) -> Option<Reason> {
+        let of_first = pairs.iter().filter(|pair| pair.first.number == first.number);
+        let between = BTreeSet::from_iter(of_first.map(|pair| pair.second.number));
+        between.range(..second.number).find_map(|number| self.race(first, &self.trace.steps[*number]))
     }
 
     /// A fault has its own reason, so it is part of no pair.
@@ -136,7 +144,10 @@ impl Case<'_> {
         step.changes.iter().map(of_change).max().unwrap_or(Relevance::None)
     }
 
-    fn race(&self, first: &Step, second: &Step, other_order: &[Choice]) -> Reason {
+    /// `None` if the other order does not save the run.
+    fn race(&self, first: &Step, second: &Step) -> Option<Reason> {
+        let other_order = self.rerun(Change::Delay { step: first.number, until: second.number }).ok()?;
+
         let node = self.trace.node(first.event.node().unwrap_or_default());
         let text = format!(
             "a race at {node}: {} ({}) comes before {} ({})",
@@ -149,9 +160,14 @@ impl Case<'_> {
         let mut lines = Vec::from_iter([first, second].into_iter().filter_map(|step| self.line_of(step)));
         lines.dedup_by(|one, other| (&one.file, one.number) == (&other.file, other.number));
 
+        let reason = Reason::new(ReasonKind::Race, text, vec![first.number, second.number], lines);
+        Some(self.with_other_order(reason, &other_order))
+    }
+
+    /// A reason about the order of some steps, with the run that has them in the other one.
+    pub(super) fn with_other_order(&self, reason: Reason, choices: &[Choice]) -> Reason {
         // The work may be spent before this run is recorded.
         let machine = Machine::new(Interp::new(self.program().clone()));
-        let other_order = Some(Box::new(trace_of(&machine, other_order, Layer::All)));
-        Reason { kind: ReasonKind::Race, text, steps: vec![first.number, second.number], lines, other_order }
+        Reason { other_order: Some(Box::new(trace_of(&machine, choices, Layer::All))), ..reason }
     }
 }

@@ -24,6 +24,10 @@ pub(super) enum Change<'c> {
     Omit(usize),
     /// One step happens only after a later one.
     Delay { step: usize, until: usize },
+    /// One step happens before an earlier one.
+    Hurry { step: usize, before: usize },
+    /// Another step happens in the place of one.
+    Replace { step: usize, choice: &'c Choice },
     /// One more step happens before another.
     Insert { choice: &'c Choice, before: usize },
 }
@@ -49,6 +53,8 @@ struct Pending {
 struct Rerun<'a> {
     case: &'a Case<'a>,
     world: World,
+    /// The worlds before it.
+    earlier: Vec<World>,
     choices: Vec<Choice>,
     pending: Vec<Pending>,
     goals: Goals,
@@ -61,11 +67,14 @@ impl Case<'_> {
             return Err(Failure::Unknown);
         }
 
-        let (Change::Omit(first) | Change::Delay { step: first, .. } | Change::Insert { before: first, .. }) =
-            change;
+        let first = match change {
+            Change::Omit(step) | Change::Delay { step, .. } | Change::Replace { step, .. } => step,
+            Change::Hurry { before, .. } | Change::Insert { before, .. } => before,
+        };
         let mut rerun = Rerun {
             case: self,
             world: self.worlds[first - 1].clone(),
+            earlier: self.worlds[..first - 1].to_vec(),
             choices: self.trace.choices[..self.trace.position_of_choice(first)].to_vec(),
             pending: (first..=self.trace.len()).map(|number| self.pending(number)).collect(),
             goals: Goals::after(self, &self.worlds[..first]),
@@ -100,6 +109,16 @@ impl Rerun<'_> {
                 Ok(())
             }
             Change::Delay { until, .. } => self.skip_to(until),
+            Change::Hurry { step, before } => {
+                let at = step - before;
+                let (_, choice) = self.next_among(at..at + 1).ok_or(Failure::Impossible)?;
+                self.pending.remove(at);
+                self.take(choice)
+            }
+            Change::Replace { choice, .. } => {
+                self.pending.remove(0);
+                self.take(choice.clone())
+            }
             Change::Insert { choice, .. } => self.take(choice.clone()),
         }
     }
@@ -213,9 +232,11 @@ impl Rerun<'_> {
         if machine.expandable(&self.world) != Ok(true) || self.case.engine.is_spent() {
             return Err(Failure::Unknown);
         }
+
+        self.earlier.push(self.world.clone());
         let is_violated = |machine: &verdi_machine::Machine, world: &World| match kind {
             PropertyKind::Invariant => machine.holds(self.case.property, world) != Ok(true),
-            PropertyKind::NoFault => fault_in(machine, world).is_some(),
+            PropertyKind::NoFault => fault_in(machine, &self.earlier, world).is_some(),
             _ => false,
         };
         if choice.is_leap(machine.program())

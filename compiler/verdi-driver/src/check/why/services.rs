@@ -1,9 +1,11 @@
-//! Steps that a model of a service allows, although the real one may not.
+//! Steps of a service that a reader may not expect, or that the real one may not allow.
 
 use super::Case;
+use super::rerun::Change;
 use crate::trace::{Event, Reason, ReasonKind, Step};
 use verdi_core::Value;
-use verdi_hir::known::services::RECEIVES;
+use verdi_hir::known::services::{INFORMER_READS, INFORMERS, RECEIVES};
+use verdi_machine::{Choice, Fired, Model, World};
 
 impl Case<'_> {
     /// A `Receive` that takes a message after its wait has timed out.
@@ -27,6 +29,43 @@ impl Case<'_> {
              ends at the server, use `{try_receive}`"
         );
         Some(Reason::new(ReasonKind::Remark, text, vec![number], Vec::new()))
+    }
+
+    /// The last read in which an informer goes back to an older version, if the run needs that.
+    pub(super) fn older_informer(&self) -> Option<Reason> {
+        self.trace.steps.iter().rev().find_map(|step| self.informer_goes_back(step))
+    }
+
+    fn informer_goes_back(&self, step: &Step) -> Option<Reason> {
+        let program = self.program();
+        let number = step.number;
+        let request = step.request().filter(|it| self.trace.is_service[it.dst])?;
+        let choice = self.trace.choice(number);
+        let packet = choice.packets(program).find(|it| INFORMER_READS.contains(&self.call_name(it)))?;
+
+        let store = request.dst as u32;
+        let (field, _) = program.kind_of(store).fields.iter().find(|(_, it)| it.name == INFORMERS)?;
+        let name = &packet.fields()[2].fields()[0];
+        let key = Value::tuple(vec![packet.fields()[0].clone(), name.clone()]);
+        let version = |world: &World| {
+            let entry = world.node(store).field(field).as_map().iter().find(|(known, _)| *known == key);
+            entry.map_or(0, |(_, version)| version.as_int())
+        };
+        let now = version(self.worlds.get(number)?);
+        let before = self.worlds[..number].iter().map(version).rfind(|it| *it > 0).filter(|it| *it > now)?;
+
+        let world = &self.worlds[number - 1];
+        let drawn = Choice { rule: choice.rule, args: choice.drawn(program).to_vec() };
+        let stays = |other: &Choice| matches!(self.machine.fire(world, other), Fired::World(it) if version(&it) == before);
+        let choice = &self.machine.enabled_like(world, &drawn).into_iter().find(stays)?;
+        self.rerun(Change::Replace { step: number, choice }).ok()?;
+
+        let text = format!(
+            "an informer that goes back: \"{}\" of {} has seen version {before}, but reads version {now} in step {number}",
+            name.as_str(),
+            self.trace.node(request.src),
+        );
+        Some(Reason::new(ReasonKind::Fault, text, vec![number], Vec::from_iter(self.line_of(step))))
     }
 
     fn call_name(&self, packet: &Value) -> &str {

@@ -3,10 +3,9 @@
 //! No variable shows such a value, so a reader takes it for the current one.
 
 use super::Case;
-use crate::trace::{Reason, ReasonKind};
-use smol_str::SmolStr;
-use std::collections::BTreeSet;
-use verdi_core::{Span, show};
+use crate::trace::{Reason, ReasonKind, Step};
+use std::collections::{BTreeMap, BTreeSet};
+use verdi_core::{FieldId, Span, Value, show};
 use verdi_hir::hir::{self, Expr, ExprKind, Stmt, StmtKind};
 use verdi_hir::visit::Visitor;
 
@@ -14,43 +13,41 @@ impl Case<'_> {
     /// The fields that a step uses with the value from before its wait, although they have changed since.
     pub(super) fn stale_reads(&self, number: usize) -> Vec<Reason> {
         let step = &self.trace.steps[number];
-        let (Some(node), Some(wait), Some(start)) = (step.event.node(), step.span, self.start_of_wait(step))
-        else {
+        let (Some(node), Some(wait), Some(_)) = (step.event.node(), step.span, &step.thread) else {
             return Vec::new();
         };
-        let names = fields_held_over(&self.session.program, wait);
-        let value_after = |number: usize, field| self.worlds[number].node(node as u32).field(field);
+        let node = node as u32;
+        let value_after = |number: usize, field| self.worlds[number].node(node).field(field);
 
-        let mut reasons = Vec::new();
-        for (id, field) in &self.program().kind_of(node as u32).fields {
-            let held = value_after(start.number, id);
-            if !names.contains(hir::declared_name(&field.name)) || held == value_after(number - 1, id) {
-                continue;
-            }
-            let mut between = (start.number + 1..number).rev();
-            let Some(write) = between.find(|&at| value_after(at - 1, id) != value_after(at, id)) else {
-                continue;
-            };
+        let mut reasons = BTreeMap::new();
+        for place in reads_held_over(&self.session.program, wait) {
+            let Some((read_in, &(id, ref held))) = self.last_read(step, node, place) else { continue };
+            let new = value_after(number - 1, id);
+            let changes = |at: &usize| value_after(at - 1, id) != value_after(*at, id);
+            let Some(write) = (read_in + 1..number).rfind(changes).filter(|_| held != new) else { continue };
 
-            // The step that has begun the wait may have written the field before it read it, or after.
-            let shown = |value| show(self.program(), field.ty, value);
-            let is_written = self.sites[start.number].writes.keys().any(|(_, written)| *written == id);
-            let old = if is_written { String::new() } else { format!(", when it was {}", shown(held)) };
-            let new = shown(value_after(write, id));
+            let field = &self.program().kind_of(node).fields[id];
+            let [old, new] = [held, new].map(|value| show(self.program(), field.ty, value));
             let text = format!(
-                "`{}` was read before the wait{old}; step {write} has changed it to {new}",
+                "`{}` was read before the wait, when it was {old}; step {write} has changed it to {new}",
                 field.name
             );
             let lines = Vec::from_iter(self.user_line(wait));
-            reasons.push(Reason::new(ReasonKind::StaleRead, text, vec![write, number], lines));
+            reasons.entry(id).or_insert(Reason::new(ReasonKind::StaleRead, text, vec![write, number], lines));
         }
-        reasons
+        reasons.into_values().collect()
+    }
+
+    /// The last earlier step in which the thread of a step has read a field at a place, and what it has read.
+    fn last_read(&self, step: &Step, node: u32, place: Span) -> Option<(usize, &(FieldId, Value))> {
+        let mut earlier = std::iter::successors(self.start_of_wait(step), |step| self.start_of_wait(step));
+        earlier.find_map(|step| Some((step.number, self.sites[step.number].reads.get(&(node, place))?)))
     }
 }
 
-/// The names of the fields that the statement of a wait reads before it, apart from the wait's own operands.
-fn fields_held_over(program: &hir::Program, wait: Span) -> BTreeSet<SmolStr> {
-    let mut names = BTreeSet::new();
+/// The places at which the statement of a wait reads a field before it, apart from the wait's own operands.
+fn reads_held_over(program: &hir::Program, wait: Span) -> BTreeSet<Span> {
+    let mut places = BTreeSet::new();
     for written in program.systems.values().filter_map(|system| system.written.as_deref()) {
         for (id, kind) in &written.members.kinds {
             let calls = written.members.calls.iter().filter(|call| call.kind == id).map(|call| &call.code);
@@ -60,25 +57,25 @@ fn fields_held_over(program: &hir::Program, wait: Span) -> BTreeSet<SmolStr> {
             for code in kind.handlers.iter().map(|handler| &handler.code).chain(procs).chain(calls) {
                 walk.visit_expr(&code.body);
             }
-            names.extend(walk.held.into_iter().map(|field| kind.fields[field].name.clone()));
+            places.extend(walk.held);
         }
     }
-    names
+    places
 }
 
 struct OperandWalk {
     wait: Span,
-    /// The fields among the operands that are evaluated, but not yet used.
-    read: Vec<hir::FieldId>,
-    /// The fields that were such operands at the wait.
-    held: Vec<hir::FieldId>,
+    /// The places of the fields among the operands that are evaluated, but not yet used.
+    read: Vec<Span>,
+    /// Those that were such operands at the wait.
+    held: Vec<Span>,
 }
 
 impl Visitor for OperandWalk {
     fn visit_expr(&mut self, expr: &Expr) {
         let outer = self.read.len();
         match &expr.kind {
-            ExprKind::Field(field) => self.read.push(*field),
+            ExprKind::Field(_) => self.read.push(expr.span),
             ExprKind::Wait(..) | ExprKind::CallProc(..) => {
                 if expr.span == self.wait {
                     self.held.clone_from(&self.read);

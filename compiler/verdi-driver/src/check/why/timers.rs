@@ -3,9 +3,18 @@
 use super::Case;
 use super::rerun::{Change, Failure};
 use crate::check::rules::is_timeout;
-use crate::trace::Event;
+use crate::trace::{Event, Step};
 use verdi_core::{Micros, PropertyKind, Value};
-use verdi_machine::{Choice, Model};
+use verdi_machine::{Choice, Effect, Model};
+
+/// How a timer was armed in a run.
+struct Arming {
+    /// The number of the step.
+    step: usize,
+    /// The least and the greatest duration, in microseconds.
+    from_us: i64,
+    to_us: i64,
+}
 
 impl Case<'_> {
     /// For a run without clocks: a remark if it needs a long timer to fire before a short one of its node
@@ -16,42 +25,73 @@ impl Case<'_> {
             return None;
         }
 
-        for step in &self.trace.steps[1..] {
-            let (Event::Timeout { at, .. }, Some(&(_, fired))) = (&step.event, step.timers.first()) else {
-                continue;
-            };
-            let node = *at as u32;
-            let long = &program.timers[fired as usize];
-            let since = self.armed_since(node, fired, step.number);
+        self.trace.steps[1..].iter().find_map(|step| self.overtaken_timer(step))
+    }
 
-            for &other in self.worlds[step.number - 1].node(node).armed() {
-                let short = &program.timers[other as usize];
-                let is_due_first = (1..long.from_us).contains(&short.to_us) && !short.ends_waits();
-                if is_due_first
-                    && self.armed_since(node, other, step.number) <= since
-                    && self.needs_order(other, step.number)
-                {
-                    let [first, second] = [long.from_us, short.to_us].map(|us| Micros::exact(us as i64));
-                    return Some(format!(
-                        "durations were ignored: in step {}, `{}` ({first}) fires before `{}` ({second}). \
-                         Add the clause `clocks` to enforce them",
-                        step.number, long.name, short.name,
-                    ));
-                }
+    fn overtaken_timer(&self, step: &Step) -> Option<String> {
+        let timers = &self.program().timers;
+        let (Event::Timeout { at, .. }, Some(&(_, fired))) = (&step.event, step.timers.first()) else {
+            return None;
+        };
+        let node = *at as u32;
+        let long = match timers[fired as usize].ends_waits() {
+            true => self.as_declared(fired, self.start_of_wait(step)?.number),
+            false => self.arming(node, fired, step.number)?,
+        };
+
+        let armed = self.worlds[step.number - 1].node(node).armed().iter().copied();
+        armed.filter(|other| !timers[*other as usize].ends_waits()).find_map(|other| {
+            let short = self.arming(node, other, step.number)?;
+            let is_due_first = (1..long.from_us).contains(&short.to_us) && short.step <= long.step;
+            (is_due_first && self.needs_order(other, step.number)).then(|| {
+                format!(
+                    "durations were ignored: in step {}, `{}` ({}) fires before `{}` ({}). \
+                     Add `clocks(late: 0s)` to enforce them",
+                    step.number,
+                    timers[fired as usize].name,
+                    Micros::exact(long.from_us),
+                    timers[other as usize].name,
+                    Micros::exact(short.to_us),
+                )
+            })
+        })
+    }
+
+    /// How a timer got the deadline that it has before a step. `None` if the run does not show that.
+    fn arming(&self, node: u32, timer: u32, before: usize) -> Option<Arming> {
+        let program = self.program();
+        for step in self.trace.steps[..before].iter().rev() {
+            let number = step.number;
+            let count = |effect: Effect| self.effects(number, node).filter(|it| **it == effect).count();
+            let starts = count(Effect::StartTimer(timer));
+            let is_stopped = count(Effect::StopTimer(timer)) > 0;
+
+            let restarts = self.sites[number].restarts.iter().filter(|it| (it.0, it.1) == (node, timer));
+            if let Some(&(.., us)) = restarts.clone().next_back() {
+                // A `stop` and a plain `start` may have followed.
+                let is_last = !is_stopped || starts == restarts.count();
+                return is_last.then_some(Arming { step: number, from_us: us, to_us: us });
+            }
+
+            let fires =
+                step.event.node() == Some(node as usize) && step.timers.iter().any(|it| it.1 == timer);
+            if number == 0
+                || fires
+                || is_stopped
+                || !self.worlds[number - 1].node(node).armed().contains(&timer)
+            {
+                // A transformer may keep a deadline in a crash, and a test may leave one in the first world.
+                let is_kept = program.transformed.is_some() && matches!(step.event, Event::Reboot { .. });
+                let begins = starts > 0 || program.timers[timer as usize].every;
+                return (begins && !is_kept).then(|| self.as_declared(timer, number));
             }
         }
         None
     }
 
-    /// The number of the step that has armed a timer which is armed before another step.
-    fn armed_since(&self, node: u32, timer: u32, before: usize) -> usize {
-        let fires = |number: usize| {
-            let step = &self.trace.steps[number];
-            step.event.node() == Some(node as usize) && step.timers.iter().any(|(_, it)| *it == timer)
-        };
-        let arms =
-            |number: &usize| fires(*number) || !self.worlds[number - 1].node(node).armed().contains(&timer);
-        (1..before).rfind(arms).unwrap_or(0)
+    fn as_declared(&self, timer: u32, step: usize) -> Arming {
+        let timer = &self.program().timers[timer as usize];
+        Arming { step, from_us: timer.from_us as i64, to_us: timer.to_us as i64 }
     }
 
     /// Whether the run may pass if another timer of the node fires just before a timeout.

@@ -6,6 +6,7 @@
 use super::Work;
 use crate::cache::{IndexedView, PredicateCache};
 use crate::endless::piles::Piles;
+use crate::liveness::goal_faults;
 use crate::liveness::graph::{Edge, EvaluatedGraph, Graph};
 use crate::liveness::labeller::{Labeller, Owed};
 use crate::liveness::truth::{Change, Evaluator};
@@ -16,6 +17,7 @@ use crate::{Options, Sampler, StepOutcome};
 use indexmap::IndexSet;
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use std::collections::BTreeSet;
+use verdi_core::PropertyId;
 use verdi_machine::{IndexedModel, IndexedWorld, TimeFlow};
 
 /// Listing the steps of a world costs as much as so many steps.
@@ -85,6 +87,13 @@ impl PiledGraph {
 
             builder.expand(&world, work)?;
             if builder.exceeds_limits(options) {
+                return None;
+            }
+        }
+
+        for property in (0..shape.properties.len() as u32).map(PropertyId::from_u32) {
+            let path = goal_faults::shortest_path(model, &builder.piled.evaluated, property, progress);
+            if path.continue_value()?.is_some() {
                 return None;
             }
         }

@@ -79,7 +79,7 @@ impl Unfolded {
                 return ControlFlow::Break(StopReason::Memory);
             }
             for (case, obligation) in (0..).zip(obligations) {
-                unfolded.trigger.push(Some(obligation.is_triggered(world)));
+                unfolded.trigger.push(Some(obligation.arises(world)));
                 unfolded.goal.push(obligation.goal[world as usize]);
                 // No loop that matters passes a pair whose goal is true.
                 for (Edge { label, to }, renaming) in

@@ -42,11 +42,14 @@ fn each_race_passes_when_it_is_replayed_in_the_other_order() {
         let saved = folder.path("run.json");
         assert_eq!(verdic(&["check", &file, "--out", &saved]).code, 1);
         let mut trace: Json = serde_json::from_slice(&std::fs::read(&saved).unwrap()).unwrap();
-        for race in races {
+        for race in [races, reasons(&row, "delay")].concat() {
             trace["steps"] = race["other_order"].clone();
             let replayed =
                 verdic(&["check", &file, "--replay", &folder.file("other.json", trace.to_string())]);
             assert_eq!(replayed.code, 0, "{name}: {}{}", replayed.out, replayed.err);
+            if race["kind"] == "delay" {
+                continue;
+            }
 
             // The second step of the race now comes first.
             let [first, second] =
