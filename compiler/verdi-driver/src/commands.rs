@@ -13,6 +13,7 @@ use crate::options::CheckOptions;
 use crate::prove::prove_claims;
 use crate::report::Report;
 use crate::reporter::Reporter;
+use crate::results::CheckReport;
 use crate::run::run_test;
 use crate::session::{Session, select_checks};
 use crate::trace::Layer;
@@ -20,6 +21,7 @@ use crate::{Error, ladder};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use verdi_diagnostics::Diagnostic;
+use verdi_hir::hir::Check;
 use verdi_hir::lower;
 
 /// The result of a command.
@@ -51,9 +53,10 @@ pub fn check_all(
 
     let mut witnesses = Witnesses::new(session);
     let mut doubts = Vec::new();
+    let mut variants = Variants::new(session, &checks);
+    let mut unreported = Vec::new();
     for rows in checks.chunk_by(|a, b| a.span == b.span) {
         let mut ended = Vec::new();
-        let mut variants = Variants::default();
         for check in rows {
             let watched = Some(Arc::clone(&witnesses.points));
             let request =
@@ -86,7 +89,7 @@ pub fn check_all(
                             let own = report.rows.iter_mut().filter(|row| row.shorter_tick().is_none());
                             add_reasons(session, result.machine.program(), own);
                         }
-                        variants.add(&report.name, result);
+                        variants.add(check, result);
                         doubts.extend(follow_up.warnings(&report));
                     }
                     let worlds_max = result.as_ref().and_then(|result| result.worlds_of_next_search);
@@ -97,20 +100,19 @@ pub fn check_all(
             }
         }
 
-        for (_, report) in &mut ended {
-            variants.review_advice(report);
+        // Advice waits for the variants that it may hide, and reports keep their order.
+        variants.end(rows);
+        unreported.push(ended);
+        if unreported.iter().flatten().any(|(check, report)| variants.is_awaited_by(check, report)) {
+            continue;
         }
-        match ended.as_slice() {
-            [] => {}
-            [(_, report)] => reporter.checked(report),
-            table => reporter.checked_table(table),
-        }
-        for (check, report) in ended {
-            check_warnings(check, &report)
-                .into_iter()
-                .for_each(|warning| reporter.warn(&session.files, warning));
-            result.report.checks.push(report);
-            reported.push(check);
+        for mut ended in unreported.drain(..) {
+            ended.iter_mut().for_each(|(check, report)| variants.review_advice(check, report));
+            show_declaration(session, &ended, reporter);
+            for (check, report) in ended {
+                result.report.checks.push(report);
+                reported.push(check);
+            }
         }
     }
     let reports = reported.into_iter().zip(&result.report.checks);
@@ -120,7 +122,8 @@ pub fn check_all(
     // Several checks may cast the same doubt.
     let mut known = BTreeSet::new();
     doubts.retain(|it| known.insert((it.primary.span, it.message.clone())));
-    for warning in warnings(session, &witnesses, options.coverage).into_iter().chain(doubts) {
+    for warning in lacking_witnesses(session, &checks, witnesses, options, reporter).into_iter().chain(doubts)
+    {
         reporter.warn(&session.files, warning);
     }
     if options.coverage {
@@ -130,6 +133,40 @@ pub fn check_all(
         run_tests(session, options.layer, &mut result, reporter);
     }
     Ok(result)
+}
+
+/// Shows the reports of the checks of one declaration, and the warnings about each.
+fn show_declaration(session: &Session, ended: &[(&Check, CheckReport)], reporter: &mut dyn Reporter) {
+    match ended {
+        [] => {}
+        [(_, report)] => reporter.checked(report),
+        table => reporter.checked_table(table),
+    }
+    for warning in ended.iter().flat_map(|(check, report)| check_warnings(check, report)) {
+        reporter.warn(&session.files, warning);
+    }
+}
+
+/// The warnings about what the `selected` checks have not tested, unless another check may test it.
+fn lacking_witnesses(
+    session: &Session,
+    selected: &[&Check],
+    mut witnesses: Witnesses,
+    options: &CheckOptions,
+    reporter: &mut dyn Reporter,
+) -> Vec<Diagnostic> {
+    let budget = Request::new(options, reporter).base.budget;
+    let mut found = warnings(session, &witnesses, options.coverage);
+    for other in session.checks().filter(|check| !selected.iter().any(|it| std::ptr::eq(*it, *check))) {
+        if found.is_empty() {
+            break;
+        }
+        if let Ok(Ok(prepared)) = budget.spend(|| prepare(session, other, &lower::Options::default())) {
+            witnesses.allow_for(&prepared.lowered.program);
+            found = warnings(session, &witnesses, options.coverage);
+        }
+    }
+    found
 }
 
 /// What is wrong with a session, including what only lowering its checks reveals: errors in arguments, bounds and

@@ -44,6 +44,8 @@ pub(crate) struct Points {
     pub(super) claims: Vec<claims::ClaimPoint>,
     /// The first `settled` of each invariant that has one, by the span of the invariant.
     pub(super) settled: BTreeMap<Span, Span>,
+    /// The filter of each liveness property that has one, by the span of the property.
+    pub(super) filters: BTreeMap<Span, Span>,
 }
 
 /// A handler, proc, function or invariant.

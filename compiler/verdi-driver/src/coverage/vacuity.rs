@@ -114,6 +114,11 @@ fn missing_witness(need: Need, source: Span, text: &str) -> Diagnostic {
             format!("`{text}` is never true, so this `forall` claims nothing"),
             "no element passes this filter",
         ),
+        Need::Case => warning(
+            codes::V0731,
+            format!("`{text}` is never true, so this property claims nothing"),
+            "no values pass this filter",
+        ),
         Need::InitialWait => unawaited("its goal is true before anything happens")
             .note("`always eventually` claims that the goal becomes true again"),
         Need::TriggeredWait => unawaited("whenever its left side is true, its right side is already true"),

@@ -10,7 +10,7 @@
 use super::index::Index;
 use super::points::{FunctionPoint, Points};
 use super::report::FunctionKind;
-use super::rules::{is_ruled_out, triggers};
+use super::rules::{Trigger, is_ruled_out, triggers};
 use super::source::CountSource;
 use crate::check::advice::never::{Record, skipped_rows};
 use crate::check::result::SearchResult;
@@ -18,7 +18,7 @@ use crate::results::{CheckReport, Verdict};
 use crate::session::Session;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use verdi_core::{Context, Eventuality, FuncId, Program, PropertyKind, Span};
+use verdi_core::{Context, Eventuality, Expect, FuncId, Program, PropertyKind, Span};
 use verdi_explore::Coverage;
 use verdi_interp::Interp;
 use verdi_machine::{Milestone, Milestones, StmtId};
@@ -36,6 +36,8 @@ pub(super) enum Need {
     Filter,
     /// The collection of a binder of a liveness property has an element.
     Binder,
+    /// A case of a liveness property passes its filter.
+    Case,
     /// A kind in an `exists`, a `count` or the like has a node.
     Node,
     /// The goal of `eventually` is false in an initial world.
@@ -187,6 +189,38 @@ impl Evidence<'_> {
     }
 }
 
+/// Which handlers the events of a check can run.
+struct Chances {
+    of_network: BTreeSet<Trigger>,
+    /// Without the events that the check rules out.
+    of_check: BTreeSet<Trigger>,
+    /// The handlers that no transformer wraps.
+    outermost: BTreeSet<Span>,
+}
+
+impl Chances {
+    fn new(program: &Program) -> Self {
+        let inhabited = program.kinds.values().filter(|kind| !kind.nodes.is_empty());
+        Self {
+            of_network: triggers(program, false),
+            of_check: triggers(program, true),
+            outermost: inhabited.flat_map(|kind| &kind.handlers).map(|handler| handler.span).collect(),
+        }
+    }
+
+    /// Whether the network lacks the event of a handler.
+    fn is_denied(&self, handler: &FunctionPoint) -> bool {
+        handler
+            .trigger
+            .is_some_and(|it| self.outermost.contains(&handler.span) && !self.of_network.contains(&it))
+    }
+
+    /// Whether the check is known to have the event of a handler.
+    fn is_possible(&self, handler: &FunctionPoint) -> bool {
+        handler.trigger.is_none_or(|it| self.outermost.contains(&handler.span) && self.of_check.contains(&it))
+    }
+}
+
 impl Witnesses {
     pub(crate) fn new(session: &Session) -> Self {
         let points = Arc::new(Points::new(session));
@@ -219,6 +253,30 @@ impl Witnesses {
             self.add_claims_on_graph(&evidence, result);
         }
         self.add_rules(&evidence, has_fault);
+    }
+
+    /// Allows for a check that was not selected: it may have any witness that it does not rule out.
+    pub(crate) fn allow_for(&mut self, program: &Program) {
+        let passing = program.properties.values().filter(|property| property.expect != Expect::Violates);
+        let claimed =
+            BTreeSet::from_iter(passing.map(|it| it.span).chain(program.clocks.iter().map(|it| it.span)));
+        for (_, status) in self.claims.iter_mut().filter(|((.., property), _)| claimed.contains(property)) {
+            *status = Status::Unknown.max(*status);
+        }
+
+        let index = Index::new(program, &self.points, None);
+        let chances = Chances::new(program);
+        for ((status, support), point) in self.handlers.iter_mut().zip(&self.points.functions) {
+            if is_handler(point) && index.count(&point.counter).is_some() && !chances.is_denied(point) {
+                support.given = true;
+                *status = Status::Unknown.max(*status);
+            }
+        }
+
+        for (_, rule) in program.network.rules.iter().filter(|(id, _)| !is_ruled_out(program, *id)) {
+            let key = (program.network.name.to_string(), rule.span, rule.name.to_string());
+            self.rules.entry(key).and_modify(|status| *status = Status::Unknown.max(*status));
+        }
     }
 
     fn merge(&mut self, source: Span, need: Need, property: Span, status: Status) {
@@ -266,6 +324,11 @@ impl Witnesses {
                 }
             }
 
+            if let Some(&filter) = self.points.filters.get(&property.span) {
+                let status = evidence.found_if(!property.parts.is_empty(), passes);
+                self.merge(filter, Need::Case, property.span, status);
+            }
+
             let need = match property.kind {
                 _ if property.parts.is_empty() => continue,
                 PropertyKind::Eventually(Eventuality::Once) => Need::InitialWait,
@@ -303,24 +366,18 @@ impl Witnesses {
 
     fn add_handlers(&mut self, evidence: &Evidence<'_>, has_fault: bool) {
         let program = evidence.program;
-        let of_network = triggers(program, false);
-        let of_check = triggers(program, true);
-        let inhabited = program.kinds.values().filter(|kind| !kind.nodes.is_empty());
-        let outermost: BTreeSet<Span> =
-            inhabited.flat_map(|kind| &kind.handlers).map(|handler| handler.span).collect();
-
+        let chances = Chances::new(program);
         for ((status, support), point) in self.handlers.iter_mut().zip(&self.points.functions) {
             if !is_handler(point) || evidence.index.count(&point.counter).is_none() {
                 continue;
             }
-            let is_outermost = outermost.contains(&point.span);
-            if is_outermost && point.trigger.is_some_and(|trigger| !of_network.contains(&trigger)) {
+            if chances.is_denied(point) {
                 support.denied.insert(program.network.name.to_string());
             } else {
                 support.given = true;
             }
 
-            let is_possible = point.trigger.is_none_or(|trigger| is_outermost && of_check.contains(&trigger));
+            let is_possible = chances.is_possible(point);
             let witness = self.points.witness_of(point);
             let may_fault_earlier = has_fault && witness != point.counter;
             *status = evidence

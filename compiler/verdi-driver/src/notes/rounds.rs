@@ -13,7 +13,7 @@ pub enum RoundNote {
     MayNeedNoBound { property: String },
     DecidedByRound,
     WouldPass { bounds: Vec<AddedBound> },
-    MayHideBug { variant: String },
+    MayHideBug { variant: String, was_searched: bool },
 }
 
 impl RoundNote {
@@ -34,7 +34,11 @@ impl RoundNote {
                 let clauses: Vec<String> = bounds.iter().map(|bound| format!("bound {bound}")).collect();
                 format!("to make this a bounded pass, add {}", names(&clauses, " and "))
             }
-            Self::MayHideBug { variant } => format!(
+            Self::MayHideBug { variant, was_searched: false } => format!(
+                "these bounds may be too small to show a bug: \"{variant}\" claims a violation, but was not \
+                 selected. Run both checks to get advice on bounds"
+            ),
+            Self::MayHideBug { variant, was_searched: true } => format!(
                 "these bounds may be too small to show a bug: no violation of \"{variant}\" was found within them"
             ),
         }

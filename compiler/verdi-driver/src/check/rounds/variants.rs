@@ -1,22 +1,35 @@
-//! Bounds under which a faulty variant of a check passes would say nothing of the correct one.
+//! Bounds under which a faulty variant of a system passes would say nothing of the correct one.
+//!
+//! A *variant* of a check is another check of the same system, with any arguments and transformers, that
+//! claims a violation or has found one.
 
 use crate::check::result::SearchResult;
 use crate::notes::{AddedBound, Note, RoundNote};
 use crate::results::CheckReport;
+use crate::session::Session;
 use smol_str::SmolStr;
 use verdi_core::Expect;
 use verdi_explore::Answer;
+use verdi_hir::hir::{Check, ClaimKind, Program, Subject, SystemId};
 use verdi_machine::Choice;
 
-/// The violations that the checks of one declaration with `for` claim.
-#[derive(Default)]
-pub(crate) struct Variants(Vec<Violation>);
+/// What is known of the violations in all checks of a session.
+pub(crate) struct Variants<'s>(Vec<Variant<'s>>);
 
-struct Violation {
-    /// The title of its check.
-    check: String,
-    /// `None` if no run was found.
-    run: Option<Rules>,
+struct Variant<'s> {
+    check: &'s Check,
+    /// Its system, without transformers and aliases.
+    system: Option<SystemId>,
+    stage: Stage,
+    /// The run of each violation that it claims or has found. `None` if no run is known.
+    runs: Vec<Option<Rules>>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Stage {
+    Ended,
+    Waiting,
+    NotSelected,
 }
 
 /// The rule of each step of a run.
@@ -32,18 +45,38 @@ impl Rules {
     }
 }
 
-impl Variants {
-    /// Notes the violations that a check claims.
-    pub(crate) fn add(&mut self, check: &str, result: &SearchResult) {
+impl Variant<'_> {
+    /// Whether all its violations are known to happen within some bounds.
+    fn fails_within(&self, bounds: &[AddedBound]) -> bool {
+        let is_within = |run: &Rules| bounds.iter().all(|bound| run.are_within(bound));
+        self.runs.iter().all(|run| run.as_ref().is_some_and(is_within))
+    }
+}
+
+impl<'s> Variants<'s> {
+    pub(crate) fn new(session: &'s Session, selected: &[&Check]) -> Self {
+        let variant = |check: &'s Check| {
+            let is_selected = selected.iter().any(|it| std::ptr::eq(*it, check));
+            let claimed = check.claims.iter().filter(|claim| matches!(claim.kind, ClaimKind::Violates(_)));
+            Variant {
+                check,
+                system: innermost_system(&session.program, &check.subject),
+                stage: if is_selected { Stage::Waiting } else { Stage::NotSelected },
+                runs: claimed.map(|_| None).collect(),
+            }
+        };
+        Self(session.checks().map(variant).collect())
+    }
+
+    /// Notes the runs that the search of a check has found.
+    pub(crate) fn add(&mut self, check: &Check, result: &SearchResult) {
         let program = result.machine.program();
         let rules = |choices: &[Choice]| -> Vec<SmolStr> {
             choices.iter().map(|choice| program.network.rules[choice.rule].name.clone()).collect()
         };
 
+        let mut runs = Vec::new();
         for (property, answer) in program.properties.values().zip(&result.outcome.answers) {
-            if property.expect != Expect::Violates || property.kind.is_reach() {
-                continue;
-            }
             let run = match answer {
                 Answer::Found(run) => Some(Rules { once: rules(&run.choices), forever: Vec::new() }),
                 Answer::Lasso(lasso) => {
@@ -52,19 +85,58 @@ impl Variants {
                 }
                 Answer::NotFound | Answer::Untraced | Answer::Unknown(_) => None,
             };
-            self.0.push(Violation { check: check.to_owned(), run });
+            if !property.kind.is_reach() && (run.is_some() || property.expect == Expect::Violates) {
+                runs.push(run);
+            }
         }
+        self.of(check).runs = runs;
+    }
+
+    /// Notes that some checks have ended, with or without a search.
+    pub(crate) fn end(&mut self, checks: &[&Check]) {
+        checks.iter().for_each(|check| self.of(check).stage = Stage::Ended);
+    }
+
+    /// Whether the advice in the report of a check depends on a variant that has yet to be searched.
+    pub(crate) fn is_awaited_by(&self, check: &Check, report: &CheckReport) -> bool {
+        let first = |note| self.hidden_by(check, note);
+        report.notes.iter().filter_map(first).any(|variant| variant.stage == Stage::Waiting)
     }
 
     /// Replaces the advice of a report if some variant is not known to be violated within its bounds.
-    pub(crate) fn review_advice(&self, report: &mut CheckReport) {
+    pub(crate) fn review_advice(&self, check: &Check, report: &mut CheckReport) {
         for note in &mut report.notes {
-            let Note::Round(RoundNote::WouldPass { bounds }) = note else { continue };
-            let is_within = |run: &Rules| bounds.iter().all(|bound| run.are_within(bound));
-            let mut others = self.0.iter().filter(|violation| violation.check != report.name);
-            if let Some(hidden) = others.find(|violation| !violation.run.as_ref().is_some_and(is_within)) {
-                *note = Note::Round(RoundNote::MayHideBug { variant: hidden.check.clone() });
+            if let Some(hidden) = self.hidden_by(check, note) {
+                let variant = hidden.check.title.to_string();
+                *note = Note::Round(RoundNote::MayHideBug {
+                    variant,
+                    was_searched: hidden.stage == Stage::Ended,
+                });
             }
         }
+    }
+
+    /// The best known variant of a check that may pass within the bounds that a note advises.
+    fn hidden_by(&self, check: &Check, note: &Note) -> Option<&Variant<'s>> {
+        let Note::Round(RoundNote::WouldPass { bounds }) = note else { return None };
+        let system = self.0.iter().find(|it| std::ptr::eq(it.check, check))?.system;
+        let variants = self.0.iter().filter(|it| it.system == system && !std::ptr::eq(it.check, check));
+        variants.filter(|it| !it.fails_within(bounds)).min_by_key(|it| it.stage)
+    }
+
+    fn of(&mut self, check: &Check) -> &mut Variant<'s> {
+        let found = self.0.iter_mut().find(|it| std::ptr::eq(it.check, check));
+        found.unwrap_or_else(|| unreachable!("only the checks of the session are selected"))
+    }
+}
+
+fn innermost_system(program: &Program, subject: &Subject) -> Option<SystemId> {
+    match subject {
+        Subject::System(system, ..) => match &program.systems[*system].alias {
+            Some(alias) => innermost_system(program, alias),
+            None => Some(*system),
+        },
+        Subject::Transformed(_, inner, _) => innermost_system(program, inner),
+        Subject::Error => None,
     }
 }

@@ -63,6 +63,7 @@ impl ClaimWalk<'_> {
         for domain in &binders.domains {
             self.kind(&domain.body, Need::Binder);
         }
+        self.points.filters.extend(binders.filter.as_ref().map(|filter| (self.property, filter.body.span)));
         for code in premise.into_iter().chain([goal]) {
             self.kinds(&code.body);
         }

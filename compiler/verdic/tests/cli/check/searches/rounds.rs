@@ -92,6 +92,22 @@ fn no_bounds_are_advised_under_which_a_faulty_variant_passes() {
 }
 
 #[test]
+fn advice_on_bounds_respects_the_other_checks_of_the_system() {
+    for (needed, is_advised) in [(2, true), (30, false)] {
+        let text = archive("Archive(0) { under async; domain Put.x = 0..3; holds idle }")
+            + &format!(
+                "\nsystem Faulty = Archive({needed})\ncheck \"bug\" Faulty {{ under async; domain Put.x = 0..3; violates idle }}"
+            );
+        let notes = first_row(&text, &[LIMIT])["notes"].to_string();
+        assert_eq!(notes.contains("bounded pass"), is_advised, "{notes}");
+        assert_eq!(notes.contains("was found within them"), !is_advised, "{notes}");
+
+        let alone = first_row(&text, &[LIMIT, "--check=archive"])["notes"].to_string();
+        assert!(alone.contains("was not selected") && !alone.contains("bounded pass"), "{alone}");
+    }
+}
+
+#[test]
 fn one_property_is_violated_while_another_stays_undecided() {
     let text = archive("Archive(2) { under async; domain Put.x = 0..3; holds idle, sane }");
     let ended = check(&text, &[LIMIT]);
