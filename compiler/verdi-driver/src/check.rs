@@ -40,7 +40,7 @@ pub(crate) mod why;
 
 use crate::Error;
 use crate::notes::{Note, RoundNote};
-use crate::options::CheckOptions;
+use crate::options::{CheckOptions, ClocksFlag};
 use crate::reporter::Reporter;
 use crate::results::{CheckReport, Row, Verdict};
 use crate::session::Session;
@@ -48,11 +48,11 @@ use advice::never;
 use advice::unbounded::{self, endless_rules};
 use agenda::Decision;
 use first_worlds::limit_first_worlds;
-use prepare::Prepared;
+use prepare::{Prepared, try_lower};
 use reductions::Reductions;
 use request::Request;
 use result::SearchResult;
-use search::target::{Search, defers_first_worlds, implicit_no_fault};
+use search::target::{Retiming, Search, defers_first_worlds, implicit_no_fault};
 use std::sync::Arc;
 use verdi_core::{Expect, Program, RuleId, Span};
 use verdi_diagnostics::{Diagnostic, codes};
@@ -67,7 +67,7 @@ pub(crate) struct Checked {
     pub(crate) result: Option<SearchResult>,
 }
 
-/// Runs one check, apart from its proofs. `options` are only repeated in the report.
+/// Runs one check, apart from its proofs. `options` are those with which it was prepared.
 ///
 /// # Errors
 /// See [`Error`].
@@ -95,7 +95,21 @@ pub(crate) fn run(
         }
     }
 
-    let search = Search { request, check, files: &session.files, title: &check.title, network: &network };
+    let with_clocks = |Retiming { tick, late }| {
+        let ClocksFlag(mut given) = options.clocks.unwrap_or_default();
+        given.tick = Some(tick);
+        given.late = Some(late);
+        let options = CheckOptions { clocks: Some(ClocksFlag(given)), ..options.clone() };
+        budget.spend(|| try_lower(session, check, &options)).ok()?
+    };
+    let search = Search {
+        request,
+        check,
+        files: &session.files,
+        title: &check.title,
+        network: &network,
+        with_clocks: Some(&with_clocks),
+    };
     let Decision { result: searched, refinements } =
         agenda::decide(search, &program, &reductions, &lowered.refinements, reporter)?;
     let implicit = implicit_no_fault(&program, check);

@@ -89,9 +89,9 @@ pub fn check_all(
                             let own = report.rows.iter_mut().filter(|row| row.shorter_tick().is_none());
                             add_reasons(session, result.machine.program(), own);
                         }
-                        variants.add(check, result);
                         doubts.extend(follow_up.warnings(&report));
                     }
+                    variants.add(check, &report);
                     let worlds_max = result.as_ref().and_then(|result| result.worlds_of_next_search);
                     runs.push((*check, program, report.work, worlds_max));
                     ended.push((*check, report));

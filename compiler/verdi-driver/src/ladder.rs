@@ -251,7 +251,7 @@ impl Climb<'_> {
     ) -> Result<SearchResult, Error> {
         let Self { session, check, request, .. } = self;
         let reductions = Reductions::of(program, request, request.reductions, check.span)?;
-        let search = Search { request, check, files: &session.files, title, network };
+        let search = Search { request, check, files: &session.files, title, network, with_clocks: None };
         decide_properties(search, program, &reductions, reporter)
     }
 

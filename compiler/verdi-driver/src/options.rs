@@ -229,10 +229,10 @@ pub struct CheckOptions {
     /// Seed of random runs and bitstate searches
     #[arg(long, value_name = "N", default_value_t = 0, help_heading = SEARCH, hide_short_help = true)]
     pub seed: u64,
-    /// Number of random runs
+    /// Number of the runs of `--simulate`
     #[arg(long, value_name = "N", default_value_t = 1000, help_heading = SEARCH, hide_short_help = true)]
     pub runs: u64,
-    /// Maximum number of steps in a random run
+    /// Maximum number of steps in a run of `--simulate`
     #[arg(long, value_name = "N", default_value_t = 200, help_heading = SEARCH, hide_short_help = true)]
     pub steps: u64,
     /// Count every world, even after all properties are decided

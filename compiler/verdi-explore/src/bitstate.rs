@@ -15,13 +15,14 @@ mod stack;
 use crate::findings::Findings;
 use crate::jobs::Jobs;
 use crate::progress::{Go, Progress};
-use crate::{Coverage, Options, Outcome, Stats, StopReason};
+use crate::{Coverage, Options, Outcome, Phase, Stats, StopReason};
 use bits::BitTable;
 use search::{BitstateSearch, RoundFindings, RoundPlan};
+use std::ops::Range;
 use verdi_machine::IndexedModel;
 
-/// The maximum number of concurrent searches. Each gets this part of the memory however many run, so that the results do
-/// not depend on the number of threads.
+/// The maximum number of concurrent searches. The array and the stack of each are sized for so many however many
+/// run, so that the results do not depend on the number of threads.
 const PARALLEL_MAX: u64 = 8;
 
 /// Which bitstate searches to make.
@@ -109,19 +110,27 @@ struct Memory {
     bits: u64,
     /// The maximum size of the stack, in bytes.
     stack: u64,
-    /// The maximum size of the caches, in bytes.
-    caches: u64,
+    /// The memory of all searches, in bytes.
+    total: u64,
 }
 
 impl Memory {
     fn new(options: &Options, swarm_options: &SwarmOptions) -> Self {
-        let share = options.memory_max.unwrap_or(1 << 30) / PARALLEL_MAX;
+        let total = options.memory_max.unwrap_or(1 << 30);
+        let share = total / PARALLEL_MAX;
         let bytes: u64 = 1 << (share / 4).min(swarm_options.bytes_max).clamp(64, 1 << 36).ilog2();
-        Self { bits: bytes * 8, stack: share / 4, caches: share / 2 }
+        Self { bits: bytes * 8, stack: share / 4, total }
+    }
+
+    /// The maximum size of the caches of each of some concurrent searches. Tables need room to grow.
+    fn caches(&self, searches: u64) -> u64 {
+        (self.total / searches).saturating_sub(self.bits / 8 + self.stack) / 2
     }
 }
 
 /// Runs all rounds. Returns what they found, in order, and why they were stopped early.
+///
+/// From the first round whose caches do not fit beside the others, each one runs alone with all the memory.
 fn search_all<'m>(
     make: &(dyn Fn() -> Box<dyn IndexedModel + 'm> + Sync),
     rounds: u64,
@@ -129,12 +138,31 @@ fn search_all<'m>(
     options: &Options,
     progress: &mut Progress<'_>,
 ) -> (Vec<RoundFindings>, Option<StopReason>) {
-    let jobs = Jobs::new(0..rounds);
     let workers = (options.workers.max(1) as u64).min(PARALLEL_MAX).min(rounds.max(1));
+    let (mut found, stopped) = search_some(make, (0..rounds, workers), memory, options, progress);
+    let may_go_on = workers > 1 && stopped.is_none_or(|reason| reason == StopReason::Memory);
+    let crowded = found.iter().position(|round| !round.finished);
+    let Some(first) = crowded.filter(|_| may_go_on) else { return (found, stopped) };
+
+    found.truncate(first);
+    progress.begin_phase(Phase::Search);
+    let (later, stopped) = search_some(make, (first as u64..rounds, 1), memory, options, progress);
+    found.extend(later);
+    (found, stopped)
+}
+
+fn search_some<'m>(
+    make: &(dyn Fn() -> Box<dyn IndexedModel + 'm> + Sync),
+    (rounds, workers): (Range<u64>, u64),
+    memory: &Memory,
+    options: &Options,
+    progress: &mut Progress<'_>,
+) -> (Vec<RoundFindings>, Option<StopReason>) {
+    let jobs = Jobs::new(rounds);
     let search = |_: &mut (), round: u64, poll: &mut dyn FnMut() -> bool| {
         let model = make();
         let kinds = &model.shape().properties;
-        let plan = RoundPlan { round, stack: memory.stack, caches: memory.caches, options };
+        let plan = RoundPlan { round, stack: memory.stack, caches: memory.caches(workers), options };
         let findings = match BitTable::new(memory.bits) {
             Ok(bits) => match BitstateSearch::new(&*model, &plan, bits) {
                 Ok(search) => search.run(&jobs.steps, poll),
@@ -142,7 +170,7 @@ fn search_all<'m>(
             },
             Err(_) => RoundFindings { out_of_memory: true, ..RoundFindings::new(kinds) },
         };
-        if findings.goal_met {
+        if findings.goal_met || findings.out_of_memory && workers > 1 {
             jobs.end_after(round);
         }
         findings

@@ -57,8 +57,8 @@ pub use outcome::*;
 pub use plan::{Feature, LeftOut, Plan};
 pub use progress::{GRACE, Go};
 pub use random::{
-    Candidate, Changes, RealRun, Sampler, SamplingOptions, StepOutcome, Strategy, Walk, WalkEnd,
-    nearest_worlds, real_runs, sample_indexed,
+    Candidate, Changes, RandomSearch, RealRun, Sampler, SamplingOptions, StepOutcome, Strategy, Walk,
+    WalkEnd, nearest_worlds, real_runs,
 };
 pub use reference::explore;
 pub use refinement::RefinementModel;

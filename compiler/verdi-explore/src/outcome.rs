@@ -311,6 +311,8 @@ pub enum Phase {
     Liveness,
     /// Another search of the same check has its turn: one under added bounds, or for early loops.
     Round,
+    /// Random runs in bursts have their turn.
+    Bursts,
     /// Looking for a world in which time stops.
     Standstill,
     /// Looking for threads that hang.

@@ -1,6 +1,7 @@
 //! Shortens a run without losing what it shows.
 
 mod cached;
+mod causes;
 mod evidence;
 mod reduce;
 mod shortest;
@@ -12,11 +13,11 @@ use evidence::Evidence;
 use verdi_core::PropertyId;
 use verdi_machine::{Choice, Model};
 
-/// A run that shows the same about a property, uses only steps of the given run, and is no longer.
+/// A run that shows the same about a property, and is no longer.
 ///
-/// If these steps reach few worlds, the result is a shortest such run. Otherwise steps are removed in ever
-/// smaller pieces, together with those that they enabled, until no single one can be removed; on very long
-/// runs that stops after a fixed amount of work.
+/// If the steps of the given run reach few worlds, the result is a shortest run of these. Otherwise steps are
+/// removed in ever smaller pieces, together with those that they enabled, until no single one can be removed.
+/// Later steps may then have other data. On very long runs, that stops after a fixed amount of work.
 ///
 /// "The same" is a violation of the same invariant, a deadlock, or a fault of the same kind at the same place
 /// of the source. A run that shows nothing about the property is returned as it is.

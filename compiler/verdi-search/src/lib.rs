@@ -15,10 +15,10 @@ use std::sync::{Arc, OnceLock};
 use verdi_core::{Program, PropertyId};
 use verdi_explore::{
     Among, CachedModel, CheckpointError, Checkpoints, Go, Hang, HangQuestion, HangsUnknown, InTurns,
-    LevelFiles, Options, Outcome, Peers, RefinementModel, Run, SamplingOptions, Stats, StopReason,
-    SwarmCoverage, SwarmOptions, Turn, explore, explore_if_small, explore_in_turns, explore_indexed,
-    explore_with_peers, find_hang, find_standstill, nearest_worlds, sample_indexed, shrink_within,
-    swarm_indexed,
+    LevelFiles, Options, Outcome, Peers, RandomSearch, RefinementModel, Run, SamplingOptions, Stats,
+    StopReason, SwarmCoverage, SwarmOptions, Turn, explore, explore_if_small, explore_in_turns,
+    explore_indexed, explore_with_peers, find_hang, find_standstill, nearest_worlds, run_alone,
+    shrink_within, swarm_indexed,
 };
 use verdi_interp::Interp;
 use verdi_machine::{
@@ -171,12 +171,30 @@ impl<'p> Searcher<'p> {
         options: &Options,
         progress: Progress<'_>,
     ) -> Outcome {
-        match engine {
-            EngineKind::Jit => sample_indexed(&self.compiled(), sampling, options, progress),
-            EngineKind::Interp => {
-                sample_indexed(&IndexedMachine::new(&self.machine), sampling, options, progress)
+        let options = (sampling, options);
+        run_alone(async |turn| self.sample_in_turns(engine, options, turn, &mut drop, progress).await)
+    }
+
+    /// Random runs that pause; see [`RandomSearch`].
+    #[inline(never)]
+    pub fn sample_in_turns<'a>(
+        &'a self,
+        engine: EngineKind,
+        options: (&'a SamplingOptions, &'a Options),
+        turn: &'a Turn,
+        before_pause: &'a mut dyn FnMut(Outcome),
+        progress: Progress<'a>,
+    ) -> InTurns<'a, Outcome> {
+        Box::pin(async move {
+            let mut search = RandomSearch::new(self.program, options, turn, progress);
+            loop {
+                // A machine and compiled code keep values too.
+                let searcher = Self::new(self.program);
+                if let Some(outcome) = search.go_on(&*searcher.model(engine), before_pause).await {
+                    return outcome;
+                }
             }
-        }
+        })
     }
 
     /// Calls `shrink` with a function that shortens runs of a program; see [`shrink_within`].

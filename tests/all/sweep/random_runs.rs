@@ -3,27 +3,33 @@
 
 use super::{Subject, Tally};
 use std::collections::BTreeSet;
+use std::sync::Arc;
 use std::time::Instant;
 use verdi_core::{Expect, Program, PropertyId, PropertyKind};
 use verdi_explore::{
     Answer, Coverage, Go, Options, Outcome, Sampler, SamplingOptions, StepOutcome, StopReason, Strategy,
-    replay, sample_indexed,
+    replay,
 };
 use verdi_interp::Interp;
 use verdi_machine::{Budget, Choice, Fired, IndexedMachine, IndexedModel, Machine, Model, Refusal};
+use verdi_search::{EngineKind, Searcher};
 use verdi_tests::{models, programs, shard_by, shown};
 
 pub(super) const STEPS: &str = "sampled beyond the first worlds";
 
-const STRATEGIES: [Strategy; 4] =
-    [Strategy::Uniform, Strategy::Pct { depth: 3 }, Strategy::Coverage, Strategy::Novelty];
+const STRATEGIES: [Strategy; 2] = [Strategy::Bursts, Strategy::Uniform];
 
 fn machine(program: Program) -> Machine {
     Machine::new(Interp::new(program))
 }
 
 fn sample(machine: &Machine, sampling: &SamplingOptions, options: &Options) -> Outcome {
-    sample_indexed(&IndexedMachine::new(machine), sampling, options, &mut |_| Go::On)
+    Searcher::new(&Arc::new(machine.program().clone())).sample(
+        EngineKind::Interp,
+        sampling,
+        options,
+        &mut |_| Go::On,
+    )
 }
 
 /// Whether all parts of a property hold in the sampler's world.
@@ -132,10 +138,6 @@ fn every_strategy_finds_the_bugs_of_the_examples() {
     let mut missed = Vec::new();
     for (place, machine, violated) in &bugs {
         for strategy in STRATEGIES {
-            // This bug needs more changes of priority than the strategy makes.
-            if matches!(strategy, Strategy::Pct { .. }) && place.contains("session_lock_bug") {
-                continue;
-            }
             let sampling = SamplingOptions { strategy, runs: 40_000, steps: 60 };
             let options = Options { seed: 1, background: others(machine, violated), ..Options::default() };
             let outcome = sample(machine, &sampling, &options);
@@ -195,7 +197,8 @@ fn all_runs_are_made_and_counted() {
         assert_eq!(outcome.coverage, Coverage::Sampled);
         assert!(!outcome.answers.iter().any(is_found), "{:?}", outcome.answers);
         let stats = outcome.stats;
-        assert_eq!((stats.runs, stats.transitions, stats.levels), (7, 7 * 20, 21));
+        let steps = if strategy == Strategy::Uniform { 7 * 20..=7 * 20 } else { 7 * 6..=7 * 20 };
+        assert!(stats.runs == 7 && steps.contains(&stats.transitions) && stats.levels <= 21, "{stats:?}");
         assert_eq!((stats.distinct, stats.queue), (0, 0));
     }
 }
@@ -250,8 +253,10 @@ fn a_step_that_leads_nowhere_is_replaced_by_another() {
   message Note
   node Sink { on message Note {} }
   node One {
-    input Stay | Fill | Fail
+    input Stay | Flip | Fill | Fail
+    state is_up: bool = false
     on input Stay {}
+    on input Flip { is_up := !is_up }
     on input Fill { send Note to Sink }
     on input Fail { assert false }
   }
@@ -265,10 +270,9 @@ check \"it\" Traps {
     );
     let no_fault = machine.properties().iter().position(|kind| *kind == PropertyKind::NoFault);
     for strategy in STRATEGIES {
-        let sampling = SamplingOptions { strategy, runs: 10, steps: 30 };
+        let sampling = SamplingOptions { strategy, runs: 10, steps: 5 };
         let outcome = sample(&machine, &sampling, &Options { count_all: true, ..Options::default() });
-        // Novelty ends a run when no step changes anything.
-        assert!(outcome.stats.transitions == 10 * 30 || strategy == Strategy::Novelty, "{strategy:?}");
+        assert_eq!(outcome.stats.transitions, 10 * 5, "{strategy:?}");
         let Answer::Found(run) = &outcome.answers[no_fault.expect("the check has the property")] else {
             panic!("{strategy:?}: no fault is found");
         };
@@ -358,9 +362,10 @@ fn seeds_lead_to_different_runs() {
 }
 
 #[test]
-fn time_memory_and_stop_requests_end_the_runs() {
+fn time_and_stop_requests_end_the_runs() {
     let machine = lock_server();
-    let sampling = SamplingOptions { strategy: Strategy::Coverage, runs: u64::MAX, steps: u64::MAX };
+    let program = Arc::new(machine.program().clone());
+    let sampling = SamplingOptions { strategy: Strategy::Bursts, runs: u64::MAX, steps: u64::MAX };
     for workers in [1, 2] {
         let options = Options { workers, count_all: true, ..Options::default() };
         let short = Options {
@@ -368,12 +373,26 @@ fn time_memory_and_stop_requests_end_the_runs() {
             ..options.clone()
         };
         assert_eq!(sample(&machine, &sampling, &short).coverage, Coverage::Stopped(StopReason::Time));
-        let stopped = sample_indexed(&IndexedMachine::new(&machine), &sampling, &options, &mut |stats| {
+        let stopped = Searcher::new(&program).sample(EngineKind::Interp, &sampling, &options, &mut |stats| {
             assert!(stats.transitions > 0 || stats.runs == 0);
             Go::Stop
         });
         assert_eq!(stopped.coverage, Coverage::Stopped(StopReason::Interrupted));
-        let little = Options { memory_max: Some(1), ..options };
-        assert_eq!(sample(&machine, &sampling, &little).coverage, Coverage::Stopped(StopReason::Memory));
     }
+}
+
+#[test]
+fn emptying_the_caches_changes_nothing() {
+    let (_, machine, violated) = bugs().remove(0);
+    let sampling = SamplingOptions { strategy: Strategy::Bursts, runs: 200, steps: 60 };
+    let [ample, little, shared] =
+        [(None, 1), (Some(1), 1), (Some(100_000), 2)].map(|(memory_max, workers)| {
+            let background = others(&machine, &violated);
+            let options = Options { memory_max, workers, background, count_all: true, ..Options::default() };
+            let Outcome { answers, coverage, stats, .. } = sample(&machine, &sampling, &options);
+            (answers, coverage, stats.runs, stats.transitions)
+        });
+
+    assert_eq!((&ample.1, ample.2), (&Coverage::Sampled, 200));
+    assert_eq!([&little, &shared], [&ample; 2]);
 }

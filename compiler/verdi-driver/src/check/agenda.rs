@@ -37,6 +37,7 @@ use super::reductions::Reductions;
 use super::refinement::{self, RefinementResult};
 use super::result::SearchResult;
 use super::rounds::Rounds;
+use super::search::bursts;
 use super::search::target::{Search, Target};
 use crate::Error;
 use crate::reporter::Reporter;
@@ -48,7 +49,7 @@ use situation::situation;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 use successors::{Event, successors};
-use verdi_core::Program;
+use verdi_core::{Program, PropertyId};
 use verdi_explore::Grant;
 use verdi_hir::lower::Refinement;
 
@@ -87,8 +88,9 @@ pub(super) fn decide(
     let monitor = Monitor::new(reporter);
     let mut agenda = Agenda::new((search, program, requested), refinements, &monitor);
     let ended = agenda.run(&mut |_| {});
-    let Agenda { board, running, .. } = agenda;
+    let Agenda { mut board, running, .. } = agenda;
     drop(running);
+    bursts::shorten(search, &board.check.target, &mut board.check.ledger);
     monitor.done();
     ended?;
 
@@ -122,7 +124,7 @@ impl<'a, 'r> Agenda<'a, 'r> {
         let board = Board {
             entries: Vec::new(),
             round: None,
-            rounds: Rounds::new(program),
+            rounds: Rounds::new(program, zone_pace::has_long_durations(program)),
             refinements: refinements.iter().map(|_| None).collect(),
             may_carry_all: refinement::may_carry_all(refinements, program, target.implicit),
             is_postponed: false,
@@ -177,7 +179,7 @@ impl<'a, 'r> Agenda<'a, 'r> {
             _ if job.method == Method::Round => {
                 return Ok(events::open_or_close_round(&mut self.board, self.search));
             }
-            Share::Until(until) => Grant { until, end: None, answered: self.found_in(job.scope) },
+            Share::Until(until) => Grant { until, end: None, answered: self.found_for(job) },
             Share::End(coverage, until) => Grant { until, end: Some(coverage), answered: Vec::new() },
         };
 
@@ -199,10 +201,13 @@ impl<'a, 'r> Agenda<'a, 'r> {
         events::end(&mut self.board, job, report, (self.search, self.monitor))
     }
 
-    /// By property: whether a search of worlds has found a run.
-    fn found_in(&self, scope: Scope) -> Vec<bool> {
-        let properties = 0..self.board.book(scope).target.program.properties.len();
-        properties.map(|property| self.board.is_found(scope, property)).collect()
+    /// By property: whether a job need not look for a run. Only bursts find no better ones than a round.
+    fn found_for(&self, Job { scope, method, .. }: Job) -> Vec<bool> {
+        let is_found = |id: PropertyId| match method {
+            Method::Bursts => self.board.has_real_run(scope, id),
+            _ => self.board.is_found(scope, id.as_u32() as usize),
+        };
+        self.board.book(scope).target.program.properties.keys().map(is_found).collect()
     }
 
     /// Adds the jobs that follow some events, and ends the searches of those that have left the board.

@@ -3,9 +3,10 @@
 use super::advice::size::bounds_note;
 use super::attempt::Restart;
 use super::entries::{Exploration, ZoneOutcome};
-use super::ledger::{Cover, Ledger, Source, exact_worlds_max, stop_reason};
+use super::ledger::{Cleared, Cover, Ledger, Source, exact_worlds_max, stop_reason};
 use super::request::Groups;
 use super::result::{GraphFindings, SearchResult};
+use super::search::bursts;
 use super::search::target::{Search, Target, idle_bounds, is_expected_run};
 use super::time;
 use super::verdict::{horizons, is_undecided, verdict_of};
@@ -224,7 +225,7 @@ fn add_graphs(ledger: &Ledger, program: &Program, result: &mut SearchResult) -> 
     notes
 }
 
-/// Says which runs rounds have found, and how far they have searched for the undecided claims.
+/// Says which runs rounds and bursts have found, and how far they have searched for the undecided claims.
 fn add_rounds(program: &Program, ledger: &Ledger, result: &mut SearchResult) {
     let SearchResult { outcome, notes, .. } = result;
     let has_ended = matches!(outcome.coverage, Coverage::Complete(_));
@@ -234,11 +235,15 @@ fn add_rounds(program: &Program, ledger: &Ledger, result: &mut SearchResult) {
             continue;
         };
         let name = || property.name.to_string();
-        let limit = if let Source::Round(limit) = witness.source { Some(limit.0) } else { None };
-        if let Some(limit) = limit.filter(|_| !property.kind.is_reach()) {
-            notes.push(Note::Round(RoundNote::Found { property: name(), limit }));
-        }
-        if witness.needs_bound && (limit.is_some() || !has_ended) {
+        let origin = match witness.source {
+            Source::Round(limit) => Some(RoundNote::Found { property: name(), limit: limit.0 }),
+            Source::Punctual => Some(RoundNote::FoundPunctually { property: name() }),
+            Source::Bursts => Some(RoundNote::FoundInBursts { property: name() }),
+            _ => None,
+        };
+        let is_of_round = origin.is_some();
+        notes.extend(origin.filter(|_| !property.kind.is_reach()).map(Note::Round));
+        if witness.needs_bound && (is_of_round || !has_ended) {
             notes.push(Note::Round(RoundNote::MayNeedNoBound { property: name() }));
         }
     }
@@ -247,6 +252,7 @@ fn add_rounds(program: &Program, ledger: &Ledger, result: &mut SearchResult) {
     }
 
     let cleared = ledger.cleared();
+    notes.extend(fruitless_hunts(program, outcome, cleared).into_iter().map(Note::Round));
     result.searched_within.clone_from(&cleared.within);
     result.searched_within.retain(|id, _| is_undecided(program, outcome, *id));
     if !result.searched_within.is_empty()
@@ -255,6 +261,26 @@ fn add_rounds(program: &Program, ledger: &Ledger, result: &mut SearchResult) {
         notes
             .extend(cleared.passes_within.clone().map(|bounds| Note::Round(RoundNote::WouldPass { bounds })));
     }
+}
+
+/// What punctual rounds and bursts have tried for the undecided claims.
+fn fruitless_hunts(program: &Program, outcome: &Outcome, cleared: &Cleared) -> Vec<RoundNote> {
+    let mut notes = Vec::new();
+    let mut is_for_bursts = false;
+    for (id, property) in program.properties.iter().filter(|(id, _)| is_undecided(program, outcome, *id)) {
+        is_for_bursts |= bursts::can_answer(program, id);
+        if let Some(bounds) = cleared.punctually_within.get(&id) {
+            notes.push(RoundNote::HoldsPunctually {
+                property: property.name.to_string(),
+                bounds: bounds.clone(),
+            });
+        }
+    }
+
+    if is_for_bursts && cleared.bursts > 0 {
+        notes.push(RoundNote::NothingInBursts { runs: cleared.bursts });
+    }
+    notes
 }
 
 fn is_surprise(program: &Program, outcome: &Outcome, id: PropertyId) -> bool {

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::Arc;
 use verdi_core::{Program, PropertyId};
-use verdi_explore::{Answer, Growth, Lasso, Outcome, StopReason};
+use verdi_explore::{Answer, Growth, Lasso, Outcome, Run, StopReason};
 use verdi_machine::Milestones;
 use verdi_zones::Obstacle;
 
@@ -27,6 +27,7 @@ pub(super) enum Report {
     Runs(Outcome),
     Zones(Box<ZoneOutcome>),
     Graph(Box<GraphOutcome>),
+    Bursts(BurstsOutcome),
     /// The variant of the job that follows, if one does.
     RealLoops(RealLoops, Option<usize>),
     Standstill(Standstill),
@@ -58,6 +59,13 @@ pub(super) struct ZoneOutcome {
     pub(super) outcome: Outcome,
     pub(super) obstacle: Option<Obstacle>,
     pub(super) recording: Option<Arc<Recording>>,
+}
+
+/// What runs in bursts have found since their last report.
+pub(super) struct BurstsOutcome {
+    pub(super) found: Vec<(PropertyId, Run)>,
+    /// The number of all their runs so far.
+    pub(super) runs: u64,
 }
 
 /// What a graph has shown, as far as it has grown.

@@ -41,6 +41,8 @@ pub(super) enum Method {
     Growth,
     /// Stands for the jobs of a round. Its first turn opens their scope, and its second one closes it.
     Round,
+    /// Makes random runs in bursts.
+    Bursts,
     /// Grows the graph of all worlds and steps, and looks for loops and settled worlds in it.
     Graph,
     /// Looks for a world in which time stops.
@@ -61,7 +63,7 @@ impl Method {
 
     /// Whether a job depends on the reductions of an attempt, and so ends with it.
     pub(super) fn is_of_attempt(self) -> bool {
-        !matches!(self, Self::Zones | Self::Growth | Self::Round) && !self.refines()
+        !matches!(self, Self::Zones | Self::Growth | Self::Round | Self::Bursts) && !self.refines()
     }
 
     pub(super) fn refines(self) -> bool {

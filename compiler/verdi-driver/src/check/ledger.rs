@@ -8,7 +8,9 @@
 //! 5. `no_fault` passes only if the graphs have evaluated their claims in all worlds.
 
 use super::attempt::{Attempt, Restart};
-use super::entries::{Exploration, GraphOutcome, RealLoops, Retry, Settling, Suspects, ZoneOutcome};
+use super::entries::{
+    BurstsOutcome, Exploration, GraphOutcome, RealLoops, Retry, Settling, Suspects, ZoneOutcome,
+};
 use super::job::Method;
 use super::lasso;
 use super::result::SearchResult;
@@ -48,6 +50,9 @@ pub(super) fn stop_reason(outcome: &Outcome) -> Option<StopReason> {
 /// Who has found a run. Later ones find shorter or better runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Source {
+    Bursts,
+    /// A round in which timers fire on time.
+    Punctual,
     /// A round with this limit.
     Round(std::cmp::Reverse<u64>),
     Zones,
@@ -108,7 +113,7 @@ pub(super) struct Graphs {
     pub(super) violated_only_by_bounds: Vec<PropertyId>,
 }
 
-/// What rounds have shown besides runs.
+/// What rounds and bursts have shown besides runs.
 #[derive(Default)]
 pub(super) struct Cleared {
     /// The largest bounds within which no run answers a claim.
@@ -117,6 +122,10 @@ pub(super) struct Cleared {
     pub(super) passes_within: Option<Vec<AddedBound>>,
     /// The result of a round that no added bound has affected.
     pub(super) whole: Option<SearchResult>,
+    /// The largest bounds within which no run with punctual timers answers a claim.
+    pub(super) punctually_within: BTreeMap<PropertyId, Vec<AddedBound>>,
+    /// The number of runs in bursts.
+    pub(super) bursts: u64,
 }
 
 /// The search whose passes, limits and counts are reported.
@@ -209,6 +218,17 @@ impl Ledger {
         self.zones = Some(zones);
     }
 
+    pub(super) fn record_bursts(&mut self, BurstsOutcome { found, runs }: BurstsOutcome) {
+        self.cleared.bursts = runs;
+        for (id, run) in found {
+            self.record_burst(id, run);
+        }
+    }
+
+    pub(super) fn record_burst(&mut self, id: PropertyId, run: Run) {
+        self.record_witness(id, Witness::new(Answer::Found(run), Source::Bursts, None));
+    }
+
     pub(super) fn record_standstill(&mut self, standstill: Standstill) {
         self.standstill = Some(standstill);
     }
@@ -293,9 +313,11 @@ impl Ledger {
             || self.graphs.answers.get(&id) == Some(&Answer::NotFound)
     }
 
-    /// The run for a claim, if it comes from a round or a graph.
+    /// The run for a claim, if it comes from bursts, a round or a graph.
     pub(super) fn early_run(&self, id: PropertyId) -> Option<&Witness> {
-        self.witness(id).filter(|witness| matches!(witness.source, Source::Round(_) | Source::Graph))
+        let is_early =
+            |it| matches!(it, Source::Bursts | Source::Punctual | Source::Round(_) | Source::Graph);
+        self.witness(id).filter(|witness| is_early(witness.source))
     }
 
     pub(super) fn has_early_run(&self) -> bool {

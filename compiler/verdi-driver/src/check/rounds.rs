@@ -4,6 +4,9 @@
 //! never come to, and a round that finds none says how far the check has got. A round is a second scope of
 //! the agenda, with the jobs that any check has.
 //!
+//! With real durations, the ways in which timers can be late are too many for a search of liveness. Then the
+//! first rounds are *punctual*: their timers fire on time, which any check allows.
+//!
 //! | module | job |
 //! | --- | --- |
 //! | `bounds` | the bounds that a round adds |
@@ -28,7 +31,7 @@ pub(crate) use variants::Variants;
 
 use super::reductions::Reductions;
 use super::request::Request;
-use super::search::target::{Search, Target, grace, overdue};
+use super::search::target::{Retiming, Search, Target, grace, overdue};
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -37,6 +40,8 @@ use verdi_machine::Budget;
 
 /// The bounds of the rounds, in order.
 const LIMITS: [u64; 16] = [1, 2, 3, 4, 5, 6, 8, 10, 12, 16, 24, 32, 48, 64, 100, 200];
+
+const PUNCTUAL_LIMITS: [u64; 3] = [1, 2, 3];
 
 /// Whether some part of the worlds keeps growing.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -63,6 +68,8 @@ pub(super) struct Rounds {
     rules: OnceCell<(Vec<RuleId>, Vec<RuleId>)>,
     /// The bounds of the rounds that have not come to their end.
     limits: &'static [u64],
+    /// Those of the punctual rounds, which come first.
+    punctual_limits: &'static [u64],
     pub(super) growth: Growth,
     /// What the rounds that have ended have cost, in worlds.
     pub(super) spent: u64,
@@ -75,11 +82,19 @@ pub(super) struct Rounds {
 }
 
 impl Rounds {
-    pub(super) fn new(program: &Arc<Program>) -> Self {
+    pub(super) fn new(program: &Arc<Program>, has_long_durations: bool) -> Self {
+        let may_be_late = program.clocks.as_ref().is_some_and(|clocks| clocks.late != Some(0));
+        let has_liveness = program.properties.values().any(|property| property.kind.is_live());
+        let punctual_rounds = match has_long_durations && may_be_late && has_liveness {
+            false => 0,
+            true if bounds::harmless_rules(program).is_empty() => 1,
+            true => PUNCTUAL_LIMITS.len(),
+        };
         Self {
             program: Arc::clone(program),
             rules: OnceCell::new(),
             limits: &LIMITS,
+            punctual_limits: &PUNCTUAL_LIMITS[..punctual_rounds],
             growth: Growth::Unknown,
             spent: 0,
             last_resort: None,
@@ -93,7 +108,20 @@ impl Rounds {
     }
 
     pub(super) fn has_next(&self) -> bool {
-        !self.limits.is_empty() && !self.rules().0.is_empty()
+        self.is_punctual() || !self.limits.is_empty() && self.has_unbounded_rules()
+    }
+
+    pub(super) fn has_unbounded_rules(&self) -> bool {
+        !self.rules().0.is_empty()
+    }
+
+    /// Whether the current round is punctual.
+    pub(super) fn is_punctual(&self) -> bool {
+        !self.punctual_limits.is_empty()
+    }
+
+    pub(super) fn skip_punctual(&mut self) {
+        self.punctual_limits = &[];
     }
 
     /// Whether no round has come to its end.
@@ -103,11 +131,12 @@ impl Rounds {
 
     /// Whether the current round spares some rules, and so may be endless.
     pub(super) fn is_trial(&self) -> bool {
-        self.is_first() && !self.rules().1.is_empty()
+        self.is_punctual() || self.is_first() && !self.rules().1.is_empty()
     }
 
     pub(super) fn give_up(&mut self) {
         self.limits = &[];
+        self.skip_punctual();
     }
 
     /// What the next round searches. It has a limit on worlds if it will not get more work later. `None` if a
@@ -129,10 +158,22 @@ impl Rounds {
             request.base.budget = self.grace.get_or_insert_with(|| grace(&request.base.budget)).clone();
         }
 
-        let added = bounds::with_limit(&self.rules().0, *self.limits.first()?, search.check.span);
-        let bounds = [&check.program.bounds[..], &added].concat();
-        let program = Arc::new(Program { bounds, ..Program::clone(&check.program) });
-        let reductions = Reductions::of(&program, &request, request.reductions, search.check.span).ok()?;
+        let span = search.check.span;
+        let (mut program, added) = match self.punctual_limits.first() {
+            Some(limit) => {
+                let program =
+                    search.with_clocks?(Retiming { tick: self.program.clocks.as_ref()?.step, late: 0 })?;
+                (program, bounds::with_limit(&bounds::harmless_rules(&self.program), *limit, span))
+            }
+            None => (
+                Program::clone(&check.program),
+                bounds::with_limit(&self.rules().0, *self.limits.first()?, span),
+            ),
+        };
+        program.bounds.extend_from_slice(&added);
+
+        let program = Arc::new(program);
+        let reductions = Reductions::of(&program, &request, request.reductions, span).ok()?;
         Some(Target::new(search, program, request, reductions).into_round_of(check, added.len()))
     }
 
@@ -142,8 +183,10 @@ impl Rounds {
         let is_grace_over = self.grace.as_ref().is_some_and(|grace| overdue(grace).is_some());
         match end {
             _ if is_grace_over => self.give_up(),
-            RoundEnd::Finished => self.limits = &self.limits[1..],
             RoundEnd::Interrupted => {}
+            RoundEnd::Finished if self.is_punctual() => self.punctual_limits = &self.punctual_limits[1..],
+            _ if self.is_punctual() => self.skip_punctual(),
+            RoundEnd::Finished => self.limits = &self.limits[1..],
             RoundEnd::TooLarge if self.is_trial() => {
                 let (rules, spared) = self.rules().clone();
                 self.rules = ([rules, spared].concat(), Vec::new()).into();

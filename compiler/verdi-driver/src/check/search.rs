@@ -7,11 +7,13 @@
 //! | `checkpoint`, `disk`, `hosts`, `swarm` | where and how the requested search keeps its worlds |
 //! | `endless` | the scout and the abstract search |
 //! | `zones` | the search with zones |
+//! | `bursts` | random runs beside a long search |
 //! | `graph`, `doubts` | the graphs for claims about whole runs |
 //! | `second_opinion` | whether an attempt can be believed |
 //! | `recording` | which code the searches have run |
 //! | `order`, `shrinking` | make runs easy to read |
 
+pub(super) mod bursts;
 mod checkpoint;
 mod disk;
 pub(super) mod doubts;

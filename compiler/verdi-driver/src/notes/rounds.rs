@@ -10,6 +10,10 @@ use std::fmt::{self, Display};
 #[expect(missing_docs, reason = "the text of a note says what it means")]
 pub enum RoundNote {
     Found { property: String, limit: u64 },
+    FoundPunctually { property: String },
+    FoundInBursts { property: String },
+    HoldsPunctually { property: String, bounds: Vec<AddedBound> },
+    NothingInBursts { runs: u64 },
     MayNeedNoBound { property: String },
     DecidedByRound,
     WouldPass { bounds: Vec<AddedBound> },
@@ -23,6 +27,23 @@ impl RoundNote {
                 "the run for `{property}` was found with a bound of {limit} on inputs, timeouts and faults, \
                  and was replayed without it. A shorter run may exist"
             ),
+            Self::FoundPunctually { property } => format!(
+                "the run for `{property}` was found with timers that fire on time, and was replayed with the \
+                 check's own clocks. A shorter run may exist"
+            ),
+            Self::FoundInBursts { property } => format!(
+                "the run for `{property}` is a random one, which was shrunk and replayed. A shorter run may exist"
+            ),
+            Self::HoldsPunctually { property, bounds } => {
+                let within = match bounds.is_empty() {
+                    true => String::new(),
+                    false => format!(", with {}", AddedBound::amounts(bounds)),
+                };
+                format!("no run in which all timers fire on time violates `{property}`{within}")
+            }
+            Self::NothingInBursts { runs } => {
+                format!("{} in bursts found nothing for the undecided claims", amount(*runs, "random run"))
+            }
             Self::MayNeedNoBound { property } => {
                 format!("the search did not end, so `{property}` may also fail in a run that no bound stops")
             }
@@ -36,7 +57,7 @@ impl RoundNote {
             }
             Self::MayHideBug { variant, was_searched: false } => format!(
                 "these bounds may be too small to show a bug: \"{variant}\" claims a violation, but was not \
-                 selected. Run both checks to get advice on bounds"
+                 searched. Run both checks to get advice on bounds"
             ),
             Self::MayHideBug { variant, was_searched: true } => format!(
                 "these bounds may be too small to show a bug: no violation of \"{variant}\" was found within them"

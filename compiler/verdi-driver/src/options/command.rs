@@ -83,7 +83,7 @@ impl CheckOptions {
         line.flag("memory", memory.map(exact_size));
         line.flag("disk", disk.as_ref().map(|folder| quote(&folder.to_string_lossy())));
         line.flag("time", time.map(|time| time.as_secs_f64()));
-        line.flag("seed", search.is_seeded().then_some(seed));
+        line.flag("seed", (search.is_seeded() || *seed != 0).then_some(seed));
         line.changed("layer", *layer);
         line.0
     }
@@ -169,7 +169,7 @@ mod tests {
     #[test]
     fn a_command_yields_the_options_that_it_was_made_of() {
         let flags = "--check c --system S --under busy --bound drop=1 --clocks skew=2s --depth 9 --symmetry auto --collapse drops \
-                     --engine interp --simulate=pct:5 --steps 7 --runs 8 --max-worlds 6 --memory 5G --disk d --time 1.5 --seed 3";
+                     --engine interp --simulate=uniform --steps 7 --runs 8 --max-worlds 6 --memory 5G --disk d --time 1.5 --seed 3";
         let options = parsed(&flags.split_whitespace().collect::<Vec<_>>());
         assert_eq!(options.command("a.verdi", "c"), format!("verdic check a.verdi {flags}"));
     }
@@ -177,12 +177,12 @@ mod tests {
     #[test]
     fn a_strategy_is_part_of_the_command() {
         let options = CheckOptions {
-            search: SearchOrder::Random(Strategy::Pct { depth: 5 }),
+            search: SearchOrder::Random(Strategy::Uniform),
             runs: 9,
             ..CheckOptions::default()
         };
         let command = options.command("a.verdi", "c");
-        assert_eq!(command, "verdic check a.verdi --check c --simulate=pct:5 --runs 9 --seed 0");
+        assert_eq!(command, "verdic check a.verdi --check c --simulate=uniform --runs 9 --seed 0");
     }
 
     #[test]

@@ -20,8 +20,8 @@ pub enum SearchOrder {
 }
 
 impl SearchOrder {
-    /// Random runs in which all rules have the same chance.
-    pub const RANDOM: Self = Self::Random(Strategy::Uniform);
+    /// Random runs with the default strategy.
+    pub const RANDOM: Self = Self::Random(Strategy::Bursts);
 
     /// Whether the seed decides what it finds.
     pub fn is_seeded(self) -> bool {
@@ -64,15 +64,15 @@ struct SearchFlags {
     search: SearchOrder,
     /// Make random runs instead of exploring every world
     ///
-    /// STRATEGY chooses the steps of a run. With `uniform`, the default and the same as `--search random`, all rules have the
-    /// same chance. With `pct` or `pct:DEPTH`, random priorities decide, which change DEPTH - 1 times. With `coverage`, runs
-    /// start from earlier runs that did something new. With `novelty`, they go on from where a node reached a new state.
+    /// STRATEGY chooses the steps of a run. With `bursts`, the default and the same as `--search random`, inputs, timeouts and
+    /// faults wait until earlier work has finished, and some packets are lost or held back. With `uniform`, all rules have the
+    /// same chance.
     #[arg(
         long,
         value_name = "STRATEGY",
         num_args = 0..=1,
         require_equals = true,
-        default_missing_value = "uniform",
+        default_missing_value = "bursts",
         conflicts_with = "search",
         help_heading = SEARCH
     )]
@@ -128,7 +128,7 @@ mod tests {
         assert_eq!(order(&["--search", "dfs"]), SearchOrder::Dfs);
         assert_eq!(order(&["--search", "random"]), SearchOrder::RANDOM);
         assert_eq!(order(&["--simulate"]), order(&["--search", "random"]));
-        assert_eq!(order(&["--simulate=pct:5"]), SearchOrder::Random(Strategy::Pct { depth: 5 }));
+        assert_eq!(order(&["--simulate=uniform"]), SearchOrder::Random(Strategy::Uniform));
         assert_eq!(order(&["--swarm"]), SearchOrder::Swarm(4));
     }
 }

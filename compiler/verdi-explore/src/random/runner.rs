@@ -1,11 +1,20 @@
-use super::rng::RunRng;
 use super::sampler::{Changes, Sampler, StepOutcome};
-use super::schedule::{Schedule, TakenStep};
+use super::schedule::Schedule;
 use crate::cache::{Finding, Tally};
 use crate::cache::{IndexedView, PredicateCache};
 use crate::{FaultSite, Run};
 use verdi_core::PropertyKind;
 use verdi_machine::{Fault, IndexedModel, Shape};
+
+/// After so many steps that change nothing, the next such step counts, so that many of them cost little.
+const IDLE_TRIES_MAX: u32 = 8;
+
+/// A run adds up its work after each so many steps.
+const STEPS_PER_COUNT: usize = 8;
+
+/// The time of each step that a schedule chooses from, and of a byte that the caches gain.
+const CANDIDATE_NS: u64 = 25;
+const BYTE_NS: u64 = 4;
 
 /// Makes random runs and checks their worlds.
 pub(crate) struct Runner<'p> {
@@ -15,6 +24,8 @@ pub(crate) struct Runner<'p> {
     pub(crate) tally: Tally,
     /// The choices of the current run.
     pub(crate) choices: Vec<u32>,
+    /// The number of the steps that the schedules of all runs have had to choose from.
+    picked_from: u64,
 }
 
 /// What a run looks for.
@@ -22,6 +33,8 @@ pub(crate) struct Runner<'p> {
 pub(super) struct RunGoal {
     /// The maximum number of steps.
     pub(super) steps: u64,
+    /// It also ends when it has done so much [work](Runner::work).
+    pub(super) work: Option<u64>,
     /// The properties that are not answered yet.
     pub(super) unanswered: Vec<usize>,
     /// Those that end a run once all of them are answered; none if all worlds are counted.
@@ -37,8 +50,6 @@ pub(super) struct RunFindings {
     /// Properties that faulted.
     pub(super) undecided: Vec<usize>,
     pub(super) fault: Option<Run>,
-    /// Whether all awaited properties are answered.
-    pub(super) goal_met: bool,
     /// Whether the run was not stopped early.
     pub(super) finished: bool,
 }
@@ -54,6 +65,7 @@ impl<'p> Runner<'p> {
             model,
             tally: Tally::new(shape),
             choices: Vec::new(),
+            picked_from: 0,
         })
     }
 
@@ -61,23 +73,20 @@ impl<'p> Runner<'p> {
     pub(super) fn run(
         &mut self,
         goal: &RunGoal,
-        schedule: &mut impl Schedule,
-        rng: &mut RunRng,
+        schedule: &mut Schedule<'_, '_>,
         poll: &mut dyn FnMut() -> bool,
     ) -> RunFindings {
         self.restart();
+        let work_max = goal.work.map(|work| self.work() + work);
         let finished = loop {
-            if self.answered(goal) {
+            let is_due = self.choices.len() % STEPS_PER_COUNT == STEPS_PER_COUNT - 1;
+            if self.answered(goal) || is_due && work_max.is_some_and(|max| self.work() > max) {
                 break true;
             }
             if !poll() {
                 break false;
             }
-            if !self.find_steps()
-                || self.choices.len() as u64 >= goal.steps
-                || schedule.is_over()
-                || !self.step(schedule, rng)
-            {
+            if !self.find_steps() || self.choices.len() as u64 >= goal.steps || !self.step(schedule) {
                 break true;
             }
         };
@@ -124,20 +133,21 @@ impl<'p> Runner<'p> {
         !self.sampler.enabled().is_empty()
     }
 
-    /// Takes a step; `false` if no enabled step leads to a world.
-    fn step(&mut self, schedule: &mut impl Schedule, rng: &mut RunRng) -> bool {
+    /// Takes a step; `false` if the schedule ends the run, or no enabled step leads to another world.
+    fn step(&mut self, schedule: &mut Schedule<'_, '_>) -> bool {
+        let mut idle_tries = 0;
         while !self.sampler.enabled().is_empty() {
-            let at = schedule.pick(self.sampler.enabled(), rng);
+            let Some(at) = schedule.pick(self.sampler.enabled()) else { break };
             let candidate = self.sampler.enabled()[at];
-            let local = self.sampler.step_key(&candidate);
+            self.picked_from += self.sampler.enabled().len() as u64;
             match self.sampler.take(at) {
-                StepOutcome::Moved(changes) => {
+                StepOutcome::Moved(changes) if changes.any() || idle_tries == IDLE_TRIES_MAX => {
                     self.choices.push(candidate.choice);
-                    let world = self.sampler.world();
-                    schedule.note_step(&TakenStep { candidate: &candidate, local, changes, world });
+                    schedule.note_step(at);
                     self.check_world(changes);
                     return true;
                 }
+                StepOutcome::Moved(_) => idle_tries += 1,
                 StepOutcome::TooManyPackets => {}
                 StepOutcome::Fault(fault) => self.fault(Some(candidate.choice), fault, FaultSite::Step),
             }
@@ -187,7 +197,6 @@ impl<'p> Runner<'p> {
             answers: answers.collect(),
             undecided: undecided.map(|(property, _)| property).collect(),
             fault: tally.fault.as_ref().filter(|_| !has_no_fault).map(|finding| self.run_to(finding)),
-            goal_met: self.answered(goal),
             finished: true,
         }
     }
@@ -199,6 +208,11 @@ impl<'p> Runner<'p> {
             choices: choices.map(|choice| self.model.choice(*choice)).collect(),
             fault: finding.fault.clone(),
         }
+    }
+
+    /// An estimate of the time of all its runs in nanoseconds, apart from what each step takes.
+    pub(super) fn work(&self) -> u64 {
+        self.picked_from * CANDIDATE_NS + (self.model.bytes() + self.bytes()) * BYTE_NS
     }
 
     /// The approximate size in bytes.

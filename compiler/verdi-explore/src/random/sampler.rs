@@ -30,7 +30,7 @@ pub struct Sampler<'p> {
 
 /// Identifies a step on all threads: by its firing, the state of its target, and its choice with what the handler has chosen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct StepKey(pub(super) [u32; 3]);
+pub(crate) struct StepKey([u32; 3]);
 
 /// The result of a step.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -273,16 +273,11 @@ impl<'p> Sampler<'p> {
         self.moves = moves;
     }
 
-    /// The key of a step in the current world.
-    pub(super) fn step_key(&self, candidate: &Candidate) -> StepKey {
-        let state = if candidate.firing == NONE { 0 } else { self.target_state(candidate) };
-        StepKey([candidate.firing, state, candidate.choice])
-    }
-
-    /// That of an enabled step. `None` for a step of a world rule, which may depend on more.
+    /// The key of an enabled step. `None` for a step of a world rule, which may depend on more.
     pub(crate) fn local_step(&self, at: usize) -> Option<StepKey> {
         let candidate = &self.enabled[at];
-        (candidate.firing != NONE).then(|| self.step_key(candidate))
+        (candidate.firing != NONE)
+            .then(|| StepKey([candidate.firing, self.target_state(candidate), candidate.choice]))
     }
 
     fn target_state(&self, candidate: &Candidate) -> u32 {

@@ -1,76 +1,64 @@
-//! Strategies: how the random search of `verdic check` chooses the next step of a run.
+//! How the steps of a random run are chosen.
 
-mod coverage;
-mod novelty;
-mod pct;
-mod uniform;
-
-pub(super) use coverage::Coverage;
-pub(super) use novelty::Novelty;
-pub(super) use pct::Pct;
-pub(super) use uniform::Uniform;
-
+use super::Strategy;
+use super::bursts::Bursts;
 use super::candidates::Candidate;
 use super::rng::RunRng;
-use super::sampler::{Changes, StepKey};
+use super::roles::Meanings;
 use crate::hash::splitmix64;
-use verdi_machine::IndexedWorld;
 
-/// Makes the schedules of runs, and learns from finished runs.
-///
-/// It learns in the order of runs, and only between rounds. So a run depends on its number and on the rounds
-/// before its own.
-pub(super) trait Scheduler: Sync {
-    type Schedule: Schedule + Send;
-
-    /// The schedule of a run with at most `steps` steps.
-    fn begin(&self, steps: u64, rng: &mut RunRng) -> Self::Schedule;
-
-    /// Learns from a run with `steps` steps.
-    fn learn(&mut self, steps: u64, schedule: Self::Schedule);
-
-    /// The approximate size in bytes.
-    fn bytes(&self) -> u64 {
-        0
-    }
-}
+/// Among runs in bursts, one in so many is uniform, so that no order of steps is ruled out.
+const UNIFORM_EVERY: u64 = 32;
 
 /// Chooses the steps of one run.
-pub(super) trait Schedule {
-    /// The position of the next step. At least one is enabled; the choice must not depend on their order.
-    fn pick(&mut self, enabled: &[Candidate], rng: &mut RunRng) -> usize;
-
-    /// Records that a step was taken.
-    fn note_step(&mut self, step: &TakenStep<'_>);
-
-    /// Whether the run is to end, although it could go on.
-    fn is_over(&self) -> bool {
-        false
-    }
+pub(super) struct Schedule<'s, 'a> {
+    /// `None` in a uniform run.
+    bursts: Option<Bursts>,
+    /// The steps that a uniform run may still take.
+    steps_left: u64,
+    meanings: &'s mut Meanings<'a>,
+    rng: RunRng,
 }
 
-/// A step of a run.
-pub(super) struct TakenStep<'a> {
-    pub(super) candidate: &'a Candidate,
-    pub(super) local: StepKey,
-    pub(super) changes: Changes,
-    /// The world after it.
-    pub(super) world: &'a IndexedWorld,
+impl<'s, 'a> Schedule<'s, 'a> {
+    /// The schedule of the run with a number. If it is uniform, it ends after `steps_left`.
+    pub(super) fn new(
+        strategy: Strategy,
+        (seed, run): (u64, u64),
+        steps_left: u64,
+        meanings: &'s mut Meanings<'a>,
+    ) -> Self {
+        let mut rng = RunRng::new(seed, run);
+        let is_uniform = strategy == Strategy::Uniform || (run + 1).is_multiple_of(UNIFORM_EVERY);
+        Self { bursts: (!is_uniform).then(|| Bursts::new(&mut rng)), steps_left, meanings, rng }
+    }
+
+    /// The position of the next step among some, of which there is at least one. `None` ends the run.
+    pub(super) fn pick(&mut self, enabled: &[Candidate]) -> Option<usize> {
+        match &mut self.bursts {
+            Some(bursts) => bursts.pick(enabled, self.meanings, &mut self.rng),
+            None => (self.steps_left > 0).then(|| draw(enabled, &mut self.rng)),
+        }
+    }
+
+    /// Notes that the step which was picked last has changed the world.
+    pub(super) fn note_step(&mut self, at: usize) {
+        match &mut self.bursts {
+            Some(bursts) => bursts.note_step(at, self.meanings, &mut self.rng),
+            None => self.steps_left -= 1,
+        }
+    }
 }
 
 /// Draws a rule, then one of its candidates, each with the same probability.
 #[inline]
 pub(super) fn draw(enabled: &[Candidate], rng: &mut RunRng) -> usize {
     let (rules, choices) = (rng.roll(), rng.roll());
-    draw_least(enabled, |candidate| {
+    let key = |at: &usize| {
+        let candidate = &enabled[*at];
         (splitmix64(rules ^ u64::from(candidate.rule)), splitmix64(choices ^ candidate.hash))
-    })
-}
-
-/// The position of the candidate with the least key.
-#[inline]
-fn draw_least<K: Ord>(enabled: &[Candidate], key: impl Fn(&Candidate) -> K) -> usize {
-    enabled.iter().enumerate().min_by_key(|(_, candidate)| key(candidate)).map_or(0, |(at, _)| at)
+    };
+    (0..enabled.len()).min_by_key(key).unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -78,7 +66,7 @@ mod tests {
     use super::*;
     use crate::random::candidates::NONE;
 
-    pub(super) fn candidate(rule: u32, hash: u64) -> Candidate {
+    fn candidate(rule: u32, hash: u64) -> Candidate {
         let driver = u64::from(rule);
         let (choice, target) = (hash as u32, NONE);
         Candidate {
@@ -92,19 +80,6 @@ mod tests {
             needs: NONE,
             update: NONE,
         }
-    }
-
-    /// Tells a schedule of a step that has changed the state of a node, or nothing.
-    pub(super) fn note(schedule: &mut impl Schedule, candidate: &Candidate, state: Option<u32>) {
-        let nodes = state.into_iter().collect();
-        let world = &IndexedWorld { nodes, vars: 0, trace: 0, remaining: Vec::new(), packets: Vec::new() };
-        let changes = Changes { node: state.map(|_| 0), ..Changes::default() };
-        schedule.note_step(&TakenStep {
-            candidate,
-            local: StepKey([0, 0, candidate.choice]),
-            changes,
-            world,
-        });
     }
 
     #[test]

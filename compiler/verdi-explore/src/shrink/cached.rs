@@ -78,6 +78,10 @@ impl Model for CachedModel<'_> {
         })
     }
 
+    fn enabled_like(&self, world: &IndexedWorld, choice: &Choice) -> Vec<Choice> {
+        self.in_world(world, |steps| Vec::from_iter(steps.enabled().find(|it| *it == choice).cloned()))
+    }
+
     fn fire(&self, world: &IndexedWorld, choice: &Choice) -> Fired<IndexedWorld> {
         self.in_world(world, |steps| {
             let Some(at) = steps.enabled().position(|enabled| enabled == choice) else {

@@ -1,12 +1,17 @@
 //! Delta debugging on choices (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input").
 
+use super::causes::{Imitator, causes};
 use super::evidence::Evidence;
 use crate::progress::Progress;
 use rustc_hash::FxHashMap;
+use std::collections::BTreeSet;
 use verdi_machine::{Choice, Model};
 
 /// The maximum number of choices to try. A limit on time would make the result depend on the machine.
 const TRIES_MAX: u64 = 1 << 18;
+
+/// A choice that is imitated counts as so many.
+const TRIES_PER_IMITATION: u64 = 2;
 
 /// A run that shows the evidence, and from which no single choice can be removed; `None` if the given run
 /// does not show it, or cannot be followed once within the limits.
@@ -18,9 +23,14 @@ pub(super) fn reduce<M: Model>(
 ) -> Option<Vec<Choice>> {
     let mut reducer = Reducer::new(model, evidence, progress)?;
     if !evidence.given_by(model, &reducer.worlds[0]) {
-        let tail = reducer.follow(0, choices)?;
+        let tail = reducer.repeat(0, choices)?;
         reducer.splice(tail);
+        reducer.leave_out_bursts();
+        reducer.leave_out_rules();
         reducer.leave_out_pieces();
+        while reducer.leave_out_bursts() {
+            reducer.leave_out_pieces();
+        }
     }
     Some(reducer.choices)
 }
@@ -59,6 +69,35 @@ impl<'a, 'p, M: Model> Reducer<'a, 'p, M> {
         })
     }
 
+    /// Tries to remove all steps of each rule. A run seldom needs its losses, as packets can stay in flight.
+    fn leave_out_rules(&mut self) {
+        for rule in BTreeSet::from_iter(self.choices.iter().map(|choice| choice.rule)) {
+            let rest = Vec::from_iter(self.choices.iter().filter(|choice| choice.rule != rule).cloned());
+            if let Some(tail) = self.repeat(0, &rest) {
+                self.splice(tail);
+            }
+        }
+    }
+
+    /// Removes pieces of half the run, then of a quarter, down to single choices, each with all that it has
+    /// set off. Later steps may get other data. Returns whether the run is shorter.
+    fn leave_out_bursts(&mut self) -> bool {
+        let length = self.choices.len();
+        let mut known = causes(self.model, &self.choices, &self.worlds);
+        for size in (0..length.max(1).ilog2()).rev().map(|power| 1 << power) {
+            let mut end = self.choices.len();
+            while end > 0 && self.tries < TRIES_MAX {
+                let start = end.saturating_sub(size);
+                if let Some(tail) = self.imitate(start, end, &known) {
+                    self.splice(tail);
+                    known = causes(self.model, &self.choices, &self.worlds);
+                }
+                end = start.min(self.choices.len());
+            }
+        }
+        self.choices.len() < length
+    }
+
     /// Removes pieces of half the run, then of a quarter, down to single choices. Single choices are tried
     /// again until none can be removed.
     fn leave_out_pieces(&mut self) {
@@ -80,7 +119,7 @@ impl<'a, 'p, M: Model> Reducer<'a, 'p, M> {
         while end > 0 && self.tries < TRIES_MAX {
             let start = end.saturating_sub(size);
             let rest = self.choices[end..].to_vec();
-            if let Some(tail) = self.follow(start, &rest) {
+            if let Some(tail) = self.repeat(start, &rest) {
                 self.splice(tail);
                 shortened = true;
             }
@@ -89,19 +128,43 @@ impl<'a, 'p, M: Model> Reducer<'a, 'p, M> {
         shortened
     }
 
-    /// Takes those of the choices that are enabled, from the world at a position, up to the first world that
-    /// shows the evidence. A loop is cut off.
-    fn follow(&mut self, from: usize, rest: &[Choice]) -> Option<Tail<M>> {
+    /// Takes those of some choices that are enabled.
+    fn repeat(&mut self, from: usize, rest: &[Choice]) -> Option<Tail<M>> {
+        let model = self.model;
+        self.follow(from, rest, 1, |world, choice| {
+            Some((choice.clone(), crate::step(model, world, choice).ok()?))
+        })
+    }
+
+    /// Takes the steps that stand for those from `end` on.
+    fn imitate(&mut self, from: usize, end: usize, causes: &[Option<usize>]) -> Option<Tail<M>> {
+        let model = self.model;
+        let choices = self.choices.clone();
+        let mut imitator = Imitator::default();
+        self.follow(from, end..choices.len(), TRIES_PER_IMITATION, |world, at| {
+            imitator.step(model, world, (at, &choices[at], causes[at]))
+        })
+    }
+
+    /// Tries a step for each of some items, from the world at a position, up to the first world that shows
+    /// the evidence. A loop is cut off.
+    fn follow<T>(
+        &mut self,
+        from: usize,
+        items: impl IntoIterator<Item = T>,
+        tries_per_item: u64,
+        mut step: impl FnMut(&M::World, T) -> Option<(Choice, M::World)>,
+    ) -> Option<Tail<M>> {
         let mut tail = Tail { from, steps: Vec::new() };
         let mut visited: FxHashMap<M::Key, usize> = FxHashMap::default();
         let mut world = self.worlds[from].clone();
-        for choice in rest {
+        for item in items {
             if self.progress.poll().is_break() {
                 self.tries = TRIES_MAX;
                 return None;
             }
-            self.tries += 1;
-            let Ok(next) = crate::step(self.model, &world, choice) else { continue };
+            self.tries += tries_per_item;
+            let Some((choice, next)) = step(&world, item) else { continue };
             let key = self.model.key(&next);
             world = next.clone();
             if let Some(&position) = self.positions.get(&key).filter(|&&position| position <= tail.from) {
@@ -111,7 +174,7 @@ impl<'a, 'p, M: Model> Reducer<'a, 'p, M> {
                 tail.steps.truncate(length);
                 visited.retain(|_, position| *position <= length);
             } else {
-                tail.steps.push((choice.clone(), next));
+                tail.steps.push((choice, next));
                 visited.insert(key, tail.steps.len());
                 if self.evidence.given_by(self.model, &world) {
                     return Some(tail);

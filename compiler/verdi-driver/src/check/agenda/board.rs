@@ -1,12 +1,13 @@
 //! The state of an agenda: its jobs, and what is known in each scope.
 
 use super::clock::Clock;
-use super::tuning::{LARGE_FROM_NS, PROTRACTED_FROM_NS};
+use super::tuning::{LARGE_FROM_NS, LENGTHY_FROM_NS, PROTRACTED_FROM_NS, QUICK_NS};
 use super::zone_pace::{self, ZonePace};
 use crate::check::job::{Job, Method, Scope};
 use crate::check::ledger::Ledger;
 use crate::check::refinement::RefinementResult;
 use crate::check::rounds::Rounds;
+use crate::check::search::bursts;
 use crate::check::search::setup::Setup;
 use crate::check::search::target::Target;
 use std::rc::Rc;
@@ -82,7 +83,11 @@ impl Book {
     }
 
     pub(super) fn has_taken_long(&self) -> bool {
-        self.clock.elapsed_ns() >= LARGE_FROM_NS
+        self.clock.elapsed_ns() >= LARGE_FROM_NS || self.clock.likely_ns() >= QUICK_NS
+    }
+
+    pub(super) fn is_lengthy(&self) -> bool {
+        self.clock.likely_ns() >= LENGTHY_FROM_NS
     }
 
     pub(super) fn is_protracted(&self) -> bool {
@@ -149,6 +154,11 @@ impl Board {
             .properties
             .keys()
             .filter(move |id| Some(*id) != implicit && !self.has_real_run(Scope::Check, *id))
+    }
+
+    /// Whether runs in bursts could answer an open claim.
+    pub(super) fn has_claim_for_bursts(&self) -> bool {
+        self.open_claims().any(|id| bursts::can_answer(&self.check.target.program, id))
     }
 
     /// Whether another round could add anything.

@@ -13,6 +13,15 @@ const TIMED_STEP_NS: u64 = 2_000;
 /// The time that a new state of a node adds.
 const NEW_STATE_NS: u64 = 3_000;
 
+/// Where each level adds a third, worlds are wide and most steps lead to new ones. A plain step then takes so
+/// long, and so much more for each step that symmetry lets it stand for. New states are renamed too.
+const WIDE_STEP_NS: u64 = 50;
+const RENAMING_NS: u64 = 2;
+const RENAMINGS_MAX: u64 = 100;
+
+/// With waits or clocks, a new state runs the handlers of all enabled steps, and takes so many times as long.
+const WAITING_STATE_FACTOR: u64 = 8;
+
 /// The states are counted only in so many worlds, for which no attempt has used a second thread.
 const SEQUENTIAL_WORLDS: u64 = 1 << 16;
 
@@ -24,6 +33,7 @@ pub(super) struct Clock {
     pub(super) attempt: Stride,
     /// An estimate of the steps of the next level. Other jobs get their share of it in advance.
     next_steps: u64,
+    likely_ns: u64,
 }
 
 impl Clock {
@@ -35,11 +45,18 @@ impl Clock {
             (None, false) => PLAIN_STEP_NS,
         };
         let total = Stride { foreseen, ..Stride::default() };
-        Self { cached_step_ns: step_ns, step_ns, total, attempt: Stride::default(), next_steps: 0 }
+        Self {
+            cached_step_ns: step_ns,
+            step_ns,
+            total,
+            attempt: Stride::default(),
+            next_steps: 0,
+            likely_ns: 0,
+        }
     }
 
     /// Adds what a leading search has done since its last pause.
-    pub(super) fn advance(&mut self, Headway { stride, next_level, .. }: &Headway) {
+    pub(super) fn advance(&mut self, Headway { stride, next_level, transitions, .. }: &Headway) {
         self.total += *stride;
         self.attempt += *stride;
         let Some(level) = next_level.filter(|_| stride.steps > 0) else { return };
@@ -49,10 +66,31 @@ impl Clock {
         if let Some(states) = level.states.filter(|_| is_sequential) {
             self.step_ns = self.cached_step_ns + NEW_STATE_NS * states / self.total.steps;
         }
+
+        let renamings = (transitions / self.attempt.steps).clamp(1, RENAMINGS_MAX);
+        self.likely_ns = self.likely_ns.max(self.estimate(renamings));
     }
 
     pub(super) fn elapsed_ns(&self) -> u64 {
         self.total.steps.saturating_add(self.next_steps).saturating_mul(self.step_ns)
+    }
+
+    /// An estimate that errs less, for the jobs that must neither slow a quick check down nor begin late. It
+    /// goes by the shape of the search too, and never falls.
+    pub(super) fn likely_ns(&self) -> u64 {
+        self.likely_ns
+    }
+
+    /// Each step stands for `renamings` others.
+    fn estimate(&self, renamings: u64) -> u64 {
+        let new_states_ns = self.step_ns - self.cached_step_ns;
+        let is_exploding = self.next_steps >= self.total.steps / 3;
+        let step_ns = match self.cached_step_ns {
+            PLAIN_STEP_NS if is_exploding => WIDE_STEP_NS + (RENAMING_NS + new_states_ns / 2) * renamings,
+            PLAIN_STEP_NS => self.step_ns,
+            usual_ns => usual_ns / 3 + WAITING_STATE_FACTOR * new_states_ns,
+        };
+        self.total.steps.saturating_add(self.next_steps).saturating_mul(step_ns)
     }
 
     /// The worlds that these searches visit in some time, if a step takes at least `step_ns_min`.

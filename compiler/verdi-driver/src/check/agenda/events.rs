@@ -84,9 +84,16 @@ pub(super) fn pause(board: &mut Board, job: Job, headway: Headway, report: Optio
     if !book.is_explored() && book.has_taken_long() && !std::mem::replace(&mut book.is_large, true) {
         events.push((scope, Event::Large(Method::Worlds)));
     }
-    if let Some(Report::Graph(graph)) = report {
-        events.push((scope, Event::News));
-        events.extend(book.ledger.record_graph(*graph).then_some((scope, Event::LoopNeedsBound)));
+    match report {
+        Some(Report::Graph(graph)) => {
+            events.push((scope, Event::News));
+            events.extend(book.ledger.record_graph(*graph).then_some((scope, Event::LoopNeedsBound)));
+        }
+        Some(Report::Bursts(bursts)) => {
+            events.extend((!bursts.found.is_empty()).then_some((scope, Event::News)));
+            book.ledger.record_bursts(bursts);
+        }
+        _ => {}
     }
 
     if let Some(entry) = board.entries.iter_mut().find(|entry| entry.job == job) {
@@ -138,6 +145,7 @@ pub(super) fn end(
         }
         (Report::Explored(exploration), _) => book.ledger.record_exploration(method, *exploration),
         (Report::Runs(runs), _) => book.ledger.record_runs(method, &runs),
+        (Report::Bursts(bursts), _) => book.ledger.record_bursts(bursts),
         (Report::Zones(zones), _) => {
             if scope == Scope::Check {
                 monitor.news.replace(news_of_zones(search, &book.target, &zones));
@@ -282,11 +290,12 @@ fn refuse(board: &mut Board, scope: Scope, error: Error) -> Result<Events, Error
     Ok(vec![(scope, Event::News)])
 }
 
-/// Gives rounds some more work, once, if no job is due and a limit has left some claim undecided.
+/// Gives rounds and bursts some more work, once, if no job is due and a limit has left some claim undecided.
 pub(super) fn begin_last_resort(board: &mut Board, monitor: &Monitor<'_>) -> bool {
     let check = &board.check;
     let is_open = check.is_explored() && check.refusal.is_none() && board.rounds.last_resort.is_none();
-    if !is_open || !check.target.plan.uses(Feature::Rounds) || !board.has_next_round() {
+    let has_hope = || board.has_next_round() || board.has_claim_for_bursts();
+    if !is_open || !check.target.plan.uses(Feature::Rounds) || !has_hope() {
         return false;
     }
 
@@ -313,9 +322,15 @@ pub(super) fn begin_last_resort(board: &mut Board, monitor: &Monitor<'_>) -> boo
 pub(super) fn open_or_close_round(board: &mut Board, search: Search<'_>) -> Events {
     let cost = worlds_of_round(board) + ROUND_WORLDS;
     let new_runs = Vec::from_iter(board.round.iter().flat_map(|_| new_runs_of_round(board)));
+    let properties = &board.check.target.program.properties;
+    if board.round.is_none() && !board.open_claims().any(|id| properties[id].kind.is_live()) {
+        board.rounds.skip_punctual();
+    }
+
     let worlds_max = is_last_chance(board).then(|| round_room(board));
     let end = match take_round(board) {
         Some(round) => close_round(round, search, &mut board.check, !new_runs.is_empty()),
+        None if !board.rounds.has_next() => RoundEnd::Failed,
         None => match board.rounds.next_target(search, &board.check.target, worlds_max) {
             Some(target) => {
                 board.round = Some(Book::new(target));

@@ -68,9 +68,11 @@ impl<'r> Monitor<'r> {
         }
         self.last.set((Some(method), Instant::now()));
 
-        // The worlds of a round or of an early graph would distract from those of the check.
-        let is_aside = method == Method::Round || !leads && stats.phase == Phase::Liveness;
-        let mut stats = if is_aside { Stats { phase: Phase::Round, ..self.figures.get() } } else { *stats };
+        // The figures of a round, of bursts or of an early graph would distract from those of the check.
+        let is_aside =
+            matches!(method, Method::Round | Method::Bursts) || !leads && stats.phase == Phase::Liveness;
+        let phase = if method == Method::Bursts { Phase::Bursts } else { Phase::Round };
+        let mut stats = if is_aside { Stats { phase, ..self.figures.get() } } else { *stats };
         stats.elapsed = stats.elapsed.max(self.began.elapsed());
         if method.explores() {
             self.figures.set(stats);

@@ -11,7 +11,7 @@ use crate::check::refinement;
 use crate::check::search::setup::Setup;
 use crate::check::search::target::Search;
 use crate::check::search::task::{Desk, Task};
-use crate::check::search::{endless, graph, second_opinion, worlds, zones};
+use crate::check::search::{bursts, endless, graph, second_opinion, worlds, zones};
 use crate::check::time::standstill::Standstill;
 use std::ops::ControlFlow;
 use std::rc::Rc;
@@ -60,6 +60,7 @@ impl<'a> Running<'a> {
                 let work_max = request.trial_of_zones.or(for_worlds).unwrap_or(u64::MAX);
                 Box::pin(zones::search(task, work_max))
             }
+            (Method::Bursts, _) => Box::pin(bursts::search(task)),
             (Method::Growth, _) => Box::pin(look_for_growth(task)),
             (Method::Refinement(claim), _) => Box::pin(refine(task, &refinements[claim])),
             (Method::Subject(claim), _) => {

@@ -17,7 +17,7 @@ use crate::check::job::{Job, Method, Scope};
 use crate::check::rounds::Growth;
 use crate::options::{SymbolicChoice, ZoneUse};
 use graphs::of_graph;
-use rounds::{growth, has_round_work, is_round_cut, round, within_round};
+use rounds::{bursts, growth, has_round_work, is_round_cut, round, within_round};
 use share::{UNLIMITED, up_to};
 use verdi_core::PropertyId;
 use verdi_explore::{Coverage, StopReason, symbolic_gain};
@@ -49,6 +49,7 @@ pub(super) fn share_of(board: &Board, entry: &Entry) -> Share {
         Method::Graph | Method::ReducedGraph | Method::Standstill => of_graph(board, book, entry),
         Method::Growth => growth(board, entry),
         Method::Round => round(board),
+        Method::Bursts => bursts(board, entry),
         Method::Refinement(_) => Share::Until(entry.work() + SLICE),
         Method::RandomRuns | Method::RealLoops | Method::PiledGraph | Method::Subject(_) => UNLIMITED,
     };
@@ -99,12 +100,13 @@ fn worlds(board: &Board, book: &Book, entry: &Entry) -> Share {
     Share::End(end, until)
 }
 
-/// Whether rounds or the graph have all the runs that the search of worlds lacks. A search that may end soon
+/// Whether bursts, rounds or the graph have all the runs that the search of worlds lacks. A search that may end soon
 /// goes on nevertheless: it keeps its counts, and finds all runtime errors.
 fn is_answered(board: &Board) -> bool {
     let book = &board.check;
     let is_protracted = book.is_protracted();
-    let Some(setup) = book.setup.as_ref().filter(|_| is_protracted || board.rounds.growth == Growth::Seen)
+    let Some(setup) =
+        book.setup.as_ref().filter(|_| book.is_lengthy() || board.rounds.growth == Growth::Seen)
     else {
         return false;
     };

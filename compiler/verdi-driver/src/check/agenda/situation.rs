@@ -34,6 +34,7 @@ pub(super) fn situation(board: &Board, scope: Scope) -> Situation {
             && !book.ledger.has_whole_graph(),
         has_early_graph: has_rounds || !is_check,
         has_next_round: has_rounds && board.has_next_round(),
+        has_bursts: has_rounds && board.has_claim_for_bursts(),
         awaits_growth: has_rounds
             && board.rounds.growth == Growth::Unknown
             && (board.rounds.has_next() || target.graph_claims().next().is_some()),

@@ -53,6 +53,8 @@ pub(super) struct Situation {
     pub(super) time_may_stop: bool,
     /// Whether another round could add anything.
     pub(super) has_next_round: bool,
+    /// Whether runs in bursts could.
+    pub(super) has_bursts: bool,
     /// Whether nothing is known of growth, and rounds or an early end depend on it.
     pub(super) awaits_growth: bool,
     /// Whether the worlds grow, or are known to be very many.
@@ -82,9 +84,12 @@ pub(super) fn successors(event: Event, now: &Situation) -> Vec<Method> {
         Event::Ended { method, .. } if method.refines() && !now.is_refining && now.awaits_search => search,
         Event::Large(Method::Refinement(_)) if now.awaits_search && now.pauses => search,
 
-        Event::Large(Method::Worlds) => {
-            vec![(Method::Graph, now.needs_graph && now.has_early_graph), (Method::Growth, now.awaits_growth)]
-        }
+        Event::Large(Method::Worlds) => vec![
+            (Method::Graph, now.needs_graph && now.has_early_graph),
+            (Method::Growth, now.awaits_growth),
+            (Method::Round, now.has_next_round),
+            (Method::Bursts, now.has_bursts),
+        ],
         Event::Grows(Method::Scout) => vec![(Method::Abstract, true)],
         Event::Grows(Method::Growth) | Event::Ended { method: Method::Round, .. } => {
             vec![(Method::Round, now.has_next_round)]
@@ -97,8 +102,12 @@ pub(super) fn successors(event: Event, now: &Situation) -> Vec<Method> {
             (Method::Graph, now.needs_graph),
             (Method::Standstill, now.time_may_stop),
         ],
-        Event::Idle if now.is_vast => vec![(Method::Round, now.has_next_round)],
-        Event::Idle => vec![(Method::Growth, now.awaits_growth && now.has_next_round)],
+        Event::Idle if now.is_vast => {
+            vec![(Method::Round, now.has_next_round), (Method::Bursts, now.has_bursts)]
+        }
+        Event::Idle => {
+            vec![(Method::Growth, now.awaits_growth && now.has_next_round), (Method::Bursts, now.has_bursts)]
+        }
         Event::News | Event::Large(_) | Event::Grows(_) | Event::Ended { .. } => Vec::new(),
     };
     candidates.into_iter().filter_map(|(method, applies)| applies.then_some(method)).collect()
@@ -117,7 +126,7 @@ mod tests {
         let all = Situation { has_zones: true, has_symbolic: true, has_abstract: true, ..ticks };
         let refining = Situation { refinements: 2, is_refining: true, ..ticks };
         let graph = Situation { needs_graph: true, ..none };
-        let rounds = Situation { has_next_round: true, awaits_growth: true, ..none };
+        let rounds = Situation { has_next_round: true, has_bursts: true, awaits_growth: true, ..none };
         let ended = |method, has_passed| Ended { method, has_passed };
 
         let table: [(Event, Situation, &[Method]); 27] = [
@@ -136,7 +145,7 @@ mod tests {
             (ended(Subject(0), false), Situation { awaits_search: false, ..ticks }, &[]),
             (Large(Worlds), graph, &[]),
             (Large(Worlds), Situation { has_early_graph: true, ..graph }, &[Graph]),
-            (Large(Worlds), rounds, &[Growth]),
+            (Large(Worlds), rounds, &[Growth, Round, Bursts]),
             (Grows(Scout), all, &[Abstract]),
             (Grows(Growth), rounds, &[Round]),
             (ended(Round, false), rounds, &[Round]),
@@ -150,8 +159,8 @@ mod tests {
             ),
             (Explored, Situation { may_reduce_graph: true, ..graph }, &[ReducedGraph, Graph]),
             (Explored, Situation { has_only_piles: true, ..graph }, &[PiledGraph, Graph]),
-            (Idle, rounds, &[Growth]),
-            (Idle, Situation { is_vast: true, ..rounds }, &[Round]),
+            (Idle, rounds, &[Growth, Bursts]),
+            (Idle, Situation { is_vast: true, ..rounds }, &[Round, Bursts]),
         ];
         for (event, situation, expected) in table {
             assert_eq!(successors(event, &situation), expected, "{event:?} in {situation:?}");

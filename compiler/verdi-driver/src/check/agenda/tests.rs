@@ -18,7 +18,8 @@ fn observe(text: &str, worlds_max: Option<u64>, observe: &mut dyn FnMut(&Board))
 
     let request = &Request { has_rounds: true, ..Request::new(&options, &SilentReporter) };
     let reductions = Reductions::of(&program, request, request.reductions, check.span).unwrap();
-    let search = Search { request, check, files: &session.files, title: "it", network: "any" };
+    let search =
+        Search { request, check, files: &session.files, title: "it", network: "any", with_clocks: None };
     let mut reporter = SilentReporter;
     let monitor = Monitor::new(&mut reporter);
     assert!(

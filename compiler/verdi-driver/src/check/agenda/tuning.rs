@@ -79,24 +79,59 @@ pub(super) const REDUCE_FROM: u64 = 1 << 21;
 /// Their most work in one turn.
 pub(super) const ZONE_SLICE: u64 = 20_000_000;
 
-// ---- the growing graph, and rounds ----
+// ---- the growing graph, rounds and bursts ----
 
 /// A search that takes so long is large.
 pub(super) const LARGE_FROM_NS: u64 = 500_000_000;
+
+/// One that ends sooner than this has no bursts.
+pub(super) const QUICK_NS: u64 = 1_100_000_000;
+
+/// After so long, it ends as soon as it has a run for each claim.
+pub(super) const LENGTHY_FROM_NS: u64 = 3_000_000_000;
 
 /// After so long, it is not expected to end soon.
 pub(super) const PROTRACTED_FROM_NS: u64 = 10_000_000_000;
 
 /// The random runs that look for growth. A large search gets one for each tenth of a second.
 pub(super) fn growth_runs(clock: &Clock) -> u64 {
-    1 + clock.elapsed_ns().saturating_sub(LARGE_FROM_NS) / 100_000_000
+    1 + clock.elapsed_ns().max(clock.likely_ns()).saturating_sub(LARGE_FROM_NS) / 100_000_000
 }
 
-/// The worlds of all rounds. They get as much time as the clock, but no more than four seconds and a fifth.
-pub(super) fn round_worlds(clock: &Clock) -> u64 {
-    let elapsed_ns = clock.elapsed_ns();
-    clock.worlds_in(elapsed_ns.min(4_000_000_000 + elapsed_ns / 5), 0)
+/// The time that a check which is likely to end can spare: a sixteenth of its first half minute, and little
+/// from then on.
+fn spare_ns(clock: &Clock) -> u64 {
+    let time_ns = clock.likely_ns().saturating_sub(QUICK_NS);
+    (time_ns / 16).min(1_500_000_000 + time_ns / 64)
 }
+
+/// The worlds of all rounds. If they are likely to be needed, they get as much time as the clock, but no more
+/// than four seconds and a fifth.
+pub(super) fn round_worlds(clock: &Clock, are_needed: bool) -> u64 {
+    let elapsed_ns = clock.elapsed_ns();
+    let time_ns =
+        if are_needed { elapsed_ns.min(4_000_000_000 + elapsed_ns / 5) } else { spare_ns(clock) / 2 };
+    clock.worlds_in(time_ns, 0)
+}
+
+/// The work of bursts, in nanoseconds. In a check that seems endless, they get their first five seconds
+/// soon, and then as much time as the clock.
+pub(super) fn burst_work(clock: &Clock, is_endless: bool) -> u64 {
+    let time_ns = clock.likely_ns().saturating_sub(QUICK_NS);
+    if is_endless {
+        time_ns.saturating_mul(10).min(time_ns.saturating_add(5_000_000_000))
+    } else {
+        spare_ns(clock)
+    }
+}
+
+/// The worlds of all rounds, while bursts have done only so much of their work.
+pub(super) fn round_worlds_beside(clock: &Clock, burst_work: u64) -> u64 {
+    clock.worlds_in(200_000_000 + burst_work / 8, ROUND_STEP_NS_MIN)
+}
+
+/// The most work of bursts in one turn.
+pub(super) const BURST_SLICE: u64 = 50_000_000;
 
 /// What preparing a round costs, in worlds.
 pub(super) const ROUND_WORLDS: u64 = 1_000;
@@ -112,7 +147,7 @@ pub(super) const GRAPH_WORLDS_MIN: u64 = 5_000;
 
 /// Its worlds while the search of worlds goes on.
 pub(super) fn early_graph_worlds(clock: &Clock, grows: bool) -> u64 {
-    let share = if grows { round_worlds(clock) / 3 } else { clock.total.worlds / 8 };
+    let share = if grows { round_worlds(clock, true) / 3 } else { clock.total.worlds / 8 };
     share.max(GRAPH_WORLDS_MIN)
 }
 
@@ -128,7 +163,7 @@ pub(super) const LAST_WORLDS_MIN: u64 = 50_000;
 /// Under a lower limit on worlds, they get none.
 const WORLD_LIMIT_MIN: u64 = 10_000;
 
-/// A first round that spares some rules may be endless, so it gets only one in so many of these worlds.
+/// A round that spares some rules may be endless, so it gets only one in so many of these worlds.
 pub(super) const TRIAL_SHARE: u64 = 4;
 
 pub(super) fn last_worlds(clock: &Clock, worlds_max: Option<u64>) -> u64 {
@@ -139,4 +174,9 @@ pub(super) fn last_worlds(clock: &Clock, worlds_max: Option<u64>) -> u64 {
             clock.worlds_in(LAST_RESORT_NS, ROUND_STEP_NS_MIN).max(clock.total.worlds).max(LAST_WORLDS_MIN)
         }
     }
+}
+
+/// The further work of bursts, if all rounds may have so many worlds.
+pub(super) fn last_burst_work(worlds: u64) -> u64 {
+    worlds.saturating_mul(2_000).min(LAST_RESORT_NS)
 }

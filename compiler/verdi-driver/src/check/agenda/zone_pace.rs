@@ -115,6 +115,11 @@ pub(super) fn steps_of_start(program: &Program) -> u64 {
     if offsets < TooManyFirstWorlds::LIMIT as u64 { offsets * STEPS_PER_FIRST_WORLD } else { 0 }
 }
 
+/// Whether a timer can fire at so many ticks that a search of all of them is slow.
+pub(super) fn has_long_durations(program: &Program) -> bool {
+    longest_ticks(program) >= MEDIUM_TICKS
+}
+
 /// The longest duration that can pass, in ticks.
 fn longest_ticks(program: &Program) -> u64 {
     let Some(clocks) = &program.clocks else { return 0 };

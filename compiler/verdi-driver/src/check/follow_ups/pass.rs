@@ -74,7 +74,14 @@ impl FollowUp<'_> {
         }
 
         let network = &prepared.network;
-        let search = Search { request, check: &check, files: &session.files, title: &check.title, network };
+        let search = Search {
+            request,
+            check: &check,
+            files: &session.files,
+            title: &check.title,
+            network,
+            with_clocks: None,
+        };
         let result = decide_properties(search, &program, &reductions, &mut Unobserved).ok()?;
         let rows =
             program.properties.keys().map(|id| row(session, &result, id, self.request.layer)).collect();

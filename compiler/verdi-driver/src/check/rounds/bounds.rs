@@ -15,6 +15,11 @@ pub(super) fn rules_to_bound(program: &Program) -> (Vec<RuleId>, Vec<RuleId>) {
     if harmless.is_empty() { (harmful, harmless) } else { (harmless, harmful) }
 }
 
+/// Those that a round can bound without stopping the system.
+pub(super) fn harmless_rules(program: &Program) -> Vec<RuleId> {
+    rules_without_bound(program).into_iter().filter(|rule| is_harmless(program, *rule)).collect()
+}
+
 /// The rules for inputs, timeouts and faults of which some firings have no bound.
 fn rules_without_bound(program: &Program) -> Vec<RuleId> {
     // The first rule that delivers packets is no fault, whatever its fairness.

@@ -1,9 +1,11 @@
-//! A run of a round counts only if it has been replayed on the check's own program, without the added bounds.
+//! A run of a round counts only if it has been replayed on the check's own program: without the added bounds,
+//! and with the check's own lateness.
 
 use crate::check::lasso;
 use crate::check::ledger::{Source, Witness};
 use crate::check::replay::verdicts::answers;
 use crate::check::result::SearchResult;
+use crate::check::time;
 use std::cmp::Reverse;
 use std::sync::Arc;
 use verdi_core::{Program, PropertyId};
@@ -20,7 +22,10 @@ pub(super) fn confirm(
     id: PropertyId,
 ) -> Option<Witness> {
     let added = &round.machine.program().bounds[program.bounds.len()..];
-    let source = Source::Round(Reverse(added.first()?.limit));
+    let source = match is_punctual(program, round) {
+        true => Source::Punctual,
+        false => Source::Round(Reverse(added.first()?.limit)),
+    };
     let answer = &round.outcome.answers[id.as_u32() as usize];
 
     match answer {
@@ -29,12 +34,35 @@ pub(super) fn confirm(
             answers(&machine, files, id, run).then(|| Witness::new(answer.clone(), source, None))
         }
         Answer::Lasso(found) => {
-            let mut looping = Program::clone(round.looping.get(&id)?);
-            looping.bounds.truncate(looping.bounds.len() - added.len());
-            let looping = Arc::new(looping);
+            let searched = round.looping.get(&id)?;
+            let looping = Arc::new(match source {
+                Source::Punctual => with_memory_of(program, searched),
+                _ => {
+                    let bounds = searched.bounds[..searched.bounds.len() - added.len()].to_vec();
+                    Program { bounds, ..Program::clone(searched) }
+                }
+            });
             let machine = Machine::new(Interp::new(Arc::clone(&looping)));
             lasso::violates(&machine, id, found).then(|| Witness::new(answer.clone(), source, Some(&looping)))
         }
         Answer::NotFound | Answer::Untraced | Answer::Unknown(_) => None,
     }
+}
+
+/// The program of a check for a loop in which instants are forgotten as in another program.
+fn with_memory_of(program: &Program, other: &Program) -> Program {
+    let mut program = time::for_infinite_runs(program.clone());
+    if let Some((own, other)) = program.clocks.as_mut().zip(other.clocks.as_ref()) {
+        own.memory.clone_from(&other.memory);
+    }
+    program
+}
+
+/// Whether a round has allowed less lateness than the program of its check.
+pub(super) fn is_punctual(program: &Program, round: &SearchResult) -> bool {
+    late(round.machine.program()) != late(program)
+}
+
+fn late(program: &Program) -> Option<i64> {
+    program.clocks.as_ref()?.late
 }

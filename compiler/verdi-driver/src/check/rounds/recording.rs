@@ -2,13 +2,13 @@
 //! verdict.
 
 use super::cleared::{added_bound, cleared_bounds, may_miss_runs};
-use super::confirm::confirm;
+use super::confirm::{confirm, is_punctual};
 use crate::check::ledger::{Ledger, stop_reason};
 use crate::check::result::SearchResult;
 use crate::check::verdict::verdict_of;
 use crate::notes::{AddedBound, Note, RoundNote, SetupNote};
 use std::sync::Arc;
-use verdi_core::{Program, PropertyKind};
+use verdi_core::{Program, PropertyId, PropertyKind};
 use verdi_diagnostics::Files;
 use verdi_explore::Coverage;
 use verdi_interp::Interp;
@@ -34,6 +34,11 @@ pub(in crate::check) fn record(
     let bounded = result.machine.program();
     let added = limits.held_back.iter().filter(|at| **at >= program.bounds.len());
     let reached: Vec<AddedBound> = added.map(|at| added_bound(bounded, &bounded.bounds[*at])).collect();
+    if is_punctual(program, &result) {
+        cleared.punctually_within.extend(cleared_punctually(program, &result, &reached));
+        return;
+    }
+
     let has_ended = stop_reason(&result.outcome).is_none();
     if reached.is_empty() {
         let is_whole = has_ended && are_runs_real && result.standstill.is_none();
@@ -59,6 +64,25 @@ pub(in crate::check) fn record(
         let is_harmless = reached.iter().all(|bound| !bound.stops_system);
         cleared.passes_within = (passes && is_faithful && is_harmless).then_some(reached);
     }
+}
+
+/// The liveness claims for which a punctual round has ruled out a run, each with the bounds.
+fn cleared_punctually(
+    program: &Program,
+    result: &SearchResult,
+    reached: &[AddedBound],
+) -> Vec<(PropertyId, Vec<AddedBound>)> {
+    let bounded = result.machine.program();
+    let added = &bounded.bounds[program.bounds.len()..];
+    let is_sound = !result.lacks_initial_world && result.standstill.is_none();
+
+    let mut cleared = Vec::new();
+    for (id, property) in &bounded.properties {
+        if is_sound && property.kind.is_live() && !may_miss_runs(bounded, added, id) {
+            cleared.extend(cleared_bounds(result, id, reached).map(|bounds| (id, bounds)));
+        }
+    }
+    cleared
 }
 
 /// Whether each claim is decided world by world. The tests of the others also look at steps that the search

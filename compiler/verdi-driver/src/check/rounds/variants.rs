@@ -3,15 +3,13 @@
 //! A *variant* of a check is another check of the same system, with any arguments and transformers, that
 //! claims a violation or has found one.
 
-use crate::check::result::SearchResult;
 use crate::notes::{AddedBound, Note, RoundNote};
-use crate::results::CheckReport;
+use crate::results::{CheckReport, Row, Verdict};
 use crate::session::Session;
+use crate::trace::{Step, Trace};
 use smol_str::SmolStr;
-use verdi_core::Expect;
-use verdi_explore::Answer;
+use verdi_core::{Expect, PropertyKind};
 use verdi_hir::hir::{Check, ClaimKind, Program, Subject, SystemId};
-use verdi_machine::Choice;
 
 /// What is known of the violations in all checks of a session.
 pub(crate) struct Variants<'s>(Vec<Variant<'s>>);
@@ -29,7 +27,8 @@ struct Variant<'s> {
 enum Stage {
     Ended,
     Waiting,
-    NotSelected,
+    /// It was not selected, or was stopped before its first step.
+    NotSearched,
 }
 
 /// The rule of each step of a run.
@@ -39,6 +38,12 @@ struct Rules {
 }
 
 impl Rules {
+    fn of(trace: &Trace) -> Self {
+        let (once, forever) = trace.steps.split_at(trace.back.map_or(trace.steps.len(), |back| back + 1));
+        let rules = |steps: &[Step]| steps.iter().map(|step| SmolStr::new(&step.rule)).collect();
+        Self { once: rules(once), forever: rules(forever) }
+    }
+
     fn are_within(&self, bound: &AddedBound) -> bool {
         let count = self.once.iter().filter(|rule| **rule == bound.rule).count();
         count as u64 <= bound.limit && !self.forever.contains(&bound.rule)
@@ -49,7 +54,7 @@ impl Variant<'_> {
     /// Whether all its violations are known to happen within some bounds.
     fn fails_within(&self, bounds: &[AddedBound]) -> bool {
         let is_within = |run: &Rules| bounds.iter().all(|bound| run.are_within(bound));
-        self.runs.iter().all(|run| run.as_ref().is_some_and(is_within))
+        self.stage != Stage::Waiting && self.runs.iter().all(|run| run.as_ref().is_some_and(is_within))
     }
 }
 
@@ -57,44 +62,42 @@ impl<'s> Variants<'s> {
     pub(crate) fn new(session: &'s Session, selected: &[&Check]) -> Self {
         let variant = |check: &'s Check| {
             let is_selected = selected.iter().any(|it| std::ptr::eq(*it, check));
-            let claimed = check.claims.iter().filter(|claim| matches!(claim.kind, ClaimKind::Violates(_)));
+            let claimed = check.claims.iter().filter(|claim| {
+                matches!(claim.kind, ClaimKind::Violates(_) | ClaimKind::Refines(_, _, Expect::Violates, _))
+            });
             Variant {
                 check,
                 system: innermost_system(&session.program, &check.subject),
-                stage: if is_selected { Stage::Waiting } else { Stage::NotSelected },
+                stage: if is_selected { Stage::Waiting } else { Stage::NotSearched },
                 runs: claimed.map(|_| None).collect(),
             }
         };
         Self(session.checks().map(variant).collect())
     }
 
-    /// Notes the runs that the search of a check has found.
-    pub(crate) fn add(&mut self, check: &Check, result: &SearchResult) {
-        let program = result.machine.program();
-        let rules = |choices: &[Choice]| -> Vec<SmolStr> {
-            choices.iter().map(|choice| program.network.rules[choice.rule].name.clone()).collect()
+    /// Notes the runs in the report of a check.
+    pub(crate) fn add(&mut self, check: &Check, report: &CheckReport) {
+        let is_violation = |row: &&Row| {
+            !row.kind.is_some_and(PropertyKind::is_reach)
+                && (row.verdict == Verdict::Violated || row.expect == Expect::Violates)
         };
+        let runs = report.rows.iter().filter(is_violation).map(|row| row.trace.as_ref().map(Rules::of));
 
-        let mut runs = Vec::new();
-        for (property, answer) in program.properties.values().zip(&result.outcome.answers) {
-            let run = match answer {
-                Answer::Found(run) => Some(Rules { once: rules(&run.choices), forever: Vec::new() }),
-                Answer::Lasso(lasso) => {
-                    let (once, forever) = lasso.choices.split_at(lasso.back);
-                    Some(Rules { once: rules(once), forever: rules(forever) })
-                }
-                Answer::NotFound | Answer::Untraced | Answer::Unknown(_) => None,
-            };
-            if !property.kind.is_reach() && (run.is_some() || property.expect == Expect::Violates) {
-                runs.push(run);
-            }
+        let variant = self.of(check);
+        variant.runs = runs.collect();
+        if report.work.transitions > 0 || variant.runs.iter().any(Option::is_some) {
+            variant.stage = Stage::Ended;
         }
-        self.of(check).runs = runs;
     }
 
     /// Notes that some checks have ended, with or without a search.
     pub(crate) fn end(&mut self, checks: &[&Check]) {
-        checks.iter().for_each(|check| self.of(check).stage = Stage::Ended);
+        for check in checks {
+            let variant = self.of(check);
+            if variant.stage == Stage::Waiting {
+                variant.stage = Stage::NotSearched;
+            }
+        }
     }
 
     /// Whether the advice in the report of a check depends on a variant that has yet to be searched.

@@ -91,7 +91,8 @@ mod tests {
         let options = CheckOptions { reduce: true, ..CheckOptions::default() };
         let request = &Request::new(&options, &SilentReporter);
         let reductions = Reductions::of(&harmless, request, request.reductions, check.span).unwrap();
-        let search = Search { request, check, files: &session.files, title: "it", network: "any" };
+        let search =
+            Search { request, check, files: &session.files, title: "it", network: "any", with_clocks: None };
         decide_properties(search, &program, &reductions, &mut SilentReporter).unwrap()
     }
 

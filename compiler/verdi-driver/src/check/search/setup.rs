@@ -248,7 +248,7 @@ impl Setup {
         let is_shortest =
             !has_new_steps && self.request().is_exhaustive() && self.options.search == Order::BreadthFirst;
         if (!is_shortest || may_have_detours) && outcome.answers.iter().any(|answer| answer.run().is_some()) {
-            shrink_runs(&self.program, self.request().engine, outcome, &self.options);
+            shrink_runs(&self.program, self.request().engine, &mut outcome.answers, &self.options);
         }
         if is_shortest {
             answer_calls_early(&self.machine, outcome);

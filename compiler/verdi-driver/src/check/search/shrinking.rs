@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 use verdi_core::{Program, PropertyId};
-use verdi_explore::{Answer, GRACE, Go, Options, Outcome};
+use verdi_explore::{Answer, GRACE, Go, Options};
 use verdi_machine::platform::Instant;
 use verdi_search::{EngineKind, Searcher};
 
@@ -10,14 +10,14 @@ use verdi_search::{EngineKind, Searcher};
 pub(super) fn shrink_runs(
     program: &Arc<Program>,
     engine: EngineKind,
-    outcome: &mut Outcome,
+    answers: &mut [Answer],
     options: &Options,
 ) {
     let soon = Instant::now() + GRACE;
     let mut limits = options.clone();
     limits.budget.until = options.budget.until.map(|until| until.max(soon));
     Searcher::new(program).shrinking(engine, &mut |shrink| {
-        for (property, answer) in (0..).zip(&mut outcome.answers) {
+        for (property, answer) in (0..).zip(&mut *answers) {
             let Answer::Found(run) = answer else { continue };
             if limits.budget.is_interrupted() {
                 limits.budget.until = Some(soon);

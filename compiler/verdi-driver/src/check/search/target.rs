@@ -28,6 +28,14 @@ pub(crate) struct Search<'a> {
     /// The title for progress reports.
     pub(crate) title: &'a str,
     pub(crate) network: &'a str,
+    /// Lowers the check again with other assumptions on time, if it has rounds.
+    pub(crate) with_clocks: Option<&'a dyn Fn(Retiming) -> Option<Program>>,
+}
+
+/// The tick and the lateness with which a check is lowered, in microseconds.
+pub(crate) struct Retiming {
+    pub(crate) tick: i64,
+    pub(crate) late: i64,
 }
 
 /// The program of a check or of a round, and how it is to be searched.
@@ -199,6 +207,7 @@ pub(in crate::check) fn phase_title(title: &str, program: &Program, phase: Phase
             .map_or_else(|| format!("{title}: a step has a runtime error; reconstructing the run"), retrace),
         Phase::Liveness => format!("{title}: liveness"),
         Phase::Round => format!("{title}: trying small runs"),
+        Phase::Bursts => format!("{title}: trying random runs"),
         Phase::Standstill => format!("{title}: can time stop?"),
         Phase::Hangs => format!("{title}: does a thread hang?"),
         Phase::Reconnect => format!("{title}: waiting for a worker that was lost"),

@@ -168,7 +168,9 @@ impl Rerun<'_> {
             let mut own = machine.choices(&self.world).enabled;
             own.retain(|choice| choice.class(program) == StepClass::Own);
             let tick = own.iter().position(|choice| program.passes_time(choice.rule));
-            let next = own.get(tick.unwrap_or(0)).cloned().ok_or(Failure::Unknown)?;
+            let overdue = || machine.steps_at_limit(&self.world).into_iter().find(|it| own.contains(it));
+            let next = tick.map(|at| own[at].clone()).or_else(overdue).or_else(|| own.first().cloned());
+            let next = next.ok_or(Failure::Unknown)?;
             if tick.is_some() {
                 self.shorten_first_leap();
             }

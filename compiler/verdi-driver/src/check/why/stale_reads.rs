@@ -40,7 +40,9 @@ impl Case<'_> {
 
     /// The last earlier step in which the thread of a step has read a field at a place, and what it has read.
     fn last_read(&self, step: &Step, node: u32, place: Span) -> Option<(usize, &(FieldId, Value))> {
-        let mut earlier = std::iter::successors(self.start_of_wait(step), |step| self.start_of_wait(step));
+        // What a loop has read before its last time at this wait is used up.
+        let before = |later: &&Step| self.start_of_wait(later).filter(|_| later.span != step.span);
+        let mut earlier = std::iter::successors(self.start_of_wait(step), before);
         earlier.find_map(|step| Some((step.number, self.sites[step.number].reads.get(&(node, place))?)))
     }
 }

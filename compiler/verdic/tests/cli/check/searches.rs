@@ -1,5 +1,6 @@
 //! The searches of `verdic check`, and their reductions.
 
+mod bursts;
 mod checkpoint;
 mod disk;
 mod endless;

@@ -75,8 +75,8 @@ pub(super) fn growing_parts(subject: Subject<'_>, budget: &Budget) -> Vec<Note> 
     let program = with_all_instants(subject.searched());
     let mut found = BTreeMap::new();
     let mut number = 0;
-    while let Some(parts) = growth_in_run(&program, number, budget) {
-        for (key, growth) in parts {
+    while let Some(samples) = samples_of_run(&program, number, budget) {
+        for (key, growth) in growth_in(&samples.unwrap_or_default()) {
             found.entry(key).or_insert(growth);
         }
         number += 1;
@@ -95,9 +95,11 @@ pub(super) fn growing_parts(subject: Subject<'_>, budget: &Budget) -> Vec<Note> 
     notes
 }
 
-/// Whether some part keeps growing in the random run with a number. `None` if there is no such run.
+/// Whether the random run with a number suggests that worlds keep growing. So does one that is too costly to
+/// show a trend. `None` if there is no such run.
 pub(in crate::check) fn grows_in_run(program: &Program, number: u64, budget: &Budget) -> Option<bool> {
-    Some(!growth_in_run(&with_all_instants(program), number, budget)?.is_empty())
+    let samples = samples_of_run(&with_all_instants(program), number, budget)?;
+    Some(samples.is_some_and(|samples| samples.len() < SAMPLES_MIN || !growth_in(&samples).is_empty()))
 }
 
 /// A forgotten instant could end a run.
@@ -109,20 +111,19 @@ fn with_all_instants(program: &Program) -> Arc<Program> {
     Arc::new(program)
 }
 
-/// The parts that keep growing in the random run with a number. `None` after the last run, or without time.
-fn growth_in_run(
-    program: &Arc<Program>,
-    number: u64,
-    budget: &Budget,
-) -> Option<BTreeMap<(Quantity, Part), Growth>> {
+/// What [`sample_run`] gives for the run with a number. `None` after the last run, or without time.
+fn samples_of_run(program: &Arc<Program>, number: u64, budget: &Budget) -> Option<Option<Vec<Sample>>> {
     let mut runs = vec![Avoided::Nothing];
     runs.extend(program.network.rules.keys().map(Avoided::Rule));
     runs.extend([Avoided::Half; HALVED_RUNS]);
     runs.extend(program.kinds.keys().map(Avoided::Kind));
 
     let avoided = *runs.get(number as usize).filter(|_| program.depth_max.is_none())?;
-    let samples = budget.spend(|| sample_run(program, avoided, number, budget)).ok()?.unwrap_or_default();
+    budget.spend(|| sample_run(program, avoided, number, budget)).ok()
+}
 
+/// The parts that keep growing in the samples of a run.
+fn growth_in(samples: &[Sample]) -> BTreeMap<(Quantity, Part), Growth> {
     let mut found = BTreeMap::new();
     for (key, size) in samples.last().into_iter().flatten() {
         let sizes: Vec<u64> = samples.iter().map(|sample| sample.get(key).copied().unwrap_or(0)).collect();
@@ -130,7 +131,7 @@ fn growth_in_run(
             found.insert(*key, Growth { size: *size, steps: samples.len() * STEPS_PER_SAMPLE });
         }
     }
-    Some(found)
+    found
 }
 
 /// The samples of a random run. `None` if the run or the time comes to an end.

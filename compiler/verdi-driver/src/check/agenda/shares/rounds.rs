@@ -1,11 +1,13 @@
-//! The shares of rounds, and of the random runs that call for them.
+//! The shares of rounds and bursts, and of the random runs that call for more of them.
 
 use super::share::{Share, UNLIMITED, up_to};
 use crate::check::agenda::board::{Board, Book, Entry, Stage};
 use crate::check::agenda::tuning::{
-    GRAPH_WORLDS_MIN, STEPS_PER_WORLD, TRIAL_SHARE, growth_runs, round_worlds, worlds_for_bytes,
+    BURST_SLICE, GRAPH_WORLDS_MIN, STEPS_PER_WORLD, TRIAL_SHARE, burst_work, growth_runs, last_burst_work,
+    round_worlds, round_worlds_beside, worlds_for_bytes,
 };
 use crate::check::job::{Method, Scope};
+use crate::check::rounds::Growth;
 use verdi_core::PropertyId;
 
 pub(super) fn growth(board: &Board, entry: &Entry) -> Share {
@@ -23,6 +25,20 @@ pub(super) fn growth(board: &Board, entry: &Entry) -> Share {
     }
 }
 
+pub(super) fn bursts(board: &Board, entry: &Entry) -> Share {
+    let Board { check, rounds, .. } = board;
+    if !board.has_claim_for_bursts() || check.stage == Stage::Finite || check.ledger.have_zones_won() {
+        return Share::Drop;
+    }
+    if check.overdue.is_some() || check.stage != Stage::Exploring && rounds.last_resort.is_none() {
+        return Share::Wait;
+    }
+
+    let is_endless = rounds.growth == Growth::Seen && rounds.has_unbounded_rules();
+    let last = rounds.last_resort.map_or(0, last_burst_work);
+    up_to(entry, burst_work(&check.clock, is_endless) + last, BURST_SLICE)
+}
+
 pub(super) fn round(board: &Board) -> Share {
     let is_finite = board.check.stage == Stage::Finite || board.check.ledger.have_zones_won();
     match &board.round {
@@ -34,18 +50,20 @@ pub(super) fn round(board: &Board) -> Share {
     }
 }
 
-/// Whether the current round has visited fewer worlds than it may have.
+/// Whether the current round is of use, and has visited fewer worlds than it may have.
 pub(super) fn has_round_work(board: &Board) -> bool {
     // It pauses only between levels, so it waits until the next one fits.
     let next_level = board.headway(Scope::Round, Method::Worlds).and_then(|headway| headway.next_level);
     let coming =
         next_level.filter(|_| !is_last_chance(board)).map_or(0, |level| level.steps / STEPS_PER_WORLD);
-    worlds_of_round(board).saturating_add(coming) < round_room(board)
+    board.has_next_round() && worlds_of_round(board).saturating_add(coming) < round_room(board)
 }
 
 /// Whether the current round gets no more work than it has now.
 pub(in crate::check::agenda) fn is_last_chance(board: &Board) -> bool {
-    board.rounds.is_trial() || board.rounds.last_resort.is_some() || board.check.overdue.is_some()
+    let Board { check, rounds, .. } = board;
+    let has_to_give_way = if rounds.is_punctual() { check.is_protracted() } else { rounds.is_trial() };
+    has_to_give_way || rounds.last_resort.is_some() || check.overdue.is_some()
 }
 
 /// The worlds that earlier rounds have left for the current one.
@@ -55,9 +73,22 @@ pub(in crate::check::agenda) fn round_room(board: &Board) -> u64 {
         Some(all) if rounds.is_trial() => rounds.spent + all.saturating_sub(rounds.spent) / TRIAL_SHARE,
         Some(all) => all,
         None if check.overdue.is_some() => 0,
-        None => round_worlds(&check.clock),
+        None => {
+            let are_needed = rounds.growth == Growth::Seen || rounds.is_punctual();
+            round_worlds(&check.clock, are_needed).min(worlds_before_bursts(board))
+        }
     };
     allowance.saturating_sub(rounds.spent)
+}
+
+/// While bursts are due too, rounds keep pace with them. A round that cannot pause has its whole share.
+fn worlds_before_bursts(board: &Board) -> u64 {
+    match board.entry(Scope::Check, Method::Bursts) {
+        Some(entry) if !board.rounds.is_trial() && matches!(bursts(board, entry), Share::Until(_)) => {
+            round_worlds_beside(&board.check.clock, entry.work())
+        }
+        _ => u64::MAX,
+    }
 }
 
 /// What the current round has cost, in worlds.

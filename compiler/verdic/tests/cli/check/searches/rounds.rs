@@ -103,8 +103,40 @@ fn advice_on_bounds_respects_the_other_checks_of_the_system() {
         assert_eq!(notes.contains("was found within them"), !is_advised, "{notes}");
 
         let alone = first_row(&text, &[LIMIT, "--check=archive"])["notes"].to_string();
-        assert!(alone.contains("was not selected") && !alone.contains("bounded pass"), "{alone}");
+        assert!(alone.contains("was not searched") && !alone.contains("bounded pass"), "{alone}");
     }
+}
+
+#[test]
+fn advice_on_bounds_waits_for_a_violation_that_no_check_claims() {
+    let text = archive("Archive(0) { under async; domain Put.x = 0..3; holds idle }")
+        + "\ncheck \"bug\" Archive(30) { under async; domain Put.x = [0]; bound input <= 30; holds idle }";
+    let notes = first_row(&text, &[LIMIT])["notes"].to_string();
+    assert!(notes.contains("was found within them") && !notes.contains("bounded pass"), "{notes}");
+}
+
+#[test]
+fn advice_on_bounds_respects_a_violated_refinement() {
+    let text = "
+        system Quiet {
+          node Book { input Put(x: int); output Full; on input Put(_) {} }
+        }
+        system Diary(length: int) {
+          node Book {
+            input Put(x: int)
+            output Full
+            state log: List<int> = []
+            on input Put(x) { log.push(x); if log.len() == length { output Full } }
+          }
+          invariant sane: Book.log.len() >= 0
+        }
+        check \"fix\" Diary(0) { under async; domain Put.x = 0..3; holds sane }
+        check \"bug\" Diary(20) {
+          under async; domain Put.x = [0]; bound input <= 25
+          violates refines Quiet under async by { }
+        }";
+    let notes = first_row(text, &[LIMIT])["notes"].to_string();
+    assert!(notes.contains("was found within them") && !notes.contains("bounded pass"), "{notes}");
 }
 
 #[test]
