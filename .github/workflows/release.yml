@@ -45,7 +45,7 @@ jobs:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - uses: actions/setup-node@v6
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - if: matrix.apt
         run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends ${{ matrix.apt }}
       - if: matrix.target
@@ -65,7 +65,7 @@ jobs:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - uses: actions/setup-node@v6
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - run: rustup target add wasm32-unknown-unknown
       - run: cargo install --locked mdbook --version '^0.5'
       - run: compiler/verdi-playground/build
@@ -140,7 +140,7 @@ jobs:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - uses: actions/setup-node@v6
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - uses: actions/download-artifact@v8
         with: { name: package-vsix, path: editors/vscode }
       - run: npm ci --ignore-scripts && npx vsce publish --oidc --skip-duplicate --packagePath ./*.vsix

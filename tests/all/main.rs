@@ -6,8 +6,6 @@
 //! - `ast_interpreter` compares `verdic` with a second implementation of the language;
 //! - `emitted` compares emitted handlers with the interpreter.
 
-#![expect(clippy::unwrap_used, clippy::expect_used, reason = "what fails here fails the test")]
-
 mod ast_interpreter;
 mod core;
 mod diagnostics;

@@ -1,7 +1,5 @@
 //! Shared parts of the end-to-end tests: the programs of the repository, oracles, and generators of programs.
 
-#![expect(clippy::expect_used, reason = "a failed expectation fails the tests")]
-
 use std::iter;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::path::{Path, PathBuf};

@@ -1,7 +1,5 @@
 //! What the phases of a check cost: from text to models, and the searches of small models.
 
-#![expect(missing_docs, reason = "macros of criterion make functions")]
-
 use std::hint::black_box;
 use std::path::PathBuf;
 use std::sync::Arc;

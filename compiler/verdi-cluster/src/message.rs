@@ -127,7 +127,7 @@ pub(crate) fn prepare(stream: &TcpStream) -> std::io::Result<()> {
 
 /// Sends a message.
 pub(crate) fn send(stream: &mut impl Write, message: &impl Serialize) -> anyhow::Result<()> {
-    let bytes = postcard::to_stdvec(message).context("a message cannot be written")?;
+    let bytes = postcard::to_vec(message).context("a message cannot be written")?;
     stream.write_all(&(bytes.len() as u64).to_le_bytes())?;
     stream.write_all(&bytes)?;
     Ok(())

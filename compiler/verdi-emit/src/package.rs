@@ -197,7 +197,7 @@ const MANIFEST: &str = r#"[package]
 name = "{name}"
 version = "0.1.0"
 edition = "2024"
-rust-version = "1.95"
+rust-version = "1.100"
 
 [dependencies]
 serde = { version = "1", features = ["derive"] }

@@ -300,7 +300,7 @@ impl Search<'_> {
                         .with_helpers(&proposal, finite, exclusion, &vocabulary)
                         .is_some_and(|it| accept(&it));
             if !is_accepted {
-                best.rejected = Some(proposal).filter(|_| !is_likely);
+                best.rejected = (!is_likely).then_some(proposal);
                 return End::Rejected;
             }
             *best = Best { proved: reached, rejected: None };

@@ -60,8 +60,9 @@ impl<P: Process> Implementation<P> {
             let service = new(node)?;
             Ok(Arc::new(move |call: &Call| {
                 let asker = crate::process::Identity::from_index(call.asker).ok_or("the asker is unknown")?;
-                let answer = method(&service, postcard::from_bytes(&call.request)?, asker, &call.key)?;
-                Ok(postcard::to_allocvec(&answer)?)
+                let request = postcard::from_bytes(&call.request).or(Err("the request cannot be decoded"))?;
+                let answer = method(&service, request, asker, &call.key)?;
+                Ok(postcard::to_vec(&answer)?)
             }))
         };
         Self { concurrent_calls, construct: Box::new(construct) }

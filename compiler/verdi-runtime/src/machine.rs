@@ -165,13 +165,13 @@ fn unfit<C: Wire>(state: &C, again: &C) -> Option<String> {
             "the same inputs lead first to {state:?}, and then to {again:?}: replicas would differ"
         ));
     }
-    let read = postcard::to_allocvec(state).and_then(|bytes| postcard::from_bytes::<C>(&bytes));
+    let read = postcard::to_vec(state).ok().and_then(|bytes| postcard::from_bytes::<C>(&bytes).ok());
     match read {
-        Ok(read) if read == *state => {}
-        Ok(read) => {
+        Some(read) if read == *state => {}
+        Some(read) => {
             return Some(format!("{state:?} is written, but {read:?} is read: a restart would change it"));
         }
-        Err(error) => return Some(format!("{state:?} cannot be written and read again: {error}")),
+        None => return Some(format!("{state:?} cannot be written and read again")),
     }
     let error = serde_json::to_value(state).err()?;
     Some(format!("{state:?} cannot be shown as JSON: {error}"))

@@ -412,14 +412,12 @@ impl<P: Process> Node<P> {
     fn write(&mut self, event: &Event<P>) {
         if P::DURABLE {
             // This cannot fail: the buffer is a vector, and all values of the language can be serialized.
-            let records = std::mem::take(&mut self.records);
-            let written = if P::READS_CLOCK || P::IS_LOGGED {
+            let _ = if P::READS_CLOCK || P::IS_LOGGED {
                 // These are the bytes of an `Event::At`, for which the event would have to be copied.
-                postcard::to_extend(&(event::AT, self.clock.last, event), records)
+                postcard::to_extend(&(event::AT, self.clock.last, event), &mut self.records)
             } else {
-                postcard::to_extend(event, records)
+                postcard::to_extend(event, &mut self.records)
             };
-            self.records = written.unwrap_or_default();
         }
     }
 

@@ -176,7 +176,7 @@ impl Schema {
     /// nothing.
     pub(crate) fn to_bytes(&self, deadlines: &Deadlines) -> std::io::Result<Vec<u8>> {
         let outline = serde_json::to_string(&self.outline)?;
-        postcard::to_allocvec(&(self, &self.origin, outline, deadlines)).map_err(std::io::Error::other)
+        postcard::to_vec(&(self, &self.origin, outline, deadlines)).map_err(std::io::Error::other)
     }
 
     /// Reads what [`Self::to_bytes`] of this release or an earlier one has written.
@@ -214,7 +214,7 @@ impl Schema {
 
 /// The FNV-1a hash of the encoding of a value.
 pub(crate) fn hash(value: &impl Serialize) -> u64 {
-    let bytes = postcard::to_allocvec(value).unwrap_or_default();
+    let bytes = postcard::to_vec(value).unwrap_or_default();
     let mix = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
     bytes.into_iter().fold(0xcbf2_9ce4_8422_2325, mix)
 }

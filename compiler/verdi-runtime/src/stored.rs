@@ -66,5 +66,5 @@ impl Function {
 
 /// A value in the format in which it is stored.
 pub fn encoded(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_allocvec(value).unwrap_or_default()
+    postcard::to_vec(value).unwrap_or_default()
 }

@@ -136,7 +136,7 @@ pub(crate) fn read_state<P: Process>(protocol: u64, snapshot: Vec<u8>) -> Result
 
 fn translate<A: Wire, B: Wire>(bytes: &[u8], translated: impl Fn(&A) -> Option<B>) -> Option<Vec<u8>> {
     match postcard::take_from_bytes(bytes) {
-        Ok((value, [])) => postcard::to_allocvec(&translated(&value)?).ok(),
+        Ok((value, [])) => postcard::to_vec(&translated(&value)?).ok(),
         _ => None,
     }
 }
@@ -183,13 +183,13 @@ mod tests {
     fn values_are_translated_in_their_stored_form() {
         let translation = Translation::of::<Numbers<true, 2>>();
         assert_eq!(translation.protocol, 1);
-        let message = postcard::to_stdvec(&Message::Have { count: 3 }).unwrap();
+        let message = postcard::to_vec(&Message::Have { count: 3 }).unwrap();
         assert_eq!((translation.message)(&message), Some(message.clone()));
         assert_eq!((translation.message)(&message[1..]), None, "not a message");
-        let input = |number| (translation.input_before)(&postcard::to_stdvec(&Add(number)).unwrap());
+        let input = |number| (translation.input_before)(&postcard::to_vec(&Add(number)).unwrap());
         assert!(input(1).is_some() && input(-1).is_none());
         let encoded = Encoded(message.clone());
-        assert_eq!(postcard::to_stdvec(&(7_u8, encoded)).unwrap(), [&[7], message.as_slice()].concat());
+        assert_eq!(postcard::to_vec(&(7_u8, encoded)).unwrap(), [&[7], message.as_slice()].concat());
     }
 
     #[test]

@@ -112,7 +112,7 @@ impl Subject<'_> {
     pub(crate) fn command(&self, options: &DriveOptions) -> String {
         let mut files = vec![self.session.file_of(self.check.span), self.session.file_of(self.mapping.span)];
         files.dedup();
-        let program = Some(self.mapping.title.as_str()).filter(|_| self.session.program.mappings.len() > 1);
+        let program = (self.session.program.mappings.len() > 1).then(|| self.mapping.title.as_str());
         options.command(&files, &self.check.title, program)
     }
 

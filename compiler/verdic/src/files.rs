@@ -43,7 +43,7 @@ pub(crate) fn folders(paths: &[PathBuf]) -> impl Iterator<Item = PathBuf> {
 
 /// A path and everything below it, in the order of names. Hidden entries are left out, and so are the folders
 /// that tools mark as caches, such as Cargo's `target`. Links to folders are not followed.
-fn below(path: &Path) -> impl Iterator<Item = walkdir::Result<DirEntry>> + use<> {
+fn below(path: &Path) -> impl Iterator<Item = Result<DirEntry, walkdir::Error>> + use<> {
     let is_left_out = |entry: &DirEntry| {
         entry.file_name().as_encoded_bytes().starts_with(b".")
             || (entry.file_type().is_dir() && entry.path().join("CACHEDIR.TAG").exists())

@@ -20,7 +20,7 @@ fn who_does_not_read_is_not_read() {
     let mut slow = TcpStream::connect(&nodes.cluster.nodes[0].clients).unwrap();
     let mut inputs = greeting(&[1, 0], &mut Random::new(1));
     for number in 0..INPUTS {
-        inputs.extend(frame(&postcard::to_stdvec(&(number, get("big"))).unwrap()));
+        inputs.extend(frame(&postcard::to_vec(&(number, get("big"))).unwrap()));
     }
     slow.write_all(&inputs).unwrap();
 

@@ -69,11 +69,11 @@ fn disguise(bytes: &mut Vec<u8>, port: usize, random: &mut Random) {
 /// The greeting of a member of the cluster.
 pub(crate) fn greeting(party: &[u8], random: &mut Random) -> Vec<u8> {
     let mut hello = b"vrdi\x01\x04test".to_vec();
-    hello.extend(postcard::to_stdvec(&Store::PROTOCOL).unwrap());
+    hello.extend(postcard::to_vec(&Store::PROTOCOL).unwrap());
     hello.extend(party);
     hello.push(0);
     hello.extend((0..32).map(|_| random.draw() as u8));
-    let mut front = frame(&postcard::to_stdvec(&hello).unwrap());
+    let mut front = frame(&postcard::to_vec(&hello).unwrap());
     // The answer accepts the other end, without a proof.
     front.extend(frame(&[0, 0]));
     front

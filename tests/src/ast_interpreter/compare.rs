@@ -42,7 +42,7 @@ pub struct Comparison {
 pub fn compare_file(path: &Path, worlds_max: usize) -> std::io::Result<Comparison> {
     let results = super::explore_checks(path, &std::fs::read_to_string(path)?, worlds_max);
     let checked = results.iter().map(|result| {
-        let check = Some(result.title.clone()).filter(|_| result.findings.is_ok());
+        let check = result.findings.is_ok().then(|| result.title.clone());
         check.map(|check| {
             run::check_with(
                 path,

@@ -114,7 +114,7 @@ impl Evaluator<'_> {
         }
 
         self.world.nodes[node].is_halted &= !is_request;
-        Ok(Some(sender).filter(|_| is_request && self.system.watches(node, src)))
+        Ok((is_request && self.system.watches(node, src)).then_some(sender))
     }
 
     /// A step of the rule `down`.

@@ -3,8 +3,6 @@
 //! A *job* is one test and one shard, in a process of its own. [`catalog`] builds and lists the tests,
 //! [`suites`] turns them into jobs, and [`runner`] runs these.
 
-#![expect(clippy::print_stdout, reason = "the program reports to a person")]
-
 mod catalog;
 mod mutants;
 mod repository;

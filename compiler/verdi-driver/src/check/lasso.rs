@@ -255,8 +255,8 @@ impl<'a> InfiniteRun<'a> {
     /// accept it elsewhere in the cycle. This is fair and surprises readers.
     fn ignored_firing(&self) -> Option<String> {
         // A firing as fairness sees it cannot be taken if it leaves open what is chosen.
-        let cycle = Some(&self.worlds[self.back..])
-            .filter(|_| !self.program.chooses_or_releases() && !self.program.has_packet_ages())?;
+        let cycle = (!self.program.chooses_or_releases() && !self.program.has_packet_ages())
+            .then_some(&self.worlds[self.back..])?;
         let enabled: Vec<Vec<Choice>> =
             cycle.iter().map(|world| self.machine.choices(world).enabled).collect();
         let is_handled = |at: usize, firing: &Choice| {

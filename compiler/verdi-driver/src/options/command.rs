@@ -107,7 +107,7 @@ impl CommandLine {
 
     /// Adds a flag if its value is not the default.
     fn changed<T: ValueEnum + Default + PartialEq>(&mut self, name: &str, value: T) {
-        self.flag(name, Some(flag_value(&value)).filter(|_| value != T::default()));
+        self.flag(name, (value != T::default()).then(|| flag_value(&value)));
     }
 }
 

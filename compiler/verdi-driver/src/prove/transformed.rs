@@ -76,7 +76,7 @@ pub(super) fn prove_transformed(prover: Prover<'_, '_>, target: &Target<'_>) -> 
         for_own.map_or_else(|| prove_for_any(prover, transformer, Purpose::Transfer), Ok)?;
     let proof = match carries(proof, &declared.name, inner) {
         Ok(proof) => proof,
-        Err(why) => return Ok(Carried::Nothing(Some(why).filter(|_| prover.watch.stopped().is_none()))),
+        Err(why) => return Ok(Carried::Nothing(prover.watch.stopped().is_none().then_some(why))),
     };
     // The transformer's properties come first, then those of the subject.
     let (own, lifted) = system.members.properties.split_at(declared.members.properties.len());

@@ -283,7 +283,7 @@ impl<'a> Builder<'a> {
             }
             MachineEvent::Input { caller, body } => Event::Input {
                 at,
-                caller: Some(*caller).filter(|_| self.callers),
+                caller: self.callers.then_some(*caller),
                 body: self.printer().unfolded().show(self.program.special.input, body),
             },
             MachineEvent::Message { src, body } => {

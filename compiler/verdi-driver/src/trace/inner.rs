@@ -164,7 +164,7 @@ impl<'a> InnerView<'a> {
 
     fn input(&self, at: usize, body: &Value, caller: &Value) -> Event {
         let body = show(self.program, self.program.special.input, body);
-        Event::Input { at, caller: Some(caller.as_caller()).filter(|_| self.callers), body }
+        Event::Input { at, caller: self.callers.then(|| caller.as_caller()), body }
     }
 
     /// The packet that a handler received: the oldest like it in flight, or a new one if there is none.

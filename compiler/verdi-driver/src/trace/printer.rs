@@ -80,8 +80,8 @@ fn applied(ctor: &Ctor, args: Vec<String>) -> String {
 pub(super) fn record(program: &Program, ty: TyId) -> Option<&Ctor> {
     let (_, data) = program.types.as_data(ty)?;
     let [ctor] = data.ctors.as_slice() else { return None };
-    Some(ctor)
-        .filter(|_| data.style == DataStyle::Named && !ctor.fields.is_empty() && data.role == DataRole::Plain)
+    (data.style == DataStyle::Named && !ctor.fields.is_empty() && data.role == DataRole::Plain)
+        .then_some(ctor)
 }
 
 /// Whether a value is `false`, 0, `None`, an empty collection, or a record of such values.

@@ -20,7 +20,7 @@ impl Step {
     /// The request that it brings to a handler.
     pub(crate) fn request(&self) -> Option<&Packet> {
         let Event::Deliver(packet) = &self.event else { return None };
-        Some(packet).filter(|_| self.handles_call)
+        self.handles_call.then_some(packet)
     }
 
     /// Whether it brings a request, and the next step brings the answer that it sends.

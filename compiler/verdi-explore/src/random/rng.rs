@@ -4,7 +4,7 @@
 //! which candidates are listed, nor on their ids.
 
 use rand_chacha::ChaCha8Rng;
-use rand_chacha::rand_core::{RngCore, SeedableRng};
+use rand_chacha::rand_core::{Rng, SeedableRng};
 
 /// The random numbers of a run.
 ///

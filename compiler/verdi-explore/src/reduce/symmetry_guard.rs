@@ -98,7 +98,7 @@ impl<'m> SymmetryGuard<'m> {
         let kinds = self.kinds.get_or_init(|| (0..KINDS).map(|_| AtomicU8::new(0)).collect());
         let repeated = &kinds[hash_words([firing.into(), form]) as usize % KINDS];
         let next = |count: u8| (count < REPEATED_OF_KIND).then(|| count + 1);
-        match repeated.fetch_update(Ordering::Relaxed, Ordering::Relaxed, next) {
+        match repeated.try_update(Ordering::Relaxed, Ordering::Relaxed, next) {
             Ok(..THOROUGH_OF_KIND) => &self.renamings,
             Ok(_) => self.one_renaming(state.into()),
             Err(_) => &[],

@@ -138,7 +138,7 @@ impl<'a> Lowering<'a> {
         let has_timers = self.core.timers.iter().any(|timer| !timer.role.has_own_rule());
         let needs = [has_timers && own.iter().all(|rule| fired_timer(rule).is_none()), true, self.time.slips];
         let [_, tick, slip] = [0, 1, 2].map(|at| {
-            let rule = Some(&clause.rules[at]).filter(|_| needs[at])?;
+            let rule = needs[at].then_some(&clause.rules[at])?;
             if let Some(namesake) = own.iter().find(|own| own.name == rule.name) {
                 let error = Diagnostic::error(codes::V0526, namesake.span, "this rule needs another name");
                 self.diagnostics.push(error.also(clause.span, format!("this adds a rule `{}`", rule.name)));

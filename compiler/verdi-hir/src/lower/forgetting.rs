@@ -43,15 +43,14 @@ impl PacketUses {
         let is_unordered = self.unordered.contains(&expr.span);
         let sources = match &expr.kind {
             ExprKind::Packets | ExprKind::DistinctPackets | ExprKind::Heads => {
-                self.first =
-                    self.first.or(Some(expr.span).filter(|_| matches!(expr.kind, ExprKind::Packets)));
-                self.ordered = self.ordered.or(Some(expr.span).filter(|_| !is_unordered));
+                self.first = self.first.or(matches!(expr.kind, ExprKind::Packets).then_some(expr.span));
+                self.ordered = self.ordered.or((!is_unordered).then_some(expr.span));
                 return;
             }
             // All of its code has the place of the function.
             ExprKind::Call(id, ..) if program.fns[*id].role == FnRole::ThreadPackets => {
                 self.unordered.insert(program.fns[*id].span);
-                self.ordered = self.ordered.or(Some(expr.span).filter(|_| !is_unordered));
+                self.ordered = self.ordered.or((!is_unordered).then_some(expr.span));
                 return;
             }
             ExprKind::Op(Op::ListLen | Op::ListIsEmpty | Op::ListContains, args) => {

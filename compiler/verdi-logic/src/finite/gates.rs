@@ -50,7 +50,7 @@ impl Gates {
     }
 
     pub(crate) fn all(&mut self, bits: impl IntoIterator<Item = Bit>) -> Bit {
-        let mut parts: SmallVec<[Bit; 8]> = bits.into_iter().filter(|it| *it != Bit::TRUE).collect();
+        let mut parts: SmallVec<Bit, 8> = bits.into_iter().filter(|it| *it != Bit::TRUE).collect();
         parts.sort_unstable();
         parts.dedup();
         self.work += 1;
@@ -73,7 +73,7 @@ impl Gates {
 
     /// Whether both bits of some pair hold.
     pub(super) fn any_pair(&mut self, pairs: impl IntoIterator<Item = (Bit, Bit)>) -> Bit {
-        let denied: SmallVec<[Bit; 8]> = pairs.into_iter().map(|(a, b)| !self.and(a, b)).collect();
+        let denied: SmallVec<Bit, 8> = pairs.into_iter().map(|(a, b)| !self.and(a, b)).collect();
         !self.all(denied)
     }
 

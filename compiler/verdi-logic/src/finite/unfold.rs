@@ -28,7 +28,7 @@ const MARGIN: i64 = 2;
 const THREADS_OF_EACH: i64 = 2;
 const THREADS_OF_SINGLE: i64 = 3;
 
-type Values = SmallVec<[i64; 4]>;
+type Values = SmallVec<i64, 4>;
 
 /// The results of functions in one solution.
 struct Solution {
@@ -124,10 +124,9 @@ impl<'w> Unfolder<'w> {
     pub(crate) fn limit_tickets(&mut self, has: Term, last: Term) {
         let (Head::Apply(has), Head::Apply(last)) = (&has.node().head, &last.node().head) else { return };
         let (nodes, most) = match last.data().params.first() {
-            Some(sort) => (
-                Vec::from_iter(self.range(*sort).iter().map(|it| Values::from_slice(&[it.0]))),
-                THREADS_OF_EACH,
-            ),
+            Some(sort) => {
+                (Vec::from_iter(self.range(*sort).iter().map(|it| Values::from([it.0]))), THREADS_OF_EACH)
+            }
             None => (vec![Values::new()], THREADS_OF_SINGLE),
         };
         for node in nodes {
@@ -289,7 +288,7 @@ impl<'w> Unfolder<'w> {
         let bit = match &node.head {
             Head::True => Bit::TRUE,
             Head::And => {
-                let mut parts = SmallVec::<[Bit; 8]>::new();
+                let mut parts = SmallVec::<Bit, 8>::new();
                 for arg in &node.args {
                     if parts.last() != Some(&Bit::FALSE) {
                         parts.push(self.bit(*arg));

@@ -8,7 +8,7 @@ use crate::solver::bit::Bit;
 use crate::solver::work::{POLL_EVERY, Work};
 use batsat::{Callbacks, Lit, Solver, SolverInterface, SolverOpts, lbool};
 use rustc_hash::FxHashMap;
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 use std::cell::Cell;
 
 /// Stops the solver after a number of conflicts, so that the result does not depend on the speed of the machine.
@@ -95,7 +95,7 @@ pub(crate) struct Circuit<'w> {
     /// How many of them the solver knows.
     known: usize,
     /// What follows from the meanings of the variables, and the solver does not know yet.
-    clauses: Vec<SmallVec<[Bit; 4]>>,
+    clauses: Vec<SmallVec<Bit, 4>>,
 }
 
 impl<'w> Circuit<'w> {
@@ -162,7 +162,11 @@ impl<'w> Circuit<'w> {
 
     /// Says that a gate holds if both others do, and only then.
     fn define(&mut self, gate: Bit, a: Bit, b: Bit) {
-        self.clauses.extend([smallvec![!gate, a], smallvec![!gate, b], smallvec![gate, !a, !b]]);
+        self.clauses.extend([
+            SmallVec::from([!gate, a]),
+            SmallVec::from([!gate, b]),
+            SmallVec::from([gate, !a, !b]),
+        ]);
     }
 
     /// Whether all of these hold.
@@ -190,10 +194,10 @@ impl<'w> Circuit<'w> {
         let [lower, upper] = neighbours;
         // `x <= 1` implies `x <= 2`.
         if let Some(lower) = lower {
-            self.clauses.push(smallvec![!lower, atom]);
+            self.clauses.push(SmallVec::from([!lower, atom]));
         }
         if let Some(upper) = upper {
-            self.clauses.push(smallvec![!atom, upper]);
+            self.clauses.push(SmallVec::from([!atom, upper]));
         }
         if positive { atom } else { !atom }
     }

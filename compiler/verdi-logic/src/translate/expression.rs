@@ -40,7 +40,10 @@ impl<'p> Translator<'p> {
 
     /// The value of an expression that is evaluated if a condition holds. `None` if its end is never reached.
     pub(super) fn branch(&mut self, condition: Term, expr: &Expr) -> Option<Value> {
-        self.when(condition, |this| Some(this.expr(expr)).filter(|_| this.path != Term::FALSE))
+        self.when(condition, |this| {
+            let value = this.expr(expr);
+            (this.path != Term::FALSE).then_some(value)
+        })
     }
 
     fn evaluate(&mut self, expr: &Expr) -> Value {

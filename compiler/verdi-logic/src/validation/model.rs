@@ -57,7 +57,7 @@ pub(super) struct Model<'w> {
     /// Ground formulas that hold.
     required: Vec<Term>,
     /// By a term and the values of its free variables.
-    cache: FxHashMap<(Term, SmallVec<[Term; 4]>), Term>,
+    cache: FxHashMap<(Term, SmallVec<Term, 4>), Term>,
 }
 
 impl<'w> Model<'w> {

@@ -145,7 +145,7 @@ fn instruct<S: Service>(cluster: &Cluster, input: &S::Input, asking: &Asking) ->
     let only = asking.node.as_ref().map(|name| super::find::<S>(name)).transpose()?;
     let change = Change::of::<S>(input);
     let credentials = &change.map(|_| Credentials::new(&cluster.security)).transpose()?.unwrap_or_default();
-    let input = &postcard::to_stdvec(input)?;
+    let input = &postcard::to_vec(input)?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let patience = asking.patience()?;
     let mut told = Told::default();

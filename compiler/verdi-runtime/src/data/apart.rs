@@ -43,7 +43,7 @@ thread_local! {
 /// Writes the large collections of a value into parts, and returns the rest of the value.
 pub(crate) fn to_bytes<T: Serialize>(value: &T, parts: Box<dyn Parts>) -> Result<Vec<u8>> {
     WRITER.set(Some(Writer { parts, seen: Vec::new(), part: Vec::new(), error: None }));
-    let rest = postcard::to_allocvec(value);
+    let rest = postcard::to_vec(value);
     let error = WRITER.take().and_then(|writer| writer.error);
     rest.map_err(|wrong| error.unwrap_or_else(|| Error::other(wrong)))
 }
@@ -51,11 +51,9 @@ pub(crate) fn to_bytes<T: Serialize>(value: &T, parts: Box<dyn Parts>) -> Result
 /// Reads what [`to_bytes`] has written.
 pub(crate) fn from_bytes<T: DeserializeOwned>(rest: &[u8], parts: Box<dyn PartsRead>) -> Result<T> {
     READER.set(Some(Reader { parts, seen: Vec::new(), part: Vec::new(), error: None }));
-    let value = postcard::take_from_bytes(rest).and_then(|(value, left)| {
-        if left.is_empty() { Ok(value) } else { Err(postcard::Error::DeserializeBadEncoding) }
-    });
+    let value = postcard::from_bytes_exact(rest);
     let error = READER.take().and_then(|reader| reader.error);
-    value.map_err(|wrong| error.unwrap_or_else(|| Error::new(ErrorKind::InvalidData, wrong)))
+    value.map_err(|_| error.unwrap_or_else(|| ErrorKind::InvalidData.into()))
 }
 
 /// What is written in the place of a collection.
@@ -133,7 +131,7 @@ impl Writer {
                 return Ok(());
             }
             self.part.clear();
-            self.part = postcard::to_extend(&some, std::mem::take(&mut self.part)).map_err(Error::other)?;
+            postcard::to_extend(&some, &mut self.part).map_err(Error::other)?;
             self.parts.write(&self.part)?;
         }
     }
@@ -158,8 +156,7 @@ impl Reader {
         let mut read = 0;
         while read < count {
             self.parts.read(&mut self.part)?;
-            let Elements::<T>(some) = postcard::from_bytes(&self.part)
-                .map_err(|wrong| Error::new(ErrorKind::InvalidData, wrong))?;
+            let Elements::<T>(some) = postcard::from_bytes(&self.part).map_err(|_| ErrorKind::InvalidData)?;
             if some.is_empty() || some.len() > TOGETHER {
                 return Err(ErrorKind::InvalidData.into());
             }

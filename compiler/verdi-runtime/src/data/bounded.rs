@@ -82,7 +82,7 @@ mod tests {
 
     #[test]
     fn a_huge_length_is_an_error() {
-        let bytes = postcard::to_stdvec(&(1_u64 << 50)).unwrap();
+        let bytes = postcard::to_vec(&(1_u64 << 50)).unwrap();
         assert!(postcard::from_bytes::<Map<i64, i64>>(&bytes).is_err());
         assert!(postcard::from_bytes::<Set<i64>>(&bytes).is_err());
         assert!(postcard::from_bytes::<List<()>>(&bytes).is_err());
@@ -91,7 +91,7 @@ mod tests {
     #[test]
     fn a_deeply_nested_event_is_an_error() {
         let event = Event::<Numbers>::Choosing(Box::new(Event::Start), Vec::new());
-        let tag = postcard::to_stdvec(&event).unwrap()[0];
+        let tag = postcard::to_vec(&event).unwrap()[0];
         assert!(postcard::from_bytes::<Event<Numbers>>(&vec![tag; 1 << 20]).is_err());
     }
 }

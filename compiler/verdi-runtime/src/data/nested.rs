@@ -63,7 +63,7 @@ pub fn serialize<T: Serialize, S: Serializer>(value: &T, to: S) -> Result<S::Ok,
 #[track_caller]
 pub fn check<T: Serialize>(value: T) -> Result<T, Fault> {
     DEEPEST.set(0);
-    let size = postcard::serialize_with_flavor(&value, postcard::ser_flavors::Size::default());
+    let size = postcard::serialized_size(&value);
     if size.is_ok() && DEEPEST.get() <= DEPTH_MAX { Ok(value) } else { Err(FaultKind::TooLarge.here()) }
 }
 
@@ -88,7 +88,7 @@ mod tests {
     #[test]
     fn a_value_can_be_made_exactly_if_it_can_be_read() {
         for (depth, is_allowed) in [(DEPTH_MAX, true), (DEPTH_MAX + 1, false)] {
-            let bytes = postcard::to_stdvec(&batches(depth)).unwrap();
+            let bytes = postcard::to_vec(&batches(depth)).unwrap();
             assert_eq!(postcard::from_bytes::<Input>(&bytes).is_ok(), is_allowed);
             assert_eq!(check(batches(depth)).is_ok(), is_allowed);
         }

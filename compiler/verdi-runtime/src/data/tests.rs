@@ -89,7 +89,7 @@ fn apply(list: &mut List<i64>, model: &mut Vec<i64>, change: Change) -> Option<(
 }
 
 fn round_trips<T: Data + Serialize + DeserializeOwned>(value: &T) {
-    assert_eq!(&postcard::from_bytes::<T>(&postcard::to_allocvec(value).unwrap()).unwrap(), value);
+    assert_eq!(&postcard::from_bytes::<T>(&postcard::to_vec(value).unwrap()).unwrap(), value);
     assert_eq!(&serde_json::from_str::<T>(&serde_json::to_string(value).unwrap()).unwrap(), value);
     assert_eq!(&through_parts(value).0, value);
 }

@@ -217,7 +217,7 @@ mod tests {
         for text in ["0s", "90s", "2h", "-1500ms", "1us"] {
             let duration: Duration = text.parse().unwrap();
             assert_eq!(format!("{duration:?}"), text);
-            assert_eq!(postcard::from_bytes(&postcard::to_stdvec(&duration).unwrap()), Ok(duration));
+            assert_eq!(postcard::from_bytes(&postcard::to_vec(&duration).unwrap()), Ok(duration));
         }
     }
 

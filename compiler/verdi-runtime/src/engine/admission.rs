@@ -166,7 +166,7 @@ impl<P: Process, D: Disk, A> Engine<P, D, A> {
     fn is_known_to_all(&self, input: &P::Input) -> bool {
         let before = P::BEFORE.filter(|_| self.folders.generation() + 1 < P::LOGIC.len());
         before.is_none_or(|before| {
-            postcard::to_stdvec(input).is_ok_and(|input| (before.input_before)(&input).is_some())
+            postcard::to_vec(input).is_ok_and(|input| (before.input_before)(&input).is_some())
         })
     }
 

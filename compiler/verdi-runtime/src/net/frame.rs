@@ -1,5 +1,4 @@
 use bytes::{Buf, BytesMut};
-use postcard::ser_flavors::Flavor;
 use serde::Serialize;
 use std::io;
 use tokio::io::{AsyncRead, AsyncReadExt};
@@ -81,18 +80,23 @@ pub(crate) fn decode<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> io::Result
     match postcard::take_from_bytes(bytes) {
         Ok((value, [])) => Ok(value),
         Ok(_) => Err(io::Error::new(io::ErrorKind::InvalidData, "a frame with bytes left over")),
-        Err(error) => Err(malformed(error)),
+        Err(error) => Err(undecodable(error)),
     }
 }
 
 /// Reads a value from the beginning of the bytes.
 pub(crate) fn decode_front<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> io::Result<T> {
     let read = postcard::take_from_bytes(bytes);
-    read.map(|(value, _)| value).map_err(malformed)
+    read.map(|(value, _)| value).map_err(undecodable)
 }
 
-pub(crate) fn malformed(error: impl std::fmt::Display) -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidData, format!("a frame that is no message: {error}"))
+pub(crate) fn malformed(why: &str) -> io::Error {
+    io::Error::new(io::ErrorKind::InvalidData, format!("a frame that is no message: {why}"))
+}
+
+/// The decoder's own errors are names that mean nothing to an operator.
+pub(crate) fn undecodable(_: impl std::error::Error) -> io::Error {
+    malformed("its bytes cannot be decoded")
 }
 
 /// Appends a frame, and returns its length in bytes.
@@ -100,33 +104,12 @@ pub(crate) fn encode<T: Serialize>(buffer: &mut Vec<u8>, value: &T) -> usize {
     let start = buffer.len();
     buffer.extend_from_slice(&[0; 4]);
     // This cannot fail: the buffer is a vector, and all values of the language can be serialized.
-    let _ = postcard::serialize_with_flavor(value, Append(buffer));
+    let _ = postcard::to_extend(value, buffer);
     let len = buffer.len() - start - 4;
     if let Some(head) = buffer.get_mut(start..start + 4) {
         head.copy_from_slice(&(len as u32).to_le_bytes());
     }
     len
-}
-
-/// Appends to a buffer.
-struct Append<'a>(&'a mut Vec<u8>);
-
-impl Flavor for Append<'_> {
-    type Output = ();
-
-    fn try_extend(&mut self, data: &[u8]) -> postcard::Result<()> {
-        self.0.extend_from_slice(data);
-        Ok(())
-    }
-
-    fn try_push(&mut self, data: u8) -> postcard::Result<()> {
-        self.0.push(data);
-        Ok(())
-    }
-
-    fn finalize(self) -> postcard::Result<()> {
-        Ok(())
-    }
 }
 
 #[cfg(test)]

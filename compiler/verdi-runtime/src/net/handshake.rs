@@ -237,7 +237,7 @@ impl Introduction {
             wire: self.wire.to_le_bytes(),
             backup: self.backup.to_le_bytes(),
         };
-        let mine_bytes = postcard::to_stdvec(&(MAGIC, VERSION, &mine))?;
+        let mine_bytes = postcard::to_vec(&(MAGIC, VERSION, &mine))?;
         send(&mut writer, &mine_bytes).await?;
         let their_bytes: Vec<u8> = match greeting {
             Some(greeting) => greeting,
@@ -324,11 +324,11 @@ pub(crate) async fn send<T: Serialize>(writer: &mut (impl AsyncWrite + Unpin), v
 
 /// The proof of an end. Its own greeting comes first, so that the other end's proof cannot be sent back to it.
 pub(super) fn proof(key: &hmac::Key, own: &[u8], other: &[u8]) -> hmac::Tag {
-    hmac::sign(key, &postcard::to_stdvec(&(own, other)).unwrap_or_default())
+    hmac::sign(key, &postcard::to_vec(&(own, other)).unwrap_or_default())
 }
 
 pub(super) fn proves(key: &hmac::Key, own: &[u8], other: &[u8], proof: &[u8]) -> bool {
-    hmac::verify(key, &postcard::to_stdvec(&(own, other)).unwrap_or_default(), proof).is_ok()
+    hmac::verify(key, &postcard::to_vec(&(own, other)).unwrap_or_default(), proof).is_ok()
 }
 
 #[cfg(test)]

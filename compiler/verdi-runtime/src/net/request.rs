@@ -58,7 +58,7 @@ mod tests {
     #[test]
     fn requests_keep_the_numbers_that_released_nodes_know() {
         let requests = [Request::Hold, Request::Copy, Request::Instruct(Vec::new()), Request::FirstStates];
-        assert_eq!(requests.map(|request| postcard::to_stdvec(&request).unwrap()[0]), [1, 4, 7, 10]);
+        assert_eq!(requests.map(|request| postcard::to_vec(&request).unwrap()[0]), [1, 4, 7, 10]);
 
         for retired in [0, 3, 6] {
             assert!(postcard::from_bytes::<Request>(&[retired, 0]).is_err());

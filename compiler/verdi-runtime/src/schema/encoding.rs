@@ -130,8 +130,7 @@ impl<'a> Encoder<'a> {
     }
 
     fn put(&mut self, scalar: impl Serialize) -> Result<(), Stop> {
-        let written = postcard::to_io(&scalar, &mut self.bytes);
-        written.map(drop).map_err(|error| Stop::OtherType(error.to_string()))
+        postcard::to_extend(&scalar, &mut self.bytes).map_err(|error| Stop::OtherType(error.to_string()))
     }
 
     fn value(&mut self, value: &Value<'_>, ty: &'a Type) -> Result<(), Stop> {

@@ -70,7 +70,7 @@ pub(crate) fn migrate<P: Process>(
     let time = time.max(deadlines.clock);
 
     let initial = clock::during(time, || P::new(me)).0.map_err(MigrationError::Fault)?;
-    let initial = postcard::to_allocvec(&initial).map_err(|_| MigrationError::Damaged)?;
+    let initial = postcard::to_vec(&initial).map_err(|_| MigrationError::Damaged)?;
     let conversion = Conversion { from, to, history };
     let merged = merge(&stored, &deadlines, &initial, conversion, time);
     let Merged { bytes, deadlines: kept, mut losses, added } = merged.ok_or(MigrationError::Damaged)?;
@@ -139,7 +139,7 @@ fn merge<'a>(
         );
     }
 
-    let mut bytes = postcard::to_allocvec(&kind_index).ok()?;
+    let mut bytes = postcard::to_vec(&kind_index).ok()?;
     for field in node.parts() {
         if field.ty.label != DURABLE {
             bytes.extend(bytes_of(to, field)?);

@@ -1,6 +1,6 @@
 use super::requests::{Asker, Connection};
 use super::{Answer, Host, operator};
-use crate::net::frame::{decode, malformed};
+use crate::net::frame::{decode, malformed, undecodable};
 use crate::net::handshake::{Greeted, Incoming, Introduction, Party, UNKNOWN};
 use crate::process::{Process, Wire};
 use crate::translation::Translation;
@@ -119,7 +119,7 @@ fn take_some<P: Process>(
 /// Reads an input with its number. `before` is how to understand the client, if it was made for the program before this one.
 fn request<I: Wire>(frame: &[u8], before: Option<Translation>) -> io::Result<(u64, I)> {
     let Some(before) = before else { return decode(frame) };
-    let (number, input) = postcard::take_from_bytes(frame).map_err(malformed)?;
+    let (number, input) = postcard::take_from_bytes(frame).map_err(undecodable)?;
     let input = (before.input)(input).ok_or_else(|| malformed("the program does not have this input"))?;
     Ok((number, decode(&input)?))
 }

@@ -94,7 +94,7 @@ pub(super) fn of<P: Process>(host: &Host<P>, shows_state: bool) -> prometheus::R
             allow_open_files(0) as f64,
         ));
     }
-    let process = Some(engine.node().process()).filter(|_| shows_state);
+    let process = shows_state.then(|| engine.node().process());
     let (state, sizes) = process.map(|process| (process.summary(), sizes(process))).unwrap_or_default();
     render(&host.counters, &host.latencies, &gauges, &state, &sizes)
 }

@@ -1,5 +1,5 @@
 use crate::engine::Packet;
-use crate::net::frame::{decode, malformed};
+use crate::net::frame::{decode, malformed, undecodable};
 use crate::process::Wire;
 use crate::succession::Encoded;
 use crate::translation::Translation;
@@ -10,7 +10,7 @@ impl<M: Wire, O: Wire> Packet<M, O> {
     pub(super) fn read(bytes: &[u8], before: Option<Translation>) -> io::Result<Self> {
         let Some(before) = before else { return decode(bytes) };
         let unknown = || malformed("the program does not have it");
-        match postcard::take_from_bytes(bytes).map_err(malformed)? {
+        match postcard::take_from_bytes(bytes).map_err(undecodable)? {
             (Packet::Message(()), message) => {
                 let message = (before.message)(message).ok_or_else(unknown)?;
                 Ok(Self::Message(decode(&message)?))
@@ -26,10 +26,10 @@ impl<M: Wire, O: Wire> Packet<M, O> {
     pub(super) fn for_earlier(&self, before: &Translation) -> Option<Packet<Encoded, Encoded>> {
         Some(match self {
             Self::Message(message) => {
-                Packet::Message(Encoded((before.message_before)(&postcard::to_stdvec(message).ok()?)?))
+                Packet::Message(Encoded((before.message_before)(&postcard::to_vec(message).ok()?)?))
             }
             Self::Output(caller, output) => {
-                let output = (before.output_before)(&postcard::to_stdvec(output).ok()?)?;
+                let output = (before.output_before)(&postcard::to_vec(output).ok()?)?;
                 Packet::Output(before.caller_before(*caller)?, Encoded(output))
             }
         })

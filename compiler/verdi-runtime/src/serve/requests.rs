@@ -31,8 +31,7 @@ impl Connection {
         };
         let translated = match answer {
             Answer::Output(output) => {
-                let output =
-                    postcard::to_stdvec(output).ok().and_then(|output| (before.output_before)(&output));
+                let output = postcard::to_vec(output).ok().and_then(|output| (before.output_before)(&output));
                 // The client only learns that it cannot know what happened.
                 output.map_or(Answer::TimedOut, |output| Answer::Output(Encoded(output)))
             }

@@ -270,12 +270,11 @@ fn begin<P: Process>(failure: Failure, node: usize, servers: &mut [Server<P>], w
 
 /// Divides the nodes into two groups. Messages from the first group to the second are lost, and usually also those in the other direction.
 fn part<P: Process>(world: &mut World<P>) {
-    let nodes = world.links.cut.len();
     let (groups, both_ways) = (world.random.draw(), world.random.chance(0.7));
     let group = |node: usize| groups >> (node % 64) & 1;
-    for from in 0..nodes {
-        for to in 0..nodes {
-            world.links.cut[from][to] = group(from) < group(to) || both_ways && group(from) != group(to);
+    for (from, row) in world.links.cut.iter_mut().enumerate() {
+        for (to, is_cut) in row.iter_mut().enumerate() {
+            *is_cut = group(from) < group(to) || both_ways && group(from) != group(to);
         }
     }
 }

@@ -162,7 +162,7 @@ mod tests {
             [(State::Initial, 0), (State::before(7), 7), (State::Now(Counter { count: 8, step: 2 }), 8)]
         {
             assert_eq!(state.clone().now().unwrap().count, count);
-            let bytes = postcard::to_stdvec(&state).unwrap();
+            let bytes = postcard::to_vec(&state).unwrap();
             assert_eq!(postcard::from_bytes::<State>(&bytes).unwrap(), state);
             let shown = serde_json::to_value(&state).unwrap();
             assert_eq!(shown["count"], count);

@@ -84,7 +84,7 @@ impl<'a, S: Service> Operator<'a, S> {
         if takes_part && all.iter().all(is_member) {
             return true;
         }
-        let input = postcard::to_stdvec(if takes_part { add } else { remove }).unwrap_or_default();
+        let input = postcard::to_vec(if takes_part { add } else { remove }).unwrap_or_default();
         let request = Request::Instruct(input);
         for other in (0..self.cluster.nodes.len()).filter(|other| *other != node) {
             let accepted = ask::<Result<(), Refusal>>(&self.introduction, self.cluster, other, &request);

@@ -194,7 +194,7 @@ fn in_redis(direction: Direction, line: &str) -> Vec<Value<'_>> {
                 values.push(Value { range: unquoted(line, range), label, is_name: is_field });
             }
         }
-        label = Some(text).filter(|_| position > 0 || !is_request);
+        label = (position > 0 || !is_request).then_some(text);
         position = if ends_command { 0 } else { position + 1 };
     }
     values

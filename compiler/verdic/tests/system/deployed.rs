@@ -28,7 +28,7 @@ const SYSTEM: &str = "raft(sessions(KV), pre_vote: true, snapshot_every: 50, rea
 const MORE: &str = r#"
 [dev-dependencies]
 futures-util = "0.3"
-postcard = { version = "1", default-features = false }
+postcard = "2"
 tempfile = "3"
 tokio = "1"
 

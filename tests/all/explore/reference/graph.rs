@@ -1,7 +1,7 @@
 //! Finite models, given as tables.
 
 use rand_chacha::ChaCha8Rng;
-use rand_chacha::rand_core::{RngCore, SeedableRng};
+use rand_chacha::rand_core::{Rng, SeedableRng};
 use verdi_core::{FaultKind, PropertyId, PropertyKind, RuleId, Span, Value};
 use verdi_machine::{Choice, Choices, Fault, Fired, Model};
 

@@ -161,7 +161,7 @@ impl Work {
     }
 }
 
-fn wait_or_kill(mut child: Child, name: &str) -> Result<ResUse> {
+fn wait_or_kill(child: Child, name: &str) -> Result<ResUse> {
     let pid = child.id().to_string();
     thread::scope(|scope| {
         // The watchdog wakes up when the sender is dropped.

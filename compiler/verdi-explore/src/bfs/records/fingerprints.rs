@@ -28,7 +28,7 @@ pub(crate) fn of_record(layout: RecordLayout, record: &[u32]) -> u64 {
             packets.iter().fold(sum, |sum, id| sum.wrapping_add(packet(*id)))
         }
         PacketStore::Fifo => {
-            packets.chunks_exact(2).fold(sum, |sum, pair| sum.wrapping_add(queue(pair[0], pair[1])))
+            packets.as_chunks::<2>().0.iter().fold(sum, |sum, pair| sum.wrapping_add(queue(pair[0], pair[1])))
         }
     }
 }

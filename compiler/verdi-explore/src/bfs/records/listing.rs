@@ -156,7 +156,7 @@ impl Listing {
             }
         };
         if layout.store == PacketStore::Fifo {
-            for pair in packets.chunks_exact(2) {
+            for pair in packets.as_chunks::<2>().0 {
                 let content = builder.memo.queues.content(pair[0] as usize, pair[1]);
                 let distinct =
                     content.iter().enumerate().filter(|(at, packet)| !content[..*at].contains(packet));

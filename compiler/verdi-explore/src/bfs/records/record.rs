@@ -71,8 +71,8 @@ impl RecordLayout {
         match self.store {
             PacketStore::Bag | PacketStore::Set => packets.len() as u64,
             PacketStore::Fifo => {
-                let content = |pair: &[u32]| queues.content(pair[0] as usize, pair[1]).len() as u64;
-                packets.chunks_exact(2).map(content).sum()
+                let content = |pair: &[u32; 2]| queues.content(pair[0] as usize, pair[1]).len() as u64;
+                packets.as_chunks::<2>().0.iter().map(content).sum()
             }
         }
     }
@@ -116,8 +116,8 @@ impl RecordLayout {
             packets: match self.store {
                 PacketStore::Bag | PacketStore::Set => packets.to_vec(),
                 PacketStore::Fifo => {
-                    let content = |pair: &[u32]| queues.content(pair[0] as usize, pair[1]).to_vec();
-                    packets.chunks_exact(2).flat_map(content).collect()
+                    let content = |pair: &[u32; 2]| queues.content(pair[0] as usize, pair[1]).to_vec();
+                    packets.as_chunks::<2>().0.iter().flat_map(content).collect()
                 }
             },
         }
@@ -179,14 +179,14 @@ impl RecordLayout {
 
     /// The id of a queue's content.
     pub(crate) fn queue(self, record: &[u32], queue: u32) -> u32 {
-        let pairs = record[self.header_len()..].chunks_exact(2);
-        pairs.into_iter().find(|pair| pair[0] == queue).map_or(0, |pair| pair[1])
+        let (pairs, _) = record[self.header_len()..].as_chunks::<2>();
+        pairs.iter().find(|pair| pair[0] == queue).map_or(0, |pair| pair[1])
     }
 
     /// Sets the id of a queue's content.
     pub(crate) fn set_queue(self, record: &mut Vec<u32>, queue: u32, id: u32) {
         let head = self.header_len();
-        let place = record[head..].chunks_exact(2).position(|pair| pair[0] >= queue);
+        let place = record[head..].as_chunks::<2>().0.iter().position(|pair| pair[0] >= queue);
         let at = place.map_or(record.len(), |pair| head + 2 * pair);
         let present = record.get(at) == Some(&queue);
         match (present, id) {

@@ -89,7 +89,7 @@ fn each_id(shape: &Shape, layout: RecordLayout, record: &mut [u32], mut visit: i
     visit(sorts.traces(), &mut record[layout.trace()]);
     let packets = &mut record[layout.header_len()..];
     if layout.store == PacketStore::Fifo {
-        packets.chunks_exact_mut(2).for_each(|pair| visit(sorts.queue(pair[0]), &mut pair[1]));
+        packets.as_chunks_mut::<2>().0.iter_mut().for_each(|pair| visit(sorts.queue(pair[0]), &mut pair[1]));
     } else {
         packets.iter_mut().for_each(|packet| visit(sorts.packets(), packet));
     }

@@ -149,8 +149,8 @@ impl Layout {
         };
         let [first, second] = self.low_planes;
         let mut found = with_plane((word & first, word & first), 1, second);
-        for level in 2..self.bit_planes.len() {
-            found = with_plane(found, level as u32, self.bit_planes[level]);
+        for (level, lows) in self.bit_planes.iter().enumerate().skip(2) {
+            found = with_plane(found, level as u32, *lows);
         }
         found
     }

@@ -259,7 +259,8 @@ impl ClassFingerprinter<'_> {
             }
         }
         if layout.store == PacketStore::Fifo {
-            parts.extend(packets.chunks_exact(2).map(|pair| self.queue(symmetry, pair[0], pair[1])));
+            parts
+                .extend(packets.as_chunks::<2>().0.iter().map(|pair| self.queue(symmetry, pair[0], pair[1])));
         } else {
             parts.extend(packets.iter().map(|packet| self.packet(symmetry, *packet)));
         }

@@ -23,9 +23,8 @@ impl Checksum {
 
     /// Adds bytes, padded to words, and their number.
     pub(super) fn bytes(&mut self, bytes: &[u8]) {
-        let words = bytes.chunks_exact(8);
-        let rest = words.remainder();
-        words.for_each(|word| self.word(to_word(word)));
+        let (words, rest) = bytes.as_chunks::<8>();
+        words.iter().for_each(|word| self.word(to_word(word)));
         self.word(to_word(rest));
         self.word(bytes.len() as u64);
     }

@@ -155,7 +155,7 @@ async fn call(cluster: &Cluster, input: &Input) -> bool {
 async fn instruct(cluster: &Cluster, credentials: &Credentials, input: &Input) -> Result<bool> {
     let mut node = client::operator::<Club>(cluster)?.greet_node(cluster, 0).await?;
     credentials.show(&mut node).await?;
-    send(&mut node.writer, &Request::Instruct(postcard::to_stdvec(input)?)).await?;
+    send(&mut node.writer, &Request::Instruct(postcard::to_vec(input)?)).await?;
     Ok(node.frames.read::<Result<(), Refusal>>().await?.is_ok())
 }
 

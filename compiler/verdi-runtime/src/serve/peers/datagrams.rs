@@ -1,7 +1,7 @@
 use super::Peers;
 use crate::cluster::Place;
 use crate::engine::{Counters, PacketOf, all};
-use crate::net::frame::malformed;
+use crate::net::frame::undecodable;
 use crate::net::handshake::Introduction;
 use crate::process::{Identity, Process};
 use crate::serve::{Host, listen_address};
@@ -82,10 +82,9 @@ impl Datagrams {
         let mut datagram = self.scratch.borrow_mut();
         datagram.clear();
         datagram.resize(PROOF, 0);
-        let filled = std::mem::take(&mut *datagram);
         // This cannot fail: the buffer is a vector, and all values of the language can be serialized.
         let protocol = self.before(to).map_or(self.protocol, |before| before.protocol);
-        *datagram = postcard::to_extend(&(protocol, self.me, packet), filled).unwrap_or_default();
+        let _ = postcard::to_extend(&(protocol, self.me, packet), &mut *datagram);
         if let Some((proof, body)) = datagram.split_at_mut_checked(PROOF) {
             proof.copy_from_slice(hmac::sign(&self.key, body).as_ref().get(..PROOF).unwrap_or_default());
         }
@@ -190,7 +189,7 @@ impl Datagrams {
             return Err(stranger("it comes from another cluster, or uses a different secret"));
         }
         let ((protocol, source), packet) =
-            postcard::take_from_bytes::<(u64, u32)>(body).map_err(malformed)?;
+            postcard::take_from_bytes::<(u64, u32)>(body).map_err(undecodable)?;
         let before = self.before.filter(|before| before.protocol == protocol);
         if protocol != self.protocol && before.is_none() {
             return Err(stranger("it comes from a program that was emitted from another system"));

@@ -167,7 +167,7 @@ impl<P: Process> Host for Served<P> {
             match action {
                 Action::Send(to, packet) => outgoing.push(Outgoing::Send {
                     target: to.to_string(),
-                    bytes: postcard::to_allocvec(&packet).unwrap(),
+                    bytes: postcard::to_vec(&packet).unwrap(),
                     for_earlier: P::BEFORE.and_then(|before| for_earlier::<P>(&packet, &before)),
                 }),
                 Action::Visit(to, standing) => outgoing.push(Outgoing::Visit(to.to_string(), standing)),
@@ -229,14 +229,14 @@ impl<P: Process> Host for Served<P> {
 fn for_earlier<P: Process>(packet: &PacketOf<P>, before: &Translation) -> Option<Vec<u8>> {
     let earlier: Packet<Encoded, Encoded> = match packet {
         Packet::Message(it) => {
-            Packet::Message(Encoded((before.message_before)(&postcard::to_allocvec(it).ok()?)?))
+            Packet::Message(Encoded((before.message_before)(&postcard::to_vec(it).ok()?)?))
         }
         Packet::Output(caller, it) => {
-            let output = (before.output_before)(&postcard::to_allocvec(it).ok()?)?;
+            let output = (before.output_before)(&postcard::to_vec(it).ok()?)?;
             Packet::Output(before.caller_before(*caller)?, Encoded(output))
         }
     };
-    postcard::to_allocvec(&earlier).ok()
+    postcard::to_vec(&earlier).ok()
 }
 
 fn from_earlier(bytes: &[u8], before: &Translation) -> Option<Vec<u8>> {
@@ -246,5 +246,5 @@ fn from_earlier(bytes: &[u8], before: &Translation) -> Option<Vec<u8>> {
             Packet::Output(before.caller(caller)?, Encoded((before.output)(output)?))
         }
     };
-    postcard::to_allocvec(&packet).ok()
+    postcard::to_vec(&packet).ok()
 }
