@@ -11,13 +11,21 @@ const SHARDS: usize = 64;
 /// The words of a shard's first chunk. Each chunk is twice as large as the one before, up to [`CHUNK_MAX`].
 const CHUNK_MIN: usize = 1 << 8;
 const CHUNK_MAX: usize = 1 << 17;
+/// What an object takes of a table, which is about half full.
+const ENTRY_BYTES: u64 = 32;
 
 /// Canonical collections: those with equal contents have equal words. The heap only grows, and objects are read without
 /// a lock.
 pub(crate) struct Heap {
-    shards: Box<[OwnLine<Mutex<Shard>>]>,
-    bytes: AtomicU64,
+    shards: Box<[OwnLine<LockedShard>]>,
     empty: Object,
+}
+
+#[derive(Default)]
+struct LockedShard {
+    shard: Mutex<Shard>,
+    /// Of its objects.
+    bytes: AtomicU64,
 }
 
 #[derive(Default)]
@@ -35,7 +43,7 @@ impl Heap {
     pub(crate) fn new() -> Self {
         let shards = (0..SHARDS).map(|_| OwnLine::default()).collect();
         // SAFETY: the placeholder is replaced before anything uses it.
-        let mut heap = Self { shards, bytes: AtomicU64::new(0), empty: unsafe { Object::of(8) } };
+        let mut heap = Self { shards, empty: unsafe { Object::of(8) } };
         heap.empty = heap.intern(0, &[]);
         heap
     }
@@ -48,10 +56,10 @@ impl Heap {
     /// The object with these contents, which is added if it is new.
     pub(crate) fn intern(&self, len: usize, words: &[u64]) -> Object {
         let hash = hash(len as u64, words);
-        let shard = &self.shards[(hash >> 58) as usize % SHARDS];
+        let LockedShard { shard, bytes } = &*self.shards[(hash >> 58) as usize % SHARDS];
         // A shard is never left half changed.
         let mut shard = shard.lock().unwrap_or_else(PoisonError::into_inner);
-        shard.intern(len as u32, words, hash, &self.bytes)
+        shard.intern(len as u32, words, hash, bytes)
     }
 
     /// The interned object with the same contents.
@@ -59,16 +67,16 @@ impl Heap {
         if object.is_interned() { object } else { self.intern(object.len(), object.words()) }
     }
 
-    /// The bytes that all objects need.
+    /// About the bytes that all objects need. The shard of an object depends on addresses, but this does not.
     pub(crate) fn bytes(&self) -> u64 {
-        self.bytes.load(Ordering::Relaxed)
+        self.shards.iter().map(|shard| shard.bytes.load(Ordering::Relaxed)).sum()
     }
 }
 
 impl Shard {
     fn intern(&mut self, len: u32, words: &[u64], hash: u64, bytes: &AtomicU64) -> Object {
         if self.count * 4 >= self.table.len() * 3 {
-            self.grow(bytes);
+            self.grow();
         }
         let mask = self.table.len() - 1;
         let mut at = slot(hash) & mask;
@@ -84,7 +92,8 @@ impl Shard {
             }
             at = (at + 1) & mask;
         }
-        let place = self.place(HEADER + words.len(), bytes);
+        bytes.fetch_add(8 * (HEADER + words.len()) as u64 + ENTRY_BYTES, Ordering::Relaxed);
+        let place = self.place(HEADER + words.len());
         // SAFETY: `place` has reserved these words in a chunk, which lives as long as the heap.
         let object = unsafe { Object::write_interned(place, len, words) };
         self.table[at] = (object.word(), hash);
@@ -92,9 +101,8 @@ impl Shard {
         object
     }
 
-    fn grow(&mut self, bytes: &AtomicU64) {
+    fn grow(&mut self) {
         let size = (self.table.len() * 2).max(16);
-        bytes.fetch_add(16 * (size - self.table.len()) as u64, Ordering::Relaxed);
         let old = std::mem::replace(&mut self.table, vec![(0, 0); size]);
         for (word, hash) in old.into_iter().filter(|(word, _)| *word != 0) {
             let mut at = slot(hash) & (size - 1);
@@ -105,11 +113,10 @@ impl Shard {
         }
     }
 
-    fn place(&mut self, words: usize, bytes: &AtomicU64) -> *mut u64 {
+    fn place(&mut self, words: usize) -> *mut u64 {
         let left = self.chunks.last().map_or(0, |chunk| chunk.len() - self.used);
         if left < words {
             let size = (CHUNK_MIN << self.chunks.len().min(16)).min(CHUNK_MAX).max(words);
-            bytes.fetch_add(8 * size as u64, Ordering::Relaxed);
             self.chunks.push(vec![0; size].into());
             self.used = 0;
         }

@@ -9,7 +9,7 @@ use crate::heap::hash;
 use crate::own_line::OwnLine;
 use crate::shared::Shared;
 use std::fmt;
-use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use verdi_core::{FieldId, KindId, Value};
 use verdi_machine::NodeState;
@@ -102,8 +102,6 @@ struct Store {
     /// The rows by id, in chunks like those of a [`super::column::Column`].
     chunks: [OnceLock<Rows>; CHUNKS],
     count: OwnLine<AtomicU32>,
-    /// The size of the tables of all shards.
-    table_bytes: AtomicU64,
 }
 
 /// A chunk of rows, which never moves.
@@ -117,6 +115,21 @@ struct Shard {
     count: usize,
 }
 
+impl Shard {
+    fn grow(&mut self) {
+        let size = (self.table.len() * 2).max(16);
+        for entry in std::mem::replace(&mut self.table, vec![0; size]) {
+            if entry != 0 {
+                let mut at = home(entry) & (size - 1);
+                while self.table[at] != 0 {
+                    at = (at + 1) & (size - 1);
+                }
+                self.table[at] = entry;
+            }
+        }
+    }
+}
+
 impl Store {
     fn new(width: usize) -> Self {
         Self {
@@ -124,13 +137,12 @@ impl Store {
             shards: (0..SHARDS).map(|_| OwnLine::default()).collect(),
             chunks: [const { OnceLock::new() }; CHUNKS],
             count: OwnLine::default(),
-            table_bytes: AtomicU64::new(0),
         }
     }
 
+    /// The tables are about half full, so a row takes two words of them.
     fn bytes(&self) -> u64 {
-        let words = u64::from(self.count.load(Ordering::Relaxed)) * self.width as u64;
-        8 * words + self.table_bytes.load(Ordering::Relaxed)
+        u64::from(self.count.load(Ordering::Relaxed)) * 8 * (self.width as u64 + 2)
     }
 
     /// The address of a row.
@@ -160,7 +172,7 @@ impl Store {
         // No panic can interrupt a change of a shard.
         let mut shard = shard.lock().unwrap_or_else(PoisonError::into_inner);
         if shard.count * 4 >= shard.table.len() * 3 {
-            self.grow(&mut shard);
+            shard.grow();
         }
         let (mask, tag) = (shard.table.len() - 1, hash & TAG);
         let mut at = home(hash) & mask;
@@ -178,20 +190,6 @@ impl Store {
         shard.table[at] = tag | u64::from(id + 1);
         shard.count += 1;
         id
-    }
-
-    fn grow(&self, shard: &mut Shard) {
-        let size = (shard.table.len() * 2).max(16);
-        self.table_bytes.fetch_add(8 * (size - shard.table.len()) as u64, Ordering::Relaxed);
-        for entry in std::mem::replace(&mut shard.table, vec![0; size]) {
-            if entry != 0 {
-                let mut at = home(entry) & (size - 1);
-                while shard.table[at] != 0 {
-                    at = (at + 1) & (size - 1);
-                }
-                shard.table[at] = entry;
-            }
-        }
     }
 }
 
