@@ -84,8 +84,8 @@ pub(super) struct Rounds {
 impl Rounds {
     pub(super) fn new(program: &Arc<Program>, has_long_durations: bool) -> Self {
         let may_be_late = program.clocks.as_ref().is_some_and(|clocks| clocks.late != Some(0));
-        let has_liveness = program.properties.values().any(|property| property.kind.is_live());
-        let punctual_rounds = match has_long_durations && may_be_late && has_liveness {
+        let needs_graph = program.properties.values().any(|property| property.kind.needs_graph());
+        let punctual_rounds = match has_long_durations && may_be_late && needs_graph {
             false => 0,
             true if bounds::harmless_rules(program).is_empty() => 1,
             true => PUNCTUAL_LIMITS.len(),

@@ -49,7 +49,7 @@ impl ValueEnum for SearchOrder {
         let help = match *self {
             Self::Bfs => "Breadth first, which finds the shortest counterexamples",
             Self::Dfs => "Depth first",
-            Self::RANDOM => "Random runs, the same as `--simulate=uniform`",
+            Self::RANDOM => "Random runs, the same as `--simulate`",
             Self::Random(_) | Self::Swarm(_) => return None,
         };
         Some(PossibleValue::new(self.name()).help(help))

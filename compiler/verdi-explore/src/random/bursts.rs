@@ -14,6 +14,9 @@ use rustc_hash::FxHashMap;
 /// A burst that has taken so many steps may never end, so the next one begins.
 const BURST_STEPS_MAX: u64 = 200;
 
+/// Without broadcasts, a burst decides little, so a run has at least so many.
+const BURSTS_WITHOUT_BROADCASTS: u64 = 32;
+
 /// That the burst after a fault begins at the same node, as a reboot does.
 const REPAIR: Chance = Chance(44);
 
@@ -84,7 +87,8 @@ impl Bursts {
         self.enabled.extend(enabled.iter().map(|step| meanings.of(step)));
         self.decide_fates(rng);
 
-        let is_last = self.bursts >= self.style.bursts;
+        let fewest = if self.has_broadcasts { 0 } else { BURSTS_WITHOUT_BROADCASTS };
+        let is_last = self.bursts >= self.style.bursts.max(fewest);
         let is_hasty = self.steps >= BURST_STEPS_MAX || !is_last && self.style.haste.hits(rng.roll());
         if !is_hasty {
             if let Some(at) = self.go_on(enabled, rng) {
@@ -178,7 +182,7 @@ impl Bursts {
             1 if self.has_broadcasts && self.style.copy == Chance::NEVER => {
                 usize::from(Chance(2).hits(rng.roll()))
             }
-            1 => usize::from(Chance(12).hits(rng.roll())),
+            1 => usize::from(Chance(5).hits(rng.roll())),
             _ if !chance.hits(rng.roll()) => 0,
             count => {
                 let any = 1 + rng.below(count);

@@ -64,9 +64,9 @@ fn packet_binder(program: &Program, rule: RuleId) -> Option<usize> {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Meaning {
     pub(super) role: Role,
-    /// The same for steps that differ only in their nodes and their data, such as all inputs `Put`.
+    /// A hash of steps that differ only in their nodes and their data, such as all inputs `Put`.
     pub(super) sort: u64,
-    /// The same for all steps that concern one packet, whatever its age, or one handler that can resume.
+    /// A hash of the packet that it concerns, whatever its age, or of the handler that can resume.
     pub(super) item: u64,
     /// The node that has sent the packet, and the node at which the step happens.
     pub(super) from: Option<u32>,

@@ -72,7 +72,7 @@ const STYLES: [(Style, usize); 7] = [
     (Style { victims: Victims::Broadcasts(Chance(52)), loss: Chance(56), bursts: 32, ..PLAIN }, 3),
     (Style { victims: Victims::Cut(Chance(28)), loss: Chance(48), bursts: 20, ..PLAIN }, 1),
     // Requests overlap.
-    (Style { victims: Victims::Packets(Chance(12)), haste: Chance(6), bursts: 16, ..PLAIN }, 1),
+    (Style { victims: Victims::Packets(Chance(8)), haste: Chance(4), bursts: 32, ..PLAIN }, 2),
     (
         Style {
             victims: Victims::Packets(Chance(6)),
@@ -102,7 +102,7 @@ impl Style {
         Self {
             has_focus: Chance(44).hits(rng.roll()),
             bias: *rng.pick(&[0, 0, 3]),
-            health: *rng.pick(&[1, 1, 4]),
+            health: *rng.pick(&[1, 2, 4]),
             bursts: lengthened(style.bursts, rng),
             ..style
         }

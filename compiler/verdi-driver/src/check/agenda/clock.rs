@@ -93,6 +93,11 @@ impl Clock {
         self.total.steps.saturating_add(self.next_steps).saturating_mul(step_ns)
     }
 
+    /// Whether the program has neither waits nor clocks.
+    pub(super) fn is_plain(&self) -> bool {
+        self.cached_step_ns == PLAIN_STEP_NS
+    }
+
     /// The worlds that these searches visit in some time, if a step takes at least `step_ns_min`.
     pub(super) fn worlds_in(&self, time_ns: u64, step_ns_min: u64) -> u64 {
         let step_ns = self.step_ns.max(step_ns_min);

@@ -323,7 +323,7 @@ pub(super) fn open_or_close_round(board: &mut Board, search: Search<'_>) -> Even
     let cost = worlds_of_round(board) + ROUND_WORLDS;
     let new_runs = Vec::from_iter(board.round.iter().flat_map(|_| new_runs_of_round(board)));
     let properties = &board.check.target.program.properties;
-    if board.round.is_none() && !board.open_claims().any(|id| properties[id].kind.is_live()) {
+    if board.round.is_none() && !board.open_claims().any(|id| properties[id].kind.needs_graph()) {
         board.rounds.skip_punctual();
     }
 

@@ -98,19 +98,27 @@ pub(super) fn growth_runs(clock: &Clock) -> u64 {
     1 + clock.elapsed_ns().max(clock.likely_ns()).saturating_sub(LARGE_FROM_NS) / 100_000_000
 }
 
+/// What another search of the program takes to begin, mostly for compiling.
+fn beginning_ns(clock: &Clock) -> u64 {
+    if clock.is_plain() { 0 } else { 250_000_000 }
+}
+
 /// The time that a check which is likely to end can spare: a sixteenth of its first half minute, and little
 /// from then on.
 fn spare_ns(clock: &Clock) -> u64 {
     let time_ns = clock.likely_ns().saturating_sub(QUICK_NS);
-    (time_ns / 16).min(1_500_000_000 + time_ns / 64)
+    (time_ns / 16).min(1_500_000_000 + time_ns / 64).saturating_sub(beginning_ns(clock))
 }
 
 /// The worlds of all rounds. If they are likely to be needed, they get as much time as the clock, but no more
 /// than four seconds and a fifth.
 pub(super) fn round_worlds(clock: &Clock, are_needed: bool) -> u64 {
     let elapsed_ns = clock.elapsed_ns();
-    let time_ns =
-        if are_needed { elapsed_ns.min(4_000_000_000 + elapsed_ns / 5) } else { spare_ns(clock) / 2 };
+    let time_ns = if are_needed {
+        elapsed_ns.min(4_000_000_000 + elapsed_ns / 5)
+    } else {
+        spare_ns(clock).saturating_sub(beginning_ns(clock)) / 2
+    };
     clock.worlds_in(time_ns, 0)
 }
 

@@ -10,9 +10,11 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 use verdi_core::{Program, PropertyId};
 use verdi_diagnostics::Files;
-use verdi_explore::Answer;
+use verdi_explore::{Answer, Lasso};
 use verdi_interp::Interp;
 use verdi_machine::Machine;
+
+const UNROLLED_STEPS_MAX: usize = 100_000;
 
 /// The run of a round for a property, if it answers that property without the added bounds too.
 pub(super) fn confirm(
@@ -43,10 +45,27 @@ pub(super) fn confirm(
                 }
             });
             let machine = Machine::new(Interp::new(Arc::clone(&looping)));
-            lasso::violates(&machine, id, found).then(|| Witness::new(answer.clone(), source, Some(&looping)))
+            let later = (source == Source::Punctual).then(|| past_lateness(program, found)).flatten();
+            let mut lassos = std::iter::once(found.clone()).chain(later);
+            let real = lassos.find(|lasso| lasso::violates(&machine, id, lasso))?;
+            Some(Witness::new(Answer::Lasso(real), source, Some(&looping)))
         }
         Answer::NotFound | Answer::Untraced | Answer::Unknown(_) => None,
     }
+}
+
+/// Unrolls a lasso until a timer that cannot fire is as late as the check counts, so that its cycle closes.
+/// `None` if that takes too many steps.
+fn past_lateness(program: &Program, lasso: &Lasso) -> Option<Lasso> {
+    let clocks = program.clocks.as_ref()?;
+    let cycle = &lasso.choices[lasso.back..];
+    let ticks: u64 = cycle.iter().map(|choice| choice.tick_count(program)).sum();
+    let turns = (clocks.late.unwrap_or(0) / clocks.step).unsigned_abs().checked_div(ticks)? + 1;
+
+    let steps =
+        usize::try_from(turns).ok()?.checked_mul(cycle.len()).filter(|it| *it <= UNROLLED_STEPS_MAX)?;
+    let choices = lasso.choices.iter().chain(cycle.iter().cycle().take(steps)).cloned().collect();
+    Some(Lasso { choices, back: lasso.back + steps, case: lasso.case })
 }
 
 /// The program of a check for a loop in which instants are forgotten as in another program.

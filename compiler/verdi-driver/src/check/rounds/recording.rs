@@ -10,7 +10,7 @@ use crate::notes::{AddedBound, Note, RoundNote, SetupNote};
 use std::sync::Arc;
 use verdi_core::{Program, PropertyId, PropertyKind};
 use verdi_diagnostics::Files;
-use verdi_explore::Coverage;
+use verdi_explore::{Answer, Coverage, Unknown};
 use verdi_interp::Interp;
 use verdi_machine::Machine;
 
@@ -66,7 +66,7 @@ pub(in crate::check) fn record(
     }
 }
 
-/// The liveness claims for which a punctual round has ruled out a run, each with the bounds.
+/// The claims about whole runs for which a punctual round has ruled out a run, each with the bounds.
 fn cleared_punctually(
     program: &Program,
     result: &SearchResult,
@@ -78,7 +78,10 @@ fn cleared_punctually(
 
     let mut cleared = Vec::new();
     for (id, property) in &bounded.properties {
-        if is_sound && property.kind.is_live() && !may_miss_runs(bounded, added, id) {
+        // Such runs go on beyond a limit of the check, or end in a runtime error.
+        let is_cut_short = result.outcome.answers[id.as_u32() as usize] == Answer::Unknown(Unknown::Leaves);
+        let is_about_all_runs = property.kind.needs_graph() && !property.kind.is_reach();
+        if is_sound && is_about_all_runs && !is_cut_short && !may_miss_runs(bounded, added, id) {
             cleared.extend(cleared_bounds(result, id, reached).map(|bounds| (id, bounds)));
         }
     }

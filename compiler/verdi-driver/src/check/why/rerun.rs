@@ -134,6 +134,12 @@ impl Rerun<'_> {
             if step.number == until && choice.without_tickets(self.case.program()) != step.identity {
                 return Err(Failure::Impossible);
             }
+            // A step that also overtakes a tick changes more than the order of two steps.
+            let passes_time =
+                |it: &Pending| it.number < until && self.case.program().passes_time(it.choice.rule);
+            if step.number == until && self.pending.iter().any(passes_time) {
+                return Err(Failure::Impossible);
+            }
             if step.number == until && self.is_ignored_input(&choice) {
                 return Err(Failure::Impossible);
             }

@@ -1,5 +1,5 @@
-//! Bugs that are too deep for the search and for rounds: random runs in bursts find them. Punctual rounds find
-//! loops with real durations.
+//! Bugs that are too deep for the search and for rounds: random runs in bursts find them. Punctual rounds
+//! find loops with real durations.
 
 use crate::{Ended, Folder, verdic};
 use serde_json::Value as Json;
@@ -127,4 +127,21 @@ fn a_punctual_round_lets_no_thread_pause() {
         "timers that fire on time",
         u64::MAX,
     );
+}
+
+#[test]
+fn a_punctual_loop_counts_although_a_timer_of_a_halted_node_gets_later() {
+    assert_found(&first_row("halted_worker", &[]), "timers that fire on time", u64::MAX);
+}
+
+#[test]
+fn a_punctual_round_rules_nothing_out_beyond_a_constraint() {
+    let text = std::fs::read_to_string(path("stuck_breaker")).unwrap();
+    let constrained = "constraint forall g in Gateway: !(g.breaker is HalfOpen(_))\n  violates";
+    let folder = Folder::new();
+    let file = folder.file("a.verdi", text.replace("violates", constrained));
+
+    let row = verdic(&["check", &file, "--json", "--max-worlds=200000"]).json()["checks"][0].take();
+    assert_eq!(row["verdict"], "inconclusive", "{row}");
+    assert!(!row["notes"].to_string().contains("fire on time"), "{row}");
 }
