@@ -179,10 +179,8 @@ impl Bursts {
     fn victims_of_broadcast(&self, rng: &mut RunRng) -> usize {
         let Victims::Broadcasts(chance) = self.style.victims else { return 0 };
         match self.newcomers.len() {
-            1 if self.has_broadcasts && self.style.copy == Chance::NEVER => {
-                usize::from(Chance(2).hits(rng.roll()))
-            }
-            1 => usize::from(Chance(5).hits(rng.roll())),
+            1 if self.style.copy != Chance::NEVER => usize::from(Chance(16).hits(rng.roll())),
+            1 => usize::from(Chance(if self.has_broadcasts { 2 } else { 5 }).hits(rng.roll())),
             _ if !chance.hits(rng.roll()) => 0,
             count => {
                 let any = 1 + rng.below(count);

@@ -67,7 +67,7 @@ const STYLES: [(Style, usize); 7] = [
     // A late packet meets a newer state.
     (PLAIN, 8),
     (Style { loss: Chance::HALF, release: Chance(12), bursts: 10, ..PLAIN }, 6),
-    (Style { loss: Chance(48), copy: Chance(24), ..PLAIN }, 3),
+    (Style { loss: Chance(48), copy: Chance(44), ..PLAIN }, 3),
     // Replicas drift apart over many elections.
     (Style { victims: Victims::Broadcasts(Chance(52)), loss: Chance(56), bursts: 32, ..PLAIN }, 3),
     (Style { victims: Victims::Cut(Chance(28)), loss: Chance(48), bursts: 20, ..PLAIN }, 1),
