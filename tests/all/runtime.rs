@@ -24,12 +24,11 @@ use store::{Input, Output};
 use verdi_runtime::Fault;
 use verdi_runtime::client::CallError;
 
-/// The program of the store. `cargo test` builds the examples, in a folder next to that of the tests.
+/// The program of the store. `cargo test` builds the examples, in a folder above the tests.
 fn program() -> PathBuf {
     let tests = std::env::current_exe().unwrap();
-    let program = tests.parent().unwrap().with_file_name("examples").join("store");
-    assert!(program.exists(), "build it: cargo build -p verdi-runtime --example store");
-    program
+    let mut places = tests.ancestors().map(|folder| folder.join("examples/store"));
+    places.find(|place| place.exists()).expect("build it: cargo build -p verdi-runtime --example store")
 }
 
 fn put(key: &str, value: &str) -> Input {
