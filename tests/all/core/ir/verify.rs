@@ -132,6 +132,18 @@ fn locals_that_may_be_unassigned() {
         prepend(s, s.next, StmtKind::Return(Some(Operand::Local(two))));
         prepend(s, s.next, StmtKind::If(yes, Block { stmts: vec![assign] }, Block::default()));
     });
+    refused("%2 may be read before it is assigned", |s| {
+        // Each branch assigns another local.
+        let int = s.program.special.int;
+        let (yes, one) = (s.program.bool(true), s.program.int(1));
+        let locals = &mut s.program.functions[s.next].locals;
+        let [two, three] = [(); 2].map(|()| locals.push(Local { name: "".into(), ty: int }));
+        let assigning = |local| Block {
+            stmts: vec![Stmt { span: span(), kind: StmtKind::Assign(local, Rvalue::Use(one)) }],
+        };
+        prepend(s, s.next, StmtKind::Return(Some(Operand::Local(two))));
+        prepend(s, s.next, StmtKind::If(yes, assigning(three), assigning(two)));
+    });
     refused("may be read before it is assigned", |s| {
         // Assigned in a loop only, which may run no time.
         let small = body(s, s.property).remove(0);
