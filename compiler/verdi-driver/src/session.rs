@@ -241,9 +241,12 @@ impl Session {
             .map(|(_, file)| *file)
             .collect();
         // A user's proof takes the place of the library's.
-        let items = || self.units.iter().flat_map(|unit| &unit.module.items);
-        let has_own = |name: &str| items().any(|it| matches!(it, Item::Proof(it) if it.subject.text == name));
-        let proved = names.iter().copied().filter(|it| !has_own(it)).collect();
+        let mut proved = names;
+        for item in self.units.iter().flat_map(|unit| &unit.module.items) {
+            if let Item::Proof(proof) = item {
+                proved.remove(proof.subject.text.as_str());
+            }
+        }
         let proofs: Vec<_> =
             stdlib::PROOFS.iter().filter(|proof| stdlib::is_needed(proof, &proved)).collect();
         let opened = std::mem::take(&mut self.units);
