@@ -343,11 +343,13 @@ fn rewrite_with(program: &mut Program, system: SystemId, tickets: Tickets) -> Re
         .run()?;
     }
 
+    let mut names: FxHashSet<SmolStr> = messages.iter().map(|known| known.name.clone()).collect();
     for mut message in shared.messages(span) {
-        if messages.iter().any(|known| known.name == message.name) {
+        if names.contains(&message.name) {
             // Saved runs have these names, so the announcement does not count.
             message.name = format_smolstr!("{}{HIDDEN}{}", message.name, messages.len() - announcements);
         }
+        names.insert(message.name.clone());
         messages.push(message);
     }
     let mut fields = vec![("#number".into(), Ty::Int)];

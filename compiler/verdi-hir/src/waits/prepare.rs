@@ -32,8 +32,9 @@ fn end_with(code: &mut Code, has_value: bool, mut end: impl FnMut(&mut Locals, O
 impl Rewriter<'_> {
     /// Adds a handler for the request of each call of a kind.
     pub(super) fn add_call_handlers(&mut self, kind: KindId) {
-        let calls = self.system.calls.clone();
-        for (at, call) in (0..).zip(calls).filter(|(_, call)| call.kind == kind) {
+        let own = (0..).zip(&self.system.calls).filter(|(_, call)| call.kind == kind);
+        let own: Vec<(u32, Call)> = own.map(|(at, call)| (at, call.clone())).collect();
+        for (at, call) in own {
             let blocks = call.guard.is_some() && !self.tests_guards_in_bodies();
             let handler = self.call_handler(at, call);
             let otherwise = blocks.then(|| not_enabled(&handler));

@@ -22,10 +22,10 @@ pub(crate) fn reached(program: &Program, system: SystemId, check: &Check) -> Vec
     let mut layers = std::iter::successors(Some(outer), |it| Some(&program.systems[it.transformed?.1]));
     let Some(written) = layers.find_map(|it| it.written.as_deref()) else { return Vec::new() };
     let members = &written.members;
-    let is_left_out = |input: u32| {
-        let mut offered = (0..).zip(&outer.members.inputs);
-        offered.any(|(at, it)| it.name == members.inputs[input as usize].name && check.leaves_out(at))
-    };
+    let offered = (0..).zip(&outer.members.inputs);
+    let left_out: BTreeSet<&str> =
+        offered.filter(|(at, _)| check.leaves_out(*at)).map(|(_, it)| it.name.as_str()).collect();
+    let is_left_out = |input: u32| left_out.contains(members.inputs[input as usize].name.as_str());
     // A network can make packets, so only `only` is a reason to doubt that a message arrives.
     let mut open = handlers(members, |event| match named(event) {
         Some(CtorRef::Input(input)) => !is_left_out(input),

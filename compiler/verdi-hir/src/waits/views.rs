@@ -8,6 +8,7 @@ use crate::hir::{
     Clauses, Code, CtorRef, Event, Expr, ExprKind, Kept, KindId, Pattern, PatternKind, Program, Span,
     ThreadOrigin, ThreadView, Ty, WaitFor, WaitLevel, WaitPlace, Written,
 };
+use rustc_hash::FxHashSet;
 use smol_str::{SmolStr, format_smolstr};
 use verdi_core::Op;
 
@@ -30,7 +31,8 @@ impl Rewriter<'_> {
 
     /// The waits that have a text in the source are left without one.
     pub(super) fn describe_places(&mut self, kind: KindId) {
-        let is_of_guard = |site: &Site| self.system.calls.iter().any(|call| call.span == site.span);
+        let calls: FxHashSet<Span> = self.system.calls.iter().map(|call| call.span).collect();
+        let is_of_guard = |site: &Site| calls.contains(&site.span);
         let sites = (0..self.roots.len())
             .flat_map(|root| self.roots[root].sites.clone().map(move |site| (root, site)));
         let sites = sites.filter(|(_, site)| !is_of_guard(&self.sites[*site]));
