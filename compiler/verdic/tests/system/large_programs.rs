@@ -8,7 +8,7 @@
 
 use std::process::Command;
 
-use crate::{Ended, Folder};
+use crate::{Ended, Folder, verdic};
 
 const CHECK: &[&str] = &["check", "--only-types"];
 const FORMAT: &[&str] = &["fmt", "--check"];
@@ -24,6 +24,20 @@ const DECLARATIONS: &[&str] = &[
     "type T = «| V#\n»\nfn _f(t: T): int { match t { «V# => #\n» } }",
     "system S { node A {}\n«invariant p#: true\n» }\ncheck \"c\" S { under async\n«holds p#\n» }",
 ];
+
+const MISSPELT_NAMES: &str =
+    "system S { node A { «state field#: int = 0\ninput I#\non input I# { feild# += 1 }\n» } }";
+
+/// They have checks, because only those are lowered and verified.
+const BRANCHES: &str =
+    "system S { node A { state x: int = 0\ninput I\non input I {\n«if x == # { x += 1 }\n»} } }
+check \"c\" S { under async; bound input <= 1 }";
+const CALLS: &str = "system S {
+node A { state x: int = 0\n«input I#\non input I# { x := await B.C# }\n» }
+node B {\n«on call C#: int { # }\n» } }
+check \"c\" S { under async; bound input <= 1 }";
+
+const FUNCTIONS: &str = "«fn _f#(x: int): int { x + # }\n»";
 
 const CHAINS: &[&str] = &[
     "«type T# = T§\n»type T¶ = int",
@@ -111,6 +125,33 @@ fn assert_ratio([small, large]: [u64; 2], ratio_max: u64) {
 fn checking_is_linear() {
     let counts = [200, 1600].map(|size| count_instructions(CHECK, DECLARATIONS, size, 0));
     assert_ratio(counts, LINEAR_RATIO_MAX);
+}
+
+#[test]
+#[ignore = "long: needs valgrind"]
+fn branches_calls_and_functions_are_linear() {
+    for (shape, small) in [(BRANCHES, 1000), (CALLS, 300), (FUNCTIONS, 1000)] {
+        let counts = [small, 8 * small].map(|size| count_instructions(CHECK, &[shape], size, 0));
+        assert_ratio(counts, LINEAR_RATIO_MAX);
+    }
+}
+
+#[test]
+#[ignore = "long: needs valgrind"]
+fn suggesting_names_is_linear() {
+    let counts = [200, 1600].map(|size| count_instructions(CHECK, &[MISSPELT_NAMES], size, 2));
+    assert_ratio(counts, LINEAR_RATIO_MAX);
+}
+
+#[test]
+fn only_the_first_errors_have_suggestions() {
+    let folder = Folder::new();
+    let file = folder.file("typos.verdi", expand(MISSPELT_NAMES, 150));
+    let report = verdic(&["check", "--only-types", "--json", &file]).json();
+
+    let diagnostics = report["diagnostics"].as_array().expect("it is a list");
+    let with_suggestion = diagnostics.iter().filter(|it| it.to_string().contains("did you mean"));
+    assert_eq!((diagnostics.len(), with_suggestion.count()), (150, 100));
 }
 
 #[test]

@@ -177,7 +177,7 @@ impl BodyChecker<'_, '_> {
             self.report(report.fix(format!("write `{}`", name.text), span, name.text.as_str()));
             return self.failed(span, args);
         }
-        let known = self.callable_names();
+        let known = if self.checker.suggests_names() { self.callable_names() } else { Vec::new() };
         let report = Diagnostic::error(
             codes::V0203,
             name.span,

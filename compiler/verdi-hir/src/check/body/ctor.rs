@@ -154,10 +154,12 @@ impl BodyChecker<'_, '_> {
             _ => "constructor or node kind",
         };
         let message = format!("there is no {expected} `{}`", name.text);
-        let expected = self.names_of_hint(hint);
-        let known = if expected.is_empty() { self.ctor_and_kind_names(hint) } else { expected };
-        let report = Diagnostic::error(codes::V0204, name.span, message);
-        let mut report = did_you_mean(report, name.span, &name.text, known.iter().map(SmolStr::as_str));
+        let mut report = Diagnostic::error(codes::V0204, name.span, message);
+        if self.checker.suggests_names() {
+            let expected = self.names_of_hint(hint);
+            let known = if expected.is_empty() { self.ctor_and_kind_names(hint) } else { expected };
+            report = did_you_mean(report, name.span, &name.text, known.iter().map(SmolStr::as_str));
+        }
         if report.fix.is_none() && matches!(hint, Some(Ty::Message | Ty::Input | Ty::Output | Ty::Data(..))) {
             let known = self.names_of_hint(hint);
             if !known.is_empty() {

@@ -297,9 +297,11 @@ impl BodyChecker<'_, '_> {
 
     pub(crate) fn no_field(&mut self, ty: &Ty, name: &ast::Name, known: &[SmolStr]) {
         let shown = self.show(ty);
-        let report =
+        let mut report =
             Diagnostic::error(codes::V0207, name.span, format!("`{shown}` has no field `{}`", name.text));
-        let mut report = did_you_mean(report, name.span, &name.text, known.iter().map(SmolStr::as_str));
+        if self.checker.suggests_names() {
+            report = did_you_mean(report, name.span, &name.text, known.iter().map(SmolStr::as_str));
+        }
         let is_method =
             self.methods_of(ty).iter().any(|op| super::method::method_name(*op) == Some(name.text.as_str()));
         let operands = Operands { texts: vec![String::new()], form: self.form(ty), function: None };

@@ -6,11 +6,14 @@ use super::foreign_words;
 use super::summaries::NetVarRead;
 use super::taint::Taint;
 use super::{BodyChecker, Context};
+use crate::check::resolve::index::List;
 use crate::check::resolve::owner::Owner;
 use crate::check::resolve::scope::CtorOrKind;
 use crate::check::resolve::signatures::index_of;
 use crate::check::resolve::suggest::did_you_mean;
-use crate::hir::{Durability, Expr, ExprKind, FieldId, FnId, KindId, LocalId, NetworkId, ProcId, Ty};
+use crate::hir::{
+    Durability, Expr, ExprKind, FieldId, FnId, KindId, LocalId, NetworkId, ProcId, Ty, declared_name,
+};
 use cranelift_entity::EntityRef;
 use smol_str::SmolStr;
 use verdi_core::Op;
@@ -340,11 +343,12 @@ impl BodyChecker<'_, '_> {
         if self.holes {
             return error(name.span);
         }
-        let known = self.lower_case_names();
-        let report = Diagnostic::error(codes::V0201, name.span, format!("there is no `{key}` here"));
-        let capital = self.ctor_and_kind_names(None);
-        let all = known.iter().chain(&capital).map(SmolStr::as_str);
-        let report = did_you_mean(report, name.span, key, all);
+
+        let mut report = Diagnostic::error(codes::V0201, name.span, format!("there is no `{key}` here"));
+        if self.checker.suggests_names() {
+            let (known, capital) = (self.lower_case_names(), self.ctor_and_kind_names(None));
+            report = did_you_mean(report, name.span, key, known.iter().chain(&capital).map(SmolStr::as_str));
+        }
         let report = self.known_elsewhere(report, name, hint);
         self.report(report);
         error(name.span)
@@ -353,8 +357,10 @@ impl BodyChecker<'_, '_> {
     /// A kind of this system with a field of this name, and the field.
     pub(crate) fn foreign_field(&self, name: &str) -> Option<(SmolStr, Span)> {
         let members = self.checker.members(self.env.owner)?;
-        members.kinds.values().find_map(|kind| {
-            let field = kind.fields.values().find(|field| field.name == name)?;
+        members.kinds.iter().find_map(|(id, kind)| {
+            let (list, fields) = (List::Fields(self.env.owner, id), kind.fields.values().as_slice());
+            let namesakes = self.checker.index.all(list, fields, declared_name(name));
+            let field = namesakes.into_iter().map(|at| &fields[at]).find(|field| field.name == name)?;
             Some((kind.name.clone(), field.span))
         })
     }

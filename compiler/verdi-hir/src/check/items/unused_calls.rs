@@ -5,6 +5,8 @@
 use super::instances::Instance;
 use super::unused_procs::remove_unused_procs;
 use crate::check::Checker;
+use crate::check::resolve::index::List;
+use crate::check::resolve::owner::Owner;
 use crate::hir::{Expr, ExprKind, Members, SystemId, Wait, WaitFor};
 use crate::known::services::DROPS_UNUSED_CALLS;
 use crate::visit::VisitorMut;
@@ -28,6 +30,7 @@ impl Checker<'_> {
         });
         let calls = (0_u32..).zip(std::mem::take(&mut members.calls));
         members.calls = calls.filter(|(at, _)| !unused.contains(at)).map(|(_, call)| call).collect();
+        self.index.forget(List::Calls(Owner::System(system)));
 
         let kinds: Vec<_> = self.tailored_instances(system).iter().map(|instance| instance.kind).collect();
         for kind in kinds {

@@ -5,6 +5,7 @@
 
 use super::unused_procs::for_each_body;
 use crate::check::Checker;
+use crate::check::resolve::index::List;
 use crate::check::resolve::owner::Owner;
 use crate::hir::{Expr, ExprKind, FieldId, KindId, Place, PlaceRoot, SystemId};
 use crate::visit::{TreeNode, preorder};
@@ -34,6 +35,7 @@ impl Checker<'_> {
             for (_, field) in fields.into_iter().take(kept) {
                 members.kinds[kind].fields.push(field);
             }
+            self.index.forget(List::Fields(Owner::System(system), kind));
         }
     }
 }

@@ -1,11 +1,12 @@
 //! Finds declarations by name in the lists of HIR, in constant time.
 //!
 //! The lists grow while the program is checked, and elaboration makes further ones. So an index is built on demand, and
-//! catches up with its list at each lookup. This relies on lists growing at the end only.
+//! catches up with its list at each lookup. This relies on lists growing at the end only. Code that removes declarations
+//! makes the index [forget](NameIndex::forget) their list.
 
 use super::owner::Owner;
 use crate::hir::{
-    Field, KindId, NetVar, NetworkId, Proc, Property, Rule, Timer, Ty, TypeId, Variant, declared_name,
+    Call, Field, KindId, NetVar, NetworkId, Proc, Property, Rule, Timer, Ty, TypeId, Variant, declared_name,
 };
 use rustc_hash::FxHashMap;
 use smol_str::SmolStr;
@@ -23,6 +24,7 @@ pub(crate) enum List {
     Inputs(Owner),
     Outputs(Owner),
     Timers(Owner),
+    Calls(Owner),
     Properties(Owner),
     Fields(Owner, KindId),
     Procs(Owner, KindId),
@@ -50,6 +52,7 @@ named! {
     Variant: variant => &variant.name,
     (SmolStr, Ty): field => &field.0,
     Timer: timer => &timer.name,
+    Call: call => &call.request.name,
     Proc: proc => &proc.name,
     NetVar: var => &var.name,
     Rule: rule => &rule.name,
@@ -87,5 +90,10 @@ impl NameIndex {
     /// The first of them.
     pub(crate) fn first<T: Named>(&self, list: List, items: &[T], name: &str) -> Option<usize> {
         self.all(list, items, name).first().copied()
+    }
+
+    /// Drops the index of a list that has lost declarations.
+    pub(crate) fn forget(&self, list: List) {
+        self.0.borrow_mut().remove(&list);
     }
 }

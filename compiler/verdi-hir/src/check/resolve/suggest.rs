@@ -1,6 +1,18 @@
 //! Suggestions for misspelt names.
 
+use crate::check::Checker;
 use verdi_diagnostics::{Diagnostic, Span};
+
+/// The number of errors after which suggestions are left out. It is more than a report shows.
+const ERRORS_MAX: usize = 100;
+
+impl Checker<'_> {
+    /// Whether an unknown name gets a suggestion. Each one is compared with all names in scope, so the work
+    /// for all errors of a program would grow with the square of its size.
+    pub(crate) fn suggests_names(&self) -> bool {
+        self.diagnostics.iter().filter(|it| it.is_error()).nth(ERRORS_MAX - 1).is_none()
+    }
+}
 
 /// The name that is closest to `name`, if any is close.
 pub(crate) fn closest<'n>(name: &str, among: impl IntoIterator<Item = &'n str>) -> Option<&'n str> {

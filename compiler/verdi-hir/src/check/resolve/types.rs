@@ -179,7 +179,8 @@ impl Checker<'_> {
             }
             (Some(meant), _) => error.fix(format!("write `{meant}`"), name.span, meant),
             (None, Some(note)) => error.note(note),
-            (None, None) => did_you_mean(error, name.span, &name.text, known),
+            (None, None) if self.suggests_names() => did_you_mean(error, name.span, &name.text, known),
+            (None, None) => error,
         };
         error = self.with_import_hint(error, scope.module, &name.text);
         if scope.owner == Owner::Module

@@ -18,6 +18,7 @@ use crate::check::body::place::error_stmt;
 use crate::check::body::summaries::BodyId;
 use crate::check::body::taint::Taint;
 use crate::check::body::{BodyChecker, Context, Env, Scope};
+use crate::check::resolve::index::List;
 use crate::check::resolve::owner::Owner;
 use crate::check::resolve::suggest::{did_you_mean, listed};
 use crate::hir::{
@@ -98,7 +99,8 @@ impl<'a> Checker<'a> {
 
     /// The position of a call of a kind.
     pub(crate) fn call_named(&self, owner: Owner, kind: KindId, name: &str) -> Option<usize> {
-        self.members(owner)?.calls.iter().position(|call| call.kind == kind && call.request.name == name)
+        let calls = &self.members(owner)?.calls;
+        self.index.all(List::Calls(owner), calls, name).into_iter().find(|&at| calls[at].kind == kind)
     }
 
     /// The code of `state x: T in e`.
