@@ -9,6 +9,8 @@ use std::time::Duration;
 use verdi_machine::platform::Instant;
 use verdi_machine::{Budget, Exhausted, MemoryLimit, Meter, resident_bytes};
 
+pub use verdi_machine::Stall;
+
 /// The process needs about so much before it searches, and so much more for each thread. A smaller limit applies only to the tables of a search.
 const PROCESS_BYTES: u64 = 64 << 20;
 const THREAD_BYTES: u64 = 4 << 20;

@@ -7,12 +7,19 @@
 //! | a search, between two worlds | it reads the budget itself, and leaves room for its tables to grow |
 //! | lowering, and the steps of one world | [`Budget::spend`] abandons them |
 //! | proofs, histories, logs, random runs, and waiting for other hosts | they poll a [`Meter`] |
+//!
+//! A value that shares its parts can be far larger than its memory, so a single operation on it can outlast any limit. The interning of
+//! worlds is abandoned with the rest of the work. Other operations read no limit, and [`Stall`] notices them from outside.
 
+mod hasher;
 mod meter;
 mod spending;
+mod stall;
 
+pub(crate) use hasher::BudgetedMap;
 pub use meter::Meter;
 pub use spending::Spending;
+pub use stall::Stall;
 
 use crate::platform::Instant;
 use std::sync::Arc;

@@ -1,5 +1,5 @@
+use crate::budget::BudgetedMap;
 use crate::world::{Interned, NodeState, ObserverState};
-use rustc_hash::FxHashMap;
 use std::hash::Hash;
 use std::sync::{Arc, Mutex, PoisonError};
 use verdi_values::Value;
@@ -14,12 +14,12 @@ pub(crate) struct Interner {
 
 #[derive(Debug, Default)]
 struct Tables {
-    states: FxHashMap<Arc<NodeState>, u32>,
-    packets: FxHashMap<Value, u32>,
-    vars: FxHashMap<Arc<Vec<Value>>, u32>,
-    observers: FxHashMap<Arc<Vec<ObserverState>>, u32>,
+    states: BudgetedMap<Arc<NodeState>, u32>,
+    packets: BudgetedMap<Value, u32>,
+    vars: BudgetedMap<Arc<Vec<Value>>, u32>,
+    observers: BudgetedMap<Arc<Vec<ObserverState>>, u32>,
     /// A history is an earlier history and an event. The empty history has the id 0.
-    traces: FxHashMap<(u32, Value), u32>,
+    traces: BudgetedMap<(u32, Value), u32>,
 }
 
 impl Interner {
@@ -32,7 +32,7 @@ impl Interner {
     }
 
     fn with<T>(&self, use_tables: impl FnOnce(&mut Tables) -> T) -> Option<T> {
-        // No panic can interrupt a change of the tables.
+        // Work is abandoned only while a key is hashed, which leaves the tables as they were.
         self.tables
             .as_ref()
             .map(|tables| use_tables(&mut tables.lock().unwrap_or_else(PoisonError::into_inner)))
@@ -40,7 +40,7 @@ impl Interner {
 
     fn shared<T: Hash + Eq>(
         &self,
-        table: fn(&mut Tables) -> &mut FxHashMap<Arc<T>, u32>,
+        table: fn(&mut Tables) -> &mut BudgetedMap<Arc<T>, u32>,
         value: impl Into<Arc<T>>,
     ) -> Interned<T> {
         let value = value.into();

@@ -34,7 +34,7 @@ mod settled;
 mod world;
 
 pub use alternatives::{Alternatives, TooManyAlternatives};
-pub use budget::{Budget, Exhausted, MemoryLimit, Meter, Spending};
+pub use budget::{Budget, Exhausted, MemoryLimit, Meter, Spending, Stall};
 pub use conformance::{LoggedEvent, StepFault};
 pub use diff::Change;
 pub use engine::{Effect, Engine, Env, Fault};

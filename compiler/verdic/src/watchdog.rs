@@ -1,17 +1,19 @@
-//! Keeps the compilation of a program within `--time` and `--memory`.
+//! Ends the process if work that reads no limits goes beyond them.
 //!
 //! The compiler reads no limits, and cannot be stopped halfway. It has also reported nothing by then, so a watchdog ends the process.
+//! Searches stop by themselves, unless they are in a single operation on a huge value. For them, the watchdog is the last resort.
 
 use crate::commands::check::print_json_error;
 use crate::console::Console;
-use crate::reporter::ConsoleReporter;
+use crate::reporter::{ConsoleReporter, is_interrupted};
 use std::sync::mpsc::{self, RecvTimeoutError};
-use std::time::Duration;
-use verdi_driver::limits::{compilation_meter, stopped_by};
+use std::time::{Duration, Instant};
+use verdi_driver::limits::{Stall, compilation_meter, stopped_by};
 use verdi_driver::report::Exit;
 
-/// How often the watchdog reads the limits.
+/// How often the watchdog reads the limits of a compilation, and those of searches.
 const INTERVAL: Duration = Duration::from_millis(5);
+const SEARCH_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The limits of a command, and how it reports that it has reached one.
 #[derive(Clone, Copy)]
@@ -25,28 +27,58 @@ pub(crate) struct Watchdog<'a> {
 impl Watchdog<'_> {
     /// Compiles, or ends the process as inconclusive.
     pub(crate) fn guard<T>(self, compile: impl FnOnce() -> T) -> T {
-        let (running, ended) = mpsc::channel::<()>();
-        std::thread::scope(|scope| {
-            // If no thread can be started, the program is compiled without limits.
-            let _ = std::thread::Builder::new().spawn_scoped(scope, move || self.watch(&ended));
-            let result = compile();
-            drop(running);
-            result
-        })
+        watched(compile, move |ended| self.watch(ended))
+    }
+
+    /// Runs searches, or ends the process as inconclusive if one of them fails to stop at its limit.
+    pub(crate) fn guard_searches<T>(self, search: impl FnOnce() -> T) -> T {
+        watched(search, move |ended| self.watch_searches(ended))
     }
 
     fn watch(self, ended: &mpsc::Receiver<()>) {
         let meter = compilation_meter(self.time, self.memory, &ConsoleReporter::new(self.console, false));
         while ended.recv_timeout(INTERVAL) == Err(RecvTimeoutError::Timeout) {
-            let Err(limit) = meter.poll() else { continue };
-
-            let error =
-                anyhow::anyhow!("compiling the program {}, so nothing was checked", stopped_by(limit));
-            if self.is_json {
-                print_json_error(self.console, &error, Exit::Inconclusive);
+            if let Err(limit) = meter.poll() {
+                self.end(&anyhow::anyhow!(
+                    "compiling the program {}, so nothing was checked",
+                    stopped_by(limit)
+                ));
             }
-            self.console.error(&error);
-            std::process::exit(Exit::Inconclusive.code().into());
         }
     }
+
+    fn watch_searches(self, ended: &mpsc::Receiver<()>) {
+        let (begun, mut stall) = (Instant::now(), Stall::default());
+        while ended.recv_timeout(SEARCH_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+            // Some parts of a check set limits for themselves, which are no reason to end it.
+            let is_asked = is_interrupted() || self.time.is_some_and(|time| begun.elapsed() > time);
+            if is_asked && let Some(limit) = stall.read(SEARCH_INTERVAL) {
+                self.end(&anyhow::anyhow!(
+                    "the search {} in an operation that cannot be stopped, so it has no report; \
+                     the model may have a huge value, such as long lists of long lists",
+                    stopped_by(limit)
+                ));
+            }
+        }
+    }
+
+    fn end(self, error: &anyhow::Error) -> ! {
+        if self.is_json {
+            print_json_error(self.console, error, Exit::Inconclusive);
+        }
+        self.console.error(error);
+        std::process::exit(Exit::Inconclusive.code().into())
+    }
+}
+
+/// Runs some work while another thread watches. The channel of that thread closes when the work has ended.
+fn watched<T>(work: impl FnOnce() -> T, watch: impl FnOnce(&mpsc::Receiver<()>) + Send) -> T {
+    let (running, ended) = mpsc::channel::<()>();
+    std::thread::scope(|scope| {
+        // If no thread can be started, the work runs without a watchdog.
+        let _ = std::thread::Builder::new().spawn_scoped(scope, move || watch(&ended));
+        let result = work();
+        drop(running);
+        result
+    })
 }

@@ -7,7 +7,7 @@
 //! WebAssembly cannot unwind. There, a list is finished however late it is, and one that fills the memory
 //! ends the module.
 
-use super::{Budget, Exhausted};
+use super::{Budget, Exhausted, stall};
 use crate::platform::{CAN_UNWIND, Instant, resident_bytes, unwind};
 use std::any::Any;
 use std::cell::RefCell;
@@ -95,6 +95,15 @@ impl Budget {
         Spending::current().poll(SHORT_LIST + STEPS_PER_READING - 1);
     }
 
+    /// Abandons the work of this thread at once if its time is over or the user has interrupted. This is for a
+    /// single operation that has already taken long, and that no search could wait for.
+    pub(crate) fn abandon_if_overdue() {
+        let spending = Spending::current();
+        if CAN_UNWIND && let Some(limit) = spending.overdue() {
+            unwind(*spending.exhausted.get_or_init(|| limit));
+        }
+    }
+
     /// Abandons the work of this thread, which must be inside [`Self::spend`], as if its time were over.
     pub fn abandon() -> ! {
         unwind(Exhausted::Time)
@@ -114,7 +123,7 @@ impl Spending {
     fn enter<T>(self: &Arc<Self>, work: impl FnOnce() -> T) -> Result<T, Exhausted> {
         self.is_active.store(true, Ordering::Relaxed);
         let outer = CURRENT.replace(Arc::clone(self));
-        let result = catch_unwind(AssertUnwindSafe(work));
+        let result = stall::watched(self, || catch_unwind(AssertUnwindSafe(work)));
         CURRENT.set(outer);
         self.is_active.store(false, Ordering::Relaxed);
         result.map_err(limit_of)
@@ -123,6 +132,11 @@ impl Spending {
     /// The budget that this thread spends.
     pub(crate) fn current() -> Arc<Self> {
         CURRENT.with_borrow(Arc::clone)
+    }
+
+    /// Why the work has to stop now, whatever its memory.
+    pub(super) fn overdue(&self) -> Option<Exhausted> {
+        self.budget.overdue(Instant::now())
     }
 
     /// Abandons the work if the budget is used up. `done` is the number of steps that a list has so far.

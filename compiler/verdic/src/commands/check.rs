@@ -224,13 +224,24 @@ fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
         layer: args.trace.layer,
         ..args.options.clone()
     };
-    let CommandResult { report, diagnostics } = if args.subject.ladder {
-        ladder_all(&session, &options, args.subject.faults, &mut reporter)?
-    } else if let Some(trace) = &trace {
-        replay_trace(&session, trace, &options, &mut reporter)?
-    } else {
-        check_all(&session, &options, &mut reporter)?
+
+    let mut search = || {
+        if args.subject.ladder {
+            ladder_all(&session, &options, args.subject.faults, &mut reporter)
+        } else if let Some(trace) = &trace {
+            replay_trace(&session, trace, &options, &mut reporter)
+        } else {
+            check_all(&session, &options, &mut reporter)
+        }
     };
+    // A search with files or other hosts needs any time to stop, and must not lose its data.
+    let may_be_ended = options.checkpoint.is_none()
+        && options.resume.is_none()
+        && options.disk.is_none()
+        && options.hosts.is_none();
+    let CommandResult { report, diagnostics } =
+        if may_be_ended { watchdog.guard_searches(search)? } else { search()? };
+
     if !diagnostics.is_empty() {
         let mut all = session.diagnostics.clone();
         all.extend(diagnostics);

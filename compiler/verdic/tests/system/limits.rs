@@ -448,3 +448,40 @@ fn a_refinement_takes_no_memory_from_the_other_claims() {
     let ended = verdic(&["check", file, "--workers=1", "--memory=160M"]);
     assert_eq!(ended.code, 0, "{}", ended.out);
 }
+
+/// A value of 27 billion numbers that share their memory, and operations that visit them all.
+const GRID: &str = "fn grid(): List<List<List<int>>> {
+  let row = [i for i in 0..3000]
+  let plane = [row for _ in 0..3000]
+  [plane for _ in 0..3000]
+}
+system Stored {
+  node Board { state cells: List<List<List<int>>> = []; on start { cells := grid() } }
+  invariant filled: Board.cells.len() > 0
+}
+system Compared {
+  node Board { state is_same: bool = false; on start { is_same := grid() == grid() } }
+  invariant same: Board.is_same
+}
+check \"stored\" Stored { under async }
+check \"compared\" Compared { under async }";
+
+fn check_grid(check: &str, delay_max: Duration) -> Ended {
+    let folder = Folder::new();
+    let file = folder.file("grid.verdi", GRID);
+    let ended = Capped::start(&["check", &file, "--check", check, "--time", "0.3"]).end_within(delay_max);
+    assert!(ended.code == 3 && ended.says("time limit"), "{}{}", ended.out, ended.err);
+    ended
+}
+
+#[test]
+fn the_hashing_of_a_huge_value_stops_at_the_time() {
+    assert!(check_grid("stored", HANG_TIMEOUT).out.contains("inconclusive"));
+}
+
+#[test]
+#[ignore = "long"]
+fn operations_on_a_huge_value_keep_to_the_time() {
+    check_grid("stored", DELAY_MAX);
+    assert!(check_grid("compared", 3 * DELAY_MAX).says("cannot be stopped"));
+}
