@@ -31,6 +31,13 @@ pub enum SigTy {
     Pair(&'static SigTy, &'static SigTy),
 }
 
+impl SigTy {
+    /// Whether it stands for any type.
+    pub(crate) fn is_variable(self) -> bool {
+        matches!(self, Self::A | Self::B)
+    }
+}
+
 /// How an operation is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Surface {

@@ -8,22 +8,28 @@ pub mod collapse;
 mod facts;
 mod flow;
 mod fold;
+mod folding;
 mod keyed;
 mod machine;
 mod monotone;
 mod outcomes;
 mod piles;
+mod pruning;
 mod serials;
+mod slice;
 pub mod symmetry;
 
 pub use change_logs::with_compacted_logs;
 pub use collapse::{Collapse, Collapsed, Replay, collapse};
 pub use facts::{may_fault, reads_packets, statement_may_fault};
+pub use folding::{Effects, effects_of_call};
 pub use keyed::{Keyed, keyed};
 pub use machine::{distinguishes_callers, not_a_machine};
 pub use outcomes::{Outcome, StateChange, outcomes};
 pub use piles::{PacketUse, PacketUses, packet_uses};
+pub use pruning::prune;
 pub use serials::{Serial, SerialPlace, Serials, serials};
+pub use slice::{COUNTED_STEPS, Slice, slice};
 pub use symmetry::{
     Group, Refused, Symmetry, case_arguments, symmetry, symmetry_of_refinement, with_strict_properties,
 };

@@ -5,6 +5,7 @@ use crate::{
     StmtKind, Value,
 };
 use cranelift_entity::{EntitySet, SecondaryMap};
+use std::cell::OnceCell;
 
 /// What a function does, each with the first place that does it.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -144,15 +145,34 @@ pub fn reads_packets(program: &Program, property: PropertyId) -> bool {
     program.properties[property].parts.iter().any(|part| facts[part.func].packets.is_some())
 }
 
+/// The runtime errors that the statements of a function may have.
+pub(super) struct Faults<'p> {
+    program: &'p Program,
+    function: &'p Function,
+    /// Finding them takes a pass over the function.
+    counters: OnceCell<EntitySet<LocalId>>,
+}
+
+impl<'p> Faults<'p> {
+    pub(super) fn new(program: &'p Program, function: &'p Function) -> Self {
+        Self { program, function, counters: OnceCell::new() }
+    }
+
+    /// See [`statement_may_fault`].
+    pub(super) fn may_occur_in(&self, stmt: &Stmt) -> bool {
+        let faults = |counters: &EntitySet<LocalId>| {
+            let mut facts = Facts::default();
+            facts.add(self.program, counters, stmt);
+            facts.fault.is_some()
+        };
+        faults(&EntitySet::new())
+            && faults(self.counters.get_or_init(|| counters(self.program, self.function)))
+    }
+}
+
 /// Whether a statement of a function may fault by itself, other than by a limit on work or size.
 pub fn statement_may_fault(program: &Program, function: &Function, stmt: &Stmt) -> bool {
-    let faults = |counters: &EntitySet<LocalId>| {
-        let mut facts = Facts::default();
-        facts.add(program, counters, stmt);
-        facts.fault.is_some()
-    };
-    // Finding the counters takes a pass over the function.
-    faults(&EntitySet::new()) && faults(&counters(program, function))
+    Faults::new(program, function).may_occur_in(stmt)
 }
 
 /// Whether a function may fault, other than by a limit on work or size.

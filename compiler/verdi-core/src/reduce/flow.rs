@@ -1,5 +1,5 @@
 //! Where the values of a program flow. One walk unifies the places between which they are copied, and lists
-//! the operations on these places. Serials and names then only judge the classes.
+//! the operations on these places. Serials, names and slices then only judge the classes.
 //!
 //! The walk unifies nothing for an operation, because each judge has its own rule for a few of them. A judge
 //! must call [`Operation::follow_signature`] for all others.
@@ -7,7 +7,7 @@
 //! - `places` has the classes, and *pins* those whose exact values matter.
 //! - This module and `values` follow the code, and `machine` what the machine does with values.
 //! - `types` says which classes a type joins or pins.
-//! - `requests` finds the calls that nobody makes.
+//! - `unused` finds the calls that nobody makes, and other constructors that no value has.
 //! - `origins` and `outline` record where a raised number comes from, and on which paths it is raised.
 
 mod machine;
@@ -15,8 +15,8 @@ mod operations;
 mod origins;
 mod outline;
 mod places;
-mod requests;
 mod types;
+mod unused;
 mod values;
 
 use crate::{
@@ -39,6 +39,7 @@ const COPIED_STMTS_MAX: usize = 200;
 
 /// Which code a walk follows, and how often. Each time that it follows a function makes an *instance*.
 #[derive(Clone, Copy, PartialEq, Eq)]
+#[expect(clippy::enum_variant_names, reason = "a walk goes by something")]
 pub(super) enum Walk {
     /// Only the code that can run, with constants folded. A small function has an instance for each call, so
     /// that a helper does not join the values of its callers.
@@ -46,6 +47,18 @@ pub(super) enum Walk {
     /// All code as it is written, with one instance for each function. Each place has all parts of its type.
     /// So if a rewrite gives each class one type, the program stays well typed.
     ByFunction,
+    /// Instances as for `ByCall`, but only the tests for unused constructors are folded. Each use of a scalar
+    /// has a place of its own, so a value can be replaced where it is stored, and still be read elsewhere.
+    ByUse,
+}
+
+/// A statement in one instance of a function.
+pub(super) struct Followed<'p> {
+    pub(super) func: FuncId,
+    pub(super) stmt: &'p Stmt,
+    /// The places of its operands, and of the local that it assigns.
+    pub(super) args: Vec<Place>,
+    pub(super) assigned: Option<Place>,
 }
 
 pub(super) struct Flow<'p> {
@@ -64,6 +77,10 @@ pub(super) struct Flow<'p> {
     /// The functions that have only one instance.
     pub(super) shared: BTreeMap<FuncId, Rc<Instance>>,
 
+    /// For [`Walk::ByUse`]: all statements, and the place of each use of a scalar with that of its local.
+    pub(super) statements: Vec<Followed<'p>>,
+    pub(super) scalar_uses: Vec<(Place, Place)>,
+
     pub(super) origins: Origins,
     pub(super) raises: Vec<Raise>,
     pub(super) bodies: PrimaryMap<BodyId, Vec<Effect>>,
@@ -72,7 +89,7 @@ pub(super) struct Flow<'p> {
 
     walk: Walk,
     handlers: Handlers,
-    unused_requests: BTreeSet<(TyId, u32)>,
+    unused_constructors: BTreeSet<(TyId, u32)>,
     /// The number of statements of each function, with those of its callees.
     sizes: BTreeMap<FuncId, usize>,
 }
@@ -133,13 +150,15 @@ impl<'p> Flow<'p> {
             nominal: types::nominal_types(program, walk),
             shared_types: BTreeMap::new(),
             shared: BTreeMap::new(),
+            statements: Vec::new(),
+            scalar_uses: Vec::new(),
             origins: Origins::default(),
             raises: Vec::new(),
             bodies: PrimaryMap::new(),
             step: Vec::new(),
             walk,
             handlers: Handlers::default(),
-            unused_requests: requests::unused_requests(program),
+            unused_constructors: unused::unused_constructors(program, walk),
             sizes: BTreeMap::new(),
         };
 
@@ -154,8 +173,8 @@ impl<'p> Flow<'p> {
 
     /// Follows a call. `known` has the values of the arguments that are constants, and may end early.
     fn call(&mut self, func: FuncId, args: &[Place], known: &[Option<Value>]) -> Rc<Instance> {
-        let instance = if self.walk == Walk::ByCall && self.size(func) <= COPIED_STMTS_MAX {
-            self.instantiate(func, known)
+        let instance = if self.walk != Walk::ByFunction && self.size(func) <= COPIED_STMTS_MAX {
+            self.instantiate(func, if self.walk == Walk::ByCall { known } else { &[] })
         } else if let Some(shared) = self.shared.get(&func) {
             Rc::clone(shared)
         } else {
@@ -236,7 +255,7 @@ impl<'p> Flow<'p> {
         frame.is_reachable = true;
         for stmt in &block.stmts {
             outline.extend(self.follow_stmt(frame, stmt));
-            if !frame.is_reachable && self.walk == Walk::ByCall {
+            if !frame.is_reachable && self.walk != Walk::ByFunction {
                 break;
             }
         }
@@ -245,7 +264,12 @@ impl<'p> Flow<'p> {
 
     fn follow_stmt(&mut self, frame: &mut Frame<'_>, stmt: &'p Stmt) -> Option<Effect> {
         let args: Vec<Place> = stmt.operands().into_iter().map(|it| self.operand(frame, it)).collect();
-        frame.operands.push(args.clone());
+        if self.walk == Walk::ByUse {
+            let assigned = stmt.assigns().map(|local| frame.locals[local]);
+            self.statements.push(Followed { func: frame.func, stmt, args: args.clone(), assigned });
+        } else {
+            frame.operands.push(args.clone());
+        }
 
         match &stmt.kind {
             StmtKind::Assign(local, value) => self.assign(frame, *local, value, &args, stmt.span),
@@ -291,7 +315,7 @@ impl<'p> Flow<'p> {
         then: &'p Block,
         other: &'p Block,
     ) -> Effect {
-        let known = self.known(frame, condition).filter(|_| self.walk == Walk::ByCall);
+        let known = self.known(frame, condition).filter(|_| self.walk != Walk::ByFunction);
         let mut outlines = Vec::new();
         let mut goes_on = false;
         for (block, skipped_if) in [(then, false), (other, true)] {

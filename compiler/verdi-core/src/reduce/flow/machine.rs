@@ -35,7 +35,7 @@ pub(super) struct Handlers {
 }
 
 impl Flow<'_> {
-    pub(super) fn stored(&mut self, holder: WorldPlace) -> Place {
+    pub(in crate::reduce) fn stored(&mut self, holder: WorldPlace) -> Place {
         *self.world.entry(holder).or_insert_with(|| self.places.fresh())
     }
 
@@ -114,6 +114,7 @@ impl Flow<'_> {
         let message = self.message();
         let input = self.places.part(self.event, INPUT_BODY);
         let without_ints = self.places.fresh();
+        self.places.pin(without_ints);
 
         let mut fires = program.functions.values().flat_map(|function| function.body.fires());
         let reboots = fires.any(|fire| matches!(fire, Fire::Reboot(_)));

@@ -61,6 +61,11 @@ impl Places {
         self.classes[self.class(place)].parts[&part]
     }
 
+    /// A part of a place, if any code reaches it.
+    pub(in crate::reduce) fn find_part(&self, place: Place, part: Part) -> Option<Place> {
+        self.classes[self.class(place)].parts.get(&part).copied()
+    }
+
     /// The parts of a class, with their classes.
     pub(in crate::reduce) fn parts(&self, class: Place) -> impl Iterator<Item = (Part, Place)> {
         self.classes[class].parts.iter().map(move |(part, place)| (*part, self.class(*place)))
@@ -151,6 +156,10 @@ impl Places {
             visit(class, leaf);
             leaf.clone()
         });
+    }
+
+    pub(in crate::reduce) fn pins(&self) -> &[Place] {
+        &self.pins
     }
 
     /// The classes inside the pinned places.

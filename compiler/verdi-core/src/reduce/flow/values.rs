@@ -2,7 +2,7 @@
 
 use super::{Effect, Flow, Frame, Operation, Place, Raise, Walk, WorldPlace};
 use crate::reduce::fold::fold;
-use crate::{Ambient, Durability, LocalId, Operand, Part, Rvalue, SigTy, Span, TyId, Value};
+use crate::{Ambient, Durability, LocalId, Operand, Part, Rvalue, SigTy, Span, Ty, TyId, Value};
 
 impl<'p> Flow<'p> {
     /// The value of an operand, if it is always the same.
@@ -24,12 +24,21 @@ impl<'p> Flow<'p> {
         }
     }
 
+    fn is_scalar(&self, ty: TyId) -> bool {
+        matches!(self.program.types.get(ty), Ty::Bool | Ty::Int | Ty::Str | Ty::Node | Ty::Caller)
+    }
+
     /// The place of an operand. Each use of a constant has its own, so that constants join nothing.
     pub(super) fn operand(&mut self, frame: &Frame<'_>, operand: Operand) -> Place {
         let program = self.program;
         let value = match operand {
             Operand::Local(local) => match frame.known.get(&local) {
                 Some(value) => value,
+                None if self.walk == Walk::ByUse && self.is_scalar(self.ty(frame, operand)) => {
+                    let own = self.places.fresh();
+                    self.scalar_uses.push((own, frame.locals[local]));
+                    return own;
+                }
                 None => return frame.locals[local],
             },
             Operand::Const(id) => &program.consts[id].value,
@@ -45,12 +54,15 @@ impl<'p> Flow<'p> {
             operands.iter().map(|operand| self.known(frame, *operand)).collect()
         };
         match value {
+            Rvalue::Is(operand, tag)
+                if self.unused_constructors.contains(&(self.ty(frame, *operand), *tag)) =>
+            {
+                Some(Value::Bool(false))
+            }
+            _ if self.walk == Walk::ByUse => None,
             Rvalue::Use(operand) => self.known(frame, *operand),
             Rvalue::Op(op, operands) => fold(*op, &all(operands)?),
             Rvalue::Make(tag, fields) if fields.is_empty() => Some(Value::unit(*tag)),
-            Rvalue::Is(operand, tag) if self.unused_requests.contains(&(self.ty(frame, *operand), *tag)) => {
-                Some(Value::Bool(false))
-            }
             Rvalue::Is(operand, tag) => Some(Value::Bool(self.known(frame, *operand)?.tag() == *tag)),
             _ => None,
         }
@@ -66,7 +78,7 @@ impl<'p> Flow<'p> {
         span: Span,
     ) -> Option<Effect> {
         let to = frame.locals[local];
-        if self.walk == Walk::ByCall
+        if self.walk != Walk::ByFunction
             && let Some(constant) = self.evaluate(frame, value)
         {
             self.constants.push((to, constant.clone()));
