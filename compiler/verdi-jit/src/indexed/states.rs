@@ -56,8 +56,10 @@ impl verdi_machine::States for WordStates {
 
     fn get(&self, kind: u32, id: u32) -> Arc<NodeState> {
         let fields = self.shared.program.kinds[KindId::from_u32(kind)].fields.keys();
-        let armed = self.kinds[kind as usize].armed(self.words(kind, id));
-        Arc::new(NodeState::new(fields.map(|field| self.field(kind, id, field)).collect(), armed.collect()))
+        Arc::new(NodeState::new(
+            fields.map(|field| self.field(kind, id, field)).collect(),
+            self.armed(kind, id),
+        ))
     }
 
     fn field(&self, kind: u32, id: u32, field: FieldId) -> Value {
@@ -73,6 +75,20 @@ impl verdi_machine::States for WordStates {
         } else {
             convert()
         }
+    }
+
+    fn armed(&self, kind: u32, id: u32) -> Vec<u32> {
+        self.kinds[kind as usize].armed(self.words(kind, id)).collect()
+    }
+
+    fn differing_fields(&self, kind: u32, one: u32, other: u32) -> Vec<FieldId> {
+        let [one, other] = [one, other].map(|id| self.words(kind, id));
+        let kind = KindId::from_u32(kind);
+        let differs = |field: &FieldId| {
+            let (from, count) = self.shared.field(kind, *field);
+            one[from..from + count].iter().ne(&other[from..from + count])
+        };
+        self.shared.program.kinds[kind].fields.keys().filter(differs).collect()
     }
 
     fn with_field(&self, kind: u32, id: u32, field: FieldId, value: Value) -> u32 {

@@ -6,7 +6,7 @@ use crate::heap::hash;
 use std::sync::{Mutex, OnceLock};
 use verdi_core::{TyId, Value};
 
-const SLOTS: usize = 1 << 10;
+const SLOTS: usize = 1 << 12;
 
 /// Collections with more elements are not kept.
 const ELEMENTS_MAX: usize = 64;

@@ -14,6 +14,16 @@ pub trait States: Debug + Send + Sync {
     fn field(&self, kind: u32, id: u32, field: FieldId) -> Value {
         self.get(kind, id).field(field).clone()
     }
+    /// The armed timers of the state with an id, ascending.
+    fn armed(&self, kind: u32, id: u32) -> Vec<u32> {
+        self.get(kind, id).armed().to_vec()
+    }
+    /// The fields in which two states differ.
+    fn differing_fields(&self, kind: u32, one: u32, other: u32) -> Vec<FieldId> {
+        let [one, other] = [one, other].map(|id| self.get(kind, id));
+        let fields = (0..one.fields.len() as u32).map(FieldId::from_u32);
+        fields.filter(|field| one.field(*field) != other.field(*field)).collect()
+    }
     /// The id of the state that differs from another in one field.
     fn with_field(&self, kind: u32, id: u32, field: FieldId, value: Value) -> u32 {
         let mut state = self.get(kind, id);

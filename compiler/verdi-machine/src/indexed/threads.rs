@@ -36,7 +36,7 @@ pub use eager::EagerAnalysis;
 
 use super::classes::Class;
 use super::{Firing, IndexedMachine, PacketOp, Update};
-use crate::{Choice, Event, NodeState};
+use crate::{Choice, Event};
 use network::{RuleUse, check_free_order, uses_of_rules};
 use seen::{Readers, Seen, step_monitor};
 use touches::{Entry, KindCode, Touches};
@@ -143,11 +143,6 @@ impl Analysis {
     }
 }
 
-/// The waits of a state: each ticket with its place and variables.
-fn waits<'s>(program: &Program, kind: KindId, state: &'s NodeState) -> &'s [(Value, Value)] {
-    program.kinds[kind].own_field(FieldRole::Waits).map_or(&[], |field| state.field(field).as_map())
-}
-
 /// A step at a node that runs a handler, and is no disruption.
 struct Handled<'a> {
     node: u32,
@@ -172,6 +167,14 @@ impl IndexedMachine<'_> {
         is_local.then(|| Analysis::of(program, readers).ok())?
     }
 
+    /// The map in a field of a state that has an entry for some waits. It is empty if there is no such field.
+    fn by_ticket(&self, kind: KindId, state: u32, role: FieldRole) -> Value {
+        match self.machine.program().kinds[kind].own_field(role) {
+            Some(field) => self.states.field(kind.as_u32(), state, field),
+            None => Value::map(Vec::new()),
+        }
+    }
+
     fn handled<'a>(
         &self,
         (node, kind): (u32, KindId),
@@ -190,8 +193,7 @@ impl IndexedMachine<'_> {
             }
         };
         let place = ends.and_then(|ends| {
-            let waits =
-                self.states.field(kind.as_u32(), state, program.kinds[kind].own_field(FieldRole::Waits)?);
+            let waits = self.by_ticket(kind, state, FieldRole::Waits);
             waits.as_map().iter().find(|(ticket, _)| ticket == ends).map(|(_, wait)| Entry::Place(wait.tag()))
         });
         Handled { node, kind, entry: place.unwrap_or(entry), ends, state }
@@ -211,9 +213,9 @@ impl IndexedMachine<'_> {
             return None;
         }
 
-        let [before, state] = [step.state, after].map(|state| self.state(step.node, state));
-        let [old, new] = [&before, &state].map(|state| waits(program, step.kind, state));
-        let changed = code.changes(&before, &state);
+        let waits = [step.state, after].map(|state| self.by_ticket(step.kind, state, FieldRole::Waits));
+        let [old, new] = waits.each_ref().map(Value::as_map);
+        let changed = code.changes(&*self.states, step.kind.as_u32(), step.state, after);
         // What is seen has to be the same without the step, which may be left out.
         if all.seen.is_changed(step.kind, changed, old.len() != new.len()) {
             return None;
@@ -222,16 +224,17 @@ impl IndexedMachine<'_> {
         let conflicts = |other: Touches| disturbs(other) || other.reads & changed != 0;
         // These can run before a step that depends on this one, with all that they lead to.
         let other_waits = || old.iter().filter(|(ticket, _)| Some(ticket) != step.ends);
-        let declared = state.armed().iter().copied().filter(|it| !program.timers[*it as usize].ends_waits());
-        let (still_armed, armed): (Vec<u32>, _) = declared.partition(|it| before.armed().contains(it));
+        let [was_armed, is_armed] = [step.state, after].map(|it| self.states.armed(step.kind.as_u32(), it));
+        let declared = is_armed.iter().copied().filter(|it| !program.timers[*it as usize].ends_waits());
+        let (still_armed, armed): (Vec<u32>, _) = declared.partition(|it| was_armed.contains(it));
         // A step that comes too early must not stop a timer that could have fired before it.
         let is_stopped = |timer: &u32| {
             all.readers != Readers::Lazy
                 && !program.timers[*timer as usize].ends_waits()
-                && !state.armed().contains(timer)
+                && !is_armed.contains(timer)
                 && step.entry != Entry::Timer(*timer)
         };
-        let stopped = before.armed().iter().copied().filter(is_stopped);
+        let stopped = was_armed.iter().copied().filter(is_stopped);
         let mut others = std::iter::once(Entry::Message)
             .chain(other_waits().map(|(_, wait)| Entry::Place(wait.tag())))
             .chain(still_armed.into_iter().chain(stopped).map(Entry::Timer));
@@ -247,7 +250,13 @@ impl IndexedMachine<'_> {
         if begun.next().is_some() {
             return None;
         }
-        if next.is_some_and(|(ticket, _)| time::has_countdown(&program.kinds[step.kind], &state, ticket)) {
+        let has_countdown = |ticket: &Value| {
+            self.by_ticket(step.kind, after, FieldRole::Deadlines)
+                .as_map()
+                .iter()
+                .any(|(key, _)| key == ticket)
+        };
+        if next.is_some_and(|(ticket, _)| has_countdown(ticket)) {
             return None;
         }
 

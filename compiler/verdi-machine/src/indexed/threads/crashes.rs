@@ -15,13 +15,15 @@ pub(super) struct Crashes {
     /// The set of the nodes that are down, if nothing but a reboot can happen at these, and if the rules
     /// write no other variable.
     pub(super) down: Option<VarId>,
+    /// Whether no message reaches a node between a crash and the next reboot.
+    pub(super) stop_messages: bool,
 }
 
 impl Crashes {
     /// `None` if one of the `rules` that can fire disrupts nodes in an unusual way.
     pub(super) fn of(program: &Program, rules: &[RuleId]) -> Option<Self> {
         let written = Written::of(program);
-        let mut crashes = Self { rules: Vec::new(), are_steady: true, down: None };
+        let mut crashes = Self { rules: Vec::new(), are_steady: true, down: None, stop_messages: true };
         for &id in rules.iter().filter(|id| disrupts(program, **id)) {
             let rule = &program.network.rules[id];
             if rule.fairness == Fairness::None && only_fires(program, rule, |it| matches!(it, Fire::Crash(_)))
@@ -38,6 +40,15 @@ impl Crashes {
         let is_sole = crashes.are_steady && written.by_node.len() == 1 && written.others.is_empty();
         let halts = |down: &VarId| rules.iter().all(|id| obeys(program, *id, *down));
         crashes.down = written.by_node.first().copied().filter(|down| is_sole && halts(down));
+
+        let takes_down = |id: &RuleId| {
+            let stmts = &program.functions[program.network.rules[*id].body].body.stmts;
+            let has = |op: Op| {
+                stmts.iter().any(|it| matches!(it.kind, StmtKind::Assign(_, Rvalue::Op(own, _)) if own == op))
+            };
+            crashes.down.is_some() && has(Op::SetInsert) && !has(Op::SetRemove)
+        };
+        crashes.stop_messages = crashes.rules.iter().all(takes_down);
         Some(crashes)
     }
 }

@@ -23,8 +23,9 @@
 //! then behaves like one that is slow. For fair runs, its crashes must be bounded, because it is unfair to be
 //! slow again and again.
 //!
-//! A request that nobody waits for, and that only reads, is an *abandoned read*. No step that draws it
-//! changes anything else, so it can be removed at once, unless the search looks for deadlocks.
+//! A request that nobody waits for is an *abandoned read* if its handler, with the arguments that it has, can
+//! neither act nor fault. No step that draws it changes anything else, so it can be removed at once, unless
+//! the search looks for deadlocks.
 //!
 //! This module decides what depends only on the program. The search decides the rest.
 //!
@@ -35,12 +36,13 @@
 use super::crashes::{Crashes, disrupts};
 use super::network::{RuleUse, only_moves_its_packet};
 use super::seen::Readers;
-use super::{Analysis, Cause, Quiet, waits};
+use super::{Analysis, Cause, Quiet};
 use crate::Event;
 use crate::indexed::classes::Class;
 use crate::indexed::{Firing, IndexedMachine, Promises, Update};
 use std::collections::BTreeSet;
-use verdi_core::{Fairness, KindId, RuleId, Value};
+use verdi_core::reduce::effects_of_call;
+use verdi_core::{Fairness, FieldRole, KindId, RuleId, Value};
 
 /// What a search has to know of a program to take eager steps.
 pub struct EagerAnalysis<'a> {
@@ -123,13 +125,13 @@ impl<'a> EagerAnalysis<'a> {
 
     /// Whether no property sees what the reboot of a node in a state does.
     pub fn is_quiet_reboot(&self, node: u32, state: u32, update: &Update) -> bool {
-        let program = self.indexed.machine.program();
         let kind = self.indexed.shape.kinds[node as usize];
-        let [before, after] = [state, update.state.unwrap_or(state)].map(|it| self.indexed.state(node, it));
-        let changed = self.analysis.code[kind as usize].changes(&before, &after);
+        let after = update.state.unwrap_or(state);
+        let changed = self.analysis.code[kind as usize].changes(&*self.indexed.states, kind, state, after);
 
         let kind = KindId::from_u32(kind);
-        let begins_threads = waits(program, kind, &before).len() != waits(program, kind, &after).len();
+        let threads = |state: u32| self.indexed.by_ticket(kind, state, FieldRole::Waits).size();
+        let begins_threads = threads(state) != threads(after);
         update.events.is_empty() && !self.analysis.seen.is_changed(kind, changed, begins_threads)
     }
 
@@ -144,14 +146,25 @@ impl<'a> EagerAnalysis<'a> {
 
     /// Whether a packet is an abandoned read.
     pub fn is_abandoned_read(&self, packet: u32) -> bool {
-        let Some(calls) = &self.indexed.machine.program().calls else { return false };
+        let program = self.indexed.machine.program();
         let packet = self.indexed.packets.get(packet);
-        let [_, server, body, ..] = packet.fields() else { return false };
-        let code = &self.analysis.code[self.indexed.shape.kinds[server.as_node() as usize] as usize];
+        let (Some(calls), [client, server, body, ..]) = (&program.calls, packet.fields()) else {
+            return false;
+        };
+        if !(calls.first..calls.release).contains(&body.tag()) || calls.ticket(body).is_some() {
+            return false;
+        }
 
-        (calls.first..calls.release).contains(&body.tag())
-            && calls.ticket(body).is_none()
-            && !code.requests_with_effects.contains(&body.tag())
+        let kind = program.kind_of(server.as_node());
+        let Some(handler) = kind.on_message else { return true };
+        let running = kind.own_field(FieldRole::Running).filter(|_| self.crashes.stop_messages);
+        let fields = Vec::from_iter(running.map(|field| (field, Value::Bool(true))));
+        let effects = effects_of_call(program, handler, &[client.clone(), body.clone()], &fields);
+
+        // A guard may let a handler run only once its request is abandoned, and reports say which handlers
+        // never ran. They leave out those of the library.
+        let is_service = kind.fields.values().any(|field| field.role == FieldRole::Internal);
+        !effects.acts && !effects.faults && (is_service || !effects.chooses)
     }
 
     /// The positions of the bounds that an abandoned read could use up. `None` if there is a bound on a rule

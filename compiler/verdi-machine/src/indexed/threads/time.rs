@@ -7,9 +7,8 @@
 //! With clocks, no timeout is quiet, because the guard of its rule reads the countdowns of its node.
 
 use super::touches::{Touches, field_bit};
-use crate::NodeState;
 use verdi_core::reduce::Reason;
-use verdi_core::{FieldRole, Kind, Program, Value};
+use verdi_core::{FieldRole, Kind, Program};
 
 /// Checks that no step has to be taken before time can pass.
 ///
@@ -35,10 +34,4 @@ pub(super) fn uses_time(kind: &Kind, code: Touches) -> bool {
     let reads_clock = code.reads & bit(FieldRole::Clock) != 0;
     let sets_countdown = code.writes & bit(FieldRole::Countdowns) != 0;
     reads_clock || sets_countdown
-}
-
-/// Whether the wait with a ticket has the countdown of a `within` or `sleep`.
-pub(super) fn has_countdown(kind: &Kind, state: &NodeState, ticket: &Value) -> bool {
-    let Some(field) = kind.own_field(FieldRole::Deadlines) else { return false };
-    state.field(field).as_map().iter().any(|(key, _)| key == ticket)
 }

@@ -3,13 +3,12 @@
 //! Those for waits are left out. Each thread touches only its own entries of them, and the numbers of tickets mean
 //! nothing to a program.
 
-use super::network::definition;
-use crate::NodeState;
+use crate::States;
 use std::collections::{BTreeMap, BTreeSet};
-use verdi_core::reduce::{Reason, statement_may_fault};
+use verdi_core::reduce::Reason;
 use verdi_core::{
     Ambient, Block, Durability, FieldId, FieldRole, FuncId, Function, Kind, KindId, Label, LocalId,
-    NodeAction, Op, Operand, Program, Rvalue, Stmt, StmtKind, Ty, TyId, Value,
+    NodeAction, Op, Operand, Program, Rvalue, StmtKind, Ty, TyId, Value,
 };
 
 /// The most places that are analysed. Each takes a pass over the handlers of all.
@@ -60,8 +59,6 @@ pub(super) struct StepCode {
     pub(super) leads_to: BTreeSet<Entry>,
     /// Whether it may choose among several values other than tickets. Only a heuristic reads this.
     pub(super) chooses: bool,
-    /// Whether it may fault, or do anything but read and answer.
-    has_effects: bool,
 }
 
 impl StepCode {
@@ -69,7 +66,6 @@ impl StepCode {
         self.touches = self.touches.and(other.touches);
         self.leads_to.extend(&other.leads_to);
         self.chooses |= other.chooses;
-        self.has_effects |= other.has_effects;
     }
 }
 
@@ -82,8 +78,6 @@ pub(super) struct KindCode {
     pub(super) timers: Vec<Parts>,
     /// The fields that a crash keeps.
     pub(super) lasting: Parts,
-    /// The constructors of the requests whose handlers may fault, or do anything but read and answer.
-    pub(super) requests_with_effects: BTreeSet<u32>,
 }
 
 impl KindCode {
@@ -98,8 +92,7 @@ impl KindCode {
             (0..).zip(&program.timers).map(|(at, it)| if it.ends_waits() { 0 } else { timer_bit(at) });
         let kept = kind.fields.iter().filter(|(_, field)| field.durability != Durability::Volatile);
         let lasting = kept.fold(0, |all, (field, _)| all | field_bit(field));
-        let (entries, requests_with_effects) = Default::default();
-        let mut code = Self { entries, fields, timers: timers.collect(), lasting, requests_with_effects };
+        let mut code = Self { entries: BTreeMap::new(), fields, timers: timers.collect(), lasting };
 
         let place = kind.own_field(FieldRole::Waits).and_then(|field| {
             match program.types.get(kind.fields[field].ty) {
@@ -119,8 +112,6 @@ impl KindCode {
             .chain((0..place.map_or(0, count) as u32).map(Entry::Place));
         let mut walk = Walk { program, kind, code: &code, place, callees: BTreeMap::new() };
         let steps: Vec<(Entry, StepCode)> = all.map(|entry| (entry, walk.entry(entry))).collect();
-        let requests = program.calls.iter().flat_map(|calls| (calls.first..calls.release).step_by(2));
-        code.requests_with_effects = requests.filter(|tag| walk.request(*tag).has_effects).collect();
         code.entries = steps.into_iter().map(|(entry, step)| (entry, (step, Touches::default()))).collect();
         code.add_later_steps();
         Ok(code)
@@ -178,13 +169,18 @@ impl KindCode {
         self.entries.keys().filter_map(|entry| if let Entry::Input(tag) = entry { Some(*tag) } else { None })
     }
 
-    /// The fields and timers in which two states differ.
-    pub(super) fn changes(&self, one: &NodeState, other: &NodeState) -> Parts {
-        let fields = self.fields.iter().zip(one.fields.iter().zip(&other.fields));
-        let fields = fields.filter(|(bit, (one, other))| **bit != 0 && one != other).map(|(bit, _)| *bit);
-        let differs = |timer: &&u32| one.armed.contains(timer) != other.armed.contains(timer);
-        let timers = one.armed.iter().chain(&other.armed).filter(differs).map(|it| self.timers[*it as usize]);
-        fields.chain(timers).fold(0, |all, bit| all | bit)
+    /// The fields and timers in which two states of the kind differ.
+    pub(super) fn changes(&self, states: &dyn States, kind: u32, one: u32, other: u32) -> Parts {
+        let mut changed = 0;
+        for field in states.differing_fields(kind, one, other) {
+            changed |= self.fields[field.as_u32() as usize];
+        }
+
+        let [one, other] = [one, other].map(|state| states.armed(kind, state));
+        for timer in one.iter().chain(&other).filter(|timer| one.contains(timer) != other.contains(timer)) {
+            changed |= self.timers[*timer as usize];
+        }
+        changed
     }
 }
 
@@ -215,34 +211,12 @@ fn is_answer(program: &Program, tag: u32) -> bool {
         .is_some_and(|it| (it.first..it.release).contains(&tag) && (tag - it.first) % 2 == 1)
 }
 
-/// Whether a statement may fault, or do anything but read and answer. Its callee does not count.
-fn has_effect(program: &Program, kind: &Kind, function: &Function, stmt: &Stmt) -> bool {
-    match &stmt.kind {
-        StmtKind::Node(NodeAction::Send { body, .. }) => {
-            !matches!(definition(function, *body), Some(Rvalue::Make(tag, _)) if is_answer(program, *tag))
-        }
-        StmtKind::Node(_) => true,
-        // A guard may let a handler run only once its request is abandoned, and reports say which handlers
-        // never ran. They leave out those of the library.
-        StmtKind::Assign(_, Rvalue::Choose(_)) => {
-            kind.fields.values().all(|it| it.role != FieldRole::Internal)
-        }
-        _ => statement_may_fault(program, function, stmt),
-    }
-}
-
 /// Whether a local of a dispatch function is its event, which is the last parameter.
 fn is_event(function: &Function, local: LocalId) -> bool {
     local.as_u32() as usize + 1 == function.params
 }
 
 impl Walk<'_> {
-    fn request(&mut self, own: u32) -> StepCode {
-        self.function(self.kind.on_message, &|function, local, tag| {
-            is_event(function, local).then_some(tag == own)
-        })
-    }
-
     fn entry(&mut self, entry: Entry) -> StepCode {
         let kind = self.kind;
         let place = self.place;
@@ -298,8 +272,6 @@ impl Walk<'_> {
         let mut decided: Option<(Operand, bool)> = None;
         for stmt in &block.stmts {
             let before = decided.take();
-            pass.found.has_effects =
-                pass.found.has_effects || has_effect(self.program, self.kind, pass.function, stmt);
             if let Some(callee) = stmt.callee() {
                 if !self.callees.contains_key(&callee) {
                     let code = self.function(Some(callee), &|_, _, _| None);

@@ -3,13 +3,13 @@
 //! Some of the steps that a search meets are run again, and all that they read, write, start and begin is noted.
 //! Each of these must be listed for their code. The analysis is no guess, so a difference is an internal error.
 
+use super::Handled;
 use super::touches::{Entry, KindCode, Parts};
-use super::{Handled, waits};
 use crate::machine::event::handler;
 use crate::{Choice, Effect, Env, Event, IndexedMachine, NodeState};
 use std::cell::Cell;
 use std::sync::atomic::{AtomicU32, Ordering};
-use verdi_core::{FieldId, Program, TyId, Value};
+use verdi_core::{FieldId, FieldRole, Program, TyId, Value};
 
 /// So many steps from each entry are run again, and then one in so many.
 const THOROUGH: u32 = 8;
@@ -108,7 +108,9 @@ impl IndexedMachine<'_> {
         if self.machine.engine().call(func, &args, &mut run).is_err() {
             return;
         }
-        let [old, new] = [&*before, &run.state].map(|state| waits(program, step.kind, state));
+        let waits = program.kinds[step.kind].own_field(FieldRole::Waits);
+        let [old, new] =
+            [&*before, &run.state].map(|state| waits.map_or(&[][..], |it| state.field(it).as_map()));
         let conditions = old.iter().map(|(_, wait)| code.step(Entry::Place(wait.tag())).touches.reads);
         let begun = new.iter().filter(|it| !old.contains(it)).map(|(_, wait)| Entry::Place(wait.tag()));
         let mut led_to = begun.chain(run.started.iter().copied().map(Entry::Timer));
