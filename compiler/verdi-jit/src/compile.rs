@@ -54,7 +54,7 @@ impl Functions {
         let count = shared.program.functions.len();
         let addresses: Box<[AtomicUsize]> = (0..count).map(|_| AtomicUsize::new(0)).collect();
         let compiler = Compiler {
-            module: module(),
+            module: module(shared.program.calls.is_some()),
             context: Context::new(),
             builder: FunctionBuilderContext::new(),
             links: Links::to_run(&addresses),
@@ -188,13 +188,16 @@ fn verifies_ir() -> bool {
 }
 
 /// The module that holds compiled code; `None` on machines without a backend.
-fn module() -> Option<JITModule> {
+///
+/// The quick register allocator makes loops take twice as long. That pays for services, which have much code
+/// and few loops.
+fn module(is_quick: bool) -> Option<JITModule> {
     let mut flags = settings::builder();
     let verifier = if verifies_ir() { "true" } else { "false" };
     for (name, value) in [
-        // Optimizing makes compiling half as long again, which it does not gain back. The faster register allocator
-        // makes loops take twice as long.
+        // Optimizing makes compiling half as long again, which it does not gain back.
         ("opt_level", "none"),
+        ("regalloc_algorithm", if is_quick { "single_pass" } else { "backtracking" }),
         ("enable_verifier", verifier),
         ("use_colocated_libcalls", "false"),
         ("is_pic", "false"),
@@ -225,7 +228,7 @@ mod tests {
 
     #[test]
     fn large_frames_probe_each_page_of_the_stack() {
-        let module = module().expect("this machine has a backend");
+        let module = module(false).expect("this machine has a backend");
         let flags = module.isa().flags();
         assert!(flags.enable_probestack());
         assert_eq!(flags.probestack_strategy(), settings::ProbestackStrategy::Inline);

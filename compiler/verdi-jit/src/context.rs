@@ -7,6 +7,7 @@ use crate::scratch::Scratch;
 use crate::shared::Shared;
 use std::mem::offset_of;
 use std::ptr;
+use std::sync::atomic::AtomicU64;
 use verdi_values::FUEL_MAX;
 
 /// What a call may read and change. Compiled code accesses it by its layout.
@@ -16,6 +17,8 @@ pub(crate) struct Context {
     pub(crate) fuel: i64,
     /// A place to write what is not needed, so that code needs no branch.
     nothing: u64,
+    /// The flags of the milestones that the code records.
+    pub(crate) flags: *const AtomicU64,
     /// Node: the node that runs the function.
     pub(crate) self_node: u64,
     /// Node: the words of the own fields.
@@ -50,6 +53,7 @@ pub(crate) mod at {
     use super::{Context, offset_of};
     pub(crate) const FUEL: i32 = offset_of!(Context, fuel) as i32;
     pub(crate) const NOTHING: i32 = offset_of!(Context, nothing) as i32;
+    pub(crate) const FLAGS: i32 = offset_of!(Context, flags) as i32;
     pub(crate) const SELF_NODE: i32 = offset_of!(Context, self_node) as i32;
     pub(crate) const STATE: i32 = offset_of!(Context, state) as i32;
     pub(crate) const VARS: i32 = offset_of!(Context, vars) as i32;
@@ -103,6 +107,7 @@ impl Context {
         Box::new(Self {
             fuel: 0,
             nothing: 0,
+            flags: ptr::null(),
             self_node: 0,
             state: ptr::null_mut(),
             vars: ptr::null_mut(),

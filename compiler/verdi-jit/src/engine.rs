@@ -10,6 +10,7 @@ use cranelift_entity::PrimaryMap;
 use std::cell::RefCell;
 use std::fmt;
 use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
 use surroundings::Surroundings;
 use verdi_core::{FuncId, Program, TyId, Value, VarId};
 use verdi_interp::Interp;
@@ -19,9 +20,11 @@ use verdi_machine::{Effect, Engine, Env, Fault, Milestones};
 /// that watch loops.
 pub struct Jit {
     pub(crate) shared: Arc<Shared>,
-    pub(crate) uses: PrimaryMap<FuncId, Uses>,
-    functions: Functions,
-    pub(crate) interp: Interp,
+    pub(crate) uses: Arc<PrimaryMap<FuncId, Uses>>,
+    functions: Arc<Functions>,
+    /// A flag for each milestone that the code records.
+    flags: Arc<[AtomicU64]>,
+    interp: Interp,
 }
 
 impl fmt::Debug for Jit {
@@ -56,8 +59,35 @@ impl Jit {
 
     fn beside(interp: Interp, calls: u32, program: Arc<Program>) -> Self {
         let shared = Arc::new(Shared::new(program, interp.milestones().cloned()));
-        let uses = Uses::of_all(&shared.program, &shared.cold);
-        Self { functions: Functions::new(&shared, calls), shared, uses, interp }
+        let uses = Arc::new(Uses::of_all(&shared.program, &shared.cold));
+        let flags = interp.milestones().map_or_default(|milestones| Arc::clone(milestones.flags()));
+        Self { functions: Arc::new(Functions::new(&shared, calls)), shared, uses, flags, interp }
+    }
+
+    /// An engine with the same code, which records other milestones or none.
+    ///
+    /// # Panics
+    /// If they are not [like](Milestones::is_like) those that the code is for.
+    #[must_use]
+    pub fn recording_to(&self, milestones: Option<&Arc<Milestones>>) -> Self {
+        let (interp, flags) = match milestones {
+            Some(milestones) => {
+                assert!(self.shared.milestones.as_ref().is_some_and(|own| own.is_like(milestones)));
+                (Interp::recording(milestones), Arc::clone(milestones.flags()))
+            }
+            None => {
+                let all_set = self.flags.iter().map(|_| AtomicU64::new(1));
+                (Interp::new(Arc::clone(&self.shared.program)), all_set.collect())
+            }
+        };
+        let Self { shared, uses, functions, .. } = self;
+        Self {
+            shared: Arc::clone(shared),
+            uses: Arc::clone(uses),
+            functions: Arc::clone(functions),
+            flags,
+            interp,
+        }
     }
 
     /// Compiles every function now. Returns the number of functions that can be compiled.
@@ -86,6 +116,7 @@ impl Jit {
         let known = CONTEXTS.with_borrow_mut(Vec::pop);
         let mut context = known.unwrap_or_else(Context::new);
         context.begin(&self.shared);
+        context.flags = self.flags.as_ptr();
         let result = work(&mut context);
         CONTEXTS.with_borrow_mut(|contexts| contexts.push(context));
         result

@@ -136,7 +136,14 @@ unsafe impl Sync for Heap {}
 /// Mixes words so that every bit of the result depends on every word.
 pub(crate) fn hash(seed: u64, words: &[u64]) -> u64 {
     let mut hash = seed ^ 0x9e37_79b9_7f4a_7c15;
-    for word in words {
+    // The products of four words do not wait for each other.
+    let (blocks, rest) = words.as_chunks::<4>();
+    for [a, b, c, d] in blocks {
+        let first = mix(a ^ 0x8ebc_6af0_9c88_c6e3, b ^ 0x5899_65cc_7537_4cc3);
+        let second = mix(c ^ 0x1d8e_4e27_c47d_124f, d ^ 0xeb44_acca_b455_d165);
+        hash = mix(hash ^ first, 0xa076_1d64_78bd_642f).wrapping_add(second);
+    }
+    for word in rest {
         hash = mix(hash ^ word, 0xa076_1d64_78bd_642f).wrapping_add(0x9e37_79b9_7f4a_7c15);
     }
     mix(hash, 0xe703_7ed1_a0b4_28db)

@@ -38,10 +38,37 @@ pub(crate) struct HelperCall {
 /// An argument of a helper: which of the words it gets.
 #[derive(Clone, Copy)]
 pub(crate) struct Arg {
-    pub(crate) ty: TyId,
-    pub(crate) from: usize,
-    pub(crate) words: usize,
-    pub(crate) is_collection: bool,
+    ty: TyId,
+    from: usize,
+    words: usize,
+    is_collection: bool,
+    /// The type of a list's or set's elements, or of a map's keys.
+    item: TyId,
+    /// The number of words of such an item, and of a whole element or entry.
+    item_words: usize,
+    width: usize,
+}
+
+impl Arg {
+    /// An argument whose words begin at a position.
+    pub(crate) fn new(shared: &Shared, ty: TyId, from: usize) -> Self {
+        let (item, value_words) = match shared.layouts.get(ty).kind {
+            Kind::List(item) | Kind::Set(item) => (item, 0),
+            Kind::Map(key, value) => (key, shared.words(value)),
+            Kind::Scalar | Kind::Str | Kind::Flat(_) | Kind::Boxed(_) => (ty, 0),
+        };
+        let item_words = shared.words(item);
+        let is_collection = shared.layouts.is_collection(ty);
+        Self {
+            ty,
+            from,
+            words: shared.words(ty),
+            is_collection,
+            item,
+            item_words,
+            width: item_words + value_words,
+        }
+    }
 }
 
 /// What a helper does.
@@ -145,6 +172,7 @@ impl<'a> Run<'a> {
         self.ctx.fuel -= (elements / FUEL_CHUNK) as i64;
     }
 
+    #[inline(always)]
     fn op(&mut self, op: Op) -> Option<()> {
         match op {
             Op::Lt => self.compare(|order| order.is_lt()),
@@ -214,7 +242,7 @@ impl<'a> Run<'a> {
             self.object(arg).share();
         }
         let Arg { from, words, .. } = self.call.args[arg];
-        self.out.copy_from_slice(&self.args[from..from + words]);
+        copy_words(self.out, &self.args[from..from + words]);
         Some(())
     }
 
@@ -275,6 +303,7 @@ impl<'a> Run<'a> {
     }
 
     /// An argument that becomes a part of a collection, or is compared with one.
+    #[inline(always)]
     fn element(&mut self, at: usize) -> &[u64] {
         let arg = self.call.args[at];
         if arg.is_collection {
@@ -316,12 +345,7 @@ impl<'a> Run<'a> {
 
     /// The type of a list's or set's elements, or of a map's keys.
     fn item(&self, at: usize) -> TyId {
-        match self.shared.layouts.get(self.call.args[at].ty).kind {
-            Kind::List(item) | Kind::Set(item) | Kind::Map(item, _) => item,
-            Kind::Scalar | Kind::Str | Kind::Flat(_) | Kind::Boxed(_) => {
-                unreachable!("the verifier admits collections only")
-            }
-        }
+        self.call.args[at].item
     }
 }
 
@@ -330,6 +354,15 @@ impl<'a> Run<'a> {
 fn cmp(shared: &Shared, ty: TyId, a: &[u64], b: &[u64]) -> Ordering {
     // SAFETY: arguments are valid; see the module.
     unsafe { shared.cmp(ty, a, b) }
+}
+
+/// Copies a value. Most have one word, for which a call of `memcpy` would take longer than the operation.
+#[inline(always)]
+fn copy_words(to: &mut [u64], from: &[u64]) {
+    match (to, from) {
+        ([to], [from]) => *to = *from,
+        (to, _) => to.copy_from_slice(from),
+    }
 }
 
 /// An operation that compiled code never calls a helper for.

@@ -17,7 +17,7 @@ pub(crate) struct Shared {
     pub(crate) layouts: Layouts,
     pub(crate) heap: Heap,
     pub(crate) cold: ColdCases,
-    /// Those that compiled code records. It has the addresses of their flags.
+    /// Those that compiled code records. It has the positions of their flags.
     pub(crate) milestones: Option<Arc<Milestones>>,
     /// For each node, its position in its kind, and its kind.
     pub(crate) node_index: Box<[u64]>,

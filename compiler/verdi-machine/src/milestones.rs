@@ -101,14 +101,18 @@ pub struct Milestones {
 }
 
 impl Milestones {
-    /// These milestones with the flags of some equal ones, whose program may have other bounds. Code that was
-    /// compiled for those then records for both.
+    /// Whether each milestone has its flag at the same position in both.
+    pub fn is_like(&self, other: &Self) -> bool {
+        self.positions == other.positions && self.flags.len() == other.flags.len()
+    }
+
+    /// These milestones with the flags of some equal ones, whose program may have other bounds.
     ///
     /// # Panics
     /// If the milestones differ.
     #[must_use]
     pub fn with_flags_of(self, other: &Self) -> Self {
-        assert!(self.positions == other.positions && self.flags.len() == other.flags.len());
+        assert!(self.is_like(other));
         Self { flags: Arc::clone(&other.flags), ..self }
     }
 
@@ -243,9 +247,9 @@ impl Milestones {
         watched.or_else(|| self.positions.get(&self.at(func, stmt)?)).copied()
     }
 
-    /// The flag at a position. Compiled code sets it by storing 1.
-    pub fn flag(&self, position: usize) -> &AtomicU64 {
-        &self.flags[position]
+    /// The flags. Compiled code sets one by storing 1.
+    pub fn flags(&self) -> &Arc<[AtomicU64]> {
+        &self.flags
     }
 
     /// Sets the flag at a position. All threads share the flags, so one that is set is only read.

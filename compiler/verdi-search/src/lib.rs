@@ -43,7 +43,19 @@ pub type Shrink<'a> = &'a dyn Fn(PropertyId, &Run, &Options, Progress<'_>) -> Ru
 
 /// The compiled functions of a program, which several searches can share. Bounds play no part in them.
 #[derive(Clone, Default)]
-pub struct SharedCode(Arc<OnceLock<Arc<fast::Engine>>>);
+pub struct SharedCode {
+    /// It can record these, and any others with the same flags.
+    milestones: Option<Arc<Milestones>>,
+    engine: Arc<OnceLock<fast::Engine>>,
+}
+
+impl SharedCode {
+    /// The code of searches that record milestones like these, or none.
+    #[must_use]
+    pub fn new(milestones: Option<Arc<Milestones>>) -> Self {
+        Self { milestones, engine: Arc::default() }
+    }
+}
 
 /// The searches of a program.
 pub struct Searcher<'p> {
@@ -66,15 +78,20 @@ impl<'p> Searcher<'p> {
         Self {
             program: milestones.program(),
             machine: Machine::new(Interp::recording(milestones)),
-            code: SharedCode::default(),
+            code: SharedCode::new(Some(Arc::clone(milestones))),
         }
     }
 
-    /// Uses the code of other searches, whose programs differ at most in their bounds. They must record to
-    /// the same flags, or not at all.
+    /// Uses the code of other searches, whose programs differ at most in their bounds, unless it cannot
+    /// record the milestones of this one.
     #[must_use]
     pub fn sharing(self, code: &SharedCode) -> Self {
-        Self { code: code.clone(), ..self }
+        let fits = |own: &Arc<Milestones>| code.milestones.as_ref().is_some_and(|it| it.is_like(own));
+        if self.machine.engine().milestones().is_none_or(fits) {
+            Self { code: code.clone(), ..self }
+        } else {
+            self
+        }
     }
 
     /// The fast engine, which records what the reference engine does.
@@ -87,7 +104,10 @@ impl<'p> Searcher<'p> {
 
     /// A model without ids. All such models share their compiled code.
     fn compiled(&self) -> fast::Model<'_> {
-        fast::model(&self.machine, Arc::clone(self.code.0.get_or_init(|| Arc::new(self.jit()))))
+        let SharedCode { milestones, engine } = &self.code;
+        let first =
+            engine.get_or_init(|| milestones.as_ref().map_or_else(|| jit(self.program), fast::recording));
+        fast::model(&self.machine, fast::sharing(first, &self.machine))
     }
 
     /// A model without ids, for the searches of `verdi-explore` that take one.
@@ -187,12 +207,13 @@ impl<'p> Searcher<'p> {
     ) -> InTurns<'a, Outcome> {
         Box::pin(async move {
             let mut search = RandomSearch::new(self.program, options, turn, progress);
+            let mut searcher = Self::new(self.program).sharing(&self.code);
             loop {
-                // A machine and compiled code keep values too.
-                let searcher = Self::new(self.program);
                 if let Some(outcome) = search.go_on(&*searcher.model(engine), before_pause).await {
                     return outcome;
                 }
+                // A machine and compiled code keep values too.
+                searcher = Self::new(self.program);
             }
         })
     }

@@ -6,7 +6,6 @@ use crate::layout::deeper;
 use crate::object;
 use cranelift_codegen::ir::condcodes::IntCC;
 use cranelift_codegen::ir::{self, InstBuilder, types::I64};
-use std::sync::atomic::Ordering;
 use verdi_core::{Block, FuncId, Label, LocalId, NodeAction, Operand, RuleAction, Stmt, StmtKind};
 
 impl Emit<'_, '_> {
@@ -65,17 +64,13 @@ impl Emit<'_, '_> {
         }
     }
 
-    /// Sets the flag of the milestone that a statement stands for. Most are set before their function is
-    /// compiled, and need no code.
+    /// Sets the flag of the milestone that a statement stands for.
     fn record_milestone(&mut self, stmt: &Stmt) {
         let shared = self.shared;
         let Some(milestones) = &shared.milestones else { return };
         let Some(position) = milestones.flag_at(self.func, stmt) else { return };
-        let flag = milestones.flag(position);
-        if flag.load(Ordering::Relaxed) != 0 {
-            return;
-        }
-        let there = self.address(Address::Flag(flag.as_ptr() as usize));
+        let flags = self.load(self.ctx, at::FLAGS);
+        let there = self.b.ins().iadd_imm_s(flags, (position * size_of::<u64>()) as i64);
         let is_set = self.load(there, 0);
         // All threads share the flags, so one that is set is only read.
         let nowhere = self.b.ins().iadd_imm_s(self.ctx, i64::from(at::NOTHING));

@@ -17,8 +17,6 @@ pub(crate) enum Address {
     /// A table with a word for each node, at this address.
     NodeIndex(usize),
     NodeKind(usize),
-    /// The flag of a milestone, at this address.
-    Flag(usize),
     /// An interned collection, by its word.
     Object(u64),
     /// The description of a helper's call, by its position.
@@ -71,7 +69,7 @@ impl Links {
             Address::Intern => helpers::intern as *const () as usize,
             Address::Equal => helpers::equal as *const () as usize,
             Address::GrowEffects => helpers::grow_effects as *const () as usize,
-            Address::NodeIndex(at) | Address::NodeKind(at) | Address::Flag(at) => *at,
+            Address::NodeIndex(at) | Address::NodeKind(at) => *at,
             Address::Object(word) => *word as usize,
             Address::HelperCall(at) => std::ptr::from_ref::<HelperCall>(&self.helper_calls[*at]) as usize,
             Address::Function(func) => self.functions + size_of::<AtomicUsize>() * func.as_u32() as usize,
@@ -98,7 +96,6 @@ impl Links {
                 Address::GrowEffects => "makes room for effects".into(),
                 Address::NodeIndex(_) => "the positions of nodes in their kinds".into(),
                 Address::NodeKind(_) => "the kinds of nodes".into(),
-                Address::Flag(_) => "the flag of a milestone".into(),
             };
             // Writing to a string does not fail.
             let _ = writeln!(legend, "; {:#x}: {what}", NAMES_FROM + at as i64);

@@ -155,8 +155,7 @@ impl Emit<'_, '_> {
         let mut all = Words::new();
         let mut described = Vec::with_capacity(args.len());
         for (ty, words) in args {
-            let is_collection = self.shared.layouts.is_collection(*ty);
-            described.push(Arg { ty: *ty, from: all.len(), words: words.len(), is_collection });
+            described.push(Arg::new(self.shared, *ty, all.len()));
             all.extend(words);
         }
         let result_words = self.shared.words(result);

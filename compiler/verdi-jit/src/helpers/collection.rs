@@ -1,7 +1,7 @@
 //! What the operations on lists, sets and maps have in common. All elements of a collection have the same number of
 //! words.
 
-use super::{Run, cmp};
+use super::{Run, cmp, copy_words};
 use crate::layout::Kind;
 use crate::object::Object;
 use crate::shared::Shared;
@@ -33,18 +33,28 @@ impl<'a> Elements<'a> {
         (0..self.len).map(move |at| self.get(at))
     }
 
+    /// The position of the element whose first words are `key`, if the elements ascend by values of type `ty`.
+    #[inline(always)]
+    pub(super) fn find(&self, shared: &Shared, ty: TyId, key: &[u64]) -> Option<usize> {
+        if self.len > SCANNED_MAX { self.bisect(shared, ty, key).ok() } else { self.scan(key) }
+    }
+
+    /// Equal values have equal words.
+    #[inline(always)]
+    fn scan(&self, key: &[u64]) -> Option<usize> {
+        (0..self.len).find(|at| self.words[at * self.width..].iter().zip(key).all(|(a, b)| a == b))
+    }
+
     /// Searches for the element whose first words are `key`, a value of type `ty` by which the elements ascend. `Err`
     /// is the position at which such an element would be.
     pub(super) fn search(&self, shared: &Shared, ty: TyId, key: &[u64]) -> Result<usize, usize> {
+        let scanned = if self.len > SCANNED_MAX { None } else { self.scan(key) };
+        scanned.map_or_else(|| self.bisect(shared, ty, key), Ok)
+    }
+
+    fn bisect(&self, shared: &Shared, ty: TyId, key: &[u64]) -> Result<usize, usize> {
         let known = |at: usize| &self.get(at)[..key.len()];
         let is_scalar = matches!(shared.layouts.get(ty).kind, Kind::Scalar);
-        if !is_scalar
-            && self.len <= SCANNED_MAX
-            && let Some(at) = (0..self.len).find(|at| known(*at).iter().zip(key).all(|(a, b)| a == b))
-        {
-            return Ok(at);
-        }
-
         let (mut from, mut to) = (0, self.len);
         while from < to {
             let middle = from.midpoint(to);
@@ -64,10 +74,10 @@ impl<'a> Elements<'a> {
 }
 
 impl<'a> Run<'a> {
-    /// The elements of an argument: a list or set of `item`s.
+    /// The elements of an argument. Those of a map are its entries.
     #[inline(always)]
     pub(super) fn elements(&self, at: usize) -> Elements<'a> {
-        Elements::of(self.object(at), self.shared.words(self.item(at)))
+        Elements::of(self.object(at), self.call.args[at].width)
     }
 
     /// A new collection of elements, `len_max` at most.
@@ -81,7 +91,7 @@ impl<'a> Run<'a> {
         // SAFETY: the object is new.
         let (buffer, mut len, mut at) = (unsafe { made.buffer_mut() }, 0, 0);
         for element in elements {
-            buffer[at..at + width].copy_from_slice(element);
+            copy_words(&mut buffer[at..at + width], element);
             at += width;
             len += 1;
         }

@@ -1,7 +1,7 @@
 //! Maps.
 
 use super::collection::Elements;
-use super::{Run, cmp};
+use super::{Run, cmp, copy_words};
 use crate::layout::Kind;
 use crate::object::Object;
 use crate::shared::Shared;
@@ -30,59 +30,56 @@ impl<'a> Entries<'a> {
 impl<'a> Run<'a> {
     /// The first argument.
     #[inline(always)]
-    fn entries(&self) -> Option<Entries<'a>> {
-        let shared = self.shared;
-        let Kind::Map(key, value) = shared.layouts.get(self.call.args[0].ty).kind else { return None };
-        let split = shared.words(key);
-        let all = Elements::of(self.object(0), split + shared.words(value));
-        Some(Entries { all, key, split })
+    fn entries(&self) -> Entries<'a> {
+        Entries { all: self.elements(0), key: self.item(0), split: self.call.args[0].item_words }
     }
 
-    /// The first argument, and where the key lies that is the second, or where it would.
-    fn search(&mut self) -> Option<(Entries<'a>, Result<usize, usize>)> {
-        let (map, shared) = (self.entries()?, self.shared);
-        Some((map, map.all.search(shared, map.key, self.element(1))))
+    /// The first argument, and the position of the key that is the second.
+    #[inline(always)]
+    fn find(&mut self) -> (Entries<'a>, Option<usize>) {
+        let (map, shared) = (self.entries(), self.shared);
+        (map, map.all.find(shared, map.key, self.element(1)))
     }
 
     pub(super) fn map_index(&mut self) -> Option<()> {
-        let (map, found) = self.search()?;
-        self.out.copy_from_slice(map.value(found.ok()?));
+        let (map, found) = self.find();
+        copy_words(self.out, map.value(found?));
         Some(())
     }
 
     pub(super) fn map_get(&mut self) -> Option<()> {
-        let (map, found) = self.search()?;
-        self.option_out(found.ok().map(|at| map.value(at)))
+        let (map, found) = self.find();
+        self.option_out(found.map(|at| map.value(at)))
     }
 
     pub(super) fn map_get_or(&mut self) -> Option<()> {
-        let (map, found) = self.search()?;
-        let Ok(at) = found else { return self.one_of(2) };
-        self.out.copy_from_slice(map.value(at));
+        let (map, found) = self.find();
+        let Some(at) = found else { return self.one_of(2) };
+        copy_words(self.out, map.value(at));
         Some(())
     }
 
     pub(super) fn map_contains(&mut self) -> Option<()> {
-        let (_, found) = self.search()?;
-        self.bool(found.is_ok())
+        let (_, found) = self.find();
+        self.bool(found.is_some())
     }
 
     pub(super) fn map_keys(&mut self) -> Option<()> {
-        let map = self.entries()?;
+        let map = self.entries();
         let made = self.collect(map.all.len, map.split, (0..map.all.len).map(|at| map.key(at)))?;
         self.object_out(made)
     }
 
     pub(super) fn map_values(&mut self) -> Option<()> {
-        let map = self.entries()?;
+        let map = self.entries();
         let width = map.all.width - map.split;
         let made = self.collect(map.all.len, width, (0..map.all.len).map(|at| map.value(at)))?;
         self.object_out(made)
     }
 
     pub(super) fn map_insert(&mut self) -> Option<()> {
-        let (map, found) = self.search()?;
-        match found {
+        let (map, shared) = (self.entries(), self.shared);
+        match map.all.search(shared, map.key, self.element(1)) {
             Ok(at) => {
                 let object = self.changeable(0)?;
                 let value = self.element(2);
@@ -99,16 +96,16 @@ impl<'a> Run<'a> {
     }
 
     pub(super) fn map_remove(&mut self) -> Option<()> {
-        let (map, found) = self.search()?;
+        let (map, found) = self.find();
         match found {
-            Ok(at) => self.remove_range(at, at + 1, map.all.width),
-            Err(_) => self.unchanged(),
+            Some(at) => self.remove_range(at, at + 1, map.all.width),
+            None => self.unchanged(),
         }
     }
 
     /// The entries as pairs. A pair lies as an entry does, unless it is boxed.
     pub(super) fn map_to_list(&mut self) -> Option<()> {
-        let (map, shared) = (self.entries()?, self.shared);
+        let (map, shared) = (self.entries(), self.shared);
         let Kind::List(pair) = shared.layouts.get(self.call.result).kind else { return None };
         let Some((data, true)) = shared.layouts.data(pair) else { return self.unchanged() };
         // SAFETY: an entry has the fields of a pair, whose only constructor is at position 0.
@@ -123,6 +120,11 @@ impl<'a> Run<'a> {
         let (shared, list, pair) = (self.shared, self.elements(0), self.item(0));
         let Kind::Map(key, value) = shared.layouts.get(self.call.result).kind else { return None };
         let split = shared.words(key);
+        let is_flat = matches!(shared.layouts.data(pair), Some((_, false)));
+        if is_flat && list.iter().is_sorted_by(|a, b| cmp(shared, key, &a[..split], &b[..split]).is_lt()) {
+            return self.unchanged();
+        }
+
         let mut entries: Vec<&[u64]> = list.iter().rev().map(|words| entry(shared, pair, words)).collect();
         entries.sort_by(|a, b| cmp(shared, key, &a[..split], &b[..split]));
         entries.dedup_by(|later, first| later[..split] == first[..split]);

@@ -8,7 +8,7 @@ use verdi_values::COLLECTION_MAX;
 impl Run<'_> {
     pub(super) fn set_contains(&mut self) -> Option<()> {
         let (set, item, shared) = (self.elements(0), self.item(0), self.shared);
-        let found = set.search(shared, item, self.element(1)).is_ok();
+        let found = set.find(shared, item, self.element(1)).is_some();
         self.bool(found)
     }
 
@@ -24,25 +24,25 @@ impl Run<'_> {
 
     pub(super) fn set_remove(&mut self) -> Option<()> {
         let (set, item, shared) = (self.elements(0), self.item(0), self.shared);
-        match set.search(shared, item, self.element(1)) {
-            Ok(at) => self.remove_range(at, at + 1, set.width),
-            Err(_) => self.unchanged(),
+        match set.find(shared, item, self.element(1)) {
+            Some(at) => self.remove_range(at, at + 1, set.width),
+            None => self.unchanged(),
         }
     }
 
     pub(super) fn set_is_subset(&mut self) -> Option<()> {
         let (set, all, item) = (self.elements(0), self.elements(1), self.item(0));
-        let inside = set.len <= all.len && set.iter().all(|x| all.search(self.shared, item, x).is_ok());
+        let inside = set.len <= all.len && set.iter().all(|x| all.find(self.shared, item, x).is_some());
         self.bool(inside)
     }
 
     /// The set of a list's elements.
     pub(super) fn set_of(&mut self) -> Option<()> {
         let (list, item, shared) = (self.elements(0), self.item(0), self.shared);
-        let mut elements: Vec<&[u64]> = list.iter().collect();
-        if elements.is_sorted_by(|a, b| cmp(shared, item, a, b).is_lt()) {
+        if list.iter().is_sorted_by(|a, b| cmp(shared, item, a, b).is_lt()) {
             return self.unchanged();
         }
+        let mut elements: Vec<&[u64]> = list.iter().collect();
         sort(shared, item, &mut elements);
         elements.dedup();
         let made = self.collect(elements.len(), list.width, elements.into_iter())?;

@@ -19,7 +19,12 @@ pub(crate) fn recording(milestones: &Arc<Milestones>) -> Engine {
     Engine::recording(CALLS_BEFORE_CODE, milestones)
 }
 
-pub(crate) fn model(machine: &Machine, engine: impl Into<Arc<Engine>>) -> Model<'_> {
+/// An engine with the code of another, which records what a machine does.
+pub(crate) fn sharing(engine: &Engine, machine: &Machine) -> Engine {
+    engine.recording_to(machine.engine().milestones())
+}
+
+pub(crate) fn model(machine: &Machine, engine: Engine) -> Model<'_> {
     Model::new(machine, engine)
 }
 

@@ -17,7 +17,11 @@ pub(crate) fn recording(milestones: &Arc<Milestones>) -> Engine {
     Engine::recording(milestones)
 }
 
-pub(crate) fn model(machine: &Machine, _: impl Into<Arc<Engine>>) -> Model<'_> {
+pub(crate) fn sharing(engine: &Engine, _: &Machine) -> Engine {
+    engine.clone()
+}
+
+pub(crate) fn model(machine: &Machine, _: Engine) -> Model<'_> {
     Model::new(machine)
 }
 
