@@ -10,6 +10,7 @@ mod reduced_liveness;
 mod reference;
 mod settled;
 mod shortcuts;
+mod slicing;
 mod symmetry;
 mod time;
 mod waiting;

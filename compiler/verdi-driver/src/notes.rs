@@ -56,6 +56,7 @@ impl Note {
                 | ReductionNote::DeadPackets(_)
                 | ReductionNote::FutileSteps
                 | ReductionNote::ReducedWaits
+                | ReductionNote::Sliced { .. }
                 | ReductionNote::Detours
         )
     }

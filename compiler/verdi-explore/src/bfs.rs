@@ -161,7 +161,7 @@ pub fn explore_in_turns<'a, 'm: 'a>(
         let storage =
             if checkpoints.has_file() || saved.is_some() { Storage::Saved } else { Storage::Memory };
         // A second search has to take the same steps.
-        let skips_futile = plan(model.shape(), options, storage).uses(Feature::FutileSteps);
+        let skips_futile = plan(&*model, options, storage).uses(Feature::FutileSteps);
         let options = &Options { skips_futile, ..options.clone() };
         let pacer = Pacer::new(turn, options);
 

@@ -51,6 +51,10 @@ pub enum Feature {
     OnlyRuns,
     /// Something depends on several packets at once, other than on their number.
     PacketContents,
+    /// The check claims that there is no deadlock.
+    Deadlocks,
+    /// A node has very many inputs or other firings that a bound counts.
+    ManyInputs,
     /// The search decides a refinement claim.
     Refinement,
 
@@ -96,6 +100,8 @@ pub enum Feature {
     FutileSteps,
     /// The fast search takes quiet steps and reboots at once, and removes abandoned reads.
     EagerSteps,
+    /// Data that nothing reads is left out of worlds.
+    Slicing,
     /// Worlds that differ only by swapping interchangeable nodes count as one.
     Symmetry,
     /// A large search visits one of these worlds, and counts all.
@@ -216,10 +222,18 @@ const EXCLUSIONS: &[Exclusion] = &[
     ),
     leave_out(&[EagerSteps], &[Coverage], "an abandoned read may run code that no other step does"),
     leave_out(&[EagerSteps], &[OnlyRuns], "a search without them has to find the shortest runs anyway"),
+    leave_out(&[Slicing], OTHER_SEARCHES, ONLY_FAST),
+    leave_out(&[Slicing], &[AllWorlds, Coverage], "the option asks for the worlds and the code as they are"),
+    leave_out(&[Slicing], &[Refinement], EACH_STEP),
+    leave_out(&[Slicing], &[Beginning], FROM_START),
+    leave_out(&[Slicing], &[Clocks], "instants are forgotten and restored in the program as it is"),
+    leave_out(&[Slicing], &[Deadlocks], "a step that changes only unread data is no deadlock"),
+    leave_out(&[Slicing], &[Checkpoint, Hosts], "the search may have to begin again with all data"),
     leave_out(&[AutomaticSymmetry], &[Symmetry], "not all worlds are counted"),
     leave_out(&[AutomaticSymmetry], &[WorldLimit, Disk], "the search cannot begin again"),
     leave_out(&[Words], &[Symmetry], "this reduction needs records"),
     leave_out(&[Words], &[Tickets], "a release has to look at every packet in flight"),
+    leave_out(&[Words], &[ManyInputs], "it runs each input in each state, even if its bound is used up"),
     leave_out(&[Symbolic], &[Waits], ONE_RESULT),
     leave_out(&[Symbolic], &[WorldRules, PacketContents], "it takes a step in many bags of packets at once"),
     leave_out(&[Symbolic], &[Symmetry, DeadPackets, WorldLimit], "it counts all worlds"),

@@ -9,7 +9,7 @@ use verdi_explore::{Feature, Plan};
 use verdi_tests::{on_all_cores, root, run, shard_by};
 
 /// The features that the book's table has a row for, with their names.
-const ROWS: [(Feature, &str); 21] = [
+const ROWS: [(Feature, &str); 22] = [
     (Feature::RandomRuns, "random runs"),
     (Feature::Swarm, "`--swarm`"),
     (Feature::Disk, "`--disk`"),
@@ -22,6 +22,7 @@ const ROWS: [(Feature, &str); 21] = [
     (Feature::Symbolic, "the symbolic search"),
     (Feature::ReducedWaits, "lazy steps"),
     (Feature::EagerSteps, "eager steps"),
+    (Feature::Slicing, "leaving out unread data"),
     (Feature::Symmetry, "symmetry"),
     (Feature::AutomaticSymmetry, "automatic symmetry"),
     (Feature::Ids, "swapping node ids"),
@@ -34,13 +35,14 @@ const ROWS: [(Feature, &str); 21] = [
 ];
 
 /// The features that are only obstacles.
-const OBSTACLES: [(Feature, &str); 20] = [
+const OBSTACLES: [(Feature, &str); 21] = [
     (Feature::Liveness, "liveness"),
     (Feature::TimeHorizon, "liveness with `bound tick`"),
     (Feature::History, "`trace`"),
     (Feature::WorldRules, "rules that read the world"),
     (Feature::PacketContents, "claims about packets"),
     (Feature::OnlyRuns, "only `violates` and `reaches`"),
+    (Feature::Deadlocks, "`deadlock free`"),
     (Feature::Waits, "waits"),
     (Feature::Tickets, "calls"),
     (Feature::Ordered, "`ordered`"),
@@ -113,6 +115,7 @@ fn the_model_uses_each_search_and_reduction() {
         (Feature::Abstract, "Piles"),
         (Feature::Symbolic, "Symbolic {"),
         (Feature::ReducedWaits, "ReducedWaits"),
+        (Feature::Slicing, "Sliced {"),
         (Feature::Symmetry, "kinds: [\"Client\"]"),
         (Feature::Ids, "kinds: [\"Client\"]"),
         (Feature::DomainValues, "domains: [\"Buy.item\"]"),

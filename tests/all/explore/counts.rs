@@ -3,7 +3,7 @@
 use verdi_explore::{Answer, Coverage, Go, Options, Outcome, explore, explore_indexed};
 use verdi_interp::Interp;
 use verdi_machine::{IndexedMachine, Machine};
-use verdi_tests::{models, root};
+use verdi_tests::{agree, models, root};
 
 /// A check of a model that other tools were run on.
 fn peer(file: &str, title: &str) -> Machine {
@@ -100,4 +100,24 @@ fn large_models_have_the_published_counts() {
         assert_eq!((counted.0, counted.2), (worlds, levels), "{title}");
         assert_eq!(count_fast(&machine, 2), counted, "{title} with two workers");
     }
+}
+
+#[test]
+fn spent_inputs_are_not_run_and_still_reach_their_bound() {
+    // After the first bid, only the last few inputs are enabled.
+    let text = "system Auction {
+      node House {
+        state price: int = 0
+        input Bid(price: int)
+        on input Bid(offer) {
+          choose fee in if price == 0 || offer > 295 { [0, 1] } else { [] }
+          price := offer + fee
+        }
+      }
+    }
+    check \"it\" Auction { under async; bound input <= 1; domain Bid.price = 1..300 }";
+    let (_, program) = models::of_text(text).remove(0);
+    let reference = agree::reference_search(&program, 1_000, true).expect("it is small");
+    assert_ne!(reference.coverage, Coverage::Complete(Default::default()));
+    agree::assert_fast_search("an auction", &program, &reference);
 }

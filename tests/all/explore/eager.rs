@@ -290,6 +290,16 @@ fn a_node_that_is_down_adds_no_worlds() {
     assert_eq!(worlds("under restarts; bound crash Client <= 0"), worlds("under timed"));
 }
 
+#[test]
+fn an_answer_adds_no_worlds() {
+    let worlds = |client: &str| {
+        let parts = Parts { client, claim: UNSEEN, check: "under async", store: "" };
+        reduced_report(&parts.text(1)).work.distinct
+    };
+    assert_eq!(worlds("on start { await Store.Bump }"), 2);
+    assert_eq!(worlds("on start { await Store.Bump; await Store.Bump }"), 3);
+}
+
 const STATEMENTS: &[&str] = &[
     "await Store.Get",
     "await Store.Bump",

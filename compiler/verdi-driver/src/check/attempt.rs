@@ -17,6 +17,7 @@ pub(super) struct Attempt {
 pub(super) enum GivenUp {
     #[default]
     Nothing,
+    Slice,
     /// The symmetry that needs strict properties, or nodes for names.
     StrictProperties,
     Symmetry,
@@ -26,6 +27,8 @@ pub(super) enum GivenUp {
 /// Why a search has to begin again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Restart {
+    /// The slice has a finding that only a search with all data can show.
+    NeedsAllData,
     /// A strict property may fault where the one of the program does not, and names change the texts of
     /// faults.
     StrictPropertyFaulted,
@@ -46,6 +49,7 @@ impl Attempt {
     pub(super) fn after(self, restart: Restart) -> Option<Self> {
         let give_up = |given_up: GivenUp| (given_up > self.given_up).then_some(Self { given_up, ..self });
         match restart {
+            Restart::NeedsAllData => give_up(GivenUp::Slice),
             Restart::StrictPropertyFaulted | Restart::SavedWithoutStrictProperties => {
                 give_up(GivenUp::StrictProperties)
             }
@@ -57,7 +61,7 @@ impl Attempt {
                 None
             }
             Restart::OutOfMemory | Restart::Endless => {
-                Some(Self { adds_reduce: true, given_up: GivenUp::Nothing })
+                Some(Self { adds_reduce: true, given_up: self.given_up.min(GivenUp::Slice) })
             }
         }
     }
@@ -65,8 +69,9 @@ impl Attempt {
     /// What it makes of the reductions that were requested.
     pub(super) fn wanted(self, requested: Wanted) -> Wanted {
         let wanted = if self.adds_reduce { requested.with_reduce() } else { requested };
+        let wanted = Wanted { slices: wanted.slices && self.given_up == GivenUp::Nothing, ..wanted };
         match self.given_up {
-            GivenUp::Nothing | GivenUp::StrictProperties => wanted,
+            GivenUp::Nothing | GivenUp::Slice | GivenUp::StrictProperties => wanted,
             GivenUp::Symmetry => Wanted { symmetry: Groups::None, ..wanted },
             GivenUp::AllReductions => Wanted {
                 symmetry: Groups::None,
@@ -81,7 +86,7 @@ impl Attempt {
 
 #[cfg(test)]
 mod tests {
-    use super::GivenUp::{AllReductions, Nothing, StrictProperties, Symmetry};
+    use super::GivenUp::{AllReductions, Nothing, Slice, StrictProperties, Symmetry};
     use super::*;
 
     const ASYMMETRY: Restart = Restart::Asymmetry(Asymmetry::Faults);
@@ -94,7 +99,8 @@ mod tests {
     fn each_restart_changes_what_it_doubts() {
         for (before, restart, after) in [
             ((false, Nothing), Restart::StrictPropertyFaulted, Some((false, StrictProperties))),
-            ((false, StrictProperties), Restart::OutOfMemory, Some((true, Nothing))),
+            ((false, StrictProperties), Restart::OutOfMemory, Some((true, Slice))),
+            ((false, Nothing), Restart::NeedsAllData, Some((false, Slice))),
             ((true, Nothing), Restart::OutOfMemory, None),
             ((false, Symmetry), Restart::OutOfMemory, None),
             ((true, Nothing), ASYMMETRY, Some((true, Symmetry))),
@@ -109,6 +115,7 @@ mod tests {
     #[test]
     fn every_sequence_of_restarts_ends() {
         let restarts = [
+            Restart::NeedsAllData,
             Restart::StrictPropertyFaulted,
             Restart::OutOfMemory,
             Restart::Endless,
@@ -135,11 +142,15 @@ mod tests {
             collapse: CollapseUse::Off,
             symbolic: SymbolicChoice::Auto,
             waits: WaitReduction::IfLarge,
+            slices: true,
             are_final: false,
         };
         let wanted = |given_up| attempt(true, given_up).wanted(requested);
         assert_eq!(wanted(Nothing), requested.with_reduce());
-        assert_eq!(wanted(Symmetry), Wanted { symmetry: Groups::None, ..requested.with_reduce() });
+        assert_eq!(
+            wanted(Symmetry),
+            Wanted { symmetry: Groups::None, slices: false, ..requested.with_reduce() }
+        );
         assert_eq!(
             (wanted(AllReductions).collapse, wanted(AllReductions).symbolic),
             (CollapseUse::Off, SymbolicChoice::Off)

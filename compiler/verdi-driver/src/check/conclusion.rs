@@ -157,6 +157,7 @@ fn add_restart_notes(ledger: &Ledger, cover: &Exploration, notes: &mut Vec<Note>
 
     for &(attempt, restart) in ledger.restarts().iter().rev() {
         let (why, how_to_resume) = match (restart, last) {
+            (Restart::NeedsAllData, _) => continue,
             (Restart::StrictPropertyFaulted | Restart::SavedWithoutStrictProperties, _) => continue,
             (Restart::OutOfMemory, Coverage::Stopped(reason)) => {
                 notes.retain(|note| !note.advises_reduce());

@@ -8,7 +8,8 @@ use crate::options::{BoundFlag, CheckOptions};
 use crate::results::{CheckReport, Row, Verdict};
 use crate::session::{Session, constants::evaluate, networks::find_network};
 use std::borrow::Cow;
-use verdi_diagnostics::Diagnostic;
+use std::collections::BTreeSet;
+use verdi_diagnostics::{Diagnostic, FileId};
 use verdi_hir::{hir, lower};
 use verdi_machine::{Budget, Exhausted};
 
@@ -43,8 +44,20 @@ pub fn prepare(
         notes.push(super::beginning::begin(session, from, &options, &mut lowered.program)?);
     }
     let network = options.network.or(check.network).map(|id| session.program.networks[id].name.to_string());
+    prune_library(session, &mut lowered.program);
     assert_verified(&lowered.program);
     Ok(Prepared { lowered, network: network.unwrap_or_default(), notes })
+}
+
+/// Removes the code of services that their arguments rule out.
+fn prune_library(session: &Session, program: &mut verdi_core::Program) {
+    if program.calls.is_none() {
+        return;
+    }
+
+    let mut files: BTreeSet<FileId> = program.functions.values().map(|it| it.span.file).collect();
+    files.retain(|file| session.is_library(*file));
+    verdi_core::reduce::prune(program, &|span| files.contains(&span.file));
 }
 
 /// Refuses a check whose verdicts would mean nothing under a network, which is its own by default. An

@@ -2,6 +2,7 @@
 
 mod collapse;
 mod names;
+mod slice;
 mod symmetry;
 
 use super::plan;
@@ -9,6 +10,7 @@ use super::request::{Request, Wanted};
 use crate::notes::{Note, ReductionNote, SetupNote};
 use crate::options::{CollapseUse, SymbolicChoice};
 use collapse::CollapseReduction;
+use slice::SliceReduction;
 use std::sync::Arc;
 use symmetry::SymmetryReduction;
 pub(super) use symmetry::{is_worthwhile, worthwhile};
@@ -25,6 +27,7 @@ pub(crate) struct Reductions {
     pub(super) plan: Plan,
     waits: WaitReduction,
     collapse: CollapseReduction,
+    slice: Option<Arc<SliceReduction>>,
     symmetry: SymmetryReduction,
     /// Notes on what was asked for, and does not go with the rest.
     left_out: Vec<Note>,
@@ -47,6 +50,8 @@ impl Reductions {
         }
         let collapse = CollapseReduction::of(program, wanted.collapse, &plan, span)?;
         let searched = collapse.searched(program);
+        let slice = plan.uses(Feature::Slicing).then(|| SliceReduction::of(searched, span)).flatten();
+        let searched = slice.as_ref().map_or(searched, SliceReduction::searched);
         let takes_out_dead = collapse.dead_packets != DeadPacketUse::Keep;
         let symmetry = SymmetryReduction::of(searched, wanted, &plan, takes_out_dead);
         let left_out = plan::notes(&plan, |feature| match feature {
@@ -56,6 +61,7 @@ impl Reductions {
             Feature::SecondTry
             | Feature::ReducedWaits
             | Feature::EagerSteps
+            | Feature::Slicing
             | Feature::Zones
             | Feature::Abstract
             | Feature::Rounds
@@ -64,7 +70,7 @@ impl Reductions {
             _ => true,
         });
         let waits = if plan.uses(Feature::ReducedWaits) { wanted.waits } else { WaitReduction::Never };
-        Ok(Self { wanted, waits, plan, collapse, symmetry, left_out })
+        Ok(Self { wanted, waits, plan, collapse, slice: slice.map(Arc::new), symmetry, left_out })
     }
 
     /// Those of `--reduce`, if the flags leave the choice open and it would add any.
@@ -103,7 +109,11 @@ impl Reductions {
 
     /// The program to search instead of `program`.
     pub(crate) fn searched<'a>(&'a self, program: &'a Arc<Program>) -> &'a Arc<Program> {
-        self.symmetry.rewritten.as_ref().map_or(self.collapse.searched(program), |(rewritten, _)| rewritten)
+        match (&self.symmetry.rewritten, &self.slice) {
+            (Some((rewritten, _)), _) => rewritten,
+            (None, Some(slice)) => slice.searched(),
+            (None, None) => self.collapse.searched(program),
+        }
     }
 
     /// The options of a search with these reductions.
@@ -143,7 +153,18 @@ impl Reductions {
             || stats.skipped_futile
             || stats.reduced_waits.is_some()
             || self.collapse.leaves_out_rules()
+            || self.is_sliced()
             || self.symmetry.counts_classes()
+    }
+
+    pub(super) fn is_sliced(&self) -> bool {
+        self.slice.is_some()
+    }
+
+    /// Puts unread data back into the runs of an outcome, after their numbers. Returns whether it has kept all
+    /// findings.
+    pub(super) fn restore_data(&self, outcome: &mut Outcome) -> bool {
+        self.slice.as_ref().is_none_or(|slice| slice.restore(outcome))
     }
 
     /// Puts numbers back where the searched program has nodes for them. Each run needs this once, before it
@@ -168,6 +189,7 @@ impl Reductions {
     pub(crate) fn notes(&self, program: &Arc<Program>, stats: &Stats) -> Vec<Note> {
         let mut notes = self.symmetry.notes(self.searched(program), stats);
         notes.extend(self.collapse.notes(program, stats));
+        notes.extend(self.slice.iter().flat_map(|slice| slice.notes()));
         notes.extend(stats.reduced_waits.map(|_| Note::Reduction(ReductionNote::ReducedWaits)));
         notes.extend(stats.has_detours.then_some(Note::Reduction(ReductionNote::Detours)));
         // Lazy steps do what `--collapse auto` cannot for a system that waits.

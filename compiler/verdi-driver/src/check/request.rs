@@ -61,6 +61,8 @@ pub(crate) struct Wanted {
     pub(crate) collapse: CollapseUse,
     pub(crate) symbolic: SymbolicChoice,
     pub(crate) waits: WaitReduction,
+    /// Whether data that nothing reads is left out.
+    pub(crate) slices: bool,
     /// Whether the user has said that nothing may be added to these.
     pub(crate) are_final: bool,
 }
@@ -148,6 +150,7 @@ impl Request {
                 (false, false) => WaitReduction::IfLarge,
                 (false, true) => WaitReduction::Never,
             },
+            slices: true,
             are_final: no_reduce,
         };
         let base = Options {

@@ -4,6 +4,7 @@ use super::Line;
 use super::words::names;
 use crate::numbers::{amount, grouped};
 use std::fmt::{self, Display};
+use verdi_core::reduce::COUNTED_STEPS;
 
 /// Strings are the names of things in the program, unless a variant says otherwise.
 #[derive(Clone, Debug, PartialEq)]
@@ -31,6 +32,10 @@ pub enum ReductionNote {
     /// The search of a system that waits has left out worlds.
     ReducedWaits,
     Detours,
+    Sliced {
+        holders: Vec<String>,
+    },
+    CountersLeftOut,
     /// It could have taken steps lazily, but for a line or a bound.
     NotLazy {
         line: Option<Line>,
@@ -95,6 +100,13 @@ impl ReductionNote {
                 format!("the search stores a world after every step, because {place}{reason}")
             }
             Self::ReducedWaits => "worlds that make no difference to any claim were skipped (`--no-reduce` counts all)".into(),
+            Self::Sliced { holders } => {
+                format!("worlds that differ only in unread data of {} are counted as one", names(holders, ", "))
+            }
+            Self::CountersLeftOut => format!(
+                "a counter that nothing reads was left out; it cannot overflow within {} steps",
+                grouped(COUNTED_STEPS)
+            ),
             Self::Detours => "the runs for `reaches` and `violates` may not be the shortest".into(),
             Self::Symbolic { sets } => format!(
                 "worlds that differ only in their packets were explored together, in {}",

@@ -38,7 +38,7 @@ pub(crate) async fn try_encodings(
     let storage = if checkpoints.has_file() || saved.is_some() { Storage::Saved } else { Storage::Memory };
     // A limit on worlds does not take a symmetry from a search that has it already.
     let worlds_max = settings.options.worlds_max.filter(|_| saved.is_none());
-    let plan = plan(model.shape(), &Options { worlds_max, ..settings.options.clone() }, storage);
+    let plan = plan(model, &Options { worlds_max, ..settings.options.clone() }, storage);
     let reduces_waits = wait_reduction(model, settings.options, saved.as_ref().map(|it| it.kind))?;
     let (options, mut begun) = (Options { reduces_waits, ..within(&plan, settings.options) }, None);
     let (is_saved, mut unsaved) = (checkpoints.has_file(), Checkpoints::new(Vec::new()));

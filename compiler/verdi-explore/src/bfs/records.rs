@@ -15,6 +15,7 @@
 //! | `lazy`, `delayed` | quiet steps, which are taken only with those that depend on them; the worlds after these |
 //! | `assumptions` | what lazy steps assume of `bound packets` and `on step` |
 //! | `share` | the part of the worlds that this process has, if several share the search |
+//! | `lanes` | which worker gets a world first |
 //! | `observed` | takes slow steps as deltas where observers do not change |
 //! | `invisible` | steps that change nothing that observers read |
 //! | `deltas` | the same steps for the search for liveness |
@@ -28,6 +29,7 @@ mod eager;
 mod expand;
 pub(crate) mod fingerprints;
 mod invisible;
+mod lanes;
 mod lazy;
 mod listing;
 mod observed;
@@ -59,6 +61,7 @@ use chunk::Chunk;
 use delayed::Delayed;
 pub(crate) use deltas::{Deltas, ListedWorlds, WorldSteps};
 use expand::Batch;
+use lanes::Lanes;
 use lazy::Chains;
 pub(crate) use record::RecordLayout;
 use releases::Releaser;
@@ -165,6 +168,7 @@ impl<'a> Records<'a> {
             keeps_steps: self.dead.is_some(),
             is_symmetric: !self.symmetry.is_trivial(),
             share: self.share.as_ref(),
+            lanes: Lanes::new(self.memo.model, shared),
         }
     }
 }
@@ -408,6 +412,7 @@ struct ExpansionContext<'a> {
     is_symmetric: bool,
     /// Given if other processes have a part of the worlds.
     share: Option<&'a Share>,
+    lanes: Option<Lanes>,
 }
 
 impl ExpansionContext<'_> {

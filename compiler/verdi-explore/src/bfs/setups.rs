@@ -3,7 +3,7 @@
 use crate::plan::{Feature, Plan};
 use crate::reduce::symmetry::FACTORIAL_MAX;
 use crate::reduce::waits::Waits;
-use crate::tuning::WAITS_REDUCED_FROM;
+use crate::tuning::{PACKED_FIRINGS_MAX, WAITS_REDUCED_FROM};
 use crate::{CheckpointError, DeadPacketUse, Options, WaitReduction};
 use verdi_core::{PacketStore, PropertyKind};
 use verdi_machine::{IndexedModel, Shape};
@@ -22,7 +22,8 @@ pub(crate) enum Storage {
 }
 
 /// The plan of a fast search.
-pub(crate) fn plan(shape: &Shape, options: &Options, storage: Storage) -> Plan {
+pub(crate) fn plan(model: &dyn IndexedModel, options: &Options, storage: Storage) -> Plan {
+    let shape = model.shape();
     let packs_no_worlds = options.dead_packets != DeadPacketUse::Keep || shape.has_tickets;
     let uses_small_groups = packs_no_worlds && !options.small_groups.is_empty();
     Plan::new([
@@ -31,6 +32,7 @@ pub(crate) fn plan(shape: &Shape, options: &Options, storage: Storage) -> Plan {
         (Feature::Tickets, shape.has_tickets),
         (Feature::Ordered, shape.sorts_queues),
         (Feature::PacketContents, depends_on_packet_contents(shape)),
+        (Feature::ManyInputs, has_many_bounded_firings(model)),
         (Feature::Disk, options.disk.is_some()),
         (Feature::Checkpoint, storage == Storage::Saved),
         (Feature::Hosts, storage == Storage::Shared),
@@ -47,6 +49,21 @@ pub(crate) fn plan(shape: &Shape, options: &Options, storage: Storage) -> Plan {
         (Feature::EagerSteps, options.takes_eager_steps),
         (Feature::OnlyRuns, options.expected.len() + options.background.len() >= shape.properties.len()),
     ])
+}
+
+/// See [`Feature::ManyInputs`].
+fn has_many_bounded_firings(model: &dyn IndexedModel) -> bool {
+    let shape = model.shape();
+    if shape.has_tickets || shape.counters.iter().all(|most| *most == 0) {
+        return false;
+    }
+
+    let Ok(first) = model.initial() else { return false };
+    first.nodes.iter().enumerate().any(|(node, state)| {
+        let firings = model.undriven(first.vars, node, *state);
+        let bounded = firings.firings.iter().filter(|it| !it.counters.is_empty() && !shape.never_allows(it));
+        bounded.count() > PACKED_FIRINGS_MAX
+    })
 }
 
 /// See [`Feature::PacketContents`].

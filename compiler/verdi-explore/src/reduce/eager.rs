@@ -4,16 +4,17 @@
 //! A search does this to each successor before it stores it. A stored world takes all its steps, so none is
 //! put off forever. Eager steps commute, so the worlds in which they end do not depend on their order.
 
+mod changes;
 mod rules;
 
 pub(crate) use rules::{Claims, EagerRules};
 
 use crate::tuning::{EAGER_BRANCHES_MAX, EAGER_STEPS_MAX};
 use crate::vec_map::entry;
+use changes::{Nodes, Resting};
 use rules::{EagerStep, NodeSteps};
 use rustc_hash::FxHashMap;
 use std::ops::Range;
-use std::sync::Arc;
 use verdi_machine::{IndexedWorld, Mover, Release, Ticket, Update};
 
 /// A world on the way from one stored world to the next.
@@ -34,15 +35,23 @@ pub(crate) struct Taken<'a> {
     pub(crate) competitors: &'a [Vec<(u32, u32)>],
 }
 
+/// The nodes that may have eager steps under some variables.
+#[derive(Clone, Copy, Debug)]
+struct Candidates {
+    all: Nodes,
+    /// Those that can only reboot.
+    halted: Nodes,
+}
+
 /// What one worker knows of eager steps, by the parts of worlds that they depend on.
 #[derive(Debug, Default)]
 pub(crate) struct EagerSteps {
-    /// By variables: the nodes that may have eager steps.
-    candidates: Vec<Option<Arc<[u32]>>>,
+    /// By variables.
+    candidates: Vec<Option<Candidates>>,
     /// By variables, node and state: a position in `of_nodes`.
     nodes: FxHashMap<[u32; 3], u32>,
-    /// By node: its last entry of `nodes`. A step leaves most nodes as they are.
-    recent: Vec<Option<([u32; 3], u32)>>,
+    /// By node and state: the variables and the position of its last entry of `nodes`.
+    recent: Vec<Vec<Option<(u32, u32)>>>,
     /// The steps of a node, with the positions of the eager ones in `steps`.
     of_nodes: Vec<(NodeSteps, Range<u32>)>,
     /// By such a position and an answer: a position in `steps`.
@@ -54,9 +63,22 @@ pub(crate) struct EagerSteps {
     losable: Vec<Option<bool>>,
     abandoned: Vec<Option<bool>>,
     mover: Mover,
+    resting: Resting,
 }
 
 impl EagerSteps {
+    /// Prepares for the successors of a stored world, which `write` provides. It seldom has an eager step, so
+    /// only the nodes at which they differ from it have to be looked at.
+    pub(crate) fn begin(&mut self, rules: &EagerRules<'_>, write: impl FnOnce(&mut IndexedWorld)) {
+        let mut world = std::mem::take(&mut self.resting.world);
+        write(&mut world);
+        let all = self.candidates(rules, &world).all;
+        let mut blocked = Nodes::NONE;
+        self.resting.is_known = self.find_at(rules, &world, &[], all, &mut blocked).is_none();
+        self.resting.blocked = blocked;
+        self.resting.world = world;
+    }
+
     /// Takes the eager steps of some branches, and adds a branch for each further outcome. Returns `false` if
     /// it has stopped because there are too many.
     ///
@@ -120,32 +142,63 @@ impl EagerSteps {
 
     /// The position of an eager step of a world.
     fn find(&mut self, rules: &EagerRules<'_>, world: &IndexedWorld, stored: &[u32]) -> Option<u32> {
-        let candidates = entry(&mut self.candidates, world.vars as usize).get_or_insert_with(|| {
-            let analysis = &rules.analysis;
-            let nodes = 0..world.nodes.len() as u32;
-            nodes
-                .filter(|it| analysis.may_have_quiet_steps(*it) || analysis.is_halted(world.vars, *it))
-                .collect()
+        // A reboot restores the variables, so that the other nodes need not be looked at under those of a crash.
+        let Candidates { all, halted } = self.candidates(rules, world);
+        let blocked = &mut Nodes::default();
+        let found = self.find_at(rules, world, stored, halted, blocked).or_else(|| {
+            let changed = self.resting.changed_in(rules.model, &mut self.mover, world);
+            self.find_at(rules, world, stored, changed.among(all), blocked)
         });
-        let candidates = Arc::clone(candidates);
+        debug_assert!(found.is_some() || self.find_at(rules, world, stored, all, blocked).is_none());
+        found
+    }
+
+    #[inline]
+    fn candidates(&mut self, rules: &EagerRules<'_>, world: &IndexedWorld) -> Candidates {
+        *entry(&mut self.candidates, world.vars as usize).get_or_insert_with(|| {
+            let nodes = 0..world.nodes.len() as u32;
+            let is_halted = |node: &u32| rules.analysis.is_halted(world.vars, *node);
+            let all =
+                nodes.clone().filter(|node| rules.analysis.may_have_quiet_steps(*node) || is_halted(node));
+            Candidates { all: Nodes::of(all), halted: Nodes::of(nodes.filter(is_halted)) }
+        })
+    }
+
+    /// The position of an eager step at one of some nodes. Those at which it meets a step that is not eager in
+    /// this world are added to `blocked`.
+    #[inline(always)]
+    fn find_at(
+        &mut self,
+        rules: &EagerRules<'_>,
+        world: &IndexedWorld,
+        stored: &[u32],
+        nodes: Nodes,
+        blocked: &mut Nodes,
+    ) -> Option<u32> {
+        if nodes == Nodes::NONE {
+            return None;
+        }
 
         for &packet in &world.packets {
             let Some(ticket) = self.mover.ticket(rules.model, packet) else { continue };
-            if self.mover.ends(rules.model, packet).1 == ticket.asker
-                && candidates.contains(&ticket.asker)
+            if nodes.contains(ticket.asker)
+                && self.mover.ends(rules.model, packet).1 == ticket.asker
                 && let Some(step) = self.delivery(rules, world, packet, ticket)
-                && self.is_eager(rules, step, world, stored, true)
             {
-                return Some(step);
+                if self.is_eager(rules, step, world, stored, true) {
+                    return Some(step);
+                }
+                blocked.insert_if(true, ticket.asker);
             }
         }
 
-        for &node in candidates.iter() {
+        for node in nodes.below(world.nodes.len() as u32) {
             let own = self.steps_of(rules, world, node) as usize;
             for step in self.of_nodes[own].1.clone() {
                 if self.is_eager(rules, step, world, stored, false) {
                     return Some(step);
                 }
+                blocked.insert_if(true, node);
             }
         }
         None
@@ -201,13 +254,20 @@ impl EagerSteps {
         })
     }
 
+    /// The position in `of_nodes` of the steps of a node.
+    #[inline(always)]
     fn steps_of(&mut self, rules: &EagerRules<'_>, world: &IndexedWorld, node: u32) -> u32 {
-        let key = [world.vars, node, world.nodes[node as usize]];
-        let recent = entry(&mut self.recent, node as usize);
-        if let Some((_, position)) = recent.filter(|(known, _)| *known == key) {
-            return position;
+        let state = world.nodes[node as usize];
+        match self.recent.get(node as usize).and_then(|by_state| *by_state.get(state as usize)?) {
+            Some((vars, position)) if vars == world.vars => position,
+            _ => self.look_up_steps(rules, world, node),
         }
+    }
 
+    #[inline(never)]
+    fn look_up_steps(&mut self, rules: &EagerRules<'_>, world: &IndexedWorld, node: u32) -> u32 {
+        let state = world.nodes[node as usize];
+        let key = [world.vars, node, state];
         let position = *self.nodes.entry(key).or_insert_with(|| {
             let mut own = rules.steps_of(world, node).unwrap_or_default();
             let first = self.steps.len() as u32;
@@ -215,14 +275,15 @@ impl EagerSteps {
             self.of_nodes.push((own, first..self.steps.len() as u32));
             self.of_nodes.len() as u32 - 1
         });
-        *recent = Some((key, position));
+        *entry(entry(&mut self.recent, node as usize), state as usize) = Some((world.vars, position));
         position
     }
 
     /// The approximate size in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         let entries = self.of_nodes.len() + self.steps.len();
-        (ENTRY_BYTES * entries + 20 * self.deliveries.capacity()) as u64 + self.mover.bytes()
+        let recent: usize = self.recent.iter().map(|by_state| size_of_val(by_state.as_slice())).sum();
+        (ENTRY_BYTES * entries + 20 * self.deliveries.capacity() + recent) as u64 + self.mover.bytes()
     }
 }
 

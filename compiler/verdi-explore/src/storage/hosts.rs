@@ -31,7 +31,7 @@ pub fn explore_if_small<'m, M: IndexedModel + 'm>(
     progress: &mut dyn FnMut(&Stats) -> Go,
 ) -> Result<Outcome, Vec<u32>> {
     let (model, few) = (make(), Options { worlds_max: Some(options.large_from), ..options.clone() });
-    let plan = plan(model.shape(), &few, Storage::Shared);
+    let plan = plan(&model, &few, Storage::Shared);
     let few = within(&plan, &few);
     let mut progress = Progress::new(&few, progress);
     let mut checkpoints = Checkpoints::new(Vec::new());
@@ -134,7 +134,7 @@ pub fn explore_with_peers<'m, M: IndexedModel + 'm>(
         if !is_first || result.coverage == Coverage::Stopped(StopReason::PeerLost) {
             result.tally.forget_findings();
         }
-        let plan = plan(model.shape(), options, Storage::Shared);
+        let plan = plan(&model, options, Storage::Shared);
         // The search for the runs is not shared, so it can use the disk.
         let alone = Options { disk: options.disk.clone(), ..within(&plan, options) };
         finish(Box::new(model), result, &|| Box::new(make()), &alone, progress)
@@ -173,7 +173,7 @@ fn run_part(
     saved: Option<(u8, SavedSearch)>,
     progress: &mut Progress<'_>,
 ) -> Result<SearchResult, CheckpointError> {
-    let plan = plan(model.shape(), options, Storage::Shared);
+    let plan = plan(model, options, Storage::Shared);
     let reduces_waits = wait_reduction(model, options, saved.as_ref().map(|(_, saved)| saved.kind))?;
     let options = &Options { reduces_waits, ..within(&plan, options) };
     let setup = shared_setup(&plan, options);

@@ -43,7 +43,7 @@ pub fn explore_symbolic<'a, 'm: 'a>(
     progress: &'a mut dyn FnMut(&Stats) -> Go,
 ) -> InTurns<'a, Option<Outcome>> {
     Box::pin(async move {
-        if !plan(model.shape(), options, Storage::Memory).uses(Feature::Symbolic) {
+        if !plan(&*model, options, Storage::Memory).uses(Feature::Symbolic) {
             return None;
         }
         let mut search = SymbolicSearch::new(model).ok()?;

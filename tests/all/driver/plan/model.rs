@@ -10,7 +10,7 @@ use verdi_explore::{Plan, Strategy};
 
 /// `Hosts` needs other processes and `Refinement` another system, so they have tests of their own. The search
 /// adds the remaining features by itself.
-pub(super) const FEATURES: [Feature; 30] = [
+pub(super) const FEATURES: [Feature; 31] = [
     Liveness,
     History,
     WorldRules,
@@ -37,6 +37,7 @@ pub(super) const FEATURES: [Feature; 30] = [
     Collapse,
     CollapseIfSound,
     DeadPackets,
+    Slicing,
     Symmetry,
     Ids,
     DomainValues,
@@ -72,6 +73,7 @@ fn with_needed(features: &[Feature]) -> BTreeSet<Feature> {
         (DomainValues, Symmetry),
         (DomainValues, Waits),
         (ReducedWaits, Waits),
+        (Slicing, Waits),
     ] {
         if all.contains(&feature) {
             all.insert(needed);

@@ -6,6 +6,7 @@ use crate::check::advice::never::Record;
 use crate::check::advice::never::events::{Event, Support, support};
 use crate::check::ledger::exact_worlds_max;
 use crate::check::reductions::Reductions;
+use crate::check::request::Wanted;
 use crate::check::rules::{NetworkFault, gives_inputs};
 use crate::check::search::doubts::is_disconnect;
 use crate::check::search::target::phase_title;
@@ -94,7 +95,8 @@ impl FollowUp<'_> {
         let worlds_max =
             if stats.is_abstract { exact_worlds_max(stats) } else { stats.visited().max(HANG_WORLDS) };
         let options = Options { worlds_max: Some(worlds_max), ..self.request.base.clone() };
-        let options = match Reductions::of(&program, self.request, self.request.reductions, self.check.span) {
+        let wanted = Wanted { slices: false, ..self.request.reductions };
+        let options = match Reductions::of(&program, self.request, wanted, self.check.span) {
             Ok(reductions) => reductions.with_own_symmetry(options),
             Err(_) => options,
         };

@@ -68,7 +68,7 @@ pub(in crate::check) fn shorten(search: Search<'_>, target: &Target, ledger: &mu
         return;
     }
 
-    shrink_runs(program, request.engine, &mut runs, &request.base);
+    shrink_runs(&Searcher::new(program), request.engine, &mut runs, &request.base);
     for (id, answer) in program.properties.keys().zip(runs) {
         if let Answer::Found(run) = answer
             && is_real(search, target, id, &run)

@@ -62,11 +62,9 @@ impl<'a> Graph<'a> {
     }
 
     fn searcher(&self) -> Searcher<'_> {
-        match &self.milestones {
-            Some(milestones) => Searcher::recording(milestones),
-            None if self.ticks_max.is_some() => Searcher::new(&self.searched),
-            None => Searcher::new(&self.searched).sharing(&self.setup.code.of_graphs),
-        }
+        let searcher =
+            self.milestones.as_ref().map_or_else(|| Searcher::new(&self.searched), Searcher::recording);
+        if self.ticks_max.is_some() { searcher } else { searcher.sharing(&self.setup.code.compiled) }
     }
 
     /// `cover` has the counts of the search of worlds.

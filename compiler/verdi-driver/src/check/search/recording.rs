@@ -7,20 +7,19 @@ use verdi_machine::{Milestone, Milestones};
 use verdi_search::SharedCode;
 
 /// The compiled code of a program, which the jobs of an attempt share.
-#[derive(Clone, Default)]
+#[derive(Clone)]
 pub(in crate::check) struct Code {
     /// Where the searches of worlds record what they run, if they do.
     pub(super) milestones: Option<Arc<Milestones>>,
-    pub(super) of_worlds: SharedCode,
-    /// It records nothing.
-    pub(super) of_graphs: SharedCode,
+    pub(super) compiled: SharedCode,
     /// The text of the program without its bounds, if the code may be shared with another.
     text: Option<Arc<str>>,
 }
 
 impl Code {
     pub(super) fn new(milestones: Option<Milestones>) -> Self {
-        Self { milestones: milestones.map(Arc::new), ..Self::default() }
+        let milestones = milestones.map(Arc::new);
+        Self { compiled: SharedCode::new(milestones.clone()), milestones, text: None }
     }
 
     /// The code of the `last` round, if only the bounds of its program differ. Both then record to the same
@@ -28,8 +27,8 @@ impl Code {
     pub(super) fn shared(program: &Program, milestones: Option<Milestones>, last: &mut Option<Self>) -> Self {
         let text = Some(Program { bounds: Vec::new(), ..program.clone() }.to_string().into());
         let code = match (milestones, last.take().filter(|last| last.text == text)) {
-            (Some(own), Some(Self { milestones: Some(earlier), of_worlds, of_graphs, .. })) => {
-                Self { milestones: Some(Arc::new(own.with_flags_of(&earlier))), of_worlds, of_graphs, text }
+            (Some(own), Some(Self { milestones: Some(earlier), compiled, .. })) => {
+                Self { milestones: Some(Arc::new(own.with_flags_of(&earlier))), compiled, text }
             }
             (milestones, _) => Self { text, ..Self::new(milestones) },
         };

@@ -7,8 +7,6 @@ use super::setup::{Retry, Setup};
 use crate::check::attempt::Restart;
 use crate::check::entries::Report;
 use crate::check::request::Request;
-use std::sync::Arc;
-use verdi_core::Program;
 use verdi_explore::{
     Answer, Asymmetry, Coverage, Go, Options, Outcome, SamplingOptions, StopReason, Strategy,
 };
@@ -41,14 +39,14 @@ pub(in crate::check) fn test(setup: &Setup, outcome: &Outcome) -> Report {
         true => Restart::Asymmetry(Asymmetry::Faults),
         false => Restart::MissedByRandomRun,
     };
-    match has_missed(&setup.program, outcome, setup.request()) {
+    match has_missed(&setup.plain_searcher(), outcome, setup.request()) {
         true => Report::Retry(Retry::Restart(restart), None),
         false => Report::Nothing,
     }
 }
 
 /// Whether random runs of a program answer a property that a complete search has not.
-fn has_missed(program: &Arc<Program>, outcome: &Outcome, request: &Request) -> bool {
+fn has_missed(searcher: &Searcher<'_>, outcome: &Outcome, request: &Request) -> bool {
     let is_excluded = |answer: &Answer| [Answer::NotFound, Answer::FAULTS].contains(answer);
     if !outcome.answers.iter().any(is_excluded) {
         return false;
@@ -61,7 +59,7 @@ fn has_missed(program: &Arc<Program>, outcome: &Outcome, request: &Request) -> b
         steps: (2 * outcome.stats.levels).min(STEPS_MAX),
     };
     let options = Options { workers: 1, count_all: true, ..request.base.clone() };
-    let sampled = Searcher::new(program).sample(request.engine, &sampling, &options, &mut |_| Go::On);
+    let sampled = searcher.sample(request.engine, &sampling, &options, &mut |_| Go::On);
     let mut answers = outcome.answers.iter().zip(&sampled.answers);
     answers.any(|(own, sampled)| is_excluded(own) && sampled.is_found())
 }
@@ -79,6 +77,7 @@ mod tests {
     use crate::options::CheckOptions;
     use crate::reporter::SilentReporter;
     use crate::session::Session;
+    use std::sync::Arc;
     use verdi_hir::lower;
 
     /// Searches the first check of a text with the reductions that `--reduce` chooses for the second one.

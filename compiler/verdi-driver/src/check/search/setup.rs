@@ -117,7 +117,7 @@ impl Setup {
             true => target.requested.clone(),
             false => Reductions::of(&program, request, wanted, target.span)?,
         };
-        let plain = reductions.without_strict_properties().filter(|_| attempt.given_up != GivenUp::Nothing);
+        let plain = reductions.without_strict_properties().filter(|_| attempt.given_up > GivenUp::Slice);
         let reductions = plain.unwrap_or(reductions);
         let options = options_of(target, &program, &reductions)?;
 
@@ -167,7 +167,17 @@ impl Setup {
     pub(super) fn searcher(&self) -> Searcher<'_> {
         let searcher =
             self.code.milestones.as_ref().map_or_else(|| Searcher::new(self.searched()), Searcher::recording);
-        searcher.sharing(&self.code.of_worlds)
+        searcher.sharing(&self.code.compiled)
+    }
+
+    /// The searches of the program without the reductions, which record nothing.
+    pub(super) fn plain_searcher(&self) -> Searcher<'_> {
+        let searcher = Searcher::new(&self.program);
+        if Arc::ptr_eq(&self.program, self.searched()) {
+            searcher.sharing(&self.code.compiled)
+        } else {
+            searcher
+        }
     }
 
     pub(in crate::check) fn forgets(&self) -> bool {
@@ -217,10 +227,12 @@ impl Setup {
         may_have_detours: bool,
     ) -> Result<Option<Retry>, Error> {
         self.reductions.restore_numbers(outcome.answers.iter_mut(), outcome.fault.as_mut());
+        let needs_all_data = !self.reductions.restore_data(outcome);
         let is_strict_fault = self.reductions.has_strict_properties() && outcome.has_fault(&self.program);
         let undecided = time::undecided(&self.machine, outcome);
 
         let retry = match (&self.schedule, &undecided) {
+            _ if needs_all_data => Some(Retry::Restart(Restart::NeedsAllData)),
             _ if is_strict_fault => Some(Retry::Restart(Restart::StrictPropertyFaulted)),
             (Some(tried), Some(undecided)) => {
                 let Target { program, span, request, .. } = &*self.target;
@@ -248,7 +260,7 @@ impl Setup {
         let is_shortest =
             !has_new_steps && self.request().is_exhaustive() && self.options.search == Order::BreadthFirst;
         if (!is_shortest || may_have_detours) && outcome.answers.iter().any(|answer| answer.run().is_some()) {
-            shrink_runs(&self.program, self.request().engine, &mut outcome.answers, &self.options);
+            shrink_runs(&self.plain_searcher(), self.request().engine, &mut outcome.answers, &self.options);
         }
         if is_shortest {
             answer_calls_early(&self.machine, outcome);
@@ -278,7 +290,8 @@ fn options_of(target: &Target, program: &Program, reductions: &Reductions) -> an
         background: target.implicit.into_iter().collect(),
         expected: program.properties.iter().filter(|(_, it)| is_expected_run(it)).map(|(id, _)| id).collect(),
         // Other machines would not know that it ends.
-        ends_at_fault: (reductions.has_strict_properties() || forgets) && storage.hosts.is_none(),
+        ends_at_fault: (reductions.has_strict_properties() || reductions.is_sliced() || forgets)
+            && storage.hosts.is_none(),
         disk: storage.disk.as_deref().map(disk::open).transpose()?,
         ..target.request.base.clone()
     }))

@@ -1,14 +1,13 @@
 //! Shortens the runs of a search that does not find shortest ones.
 
-use std::sync::Arc;
-use verdi_core::{Program, PropertyId};
+use verdi_core::PropertyId;
 use verdi_explore::{Answer, GRACE, Go, Options};
 use verdi_machine::platform::Instant;
 use verdi_search::{EngineKind, Searcher};
 
 /// Shrinks all runs within the limits of their search. If that has used up its time or was interrupted, they get a moment more.
 pub(super) fn shrink_runs(
-    program: &Arc<Program>,
+    searcher: &Searcher<'_>,
     engine: EngineKind,
     answers: &mut [Answer],
     options: &Options,
@@ -16,7 +15,7 @@ pub(super) fn shrink_runs(
     let soon = Instant::now() + GRACE;
     let mut limits = options.clone();
     limits.budget.until = options.budget.until.map(|until| until.max(soon));
-    Searcher::new(program).shrinking(engine, &mut |shrink| {
+    searcher.shrinking(engine, &mut |shrink| {
         for (property, answer) in (0..).zip(&mut *answers) {
             let Answer::Found(run) = answer else { continue };
             if limits.budget.is_interrupted() {

@@ -16,6 +16,8 @@ pub(crate) struct Chunk {
     pub(super) done: u32,
     /// Where the record of the next world begins.
     pub(super) next: usize,
+    /// See [`LevelChunk::lane`].
+    pub(super) lane: usize,
 }
 
 impl Chunk {
@@ -55,6 +57,10 @@ impl LevelChunk for Chunk {
 
     fn bytes(&self) -> u64 {
         self.words.capacity() as u64 * 4 + self.fingerprints.capacity() as u64 * 8
+    }
+
+    fn lane(&self) -> usize {
+        self.lane
     }
 
     fn set_first(&mut self, first: u32) {

@@ -1,7 +1,8 @@
 //! Takes the [eager steps](crate::reduce::eager) of a successor before it is stored.
 
 use super::lazy::Path;
-use super::{ExpansionContext, Worker};
+use super::{ExpansionContext, Worker, fingerprints};
+use crate::bfs::recent_keys::RecentKeys;
 use crate::cache::IndexedView;
 use crate::reduce::eager::{Branch, EagerSteps};
 use std::mem::take;
@@ -10,6 +11,8 @@ use std::mem::take;
 #[derive(Debug, Default)]
 pub(super) struct Scratch {
     steps: EagerSteps,
+    /// The fingerprints of successors whose eager steps were taken lately.
+    followed: RecentKeys,
     branches: Vec<Branch>,
     record: Vec<u32>,
 }
@@ -22,10 +25,23 @@ impl Scratch {
 }
 
 impl ExpansionContext<'_> {
+    /// Prepares for the successors of a stored world.
+    #[inline]
+    pub(super) fn begin_eager_steps(&self, worker: &mut Worker, record: &[u32]) {
+        if let Some(rules) = self.memo.eager() {
+            worker.eager.steps.begin(rules, |world| self.layout.decode_into(record, world));
+        }
+    }
+
     /// Stores a successor, or the worlds in which its eager steps end.
     #[inline]
     pub(super) fn store(&self, worker: &mut Worker, record: &mut [u32], path: Path) {
         let Some(rules) = self.memo.eager() else { return self.store_as_it_is(worker, record, path) };
+        // Steps that commute lead to one successor from several worlds, and its eager steps end as they did.
+        if !worker.eager.followed.slots(1).insert(fingerprints::of_record(self.layout, record)) {
+            return;
+        }
+
         let mut branches = take(&mut worker.eager.branches);
         branches.resize_with(1, Branch::default);
         branches[0].steps = 0;
@@ -46,7 +62,8 @@ impl ExpansionContext<'_> {
         });
 
         // Where too many steps are cut short depends on their order, which follows their ids.
-        if has_ended {
+        let Branch { world, steps, .. } = &branches[0];
+        if has_ended && (*steps > 0 || self.layout.header_len() + world.packets.len() < record.len()) {
             let mut end = take(&mut worker.eager.record);
             for branch in &branches {
                 self.layout.encode_into(&branch.world, self.queues, self.memo.model, &mut end);

@@ -187,6 +187,9 @@ impl ExpansionContext<'_> {
         if let Some(dead) = self.dead {
             worker.dead.begin_world(dead, self.layout, record);
         }
+        if !skips_successors {
+            self.begin_eager_steps(worker, record);
+        }
         let builds_successors = self.memo.eager().is_some()
             || worker.renumberer.as_mut().is_some_and(|renumberer| {
                 renumberer.has_numbers(self.memo.model, &record[self.layout.node(0)..self.layout.vars()])

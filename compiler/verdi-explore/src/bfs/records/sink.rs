@@ -230,7 +230,7 @@ impl ExpansionContext<'_> {
         if steps.lists.is_large() {
             new.iter().for_each(|successor| steps.prefetch_delta(successor.delta));
         }
-        let chunk = open_chunk(new_worlds, self.shared, local);
+        let chunk = open_chunk(new_worlds, self.shared, local, 0);
         for successor in new {
             let (delta, start) = (&steps.deltas[successor.delta as usize], chunk.words.len());
             self.append_successor((steps, dead), words, *successor, &mut chunk.words);
@@ -249,7 +249,8 @@ impl ExpansionContext<'_> {
     /// Adds a new world that is built already, and evaluates the properties.
     fn add_world(&self, worker: &mut Worker, (record, fingerprint): (&[u32], u64), parent: u32, choice: u32) {
         let view = RecordView { context: self, record };
-        let chunk = open_chunk(&mut worker.new_worlds, self.shared, &worker.local);
+        let lane = self.lanes.map_or(0, |lanes| lanes.of(record));
+        let chunk = open_chunk(&mut worker.new_worlds, self.shared, &worker.local, lane);
         let number = worker.local.add_world(parent, choice);
         chunk.words.extend_from_slice(record);
         chunk.fingerprints.push(fingerprint);
@@ -304,15 +305,22 @@ impl ExpansionContext<'_> {
     }
 }
 
-/// The chunk that the next new worlds go to.
+/// The chunk that the next new worlds of a lane go to.
 #[inline(always)]
-fn open_chunk<'c>(chunks: &'c mut Vec<Chunk>, shared: &SharedState, local: &WorkerState) -> &'c mut Chunk {
+fn open_chunk<'c>(
+    chunks: &'c mut Vec<Chunk>,
+    shared: &SharedState,
+    local: &WorkerState,
+    lane: usize,
+) -> &'c mut Chunk {
     // The worlds of a batch stay together, so some room is left for them.
     let size = shared.chunk_size(CHUNK);
-    if chunks.last().is_none_or(|chunk| chunk.words.len() > size - size / 8) {
-        let words = Vec::with_capacity(size);
-        chunks.push(Chunk { first: local.next_number(), words, ..Chunk::default() });
+    let last = chunks.iter().rposition(|chunk| chunk.lane == lane);
+    match last.filter(|at| chunks[*at].words.len() <= size - size / 8) {
+        Some(at) => &mut chunks[at],
+        None => {
+            let words = Vec::with_capacity(size);
+            chunks.push_mut(Chunk { first: local.next_number(), words, lane, ..Chunk::default() })
+        }
     }
-    let last = chunks.len() - 1;
-    &mut chunks[last]
 }

@@ -30,6 +30,7 @@ impl Builder<'_> {
         stored: Record<'_>,
         first: usize,
     ) {
+        steps.begin(rules, |world| self.layout.decode_into(stored.words, world));
         let mut branches = vec![Branch::default()];
         for at in first..self.pending.len() {
             let Successor { edge, origin, .. } = self.pending[at];

@@ -27,6 +27,9 @@ const STEPS_PER_SAMPLE: usize = 8;
 const SAMPLES_MAX: usize = 100;
 const SAMPLES_MIN: usize = 8;
 
+/// A run has come to rest if no size changes for so many samples.
+const STILL_SAMPLES: usize = 16;
+
 /// A run is cut short after this many statements, or after it has listed this many choices.
 const STATEMENTS_MAX: u64 = 300_000;
 const CHOICES_MAX: usize = 10_000;
@@ -134,7 +137,7 @@ fn growth_in(samples: &[Sample]) -> BTreeMap<(Quantity, Part), Growth> {
     found
 }
 
-/// The samples of a random run. `None` if the run or the time comes to an end.
+/// The samples of a random run. `None` if it comes to rest or to an end, or if the time does.
 fn sample_run(program: &Arc<Program>, avoided: Avoided, seed: u64, budget: &Budget) -> Option<Vec<Sample>> {
     let engine = Arc::new(MeteredEngine::new(Arc::clone(program)).with_limit(4 * STATEMENTS_MAX));
     let machine = Machine::without_keys(Arc::clone(&engine));
@@ -170,6 +173,10 @@ fn sample_run(program: &Arc<Program>, avoided: Avoided, seed: u64, budget: &Budg
         if step.is_multiple_of(STEPS_PER_SAMPLE) {
             let Some(sample) = measure(program, &world) else { break };
             samples.push(sample);
+            if samples.last_chunk::<STILL_SAMPLES>().is_some_and(|last| last.iter().all(|it| *it == last[0]))
+            {
+                return None;
+            }
         }
         listed += choices.len();
         if engine.statements() > STATEMENTS_MAX || listed > CHOICES_MAX {

@@ -2,6 +2,7 @@
 
 use super::{Delta, ListKey, ListedStep, NONE, StepBuilder, StepKind, StepList, StepTable};
 use crate::bfs::slow::SlowStep;
+use crate::tuning::SPENT_RUN_MAX;
 use crate::vec_map::entry;
 use std::ops::Range;
 use std::slice::from_ref;
@@ -146,36 +147,38 @@ impl StepBuilder<'_> {
         source
     }
 
-    /// Where all steps of a key's source and state are in [`StepTable::all`], whatever the counters are. Unless it `keeps` them, the next
-    /// call may remove them.
-    pub(crate) fn all_steps(&self, steps: &mut StepTable, key: ListKey, keeps: bool) -> Range<usize> {
+    /// Where the steps of a key's source and state are in [`StepTable::all`]. Unless it `keeps` them for other counters, the next call may
+    /// remove them.
+    fn all_steps(&self, steps: &mut StepTable, key: ListKey, keeps: bool) -> Range<usize> {
         let (source, state) = key.source_and_state();
         if let Some(&(from, to)) = steps.kept.get(&(source, state)) {
             return from as usize..to as usize;
         }
         let from = steps.kept_len;
         steps.all.truncate(from);
-        self.add_steps(steps, source as usize, state);
-        if keeps {
+        let is_complete = self.add_steps(steps, source as usize, state, key.exhausted);
+        if keeps && is_complete {
             steps.kept_len = steps.all.len();
             steps.kept.insert((source, state), (from as u32, steps.kept_len as u32));
         }
         from..steps.all.len()
     }
 
-    /// Appends the steps of a source to [`StepTable::all`]. `word` is what a record has for it.
-    fn add_steps(&self, steps: &mut StepTable, source: usize, word: u32) {
+    /// Appends the steps of a source to [`StepTable::all`]. `word` is what a record has for it. Returns `false` if it has left
+    /// out some that the `exhausted` counters hold back.
+    fn add_steps(&self, steps: &mut StepTable, source: usize, word: u32, exhausted: u32) -> bool {
         let origin = &mut steps.origins[source];
         let is_at_node = origin.source.word as usize != self.layout.vars();
         let (vars, state) = (origin.vars, if is_at_node { word } else { 0 });
         match &mut origin.driver {
             &mut Driver::Node(node) => {
                 let firings = self.memo.model.undriven(vars, node, state);
-                self.add_firings(steps, (vars, state), &firings.firings, None);
+                let is_complete = self.add_unspent(steps, (vars, state), &firings.firings, exhausted);
                 for (rule, fault) in firings.faults.iter().cloned() {
                     let step = steps.add_fault(rule, fault);
                     steps.all.push(step);
                 }
+                is_complete
             }
             Driver::Packet(packet, all_driven) => {
                 let (packet, mut all_driven) = (*packet, std::mem::take(all_driven));
@@ -194,8 +197,39 @@ impl StepBuilder<'_> {
                 let is_idle = |at: &u32| steps.deltas[*at as usize].is_idle;
                 steps.has_ignored_packet |= is_at_node && steps.all[first..].iter().all(is_idle);
                 steps.origins[source].driver = Driver::Packet(packet, all_driven);
+                true
             }
         }
+    }
+
+    /// Adds the steps of some firings. If the `exhausted` counters hold back many, one step of each counter
+    /// suffices to show that its bound is reached, and the others are not run. Returns whether it has added all.
+    fn add_unspent(
+        &self,
+        steps: &mut StepTable,
+        place: (u32, u32),
+        firings: &[Firing],
+        exhausted: u32,
+    ) -> bool {
+        let spent_counter = |firing: &Firing| match firing.counters[..] {
+            [(..u64::BITS, counter)] if firing.needs.are_none() => bit_of(counter) & exhausted,
+            _ => 0,
+        };
+        if exhausted == 0 || firings.iter().filter(|it| spent_counter(it) != 0).nth(SPENT_RUN_MAX).is_none() {
+            self.add_firings(steps, place, firings, None);
+            return true;
+        }
+
+        let mut shown = 0;
+        for firing in firings {
+            let counter = spent_counter(firing);
+            if counter & shown == 0 {
+                let before = steps.all.len();
+                self.add_firings(steps, place, from_ref(firing), None);
+                shown |= if steps.all.len() > before { counter } else { 0 };
+            }
+        }
+        false
     }
 
     /// Adds the list of a key.
