@@ -43,6 +43,7 @@ impl Program {
             restarted_timers: Default::default(),
             restarts: Default::default(),
             change_logs: Vec::new(),
+            library_files: Default::default(),
             wait_spans: Default::default(),
             start: None,
             prefix: None,

@@ -6,6 +6,7 @@ use cranelift_entity::{PrimaryMap, entity_impl};
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 use std::collections::{BTreeMap, BTreeSet};
+use verdi_diagnostics::FileId;
 
 /// A kind of node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Deserialize, Serialize)]
@@ -64,6 +65,8 @@ pub struct Program {
     /// The list of all changes in each instance of the library's `Watched`; see
     /// [`crate::reduce::with_compacted_logs`].
     pub change_logs: Vec<(KindId, FieldId)>,
+    /// The files of the library that have some of its code. No report says which of their lines have run.
+    pub library_files: BTreeSet<FileId>,
     /// The network, whose rules are all that can happen.
     pub network: Network,
     /// The properties to check.

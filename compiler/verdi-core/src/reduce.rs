@@ -27,7 +27,7 @@ pub use keyed::{Keyed, keyed};
 pub use machine::{distinguishes_callers, not_a_machine};
 pub use outcomes::{Outcome, StateChange, outcomes};
 pub use piles::{PacketUse, PacketUses, packet_uses};
-pub use pruning::prune;
+pub use pruning::pruned;
 pub use serials::{Serial, SerialPlace, Serials, serials};
 pub use slice::{COUNTED_STEPS, Slice, slice};
 pub use symmetry::{

@@ -22,7 +22,7 @@ impl Report {
     /// The exit code for these results. A failure takes precedence over what could not be decided.
     pub fn exit(&self) -> Exit {
         let rows = || self.checks.iter().flat_map(|check| &check.rows);
-        let failed = rows().any(|row| !row.expected && row.verdict != Verdict::Inconclusive)
+        let failed = self.checks.iter().any(CheckReport::has_failed)
             || self.tests.iter().any(|test| matches!(test.outcome, TestOutcome::Failed { .. }));
         let undecided = rows().any(|row| row.verdict == Verdict::Inconclusive)
             || self.ladders.iter().any(Ladder::is_undecided);

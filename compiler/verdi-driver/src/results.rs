@@ -248,6 +248,11 @@ pub struct CheckReport {
 }
 
 impl CheckReport {
+    /// Whether a claim is decided, and not as expected.
+    pub fn has_failed(&self) -> bool {
+        self.rows.iter().any(|row| !row.expected && row.verdict != Verdict::Inconclusive)
+    }
+
     /// The report of a check in a file under a network, before anything is known.
     pub fn new(check: &Check, file: &str, network: &str, options: &CheckOptions) -> Self {
         let mut options = options.clone();

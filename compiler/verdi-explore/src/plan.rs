@@ -100,6 +100,8 @@ pub enum Feature {
     FutileSteps,
     /// The fast search takes quiet steps and reboots at once, and removes abandoned reads.
     EagerSteps,
+    /// Code that the arguments of a service rule out is removed.
+    Pruning,
     /// Data that nothing reads is left out of worlds.
     Slicing,
     /// Worlds that differ only by swapping interchangeable nodes count as one.
@@ -222,8 +224,12 @@ const EXCLUSIONS: &[Exclusion] = &[
     ),
     leave_out(&[EagerSteps], &[Coverage], "an abandoned read may run code that no other step does"),
     leave_out(&[EagerSteps], &[OnlyRuns], "a search without them has to find the shortest runs anyway"),
-    leave_out(&[Slicing], OTHER_SEARCHES, ONLY_FAST),
-    leave_out(&[Slicing], &[AllWorlds, Coverage], "the option asks for the worlds and the code as they are"),
+    leave_out(&[Pruning, Slicing], OTHER_SEARCHES, ONLY_FAST),
+    leave_out(
+        &[Pruning, Slicing],
+        &[AllWorlds, Coverage],
+        "the option asks for the worlds and the code as they are",
+    ),
     leave_out(&[Slicing], &[Refinement], EACH_STEP),
     leave_out(&[Slicing], &[Beginning], FROM_START),
     leave_out(&[Slicing], &[Clocks], "instants are forgotten and restored in the program as it is"),

@@ -69,6 +69,8 @@ pub(crate) struct ConsoleReporter<'a> {
     lines: usize,
     /// Warnings from before the searches, for the machine-readable reports.
     pub(crate) warnings: Vec<Diagnostic>,
+    /// Whether a check has failed so far. A watchdog reads it.
+    pub(crate) has_failed: Arc<AtomicBool>,
 }
 
 impl<'a> ConsoleReporter<'a> {
@@ -82,6 +84,7 @@ impl<'a> ConsoleReporter<'a> {
             advice: Vec::new(),
             lines: 0,
             warnings: Vec::new(),
+            has_failed: Arc::default(),
         }
     }
 
@@ -170,6 +173,7 @@ impl Reporter for ConsoleReporter<'_> {
 
     fn checked(&mut self, report: &CheckReport) {
         self.advice.clear();
+        self.has_failed.fetch_or(report.has_failed(), Ordering::Relaxed);
         if self.prints_results {
             let text = check_text(report, self.console.out_is_terminal, &self.console.style);
             self.console.out(&format!("{text}\n"));
@@ -178,6 +182,7 @@ impl Reporter for ConsoleReporter<'_> {
 
     fn checked_table(&mut self, rows: &[(&verdi_driver::Check, CheckReport)]) {
         self.advice.clear();
+        self.has_failed.fetch_or(rows.iter().any(|(_, report)| report.has_failed()), Ordering::Relaxed);
         if self.prints_results {
             self.console.out(&table_text(rows, self.console.out_is_terminal, &self.console.style));
         }

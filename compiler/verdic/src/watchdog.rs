@@ -6,6 +6,7 @@
 use crate::commands::check::print_json_error;
 use crate::console::Console;
 use crate::reporter::{ConsoleReporter, is_interrupted};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::{Duration, Instant};
 use verdi_driver::limits::{Stall, compilation_meter, stopped_by};
@@ -30,44 +31,52 @@ impl Watchdog<'_> {
         watched(compile, move |ended| self.watch(ended))
     }
 
-    /// Runs searches, or ends the process as inconclusive if one of them fails to stop at its limit.
-    pub(crate) fn guard_searches<T>(self, search: impl FnOnce() -> T) -> T {
-        watched(search, move |ended| self.watch_searches(ended))
+    /// Runs searches, or ends the process if one of them does not stop at its limit. The result is then
+    /// inconclusive, unless an earlier check `has_failed`.
+    pub(crate) fn guard_searches<T>(self, has_failed: &AtomicBool, search: impl FnOnce() -> T) -> T {
+        watched(search, move |ended| self.watch_searches(ended, has_failed))
     }
 
     fn watch(self, ended: &mpsc::Receiver<()>) {
         let meter = compilation_meter(self.time, self.memory, &ConsoleReporter::new(self.console, false));
         while ended.recv_timeout(INTERVAL) == Err(RecvTimeoutError::Timeout) {
             if let Err(limit) = meter.poll() {
-                self.end(&anyhow::anyhow!(
-                    "compiling the program {}, so nothing was checked",
-                    stopped_by(limit)
-                ));
+                self.end(
+                    Exit::Inconclusive,
+                    &anyhow::anyhow!("compiling the program {}, so nothing was checked", stopped_by(limit)),
+                );
             }
         }
     }
 
-    fn watch_searches(self, ended: &mpsc::Receiver<()>) {
+    fn watch_searches(self, ended: &mpsc::Receiver<()>, has_failed: &AtomicBool) {
         let (begun, mut stall) = (Instant::now(), Stall::default());
         while ended.recv_timeout(SEARCH_INTERVAL) == Err(RecvTimeoutError::Timeout) {
             // Some parts of a check set limits for themselves, which are no reason to end it.
             let is_asked = is_interrupted() || self.time.is_some_and(|time| begun.elapsed() > time);
             if is_asked && let Some(limit) = stall.read(SEARCH_INTERVAL) {
-                self.end(&anyhow::anyhow!(
-                    "the search {} in an operation that cannot be stopped, so it has no report; \
+                let (exit, earlier) = match has_failed.load(Ordering::Relaxed) {
+                    true => (Exit::Failed, "a check has failed, and after it "),
+                    false => (Exit::Inconclusive, ""),
+                };
+                self.end(
+                    exit,
+                    &anyhow::anyhow!(
+                        "{earlier}the search {} in an operation that cannot be stopped, so it has no report; \
                      the model may have a huge value, such as long lists of long lists",
-                    stopped_by(limit)
-                ));
+                        stopped_by(limit)
+                    ),
+                );
             }
         }
     }
 
-    fn end(self, error: &anyhow::Error) -> ! {
+    fn end(self, exit: Exit, error: &anyhow::Error) -> ! {
         if self.is_json {
-            print_json_error(self.console, error, Exit::Inconclusive);
+            print_json_error(self.console, error, exit);
         }
         self.console.error(error);
-        std::process::exit(Exit::Inconclusive.code().into())
+        std::process::exit(exit.code().into())
     }
 }
 

@@ -9,7 +9,7 @@ use verdi_explore::{Feature, Plan};
 use verdi_tests::{on_all_cores, root, run, shard_by};
 
 /// The features that the book's table has a row for, with their names.
-const ROWS: [(Feature, &str); 22] = [
+const ROWS: [(Feature, &str); 23] = [
     (Feature::RandomRuns, "random runs"),
     (Feature::Swarm, "`--swarm`"),
     (Feature::Disk, "`--disk`"),
@@ -22,6 +22,7 @@ const ROWS: [(Feature, &str); 22] = [
     (Feature::Symbolic, "the symbolic search"),
     (Feature::ReducedWaits, "lazy steps"),
     (Feature::EagerSteps, "eager steps"),
+    (Feature::Pruning, "leaving out dead code"),
     (Feature::Slicing, "leaving out unread data"),
     (Feature::Symmetry, "symmetry"),
     (Feature::AutomaticSymmetry, "automatic symmetry"),

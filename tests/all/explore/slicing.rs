@@ -1,10 +1,11 @@
 //! Leaving out unread data and the dead code of services changes no report, for any kind of claim.
 
 use verdi_core::Program;
-use verdi_core::reduce::{prune, slice};
+use verdi_core::reduce::{pruned, slice};
 use verdi_driver::commands::check_all;
 use verdi_driver::fs::Memory;
 use verdi_driver::internal::{assert_verified, on_large_stack};
+use verdi_driver::notes::{Note, RestartNote};
 use verdi_driver::options::CheckOptions;
 use verdi_driver::report::{CheckReport, Verdict};
 use verdi_driver::{Session, SilentReporter};
@@ -19,7 +20,7 @@ const FIELDS: &str = "
     durable state seen: int = 0
     durable state cell: int = 0
     durable state count: int = 0
-    durable state pair: (int, int) = (0, 0)
+    durable state pair: Pair = Pair(0, 0)
     durable state maybe: Option<int> = None
     durable state log: List<int> = []
     durable state table: Map<int, int> = map[]
@@ -54,6 +55,7 @@ impl Parts<'_> {
         let claimed = if claim.is_empty() { "deadlock free" } else { "holds claim" };
         format!(
             "type Shape = Dot | Line(length: int) | Box(width: int, height: int)
+type Pair(left: int, right: int)
 fn second(first: int, other: int): int {{ other }}
 
 system S {{
@@ -117,7 +119,7 @@ fn assert_found(parts: Parts<'_>) {
 #[test]
 fn unread_fields_parts_and_arguments_are_left_out() {
     let text = Parts {
-        on_call: "count += 1; table[y] := x; pair := (x, y); log.push(x); seen := pair.1 * log.len()",
+        on_call: "count += 1; table[y] := x; pair := Pair(x, y); log.push(x); seen := pair.right * log.len()",
         client: "send Note(y, 0) to Store",
         claim: "invariant claim: Store.table.len() < 2 && Store.seen < 2",
         ..PLAIN
@@ -133,7 +135,7 @@ fn unread_fields_parts_and_arguments_are_left_out() {
 fn data_stays_if_a_condition_reads_it() {
     for on_call in [
         "cell := x; if cell == 1 { seen := 1 }",
-        "pair := (x, 0); if pair == (1, 0) { seen := 1 }",
+        "pair := Pair(x, 0); if pair == Pair(1, 0) { seen := 1 }",
         "maybe := Some(x); if maybe == Some(1) { seen := 1 }",
         "log.push(x); if 1 in log { seen := 1 }",
         "table[x] := 0; if 1 in table { seen := 1 }",
@@ -162,6 +164,16 @@ fn data_stays_if_it_can_cause_a_runtime_error() {
 fn a_counter_that_nothing_reads_does_not_make_a_search_endless() {
     let text = Parts { on_call: "count += 1", client: "loop { await Store.Put(0, 0) }", ..PLAIN }.text();
     assert_eq!(report(&text).rows[0].verdict, Verdict::Exhaustive);
+}
+
+#[test]
+fn a_finding_that_all_data_would_confirm_is_not_kept_secret() {
+    let claim = "invariant claim: settled ==> Store.seen == 1";
+    let text =
+        Parts { on_call: "count += 1", client: "loop { await Store.Put(0, 0) }", claim, ..PLAIN }.text();
+    let report = report(&text);
+    assert_eq!(report.rows[0].verdict, Verdict::Inconclusive);
+    assert!(report.notes.contains(&Note::Restart(RestartNote::AllDataDidNotEnd)), "{:?}", report.notes);
 }
 
 #[test]
@@ -240,8 +252,8 @@ const MOVES: &[&str] = &[
     "cell := second(#, #)",
     "count += 1",
     "count := # + 1",
-    "pair := (#, #)",
-    "pair := (pair.1, #)",
+    "pair := Pair(#, #)",
+    "pair := Pair(pair.right, #)",
     "maybe := Some(#)",
     "maybe := log.last()",
     "maybe := table.get(#)",
@@ -266,7 +278,7 @@ const USES: &[&str] = &[
     "seen := #",
     "if # == 1 { seen := 1 }",
     "if # > # { cell := 1 }",
-    "if pair == (1, 0) { seen := 1 }",
+    "if pair == Pair(1, 0) { seen := 1 }",
     "if maybe == None { seen := 1 }",
     "if maybe == Some(1) { seen := 1 }",
     "if 1 in log { seen := 1 }",
@@ -286,8 +298,8 @@ const NUMBERS: &[&str] = &[
     "1",
     "cell",
     "count",
-    "pair.0",
-    "pair.1",
+    "pair.left",
+    "pair.right",
     "maybe.or(0)",
     "log.len()",
     "log.first().or(0)",
@@ -302,7 +314,7 @@ const CLAIMS: &[&str] = &[
     "invariant claim: Store.seen == 0",
     "invariant claim: Client.seen == 0",
     "invariant claim: Client.seen <= Store.seen",
-    "invariant claim: Store.cell + Client.pair.1 < 2",
+    "invariant claim: Store.cell + Client.pair.right < 2",
     "invariant claim: forall (_, item) in Store.table: item == 0",
     "invariant claim: Store.log.len() < 3",
     "invariant claim: packets.len() < 3",
@@ -316,7 +328,7 @@ const CLAIMS: &[&str] = &[
 const CHECKS: &[&str] = &[
     "under async",
     "under async",
-    "under flaky; bound drop <= 1; bound duplicate <= 1",
+    "under crash; bound crash <= 0; bound drop <= 1; bound duplicate <= 1",
     "under restarts; bound crash <= 1",
     "under crash; bound crash <= 1; bound drop <= 1; without duplicate",
 ];
@@ -379,9 +391,9 @@ fn a_thousand_generated_systems_have_the_reports_of_the_full_search() {
 /// Prunes all code of a program, as if it were of the library. Returns whether it has become shorter.
 fn compare_pruned(text: &str) -> bool {
     let (_, whole) = models::of_text(text).pop().expect("there is a check");
-    let whole = Program { depth_max: Some(agree::depth_within(&whole, 200, 8)), ..whole };
-    let mut pruned = whole.clone();
-    prune(&mut pruned, &|_| true);
+    let library_files = whole.functions.values().map(|function| function.span.file).collect();
+    let whole = Program { depth_max: Some(agree::depth_within(&whole, 200, 8)), library_files, ..whole };
+    let pruned = pruned(&whole);
     assert_verified(&pruned);
 
     if let [Some(one), Some(other)] = [&pruned, &whole].map(|it| agree::reference_search(it, 1_000, true)) {

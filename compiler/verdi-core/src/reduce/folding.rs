@@ -113,7 +113,7 @@ struct Assignments {
 struct Frame<'p> {
     faults: Faults<'p>,
     locals: SecondaryMap<LocalId, Assignments>,
-    /// The number of the current *stretch*: code that each run goes through without a branch.
+    /// The number of the current *stretch*: code that each run goes through from its start, without a branch.
     stretch: usize,
     /// The scopes that reachable statements leave.
     left: BTreeSet<Label>,
@@ -264,7 +264,12 @@ impl<'p> Folding<'p> {
                 frame.locals[*element].earlier = Values::Many;
                 self.branch(frame, body);
             }
-            StmtKind::Scope(label, body) => return self.block(frame, body) || frame.left.contains(label),
+            StmtKind::Scope(label, body) => {
+                let goes_on = self.block(frame, body);
+                // A run that has left this scope has not passed the assignments on the ways out of other scopes.
+                frame.stretch += usize::from(frame.left.contains(label));
+                return goes_on || frame.left.contains(label);
+            }
             StmtKind::Leave(label) => {
                 frame.left.insert(*label);
                 return false;

@@ -4,18 +4,17 @@
 //! pass only deletes statements, so other passes find the shapes that lowering has made.
 
 use super::folding::{Finding, Folding, Summary};
-use crate::{
-    Block, Context, FuncId, Function, Label, LocalId, Operand, Program, Rvalue, Span, Stmt, StmtKind,
-};
+use crate::{Block, Context, FuncId, Function, Label, LocalId, Operand, Program, Stmt, StmtKind};
 use cranelift_entity::SecondaryMap;
 use std::collections::BTreeSet;
 
-/// Prunes the functions of nodes, and the pure functions, whose source `is_library`. Reports say which lines
-/// of the others have run.
-pub fn prune(program: &mut Program, is_library: &dyn Fn(Span) -> bool) {
+/// The program in which the library's pure functions and functions of nodes are pruned. It has the same worlds
+/// and steps, apart from the limits on work and size.
+pub fn pruned(program: &Program) -> Program {
     let is_pruned = |func: FuncId| {
         let function = &program.functions[func];
-        matches!(function.context, Context::Node(_) | Context::Pure) && is_library(function.span)
+        matches!(function.context, Context::Node(_) | Context::Pure)
+            && program.library_files.contains(&function.span.file)
     };
     // The arguments of a service are pure functions without parameters.
     let is_followed = |func: FuncId| {
@@ -24,25 +23,17 @@ pub fn prune(program: &mut Program, is_library: &dyn Fn(Span) -> bool) {
     };
 
     let mut folding = Folding::new(program, &is_followed);
-    let mut bodies = Vec::new();
+    let mut pruned = program.clone();
     for (func, function) in program.functions.iter().filter(|(func, _)| is_pruned(*func)) {
         let summary = folding.call(func, vec![None; function.params]);
-        bodies.push((func, pruned_body(program, function, &summary)));
+        pruned.functions[func].body = pruned_body(function, &summary);
     }
-
-    for (func, body) in bodies {
-        program.functions[func].body = body;
-    }
+    pruned
 }
 
-fn pruned_body(program: &Program, function: &Function, summary: &Summary) -> Block {
-    let mut pruner = Pruner {
-        program,
-        summary,
-        left: BTreeSet::new(),
-        is_needed: SecondaryMap::new(),
-        reads: SecondaryMap::new(),
-    };
+fn pruned_body(function: &Function, summary: &Summary) -> Block {
+    let mut pruner =
+        Pruner { summary, left: BTreeSet::new(), is_needed: SecondaryMap::new(), reads: SecondaryMap::new() };
     let mut body = Block::default();
     pruner.copy_reachable(&function.body, &mut body);
     pruner.remove_unused(&mut body);
@@ -50,7 +41,6 @@ fn pruned_body(program: &Program, function: &Function, summary: &Summary) -> Blo
 }
 
 struct Pruner<'a> {
-    program: &'a Program,
     summary: &'a Summary,
     /// The scopes that a statement leaves.
     left: BTreeSet<Label>,
@@ -100,7 +90,7 @@ impl Pruner<'_> {
 
             (StmtKind::Call(..) | StmtKind::Assert(..), Some(Finding::Inert)) => return true,
             (StmtKind::Assign(local, _), _) => {
-                self.is_needed[*local] |= finding != Some(Finding::Inert) || self.is_reported(stmt);
+                self.is_needed[*local] |= finding != Some(Finding::Inert);
                 (stmt.kind.clone(), true)
             }
             (StmtKind::Call(..) | StmtKind::Assert(..) | StmtKind::Node(_) | StmtKind::Rule(_), _) => {
@@ -112,12 +102,6 @@ impl Pruner<'_> {
             self.reads[local] += 1;
         }
         goes_on
-    }
-
-    /// Whether reports read what a statement assigns; see [`Program::restarts`].
-    fn is_reported(&self, stmt: &Stmt) -> bool {
-        matches!(stmt.kind, StmtKind::Assign(_, Rvalue::Use(_) | Rvalue::Get(..)))
-            && self.program.restarts.range((stmt.span, 0)..=(stmt.span, u32::MAX)).next().is_some()
     }
 
     /// Removes the assignments that nothing reads, and the statements that are then empty. It goes backwards,

@@ -144,19 +144,22 @@ fn add_ticks(search: Search<'_>, ledger: &Ledger, ticks: &Exploration, result: &
     let worlds = outcome.stats.on_disk;
     notes.extend((worlds > 0).then_some(Note::Storage(StorageNote::OnDisk { worlds })));
     notes.extend(ticks.storage_notes.iter().cloned());
-    add_restart_notes(ledger, ticks, notes);
+    add_restart_notes(ledger, ticks, outcome, notes);
 
     let has_error = || machine.initial_worlds().any(|world| world.is_err());
     result.lacks_initial_world = outcome.has_fault(program) && !outcome.is_stopped() && has_error();
 }
 
 /// Says why attempts were given up.
-fn add_restart_notes(ledger: &Ledger, cover: &Exploration, notes: &mut Vec<Note>) {
+fn add_restart_notes(ledger: &Ledger, cover: &Exploration, outcome: &Outcome, notes: &mut Vec<Note>) {
     let request = cover.setup.request();
     let last = ledger.ticks().map_or(&cover.outcome.coverage, |ticks| &ticks.outcome.coverage);
 
     for &(attempt, restart) in ledger.restarts().iter().rev() {
         let (why, how_to_resume) = match (restart, last) {
+            (Restart::NeedsAllData, _) if lacks_finding(&cover.setup.program, outcome) => {
+                (RestartNote::AllDataDidNotEnd, None)
+            }
             (Restart::NeedsAllData, _) => continue,
             (Restart::StrictPropertyFaulted | Restart::SavedWithoutStrictProperties, _) => continue,
             (Restart::OutOfMemory, Coverage::Stopped(reason)) => {
@@ -179,6 +182,14 @@ fn add_restart_notes(ledger: &Ledger, cover: &Exploration, notes: &mut Vec<Note>
         let is_saved = request.storage.save_to.is_some() && cover.outcome.is_stopped();
         notes.extend(how_to_resume.filter(|_| is_saved).map(Note::Restart));
     }
+}
+
+/// Whether a search was stopped before it had a runtime error, a loop or a settled world that answers a claim.
+fn lacks_finding(program: &Program, outcome: &Outcome) -> bool {
+    let mut answers = program.properties.values().zip(&outcome.answers);
+    outcome.answers.iter().any(|answer| matches!(answer, Answer::Unknown(Unknown::Stopped(_))))
+        && !outcome.has_fault(program)
+        && !answers.any(|(property, answer)| property.kind.needs_graph() && answer.is_found())
 }
 
 /// Adds what the graphs have shown besides answers, and returns their notes.

@@ -44,20 +44,11 @@ pub fn prepare(
         notes.push(super::beginning::begin(session, from, &options, &mut lowered.program)?);
     }
     let network = options.network.or(check.network).map(|id| session.program.networks[id].name.to_string());
-    prune_library(session, &mut lowered.program);
+    let mut files: BTreeSet<FileId> = lowered.program.functions.values().map(|it| it.span.file).collect();
+    files.retain(|file| session.is_library(*file));
+    lowered.program.library_files = files;
     assert_verified(&lowered.program);
     Ok(Prepared { lowered, network: network.unwrap_or_default(), notes })
-}
-
-/// Removes the code of services that their arguments rule out.
-fn prune_library(session: &Session, program: &mut verdi_core::Program) {
-    if program.calls.is_none() {
-        return;
-    }
-
-    let mut files: BTreeSet<FileId> = program.functions.values().map(|it| it.span.file).collect();
-    files.retain(|file| session.is_library(*file));
-    verdi_core::reduce::prune(program, &|span| files.contains(&span.file));
 }
 
 /// Refuses a check whose verdicts would mean nothing under a network, which is its own by default. An

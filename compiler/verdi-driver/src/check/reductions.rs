@@ -7,6 +7,7 @@ mod symmetry;
 
 use super::plan;
 use super::request::{Request, Wanted};
+use crate::internal::assert_verified;
 use crate::notes::{Note, ReductionNote, SetupNote};
 use crate::options::{CollapseUse, SymbolicChoice};
 use collapse::CollapseReduction;
@@ -27,6 +28,8 @@ pub(crate) struct Reductions {
     pub(super) plan: Plan,
     waits: WaitReduction,
     collapse: CollapseReduction,
+    /// The program after that, without the dead code of its services.
+    pruned: Option<Arc<Program>>,
     slice: Option<Arc<SliceReduction>>,
     symmetry: SymmetryReduction,
     /// Notes on what was asked for, and does not go with the rest.
@@ -50,6 +53,8 @@ impl Reductions {
         }
         let collapse = CollapseReduction::of(program, wanted.collapse, &plan, span)?;
         let searched = collapse.searched(program);
+        let pruned = plan.uses(Feature::Pruning).then(|| without_dead_code(searched)).flatten();
+        let searched = pruned.as_ref().unwrap_or(searched);
         let slice = plan.uses(Feature::Slicing).then(|| SliceReduction::of(searched, span)).flatten();
         let searched = slice.as_ref().map_or(searched, SliceReduction::searched);
         let takes_out_dead = collapse.dead_packets != DeadPacketUse::Keep;
@@ -61,6 +66,7 @@ impl Reductions {
             Feature::SecondTry
             | Feature::ReducedWaits
             | Feature::EagerSteps
+            | Feature::Pruning
             | Feature::Slicing
             | Feature::Zones
             | Feature::Abstract
@@ -70,7 +76,7 @@ impl Reductions {
             _ => true,
         });
         let waits = if plan.uses(Feature::ReducedWaits) { wanted.waits } else { WaitReduction::Never };
-        Ok(Self { wanted, waits, plan, collapse, slice: slice.map(Arc::new), symmetry, left_out })
+        Ok(Self { wanted, waits, plan, collapse, pruned, slice: slice.map(Arc::new), symmetry, left_out })
     }
 
     /// Those of `--reduce`, if the flags leave the choice open and it would add any.
@@ -112,7 +118,7 @@ impl Reductions {
         match (&self.symmetry.rewritten, &self.slice) {
             (Some((rewritten, _)), _) => rewritten,
             (None, Some(slice)) => slice.searched(),
-            (None, None) => self.collapse.searched(program),
+            (None, None) => self.pruned.as_ref().unwrap_or(self.collapse.searched(program)),
         }
     }
 
@@ -153,6 +159,7 @@ impl Reductions {
             || stats.skipped_futile
             || stats.reduced_waits.is_some()
             || self.collapse.leaves_out_rules()
+            || self.pruned.is_some()
             || self.is_sliced()
             || self.symmetry.counts_classes()
     }
@@ -207,6 +214,18 @@ impl Reductions {
         }
         notes
     }
+}
+
+/// The pruned program, if it differs.
+fn without_dead_code(program: &Program) -> Option<Arc<Program>> {
+    let pruned = verdi_core::reduce::pruned(program);
+    let mut functions = pruned.functions.values().zip(program.functions.values());
+    if functions.all(|(one, other)| one.body == other.body) {
+        return None;
+    }
+
+    assert_verified(&pruned);
+    Some(Arc::new(pruned))
 }
 
 /// For fewer worlds, the probability that two share a fingerprint is less than one in a billion.

@@ -17,6 +17,7 @@ pub enum RestartNote {
     ZonesMissedWorld,
     RestartedWithReduce,
     ReducedBecauseEndless,
+    AllDataDidNotEnd,
     ReduceDidNotEnd(StopReason),
     ResumeWithoutSymmetry {
         had_reduce: bool,
@@ -50,6 +51,11 @@ impl RestartNote {
             Self::RestartedWithReduce => {
                 "the memory was full, so the search began again with `--reduce`: the clause `reduce` \
                  would skip the first attempt"
+                    .into()
+            }
+            Self::AllDataDidNotEnd => {
+                "a claim fails if unread data is left out, but only a search with all data \
+                can confirm that; remove the fields that nothing reads, such as a counter"
                     .into()
             }
             Self::ReduceDidNotEnd(reason) => {

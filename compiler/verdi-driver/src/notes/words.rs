@@ -35,6 +35,7 @@ pub(crate) fn feature_name(feature: Feature) -> &'static str {
         Feature::Waits => "`await`, `choose`, `ordered` or a fair handler",
         Feature::ReducedWaits => "lazy steps",
         Feature::EagerSteps => "eager steps",
+        Feature::Pruning => "leaving out dead code",
         Feature::Slicing => "leaving out unread data",
         Feature::ManyInputs => "a node with very many inputs",
         Feature::Deadlocks => "`deadlock free`",

@@ -225,6 +225,7 @@ fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
         ..args.options.clone()
     };
 
+    let has_failed = Arc::clone(&reporter.has_failed);
     let mut search = || {
         if args.subject.ladder {
             ladder_all(&session, &options, args.subject.faults, &mut reporter)
@@ -240,7 +241,7 @@ fn check(args: &CheckArgs, console: &Console) -> anyhow::Result<Exit> {
         && options.disk.is_none()
         && options.hosts.is_none();
     let CommandResult { report, diagnostics } =
-        if may_be_ended { watchdog.guard_searches(search)? } else { search()? };
+        if may_be_ended { watchdog.guard_searches(&has_failed, search)? } else { search()? };
 
     if !diagnostics.is_empty() {
         let mut all = session.diagnostics.clone();

@@ -475,6 +475,16 @@ fn check_grid(check: &str, delay_max: Duration) -> Ended {
 }
 
 #[test]
+#[ignore = "long"]
+fn a_search_that_cannot_be_stopped_hides_no_earlier_failure() {
+    let failing = "system Bad { node A { state x: int = 1 }; invariant zero: A.x == 0 }\ncheck \"bad\" Bad { under async }";
+    let folder = Folder::new();
+    let file = folder.file("grid.verdi", &format!("{failing}\n{GRID}"));
+    let ended = Capped::start(&["check", &file, "--time", "0.3"]).end_within(HANG_TIMEOUT);
+    assert!(ended.code == 1 && ended.says("a check has failed"), "{}{}", ended.out, ended.err);
+}
+
+#[test]
 fn the_hashing_of_a_huge_value_stops_at_the_time() {
     assert!(check_grid("stored", HANG_TIMEOUT).out.contains("inconclusive"));
 }

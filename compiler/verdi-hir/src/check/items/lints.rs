@@ -142,8 +142,9 @@ impl Checker<'_> {
                             field.span,
                             format!("the field `{}` is never read", field.name),
                         )
-                        .note("worlds that differ in a field are different worlds, so a field that nothing reads \
-                               only makes the search slower"),
+                        .note(
+                            "a field that nothing reads has no effect, and can only make the search slower",
+                        ),
                     );
                 }
             }
