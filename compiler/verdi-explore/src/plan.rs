@@ -234,7 +234,6 @@ const EXCLUSIONS: &[Exclusion] = &[
     leave_out(&[Slicing], &[Beginning], FROM_START),
     leave_out(&[Slicing], &[Clocks], "instants are forgotten and restored in the program as it is"),
     leave_out(&[Slicing], &[Deadlocks], "a step that changes only unread data is no deadlock"),
-    leave_out(&[Slicing], &[Checkpoint, Hosts], "the search may have to begin again with all data"),
     leave_out(&[AutomaticSymmetry], &[Symmetry], "not all worlds are counted"),
     leave_out(&[AutomaticSymmetry], &[WorldLimit, Disk], "the search cannot begin again"),
     leave_out(&[Words], &[Symmetry], "this reduction needs records"),

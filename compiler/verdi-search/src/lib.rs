@@ -207,7 +207,11 @@ impl<'p> Searcher<'p> {
     ) -> InTurns<'a, Outcome> {
         Box::pin(async move {
             let mut search = RandomSearch::new(self.program, options, turn, progress);
-            let mut searcher = Self::new(self.program).sharing(&self.code);
+            // Code that is new would outlive its searcher in `self`.
+            let mut searcher = Self::new(self.program);
+            if self.code.engine.get().is_some() {
+                searcher = searcher.sharing(&self.code);
+            }
             loop {
                 if let Some(outcome) = search.go_on(&*searcher.model(engine), before_pause).await {
                     return outcome;

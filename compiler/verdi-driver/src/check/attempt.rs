@@ -17,6 +17,7 @@ pub(super) struct Attempt {
 pub(super) enum GivenUp {
     #[default]
     Nothing,
+    /// Slicing and pruning.
     Slice,
     /// The symmetry that needs strict properties, or nodes for names.
     StrictProperties,
@@ -29,6 +30,8 @@ pub(super) enum GivenUp {
 pub(super) enum Restart {
     /// The slice has a finding that only a search with all data can show.
     NeedsAllData,
+    /// A checkpoint is not of the pruned or sliced program. Its search may have done without that.
+    SavedWithAllData,
     /// A strict property may fault where the one of the program does not, and names change the texts of
     /// faults.
     StrictPropertyFaulted,
@@ -49,7 +52,7 @@ impl Attempt {
     pub(super) fn after(self, restart: Restart) -> Option<Self> {
         let give_up = |given_up: GivenUp| (given_up > self.given_up).then_some(Self { given_up, ..self });
         match restart {
-            Restart::NeedsAllData => give_up(GivenUp::Slice),
+            Restart::NeedsAllData | Restart::SavedWithAllData => give_up(GivenUp::Slice),
             Restart::StrictPropertyFaulted | Restart::SavedWithoutStrictProperties => {
                 give_up(GivenUp::StrictProperties)
             }

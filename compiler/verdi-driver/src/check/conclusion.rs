@@ -160,7 +160,7 @@ fn add_restart_notes(ledger: &Ledger, cover: &Exploration, outcome: &Outcome, no
             (Restart::NeedsAllData, _) if lacks_finding(&cover.setup.program, outcome) => {
                 (RestartNote::AllDataDidNotEnd, None)
             }
-            (Restart::NeedsAllData, _) => continue,
+            (Restart::NeedsAllData | Restart::SavedWithAllData, _) => continue,
             (Restart::StrictPropertyFaulted | Restart::SavedWithoutStrictProperties, _) => continue,
             (Restart::OutOfMemory, Coverage::Stopped(reason)) => {
                 notes.retain(|note| !note.advises_reduce());

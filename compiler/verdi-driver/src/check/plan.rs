@@ -46,7 +46,7 @@ pub(super) fn features(program: &Program, request: &Request, wanted: Wanted) -> 
         (Feature::Rounds, request.has_rounds),
         (Feature::Ids, wanted.symmetry != Groups::None),
         (Feature::DomainValues, wanted.symmetry != Groups::None && program.calls.is_some()),
-        (Feature::Pruning, program.calls.is_some()),
+        (Feature::Pruning, wanted.slices && program.calls.is_some()),
         (Feature::Slicing, wanted.slices && program.calls.is_some()),
         (Feature::Deadlocks, program.properties.values().any(|it| it.kind == PropertyKind::NoDeadlock)),
         (Feature::TimeHorizon, has_liveness && super::time::ticks_max(program).is_some()),

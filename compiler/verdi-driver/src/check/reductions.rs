@@ -159,9 +159,12 @@ impl Reductions {
             || stats.skipped_futile
             || stats.reduced_waits.is_some()
             || self.collapse.leaves_out_rules()
-            || self.pruned.is_some()
-            || self.is_sliced()
+            || self.is_pruned_or_sliced()
             || self.symmetry.counts_classes()
+    }
+
+    pub(super) fn is_pruned_or_sliced(&self) -> bool {
+        self.pruned.is_some() || self.is_sliced()
     }
 
     pub(super) fn is_sliced(&self) -> bool {

@@ -61,7 +61,7 @@ pub(crate) struct Wanted {
     pub(crate) collapse: CollapseUse,
     pub(crate) symbolic: SymbolicChoice,
     pub(crate) waits: WaitReduction,
-    /// Whether data that nothing reads is left out.
+    /// Whether the dead code of services, and data that nothing reads, are left out.
     pub(crate) slices: bool,
     /// Whether the user has said that nothing may be added to these.
     pub(crate) are_final: bool,

@@ -91,7 +91,8 @@ impl Setup {
                 let attempt = self.attempt.after(restart).unwrap_or_else(|| {
                     unreachable!("{:?} has no reduction that causes {restart:?}", self.attempt)
                 });
-                let resumes = restart == Restart::SavedWithoutStrictProperties;
+                let resumes =
+                    matches!(restart, Restart::SavedWithAllData | Restart::SavedWithoutStrictProperties);
                 Self::new(&self.target, attempt, self.schedule.clone(), resumes)
             }
             Retry::Later => Self::new(&self.target, self.attempt, self.schedule.clone(), self.resumes),

@@ -25,6 +25,9 @@ pub(in crate::check) async fn search(task: Task<'_>, setup: Rc<Setup>) -> Result
         &Storage { resume_from: storage.resume_from.clone().filter(|_| setup.resumes), ..storage.clone() };
     let mut checkpoints = match checkpoint::open(task.search, storage, &setup.options, setup.searched()) {
         Ok(checkpoints) => checkpoints,
+        Err(_) if setup.reductions.is_pruned_or_sliced() => {
+            return Ok(Report::Retry(Retry::Restart(Restart::SavedWithAllData), None));
+        }
         Err(_) if setup.reductions.has_strict_properties() => {
             return Ok(Report::Retry(Retry::Restart(Restart::SavedWithoutStrictProperties), None));
         }

@@ -89,6 +89,17 @@ fn a_checkpoint_has_every_reduction() {
 }
 
 #[test]
+fn a_search_with_all_data_is_resumed_with_all_data() {
+    let folder = Folder::new();
+    let saved = folder.path("saved");
+    let check = ["check", "compiler/bench/waiting/job_queue.verdi", "--bound=input=1", "--json"];
+    verdic(&[&check[..], &["--no-reduce", "--max-worlds=500", "--checkpoint", &saved]].concat());
+
+    let resumed = verdic(&[&check[..], &["--resume", &saved, "--max-worlds=1000"]].concat());
+    assert!(resumed.code == 3 && !resumed.out.contains("unread"), "{}{}", resumed.out, resumed.err);
+}
+
+#[test]
 fn unusable_checkpoints_are_rejected() {
     let folder = Folder::new();
     let file = folder.path("search");

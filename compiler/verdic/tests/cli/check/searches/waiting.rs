@@ -9,7 +9,7 @@ fn shop(orders: u32, claim: &str) -> String {
         "system Shop {{
            node Db {{
              durable state sold: List<int> = []
-             on call Read: int {{ sold.len() }}
+             on call Read: int {{ count(item in sold if item >= 0) }}
              on call Sell(item: int) {{ sold.push(item) }}
            }}
            node Clerk[2] {{
