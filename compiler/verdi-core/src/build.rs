@@ -17,6 +17,7 @@ impl Program {
             vars: PrimaryMap::new(),
             rules: PrimaryMap::new(),
         };
+
         Self {
             name: name.into(),
             types,

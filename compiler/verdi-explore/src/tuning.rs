@@ -28,10 +28,12 @@ pub(crate) const FEW_RENAMINGS: u64 = 24;
 /// Automatic symmetry is given up if a worker needs more bytes for what parts of worlds contribute to their classes.
 pub(crate) const CONTRIBUTIONS_MAX: u64 = 1 << 30;
 
-/// Up to so many firings of a node run although their bounds are used up, since other worlds can share their steps.
+/// Up to so many firings of a node run although their bounds are used up, since other worlds can share their
+/// steps.
 pub(crate) const SPENT_RUN_MAX: usize = 16;
 
-/// With more bounded firings at one node, worlds are not packed into words, which runs all firings in each state.
+/// With more bounded firings at one node, worlds are not packed into words, which runs all firings in each
+/// state.
 pub(crate) const PACKED_FIRINGS_MAX: usize = 256;
 
 // ---- systems that wait ----

@@ -8,8 +8,9 @@
 //! | lowering, and the steps of one world | [`Budget::spend`] abandons them |
 //! | proofs, histories, logs, random runs, and waiting for other hosts | they poll a [`Meter`] |
 //!
-//! A value that shares its parts can be far larger than its memory, so a single operation on it can outlast any limit. The interning of
-//! worlds is abandoned with the rest of the work. Other operations read no limit, and [`Stall`] notices them from outside.
+//! A value that shares its parts can be far larger than its memory, so a single operation on it can outlast
+//! any limit. The interning of worlds is abandoned with the rest of the work. Other operations read no limit,
+//! and [`Stall`] notices them from outside.
 
 mod hasher;
 mod meter;

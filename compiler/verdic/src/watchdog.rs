@@ -1,7 +1,8 @@
 //! Ends the process if work that reads no limits goes beyond them.
 //!
 //! The compiler reads no limits, and cannot be stopped halfway. It has also reported nothing by then, so a watchdog ends the process.
-//! Searches stop by themselves, unless they are in a single operation on a huge value. For them, the watchdog is the last resort.
+//! Searches stop by themselves, unless they are in a single operation on a huge value. For them, the watchdog
+//! is the last resort.
 
 use crate::commands::check::print_json_error;
 use crate::console::Console;
@@ -50,7 +51,8 @@ impl Watchdog<'_> {
     }
 
     fn watch_searches(self, ended: &mpsc::Receiver<()>, has_failed: &AtomicBool) {
-        let (begun, mut stall) = (Instant::now(), Stall::default());
+        let begun = Instant::now();
+        let mut stall = Stall::default();
         while ended.recv_timeout(SEARCH_INTERVAL) == Err(RecvTimeoutError::Timeout) {
             // Some parts of a check set limits for themselves, which are no reason to end it.
             let is_asked = is_interrupted() || self.time.is_some_and(|time| begun.elapsed() > time);

@@ -1,8 +1,8 @@
 //! Constant propagation across calls: what a function does if some of its arguments are known.
 //!
 //! A function is followed once, in the order of its text. A local is known if all assignments that may reach
-//! it so far give it one value. Every answer holds for all runs of the code, apart from the limits on work and
-//! size.
+//! it so far give it one value. Every answer holds for all runs of the code, apart from the limits on work
+//! and size.
 
 use super::facts::Faults;
 use super::fold::fold;
@@ -266,7 +266,8 @@ impl<'p> Folding<'p> {
             }
             StmtKind::Scope(label, body) => {
                 let goes_on = self.block(frame, body);
-                // A run that has left this scope has not passed the assignments on the ways out of other scopes.
+                // A run that has left this scope has not passed the assignments on the ways out of other
+                // scopes.
                 frame.stretch += usize::from(frame.left.contains(label));
                 return goes_on || frame.left.contains(label);
             }

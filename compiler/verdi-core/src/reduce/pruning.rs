@@ -8,8 +8,8 @@ use crate::{Block, Context, FuncId, Function, Label, LocalId, Operand, Program, 
 use cranelift_entity::SecondaryMap;
 use std::collections::BTreeSet;
 
-/// The program in which the library's pure functions and functions of nodes are pruned. It has the same worlds
-/// and steps, apart from the limits on work and size.
+/// The program in which the library's pure functions and functions of nodes are pruned. It has the same
+/// worlds and steps, apart from the limits on work and size.
 pub fn pruned(program: &Program) -> Program {
     let is_pruned = |func: FuncId| {
         let function = &program.functions[func];

@@ -2,9 +2,9 @@
 //! "Program Slicing", 1981).
 //!
 //! Data is *relevant* if it can flow into a claim, a monitor, a rule, a condition, a `choose`, a destination,
-//! an output, a key, an element of a set, the variables of a wait, or an operation that can fault. The size of
-//! a collection is relevant once an operation has it. The slice has the statements of the program, but stores a
-//! constant in place of each irrelevant value.
+//! an output, a key, an element of a set, the variables of a wait, or an operation that can fault. The size
+//! of a collection is relevant once an operation has it. The slice has the statements of the program, but
+//! stores a constant in place of each irrelevant value.
 //!
 //! Let two worlds *agree* if they differ only in irrelevant data. In such worlds, both programs take the same
 //! branches, have the same runtime errors and values of claims, and lead to worlds that agree again. So
@@ -13,8 +13,8 @@
 //!
 //! - **Liveness** needs whole packets. Two packets that are dropped in turn would merge into one that is
 //!   always in flight, and a fair run would become unfair.
-//! - **Settled worlds.** Each settled world of the program agrees with a settled world of the slice, so a pass
-//!   holds.
+//! - **Settled worlds.** Each settled world of the program agrees with a settled world of the slice, so a
+//!   pass holds.
 //! - **Deadlocks** are not kept, because a step may change only irrelevant data.
 //!
 //! | module | job |

@@ -5,15 +5,16 @@ use crate::{Block, FuncId, Function, Label, LocalId, Operand, RuleAction, Rvalue
 use cranelift_entity::{EntitySet, SecondaryMap};
 use std::collections::BTreeSet;
 
-/// What is known at the current point of a function, over all paths that lead there, besides [`Flow::assigned`].
+/// What is known at the current point of a function, over all paths that lead there, besides
+/// [`Flow::assigned`].
 #[derive(Clone, Copy)]
 struct Path {
     /// Whether an event is fired on some of them.
     fired: bool,
 }
 
-/// The paths that join at the end of a branch, scope or loop. Only what they add is kept, so that the work does not
-/// depend on the number of locals of the function.
+/// The paths that join at the end of a branch, scope or loop. Only what they add is kept, so that the work
+/// does not depend on the number of locals of the function.
 struct Join {
     /// The length of [`Flow::trail`] where they have parted.
     start: usize,
@@ -41,7 +42,7 @@ struct Flow<'v, 'p> {
     labels: BTreeSet<Label>,
     /// The locals that are assigned on all paths to the current point.
     assigned: EntitySet<LocalId>,
-    /// The same, in the order of their first assignments.
+    /// Those locals, in the order of their first assignments.
     trail: Vec<LocalId>,
 }
 
@@ -69,8 +70,8 @@ impl<'p> Verifier<'p> {
 }
 
 impl Join {
-    /// Adds the paths to the current point, with the locals that they have assigned; `None` is a path that does not
-    /// get there.
+    /// Adds the paths to the current point, with the locals that they have assigned; `None` is a path that
+    /// does not get there.
     fn add(&mut self, path: Option<Path>, assigned: &EntitySet<LocalId>, trail: &[LocalId]) {
         let Some(path) = path else { return };
         match &mut self.path {

@@ -184,7 +184,8 @@ fn add_restart_notes(ledger: &Ledger, cover: &Exploration, outcome: &Outcome, no
     }
 }
 
-/// Whether a search was stopped before it had a runtime error, a loop or a settled world that answers a claim.
+/// Whether a search was stopped before it had a runtime error, a loop or a settled world that answers a
+/// claim.
 fn lacks_finding(program: &Program, outcome: &Outcome) -> bool {
     let mut answers = program.properties.values().zip(&outcome.answers);
     outcome.answers.iter().any(|answer| matches!(answer, Answer::Unknown(Unknown::Stopped(_))))

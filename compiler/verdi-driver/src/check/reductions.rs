@@ -171,8 +171,8 @@ impl Reductions {
         self.slice.is_some()
     }
 
-    /// Puts unread data back into the runs of an outcome, after their numbers. Returns whether it has kept all
-    /// findings.
+    /// Puts unread data back into the runs of an outcome, after their numbers. Returns whether it has kept
+    /// all findings.
     pub(super) fn restore_data(&self, outcome: &mut Outcome) -> bool {
         self.slice.as_ref().is_none_or(|slice| slice.restore(outcome))
     }

@@ -142,7 +142,8 @@ impl EagerSteps {
 
     /// The position of an eager step of a world.
     fn find(&mut self, rules: &EagerRules<'_>, world: &IndexedWorld, stored: &[u32]) -> Option<u32> {
-        // A reboot restores the variables, so that the other nodes need not be looked at under those of a crash.
+        // A reboot restores the variables, so that the other nodes need not be looked at under those of a
+        // crash.
         let Candidates { all, halted } = self.candidates(rules, world);
         let blocked = &mut Nodes::default();
         let found = self.find_at(rules, world, stored, halted, blocked).or_else(|| {
@@ -164,8 +165,8 @@ impl EagerSteps {
         })
     }
 
-    /// The position of an eager step at one of some nodes. Those at which it meets a step that is not eager in
-    /// this world are added to `blocked`.
+    /// The position of an eager step at one of some nodes. Those at which it meets a step that is not eager
+    /// in this world are added to `blocked`.
     #[inline(always)]
     fn find_at(
         &mut self,

@@ -33,7 +33,8 @@ impl<'a> Elements<'a> {
         (0..self.len).map(move |at| self.get(at))
     }
 
-    /// The position of the element whose first words are `key`, if the elements ascend by values of type `ty`.
+    /// The position of the element whose first words are `key`, if the elements ascend by values of type
+    /// `ty`.
     #[inline(always)]
     pub(super) fn find(&self, shared: &Shared, ty: TyId, key: &[u64]) -> Option<usize> {
         if self.len > SCANNED_MAX { self.bisect(shared, ty, key).ok() } else { self.scan(key) }

@@ -37,7 +37,8 @@ impl<'a> Run<'a> {
     /// The first argument, and the position of the key that is the second.
     #[inline(always)]
     fn find(&mut self) -> (Entries<'a>, Option<usize>) {
-        let (map, shared) = (self.entries(), self.shared);
+        let map = self.entries();
+        let shared = self.shared;
         (map, map.all.find(shared, map.key, self.element(1)))
     }
 
@@ -78,7 +79,8 @@ impl<'a> Run<'a> {
     }
 
     pub(super) fn map_insert(&mut self) -> Option<()> {
-        let (map, shared) = (self.entries(), self.shared);
+        let map = self.entries();
+        let shared = self.shared;
         match map.all.search(shared, map.key, self.element(1)) {
             Ok(at) => {
                 let object = self.changeable(0)?;
@@ -105,7 +107,8 @@ impl<'a> Run<'a> {
 
     /// The entries as pairs. A pair lies as an entry does, unless it is boxed.
     pub(super) fn map_to_list(&mut self) -> Option<()> {
-        let (map, shared) = (self.entries(), self.shared);
+        let map = self.entries();
+        let shared = self.shared;
         let Kind::List(pair) = shared.layouts.get(self.call.result).kind else { return None };
         let Some((data, true)) = shared.layouts.data(pair) else { return self.unchanged() };
         // SAFETY: an entry has the fields of a pair, whose only constructor is at position 0.

@@ -95,8 +95,8 @@ impl Budget {
         Spending::current().poll(SHORT_LIST + STEPS_PER_READING - 1);
     }
 
-    /// Abandons the work of this thread at once if its time is over or the user has interrupted. This is for a
-    /// single operation that has already taken long, and that no search could wait for.
+    /// Abandons the work of this thread at once if its time is over or the user has interrupted. This is for
+    /// a single operation that has already taken long, and that no search could wait for.
     pub(crate) fn abandon_if_overdue() {
         let spending = Spending::current();
         if CAN_UNWIND && let Some(limit) = spending.overdue() {

@@ -10,7 +10,8 @@ use std::time::Duration;
 /// For how long overdue work may go on in any case.
 const PATIENCE: Duration = Duration::from_secs(5);
 
-/// It may take a second more for so much memory, since a search that has stopped still walks and frees its tables.
+/// It may take a second more for so much memory, since a search that has stopped still walks and frees its
+/// tables.
 const BYTES_PER_SECOND: u64 = 32 << 20;
 
 /// The budgets that are being spent in this process, the innermost last.
@@ -75,7 +76,9 @@ mod tests {
 
     #[test]
     fn only_the_same_overdue_work_stalls() {
-        let (in_time, first, second) = (work(false), work(true), work(true));
+        let in_time = work(false);
+        let first = work(true);
+        let second = work(true);
         let mut stall = Stall::default();
         for work in [&in_time, &in_time, &first, &None, &first, &second] {
             assert_eq!(stall.follow(work.clone(), DAY), None);

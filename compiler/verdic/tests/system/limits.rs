@@ -470,7 +470,8 @@ fn check_grid(check: &str, delay_max: Duration) -> Ended {
     let folder = Folder::new();
     let file = folder.file("grid.verdi", GRID);
     let ended = Capped::start(&["check", &file, "--check", check, "--time", "0.3"]).end_within(delay_max);
-    assert!(ended.code == 3 && ended.says("time limit"), "{}{}", ended.out, ended.err);
+    let says_why = ended.says("time limit") || ended.err.contains("time limit");
+    assert!(ended.code == 3 && says_why, "{}{}", ended.out, ended.err);
     ended
 }
 
@@ -481,7 +482,7 @@ fn a_search_that_cannot_be_stopped_hides_no_earlier_failure() {
     let folder = Folder::new();
     let file = folder.file("grid.verdi", &format!("{failing}\n{GRID}"));
     let ended = Capped::start(&["check", &file, "--time", "0.3"]).end_within(HANG_TIMEOUT);
-    assert!(ended.code == 1 && ended.says("a check has failed"), "{}{}", ended.out, ended.err);
+    assert!(ended.code == 1 && ended.err.contains("a check has failed"), "{}{}", ended.out, ended.err);
 }
 
 #[test]
@@ -493,5 +494,5 @@ fn the_hashing_of_a_huge_value_stops_at_the_time() {
 #[ignore = "long"]
 fn operations_on_a_huge_value_keep_to_the_time() {
     check_grid("stored", DELAY_MAX);
-    assert!(check_grid("compared", 3 * DELAY_MAX).says("cannot be stopped"));
+    assert!(check_grid("compared", 3 * DELAY_MAX).err.contains("cannot be stopped"));
 }

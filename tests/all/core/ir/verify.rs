@@ -126,7 +126,8 @@ fn locals_that_may_be_unassigned() {
     refused("%2 may be read before it is assigned", |s| {
         // Assigned in one branch only.
         let int = s.program.special.int;
-        let (yes, one) = (s.program.bool(true), s.program.int(1));
+        let yes = s.program.bool(true);
+        let one = s.program.int(1);
         let two = s.program.functions[s.next].locals.push(Local { name: "".into(), ty: int });
         let assign = Stmt { span: span(), kind: StmtKind::Assign(two, Rvalue::Use(one)) };
         prepend(s, s.next, StmtKind::Return(Some(Operand::Local(two))));
@@ -135,7 +136,8 @@ fn locals_that_may_be_unassigned() {
     refused("%2 may be read before it is assigned", |s| {
         // Each branch assigns another local.
         let int = s.program.special.int;
-        let (yes, one) = (s.program.bool(true), s.program.int(1));
+        let yes = s.program.bool(true);
+        let one = s.program.int(1);
         let locals = &mut s.program.functions[s.next].locals;
         let [two, three] = [(); 2].map(|()| locals.push(Local { name: "".into(), ty: int }));
         let assigning = |local| Block {

@@ -167,7 +167,8 @@ fn counted_operand(program: &Program, op: Op, operands: &[Operand]) -> Option<us
     }
 }
 
-/// Whether an operation never looks at the elements of a list, the values of a map or the content of an option.
+/// Whether an operation never looks at the elements of a list, the values of a map or the content of an
+/// option.
 fn only_moves_elements(op: Op) -> bool {
     use Op::*;
     matches!(op, ListLen | ListIsEmpty | ListFirst | ListLast | ListGet | ListIndex | ListSlice | ListTake)

@@ -57,7 +57,8 @@ impl Relevance {
         self.extent(place) != Extent::Nothing
     }
 
-    /// A part of a place whose extent is [`Extent::Outer`]. `None` if no code reaches it, so it is irrelevant.
+    /// A part of a place whose extent is [`Extent::Outer`]. `None` if no code reaches it, so it is
+    /// irrelevant.
     pub(super) fn part(&self, place: Place, part: Part) -> Option<Place> {
         self.places.find_part(place, part)
     }

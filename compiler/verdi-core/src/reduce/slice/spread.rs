@@ -1,5 +1,5 @@
-//! How many values each class may have, and how large they are. Of a value with parts, only its constructor or
-//! its size counts, because the parts have classes of their own.
+//! How many values each class may have, and how large they are. Of a value with parts, only its constructor
+//! or its size counts, because the parts have classes of their own.
 
 use super::reads::{Reads, SMALL_MAX};
 use crate::reduce::flow::{Flow, Place, Places};

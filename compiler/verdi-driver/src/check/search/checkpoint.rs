@@ -57,10 +57,11 @@ pub(super) fn open(
         ("network", network.to_owned()),
         ("list of bounds", if bounds.is_empty() { "as the check says".to_owned() } else { bounds.join(" ") }),
         ("depth", depth),
-        (PROGRAM, digest(&program.text_without_lines())),
-        ("symmetry", format!("{:?}", [&options.symmetric, &options.interchangeable, &options.small_groups])),
         ("--coverage", if request.measures_coverage { "on" } else { "off" }.to_owned()),
         ("--count-all", if options.count_all { "on" } else { "off" }.to_owned()),
+        // These two depend on the flags above.
+        (PROGRAM, digest(&program.text_without_lines())),
+        ("symmetry", format!("{:?}", [&options.symmetric, &options.interchangeable, &options.small_groups])),
     ];
 
     let mut checkpoints = Checkpoints::new(marks.map(|(what, value)| (what.to_owned(), value)).into());
@@ -72,7 +73,7 @@ pub(super) fn open(
     checkpoints.resume(file).map_err(|why| match &why {
         CheckpointError::Differs { what, .. } if what == PROGRAM => cannot_resume(
             storage,
-            &"the program or its reductions have changed: start again without `--resume`",
+            &"the program or its reductions have changed: resume it with the same options, or start again without `--resume`",
         ),
         _ => cannot_resume(storage, &why),
     })

@@ -1,8 +1,8 @@
 //! Divides the worlds of a system with calls among the workers, by the state of its busiest service.
 //!
-//! Each worker runs the handlers of a state for its own table of steps. A database has about as many states as
-//! there are worlds, so without lanes all workers would repeat most of that work. A lane only says who is asked
-//! first, and changes no result.
+//! Each worker runs the handlers of a state for its own table of steps. A database has about as many states
+//! as there are worlds, so without lanes all workers would repeat most of that work. A lane only says who is
+//! asked first, and changes no result.
 
 use super::record::RecordLayout;
 use crate::bfs::worker::SharedState;

@@ -1,8 +1,8 @@
 //! The nodes at which one world may have an eager step that another lacks.
 //!
-//! The steps of a node that may be eager depend only on the variables, on its state, and on its answers. Whether
-//! they are also depends on the counters that are 0, and on the packets and nodes that have its tickets. One more
-//! ticket at a node makes no step eager.
+//! The steps of a node that may be eager depend only on the variables, on its state, and on its answers.
+//! Whether they are also depends on the counters that are 0, and on the packets and nodes that have its
+//! tickets. One more ticket at a node makes no step eager.
 
 use std::cmp::Ordering;
 use verdi_machine::{IndexedModel, IndexedWorld, Mover};

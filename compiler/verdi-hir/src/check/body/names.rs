@@ -346,7 +346,8 @@ impl BodyChecker<'_, '_> {
 
         let mut report = Diagnostic::error(codes::V0201, name.span, format!("there is no `{key}` here"));
         if self.checker.suggests_names() {
-            let (known, capital) = (self.lower_case_names(), self.ctor_and_kind_names(None));
+            let known = self.lower_case_names();
+            let capital = self.ctor_and_kind_names(None);
             report = did_you_mean(report, name.span, key, known.iter().chain(&capital).map(SmolStr::as_str));
         }
         let report = self.known_elsewhere(report, name, hint);
@@ -358,7 +359,8 @@ impl BodyChecker<'_, '_> {
     pub(crate) fn foreign_field(&self, name: &str) -> Option<(SmolStr, Span)> {
         let members = self.checker.members(self.env.owner)?;
         members.kinds.iter().find_map(|(id, kind)| {
-            let (list, fields) = (List::Fields(self.env.owner, id), kind.fields.values().as_slice());
+            let list = List::Fields(self.env.owner, id);
+            let fields = kind.fields.values().as_slice();
             let namesakes = self.checker.index.all(list, fields, declared_name(name));
             let field = namesakes.into_iter().map(|at| &fields[at]).find(|field| field.name == name)?;
             Some((kind.name.clone(), field.span))

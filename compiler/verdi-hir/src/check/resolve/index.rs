@@ -1,8 +1,8 @@
 //! Finds declarations by name in the lists of HIR, in constant time.
 //!
 //! The lists grow while the program is checked, and elaboration makes further ones. So an index is built on demand, and
-//! catches up with its list at each lookup. This relies on lists growing at the end only. Code that removes declarations
-//! makes the index [forget](NameIndex::forget) their list.
+//! catches up with its list at each lookup. This relies on lists growing at the end only. Code that removes
+//! declarations makes the index [forget](NameIndex::forget) their list.
 
 use super::owner::Owner;
 use crate::hir::{

@@ -147,8 +147,8 @@ impl StepBuilder<'_> {
         source
     }
 
-    /// Where the steps of a key's source and state are in [`StepTable::all`]. Unless it `keeps` them for other counters, the next call may
-    /// remove them.
+    /// Where the steps of a key's source and state are in [`StepTable::all`]. Unless it `keeps` them for
+    /// other counters, the next call may remove them.
     fn all_steps(&self, steps: &mut StepTable, key: ListKey, keeps: bool) -> Range<usize> {
         let (source, state) = key.source_and_state();
         if let Some(&(from, to)) = steps.kept.get(&(source, state)) {
@@ -164,8 +164,8 @@ impl StepBuilder<'_> {
         from..steps.all.len()
     }
 
-    /// Appends the steps of a source to [`StepTable::all`]. `word` is what a record has for it. Returns `false` if it has left
-    /// out some that the `exhausted` counters hold back.
+    /// Appends the steps of a source to [`StepTable::all`]. `word` is what a record has for it. Returns
+    /// `false` if it has left out some that the `exhausted` counters hold back.
     fn add_steps(&self, steps: &mut StepTable, source: usize, word: u32, exhausted: u32) -> bool {
         let origin = &mut steps.origins[source];
         let is_at_node = origin.source.word as usize != self.layout.vars();
@@ -203,7 +203,8 @@ impl StepBuilder<'_> {
     }
 
     /// Adds the steps of some firings. If the `exhausted` counters hold back many, one step of each counter
-    /// suffices to show that its bound is reached, and the others are not run. Returns whether it has added all.
+    /// suffices to show that its bound is reached, and the others are not run. Returns whether it has added
+    /// all.
     fn add_unspent(
         &self,
         steps: &mut StepTable,
