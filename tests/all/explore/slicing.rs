@@ -20,6 +20,7 @@ const FIELDS: &str = "
     durable state seen: int = 0
     durable state cell: int = 0
     durable state count: int = 0
+    durable state flag: bool = false
     durable state pair: Pair = Pair(0, 0)
     durable state maybe: Option<int> = None
     durable state log: List<int> = []
@@ -134,6 +135,7 @@ fn unread_fields_parts_and_arguments_are_left_out() {
 #[test]
 fn data_stays_if_a_condition_reads_it() {
     for on_call in [
+        "flag := x == 1; if flag { seen := 1 }",
         "cell := x; if cell == 1 { seen := 1 }",
         "pair := Pair(x, 0); if pair == Pair(1, 0) { seen := 1 }",
         "maybe := Some(x); if maybe == Some(1) { seen := 1 }",
@@ -252,6 +254,7 @@ const MOVES: &[&str] = &[
     "cell := second(#, #)",
     "count += 1",
     "count := # + 1",
+    "flag := # == 1",
     "pair := Pair(#, #)",
     "pair := Pair(pair.right, #)",
     "maybe := Some(#)",
@@ -276,6 +279,7 @@ const MOVES: &[&str] = &[
 const USES: &[&str] = &[
     "seen := #",
     "seen := #",
+    "if flag { seen := 1 }",
     "if # == 1 { seen := 1 }",
     "if # > # { cell := 1 }",
     "if pair == Pair(1, 0) { seen := 1 }",
