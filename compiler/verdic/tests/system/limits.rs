@@ -480,7 +480,7 @@ fn check_grid(check: &str, delay_max: Duration) -> Ended {
 fn a_search_that_cannot_be_stopped_hides_no_earlier_failure() {
     let failing = "system Bad { node A { state x: int = 1 }; invariant zero: A.x == 0 }\ncheck \"bad\" Bad { under async }";
     let folder = Folder::new();
-    let file = folder.file("grid.verdi", &format!("{failing}\n{GRID}"));
+    let file = folder.file("grid.verdi", format!("{failing}\n{GRID}"));
     let ended = Capped::start(&["check", &file, "--time", "0.3"]).end_within(HANG_TIMEOUT);
     assert!(ended.code == 1 && ended.err.contains("a check has failed"), "{}{}", ended.out, ended.err);
 }
