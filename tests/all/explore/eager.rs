@@ -256,6 +256,14 @@ fn an_abandoned_request_stays_if_it_may_write_or_fault() {
     let client = "on start { await Store.Bump within 1s; seen := 1 + await Store.Get }";
     assert_found(Parts { client, claim, check: "under timed", ..Parts::default() });
 
+    // This write cannot overflow.
+    assert_found(Parts {
+        store: "on call Mark { noted := true }; on call Count: int { if noted { 2 } else { 1 } }",
+        client: "on start { await Store.Mark within 1s; seen := await Store.Count }",
+        claim: "invariant claim: !(Client[0].seen == 1 && Store.noted)",
+        check: "under timed",
+    });
+
     let client = "on start { await Store.Risky within 1s; await Store.Bump }";
     assert_found(Parts { client, claim: UNSEEN, check: "under timed", ..Parts::default() });
 }

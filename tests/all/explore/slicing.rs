@@ -134,6 +134,10 @@ fn unread_fields_parts_and_arguments_are_left_out() {
 
 #[test]
 fn data_stays_if_a_condition_reads_it() {
+    // A search that finds something wrong in a slice begins again, so verdicts alone could hide a mistake.
+    let text = Parts { on_call: "flag := x == 1; if flag { seen := 1 }", ..PLAIN }.text();
+    assert_eq!(holders(&text), ["Put", "Store.audit"]);
+
     for on_call in [
         "flag := x == 1; if flag { seen := 1 }",
         "cell := x; if cell == 1 { seen := 1 }",
