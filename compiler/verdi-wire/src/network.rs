@@ -15,6 +15,7 @@ mod commits;
 mod control;
 mod databases;
 mod definitions;
+mod free_port;
 mod link;
 mod precautions;
 mod process;
@@ -163,6 +164,8 @@ pub(crate) struct Network<'a, 'w> {
     ports: Vec<Port>,
     servers: BTreeMap<NodeId, Address>,
     processes: BTreeMap<NodeId, Process>,
+    /// The port that each process was last given.
+    claimed_ports: BTreeMap<NodeId, free_port::FreePort>,
     links: BTreeMap<LinkId, Link>,
     next_link: LinkId,
     /// The driver's own connections to PostgreSQL and Redis, by server and database.
@@ -324,6 +327,7 @@ impl<'a, 'w> Network<'a, 'w> {
             ports,
             servers,
             processes: BTreeMap::new(),
+            claimed_ports: BTreeMap::new(),
             links: BTreeMap::new(),
             sessions: BTreeMap::new(),
             accounts: BTreeMap::new(),

@@ -1,5 +1,6 @@
 //! Starts and kills processes, and brings everything back to its first state between runs.
 
+use super::free_port::FreePort;
 use super::link::{Link, Origin};
 use super::process::Process;
 use super::servers::TICK;
@@ -9,7 +10,6 @@ use crate::protocols::Answer;
 use crate::rules::NodeId;
 use crate::watch::Halt;
 use anyhow::{Context, anyhow};
-use std::net::{Ipv4Addr, TcpListener};
 use std::time::{Duration, Instant};
 use verdi_hir::hir::{Hole, Piece, Protocol, Role};
 use verdi_lines::term::Term;
@@ -66,8 +66,9 @@ impl Network<'_, '_> {
     /// Starts a process. If it `acts_at_once`, its requests are held from the first on, and else once it is ready.
     pub(crate) fn start(&mut self, node: NodeId, acts_at_once: bool) -> anyhow::Result<()> {
         let name = self.hub.rules.name(node);
-        let free = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).and_then(|listener| listener.local_addr());
-        self.hub.addresses[node] = Some(free.context("cannot listen on loopback")?);
+        let port = FreePort::claim().context("cannot listen on loopback")?;
+        self.hub.addresses[node] = Some(port.address);
+        self.claimed_ports.insert(node, port);
         let launch = self.launch(node);
         let process = Process::start(&launch.command, &self.folder, &launch.environment);
         self.processes.insert(node, process.with_context(|| format!("cannot start `{name}`"))?);
