@@ -537,7 +537,7 @@ module.exports = grammar({
     input_mapping: ($) => seq('input', field('pattern', $._pattern), '=', $.text),
     output_mapping: ($) => seq('output', field('pattern', $._pattern), '=', $.text),
     message_mapping: ($) => seq('message', field('pattern', $._pattern), '=', $.text),
-    line_mapping: ($) => seq(choice('crash', 'lines', 'receives', 'sends'), '=', $.text),
+    line_mapping: ($) => seq(choice('crash', 'lines', 'receives', 'sends', 'key', 'ignore'), '=', $.text),
     start_mapping: ($) => seq('start', '=', $.text),
     reset_mapping: ($) => seq('reset', '=', $.text),
     call_mapping: ($) => seq('call', field('pattern', $._pattern), '=', $.text, field('answers', optional($.answers))),

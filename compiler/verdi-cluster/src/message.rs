@@ -111,7 +111,7 @@ impl SharedOptions {
 }
 
 /// Changes with the messages of a search.
-const PROTOCOL: u32 = 20;
+const PROTOCOL: u32 = 21;
 
 /// The version of `verdic`. All processes need the same one.
 pub(crate) fn version() -> String {

@@ -38,6 +38,7 @@ impl Program {
             only_inputs: Vec::new(),
             lenient_services: Vec::new(),
             keeps_trace: false,
+            time_of_steps: None,
             observers: PrimaryMap::new(),
             transformed: None,
             calls: None,

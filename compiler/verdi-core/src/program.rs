@@ -90,6 +90,9 @@ pub struct Program {
     pub lenient_services: Vec<SmolStr>,
     /// Whether the history is part of the world, because a property reads it.
     pub keeps_trace: bool,
+    /// The type of instants, if the steps come from a log with times. Each step then ends its chosen values
+    /// with what all clocks show in it. Between steps, they show 0.
+    pub time_of_steps: Option<TyId>,
     /// The observers of its runs.
     pub observers: PrimaryMap<ObserverId, Observer>,
     /// The layers of the system, if it is a transformed one.

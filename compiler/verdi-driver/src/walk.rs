@@ -89,8 +89,9 @@ impl Followed {
 /// The model of a check, to walk through.
 pub struct Walkable {
     session: Arc<Session>,
-    /// The position of the check among those of the session.
-    check: usize,
+    check: hir::Check,
+    /// The only run, if it comes from a log. Its steps need not be among those that the check lists.
+    logged: Option<Vec<Choice>>,
     lowering: lower::Options,
     machine: Machine,
     claims: Vec<Claim>,
@@ -108,15 +109,27 @@ impl Walkable {
         let options = CheckOptions { under, bounds, clocks, ..CheckOptions::default() };
         let lowering = lowering_options(&session, &options)?;
         let found = session.checks().nth(check).context("there is no such check")?;
-        let Prepared { lowered, network, .. } = prepare(&session, found, &lowering)?;
-        let claims = lowered.refinements.into_iter().map(Claim::new).collect();
-        let machine = Machine::new(Interp::new(crate::check::time::for_infinite_runs(lowered.program)));
-        Ok(Self { session, check, lowering, machine, claims, network })
+        Self::of_check(Arc::clone(&session), found.clone(), lowering)
     }
 
-    fn check(&self) -> &hir::Check {
-        // `new` has found it, and a session does not change.
-        self.session.checks().nth(self.check).unwrap_or_else(|| unreachable!("the check exists"))
+    /// The model in which a log was explained. Each path stands for as many steps of `run` as it has.
+    ///
+    /// # Errors
+    /// The check cannot be lowered.
+    pub fn of_log(
+        session: Arc<Session>,
+        check: hir::Check,
+        lowering: lower::Options,
+        run: Vec<Choice>,
+    ) -> Result<Self, Error> {
+        Ok(Self { logged: Some(run), ..Self::of_check(session, check, lowering)? })
+    }
+
+    fn of_check(session: Arc<Session>, check: hir::Check, lowering: lower::Options) -> Result<Self, Error> {
+        let Prepared { lowered, network, .. } = prepare(&session, &check, &lowering)?;
+        let claims = lowered.refinements.into_iter().map(Claim::new).collect();
+        let machine = Machine::new(Interp::new(crate::check::time::for_infinite_runs(lowered.program)));
+        Ok(Self { session, check, logged: None, lowering, machine, claims, network })
     }
 
     /// Takes the steps of a path.
@@ -124,7 +137,25 @@ impl Walkable {
     /// # Errors
     /// [`ImpossibleStep`].
     fn follow(&self, path: &Path) -> anyhow::Result<Followed> {
-        follow(&self.machine, path)
+        self.follow_in(&self.machine, path)
+    }
+
+    /// Like [`Self::follow`], in another machine of the same check.
+    fn follow_in(&self, machine: &Machine, path: &Path) -> anyhow::Result<Followed> {
+        let mut run = Followed { choices: Vec::new(), worlds: vec![machine.initial().ok()] };
+        for (position, &at) in path.iter().enumerate() {
+            let taken = run.last_world().and_then(|world| {
+                let choice = match &self.logged {
+                    Some(logged) => logged.get(position)?.clone(),
+                    None => numbering::choice_of(machine, world, at)?,
+                };
+                Some((machine.step(world, &choice).after.ok(), choice))
+            });
+            let (after, choice) = taken.ok_or(ImpossibleStep { position })?;
+            run.choices.push(choice);
+            run.worlds.push(after);
+        }
+        Ok(run)
     }
 
     /// The path of a run, given as the rules and arguments of its steps, as traces have them. It ends before the first
@@ -143,18 +174,4 @@ impl Walkable {
         }
         path
     }
-}
-
-fn follow(machine: &Machine, path: &Path) -> anyhow::Result<Followed> {
-    let mut run = Followed { choices: Vec::new(), worlds: vec![machine.initial().ok()] };
-    for (position, &at) in path.iter().enumerate() {
-        let taken = run.last_world().and_then(|world| {
-            let choice = numbering::choice_of(machine, world, at)?;
-            Some((machine.step(world, &choice).after.ok(), choice))
-        });
-        let (after, choice) = taken.ok_or(ImpossibleStep { position })?;
-        run.choices.push(choice);
-        run.worlds.push(after);
-    }
-    Ok(run)
 }

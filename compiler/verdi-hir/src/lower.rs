@@ -86,6 +86,10 @@ pub struct Options {
     pub probes: Vec<hir::Code>,
     /// Every node has a clock that is set from outside, as a deployed one recorded it. The check must have no `clocks`.
     pub recorded_clocks: bool,
+    /// With recorded clocks: each step [names its time](core::Program::time_of_steps).
+    pub steps_name_times: bool,
+    /// With recorded clocks: the rule that the check's `clocks` would add to a network without timers.
+    pub timeout_rule: Option<hir::Rule>,
     /// A request whose guard is false is delivered, and waits in its node. The logs of deployed nodes have
     /// such events: of all without a transformer, and of those that earlier releases emitted.
     pub keeps_requests: bool,
@@ -168,6 +172,7 @@ pub fn lower_check(
     let inputs = lowering.check_inputs(check);
     lowering.define_kinds(&inputs);
     let mut details = lowering.add_check(check, &inputs, options);
+    lowering.define_recorded_time(options);
     details.notes.extend(lost_fairness);
     details.notes.extend(lowering.note_numbered_processes(&program.networks[network]));
     if check.clocks.is_none() && !options.recorded_clocks {

@@ -15,7 +15,7 @@ pub mod sql;
 pub mod term;
 mod words;
 
-pub use pattern::{Captures, Dialect, Found, Pattern};
+pub use pattern::{Captures, Dialect, Found, Mismatch, Pattern};
 pub use words::Line;
 
 use verdi_hir::hir::{Hole, Piece};

@@ -111,6 +111,15 @@ impl<'l> Found<'l> {
     }
 }
 
+/// Why a line does not match a pattern.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mismatch {
+    /// It would, without some words at its end.
+    FurtherWords,
+    /// It differs in another way.
+    OtherForm,
+}
+
 /// The holes of a pattern, each with the value that it has matched.
 pub type Captures<'p, 'l> = Vec<(&'p Hole, Found<'l>)>;
 
@@ -199,13 +208,21 @@ impl Pattern {
         line: &'l Line,
         accepts: &dyn Fn(&Hole, Found<'_>) -> bool,
     ) -> Option<Captures<'p, 'l>> {
-        self.search(line, accepts).map(|search| search.captures)
+        self.search(line, accepts).ok().map(|search| search.captures)
+    }
+
+    /// The first way to match the line, whatever its values are.
+    ///
+    /// # Errors
+    /// How the line differs.
+    pub fn fit<'p, 'l>(&'p self, line: &'l Line) -> Result<Captures<'p, 'l>, Mismatch> {
+        self.search(line, &|_, _| true).map(|search| search.captures)
     }
 
     /// The bytes that `...` skips, in a line that has this form.
     pub fn skipped(&self, line: &Line) -> Option<Vec<Range<usize>>> {
         let mut parts = Vec::new();
-        for letters in self.search(line, &|_, _| true)?.skipped.into_iter().filter(|it| !it.is_empty()) {
+        for letters in self.search(line, &|_, _| true).ok()?.skipped.into_iter().filter(|it| !it.is_empty()) {
             let start = line.letters[letters.start].at;
             parts.push(start..start + line.slice(letters).len());
         }
@@ -216,7 +233,7 @@ impl Pattern {
         &'p self,
         line: &'l Line,
         accepts: &'a dyn Fn(&Hole, Found<'_>) -> bool,
-    ) -> Option<Search<'p, 'l, 'a>> {
+    ) -> Result<Search<'p, 'l, 'a>, Mismatch> {
         let mut search = Search {
             items: &self.items,
             line,
@@ -224,10 +241,11 @@ impl Pattern {
             accepts,
             captures: Vec::new(),
             skipped: Vec::new(),
+            mismatch: Mismatch::OtherForm,
             failed: FxHashSet::default(),
             hopeless_from: vec![line.letters.len() + 1; self.items.len()],
         };
-        search.matches(0, 0).then_some(search)
+        if search.matches(0, 0) { Ok(search) } else { Err(search.mismatch) }
     }
 }
 
@@ -257,6 +275,8 @@ struct Search<'p, 'l, 'a> {
     captures: Captures<'p, 'l>,
     /// The letters of each `...`, once the line has matched.
     skipped: Vec<Range<usize>>,
+    /// What to say if the line does not match.
+    mismatch: Mismatch,
     /// Holes, and letters at which they have led to no match.
     failed: FxHashSet<(usize, usize)>,
     /// For each `...`, the letter from which on it leads to no match.
@@ -290,7 +310,12 @@ impl<'p, 'l> Search<'p, 'l, '_> {
             item += 1;
             at += 1;
         }
-        at == self.line.letters.len()
+
+        let Some(next) = self.line.letters.get(at) else { return true };
+        if next.is_apart || CLOSERS.contains(&next.sign) {
+            self.mismatch = Mismatch::FurtherWords;
+        }
+        false
     }
 
     fn joint(&self, at: usize) -> Option<Joint> {

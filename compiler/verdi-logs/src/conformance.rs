@@ -18,9 +18,8 @@ pub mod foreign;
 mod invariants;
 mod log;
 mod model_run;
-mod other_runs;
+mod networks;
 mod render;
-mod rule_shapes;
 mod scope;
 mod survey;
 
@@ -53,8 +52,7 @@ use verdi_machine::{Machine, Meter};
 pub struct ConformanceOptions {
     /// The name of the network.
     pub under: String,
-    /// The number of events between two checks of the invariants. By default, invariants are checked after each of the
-    /// first events, and then less and less often.
+    /// The number of events between two checks of the invariants, if they are only sampled.
     pub every: Option<u64>,
     /// The limit on time.
     pub time: Option<Duration>,
@@ -102,8 +100,6 @@ pub struct ConformanceReport {
     pub violations: Vec<Violation>,
     /// What could not be checked, and why.
     pub undecided: Vec<String>,
-    /// The invariants that read the whole history, which are not checked.
-    pub skipped: Vec<String>,
     /// The invariants that read clocks, which are not checked: a log has the time of a node only at its own events.
     pub skipped_for_clocks: Vec<String>,
     /// The invariants that say `settled`, which are not checked: a log does not say what else could happen.
@@ -144,18 +140,6 @@ impl ConformanceReport {
         } else {
             Exit::Inconclusive
         }
-    }
-
-    /// Withdraws the verdict on the events if a rule depends on inputs other than the logged one.
-    fn doubt_other_inputs(&mut self, program: &Program) {
-        let mut rules = program.network.rules.values();
-        let Some(rule) = rules.find(|rule| rule_shapes::looks_at_inputs(program, rule)) else { return };
-
-        self.undecided.extend(self.unexplained.take().map(|event| event.one_line()));
-        self.undecided.push(format!(
-            "the rule `{}` looks at the list `inputs(n)`, but only the logged input is known",
-            rule.name
-        ));
     }
 }
 
@@ -221,11 +205,12 @@ pub fn check_logs(
     report.nodes = cursors.len();
     report.unlogged = program.nodes.len() - cursors.len();
     report.torn = survey.torn;
-    Ok(ModelRun::new(session, &machine, survey, options.every, report)?.follow(cursors, &meter, reporter)?)
+    let run = ModelRun::new(session, &machine, survey, options.every, report)?;
+    Ok(run.follow(cursors, &meter, reporter)?)
 }
 
-/// Removes the bounds, which only make searches smaller, and the history, which would grow with every event.
+/// Removes the bounds, which only make searches smaller.
 fn unbounded(program: Program) -> Program {
     let bounds = Vec::new();
-    Program { bounds, packets_max: None, depth_max: None, constraint: None, keeps_trace: false, ..program }
+    Program { bounds, packets_max: None, depth_max: None, constraint: None, ..program }
 }

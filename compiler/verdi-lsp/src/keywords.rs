@@ -459,6 +459,8 @@ const KEYWORDS: &[(&str, &str, &str)] = &[
     ("lines", "lines = \"… {self} …\"", "Says which lines of a log a node has written."),
     ("receives", "receives = \"… {from} …\"", "Says in which lines of a log the node receives a message."),
     ("sends", "sends = \"… {to} …\"", "Says in which lines of a log the node has sent a message."),
+    ("key", "key = \"… {key} …\"", "Splits a log into independent parts, which are checked one by one."),
+    ("ignore", "ignore = \"…\"", "Drops the lines of a log that match, before any other rule sees them."),
 ];
 
 /// How a keyword is written, and what that means.

@@ -299,8 +299,8 @@ impl Draw<'_> {
 
     fn evaluate(&self, func: FuncId) -> Result<Value, Fault> {
         let mut env = WorldEnv::new(&self.machine.tables, self.world);
-        if let LoggedEvent::Event(_, Event::Input { caller, body }) = self.logged {
-            env = env.with_input(invocation(*caller, body));
+        if let LoggedEvent::Event(node, Event::Input { caller, body }) = self.logged {
+            env = env.with_input(*node, invocation(*caller, body));
         }
         result(self.machine.engine(), func, &self.firing.args, &mut env)
     }

@@ -167,8 +167,15 @@ impl Machine {
             return (Vec::new(), Vec::new(), self.run_leap(world, choice));
         }
 
-        let mut chooser = Chooser::new(&choice.args[choice.drawn(self.program()).len()..]);
-        self.run_choosing(world, choice, &mut chooser)
+        let chosen = &choice.args[choice.drawn(self.program()).len()..];
+        let Some(us) = choice.logged_time(self.program()) else {
+            return self.run_choosing(world, choice, &mut Chooser::new(chosen));
+        };
+
+        self.set_all_clocks(world, us);
+        let step = self.run_choosing(world, choice, &mut Chooser::new(&chosen[..chosen.len() - 1]));
+        self.set_all_clocks(world, 0);
+        step
     }
 
     pub(crate) fn run_choosing(

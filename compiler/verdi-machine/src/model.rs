@@ -8,7 +8,7 @@
 
 use crate::{Effect, Fault, Milestones};
 use std::hash::Hash;
-use verdi_core::{Fairness, Fire, Program, PropertyId, PropertyKind, RuleId, Ty, TyId, Value};
+use verdi_core::{Fairness, Fire, Micros, Program, PropertyId, PropertyKind, RuleId, Ty, TyId, Value};
 
 /// A firing of a rule. A run is stored as its choices alone: the same choice in the same world leads to the
 /// same successor in every engine.
@@ -63,6 +63,19 @@ impl Choice {
     /// What its handler chooses, in order.
     pub fn chosen(&self, program: &Program) -> impl Iterator<Item = (TyId, &Value)> {
         self.args[self.drawn(program).len()..].iter().map(Self::untyped)
+    }
+
+    /// The [time that it names](Program::time_of_steps), in microseconds.
+    pub fn logged_time(&self, program: &Program) -> Option<i64> {
+        let instant = program.time_of_steps?;
+        let (ty, value) = self.chosen(program).last()?;
+        (ty == instant).then(|| Micros::of(value).us)
+    }
+
+    /// Names its time, if the [steps of the program](Program::time_of_steps) do.
+    pub fn at_logged_time(mut self, program: &Program, us: i64) -> Self {
+        self.args.extend(program.time_of_steps.map(|ty| Self::typed(ty, Micros::exact(us).into())));
+        self
     }
 
     /// The fairness that its handler declares, if it does.

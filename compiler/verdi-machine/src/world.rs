@@ -56,6 +56,11 @@ impl NodeState {
         &self.fields[field.as_u32() as usize]
     }
 
+    /// The values of all fields.
+    pub fn fields(&self) -> &[Value] {
+        &self.fields
+    }
+
     /// The positions of the armed timers among the program's timers, ascending.
     pub fn armed(&self) -> &[u32] {
         &self.armed
@@ -100,6 +105,11 @@ impl World {
         self.packets.all()
     }
 
+    /// Each packet in flight once, in canonical order.
+    pub fn distinct_packets(&self) -> List {
+        self.packets.distinct()
+    }
+
     /// The number of packets in flight.
     pub fn packet_count(&self) -> u64 {
         self.packets.total()
@@ -113,6 +123,16 @@ impl World {
     /// The value of a network's variable.
     pub fn var(&self, var: VarId) -> &Value {
         &self.vars.value[var.as_u32() as usize]
+    }
+
+    /// The values of all variables of the network.
+    pub fn vars(&self) -> &[Value] {
+        &self.vars.value
+    }
+
+    /// The state of each observer, unless it has failed.
+    pub fn observers(&self) -> impl Iterator<Item = Option<&Value>> {
+        self.observers.value.iter().map(|state| state.as_ref().ok())
     }
 
     /// The state of a monitor, unless it has failed.

@@ -23,7 +23,7 @@ mod server;
 pub use api::{Api, error_json};
 pub use jobs::progress_json;
 pub use program::run_json;
-pub use saved::saved_run;
+pub use saved::{saved_log, saved_run};
 #[cfg(not(target_family = "wasm"))]
 pub use server::{PORT, Page};
 

@@ -186,6 +186,8 @@ impl BlockKind {
                 Tok::KwLines,
                 Tok::KwReceives,
                 Tok::KwSends,
+                Tok::KwKey,
+                Tok::KwIgnore,
             ],
             Self::Refinement | Self::Answers | Self::Statements | Self::Rules => &[],
         }

@@ -103,7 +103,7 @@ tokens! {
         KwUse "use", KwType "type", KwSystem "system", KwNetwork "network", KwTransformer "transformer",
         KwExtern "extern", KwCheck "check", KwTest "test",
         KwProgram "program", KwRuns "runs", KwEnv "env", KwReset "reset",
-        KwLines "lines", KwReceives "receives", KwSends "sends",
+        KwLines "lines", KwReceives "receives", KwSends "sends", KwKey "key", KwIgnore "ignore",
         KwMessage "message", KwNode "node", KwInvariant "invariant", KwInductive "inductive",
         KwLiveness "liveness", KwEventually "eventually", KwAlways "always", KwMonitor "monitor", KwLift "lift",
         KwRequires "requires",

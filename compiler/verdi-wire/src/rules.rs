@@ -267,7 +267,8 @@ impl Scope<'_> {
             Hole::Parameter(at) => Some(self.rules.parameters[*at].clone()),
             Hole::Index => Some(Term::Int(self.rules.nodes[self.node].index.into())),
             Hole::Chosen => self.chosen.clone(),
-            Hole::Port | Hole::Address { .. } | Hole::Writer | Hole::Sender | Hole::Receiver => None,
+            Hole::Port | Hole::Address { .. } => None,
+            Hole::Writer | Hole::Sender | Hole::Receiver | Hole::Caller | Hole::Key => None,
         }
     }
 

@@ -23,7 +23,7 @@
   "packets" "var" "fair" "strong" "unfair" "rule" "restrict"
   "under" "bound" "only" "ordered" "quiet" "clocks" "per" "domain" "clients" "constraint" "symmetric" "holds" "proves" "violates" "reaches"
   "deadlock" "free" "refines" "by" "linearizable" "as" "expect"
-  "program" "runs" "env" "reset" "lines" "receives" "sends"
+  "program" "runs" "env" "reset" "lines" "receives" "sends" "key" "ignore"
   "on" "reboot" "down" "timeout" "when" "from" "to" "at" "inner"
   "let" "send" "broadcast" "start" "stop" "assert" "deliver" "crash"
   "call" "of" "within" "choose" "choosing" "answer"

@@ -39,10 +39,14 @@ fn choosing_after(first: Option<String>, printer: ValuePrinter<'_>, choice: &Cho
         return String::new();
     }
 
-    let chosen = choice.chosen(printer.program).filter(|(ty, _)| !printer.program.is_hidden_ty(*ty));
-    let shown: Vec<String> =
+    let program = printer.program;
+    let chosen = choice.chosen(program).filter(|(ty, _)| !program.is_hidden_ty(*ty));
+    let mut shown: Vec<String> =
         first.into_iter().chain(chosen.map(|(ty, value)| printer.show(ty, value))).collect();
-    if shown.is_empty() { String::new() } else { format!(" choosing {}", shown.join(", ")) }
+    let time = choice.logged_time(program).and_then(|_| shown.pop());
+
+    let values = if shown.is_empty() { String::new() } else { format!(" choosing {}", shown.join(", ")) };
+    values + &time.map_or(String::new(), |time| format!(" (now = {time})"))
 }
 
 /// The name of a rule in reports.

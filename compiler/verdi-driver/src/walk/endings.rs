@@ -25,7 +25,8 @@ impl Walkable {
             return Vec::new();
         }
         // A goal may be true only inside a leap, where the test of a loop does not look.
-        if run.choices.iter().any(|choice| choice.is_leap(program)) {
+        // A log does not repeat itself.
+        if self.logged.is_some() || run.choices.iter().any(|choice| choice.is_leap(program)) {
             return Vec::new();
         }
 

@@ -5,7 +5,7 @@
 //! number of cases that are not listed.
 
 use super::formula::{Cases, Child, Part, split};
-use super::{Path, Walkable, follow};
+use super::{Path, Walkable};
 use crate::Session;
 use crate::check::prepare::prepare;
 use crate::trace::fault_text;
@@ -56,7 +56,7 @@ impl Walkable {
             [TestStep { kind: TestStepKind::Expect(expr), choosing, .. }] if choosing.is_empty() => expr,
             _ => return Ok(json!({ "error": { "message": "expected a single expression", "notes": [] } })),
         };
-        let check = self.check();
+        let check = &self.check;
         let network = self.lowering.network.or(check.network);
         let (code, diagnostics) =
             verdi_hir::check_expression(program, &check.subject, network, (expr, files.text(file)));
@@ -70,11 +70,11 @@ impl Walkable {
 
     fn code_of(&self, name: &str) -> Option<&Code> {
         let program = &self.session.program;
-        let claimed = self.check().claims.iter().find_map(|claim| match &claim.kind {
+        let claimed = self.check.claims.iter().find_map(|claim| match &claim.kind {
             ClaimKind::Reaches(known, code) if known == name => Some(code),
             _ => None,
         });
-        let system = program.system_of(&self.check().subject);
+        let system = program.system_of(&self.check.subject);
         let properties = system.into_iter().flat_map(|system| &program.systems[system].members.properties);
         let declared = properties.filter(|property| property.name == name).find_map(|property| {
             let PropertyKind::Invariant { code, .. } = &property.kind else { return None };
@@ -89,7 +89,7 @@ impl Walkable {
         let files = &session.files;
         let (whole, probes) = split(code);
         // An expression may tell nodes apart.
-        let check = hir::Check { symmetric: Vec::new(), ..self.check().clone() };
+        let check = hir::Check { symmetric: Vec::new(), ..self.check.clone() };
         let lowered = match prepare(session, &check, &lower::Options { probes, ..self.lowering.clone() }) {
             Ok(prepared) => prepared.lowered,
             Err(diagnostics) => {
@@ -97,7 +97,7 @@ impl Walkable {
             }
         };
         let machine = &Machine::new(Interp::new(lowered.program));
-        let worlds = follow(machine, path)?.worlds;
+        let worlds = self.follow_in(machine, path)?.worlds;
         let values = worlds.iter().map(|world| {
             let world = world.as_ref().filter(|world| machine.has_started(world))?;
             let mut evaluation = Evaluation { machine, probes: &lowered.probes, files, world, parts: 0 };

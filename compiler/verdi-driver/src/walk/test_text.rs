@@ -35,7 +35,7 @@ impl Walkable {
             std::iter::repeat_n(step_text(program, choice), choice.tick_count(program).max(1) as usize)
         });
         let mut steps: Vec<String> = program.clocks.iter().map(ToString::to_string).chain(taken).collect();
-        let mut title = format!("{} of {}", amount(choices.len() as u64, "step"), self.check().title);
+        let mut title = format!("{} of {}", amount(choices.len() as u64, "step"), self.check.title);
         if let Some(name) = property {
             let source = self.source_of(name).with_context(|| format!("a test cannot expect `{name}`"))?;
             let found = program.properties.iter().find(|(_, property)| property.name == name);
@@ -45,7 +45,7 @@ impl Walkable {
             title = format!("{name} {}", if holds { "holds" } else { "fails" });
         }
         let title = self.free_title(&title);
-        let subject = &self.check().subject_text;
+        let subject = &self.check.subject_text;
         let steps: Vec<String> = steps.iter().map(|step| format!("  {step}\n")).collect();
         let text = format!("test {title:?} for {subject} under {} {{\n{}}}\n", self.network, steps.concat());
         self.passes(&text, &title)?;
@@ -62,7 +62,7 @@ impl Walkable {
 
     /// Runs the test at the end of the check's file.
     fn passes(&self, text: &str, title: &str) -> anyhow::Result<()> {
-        let path = PathBuf::from(self.session.file_of(self.check().span));
+        let path = PathBuf::from(self.session.file_of(self.check.span));
         let loaded = SessionFiles { session: &self.session, changed: None };
         let fs = Appended { inner: &loaded, path: path.clone(), text: format!("\n{text}") };
         let session = Session::load(&fs, &[path]);

@@ -31,7 +31,8 @@ impl Walkable {
         run.choices.iter().for_each(|choice| builder.step(choice));
         let claims = self.claims_after(&run.choices);
         let world = self.world_after(&run, path.len(), builder.names());
-        let possible = run.last_world().map(|world| self.possible(world, &claims, builder.names()));
+        let last = run.last_world().filter(|_| self.logged.is_none());
+        let possible = last.map(|world| self.possible(world, &claims, builder.names()));
         let trace = builder.finish(Layer::All);
         let endings = json!(self.endings(&run));
         let marked = marked_steps(&endings[0], program.uncounted_steps());
@@ -90,7 +91,7 @@ impl Walkable {
     /// A step is not possible.
     pub fn chart(&self, path: &Path) -> anyhow::Result<String> {
         let choices = self.follow(path)?.choices;
-        Ok(svg(&trace_of(&self.machine, &choices, Layer::default()), &self.check().title, &Style::PLAIN))
+        Ok(svg(&trace_of(&self.machine, &choices, Layer::default()), &self.check.title, &Style::PLAIN))
     }
 
     /// The worlds of a path in the Informal Trace Format.
@@ -99,7 +100,7 @@ impl Walkable {
     /// A step is not possible.
     pub fn itf(&self, path: &Path) -> anyhow::Result<Json> {
         let choices = self.follow(path)?.choices;
-        Ok(trace_itf(&trace_of(&self.machine, &choices, Layer::default()), &self.check().title))
+        Ok(trace_itf(&trace_of(&self.machine, &choices, Layer::default()), &self.check.title))
     }
 
     /// The steps as traces have them, with what only the page shows.

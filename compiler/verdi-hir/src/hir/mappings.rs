@@ -83,6 +83,10 @@ pub enum LogRole {
     Receives,
     /// The message of the line is sent.
     Sends,
+    /// The line belongs to the part of the log that has its [`Hole::Key`].
+    Key,
+    /// Nothing: no other rule sees the line.
+    Ignore,
 }
 
 /// What a node of the model is in reality.
@@ -169,6 +173,10 @@ pub enum Hole {
     Sender,
     /// `{to}`: the name of the receiver of a logged message.
     Receiver,
+    /// `{caller}`: the name of the caller of a logged input or output.
+    Caller,
+    /// `{key}`: what the lines of one independent part of a log have in common.
+    Key,
     /// `{port}`: the port on which the process is to listen.
     Port,
     /// `{Db}`, `{Replica[1]}` or `{Db.port}`: where the process finds a node.

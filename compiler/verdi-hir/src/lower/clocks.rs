@@ -135,8 +135,7 @@ impl<'a> Lowering<'a> {
         let Some(clause) = self.time.clause else { return };
         self.refuse_timeless_network(clause.span);
         let own = &self.hir.networks[self.network].rules;
-        let has_timers = self.core.timers.iter().any(|timer| !timer.role.has_own_rule());
-        let needs = [has_timers && own.iter().all(|rule| fired_timer(rule).is_none()), true, self.time.slips];
+        let needs = [self.lacks_timeouts(), true, self.time.slips];
         let [_, tick, slip] = [0, 1, 2].map(|at| {
             let rule = needs[at].then_some(&clause.rules[at])?;
             if let Some(namesake) = own.iter().find(|own| own.name == rule.name) {
@@ -148,6 +147,23 @@ impl<'a> Lowering<'a> {
         });
         if let (Some(clocks), Some(tick)) = (&mut self.core.clocks, tick) {
             (clocks.tick, clocks.slip) = (tick, slip);
+        }
+    }
+
+    /// Whether the system has timers, and the network fires none.
+    fn lacks_timeouts(&self) -> bool {
+        self.core.timers.iter().any(|timer| !timer.role.has_own_rule())
+            && self.hir.networks[self.network].rules.iter().all(|rule| fired_timer(rule).is_none())
+    }
+
+    /// Adds what stands for the clause if the times come from a log.
+    pub(super) fn define_recorded_time(&mut self, options: &'a Options) {
+        if options.steps_name_times {
+            self.core.time_of_steps = Some(self.ty(&Ty::Time));
+        }
+        if let Some(rule) = options.timeout_rule.as_ref().filter(|_| self.lacks_timeouts()) {
+            let rule = self.rule(rule, &Vec::from_iter(&rule.guards));
+            self.core.network.rules.push(rule);
         }
     }
 

@@ -1,9 +1,9 @@
 //! Explains why the model cannot repeat an event.
 
+use super::UnexplainedEvent;
 use super::cursor::Cursor;
 use super::log::{HandlerResult, LogEntry};
-use super::{UnexplainedEvent, other_runs};
-use verdi_core::{Program, Rule, TyId, Value, show};
+use verdi_core::{Program, TyId, Value, show};
 use verdi_diagnostics::render::clip;
 use verdi_driver::numbers::amount;
 use verdi_machine::{Effect, Event, LoggedEvent, Machine, World};
@@ -110,27 +110,19 @@ impl Obstacle {
     }
 }
 
-/// The event that all logs wait for, and a rule whose other steps might allow it.
-pub(super) fn stuck_event<'a>(
-    machine: &'a Machine,
+/// The event that all logs wait for, and why it cannot happen.
+pub(super) fn stuck_event(
+    machine: &Machine,
     world: &World,
     cursors: &[Cursor<'_>],
-) -> Option<(UnexplainedEvent, Option<&'a Rule>)> {
+) -> Option<(UnexplainedEvent, Obstacle)> {
     let program = machine.program();
     let stuck: Vec<&LogEntry> = cursors.iter().filter_map(|cursor| cursor.next.as_ref()).collect();
     let entry = first_cause(&stuck)?;
 
     let obstacle = Obstacle::of(machine, world, entry);
-    let untried = match obstacle {
-        Obstacle::NoRule | Obstacle::NotArmed => None,
-        Obstacle::NotInFlight | Obstacle::Refused => {
-            let obstacles = Vec::from_iter(stuck.iter().map(|entry| Obstacle::of(machine, world, entry)));
-            other_runs::untried_rule(program, &obstacles)
-        }
-    };
-
     let why = obstacle_text(program, world, entry, obstacle);
-    Some((UnexplainedEvent::new(program, entry, why), untried))
+    Some((UnexplainedEvent::new(program, entry, why), obstacle))
 }
 
 /// The stuck event that the others wait for, as far as it can be determined.

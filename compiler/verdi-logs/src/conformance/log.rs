@@ -1,6 +1,7 @@
 //! Reads the event log of a node of an emitted program. `verdi_runtime::events` defines its format.
 
 use crate::decoded::decoded;
+use crate::records::rotation::{Rotated, older_files};
 use anyhow::{Context, bail, ensure};
 use serde_json::Value as Json;
 use std::fs::File;
@@ -248,13 +249,11 @@ fn node(program: &Program, json: &Json) -> Result<u32, String> {
 /// The files of a log, the oldest first: `path`, and the older files beside it. `None` if `path` is such an older file
 /// and the log itself is also in `named`.
 pub(super) fn files_of(path: &Path, named: &[PathBuf]) -> Option<Vec<PathBuf>> {
-    let is_older = path.extension().is_some_and(|age| age.to_string_lossy().parse::<u32>().is_ok());
-    if is_older && named.contains(&path.with_extension("")) {
+    let log = Rotated::of(path);
+    if log.base != path && named.contains(&log.base) && older_files(&log.base).iter().any(|it| it == path) {
         return None;
     }
-    let older = (1_u32..).map(|age| path.with_added_extension(age.to_string()));
-    let mut files: Vec<PathBuf> = older.take_while(|path| path.exists()).collect();
-    files.reverse();
+    let mut files = older_files(path);
     files.push(path.to_owned());
     Some(files)
 }

@@ -1,10 +1,11 @@
 //! The run of the model that repeats the events of the logs.
 
 use super::cursor::{Cursor, Gap};
+use super::explain::Obstacle;
 use super::invariants::Invariants;
 use super::log::{HandlerResult, LogEntry, Start};
 use super::survey::Survey;
-use super::{ConformanceReport, UnexplainedEvent, Violation, explain};
+use super::{ConformanceReport, UnexplainedEvent, Violation, explain, networks};
 use anyhow::bail;
 use rustc_hash::FxHashSet;
 use std::collections::VecDeque;
@@ -161,27 +162,29 @@ impl<'a> ModelRun<'a> {
         Ok(self.finish(reporter))
     }
 
-    /// Reports the event that all logs wait for. It is unexplained unless another run might allow it.
+    /// Reports the event that all logs wait for. The logs determine what each node does, but under a
+    /// user's network, another run might have other packets and variables.
     fn report_stuck(&mut self, cursors: &[Cursor<'_>]) {
-        let Some((event, untried)) = explain::stuck_event(self.machine, &self.world, cursors) else { return };
-        match untried {
-            Some(rule) => {
-                let doubt = format!("a run with other steps of the rule `{}` may allow it", rule.name);
-                self.report.undecided.push(format!("{}; {doubt}", event.one_line()));
-            }
-            None => self.report.unexplained = Some(event),
+        let Some((event, obstacle)) = explain::stuck_event(self.machine, &self.world, cursors) else {
+            return;
+        };
+        let is_certain = matches!(obstacle, Obstacle::NoRule | Obstacle::NotArmed);
+        if is_certain || networks::of_library(self.session, self.program()).is_some() {
+            self.report.unexplained = Some(event);
+        } else {
+            let doubt = format!("a run with other steps of `{}` may allow it", self.report.network);
+            self.report.undecided.push(format!("{}; {doubt}", event.one_line()));
         }
     }
 
     fn finish(mut self, reporter: &mut dyn Reporter) -> ConformanceReport {
         reporter.done();
         self.invariants.add_to(&mut self.report);
-        self.report.doubt_other_inputs(self.machine.program());
         self.report
     }
 
     fn check_invariants(&mut self, place: &str) {
-        self.invariants.check(self.session, &self.world, &self.unknown, self.processed, place);
+        self.invariants.check(self.session, &self.world, &self.unknown, self.processed, &|| place.to_owned());
     }
 
     /// Reads the next event of a log.

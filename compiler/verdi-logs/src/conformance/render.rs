@@ -57,7 +57,7 @@ pub fn deployed_text(report: &ConformanceReport, style: &Style) -> String {
             &format!("{invariants}, checked in {}", amount(report.worlds_checked, "world")),
             report
                 .is_sampled
-                .then(|| "other worlds were left out; `--every 1` checks all".to_owned())
+                .then(|| "other worlds were left out; leave out `--every` to check all".to_owned())
                 .as_slice(),
         );
     }
@@ -76,15 +76,6 @@ pub fn deployed_text(report: &ConformanceReport, style: &Style) -> String {
             report.skipped_as_settled.join(", ")
         );
         line(Paint::Faint, "left out", &what, &[]);
-    }
-    if !report.skipped.is_empty() {
-        let what = format!("{}: the whole history is not stored", report.skipped.join(", "));
-        line(
-            Paint::Faint,
-            "left out",
-            &what,
-            &["`verdic history` compares what clients saw with a machine".to_owned()],
-        );
     }
     if let Some(summary) = &report.foreign {
         for note in &summary.lines {

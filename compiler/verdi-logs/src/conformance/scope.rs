@@ -11,15 +11,16 @@ pub fn scope_lines(session: &Session, check: &Check, report: &ConformanceReport)
         names => format!("checked: {}", names.join(", ")),
     }];
     if report.is_sampled && !report.checked.is_empty() {
-        lines.push("invariants were evaluated in a sample of the worlds; `--every 1` checks all".to_owned());
+        lines.push(
+            "invariants were evaluated in a sample of the worlds; leave out `--every` to check all"
+                .to_owned(),
+        );
     }
 
     let mut skip = |name: &str, reason: &str| lines.push(format!("not checked: {name} ({reason})"));
-    for (names, reason) in [
-        (&report.skipped, "it reads `trace`"),
-        (&report.skipped_for_clocks, "it reads a clock"),
-        (&report.skipped_as_settled, "it uses `settled`"),
-    ] {
+    for (names, reason) in
+        [(&report.skipped_for_clocks, "it reads a clock"), (&report.skipped_as_settled, "it uses `settled`")]
+    {
         for name in names {
             skip(name, reason);
         }

@@ -5,8 +5,8 @@ use verdi_core::{FieldId, KindId, ObserverId, Value, VarId};
 pub(crate) struct WorldEnv<'a> {
     tables: &'a Tables,
     world: &'a World,
-    /// The only invocation that `inputs(n)` offers, if a log names it.
-    logged_input: Option<Value>,
+    /// A node, and an invocation that a log names for it.
+    logged_input: Option<(u32, Value)>,
 }
 
 impl<'a> WorldEnv<'a> {
@@ -14,9 +14,9 @@ impl<'a> WorldEnv<'a> {
         Self { tables, world, logged_input: None }
     }
 
-    /// Offers one invocation instead of the inputs of the search, which have only sample values.
-    pub(crate) fn with_input(self, invocation: Value) -> Self {
-        Self { logged_input: Some(invocation), ..self }
+    /// Adds an invocation to `inputs(node)`, whose values are only samples.
+    pub(crate) fn with_input(self, node: u32, invocation: Value) -> Self {
+        Self { logged_input: Some((node, invocation)), ..self }
     }
 }
 
@@ -30,9 +30,12 @@ impl Env for WorldEnv<'_> {
     }
 
     fn inputs(&self, node: u32) -> Value {
+        let available = self.tables.available_inputs(node, &self.world.observers.value);
         match &self.logged_input {
-            Some(invocation) => Value::list(vec![invocation.clone()]),
-            None => self.tables.available_inputs(node, &self.world.observers.value),
+            Some((at, logged)) if *at == node && !available.as_list().contains(logged) => {
+                Value::list(available.as_list().iter().chain([logged]).cloned().collect())
+            }
+            _ => available,
         }
     }
 

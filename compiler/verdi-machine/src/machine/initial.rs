@@ -224,7 +224,10 @@ impl Machine {
     }
 
     /// The world before any handler ran.
-    fn unstarted(&self) -> Result<World, Fault> {
+    ///
+    /// # Errors
+    /// The fault of an initial value.
+    pub fn unstarted(&self) -> Result<World, Fault> {
         if let Some(fault) = &self.tables.initial_fault {
             return Err(fault.clone());
         }

@@ -109,6 +109,13 @@ impl Machine {
         }
     }
 
+    /// Sets the clocks of all nodes.
+    pub fn set_all_clocks(&self, world: &mut World, us: i64) {
+        for node in 0..world.node_count() {
+            self.set_clock(world, node, us);
+        }
+    }
+
     /// The same before a node starts, so that its initial values read this time.
     pub(super) fn set_first_clock(&self, world: &mut World, node: u32, us: i64) -> Result<(), Fault> {
         self.set_clock(world, node, us);

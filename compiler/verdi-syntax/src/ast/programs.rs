@@ -80,6 +80,10 @@ pub enum MappingRuleKind {
     Receives(Text),
     /// `sends = "…"`.
     Sends(Text),
+    /// `key = "…"`.
+    Key(Text),
+    /// `ignore = "…"`.
+    Ignore(Text),
     /// Could not be parsed.
     Error,
 }

@@ -1,11 +1,11 @@
 //! `verdic trace check`.
 
-use super::check::files::{TraceFiles, check_names, write_trace};
+use super::check::files::{Format, TraceFiles, check_names, write_trace};
 use crate::console::Console;
 use crate::options::{EXIT_CODES, SystemArgs};
 use crate::reporter::ConsoleReporter;
 use crate::watchdog::Watchdog;
-use anyhow::{Context, ensure};
+use anyhow::ensure;
 use clap::{Subcommand, value_parser};
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -17,7 +17,8 @@ use verdi_driver::options::seconds;
 use verdi_driver::render::junit;
 use verdi_driver::report::{Exit, Report};
 use verdi_driver::session::Overrides;
-use verdi_logs::conformance::foreign::{self, LoggedProgram, Selection, has_log_program};
+use verdi_driver::walk::Variant;
+use verdi_logs::conformance::foreign::{self, LoggedProgram, Selection, has_log_program, split_argument};
 use verdi_logs::conformance::{ConformanceOptions, check_logs, deployed_text, is_emitted_log};
 
 #[derive(Debug, Subcommand)]
@@ -36,8 +37,8 @@ pub(crate) struct TraceCheckArgs {
     system: SystemArgs,
     /// The logs; an emitted program has one for each node
     ///
-    /// Rotated files next to such a log, such as `LOG.1`, are found automatically. With a `program`, `-` is
-    /// standard input.
+    /// Rotated files next to such a log, such as `LOG.1`, are found automatically. With a `program`, name
+    /// them too; `-` is standard input, and `NODE=LOG` says which node has written a log.
     #[arg(required = true, value_name = "LOG")]
     logs: Vec<PathBuf>,
     /// Network that defines which faults are allowed [default: crash; with a `program`, that of its check]
@@ -45,10 +46,7 @@ pub(crate) struct TraceCheckArgs {
     under: Option<String>,
     #[command(flatten)]
     foreign: ForeignArgs,
-    /// Evaluate invariants after every Nth event
-    ///
-    /// By default, invariants are evaluated after each of the first hundred events, and then less and less
-    /// often.
+    /// Evaluate invariants only after every Nth event
     #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..))]
     every: Option<u64>,
     /// Maximum number of seconds
@@ -134,7 +132,8 @@ fn check_foreign(args: &TraceCheckArgs, console: &Console, session: &Arc<Session
 
     let ForeignArgs { program, record, out, junit: junit_path } = &args.foreign;
     let files = TraceFiles { out: out.as_ref(), format: None, chart: None };
-    let inputs = Vec::from_iter(args.logs.iter().chain([&args.system.file]).cloned());
+    let logs = args.logs.iter().map(|argument| split_argument(argument).1.to_owned());
+    let inputs = Vec::from_iter(logs.chain([args.system.file.clone()]));
     check_names(files, &Vec::from_iter(junit_path), false, &inputs, None, console)?;
 
     let program = LoggedProgram::of(session, program.as_deref())?;
@@ -162,7 +161,20 @@ fn check_foreign(args: &TraceCheckArgs, console: &Console, session: &Arc<Session
     if let Some(path) = junit_path {
         console.write_report(path, &junit(&session.files, &session.diagnostics, &report))?;
     }
-    write_trace(files, console, session, &report, &|_, _| None)
-        .context("cannot write the run (a page needs one within the bounds and domains of the check)")?;
+
+    // The steps of a log need not be among those of the check, which a page usually lists.
+    let run = result.foreign.as_ref().and_then(|summary| summary.run.clone());
+    match (out.as_ref().filter(|path| Format::of(path) == Format::Html), run) {
+        (Some(path), Some(run)) => {
+            let steps = run.len();
+            let model = match program.walkable(Arc::clone(session), run) {
+                Ok(model) => model,
+                Err(error) => return console.reject(&session.files, error),
+            };
+            let variant = Variant { under: args.under.clone(), ..program.position().into() };
+            console.write_report(path, &verdi_page::saved_log(session, &model, &variant, steps)?)?;
+        }
+        _ => write_trace(files, console, session, &report, &|_, _| None)?,
+    }
     Ok(result.exit())
 }

@@ -308,7 +308,7 @@ impl NodeChecker<'_, '_> {
             }
             // These are for logs, and were reported.
             Rule::Message(_) | Rule::Crash(_) | Rule::Lines(_) | Rule::Receives(_) | Rule::Sends(_) => {}
-            Rule::Error => {}
+            Rule::Key(_) | Rule::Ignore(_) | Rule::Error => {}
         }
     }
 
@@ -524,9 +524,8 @@ fn single_subject(rule: &Rule) -> Option<String> {
 /// Why a node cannot have a rule.
 fn misfit(rule: &Rule, role: &Role) -> Option<&'static str> {
     match (rule, role) {
-        (Rule::Message(_) | Rule::Crash(_) | Rule::Lines(_) | Rule::Receives(_) | Rule::Sends(_), _) => {
-            Some("only a node that `is log` can have this rule")
-        }
+        (Rule::Message(_) | Rule::Crash(_) | Rule::Lines(_) | Rule::Receives(_) | Rule::Sends(_), _)
+        | (Rule::Key(_) | Rule::Ignore(_), _) => Some("only a node that `is log` can have this rule"),
         (Rule::Call(..) | Rule::Error, _) | (_, Role::Process(_)) => None,
         (Rule::Env(..) | Rule::Start(_) | Rule::Output(_) | Rule::Poll(..), _) => {
             Some("only a node that `runs` a command can have this rule")

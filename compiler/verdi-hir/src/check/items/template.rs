@@ -21,6 +21,10 @@ pub(crate) enum Setting {
     Log,
     /// A line of a log with a message: `self`, `from` and `to`.
     LoggedMessage,
+    /// A line of a log with an input or an output: `self` and `caller`.
+    LoggedRequest,
+    /// The rule `key`: `self` and `key`.
+    LoggedKey,
     /// Any other line.
     Line,
 }
@@ -32,6 +36,8 @@ impl Setting {
             Self::Timer => &["chosen"],
             Self::Log => &["self"],
             Self::LoggedMessage => &["self", "from", "to"],
+            Self::LoggedRequest => &["self", "caller"],
+            Self::LoggedKey => &["self", "key"],
             Self::Process | Self::Line => &[],
         }
     }
@@ -135,7 +141,11 @@ impl BodyChecker<'_, '_> {
             _ if written.is_generated => None,
             ("port", Setting::Process) => Some(Hole::Port),
             ("chosen", Setting::Timer) => Some(Hole::Chosen),
-            ("self", Setting::Log | Setting::LoggedMessage) => Some(Hole::Writer),
+            ("self", _) if setting.own_names().contains(&name) => Some(Hole::Writer),
+            ("key", Setting::LoggedKey) => Some(Hole::Key),
+            ("caller", Setting::LoggedRequest) => {
+                self.parameter(name, place, parameters).or(Some(Hole::Caller))
+            }
             ("from", Setting::LoggedMessage) => Some(Hole::Sender),
             ("to", Setting::LoggedMessage) => Some(Hole::Receiver),
             ("index", _) => Some(Hole::Index),

@@ -1,66 +1,68 @@
 //! The shapes of the lines that no rule maps, and a draft rule for each.
+//!
+//! A word with a digit is taken for a value at once. Any other word becomes one if it varies between lines
+//! that are otherwise alike, unless it is what tells the statements of a program apart.
 
-use super::line::{Field, LogLine, is_field_name};
+mod shape;
+
+use crate::records::Record;
 use indexmap::IndexMap;
-use serde_json::Value as Json;
-use std::sync::LazyLock;
+use shape::{Part, Shape};
 use verdi_diagnostics::render::clip;
 use verdi_driver::numbers::amount;
 
 /// The most shapes that are told apart, and the most that are drafted.
-const SHAPES_MAX: usize = 1_000;
+const SHAPES_MAX: usize = 10_000;
 const DRAFTS_MAX: usize = 60;
 
-/// The most bytes of a line that its shape depends on.
-const LENGTH_MAX: usize = 2_000;
+/// A word varies if it has so many forms. Fewer are often those of an enumeration, such as `leader`.
+const FORMS_MIN: usize = 4;
 
 const HEADER: &str = "\
 // Copy the rules that matter into the `program`. Write the model's name for `_`, and `input`, `output`,
 // `message` or `call` before it. Write `...` for a value that the model lacks.
 ";
 
-/// The words that cannot be variables.
-static RESERVED: LazyLock<Vec<&str>> = LazyLock::new(verdi_syntax::reserved_words);
-
-/// Patterns of lines, each with the names in it and the number of its lines.
-#[derive(Default)]
 pub(super) struct Shapes {
-    shapes: IndexMap<String, (Vec<String>, u64)>,
+    /// Each with the number of its lines.
+    shapes: IndexMap<Shape, u64>,
     pub(super) count: u64,
-}
-
-/// A pattern that is being made.
-#[derive(Default)]
-struct Shape {
-    parts: Vec<String>,
-    names: Vec<String>,
+    /// The most lines that are looked at.
+    count_max: u64,
 }
 
 impl Shapes {
-    pub(super) fn add(&mut self, line: &LogLine) {
-        self.count += 1;
-        let Shape { parts, names } = match line.fields() {
-            Some(fields) => Shape::of_fields(fields),
-            None => Shape::of_text(&line.text),
-        };
+    pub(super) fn new(count_max: u64) -> Self {
+        Self { shapes: IndexMap::new(), count: 0, count_max }
+    }
 
-        let pattern = parts.join(" ");
-        let has_room = self.shapes.len() < SHAPES_MAX || self.shapes.contains_key(&pattern);
-        if has_room && !pattern.is_empty() {
-            self.shapes.entry(pattern).or_insert((names, 0)).1 += 1;
+    pub(super) fn add(&mut self, record: &Record) {
+        self.count += 1;
+        if self.count > self.count_max {
+            return;
+        }
+
+        let shape = Shape::of(record);
+        let has_room = self.shapes.len() < SHAPES_MAX || self.shapes.contains_key(&shape);
+        if has_room && !shape.parts.is_empty() {
+            *self.shapes.entry(shape).or_default() += 1;
         }
     }
 
-    /// The shapes, the most frequent first.
-    fn ranked(&self) -> Vec<(&String, &(Vec<String>, u64))> {
-        let mut all = Vec::from_iter(&self.shapes);
-        all.sort_by_key(|(_, (_, count))| std::cmp::Reverse(*count));
-        all
+    /// The shapes after similar ones are joined, the most frequent first.
+    fn ranked(&self) -> IndexMap<Shape, u64> {
+        let mut shapes = self.shapes.clone();
+        let longest = shapes.keys().map(|shape| shape.parts.len()).max().unwrap_or_default();
+        for at in 0..longest {
+            shapes = joined_at(shapes, at);
+        }
+        shapes.sort_by(|_, one, _, other| other.cmp(one));
+        shapes
     }
 
     /// The start of the most frequent shape.
     pub(super) fn commonest(&self) -> Option<String> {
-        self.ranked().first().map(|(pattern, _)| clip(pattern, 70, false))
+        self.ranked().first().map(|(shape, _)| clip(&shape.pattern().0, 70, false))
     }
 
     /// A rule to copy for each shape. `mapped` is the number of the other lines.
@@ -71,13 +73,14 @@ impl Shapes {
         }
 
         let ranked = self.ranked();
-        for (pattern, (names, count)) in ranked.iter().take(DRAFTS_MAX) {
+        for (shape, count) in ranked.iter().take(DRAFTS_MAX) {
+            let (pattern, names) = shape.pattern();
             let fields = if names.is_empty() { String::new() } else { format!("({})", names.join(", ")) };
             let literal = pattern.replace('\\', "\\\\").replace('"', "\\\"");
             out += &format!("_{fields} = \"{literal}\" // {}\n", amount(*count, "line"));
         }
 
-        let drafted: u64 = ranked.iter().take(DRAFTS_MAX).map(|(_, (_, count))| count).sum();
+        let drafted: u64 = ranked.values().take(DRAFTS_MAX).sum();
         if drafted < self.count {
             out += &format!("// Left out: {} of rarer shapes.\n", amount(self.count - drafted, "line"));
         }
@@ -85,77 +88,24 @@ impl Shapes {
     }
 }
 
-impl Shape {
-    /// A word stays as it is, and any other value becomes a name.
-    fn of_fields(fields: &[Field]) -> Self {
-        let mut shape = Self::default();
-        let is_own = |field: &&Field| {
-            let is_in_array = field.path.split('.').any(|part| part.parse::<usize>().is_ok());
-            !field.value.is_object() && !is_in_array && is_field_name(&field.path)
-        };
-        for field in fields.iter().filter(is_own) {
-            let last = field.path.rsplit('.').next().unwrap_or_default();
-            let is_unique = fields.iter().filter(|it| it.is_called(last)).count() == 1;
-            let name = if is_unique { last } else { &field.path };
-            let value = match &field.value {
-                Json::String(text) if is_constant(text) => text.clone(),
-                Json::String(text) if is_time(text) => continue,
-                _ => shape.placeholder(name),
-            };
-            shape.parts.push(format!("{name}: {value};"));
+/// Joins the shapes that differ only in one part, where that has enough forms.
+///
+/// The parts after it may vary too, so they only have to be of the same sort.
+fn joined_at(shapes: IndexMap<Shape, u64>, at: usize) -> IndexMap<Shape, u64> {
+    let mut forms: IndexMap<Shape, Vec<&Part>> = IndexMap::new();
+    for shape in shapes.keys() {
+        if let Some(family) = shape.family_at(at) {
+            let known = forms.entry(family).or_default();
+            let is_new = known.len() < FORMS_MIN && !known.contains(&&shape.parts[at]);
+            known.extend(is_new.then_some(&shape.parts[at]));
         }
-        shape
     }
 
-    /// A word with a digit becomes a name if it follows `key=`, and else `...`.
-    fn of_text(text: &str) -> Self {
-        let mut shape = Self::default();
-        let start = &text[..text.floor_char_boundary(LENGTH_MAX)];
-        let cut = (start.len() < text.len()).then_some("0");
-        for word in start.split_whitespace().chain(cut) {
-            let core = word.trim_end_matches([',', ';']);
-            let part = match core.split_once('=') {
-                _ if is_constant(core) || core.is_empty() => word.to_owned(),
-                Some((key, value))
-                    if is_constant(key) && !value.is_empty() && !value.contains(['"', '\'']) =>
-                {
-                    format!("{key}={}{}", shape.placeholder(key), &word[core.len()..])
-                }
-                _ => "...".to_owned(),
-            };
-            if part != "..." || shape.parts.last() != Some(&part) {
-                shape.parts.push(part);
-            }
-        }
-        shape
+    let mut joined = IndexMap::new();
+    for (shape, count) in &shapes {
+        let forms_min = || if shape.is_introduced(at) { 2 } else { FORMS_MIN };
+        let varies = shape.family_at(at).is_some_and(|family| forms[&family].len() >= forms_min());
+        *joined.entry(if varies { shape.with_value_at(at) } else { shape.clone() }).or_default() += count;
     }
-
-    /// A new name in braces, which is like a key.
-    fn placeholder(&mut self, key: &str) -> String {
-        let letters = key
-            .chars()
-            .map(|sign| if sign.is_ascii_alphanumeric() { sign.to_ascii_lowercase() } else { '_' });
-        let mut name =
-            String::from_iter(letters).trim_start_matches(|it: char| !it.is_ascii_lowercase()).to_owned();
-        if name.is_empty() {
-            name = "value".to_owned();
-        }
-        while self.names.contains(&name) || RESERVED.contains(&name.as_str()) {
-            name.push('_');
-        }
-        self.names.push(name.clone());
-        format!("{{{name}}}")
-    }
-}
-
-/// Whether a text is likely the same in all lines of one statement, and can stand in a pattern as it is.
-fn is_constant(text: &str) -> bool {
-    !text.is_empty()
-        && !text
-            .contains(|sign: char| sign.is_ascii_digit() || sign.is_control() || "{};\"'\\".contains(sign))
-}
-
-/// Whether a text begins with a date.
-fn is_time(text: &str) -> bool {
-    matches!(text.as_bytes(), [b'0'..=b'9', _, _, _, b'-', _, _, b'-', ..])
+    joined
 }

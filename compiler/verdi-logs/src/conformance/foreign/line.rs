@@ -1,33 +1,29 @@
-//! A line of a log as text or as JSON fields, and the patterns for both.
+//! The patterns of rules, for the text of a record or for its fields.
 
+use crate::records::{Field, Record};
 use anyhow::bail;
 use serde_json::Value as Json;
 use std::cell::OnceCell;
 use verdi_hir::hir::{Hole, Piece};
-use verdi_lines::{Dialect, Found, Line, MARK, Pattern, marked, open_quote};
+use verdi_lines::{Dialect, Found, Line, MARK, Mismatch, Pattern, marked, open_quote};
 
-/// So many braces of a line are tried as the start of its JSON.
-const STARTS_MAX: usize = 4;
-
+/// A record, with its words once a pattern has needed them.
 pub(super) struct LogLine {
-    pub(super) text: String,
+    pub(super) record: Record,
     words: OnceCell<Line>,
-    fields: OnceCell<Option<Vec<Field>>>,
+    /// Those of the first field that a pattern has read, with its position.
+    field_words: OnceCell<(usize, Line)>,
 }
 
-/// A value inside the JSON of a line.
-pub(super) struct Field {
-    /// Such as `changes.0.nid`.
-    pub(super) path: String,
-    pub(super) value: Json,
-}
+/// What the holes of a pattern match, or why a line does not have its form.
+pub(super) type Fit = Result<Vec<Captured>, Mismatch>;
 
 /// The text that a hole has matched.
 #[derive(Clone, Debug)]
 pub(super) struct Captured {
     pub(super) hole: Hole,
     pub(super) text: String,
-    is_quoted: bool,
+    pub(super) is_quoted: bool,
     /// Whether it is JSON's `null`, which is never a string.
     pub(super) is_null: bool,
 }
@@ -45,48 +41,8 @@ enum ValuePattern {
 }
 
 impl LogLine {
-    pub(super) fn new(text: String) -> Self {
-        Self { text, words: OnceCell::new(), fields: OnceCell::new() }
-    }
-
-    /// All values inside its JSON object, if it has one. Other text may stand around that.
-    pub(super) fn fields(&self) -> Option<&[Field]> {
-        let object_at = |(at, _): (usize, &str)| {
-            serde_json::Deserializer::from_str(&self.text[at..]).into_iter::<Json>().next()?.ok()
-        };
-        let read = || {
-            // An object inside a line that was cut off is not the line's own.
-            let is_outermost = |(at, _): &(usize, &str)| !self.text[..*at].contains("{\"");
-            let starts = self.text.match_indices('{').take(STARTS_MAX).take_while(is_outermost);
-            let mut fields = Vec::new();
-            add_fields(
-                "",
-                &starts.filter_map(object_at).find(|it| it.as_object().is_some_and(|it| !it.is_empty()))?,
-                &mut fields,
-            );
-            Some(fields)
-        };
-        self.fields.get_or_init(read).as_deref()
-    }
-}
-
-fn add_fields(parent: &str, json: &Json, fields: &mut Vec<Field>) {
-    let mut add = |name: &str, value: &Json| {
-        let path = if parent.is_empty() { name.to_owned() } else { format!("{parent}.{name}") };
-        add_fields(&path, value, fields);
-        fields.push(Field { path, value: value.clone() });
-    };
-    match json {
-        Json::Object(entries) => entries.iter().for_each(|(name, value)| add(name, value)),
-        Json::Array(items) => items.iter().enumerate().for_each(|(at, value)| add(&at.to_string(), value)),
-        _ => {}
-    }
-}
-
-impl Field {
-    /// Whether a name is the end of its path.
-    pub(super) fn is_called(&self, name: &str) -> bool {
-        self.path.strip_suffix(name).is_some_and(|before| before.is_empty() || before.ends_with('.'))
+    pub(super) fn new(record: Record) -> Self {
+        Self { record, words: OnceCell::new(), field_words: OnceCell::new() }
     }
 }
 
@@ -110,56 +66,97 @@ impl LinePattern {
         Self { text: Pattern::new(template, Dialect::Plain), fields: field_patterns(template) }
     }
 
-    /// What its holes match, if a line has its form.
+    /// Whether it has the form `name: value; …`.
+    pub(super) fn has_fields(&self) -> bool {
+        self.fields.is_some()
+    }
+
+    /// Only the fields count if the line has JSON. In a line of text, such a pattern may also be words.
     ///
     /// # Errors
     /// A name fits two fields of a line that would match otherwise.
-    pub(super) fn captures(&self, line: &LogLine) -> anyhow::Result<Option<Vec<Captured>>> {
-        let Some((patterns, fields)) = self.fields.as_ref().and_then(|it| Some((it, line.fields()?))) else {
-            return Ok(all_captures(&self.text, line.words.get_or_init(|| Line::new(line.text.clone()))));
+    pub(super) fn fit(&self, line: &LogLine) -> anyhow::Result<Fit> {
+        let of_text =
+            || fit_words(&self.text, line.words.get_or_init(|| Line::new(line.record.text().to_owned())));
+        let Some(patterns) = &self.fields else { return Ok(of_text()) };
+
+        let of_fields = fit_fields(patterns, line)?;
+        let is_final = line.record.object().is_some() || !matches!(of_fields, Err(Mismatch::OtherForm));
+        Ok(if is_final { of_fields } else { of_text() })
+    }
+}
+
+fn fit_fields(patterns: &[(String, ValuePattern)], line: &LogLine) -> anyhow::Result<Fit> {
+    let fields = line.record.fields();
+    let mut captures = Vec::new();
+    let mut ambiguous = None;
+    let mut has_further_words = false;
+    for (name, pattern) in patterns {
+        let named = || fields.iter().enumerate().filter(|(_, field)| field.is_called(name));
+        let Some(origin) = named().map(|(_, field)| field.origin).min() else {
+            return Ok(Err(Mismatch::OtherForm));
         };
 
-        let mut captures = Vec::new();
-        let mut ambiguous = None;
-        for (name, pattern) in patterns {
-            let mut named = fields.iter().filter(|field| field.is_called(name));
-            let field = match (fields.iter().find(|field| field.path == *name), named.next(), named.next()) {
-                (Some(field), ..) | (None, Some(field), None) => field,
-                (None, Some(one), Some(other)) => {
-                    ambiguous = Some((name, one, other));
-                    continue;
-                }
-                (None, None, _) => return Ok(None),
-            };
-            let Some(found) = pattern.captures(&field.value) else { return Ok(None) };
-            captures.extend(found);
+        let mut nearest = named().filter(|(_, field)| field.origin == origin);
+        let whole = nearest.clone().find(|(_, field)| field.path == *name);
+        let (position, field) = match (whole, nearest.next(), nearest.next()) {
+            (Some(found), ..) | (None, Some(found), None) => found,
+            (None, one, other) => {
+                ambiguous = one.zip(other).map(|((_, one), (_, other))| (name, one, other));
+                continue;
+            }
+        };
+        match pattern.fit(line, position, field) {
+            Ok(found) => captures.extend(found),
+            Err(Mismatch::FurtherWords) => has_further_words = true,
+            Err(Mismatch::OtherForm) => return Ok(Err(Mismatch::OtherForm)),
         }
+    }
 
-        if let Some((name, one, other)) = ambiguous {
-            bail!("`{name}` could be `{}` or `{}`; write more of its path in the rule", one.path, other.path);
+    match ambiguous {
+        _ if has_further_words => Ok(Err(Mismatch::FurtherWords)),
+        Some((name, one, other)) => {
+            bail!("`{name}` could be `{}` or `{}`; write more of its path in the rule", one.path, other.path)
         }
-        Ok(Some(captures))
+        None => Ok(Ok(captures)),
     }
 }
 
 impl ValuePattern {
-    fn captures(&self, value: &Json) -> Option<Vec<Captured>> {
-        match (self, value) {
-            (Self::Whole(hole), Json::String(text)) => Some(vec![Captured::new(hole, Found::Quoted(text))]),
-            (Self::Whole(hole), _) => {
-                // JSON writes a large float with an exponent.
-                let whole = value.as_f64().filter(|it| value.is_f64() && it.fract() == 0.0);
-                let text = whole.map_or_else(|| value.to_string(), |it| format!("{it:.0}"));
-                Some(vec![Captured { is_null: value.is_null(), ..Captured::new(hole, Found::Bare(&text)) }])
-            }
-            (Self::Words(pattern), _) => all_captures(pattern, &Line::new(value.to_string())),
+    /// `position` is that of the field in its line.
+    fn fit(&self, line: &LogLine, position: usize, field: &Field) -> Fit {
+        let pattern = match self {
+            Self::Whole(hole) => return Ok(vec![whole_value(hole, field)]),
+            Self::Words(pattern) => pattern,
+        };
+
+        let words = || match &field.value {
+            // Only its quotes tell this text from `null`.
+            Json::String(text) if field.is_bare || text != "null" => Line::new(text.clone()),
+            value => Line::new(value.to_string()),
+        };
+        match line.field_words.get_or_init(|| (position, words())) {
+            (known, words) if *known == position => fit_words(pattern, words),
+            _ => fit_words(pattern, &words()),
         }
     }
 }
 
-fn all_captures(pattern: &Pattern, line: &Line) -> Option<Vec<Captured>> {
-    let captures = pattern.captures(line, &|_, _| true)?;
-    Some(captures.into_iter().map(|(hole, found)| Captured::new(hole, found)).collect())
+fn whole_value(hole: &Hole, field: &Field) -> Captured {
+    match &field.value {
+        Json::String(text) if field.is_bare => Captured::new(hole, Found::Bare(text)),
+        Json::String(text) => Captured::new(hole, Found::Quoted(text)),
+        value => {
+            // JSON writes a large float with an exponent.
+            let whole = value.as_f64().filter(|it| value.is_f64() && it.fract() == 0.0);
+            let text = whole.map_or_else(|| value.to_string(), |it| format!("{it:.0}"));
+            Captured { is_null: value.is_null(), ..Captured::new(hole, Found::Bare(&text)) }
+        }
+    }
+}
+
+fn fit_words(pattern: &Pattern, line: &Line) -> Fit {
+    Ok(pattern.fit(line)?.into_iter().map(|(hole, found)| Captured::new(hole, found)).collect())
 }
 
 /// Whether a pattern can name a field in this way.
@@ -182,7 +179,7 @@ fn field_patterns(template: &[Piece]) -> Option<Vec<(String, ValuePattern)>> {
             return None;
         }
 
-        let pattern = if value.trim().chars().eq([MARK]) {
+        let pattern = if value.trim().trim_matches('"').chars().eq([MARK]) {
             ValuePattern::Whole(holes.next()?)
         } else {
             let mut pieces = Vec::new();

@@ -1,410 +1,417 @@
-//! The search for a run that explains the lines.
+//! The search for a run that explains some lines.
 //!
-//! It is best-first: each explained line is a gain, and each hidden step a cost. Without hidden steps, that
-//! is a depth-first search. With them, the fewest are tried first, and an earlier choice is revised before
-//! their number at one line grows without end. Only alternatives that are [too old](WINDOW) are ever dropped.
+//! It is best-first: each explained line is a gain, and each hidden step and each line out of turn is a cost.
+//! Without those, it is a depth-first search. With them, the fewest are tried first, and an earlier choice is
+//! revised before their number at one line grows without end. The costs decide only the order. Alternatives
+//! are dropped only when they [fill the memory](WINDOW_BYTES).
 
-use super::lines::{Lines, MappedLine, Place};
-use super::run::Run;
-use super::state::Successor;
-use super::steps::{Findings, Miss, Skipped, Stepper};
-use rustc_hash::FxHashMap;
-use std::collections::{BTreeSet, BinaryHeap};
-use std::rc::Rc;
-use std::time::Instant;
-use verdi_core::RuleId;
-use verdi_driver::Reporter;
-use verdi_explore::Stats;
-use verdi_hir::hir::{Hole, LogRole, Pattern, PatternKind, Ty};
-use verdi_machine::{Exhausted, Meter};
+mod blame;
+mod course;
+mod tree;
 
-/// How many hidden steps an explained line makes up for.
-const LINE_GAIN: i64 = 4;
+pub(super) use blame::Stuck;
+pub(super) use course::Shift;
 
-/// So many lines back, a choice can still be revised.
-pub(super) const WINDOW: u64 = 10_000;
+use super::keys::Part;
+use super::lines::Lines;
+use super::log::Log;
+use super::run::{Run, Steps};
+use super::state::{State, Successor};
+use super::steps::{Doubts, Packets, Stepper};
+use crate::conformance::ConformanceReport;
+use crate::conformance::invariants::Invariants;
+use crate::records::Place;
+use blame::Blame;
+use course::{Course, HIDDEN_COST, LINE_GAIN, OUT_OF_TURN_COST, REPEAT_COST, Turn};
+use std::collections::BTreeSet;
+use tree::{Link, Next, Tree};
+use verdi_driver::session::Session;
+use verdi_machine::Exhausted;
 
-/// The most states that are made without explaining a further line.
-pub(super) const STALL_MAX: u64 = 300_000;
+/// The older alternatives are dropped when all take so many bytes.
+pub(super) const WINDOW_BYTES: usize = 256 << 20;
 
-/// A state that has been reached.
-struct Link {
-    successor: Successor,
-    /// The position of the link before it. The first link is its own parent.
-    parent: usize,
-    /// The line that it explains; `None` after a hidden step.
-    place: Option<Place>,
-    /// For each file, the number of mapped lines that are explained.
-    positions: Vec<u64>,
-    hidden: i64,
+/// Besides its [patience](Goal::patience), a search may make so many states for each line that it has explained,
+/// which lets it go back over a long log. It may compute so many steps for each state.
+const STATES_PER_LINE: u64 = 10;
+const STEPS_PER_STATE: u64 = 8;
+
+/// What all searches of some logs share.
+pub(super) struct Searcher<'a> {
+    pub(super) session: &'a Session,
+    pub(super) stepper: &'a Stepper<'a>,
+    pub(super) log: &'a Log<'a>,
+    pub(super) first: State,
+    pub(super) invariants: Invariants,
+    /// Whether a node may have lines in two streams.
+    pub(super) share_writers: bool,
+    /// The number of lines of the keys that have been searched.
+    pub(super) explained: usize,
+    /// Is called often, with the number of lines that are explained.
+    pub(super) poll: &'a mut dyn FnMut(usize) -> Result<(), Exhausted>,
 }
 
-/// What is still to be tried from a link. The greatest comes first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Task {
-    gain: i64,
-    serial: u64,
-    link: usize,
-    what: Next,
+#[derive(Clone, Copy)]
+pub(super) struct Goal {
+    /// The number of lines to explain, if not all.
+    pub(super) lines: Option<usize>,
+    /// Whether a world that breaks an invariant is a dead end.
+    pub(super) avoids_violations: bool,
+    /// The most states that are made without a gain.
+    pub(super) patience: u64,
+    pub(super) keeps_run: bool,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Next {
-    Hidden,
-    Line,
-    /// The next lines without shortcuts: with all twins, and in every order of the logs.
-    EveryLine,
-}
-
-/// The tasks that make up for shortcuts. They are needed only if an assumption of these turns out to be
-/// false.
-#[derive(Default)]
-struct Postponed {
-    tasks: Vec<Task>,
-    /// What the shortcuts have assumed: the number of named nodes, and whether logs can go ahead of others.
-    assumed: (usize, bool),
-    /// Whether some tasks were dropped, because they were too old.
-    is_cut: bool,
-}
-
-/// How a search has ended.
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum End {
     Explained,
     /// Nothing is left to try.
     Exhausted,
-    /// Too many states have explained no further line.
-    Stalled,
+    /// So many states have brought no gain.
+    Stalled(u64),
     Stopped(Exhausted),
 }
 
 /// What a search has found.
-pub(super) struct Outcome<'a> {
-    pub(super) stepper: &'a Stepper<'a>,
-    pub(super) lines: Lines<'a>,
-    /// The run up to the furthest line that was explained.
-    pub(super) run: Run<'a>,
-    /// Why it has got no further, and the line that this is about.
-    pub(super) stuck: Option<(Option<Miss>, Rc<MappedLine<'a>>)>,
-    /// The values that were searched only among samples.
-    pub(super) sampled: BTreeSet<String>,
+pub(super) struct Outcome {
+    pub(super) end: End,
+    /// The best run, and what the invariants say about it.
+    pub(super) steps: Steps,
+    pub(super) report: ConformanceReport,
+    /// The number of its lines.
+    pub(super) lines: usize,
+    pub(super) shift: Shift,
+    /// Why it has got no further: the line to blame, and those of other streams.
+    pub(super) stuck: Vec<Stuck>,
+    /// For each stream, the most lines that some run explains.
+    pub(super) reached: Vec<usize>,
+    pub(super) doubts: Doubts,
     /// Whether alternatives were dropped.
     pub(super) is_cut: bool,
     /// Whether the lines may allow other runs.
     pub(super) has_alternatives: bool,
 }
 
-pub(super) struct Search<'a> {
-    outcome: Outcome<'a>,
-    hiding_rules: Vec<RuleId>,
-    /// Whether nodes affect each other only through packets.
-    are_nodes_independent: bool,
-    /// A parent comes before its children. The first link is the end of the run that is certain.
-    links: Vec<Link>,
-    tasks: BinaryHeap<Task>,
-    postponed: Postponed,
-    /// The fingerprint of each state, with the number of lines that it explains.
-    visited: FxHashMap<u128, u64>,
-    /// The first link that explains the most lines.
-    best: usize,
-    /// Whether some state may have had hidden steps.
+/// What the lines and states so far have shown. A shortcut assumes that there is no more of it. If there is,
+/// the search begins again with what it has learned.
+#[derive(Default)]
+struct Known {
+    /// The nodes that some line tells from their twins.
+    named: BTreeSet<u32>,
     has_hidden_steps: bool,
-    serial: u64,
-    /// The number of states since `best`.
-    stalled: u64,
 }
 
-impl Link {
-    fn progress(&self) -> u64 {
-        self.positions.iter().sum()
+/// The counts at the last gain.
+#[derive(Default)]
+struct Stall {
+    states: u64,
+    bytes: usize,
+    tried_before: u64,
+}
+
+struct Search<'s, 'a> {
+    searcher: &'s mut Searcher<'a>,
+    goal: Goal,
+    known: &'s mut Known,
+    lines: Lines<'s>,
+    tree: Tree,
+    run: Run<'a>,
+    blame: Blame,
+    stall: Stall,
+    has_skipped_twins: bool,
+    has_gone_ahead: bool,
+    /// Whether a shortcut that was taken has turned out not to hold.
+    is_refuted: bool,
+    is_cut: bool,
+    has_alternatives: bool,
+}
+
+impl Searcher<'_> {
+    pub(super) fn search(&mut self, part: &Part, goal: Goal) -> anyhow::Result<Outcome> {
+        let mut known = Known::default();
+        loop {
+            let mut search = Search::new(self, part, goal, &mut known);
+            let end = search.go()?;
+            if let Some(outcome) = search.finish(end) {
+                return Ok(outcome);
+            }
+        }
     }
 }
 
-impl<'a> Search<'a> {
-    pub(super) fn new(stepper: &'a Stepper<'a>, lines: Lines<'a>, mut run: Run<'a>) -> anyhow::Result<Self> {
-        let successor = Successor { state: stepper.first_state()?, choices: Vec::new(), has_effect: false };
-        run.extend(&successor, None);
+impl<'s, 'a> Search<'s, 'a> {
+    fn new(searcher: &'s mut Searcher<'a>, part: &'s Part, goal: Goal, known: &'s mut Known) -> Self {
+        let streams = searcher.log.contents.len();
+        let successor = Successor::at(searcher.first.clone());
+        let is_dead_end =
+            goal.avoids_violations && searcher.invariants.are_broken(None, &successor.state.world);
+        let mut run = Run::new(searcher.session, searcher.stepper, searcher.log, goal.keeps_run);
+        run.extend(&successor, None, None, &mut searcher.invariants);
+
         let first =
-            Link { successor, parent: 0, place: None, positions: vec![0; lines.file_count()], hidden: 0 };
-        let outcome = Outcome {
-            stepper,
-            lines,
+            Link { successor, parent: 0, place: None, course: Course::new(streams), is_dead_end, bytes: 0 };
+        let mut search = Self {
+            lines: Lines::new(&searcher.log.spool, part, streams),
+            stall: Stall { tried_before: searcher.stepper.tried.get(), ..Stall::default() },
+            searcher,
+            goal,
+            known,
+            tree: Tree::new(first),
             run,
-            stuck: None,
-            sampled: BTreeSet::new(),
+            blame: Blame::new(streams),
+            has_skipped_twins: false,
+            has_gone_ahead: false,
+            is_refuted: false,
             is_cut: false,
             has_alternatives: false,
         };
-        let mut search = Self {
-            outcome,
-            hiding_rules: stepper.hiding_rules(),
-            are_nodes_independent: stepper.are_nodes_independent(),
-            links: vec![first],
-            tasks: BinaryHeap::new(),
-            postponed: Postponed::default(),
-            visited: FxHashMap::default(),
-            best: 0,
-            has_hidden_steps: false,
-            serial: 0,
-            stalled: 0,
-        };
         search.plan(0);
-        Ok(search)
+        search
     }
 
-    pub(super) fn go(&mut self, meter: &Meter, reporter: &mut dyn Reporter) -> anyhow::Result<End> {
-        let started = Instant::now();
-        for round in 1_u64.. {
-            self.resume_postponed();
-            let Some(task) = self.tasks.pop() else { break };
-            if task.what == Next::Hidden {
-                self.try_hidden(task.link);
-            } else if self.try_lines(task)? {
-                self.best = task.link;
-                return Ok(End::Explained);
+    /// `None` if the search has to begin again.
+    fn go(&mut self) -> anyhow::Result<Option<End>> {
+        while let Some((link, what)) = self.tree.next_task() {
+            let turns = self.turns(link)?;
+            let is_far_enough =
+                self.goal.lines.is_some_and(|lines| self.tree.links[link].course.lines() >= lines);
+            if what == Next::LinesInTurn && (turns.is_empty() || is_far_enough) {
+                self.tree.best = link;
+                return Ok(Some(End::Explained));
             }
-            self.settle();
+            if self.is_refuted {
+                break;
+            }
 
-            if round.is_multiple_of(256) {
-                let transitions = self.links[self.best].progress().into();
-                reporter.progress(
-                    "lines",
-                    &Stats { transitions, elapsed: started.elapsed(), ..Stats::default() },
-                );
+            let best = self.tree.best;
+            match what {
+                Next::Hidden(packets) => self.try_hidden(link, packets, &turns),
+                _ => self.try_lines(link, what, &turns),
             }
-            if let Err(limit) = meter.poll() {
-                return Ok(End::Stopped(limit));
+            self.settle(self.tree.best != best);
+
+            let lines = self.tree.links[self.tree.best].course.lines();
+            if let Err(limit) = (self.searcher.poll)(self.searcher.explained + lines) {
+                return Ok(Some(End::Stopped(limit)));
             }
-            if self.stalled > STALL_MAX {
-                return Ok(End::Stalled);
+            if self.has_stalled(lines) {
+                return Ok(Some(End::Stalled(self.stall.states)));
             }
         }
-        Ok(End::Exhausted)
+        Ok((!self.is_refuted).then_some(End::Exhausted))
     }
 
-    pub(super) fn finish(mut self) -> Outcome<'a> {
-        self.extend_run(self.best);
-        self.outcome
+    fn finish(mut self, end: Option<End>) -> Option<Outcome> {
+        self.extend_run(self.tree.best);
+        let mut report = ConformanceReport::default();
+        let steps = self.run.finish(&mut self.searcher.invariants, &mut report);
+        let doubts = self.searcher.stepper.doubts.take();
+
+        let end = end?;
+        let course = &self.tree.links[self.tree.best].course;
+        let is_stuck = match end {
+            End::Explained => false,
+            End::Stopped(_) => self.blame.is_stuck_at(course.score),
+            End::Exhausted | End::Stalled(_) => true,
+        };
+        Some(Outcome {
+            end,
+            steps,
+            report,
+            lines: course.lines(),
+            shift: course.shift,
+            reached: self.blame.reached.clone(),
+            stuck: if is_stuck { self.blame.lines(end == End::Exhausted) } else { Vec::new() },
+            doubts,
+            is_cut: self.is_cut,
+            has_alternatives: self.has_alternatives,
+        })
     }
 
-    fn task(&mut self, link: usize, what: Next) -> Task {
-        let own = &self.links[link];
-        self.serial += 1;
-        let gain = LINE_GAIN * own.progress() as i64 - own.hidden - i64::from(what == Next::Hidden);
-        Task { gain, serial: self.serial, link, what }
+    fn has_stalled(&self, lines: usize) -> bool {
+        let states_max = self.goal.patience + STATES_PER_LINE * lines as u64;
+        let tried = self.searcher.stepper.tried.get() - self.stall.tried_before;
+        self.stall.states > states_max
+            || tried > STEPS_PER_STATE * states_max
+            || self.stall.bytes > 2 * WINDOW_BYTES
     }
 
     /// Adds the tasks of a new link.
     fn plan(&mut self, link: usize) {
-        let stepper = self.outcome.stepper;
-        let state = &self.links[link].successor.state;
+        let stepper = self.searcher.stepper;
+        let Link { successor: Successor { state, .. }, is_dead_end: false, .. } = &self.tree.links[link]
+        else {
+            return;
+        };
+        let may_hide = stepper.may_hide(state);
         let has_started = stepper.machine.has_started(&state.world);
-        if stepper.may_hide(state, &self.hiding_rules) {
-            self.outcome.has_alternatives = true;
-            self.has_hidden_steps = true;
-            let task = self.task(link, Next::Hidden);
-            self.tasks.push(task);
+        let has_delivered = state.delivered.len() > 0;
+
+        if may_hide {
+            self.known.has_hidden_steps = true;
+            self.is_refuted |= self.has_gone_ahead;
+            self.has_alternatives = true;
+            self.tree.plan(link, Next::Hidden(Packets::InFlight), HIDDEN_COST);
+        }
+        // A packet can arrive again without a line only if it has arrived without one before.
+        if has_delivered && self.known.has_hidden_steps {
+            self.tree.plan(link, Next::Hidden(Packets::Delivered), HIDDEN_COST + REPEAT_COST);
         }
         if has_started {
-            let task = self.task(link, Next::Line);
-            self.tasks.push(task);
+            self.tree.plan(link, Next::LinesInTurn, 0);
         }
     }
 
-    fn resume_postponed(&mut self) {
-        let known = (self.outcome.lines.tally.named.len(), self.are_logs_independent());
-        if std::mem::replace(&mut self.postponed.assumed, known) != known {
-            self.tasks.extend(self.postponed.tasks.drain(..));
-            self.outcome.is_cut |= self.postponed.is_cut;
-        }
-    }
-
-    /// Whether a closed line that can be taken need not wait for those of other logs. Steps of different
-    /// nodes commute unless one receives what the other sends, and a closed line has found what it receives.
-    /// But another log could enable a hidden step that has to come first.
-    fn are_logs_independent(&self) -> bool {
-        let lines = &self.outcome.lines;
-        lines.file_count() > 1
-            && self.are_nodes_independent
-            && !self.has_hidden_steps
-            && !lines.tally.share_writers
-    }
-
-    fn try_hidden(&mut self, link: usize) {
-        let findings = &mut Findings::default();
-        let state = &self.links[link].successor.state;
-        let successors = self.outcome.stepper.after_hidden(state, &self.hiding_rules, findings);
-        self.outcome.sampled.append(&mut findings.sampled);
-        for successor in successors.into_iter().rev() {
-            self.add(link, successor, None, true);
-        }
-    }
-
-    /// Tries the next line of each log. Returns whether all logs are at their ends.
-    fn try_lines(&mut self, Task { link, what, .. }: Task) -> anyhow::Result<bool> {
-        let positions = self.links[link].positions.clone();
+    /// The next line of each stream.
+    fn turns(&mut self, link: usize) -> anyhow::Result<Vec<Turn<'s>>> {
+        let stepper = self.searcher.stepper;
+        let course = &self.tree.links[link].course;
+        let named = self.known.named.len();
         let mut next = Vec::new();
-        for (file, position) in positions.iter().enumerate() {
-            next.extend(self.outcome.lines.get(file, *position)?);
+        for (stream, position) in course.positions.iter().enumerate() {
+            let line = self.lines.get(stream, *position, &mut |line| {
+                self.known.named.extend(stepper.twins.named_in(line, stepper.rules));
+            });
+            next.extend(line?);
         }
-        if next.is_empty() {
-            return Ok(true);
+
+        self.is_refuted |= self.has_skipped_twins && self.known.named.len() > named;
+        Ok(course.turns(next))
+    }
+
+    fn try_hidden(&mut self, link: usize, packets: Packets, turns: &[Turn<'_>]) {
+        let Link { successor, course, .. } = &self.tree.links[link];
+        let times = [course.time_us, turns.first().and_then(|turn| turn.line.head.time_us)];
+        let successors = self.searcher.stepper.after_hidden(&successor.state, packets, times);
+
+        let cost = HIDDEN_COST + if packets == Packets::Delivered { REPEAT_COST } else { 0 };
+        let course = course.clone().with_cost(cost);
+        for successor in successors.into_iter().rev() {
+            self.add(link, successor, None, course.clone(), true);
         }
-        // The logs take turns.
-        next.sort_by_key(|line| positions[line.place.0]);
+    }
 
-        self.resume_postponed();
-        let stepper = self.outcome.stepper;
-        let state = &self.links[link].successor.state;
-        let named = &self.outcome.lines.tally.named;
-        let skipped = if what == Next::Line {
-            stepper.twins.skipped(stepper.program(), state, named)
-        } else {
-            Skipped::default()
-        };
+    fn try_lines(&mut self, link: usize, what: Next, turns: &[Turn<'_>]) {
+        let stepper = self.searcher.stepper;
+        let Link { successor: Successor { state, .. }, course, .. } = &self.tree.links[link];
+        let skipped = stepper.twins.skipped(stepper.program(), state, &self.known.named);
+        let is_repeat = what == Next::RepeatedReceipts;
+        let packets = if is_repeat { Packets::Delivered } else { Packets::InFlight };
 
-        let may_go_ahead = what == Next::Line && next.len() > 1 && self.are_logs_independent();
-        let mut has_gone_ahead = false;
-        let mut findings = Findings::default();
-        let mut found: Vec<(Place, Successor)> = Vec::new();
-        for line in &next {
-            let successors = stepper.after_line(state, line, &skipped, &mut findings);
-            has_gone_ahead = may_go_ahead && !successors.is_empty() && is_closed(line);
-            if has_gone_ahead {
-                found.clear();
+        let mut found = Vec::new();
+        let mut misses = Vec::new();
+        let mut is_enough = false;
+        for turn in turns.iter().filter(|turn| is_repeat || turn.is_due() == (what == Next::LinesInTurn)) {
+            let writer = stepper.writer_if_closed(state, &turn.line);
+            self.has_skipped_twins |= writer.is_none() && !skipped.writers.is_empty();
+            match stepper.after_line(state, &turn.line, &skipped, packets) {
+                Ok(successors) => {
+                    let next = course.after_line(turn).with_cost(if is_repeat { REPEAT_COST } else { 0 });
+                    found.extend(successors.into_iter().map(|it| (it, turn.line.head.place, next.clone())));
+                    is_enough = writer.is_some_and(|node| turns.len() == 1 || self.may_go_ahead(node));
+                }
+                Err(miss) => misses.push((turn, miss)),
             }
-            found.extend(successors.into_iter().map(|successor| (line.place, successor)));
-            if has_gone_ahead {
+            if is_enough {
                 break;
             }
         }
 
-        self.outcome.sampled.append(&mut findings.sampled);
-        if found.is_empty() && self.links[link].progress() == self.links[self.best].progress() {
-            self.note_miss(findings.nearest, &next);
+        for (turn, miss) in misses.iter().filter(|_| !is_repeat) {
+            self.blame.note(course, &turn.line, miss, what == Next::LinesInTurn && found.is_empty());
         }
-        if has_gone_ahead || !skipped.writers.is_empty() && next.iter().any(|line| !is_closed(line)) {
-            let task = self.task(link, Next::EveryLine);
-            self.postponed.tasks.push(task);
-            self.outcome.has_alternatives = true;
+        self.has_gone_ahead |= is_enough && turns.len() > 1;
+        self.has_alternatives |= found.len() > 1 || turns.len() > 1 || self.has_skipped_twins;
+        if what == Next::LinesInTurn && !is_enough {
+            self.plan_other_lines(link, turns);
         }
 
         let branches = found.len() > 1;
-        self.outcome.has_alternatives |= branches || next.len() > 1;
-        for (place, successor) in found.into_iter().rev() {
-            self.add(link, successor, Some(place), branches);
-        }
-        Ok(false)
-    }
-
-    fn note_miss(&mut self, miss: Option<Miss>, next: &[Rc<MappedLine<'a>>]) {
-        let rank = |miss: &Option<Miss>| miss.as_ref().map(|it| (!it.is_waiting, it.closeness));
-        if self.outcome.stuck.as_ref().is_none_or(|(known, _)| rank(known) < rank(&miss)) {
-            let line = next.iter().find(|line| miss.as_ref().is_some_and(|it| it.place == line.place));
-            self.outcome.stuck = Some((miss, Rc::clone(line.unwrap_or(&next[0]))));
+        for (successor, place, course) in found.into_iter().rev() {
+            self.add(link, successor, Some(place), course, branches);
         }
     }
 
-    /// Adds a state, unless it is known. While the search has never had a choice, none can be.
-    fn add(&mut self, parent: usize, successor: Successor, place: Option<Place>, has_siblings: bool) {
-        let mut positions = self.links[parent].positions.clone();
-        place.iter().for_each(|(file, _)| positions[*file] += 1);
-        let hidden = self.links[parent].hidden + i64::from(place.is_none());
-        let link = Link { successor, parent, place, positions, hidden };
+    /// Whether a [closed line](Stepper::writer_if_closed) of a node need not wait for other streams.
+    fn may_go_ahead(&self, node: u32) -> bool {
+        self.searcher.stepper.shortcuts.is_some()
+            && !self.known.has_hidden_steps
+            && !self.searcher.share_writers
+            && !(self.goal.avoids_violations && self.searcher.invariants.see_order_of(node))
+    }
 
-        if has_siblings || !self.tasks.is_empty() || self.links.len() > 1 {
-            let fingerprint = link.successor.state.fingerprint(&link.positions);
-            if self.visited.insert(fingerprint, link.progress()).is_some() {
+    /// Adds the tasks for the lines after a link that are not tried first.
+    fn plan_other_lines(&mut self, link: usize, turns: &[Turn<'_>]) {
+        if turns.iter().any(|turn| !turn.is_due()) {
+            self.tree.plan(link, Next::LinesOutOfTurn, OUT_OF_TURN_COST - LINE_GAIN);
+        }
+
+        let has_receipt = turns.iter().flat_map(|turn| &turn.line.readings).any(|it| it.is_receipt());
+        if has_receipt && self.tree.links[link].successor.state.delivered.len() > 0 {
+            self.has_alternatives = true;
+            self.tree.plan(link, Next::RepeatedReceipts, REPEAT_COST);
+        }
+    }
+
+    /// Adds a state, unless it is known.
+    fn add(
+        &mut self,
+        parent: usize,
+        successor: Successor,
+        place: Option<Place>,
+        course: Course,
+        has_siblings: bool,
+    ) {
+        let state = &successor.state;
+        if has_siblings || !self.tree.is_straight() {
+            let fingerprint =
+                self.searcher.stepper.fingerprint(state, &course.positions, self.goal.avoids_violations);
+            if !self.tree.visit(fingerprint, &course) {
                 return;
             }
         }
 
-        self.stalled += 1;
-        if link.progress() > self.links[self.best].progress() {
-            self.best = self.links.len();
-            self.stalled = 0;
-            self.outcome.stuck = None;
-        }
-        self.links.push(link);
-        self.plan(self.links.len() - 1);
+        let before = &self.tree.links[parent].successor.state;
+        let worlds = || successor.passed.iter().chain([&state.world]);
+        let has_started = self.searcher.stepper.machine.has_started(&before.world);
+        let is_dead_end = self.goal.avoids_violations
+            && worlds().any(|world| {
+                self.searcher.invariants.are_broken(has_started.then_some(&before.world), world)
+            });
+
+        let bytes = state.own_bytes(before);
+        self.stall.states += 1;
+        self.stall.bytes += bytes;
+        self.blame.reach(&course);
+        let link = self.tree.add(Link { successor, parent, place, course, is_dead_end, bytes });
+        self.plan(link);
     }
 
-    /// Passes on the start of the run, if nothing else is left to try or the alternatives are too old.
-    fn settle(&mut self) {
-        let progress = self.links[self.best].progress();
-        let is_only = |task: &Task| task.link == self.best && task.what == Next::Line;
-        if self.tasks.len() == 1 && self.tasks.iter().all(is_only) && self.postponed.tasks.is_empty() {
-            self.restart_at(self.best);
-        } else if progress >= self.links[0].progress() + 2 * WINDOW {
-            let mut anchor = self.best;
-            while self.links[anchor].progress() + WINDOW > progress {
-                anchor = self.links[anchor].parent;
-            }
-            self.restart_at(anchor);
+    /// Passes on the start of the run, if nothing else is left to try or the alternatives fill the memory.
+    fn settle(&mut self, has_gained: bool) {
+        if has_gained {
+            self.stall = Stall { tried_before: self.searcher.stepper.tried.get(), ..Stall::default() };
+        }
+
+        let anchor = if self.tree.has_only_best() {
+            Some(self.tree.best)
+        } else if has_gained && self.tree.bytes > WINDOW_BYTES {
+            self.tree.path_to(self.tree.best).into_iter().find(|at| 2 * at >= self.tree.links.len())
+        } else {
+            None
+        };
+        if let Some(anchor) = anchor {
+            self.extend_run(anchor);
+            self.is_cut |= self.tree.restart_at(anchor);
+            self.lines.drop_before(&self.tree.links[0].course.positions);
         }
     }
 
     /// Adds the links up to one to the run.
     fn extend_run(&mut self, last: usize) {
-        let chain = std::iter::successors(Some(last), |at| Some(self.links[*at].parent));
-        for at in Vec::from_iter(chain.take_while(|at| *at != 0)).into_iter().rev() {
-            let link = &self.links[at];
-            self.outcome.run.extend(&link.successor, link.place.map(|it| self.outcome.lines.place_text(it)));
+        for at in self.tree.path_to(last) {
+            let link = &self.tree.links[at];
+            self.run.extend(&link.successor, link.place, link.course.time_us, &mut self.searcher.invariants);
         }
     }
-
-    /// Makes a link the first, and drops all that does not follow from it.
-    fn restart_at(&mut self, anchor: usize) {
-        self.extend_run(anchor);
-        let mut moved: Vec<Option<usize>> = Vec::new();
-        for (at, mut link) in std::mem::take(&mut self.links).into_iter().enumerate() {
-            let parent = if at == anchor { Some(0) } else { moved.get(link.parent).copied().flatten() };
-            moved.push(parent.map(|_| self.links.len()));
-            if let Some(parent) = parent {
-                link.parent = parent;
-                self.links.push(link);
-            }
-        }
-
-        let counts = [self.tasks.len(), self.postponed.tasks.len()];
-        let kept = |task: Task| Some(Task { link: moved[task.link]?, ..task });
-        self.tasks = self.tasks.drain().filter_map(kept).collect();
-        self.postponed.tasks = self.postponed.tasks.drain(..).filter_map(kept).collect();
-        self.outcome.is_cut |= self.tasks.len() < counts[0];
-        self.postponed.is_cut |= self.postponed.tasks.len() < counts[1];
-
-        self.best = moved[self.best].unwrap_or_default();
-        let progress = self.links[0].progress();
-        self.visited.retain(|_, explained| *explained >= progress);
-        self.visited.shrink_to(2 * self.visited.len());
-        self.outcome.lines.drop_before(&self.links[0].positions);
-    }
-}
-
-/// Whether a line leaves open neither its node nor which message it receives.
-fn is_closed(line: &MappedLine<'_>) -> bool {
-    let [reading] = &line.readings[..] else { return false };
-    // All nodes share the generated names.
-    if reading.evidence().flat_map(|it| &it.captures).any(|it| matches!(it.hole, Hole::Generated(..))) {
-        return false;
-    }
-
-    let Some(step) =
-        reading.step.as_ref().filter(|it| matches!(it.rule.role, LogRole::Message | LogRole::Call))
-    else {
-        return reading.nodes.len() == 1;
-    };
-
-    // A number may be only the size of a collection.
-    let is_told = |pattern: &Pattern| match pattern.kind {
-        PatternKind::Bind(local) => {
-            step.captures.iter().any(|it| it.hole == Hole::Variable(local))
-                && !matches!(pattern.ty, Ty::List(_) | Ty::Set(_) | Ty::Map(..))
-        }
-        PatternKind::Int(_) | PatternKind::Bool(_) | PatternKind::Str(_) => true,
-        _ => false,
-    };
-    reading.nodes.len() == 1
-        && step.rule.role == LogRole::Message
-        && step.captures.iter().any(|it| it.hole == Hole::Sender)
-        && step.rule.source.fields.iter().all(is_told)
 }

@@ -1,19 +1,17 @@
 //! A state of the search: a world, and what later lines may still say about the steps that led there.
 
-use super::lines::Place;
-use smol_str::SmolStr;
-use std::collections::BTreeMap;
+use super::delivered::Delivered;
+use super::names::Names;
+use crate::records::Place;
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 use verdi_core::{FieldId, Value};
 use verdi_machine::{Choice, Event, World};
-use xxhash_rust::xxh3::Xxh3;
+use xxhash_rust::xxh3::xxh3_128;
 
-/// So many generated names are kept in a list, which is cheap to copy, before they join the shared maps.
-const RECENT_MAX: usize = 128;
-
-/// No counter of a model is expected to reach this number.
-const LARGE_MIN: i64 = 1_000_000_000;
+/// About as many bytes as a state takes with its tasks, and as a change of a persistent map copies.
+const STATE_BYTES: usize = 900;
+const PATH_BYTES: usize = 3_000;
 
 #[derive(Clone)]
 pub(super) struct State {
@@ -21,6 +19,11 @@ pub(super) struct State {
     /// For each node.
     pub(super) last: Vec<Rc<LastStep>>,
     pub(super) names: Names,
+    pub(super) delivered: Delivered,
+    /// If each stream has a node of its own: these nodes, as far as the lines have decided.
+    pub(super) pairing: Option<Rc<[Option<u32>]>>,
+    /// The number of steps before it.
+    pub(super) steps: u64,
 }
 
 /// A state, and the steps that lead to it from the one before.
@@ -28,6 +31,10 @@ pub(super) struct State {
 pub(super) struct Successor {
     pub(super) state: State,
     pub(super) choices: Vec<Choice>,
+    /// The worlds between these steps.
+    pub(super) passed: Vec<World>,
+    /// If they deliver a packet again: the step before which the network must have copied it.
+    pub(super) copied_before: Option<u64>,
     /// Whether these steps change a field or send something.
     pub(super) has_effect: bool,
 }
@@ -37,6 +44,8 @@ pub(super) struct Successor {
 pub(super) struct Reportable {
     /// `None` for an output.
     pub(super) receiver: Option<u32>,
+    /// The caller of an output.
+    pub(super) caller: Option<u32>,
     pub(super) body: Value,
     /// The request that it answers. The line of an answer may repeat the values of its request.
     pub(super) request: Option<Value>,
@@ -55,93 +64,76 @@ pub(super) struct LastStep {
     /// The fields with `state` rules that it has changed and whose new values no line has shown, with their
     /// old values.
     pub(super) old: Vec<(FieldId, Value)>,
-    /// Whether the node has yet to take the first of the steps that its lines report.
-    pub(super) is_before_first: bool,
+    /// Whether the next line of a restart may be that of the start, because no step has had a line yet.
+    pub(super) may_report_start: bool,
+}
+
+impl Successor {
+    /// A state that no step has changed.
+    pub(super) fn at(state: State) -> Self {
+        Self { state, choices: Vec::new(), passed: Vec::new(), copied_before: None, has_effect: false }
+    }
 }
 
 impl State {
-    /// What tells it from other states that explain as many lines.
-    pub(super) fn fingerprint(&self, positions: &[u64]) -> u128 {
-        let parts = self.world.parts();
-        let mut hasher = Xxh3::new();
-        for (node, last) in parts.nodes.iter().zip(&self.last) {
-            node.hash(&mut hasher);
-            (&last.unreported, &last.open_requests, &last.old, last.is_before_first).hash(&mut hasher);
-            (last.event == Event::Crash).hash(&mut hasher);
+    /// What tells it from other states, apart from its packets and its history.
+    pub(super) fn hash_into(&self, hasher: &mut Bytes) {
+        for (node, last) in (0..).zip(&self.last) {
+            self.world.node(node).hash(hasher);
+            (&last.unreported, &last.open_requests, &last.old, last.may_report_start).hash(hasher);
+            (last.event == Event::Crash).hash(hasher);
         }
-        for observer in &parts.observers {
-            observer.as_ref().ok().hash(&mut hasher);
-        }
-        (&parts.packets, &parts.vars, positions).hash(&mut hasher);
-        hasher.write_u128(self.names.fingerprint);
-        hasher.digest128()
-    }
-}
-
-/// The names that the program has generated for values of the model. Two values never share one.
-#[derive(Clone, Default)]
-pub(super) struct Names {
-    shared: Rc<NameMaps>,
-    recent: Rc<Vec<(SmolStr, Value, SmolStr)>>,
-    fingerprint: u128,
-}
-
-/// Each key begins with the variable of the rules.
-#[derive(Clone, Default)]
-struct NameMaps {
-    names: BTreeMap<(SmolStr, Value), SmolStr>,
-    values: BTreeMap<(SmolStr, SmolStr), Value>,
-}
-
-impl Names {
-    pub(super) fn value_of(&self, variable: &SmolStr, name: &str) -> Option<Value> {
-        let recent = self.recent.iter().find(|it| it.0 == *variable && it.2 == name).map(|it| &it.1);
-        recent.or_else(|| self.shared.values.get(&(variable.clone(), name.into()))).cloned()
+        self.world.observers().for_each(|observer| observer.hash(hasher));
+        (self.world.vars(), &self.pairing, self.names.fingerprint).hash(hasher);
     }
 
-    fn is_named(&self, variable: &SmolStr, value: &Value) -> bool {
-        self.recent.iter().any(|it| it.0 == *variable && it.1 == *value)
-            || self.shared.names.contains_key(&(variable.clone(), value.clone()))
-    }
-
-    /// Two numbers without names: the next small one, and one that no counter of the model reaches.
-    pub(super) fn unused_numbers(&self, variable: &SmolStr) -> [i64; 2] {
-        [0..LARGE_MIN, LARGE_MIN..i64::MAX].map(|range| {
-            let keys = (variable.clone(), Value::Int(range.start))..(variable.clone(), Value::Int(range.end));
-            let shared = self.shared.names.range(keys).next_back().map(|((_, value), _)| value);
-            let recent = self.recent.iter().filter(|it| it.0 == *variable).map(|it| &it.1);
-            let number = |value: &Value| if let Value::Int(it) = value { Some(*it) } else { None };
-            let named = recent.chain(shared).filter_map(number).filter(|it| range.contains(it));
-            named.fold(range.start, i64::max) + 1
-        })
-    }
-
-    /// Notes that a text names a value. Returns whether names are still equal exactly if their values are.
-    pub(super) fn learn(&mut self, variable: &SmolStr, value: &Value, name: &str) -> bool {
-        match self.value_of(variable, name) {
-            Some(known) => return known == *value,
-            None if self.is_named(variable, value) => return false,
-            None => {}
-        }
-
-        let entry = (variable.clone(), value.clone(), SmolStr::new(name));
-        let mut hasher = Xxh3::new();
-        entry.hash(&mut hasher);
-        self.fingerprint ^= hasher.digest128();
-        Rc::make_mut(&mut self.recent).push(entry);
-
-        // A copy of the maps costs as much as they are long, so it happens ever more rarely.
-        if self.recent.len() >= RECENT_MAX.max(4 * self.shared.names.len().isqrt()) {
-            let maps = Rc::make_mut(&mut self.shared);
-            for (variable, value, name) in std::mem::take(&mut self.recent).iter().cloned() {
-                maps.values.insert((variable.clone(), name.clone()), value.clone());
-                maps.names.insert((variable, value), name);
+    /// An estimate of the memory that it does not share with the state before it.
+    pub(super) fn own_bytes(&self, before: &Self) -> usize {
+        let mut values = self.world.distinct_packets().len() + self.world.trace().len();
+        for node in 0..self.world.node_count() {
+            let [own, old] = [self, before].map(|state| state.world.node(node));
+            if !std::ptr::eq(own, old) {
+                values += own.fields().iter().zip(old.fields()).map(unshared_values).sum::<usize>();
             }
         }
-        true
+
+        let paths = usize::from(self.delivered.len() > 0)
+            + 2 * usize::from(self.names.fingerprint != before.names.fingerprint);
+        STATE_BYTES + values * size_of::<Value>() + paths * PATH_BYTES
+    }
+}
+
+fn unshared_values(pair: (&Value, &Value)) -> usize {
+    match pair {
+        (own, old) if own == old => 1,
+        (Value::List(items) | Value::Set(items), _) => items.len() + 1,
+        (Value::Map(entries), _) => 2 * entries.len() + 1,
+        (own, _) => own.size(),
+    }
+}
+
+/// Collects what is hashed, for a digest of 128 bits.
+#[derive(Default)]
+pub(super) struct Bytes(Vec<u8>);
+
+impl Bytes {
+    pub(super) fn digest(&self) -> u128 {
+        xxh3_128(&self.0)
+    }
+}
+
+impl Hasher for Bytes {
+    fn finish(&self) -> u64 {
+        self.digest() as u64
     }
 
-    pub(super) fn is_empty(&self) -> bool {
-        self.recent.is_empty() && self.shared.names.is_empty()
+    fn write(&mut self, bytes: &[u8]) {
+        self.0.extend_from_slice(bytes);
     }
+}
+
+pub(super) fn digest(value: impl Hash) -> u128 {
+    let mut bytes = Bytes(Vec::with_capacity(128));
+    value.hash(&mut bytes);
+    bytes.digest()
 }

@@ -1,135 +1,104 @@
-//! The verdict of a search in words, and what it has not compared.
+//! The last lines of a report: its counts, and what it has not compared.
 
 use super::LoggedProgram;
-use super::rules::{KindRules, Rule};
-use super::run::KEPT_MAX;
-use super::search::{End, Outcome, STALL_MAX, WINDOW};
-use super::steps::Stepper;
-use crate::conformance::{ConformanceReport, UnexplainedEvent};
+use super::rules::{KindRules, Rule, Rules};
+use super::run::{KEPT_MAX, Steps};
+use super::search::Searcher;
+use super::verdict::{self, SKEW_MAX_US};
+use crate::conformance::ConformanceReport;
 use std::collections::BTreeSet;
 use verdi_core::{Durability, Expect};
-use verdi_diagnostics::render::printable;
-use verdi_driver::limits::stopped_by;
 use verdi_driver::numbers::{amount, grouped};
 use verdi_driver::report::{CheckReport, Row, Verdict};
-use verdi_driver::trace::{Layer, Trace, trace_of};
+use verdi_driver::trace::Trace;
 use verdi_hir::hir::{LogRole, Members, PatternKind, Piece, Variant};
+use verdi_machine::Choice;
 
 /// What a report on the logs of a `program` has besides its verdicts.
 #[derive(Clone, Debug)]
 pub struct Summary {
     /// Its last lines: the counts, and what was not compared.
     pub lines: Vec<String>,
-    /// The verdicts in the form of a check's, with the run if that was kept.
+    /// The steps of the run, if they were kept.
+    pub run: Option<Vec<Choice>>,
+    /// The verdicts in the form of a check's, with that run.
     pub check: CheckReport,
 }
 
-/// A report with all that a search has found.
-pub(super) fn completed(
-    mut report: ConformanceReport,
+/// Adds the signs that something was missed to a verdict, and returns the last lines of its report.
+pub(super) fn complete(
+    verdict: &mut verdict::Verdict,
     program: LoggedProgram<'_>,
-    outcome: Outcome<'_>,
-    end: End,
-) -> ConformanceReport {
-    add_verdict(&mut report, &outcome, &end);
-    report.doubt_other_inputs(outcome.run.machine.program());
+    searcher: &Searcher<'_>,
+) -> Vec<String> {
+    let verdict::Verdict { report, steps, shift, has_alternatives, .. } = verdict;
+    let log = searcher.log;
+    let is_explained = report.unexplained.is_none() && report.undecided.is_empty();
 
-    let mut lines = vec![counts(&outcome, matches!(end, End::Explained))];
-    lines.extend(
-        outcome.lines.cut_files().map(|name| format!("`{name}` is cut off: its end was not checked")),
-    );
-    let unmapped = &outcome.lines.tally.unmapped;
-    if let Some(commonest) = unmapped.commonest() {
-        lines.push(format!("passed unchecked: {}, such as `{commonest}`", amount(unmapped.count, "line")));
+    for (stream, content) in log.contents.iter().enumerate() {
+        report.undecided.extend(content.gaps.iter().cloned());
+        let more = (content.gap_count - content.gaps.len()) as u64;
+        let name = log.streams.name(stream);
+        report
+            .undecided
+            .extend((more > 0).then(|| format!("{} of `{name}` like these", amount(more, "more line"))));
     }
-    if matches!(end, End::Explained) {
-        lines.extend(gaps(program, outcome.stepper));
+    if log.spool.len() == 0 && report.undecided.is_empty() {
+        report.undecided.push("no rule maps any line; `--record` drafts rules".to_owned());
+    }
+    // A line that nearly matches a rule already says why that is silent.
+    if report.unexplained.is_none() && report.undecided.is_empty() {
+        report.undecided.extend(steps.silent.values().cloned());
     }
 
-    let Outcome { mut run, has_alternatives, .. } = outcome;
-    if run.choices.as_ref().is_some_and(|choices| choices.len() >= KEPT_MAX) {
+    let mut lines = vec![counts(steps, is_explained.then_some(log.spool.len() as u64))];
+    if let Some(first) = steps.first_duplicate {
+        let count = amount(steps.duplicates, "duplicate");
+        lines.push(format!(
+            "the run needs {count} from the network, the first for {}",
+            log.streams.place_text(first)
+        ));
+    }
+    if is_explained && shift.us > SKEW_MAX_US {
+        lines.push(format!("the run assumes that {}", searcher.shift_text(*shift)));
+    }
+    if let Some(commonest) = log.unmapped.commonest() {
+        lines
+            .push(format!("passed unchecked: {}, such as `{commonest}`", amount(log.unmapped.count, "line")));
+    }
+    if log.ignored > 0 {
+        lines.push(format!("ignored: {}", amount(log.ignored, "line")));
+    }
+    if is_explained {
+        lines.extend(gaps(program, log.rules));
+    }
+
+    if steps.choices.as_ref().is_some_and(|choices| choices.len() >= KEPT_MAX) {
         lines.push(format!("`--out` has only the first {} steps", grouped(KEPT_MAX as u64)));
     }
-    let trace = run.choices.take().map(|choices| trace_of(run.machine, &choices, Layer::default()));
-    run.add_to(&mut report);
-    if has_alternatives && report.invariants > 0 {
-        lines.push(
-            "the lines may allow other runs; invariants were checked only in the one that was found"
-                .to_owned(),
-        );
+    if is_explained && *has_alternatives && report.invariants > 0 && report.violations.is_empty() {
+        lines
+            .push("the lines may allow other runs; the invariants hold in the one that was found".to_owned());
     }
-
-    let check = as_check(&report, program, trace);
-    ConformanceReport { foreign: Some(Summary { lines, check }), ..report }
+    lines
 }
 
-fn add_verdict(report: &mut ConformanceReport, outcome: &Outcome<'_>, end: &End) {
-    let lines = &outcome.lines;
-    let (miss, line) = match (end, &outcome.stuck) {
-        (End::Explained, _) if lines.tally.mapped == 0 => {
-            return report.undecided.push("no rule maps any line; `--record` drafts rules".to_owned());
-        }
-        (End::Explained, _) => return,
-        (End::Stopped(limit), None) => {
-            return report.undecided.push(format!("the check {}", stopped_by(*limit)));
-        }
-        (_, None) => return report.undecided.push("the model has no first world".to_owned()),
-        (_, Some(stuck)) => stuck,
-    };
-
-    let mut why = Vec::new();
-    if let Some((step, place)) = miss.as_ref().and_then(|it| it.step.as_ref()) {
-        let place = place.filter(|it| *it != line.place).map(|it| format!(" ({})", lines.place_text(it)));
-        why.push(format!("the nearest step: {step}{}", place.unwrap_or_default()));
-    }
-    why.extend(miss.iter().flat_map(|it| &it.why).cloned());
-    let why = Vec::from_iter(why.iter().map(|it| printable(it).to_string()));
-
-    let place = lines.place_text(line.place);
-    let event = printable(&line.shown).to_string();
-    let doubt = match (end, outcome.stepper.doubt.get()) {
-        (End::Stopped(limit), _) => format!("the check {}", stopped_by(*limit)),
-        (_, Some(doubt)) => printable(doubt).to_string(),
-        (End::Stalled, _) => {
-            format!("the search gave up after {} more states; {}", grouped(STALL_MAX), advice(outcome))
-        }
-        _ if line.may_be_cut => "the log ends inside this line, so it may be cut off".to_owned(),
-        _ if !outcome.sampled.is_empty() => format!("only some values were tried; {}", advice(outcome)),
-        _ if outcome.is_cut => {
-            format!("choices over {} lines back were not revised", grouped(WINDOW))
-        }
-        _ => return report.unexplained = Some(UnexplainedEvent { place, event, why }),
-    };
-    let head = [format!("nothing was found that explains {place}: {event}")];
-    report.undecided.push([&head[..], &why, &[doubt]].concat().join("\n"));
-}
-
-/// What would make a search exhaustive.
-fn advice(outcome: &Outcome<'_>) -> String {
-    let values = Vec::from_iter(outcome.sampled.iter().map(|it| format!("`{it}`")));
-    if values.is_empty() {
-        return "let the lines name their nodes, senders and values, and add rules for the other steps"
-            .to_owned();
-    }
-    format!("let the lines show {}, or give a check a `domain` with all values", values.join(", "))
-}
-
-fn counts(outcome: &Outcome<'_>, is_explained: bool) -> String {
-    let mut parts = Vec::from_iter(is_explained.then(|| amount(outcome.lines.tally.mapped, "mapped line")));
-    parts.push(amount(outcome.run.steps, "step"));
-    let hidden = outcome.run.hidden.iter().map(|(rule, count)| format!("{} {rule}", grouped(*count)));
+fn counts(steps: &Steps, mapped: Option<u64>) -> String {
+    let mut parts = Vec::from_iter(mapped.map(|count| amount(count, "mapped line")));
+    parts.push(amount(steps.count, "step"));
+    let hidden = steps.hidden.iter().map(|(rule, count)| format!("{} {rule}", grouped(*count)));
     let hidden = Vec::from_iter(hidden).join(", ");
     parts.extend((!hidden.is_empty()).then(|| format!("without a line: {hidden}")));
     parts.join(" · ")
 }
 
 /// The lines about the parts of the model that no rule reads, and about the rules that no line has matched.
-fn gaps(program: LoggedProgram<'_>, stepper: &Stepper<'_>) -> Vec<String> {
+fn gaps(program: LoggedProgram<'_>, rules: &Rules<'_>) -> Vec<String> {
     let members = &program.session.program.systems[program.mapping.system].members;
     let mut uncompared = BTreeSet::new();
     let mut unused = Vec::new();
     for (id, declared) in &members.kinds {
-        let mut logged = program.mapping.logs.iter().zip(&stepper.rules.kinds);
+        let mut logged = program.mapping.logs.iter().zip(&rules.kinds);
         let Some((_, kind)) = logged.find(|(logged, _)| logged.kind == id) else {
             uncompared.insert(format!("all of `{}`", declared.name));
             continue;
@@ -150,7 +119,7 @@ fn gaps(program: LoggedProgram<'_>, stepper: &Stepper<'_>) -> Vec<String> {
         unused.extend(
             kind.rules
                 .iter()
-                .filter(|rule| !has_matched(kind, rule))
+                .filter(|rule| rule.role != LogRole::Ignore && !has_matched(kind, rule))
                 .map(|it| format!("`{}`", it.source.name)),
         );
     }
@@ -198,7 +167,11 @@ fn unread_arguments(members: &Members, kind: &KindRules<'_>) -> Vec<String> {
 }
 
 /// The verdicts as rows. The first has the run.
-fn as_check(report: &ConformanceReport, program: LoggedProgram<'_>, trace: Option<Trace>) -> CheckReport {
+pub(super) fn as_check(
+    report: &ConformanceReport,
+    program: LoggedProgram<'_>,
+    trace: Option<Trace>,
+) -> CheckReport {
     let span = program.check.span;
     let row = |property: &str, verdict: Verdict, reason: String| Row {
         property: property.to_owned(),

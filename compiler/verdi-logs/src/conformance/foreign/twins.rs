@@ -4,6 +4,8 @@
 //! nothing. Whatever follows from a step of one then follows from the same step of the other, with their
 //! names exchanged. That stops being harmless once a line names either of them.
 
+use super::rules::{Reading, Rules};
+use super::spool::MappedLine;
 use super::state::State;
 use super::steps::Skipped;
 use std::collections::BTreeSet;
@@ -20,12 +22,29 @@ impl Twins {
         Self(symmetry(program).into_all_groups(program).into_iter().map(|group| group.nodes).collect())
     }
 
+    /// The nodes of a group that a line may tell from the others.
+    pub(super) fn named_in(&self, line: &MappedLine<'_>, rules: &Rules<'_>) -> impl Iterator<Item = u32> {
+        let is_named_by = |reading: &Reading<'_>, node: u32| {
+            let is_chosen =
+                reading.nodes.contains(&node) && reading.nodes.len() < rules.kinds[reading.kind].nodes.len();
+            let name = &rules.node_names[node as usize];
+            is_chosen || reading.evidence().flat_map(|it| &it.captures).any(|it| it.text.contains(name))
+        };
+        self.0
+            .iter()
+            .flatten()
+            .copied()
+            .filter(move |node| line.readings.iter().any(|it| is_named_by(it, *node)))
+    }
+
     /// The nodes that have an earlier twin, among those that no line has `named`. As a sender, the second
     /// twin is needed too, because the first may be the writer.
     pub(super) fn skipped(&self, program: &Program, state: &State, named: &BTreeSet<u32>) -> Skipped {
         let mut skipped = Skipped::default();
-        let unnamed =
-            |group: &Vec<u32>| Vec::from_iter(group.iter().copied().filter(|it| !named.contains(it)));
+        let has_stream = |node: &u32| state.pairing.as_ref().is_some_and(|it| it.contains(&Some(*node)));
+        let unnamed = |group: &Vec<u32>| {
+            Vec::from_iter(group.iter().copied().filter(|it| !named.contains(it) && !has_stream(it)))
+        };
         let groups = Vec::from_iter(self.0.iter().map(unnamed).filter(|group| group.len() > 1));
         if groups.is_empty() || !state.names.is_empty() {
             return skipped;
@@ -68,15 +87,16 @@ fn are_twins(program: &Program, state: &State, parts: &WorldParts, one: u32, oth
                 .fields
                 .keys()
                 .all(|field| are_alike(own.field(field), theirs.field(field)))
-            && own_last.is_before_first == their_last.is_before_first
+            && own_last.may_report_start == their_last.may_report_start
             && own_last.unreported.is_empty()
             && own_last.open_requests.is_empty()
             && own_last.event != Event::Crash
             && own_last.old.is_empty()
     };
-    let mut others = parts.vars.iter().chain(parts.observers.iter().flatten());
+    let mut others = parts.vars.iter().chain(parts.observers.iter().flatten()).chain(&parts.trace);
     renaming.iter().enumerate().all(is_node_alike)
         && others.all(|value| are_alike(value, value))
+        && state.delivered.packets().all(|packet| state.delivered.step_of(&exchanged(packet)).is_some())
         && in_queues(program, parts.packets.iter().map(exchanged))
             == in_queues(program, parts.packets.iter().cloned())
 }

@@ -1,8 +1,9 @@
 //! Compares the values in a line with those of the model, and reads the values of inputs from a line.
 
 use super::line::Captured;
+use super::names::Names;
 use super::rules::{Evidence, Rules};
-use super::state::Names;
+use indexmap::IndexSet;
 use smol_str::SmolStr;
 use verdi_core::{Ctor, Program, Ty, TyId, Value, is_hidden, show};
 use verdi_hir::hir::{CtorRef, Hole, LocalId, Pattern, PatternKind};
@@ -34,6 +35,16 @@ pub(super) struct Misfit {
 pub(super) struct Values<'p> {
     pub(super) program: &'p Program,
     pub(super) rules: &'p Rules<'p>,
+    /// What the lines call each of the first callers.
+    pub(super) caller_names: &'p IndexSet<SmolStr>,
+}
+
+/// Who takes part in an event. One that is not known is not compared.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Parties {
+    pub(super) from: Option<u32>,
+    pub(super) to: Option<u32>,
+    pub(super) caller: Option<u32>,
 }
 
 impl<'p> Values<'p> {
@@ -115,27 +126,31 @@ impl<'p> Values<'p> {
         }
     }
 
-    /// The generated names after a line, if its values are those of the model. `peer` is the other end of the
-    /// line's message. A variable without a binding is not compared.
+    /// The generated names after a line, if its values are those of the model. A variable without a
+    /// binding is not compared.
     pub(super) fn compare(
         self,
-        evidence: &Evidence<'_>,
+        captures: &[Captured],
         bindings: &Bindings<'_>,
-        peer: Option<u32>,
+        parties: Parties,
         names: &Names,
     ) -> Result<Names, Box<Misfit>> {
-        let peer = peer.map(Value::Node);
-        let node_ty = self.ctors(self.program.special.packet)[0].fields[0].1;
+        let special = &self.program.special;
+        let node = |label, node| Part { label, ty: special.node, value: Value::Node(node) };
         let mut names = names.clone();
         let mut differing = Vec::new();
-        for captured in &evidence.captures {
+        for captured in captures {
             let part = match &captured.hole {
                 Hole::Parameter(at) => {
                     let (ty, value) = &self.rules.parameters[*at];
-                    Some(Part { label: "a parameter", ty: *ty, value: value.clone() })
+                    Some(Part { label: "", ty: *ty, value: value.clone() })
                 }
-                Hole::Sender => peer.clone().map(|value| Part { label: "from", ty: node_ty, value }),
-                Hole::Receiver => peer.clone().map(|value| Part { label: "to", ty: node_ty, value }),
+                Hole::Sender => parties.from.map(|it| node("from", it)),
+                Hole::Receiver => parties.to.map(|it| node("to", it)),
+                Hole::Caller => {
+                    let caller = parties.caller.filter(|_| !self.caller_names.is_empty());
+                    caller.map(|it| Part { label: "caller", ty: special.caller, value: Value::Caller(it) })
+                }
                 // An alternative that has failed may have left a binding before the one that counts.
                 hole => {
                     bindings.iter().rfind(|(local, _)| Some(*local) == hole.variable()).map(|it| it.1.clone())
@@ -148,7 +163,7 @@ impl<'p> Values<'p> {
 
         let Some((captured, part)) = differing.first() else { return Ok(names) };
         Err(Box::new(Misfit {
-            agreeing: evidence.captures.len() - differing.len(),
+            agreeing: captures.len() - differing.len(),
             label: part.label.into(),
             model: (part.ty, part.value.clone()),
             line: Captured::clone(captured),
@@ -162,6 +177,9 @@ impl<'p> Values<'p> {
             Hole::Generated(..) => {
                 format!("`{label}` is {value} in the model, which other lines do not call {}", line.text)
             }
+            Hole::Parameter(_) => {
+                format!("a parameter is {value} in the model, but {} in the line", line.text)
+            }
             _ => format!("`{label}` is {value} in the model, but {} in the line", line.text),
         }
     }
@@ -170,7 +188,22 @@ impl<'p> Values<'p> {
         match &captured.hole {
             Hole::Generated(_, variable) => names.learn(variable, &part.value, &captured.text),
             _ if captured.is_null => self.is_optional(part.ty) && part.value == Value::none(),
+            _ if let Some(name) = self.caller_name(part.ty, &part.value) => *name == captured.text,
             _ => self.reader().means(part.ty, &part.value, captured.found()),
+        }
+    }
+
+    /// What the lines call a caller, which may be optional.
+    fn caller_name(self, ty: TyId, value: &Value) -> Option<&'p SmolStr> {
+        match value {
+            Value::Caller(number) => self.caller_names.get_index(*number as usize),
+            Value::Data(_, fields)
+                if self.is_optional(ty)
+                    && let [Value::Caller(number)] = fields[..] =>
+            {
+                self.caller_names.get_index(number as usize)
+            }
+            _ => None,
         }
     }
 
@@ -178,10 +211,11 @@ impl<'p> Values<'p> {
         matches!(self.ctors(ty), [none, _] if none.name == "None")
     }
 
-    /// A value for a report. A node has the name that the logs give it.
+    /// A value for a report. A node or a caller has the name that the logs give it.
     pub(super) fn text(self, ty: TyId, value: &Value) -> String {
         match value {
             Value::Node(node) => self.rules.node_names[*node as usize].clone(),
+            _ if let Some(name) = self.caller_name(ty, value) => name.to_string(),
             _ => verdi_diagnostics::render::clip(&show(self.program, ty, value), 200, false),
         }
     }
@@ -195,10 +229,10 @@ impl<'p> Values<'p> {
                 match self.read(part, *ty, evidence, names) {
                     Told::Value(value) => values.push(value),
                     Told::Unreadable(text) => return Told::Unreadable(text),
-                    Told::NewName(_) | Told::Partial | Told::Nothing => is_partial = true,
+                    Told::NewName(_) | Told::Nothing => is_partial = true,
                 }
             }
-            if is_partial { Told::Partial } else { Told::Value(make(values)) }
+            if is_partial { Told::Nothing } else { Told::Value(make(values)) }
         };
         let read_fields = |tag: u32, parts: &[Pattern]| {
             let types = Vec::from_iter(self.ctors(ty)[tag as usize].fields.iter().map(|(_, ty)| *ty));
@@ -216,7 +250,7 @@ impl<'p> Values<'p> {
             (PatternKind::List(parts, None), Ty::List(element)) => {
                 read_all(parts, &vec![*element; parts.len()], &|items| Value::List(items.into()))
             }
-            _ => literal(pattern).map_or(Told::Partial, Told::Value),
+            _ => literal(pattern).map_or(Told::Nothing, Told::Value),
         }
     }
 
@@ -246,8 +280,6 @@ pub(super) enum Told {
     Value(Value),
     /// It has a generated name that is new. The values have no names yet, and the likeliest is first.
     NewName(Vec<Value>),
-    /// It has a shape, or some of its parts are known. No value of its domain need have them.
-    Partial,
     /// Too little to know the value.
     Nothing,
     /// This text, which is no value of the type.

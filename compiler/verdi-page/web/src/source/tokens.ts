@@ -22,7 +22,7 @@ const OF_PROGRAMS = new Map([
   ['program', { before: /(?:^|;)\s*$/, after: /^\s*"(?:[^"\\]|\\.)*"\s*for\b/ }],
   ['runs', { before: /\bnode\s+[A-Z]\w*\s+$/, after: /^\s*(?:"|$)/ }],
   ['env', { before: /(?:^|[;{])\s*$/, after: /^\s+\w+\s*=(?![=>])/ }],
-  ...['reset', 'lines', 'receives', 'sends'].map((word) => [word, BEFORE_TEXT] as const),
+  ...['reset', 'lines', 'receives', 'sends', 'key', 'ignore'].map((word) => [word, BEFORE_TEXT] as const),
 ]);
 
 /** Whether the word between two texts is a whole condition of a claim. */

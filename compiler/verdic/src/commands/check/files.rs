@@ -29,7 +29,7 @@ pub(crate) enum Format {
 
 impl Format {
     /// The format that fits a file name.
-    fn of(path: &Path) -> Self {
+    pub(crate) fn of(path: &Path) -> Self {
         let name = path.file_name().and_then(|name| name.to_str()).unwrap_or("").to_lowercase();
         match name.rsplit('.').next() {
             Some("mmd" | "mermaid" | "md") => Self::Mermaid,

@@ -6,7 +6,7 @@ use crate::check::body::summaries::BodyId;
 use crate::check::body::{BodyChecker, Context};
 use crate::check::items::template::Setting;
 use crate::editor::OfferKind;
-use crate::hir::{ExprKind, LineRule, LogRole, LoggedKind, Piece, Template};
+use crate::hir::{ExprKind, Hole, LineRule, LogRole, LoggedKind, Piece, Template};
 use smol_str::SmolStr;
 use verdi_diagnostics::{Diagnostic, Span, codes};
 use verdi_syntax::ast::{self, MappingRuleKind as Rule};
@@ -26,10 +26,10 @@ impl NodeChecker<'_, '_> {
         };
         let (role, name, line) = match &rule.kind {
             Rule::Input(head) => {
-                return with_pattern(LogRole::Input, OfferKind::Input, head, &[], Setting::Log);
+                return with_pattern(LogRole::Input, OfferKind::Input, head, &[], Setting::LoggedRequest);
             }
             Rule::Output(head) => {
-                return with_pattern(LogRole::Output, OfferKind::Output, head, &[], Setting::Log);
+                return with_pattern(LogRole::Output, OfferKind::Output, head, &[], Setting::LoggedRequest);
             }
             Rule::Message(head) => {
                 return with_pattern(LogRole::Message, OfferKind::Message, head, &[], Setting::LoggedMessage);
@@ -46,6 +46,8 @@ impl NodeChecker<'_, '_> {
             Rule::Lines(text) => (LogRole::Lines, "lines".into(), self.text(text, Setting::Log, Use::Free)),
             Rule::Receives(text) => (LogRole::Receives, "receives".into(), self.message_line(text)),
             Rule::Sends(text) => (LogRole::Sends, "sends".into(), self.message_line(text)),
+            Rule::Key(text) => (LogRole::Key, "key".into(), self.key_line(text)),
+            Rule::Ignore(text) => (LogRole::Ignore, "ignore".into(), self.ignored_line(text)),
             Rule::Env(..) | Rule::Start(_) | Rule::Reset(_) | Rule::Poll(..) => {
                 let report =
                     Diagnostic::error(codes::V0530, span, "a node that `is log` cannot have this rule");
@@ -59,6 +61,24 @@ impl NodeChecker<'_, '_> {
 
     fn message_line(&mut self, text: &ast::Text) -> Template {
         self.text(text, Setting::LoggedMessage, Use::Free)
+    }
+
+    fn key_line(&mut self, text: &ast::Text) -> Template {
+        let line = self.text(text, Setting::LoggedKey, Use::Free);
+        if !line.contains(&Piece::Hole(Hole::Key)) {
+            let report = Diagnostic::error(codes::V0531, text.span, "this rule finds no key");
+            self.checker.report(report.note("write `{key}` where the line has it"));
+        }
+        line
+    }
+
+    fn ignored_line(&mut self, text: &ast::Text) -> Template {
+        let line = self.text(text, Setting::Log, Use::Free);
+        if line.iter().any(|piece| matches!(piece, Piece::Hole(_))) {
+            let report = Diagnostic::error(codes::V0531, text.span, "`ignore` compares no values");
+            self.checker.report(report.note("write `...` for each part of the line that varies"));
+        }
+        line
     }
 
     /// The text of a `state` rule, in which the name of the field is a variable.

@@ -1,16 +1,17 @@
 //! What a line says about the last step of its node, and about the node's state.
 
-use super::super::lines::Place;
-use super::super::rules::Evidence;
+use super::super::rules::{Evidence, KindRules, Rule};
 use super::super::state::{LastStep, Reportable, Successor};
-use super::super::values::{Bindings, Part};
-use super::{Attempt, Stepper};
+use super::super::values::{Bindings, Part, Parties};
+use super::Stepper;
+use super::lines::Attempt;
 use crate::conformance::explain::event_text;
+use crate::records::Place;
 use std::rc::Rc;
 use verdi_core::{CtorRole, TyId, Value};
 use verdi_hir::hir::LogRole;
 
-impl Stepper<'_> {
+impl<'a> Stepper<'a> {
     /// Each way in which a claim is true after some steps. `rank` is its position among the parts of the
     /// line.
     pub(super) fn with_claim(
@@ -28,8 +29,11 @@ impl Stepper<'_> {
         let last = &from.state.last[node as usize];
         let mut successors = Vec::new();
         for (at, effect) in last.unreported.iter().enumerate() {
-            let Some(bindings) = self.bind_effect(claim, effect) else { continue };
-            match self.values.compare(claim, &bindings, effect.receiver, &from.state.names) {
+            let Some(bindings) = self.bind_effect(claim.rule, claim.answer, effect) else { continue };
+            // In the line of an answer, both ends stand for the one that has asked.
+            let sender = if claim.answer.is_some() { effect.receiver } else { Some(node) };
+            let parties = Parties { from: sender, to: effect.receiver, caller: effect.caller };
+            match self.values.compare(&claim.captures, &bindings, parties, &from.state.names) {
                 Ok(_) if last.unreported[..at].contains(effect) => {}
                 Ok(names) => {
                     let mut successor = from.clone();
@@ -56,12 +60,33 @@ impl Stepper<'_> {
         Some((event_text(self.program(), node, &last.event), last.place))
     }
 
-    /// The variables of a claim, if its rule is for an output or a message of the last step.
-    fn bind_effect(&self, claim: &Evidence<'_>, effect: &Reportable) -> Option<Bindings<'_>> {
-        let Reportable { receiver, body, request } = effect;
+    /// The rules that may report an output or a message, each with the position of its answer.
+    pub(super) fn rules_about<'s>(
+        &'s self,
+        kind: &'a KindRules<'a>,
+        effect: &'s Reportable,
+    ) -> impl Iterator<Item = (&'a Rule<'a>, Option<usize>)> + 's {
+        let forms = |rule: &'a Rule<'a>| {
+            let own = (rule.role == LogRole::Output || kind.maps_send(rule)).then_some(None);
+            own.into_iter().chain((0..rule.source.answers.len()).map(Some)).map(move |answer| (rule, answer))
+        };
+        kind.rules
+            .iter()
+            .flat_map(forms)
+            .filter(|(rule, answer)| self.bind_effect(rule, *answer, effect).is_some())
+    }
+
+    /// The variables of a rule or of one of its answers, if that is for an output or a message.
+    fn bind_effect(
+        &self,
+        rule: &Rule<'_>,
+        answer: Option<usize>,
+        effect: &Reportable,
+    ) -> Option<Bindings<'a>> {
+        let Reportable { receiver, body, request, .. } = effect;
+        let Rule { role, source: rule, .. } = rule;
         let special = &self.program().special;
-        let rule = claim.rule.source;
-        match (claim.rule.role, claim.answer, receiver) {
+        match (role, answer, receiver) {
             (LogRole::Output, _, None) => {
                 self.values.bind_event(&rule.name, &rule.fields, special.output, body)
             }
@@ -83,7 +108,7 @@ impl Stepper<'_> {
         }
     }
 
-    fn effect_text(&self, Reportable { receiver, body, .. }: &Reportable) -> String {
+    pub(super) fn effect_text(&self, Reportable { receiver, body, .. }: &Reportable) -> String {
         let program = self.program();
         match receiver {
             None => format!("outputs {}", self.values.text(program.special.output, body)),
@@ -120,16 +145,12 @@ impl Stepper<'_> {
         let node = attempt.node;
         let field = self.field_named(node, &claim.rule.source.name)?;
         let last = Rc::clone(&from.state.last[node as usize]);
-        if last.is_before_first {
-            return Some(from);
-        }
-
         let ty: TyId = self.program().kind_of(node).fields[field].ty;
         let compare = |value: &Value| {
             let part = Part { label: &claim.rule.source.name, ty, value: value.clone() };
             let bindings =
                 claim.captures.iter().filter_map(|it| Some((it.hole.variable()?, part.clone()))).collect();
-            self.values.compare(claim, &bindings, None, &from.state.names)
+            self.values.compare(&claim.captures, &bindings, Parties::default(), &from.state.names)
         };
         let old = last.old.iter().find(|(own, _)| *own == field).map(|(_, value)| compare(value));
         match (compare(from.state.world.node(node).field(field)), old) {

@@ -25,6 +25,7 @@ impl Stepper<'_> {
                 } else if let Some(answer) = self.machine.unsent_answer(before, ran) {
                     step.unreported.push(Reportable {
                         receiver: Some(*src),
+                        caller: None,
                         body: answer,
                         request: Some(body.clone()),
                     });
@@ -36,9 +37,9 @@ impl Stepper<'_> {
         }
 
         for effect in &ran.effects {
-            let (receiver, body) = match effect {
-                Effect::Output { body, .. } if has_outputs => (None, body),
-                Effect::Send { to, body } if has_sends => (Some(*to), body),
+            let (receiver, caller, body) = match effect {
+                Effect::Output { to, body } if has_outputs => (None, to.filter(|_| self.tells_callers), body),
+                Effect::Send { to, body } if has_sends => (Some(*to), None, body),
                 _ => continue,
             };
             let is_answer = receiver.is_some()
@@ -48,7 +49,12 @@ impl Stepper<'_> {
             };
             let request =
                 step.open_requests.iter().position(is_answered).map(|at| step.open_requests.remove(at).1);
-            step.unreported.push(Reportable { receiver, body: body.clone(), request });
+
+            // Any output or answer shows best why a line about another is wrong.
+            let effect = Reportable { receiver, caller, body: body.clone(), request };
+            if receiver.is_none() || is_answer || self.rules_about(kind, &effect).next().is_some() {
+                step.unreported.push(effect);
+            }
         }
     }
 
@@ -70,7 +76,7 @@ impl Stepper<'_> {
 
     fn note_lost_answer(&self, request: &Value) {
         let name = self.values.ctor(self.program().special.message, request).shown_name();
-        self.doubt.get_or_init(|| {
+        self.doubt(|| {
             format!("the caller of a `{name}` may have stopped waiting, and the model then has no answer to compare")
         });
     }

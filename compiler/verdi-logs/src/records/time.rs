@@ -1,0 +1,198 @@
+//! Timestamps: ISO 8601, epochs, and the forms of syslog, glog, Redis, Go and web servers.
+
+use jiff::civil::{Date, Time};
+use jiff::fmt::strtime;
+use jiff::tz::Offset;
+use serde_json::Value as Json;
+
+/// The fields that may have the time of a record.
+pub(crate) const FIELDS: [&str; 4] = ["time", "ts", "timestamp", "@timestamp"];
+
+/// The dates that may stand before a time of day, each with its length and the separator after it.
+const DATES: [(&str, usize, &[u8]); 7] = [
+    ("%Y-%m-%d", 10, b"T "),
+    ("%Y/%m/%d", 10, b" "),
+    ("%d %b %Y", 11, b" "),
+    ("%d/%b/%Y", 11, b":"),
+    ("%Y%m%d", 8, b" "),
+    ("%b %e", 6, b" "),
+    ("%m%d", 4, b" "),
+];
+
+/// The year of a date that has none. It has a leap day.
+const SOME_YEAR: i16 = 2000;
+
+const BILLION: i128 = 1_000_000_000;
+const DAY_NS: i128 = 86_400 * BILLION;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Stamp {
+    /// Since 1970. A time without a zone counts as UTC.
+    pub(crate) ns: i128,
+    pub(crate) period: Period,
+}
+
+/// How often a timestamp comes again, because it lacks the year or the date.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Period {
+    Never,
+    Yearly,
+    Daily,
+}
+
+impl Stamp {
+    /// The instant that it means in a log whose last one was `before_ns`: the nearest.
+    pub(crate) fn near(self, before_ns: i128) -> i128 {
+        let period = match self.period {
+            Period::Never => return self.ns,
+            Period::Yearly => 366 * DAY_NS,
+            Period::Daily => DAY_NS,
+        };
+        self.ns + (before_ns - self.ns + period / 2).div_euclid(period) * period
+    }
+}
+
+pub(super) fn in_object(object: &Json) -> Option<Stamp> {
+    FIELDS.iter().find_map(|name| of_value(object.get(name)?))
+}
+
+pub(super) fn of_value(value: &Json) -> Option<Stamp> {
+    match value {
+        Json::Number(number) => number
+            .as_i128()
+            .map_or_else(|| epoch(&format!("{:.9}", number.as_f64()?)), |it| epoch(&it.to_string())),
+        Json::String(text) => epoch(text).or_else(|| in_text(text)),
+        _ => None,
+    }
+}
+
+/// The first timestamp of a text. An epoch counts only as its first word, or in a pair such as `ts=`.
+pub(crate) fn in_text(text: &str) -> Option<Stamp> {
+    let first = text.split(' ').next().map(|word| word.trim_matches(['[', ']', ':', ',']));
+    let is_epoch = |word: &&str| matches!(word.split('.').next().map(str::len), Some(10 | 13 | 16 | 19));
+    let in_pair = || {
+        let mut pairs = text.split(' ').filter_map(|word| word.split_once('='));
+        pairs.find(|(name, _)| FIELDS.contains(name)).and_then(|(_, value)| epoch(value))
+    };
+    let of_clock =
+        || text.match_indices(':').find_map(|(colon, _)| at_clock(text.as_bytes(), colon.checked_sub(2)?));
+    first.filter(is_epoch).and_then(epoch).or_else(of_clock).or_else(in_pair)
+}
+
+/// A number of seconds, or of a smaller unit if it would be thousands of years.
+fn epoch(text: &str) -> Option<Stamp> {
+    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
+    let whole = i128::from(whole.parse::<u64>().ok()?);
+    let (billionths, length) = billionths(fraction.as_bytes());
+    let units_per_second = [1, 1_000, 1_000_000].into_iter().find(|it| whole / it < 100 * BILLION);
+
+    let ns = (whole * BILLION + billionths) / units_per_second.unwrap_or(BILLION);
+    (length == fraction.len()).then_some(Stamp { ns, period: Period::Never })
+}
+
+/// The timestamp whose time of day begins at a byte.
+fn at_clock(text: &[u8], at: usize) -> Option<Stamp> {
+    let (before, rest) = text.split_at(at);
+    let (clock, after) = rest.split_at_checked(8).filter(|(clock, _)| clock[5] == b':')?;
+    let date = date_before(before);
+    // An address such as `aa:10:11:12:13` has more groups.
+    let is_inside =
+        matches!(before, [.., b'0'..=b'9'] | [.., b'0'..=b'9' | b'a'..=b'f', b':'] if date.is_none());
+    if is_inside || matches!(after, [b'0'..=b'9', ..] | [b':', b'0'..=b'9', ..]) {
+        return None;
+    }
+
+    let clock = Time::strptime("%H:%M:%S", clock).ok()?;
+    let (fraction_ns, zone) = match after {
+        [b'.' | b',', digits @ ..] => {
+            let (ns, length) = billionths(digits);
+            (ns, &digits[length..])
+        }
+        _ => (0, after),
+    };
+
+    let (date, period) = date.unwrap_or((Date::constant(SOME_YEAR, 1, 1), Period::Daily));
+    let instant = offset(zone).to_timestamp(date.to_datetime(clock)).ok()?;
+    Some(Stamp { ns: instant.as_nanosecond() + fraction_ns, period })
+}
+
+fn date_before(text: &[u8]) -> Option<(Date, Period)> {
+    let (separator, text) = text.split_last()?;
+    DATES.iter().filter(|(_, _, separators)| separators.contains(separator)).find_map(
+        |(format, length, _)| {
+            let (earlier, written) = text.split_at(text.len().checked_sub(*length)?);
+            // A date of digits alone follows glog's letter for the level.
+            if matches!(*format, "%m%d" | "%Y%m%d") && !matches!(earlier, [.., b'I' | b'W' | b'E' | b'F']) {
+                return None;
+            }
+
+            let parts = strtime::parse(format, written).ok()?;
+            let date = Date::new(parts.year().unwrap_or(SOME_YEAR), parts.month()?, parts.day()?).ok()?;
+            Some((date, if parts.year().is_some() { Period::Never } else { Period::Yearly }))
+        },
+    )
+}
+
+/// The zone at the start of a text, such as `+01:00` or ` -0500`.
+fn offset(text: &[u8]) -> Offset {
+    let formats: &[&str] = match text {
+        [b'+' | b'-', ..] => &["%:z", "%z", "%:::z"],
+        [b' ', b'+' | b'-', ..] => &[" %:z", " %z", " %:::z"],
+        _ => &[],
+    };
+    let parse = |format: &&str| strtime::BrokenDownTime::parse_prefix(format, text).ok()?.0.offset();
+    formats.iter().find_map(parse).unwrap_or(Offset::UTC)
+}
+
+/// The fraction that the first digits of a text stand for, and their number.
+fn billionths(text: &[u8]) -> (i128, usize) {
+    let digits = &text[..text.iter().take_while(|it| it.is_ascii_digit()).count()];
+    let padded = digits.iter().chain(std::iter::repeat(&b'0')).take(9);
+    (padded.fold(0, |sum, digit| sum * 10 + i128::from(digit - b'0')), digits.len())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// 2027-01-04 at 10:00:00.25 UTC.
+    const INSTANT_NS: i128 = 1_799_056_800_250_000_000;
+
+    #[test]
+    fn each_form_gives_the_same_instant() {
+        for text in [
+            "2027-01-04T10:00:00.250Z INFO",
+            "INFO [2027-01-04 10:00:00,25] x",
+            "2027-01-04T11:30:00.25+01:30",
+            "2027-01-04 05:00:00.25 -0500 x",
+            "2027-01-04 12:00:00.25 +02 [7] LOG:",
+            "2027/01/04 10:00:00.250000 main.go:12: x",
+            "7:M 04 Jan 2027 10:00:00.250 * Ready",
+            "::1 - - [04/Jan/2027:10:00:00.25 +0000] \"GET /\"",
+            "I20270104 10:00:00.250000 12 a.cc:3] x",
+            "1799056800.25 x",
+            "[1799056800250] x",
+            "level=info ts=1799056800250000 x=1",
+            "aa:10:11:12:13:14 at 2027-01-04T10:00:00.25Z",
+        ] {
+            assert_eq!(in_text(text), Some(Stamp { ns: INSTANT_NS, period: Period::Never }), "{text}");
+        }
+        for json in ["1799056800.25", "1799056800250", "\"1799056800250000\"", "1799056800250000000"] {
+            assert_eq!(of_value(&serde_json::from_str(json).unwrap()).unwrap().ns, INSTANT_NS, "{json}");
+        }
+        assert_eq!(in_text("12 rows in 10:30, at a.rs:10:11"), None);
+    }
+
+    #[test]
+    fn a_log_goes_on_after_midnight_and_after_new_year() {
+        for (earlier, later, seconds) in [
+            ("23:59:59 x", "00:00:01 x", 2),
+            ("10:00:01 x", "10:00:00 x", -1),
+            ("Dec 31 23:59:59 host x", "Jan  1 00:00:01 host x", 2),
+            ("I0104 10:00:00.000000 1 x", "W0105 10:00:00.000000 1 x", 86_400),
+        ] {
+            let before_ns = in_text(earlier).unwrap().ns;
+            assert_eq!(in_text(later).unwrap().near(before_ns) - before_ns, seconds * BILLION, "{later}");
+        }
+    }
+}
