@@ -48,7 +48,7 @@ pub(crate) struct EmittedArgs {
     /// file that `--as` names, or else to the file that the crate was emitted from.
     #[arg(long, value_name = "FILE", num_args = 0..=1, require_equals = true)]
     traces: Option<Option<PathBuf>>,
-    /// Evaluate invariants after every Nth event, as in `verdic trace check`
+    /// Evaluate invariants only after every Nth event, as in `verdic trace check`
     #[arg(long, value_name = "N", hide_short_help = true, value_parser = clap::value_parser!(u64).range(1..))]
     every: Option<u64>,
     /// More arguments for the program (see its own `--help`)

@@ -151,6 +151,9 @@ responses, such as `"200 {}"`."#;
 for `index`, the position of the node in its kind. A command and its `env` can also use `{port}` and the addresses of nodes: `{Db}`, `{Db.port}`,
 `{Replica[1]}`. The command of a timer can use `{chosen}`.
 
+The rules of a log can use `{self}`, `{from}`, `{to}` and `{caller}`. A rule `key` must have `{key}`, and a rule
+`ignore` has no names.
+
 Braces around anything but a name are text. To write a name in braces as text, split it: `"{" ++ "print}"`."#;
     V0532 "the threads of a halted node keep running" r#"The network withholds packets, and inputs or timeouts, from some nodes
 without crashing them. It does not restrict `resume`, the rule that begins spawned threads and ends `yield`
