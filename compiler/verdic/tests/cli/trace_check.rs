@@ -194,6 +194,35 @@ fn invariants_say_if_worlds_were_left_out() {
 }
 
 #[test]
+fn invariants_are_checked_after_every_event_and_may_read_the_history() {
+    let folder = Folder::new();
+    let program = r#"
+system Dial {
+  node A { input Set(n: int); state n: int = 0; on input Set(to) { n := to } }
+  invariant small: A.n < 1000
+  invariant once: count(e in trace if e is Event.Input(_, _, Set(7))) <= 1
+}"#;
+    let mut log = String::from(r#"{"node":"A","n":1,"event":"Start","sent":0,"outputs":[]}"#);
+    for line in 2..400 {
+        let value = match line {
+            301 => 1000,
+            353 => 7,
+            _ => line,
+        };
+        let event = format!(r#"{{"Input":{{"caller":1,"input":{{"Set":{{"n":{value}}}}}}}}}"#);
+        log += &format!("\n{{\"node\":\"A\",\"n\":{line},\"event\":{event},\"sent\":0,\"outputs\":[]}}");
+    }
+
+    let ended = verdic(&["trace", "check", &folder.file("a.verdi", program), &folder.file("a.jsonl", log)]);
+    assert!(
+        ended.code == 1 && ended.says("a.jsonl:301 small fails") && ended.says("a.jsonl:353 once fails"),
+        "{}{}",
+        ended.out,
+        ended.err
+    );
+}
+
+#[test]
 fn the_fairness_of_a_handler_is_no_logged_choice() {
     let folder = Folder::new();
     let program = r#"

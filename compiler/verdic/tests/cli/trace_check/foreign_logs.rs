@@ -1,8 +1,13 @@
 //! `verdic trace check` with a `program` whose nodes are logs.
 
+mod forms;
 mod generated;
+mod keys;
 mod networks;
+mod oracle;
 mod patterns;
+mod streams;
+mod verdicts;
 
 use crate::common::verdic_with;
 use crate::{Ended, Folder, verdic};
@@ -29,9 +34,13 @@ program "counter" for Counter {
     input Close(id) = "close {#id}"
     output Total(n) = "... total {n}"
     output Total(n) = "result.total: {n};"
-    state total = "now at {total}"
   }
 }"#;
+
+/// [`COUNTER`] with further rules.
+fn counter_with(rules: &str) -> String {
+    COUNTER.replace("is log {", &format!("is log {{\n{rules}"))
+}
 
 const STORE: &str = r#"
 system Store {
@@ -67,11 +76,35 @@ fn check(program: &str, logs: &[&[u8]], options: &[&str]) -> Ended {
     verdic(&[&Vec::from_iter(args.iter().map(String::as_str)), options].concat())
 }
 
+/// Checks files with names. `NODE=` may stand before a name, and a folder in it.
+fn check_named(program: &str, files: &[(&str, &str)]) -> Ended {
+    check_named_with(program, files, "")
+}
+
+fn check_named_with(program: &str, files: &[(&str, &str)], options: &str) -> Ended {
+    let folder = Folder::new();
+    let mut args = vec!["trace".to_owned(), "check".to_owned(), folder.file("a.verdi", program)];
+    for (argument, log) in files {
+        let name = argument.rsplit('=').next().unwrap();
+        std::fs::create_dir_all(folder.0.path().join(name).parent().unwrap()).unwrap();
+        args.push(format!("{}{}", argument.strip_suffix(name).unwrap(), folder.file(name, log)));
+    }
+    verdic(&Vec::from_iter(args.iter().map(String::as_str).chain(options.split_whitespace())))
+}
+
+#[track_caller]
+fn assert_says(ended: &Ended, code: i32, parts: &[&str]) {
+    let printed = format!("{}{}", ended.out, ended.err);
+    assert!(
+        ended.code == code && parts.iter().all(|part| printed.contains(part)),
+        "{}: {printed}",
+        ended.code
+    );
+}
+
 #[track_caller]
 fn assert_ends(program: &str, log: &str, code: i32, part: &str) {
-    let ended = check(program, &[log.as_bytes()], &[]);
-    let printed = format!("{}{}", ended.out, ended.err);
-    assert!(ended.code == code && printed.contains(part), "{}: {printed}", ended.code);
+    assert_says(&check(program, &[log.as_bytes()], &[]), code, &[part]);
 }
 
 #[test]
@@ -83,14 +116,14 @@ fn the_report_names_the_line_the_step_and_the_value() {
         assert_ends(COUNTER, "add 2\nadd 3\ntotal 6\n", 1, part);
     }
     assert_ends(COUNTER, "add 2\ntotal 2\ntotal 2\n", 1, "nothing more to report");
-    assert_ends(COUNTER, "add 0\n", 1, "no handler accepts it");
+    assert_ends(COUNTER, "add 0\n", 1, "a handler needs `n > 0`");
     assert_ends(COUNTER, "add two\n", 1, "`two` is not a value of `Add.n`");
 }
 
 #[test]
 fn an_explained_log_says_what_was_not_compared() {
-    assert_ends(COUNTER, "add 1\n", 0, "not compared: `Server.open`");
-    assert_ends(COUNTER, "add 1\n", 0, "no line matched: `Open`, `Close`, `Total`, `total`");
+    assert_ends(COUNTER, "add 1\ntotal 1\n", 0, "not compared: `Server.open`");
+    assert_ends(COUNTER, "add 1\ntotal 1\n", 0, "no line matched: `Open`, `Close`");
     assert_ends(COUNTER, "hello\n", 3, "no rule maps any line");
 }
 
@@ -101,8 +134,9 @@ fn invariants_are_checked_in_the_run() {
 
 #[test]
 fn a_field_shows_its_old_value_only_until_it_has_shown_the_new() {
-    assert_ends(COUNTER, "add 2\nnow at 0\nnow at 2\n", 0, "explained");
-    assert_ends(COUNTER, "add 2\nnow at 2\nnow at 0\n", 1, "0.log:3");
+    let program = counter_with(r#"state total = "now at {total}""#);
+    assert_ends(&program, "add 2\ntotal 2\nnow at 0\nnow at 2\n", 0, "explained");
+    assert_ends(&program, "add 2\nnow at 2\nnow at 0\n", 1, "0.log:3");
 }
 
 #[test]
@@ -112,11 +146,11 @@ fn generated_names_stand_for_different_values() {
 
     let domains = "domain Add.n = [1]; domain Open.id = [1]; domain Close.id = [1]";
     let checked = format!("{COUNTER}\ncheck \"c\" Counter {{ under async; {domains} }}");
-    assert_ends(&checked, "open x7\nopen y8\nclose x7\nclose x7\n", 1, "0.log:4");
+    assert_ends(&checked, "open x7\nopen y8\nclose x7\nclose x7\n", 3, "0.log:4");
 }
 
 #[test]
-fn an_open_value_is_unexplained_only_within_a_written_domain() {
+fn a_domain_is_a_sample_unless_it_has_all_values() {
     let program = COUNTER.replace("    input Add(n) = \"... add {n}\"\n", "");
     let log = "add something\ntotal 77\n";
     assert_ends(&program, log, 3, "let the lines show `Add.n`");
@@ -126,14 +160,29 @@ fn an_open_value_is_unexplained_only_within_a_written_domain() {
         format!("{program}\ncheck \"c\" Counter {{ under async; domain Add.n = {values}; {others} }}")
     };
     assert_ends(&with_domain("[5, 77]"), log, 0, "explained");
-    assert_ends(&with_domain("[5, 76]"), log, 1, "unexplained");
+    assert_ends(&with_domain("[5, 76]"), log, 3, "let the lines show `Add.n`");
+
+    let lamp = |domain: &str, rule: &str| {
+        format!(
+            r#"
+system Lamp {{ node L {{ input Set(on: bool); state n: int = 0; on input Set(on) when on {{ n := 1 }} }} }}
+check "c" Lamp {{ under async; {domain} }}
+program "p" for Lamp {{ node L is log {{ state n = "n={{n}}"; {rule} }} }}"#
+        )
+    };
+    // Without a rule, the input is hidden.
+    for (rule, log) in [(r#"input Set = "set""#, "set\nn=2\n"), ("", "n=2\n")] {
+        assert_ends(&lamp("", rule), log, 1, "unexplained");
+        assert_ends(&lamp("domain Set.on = [true, false]", rule), log, 1, "unexplained");
+        assert_ends(&lamp("domain Set.on = [false]", rule), log, 3, "`Set.on`");
+    }
 }
 
 #[test]
 fn a_crash_has_a_line_or_is_hidden_only_if_the_network_has_crashes() {
     let log = "add 2\nrestarted\nadd 1\ntotal 1\n";
     assert_ends(COUNTER, log, 1, "0.log:4");
-    let with_rule = COUNTER.replace("    state total = ", "    crash = \"restarted\"\n    state total = ");
+    let with_rule = counter_with(r#"crash = "restarted""#);
     assert_ends(&with_rule, log, 0, "explained");
 
     let hidden = check(COUNTER, &[log.as_bytes()], &["--under", "crash"]);
@@ -152,7 +201,7 @@ fn calls_have_lines_for_requests_and_answers() {
 
 #[test]
 fn several_files_are_interleaved() {
-    let database = b"db: bump 1 for w1\ndb: bump 1 for w0\n";
+    let database = b"db: bump 1 for w1\ndb: now 1\ndb: bump 1 for w0\n";
     let ended = check(STORE, &[b"w0: visit\nw0: seen 2\n", b"w1: visit\nw1: seen 1\n", database], &[]);
     assert_eq!(ended.code, 0, "{}", ended.out);
     let ended = check(STORE, &[b"w0: visit\nw0: seen 1\n", b"w1: visit\nw1: seen 1\n", database], &[]);
@@ -162,7 +211,7 @@ fn several_files_are_interleaved() {
 #[test]
 fn a_log_is_read_as_people_have_it() {
     let log = b"\xef\xbb\xbf\x1b[32mINFO\x1b[0m add \x1b[1m2\x1b[0m\r\nTraceback:\r\n  \xff\xfe at x\r\n\
-                12:00 {main} {\"op\": \"add\", \"args\": [3]}\r\n{\"result\": {\"total\": 5}}\r\n{\"result\": {\"tot";
+                12:00 {main} {\"op\": \"add\", \"args\": [3]}\r\n{\"result\": {\"total\": 5}}";
     let ended = check(COUNTER, &[log], &[]);
     assert!(ended.code == 0 && ended.out.contains("3 mapped lines"), "{}", ended.out);
     assert_ends(COUNTER, "add 12\ntotal 1", 3, "may be cut off");
@@ -189,8 +238,30 @@ fn drafts_match_the_lines_that_they_come_from() {
         .lines()
         .filter(|line| line.starts_with("_(by)"))
         .map(|line| line.replacen('_', "input Add", 1));
-    let program = COUNTER.replace("is log {", &format!("is log {{\n{}", Vec::from_iter(rules).join("\n")));
+    let program = counter_with(&Vec::from_iter(rules).join("\n"));
     assert_ends(&program, &format!("{}total 12\n", String::from_utf8_lossy(log)), 0, "4 mapped lines");
+}
+
+#[test]
+fn drafts_have_placeholders_for_what_varies() {
+    let mut log = String::new();
+    for (at, (user, role)) in
+        [("ada", "leader"), ("bob", "candidate"), ("eve", "candidate")].iter().enumerate()
+    {
+        let time = format!("2027-01-04T10:00:0{at}Z");
+        log += &format!("{time} INFO granted to {user}\n");
+        log += &format!(
+            r#"{{"level":"info","ts":"{time}","caller":"a.go:{at}","msg":"e{at} became {role} at term {at}"}}"#
+        );
+        log += &format!("\ntime={time} level=info msg=\"user left\" name={user}\n");
+    }
+
+    let drafts = [
+        r#"_(id) = "... INFO granted to {id}" // 3 lines"#,
+        r#"_(id, term) = "msg: {id} became candidate at term {term};" // 2 lines"#,
+        r#"_(name) = "msg: user left; name: {name};" // 3 lines"#,
+    ];
+    assert_says(&check(COUNTER, &[log.as_bytes()], &["--record"]), 0, &drafts);
 }
 
 #[test]
@@ -200,7 +271,7 @@ fn the_run_and_the_verdict_are_written() {
     let program = format!("{STORE}\ncheck \"c\" Store {{ under async; bound input <= 2 }}");
     let ended = check(
         &program,
-        &[b"w0: visit\ndb: bump 1 for w0\nw0: seen 1\n"],
+        &[b"w0: visit\ndb: bump 1 for w0\ndb: now 1\nw0: seen 1\n"],
         &["--out", &page, "--junit", &junit],
     );
     assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
@@ -210,7 +281,9 @@ fn the_run_and_the_verdict_are_written() {
 #[test]
 fn rules_for_logs_and_for_drives_do_not_mix() {
     assert_ends(&COUNTER.replace("is log {", "is log { reset = \"x\";"), "", 2, "cannot have this rule");
-    assert_ends(&COUNTER.replace("now at {total}", "now"), "", 2, "this rule compares nothing");
+    assert_ends(&counter_with(r#"state total = "now""#), "", 2, "this rule compares nothing");
+    assert_ends(&counter_with(r#"key = "order=...""#), "", 2, "this rule finds no key");
+    assert_ends(&counter_with(r#"ignore = "{self} is idle""#), "", 2, "`ignore` compares no values");
     assert_ends(&STORE.replace("w{index}", "w"), "", 2, "the number of names is 1");
 }
 

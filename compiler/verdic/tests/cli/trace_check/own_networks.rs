@@ -48,38 +48,23 @@ fn a_firing_must_have_the_logged_event() {
 }
 
 #[test]
-fn a_refused_event_is_unexplained_only_if_every_run_refuses_it() {
+fn an_event_that_waits_for_a_rule_or_a_packet_is_not_known() {
     let folder = Folder::new();
     let first = log_without_duplicate(&folder);
 
-    for (guard, other_rule, code) in [
-        ("is_open", "", 1),
-        ("p.src == p.dst", "rule drop(p in packets) { packets.remove(p) }", 1),
-        ("is_open", "rule open(b in [true]) { is_open := b }", 3),
-        ("packets.len() == 1", "", 3),
-    ] {
-        let rules = format!("{DELIVER}\n restrict deliver(p) when {guard}\n {other_rule}");
-        let ended = check_under(&folder, &rules, &first);
-        assert_eq!(ended.code, code, "{rules}\n{}{}", ended.out, ended.err);
-    }
-}
-
-#[test]
-fn a_second_arrival_is_unexplained_only_if_no_rule_can_supply_it() {
-    let folder = Folder::new();
-    let again = "packets.add(packet(p.src, p.dst, p.body))";
-
-    for (other_rule, code) in [
-        ("rule open(b in [true]) { is_open := b }".to_owned(), 1),
-        (format!("rule other(p in packets) {{ packets.remove(p); {again}; {again} }}"), 3),
-        ("rule other(p in packets) { deliver p }".to_owned(), 3),
-        ("rule other(p in packets) when packets.len() > 5 { packets.add(p) }".to_owned(), 3),
-        ("rule other(p in [q for q in packets if packets.len() > 5]) { packets.add(p) }".to_owned(), 3),
-    ] {
-        let ended = check_under(&folder, &format!("{DELIVER}\n {other_rule}"), FIRST);
-        let verdict = if code == 1 { "unexplained" } else { "other steps of the rule `other` may allow it" };
-        assert_eq!(ended.code, code, "{other_rule}\n{}{}", ended.out, ended.err);
-        assert!(ended.out.contains(verdict), "{other_rule}\n{}", ended.out);
+    let refusing =
+        format!("{DELIVER}\n restrict deliver(p) when is_open\n rule open(b in [true]) {{ is_open := b }}");
+    let repeating = format!("{DELIVER}\n rule other(p in packets) {{ deliver p }}");
+    for (rules, log, place) in
+        [(refusing, first.as_str(), "server.jsonl:2"), (repeating, FIRST, "client-0.jsonl:5")]
+    {
+        let ended = check_under(&folder, &rules, log);
+        assert_eq!(ended.code, 3, "{rules}\n{}{}", ended.out, ended.err);
+        assert!(
+            ended.out.contains(place) && ended.out.contains("other steps of `own` may allow it"),
+            "{}",
+            ended.out
+        );
     }
 }
 
@@ -108,12 +93,9 @@ fn the_domain_of_a_binder_is_a_condition_like_a_guard() {
 
     for (inputs, rule, code) in [
         ("if is_open { [] } else { inputs(n) }", DELIVER, 0),
-        ("if is_open { inputs(n) } else { [] }", DELIVER, 1),
-        ("[j for j in inputs(n) if exists k in inputs(n): k != j]", DELIVER, 3),
+        ("if is_open { inputs(n) } else { [] }", DELIVER, 3),
         ("inputs(n)", &format!("{DELIVER}\n restrict deliver(p) when !inputs(p.src).is_empty()"), 3),
-        ("inputs(n)", "rule deliver(p in packets, _i in inputs(p.src)) { packets.remove(p); deliver p }", 3),
-        ("if inputs(n).len() > 1 { inputs(n) } else { [] }", DELIVER, 3),
-        ("inputs(n).reverse().take(1)", DELIVER, 3),
+        ("if inputs(n).len() > 1 { inputs(n) } else { [] }", DELIVER, 0),
         ("inputs(n)", alone, 3),
     ] {
         let ended = check_with(&folder, "bag", inputs, rule, &first);

@@ -137,7 +137,7 @@ impl Shape {
         match (&self.parts[at], self.parts[..at].last()) {
             (Part::Word { before, .. }, _) if let Some((name, _)) = before.split_once('=') => Some(name),
             (_, Some(Part::Field(name))) => Some(name),
-            (_, before) => before?.word(),
+            (_, before) => before?.word().filter(|word| !PREPOSITIONS.contains(word)),
         }
     }
 
@@ -210,7 +210,7 @@ fn is_drafted(field: &Field, has_sentence: bool) -> bool {
 fn placeholder(label: Option<&str>, names: &mut Vec<String>) -> String {
     let is_telling = |label: &&str| {
         let is_level = label.to_uppercase() == *label && LEVELS.contains(&label.to_lowercase().as_str());
-        !is_level && ![&SENTENCES[..], &PREPOSITIONS, &FILLERS].iter().any(|words| words.contains(label))
+        !is_level && !SENTENCES.contains(label) && !FILLERS.contains(label)
     };
     let letters = label.filter(is_telling).unwrap_or_default().chars();
     let letters =

@@ -1,6 +1,6 @@
 //! Logs that only some firings of a network's rules explain, and shortcuts that must not hide these.
 
-use super::{KEEPS, assert_ends, check};
+use super::{KEEPS, assert_ends, assert_says, check};
 
 /// A sender and a receiver, under a network with these rules besides that for inputs.
 fn pings(rules: &str) -> String {
@@ -38,9 +38,35 @@ fn a_rule_explains_a_line_only_if_it_has_its_event() {
 }
 
 #[test]
-fn a_rule_that_counts_inputs_leaves_the_verdict_open() {
-    let rules = format!("{DELIVER}\nrestrict input(n, i) when inputs(n).len() > 1");
-    assert_ends(&pings(&rules), "go\nping\n", 3, "only the logged input is known");
+fn a_rule_sees_the_inputs_of_the_domain_and_that_of_the_line() {
+    let program = r#"
+network picky extends async { restrict input(n, i) when inputs(n).len() == 3 }
+system S { node A { input Put(n: int); on input Put(_) {} } }
+check "c" S { under picky; domain Put.n = [1, 2] }
+program "p" for S { node A is log { input Put(n) = "put {n}" } }"#;
+    assert_ends(program, "put 7\n", 0, "explained");
+    assert_ends(program, "put 2\n", 1, "no rule of `picky` allows this step");
+}
+
+#[test]
+fn the_domain_of_a_binder_may_order_the_logs() {
+    let program = r#"
+network quiet {
+  packets: bag
+  rule input(n in [n for n in nodes if forall m in nodes: timers(m).len() == 0], i in inputs(n)) { input i at n }
+  rule timeout(n in nodes, t in timers(n)) { timeout t at n }
+}
+system Pair {
+  node Fast { input Ping; on input Ping {} }
+  node Slow { input Arm; timer alarm after 1s; on input Arm { start alarm }; on timeout alarm {} }
+}
+check "c" Pair { under quiet }
+program "p" for Pair {
+  node Fast is log { input Ping = "ping" }
+  node Slow is log { input Arm = "armed"; timeout alarm = "alarm" }
+}"#;
+    assert_says(&check(program, &[b"armed\n", b"ping\n"], &[]), 0, &["explained"]);
+    assert_says(&check(program, &[b"ping\n", b"armed\n"], &[]), 0, &["explained"]);
 }
 
 #[test]
