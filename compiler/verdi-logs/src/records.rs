@@ -7,17 +7,19 @@
 //! | `entries` | the objects of JSON in lines: each is an entry, however it is laid out |
 //! | `wrappers` | what a program has printed, inside the entries of Docker, journald and CRI |
 //! | `fields` | the named values of a record |
-//! | `time` | timestamps |
+//! | `time`, `timeline` | timestamps; the instants that they mean in a log |
 
 mod entries;
 mod fields;
 mod file;
 pub(crate) mod rotation;
 pub(crate) mod time;
+mod timeline;
 mod wrappers;
 
 pub(crate) use fields::{Field, Origin};
 pub(crate) use file::name_of;
+pub(crate) use timeline::Timeline;
 
 use entries::Entries;
 use file::FileLines;
@@ -25,7 +27,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
 use std::cell::OnceCell;
 use std::ops::Range;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use wrappers::{Unwrapped, Wrapper};
 
@@ -44,7 +46,7 @@ pub(crate) enum Damage {
     Unfinished,
     /// It begins as JSON, and does not parse.
     Torn,
-    /// It ends inside an object of JSON that follows other text.
+    /// An object of JSON after its first words does not parse.
     TornInside,
     /// Its wrapper announces a further part, or has left the text out.
     PartMissing,
@@ -74,6 +76,15 @@ pub(crate) fn read(files: Vec<(usize, PathBuf)>) -> impl Iterator<Item = anyhow:
     let outer = Entries::new(FileLines::new(files), |line| !wrappers::is_cri(&line.text));
     let inner = Entries::new(Unwrapped::new(outer), |line| line.wrapper.is_some());
     inner.map(|line| Ok(Record { line: line?, fields: OnceCell::new() }))
+}
+
+/// The timeline of a file after its last record, if its timestamps have dates.
+pub(crate) fn span(path: &Path) -> anyhow::Result<Option<Timeline>> {
+    let mut timeline = Timeline::default();
+    for record in read(vec![(0, path.to_owned())]) {
+        record?.time().into_iter().for_each(|stamp| _ = timeline.advance(stamp));
+    }
+    Ok(timeline.first().filter(|stamp| stamp.period != time::Period::Daily).map(|_| timeline))
 }
 
 impl Record {

@@ -220,6 +220,7 @@ impl<'s> LoggedProgram<'s> {
             first: stepper.first_state(log.pairing())?,
             invariants: Invariants::new(machine.program(), every),
             share_writers: log.share_writers(),
+            clocks: log.clocks(),
             explained: 0,
             poll: &mut |lines| progress.poll("explained", lines),
         };
@@ -250,7 +251,8 @@ impl<'s> LoggedProgram<'s> {
         self.session.checks().take_while(|check| !std::ptr::eq(*check, self.check)).count()
     }
 
-    /// The model for the debugger, with the [run](Summary::run) of a report. `session` is that of the program.
+    /// The model for the debugger, with the [run](Summary::run) of a report. `session` is that of the
+    /// program.
     ///
     /// # Errors
     /// The check cannot be lowered.

@@ -187,7 +187,8 @@ impl Invariants {
         events >= self.next
     }
 
-    /// Checks the invariants that are due. `unknown` says for the first nodes whether their states are unknown.
+    /// Checks the invariants that are due. `unknown` says for the first nodes whether their states are
+    /// unknown.
     pub(super) fn check(
         &mut self,
         session: &Session,

@@ -1,7 +1,7 @@
 //! Reads the event log of a node of an emitted program. `verdi_runtime::events` defines its format.
 
 use crate::decoded::decoded;
-use crate::records::rotation::{Rotated, older_files};
+use crate::records::rotation::older_files;
 use anyhow::{Context, bail, ensure};
 use serde_json::Value as Json;
 use std::fs::File;
@@ -249,8 +249,9 @@ fn node(program: &Program, json: &Json) -> Result<u32, String> {
 /// The files of a log, the oldest first: `path`, and the older files beside it. `None` if `path` is such an older file
 /// and the log itself is also in `named`.
 pub(super) fn files_of(path: &Path, named: &[PathBuf]) -> Option<Vec<PathBuf>> {
-    let log = Rotated::of(path);
-    if log.base != path && named.contains(&log.base) && older_files(&log.base).iter().any(|it| it == path) {
+    let is_older =
+        |log: &PathBuf| *log == path.with_extension("") && older_files(log).iter().any(|it| it == path);
+    if named.iter().any(is_older) {
         return None;
     }
     let mut files = older_files(path);

@@ -1,8 +1,8 @@
 //! The networks of the library. A check of logs skips runs only under these, and never reads the rules of a
 //! user's network to find out whether it may.
 //!
-//! In each of them, a packet in flight prevents no step, except that of a later packet in its queue. A step of
-//! one node changes nothing for another, except through the packets that it sends.
+//! In each of them, a packet in flight prevents no step, except that of a later packet in its queue. A step
+//! of one node changes nothing for another, except through the packets that it sends.
 
 use verdi_core::{Program, RuleId};
 use verdi_driver::session::Session;

@@ -1,5 +1,5 @@
-//! Finds the objects of JSON in lines. Each is an entry, whether it shares a line, spans lines or stands in an
-//! array. Any other line is an entry too.
+//! Finds the objects of JSON in lines. Each is an entry, whether it shares a line, spans lines or stands in
+//! an array. Any other line is an entry too.
 
 use super::{Damage, Line};
 use serde_json::{Deserializer, Value as Json};
@@ -96,8 +96,7 @@ impl<L: Iterator<Item = anyhow::Result<Line>>> Entries<L> {
 
             // An object inside a torn one is not the line's own.
             if line.text[start..].starts_with("{\"") {
-                let is_torn = first_value(&line.text[start..]).is_err_and(|error| error.is_eof());
-                line.damage = line.damage.or(is_torn.then_some(Damage::TornInside));
+                line.damage = line.damage.filter(|it| *it != Damage::Unfinished).or(Some(Damage::TornInside));
                 break;
             }
             failures += usize::from(is_object);

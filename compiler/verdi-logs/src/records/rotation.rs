@@ -39,7 +39,9 @@ impl Rotated {
 
 fn numbered(name: &str) -> Option<(String, Age)> {
     let (base, number) = name.rsplit_once('.')?;
-    Some((base.to_owned(), Age::Numbered(Reverse(number.parse().ok()?))))
+    // A larger number is that of a process or a port.
+    let number = number.parse().ok().filter(|it| *it < 1_000)?;
+    Some((base.to_owned(), Age::Numbered(Reverse(number))))
 }
 
 /// A name without the date that ends it, or that ends it before its extension.
@@ -96,7 +98,7 @@ mod tests {
 
     #[test]
     fn the_number_of_a_node_is_no_age() {
-        for name in ["node-1.log", "node.2.log", "port-2001.log", "10.0.0.1.log"] {
+        for name in ["node-1.log", "node.2.log", "port-2001.log", "x.log.4711", "10.0.0.1.log"] {
             assert_eq!(Rotated::of(Path::new(name)).age, Age::Newest, "{name}");
         }
         assert!(

@@ -1,4 +1,4 @@
-//! Timestamps: ISO 8601, epochs, and the forms of syslog, glog, Redis, Go and web servers.
+//! Timestamps: ISO 8601, epochs, and the forms of syslog, glog, Redis, Go, Java and web servers.
 
 use jiff::civil::{Date, Time};
 use jiff::fmt::strtime;
@@ -9,21 +9,25 @@ use serde_json::Value as Json;
 pub(crate) const FIELDS: [&str; 4] = ["time", "ts", "timestamp", "@timestamp"];
 
 /// The dates that may stand before a time of day, each with its length and the separator after it.
-const DATES: [(&str, usize, &[u8]); 7] = [
+const DATES: [(&str, usize, &[u8]); 9] = [
     ("%Y-%m-%d", 10, b"T "),
     ("%Y/%m/%d", 10, b" "),
     ("%d %b %Y", 11, b" "),
+    ("%d-%b-%Y", 11, b" "),
     ("%d/%b/%Y", 11, b":"),
+    ("%b %d, %Y", 12, b" "),
     ("%Y%m%d", 8, b" "),
     ("%b %e", 6, b" "),
     ("%m%d", 4, b" "),
 ];
 
 /// The year of a date that has none. It has a leap day.
-const SOME_YEAR: i16 = 2000;
+pub(super) const SOME_YEAR: i16 = 2000;
 
-const BILLION: i128 = 1_000_000_000;
-const DAY_NS: i128 = 86_400 * BILLION;
+pub(super) const BILLION: i128 = 1_000_000_000;
+
+/// A smaller number of seconds is likelier a duration than a time since 1970.
+const EPOCH_MIN_NS: i128 = BILLION * BILLION;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Stamp {
@@ -33,27 +37,16 @@ pub(crate) struct Stamp {
 }
 
 /// How often a timestamp comes again, because it lacks the year or the date.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Period {
     Never,
     Yearly,
     Daily,
 }
 
-impl Stamp {
-    /// The instant that it means in a log whose last one was `before_ns`: the nearest.
-    pub(crate) fn near(self, before_ns: i128) -> i128 {
-        let period = match self.period {
-            Period::Never => return self.ns,
-            Period::Yearly => 366 * DAY_NS,
-            Period::Daily => DAY_NS,
-        };
-        self.ns + (before_ns - self.ns + period / 2).div_euclid(period) * period
-    }
-}
-
 pub(super) fn in_object(object: &Json) -> Option<Stamp> {
-    FIELDS.iter().find_map(|name| of_value(object.get(name)?))
+    let stamps = FIELDS.iter().filter_map(|name| of_value(object.get(name)?));
+    stamps.min_by_key(|stamp| stamp.period == Period::Never && stamp.ns < EPOCH_MIN_NS)
 }
 
 pub(super) fn of_value(value: &Json) -> Option<Stamp> {
@@ -68,15 +61,16 @@ pub(super) fn of_value(value: &Json) -> Option<Stamp> {
 
 /// The first timestamp of a text. An epoch counts only as its first word, or in a pair such as `ts=`.
 pub(crate) fn in_text(text: &str) -> Option<Stamp> {
-    let first = text.split(' ').next().map(|word| word.trim_matches(['[', ']', ':', ',']));
-    let is_epoch = |word: &&str| matches!(word.split('.').next().map(str::len), Some(10 | 13 | 16 | 19));
-    let in_pair = || {
-        let mut pairs = text.split(' ').filter_map(|word| word.split_once('='));
-        pairs.find(|(name, _)| FIELDS.contains(name)).and_then(|(_, value)| epoch(value))
-    };
     let of_clock =
-        || text.match_indices(':').find_map(|(colon, _)| at_clock(text.as_bytes(), colon.checked_sub(2)?));
-    first.filter(is_epoch).and_then(epoch).or_else(of_clock).or_else(in_pair)
+        text.match_indices(':').find_map(|(colon, _)| Some((colon, at_clock(text.as_bytes(), colon)?)));
+    let earlier = &text[..of_clock.map_or(text.len(), |(colon, _)| colon)];
+
+    let mut words = earlier.split(' ');
+    let first = words.clone().next().map(|word| word.trim_matches(['[', ']', ':', ',']));
+    let in_pair = words.find_map(|word| word.split_once('=').filter(|(name, _)| FIELDS.contains(name)));
+    let is_epoch = |word: &&str| matches!(word.split('.').next().map(str::len), Some(10 | 13 | 16 | 19));
+    let mut epochs = first.into_iter().chain(in_pair.map(|(_, value)| value)).filter(is_epoch);
+    epochs.find_map(epoch).or(of_clock.map(|(_, stamp)| stamp))
 }
 
 /// A number of seconds, or of a smaller unit if it would be thousands of years.
@@ -90,10 +84,12 @@ fn epoch(text: &str) -> Option<Stamp> {
     (length == fraction.len()).then_some(Stamp { ns, period: Period::Never })
 }
 
-/// The timestamp whose time of day begins at a byte.
-fn at_clock(text: &[u8], at: usize) -> Option<Stamp> {
-    let (before, rest) = text.split_at(at);
-    let (clock, after) = rest.split_at_checked(8).filter(|(clock, _)| clock[5] == b':')?;
+/// The timestamp whose hours end at a colon.
+fn at_clock(text: &[u8], colon: usize) -> Option<Stamp> {
+    let hours = text[..colon].iter().rev().take(2).take_while(|it| it.is_ascii_digit()).count();
+    let (before, rest) = text.split_at(colon - hours);
+    let (clock, after) =
+        rest.split_at_checked(hours + 6).filter(|(clock, _)| hours > 0 && clock[hours + 3] == b':')?;
     let date = date_before(before);
     // An address such as `aa:10:11:12:13` has more groups.
     let is_inside =
@@ -109,6 +105,13 @@ fn at_clock(text: &[u8], at: usize) -> Option<Stamp> {
             (ns, &digits[length..])
         }
         _ => (0, after),
+    };
+
+    let clock = match zone {
+        [b' ', half @ (b'A' | b'P'), b'M'] | [b' ', half @ (b'A' | b'P'), b'M', b' ' | b']', ..] => {
+            clock.with().hour(clock.hour() % 12 + if *half == b'P' { 12 } else { 0 }).build().ok()?
+        }
+        _ => clock,
     };
 
     let (date, period) = date.unwrap_or((Date::constant(SOME_YEAR, 1, 1), Period::Daily));
@@ -170,6 +173,10 @@ mod tests {
             "7:M 04 Jan 2027 10:00:00.250 * Ready",
             "::1 - - [04/Jan/2027:10:00:00.25 +0000] \"GET /\"",
             "I20270104 10:00:00.250000 12 a.cc:3] x",
+            "04-Jan-2027 10:00:00.250 INFO [main]",
+            "Jan 04, 2027 10:00:00.25 AM a.B c",
+            "ts=1799056800.25 expires=2028-01-01T00:00:00Z",
+            "2027-01-04T10:00:00.25Z time=1234567890",
             "1799056800.25 x",
             "[1799056800250] x",
             "level=info ts=1799056800250000 x=1",
@@ -181,18 +188,6 @@ mod tests {
             assert_eq!(of_value(&serde_json::from_str(json).unwrap()).unwrap().ns, INSTANT_NS, "{json}");
         }
         assert_eq!(in_text("12 rows in 10:30, at a.rs:10:11"), None);
-    }
-
-    #[test]
-    fn a_log_goes_on_after_midnight_and_after_new_year() {
-        for (earlier, later, seconds) in [
-            ("23:59:59 x", "00:00:01 x", 2),
-            ("10:00:01 x", "10:00:00 x", -1),
-            ("Dec 31 23:59:59 host x", "Jan  1 00:00:01 host x", 2),
-            ("I0104 10:00:00.000000 1 x", "W0105 10:00:00.000000 1 x", 86_400),
-        ] {
-            let before_ns = in_text(earlier).unwrap().ns;
-            assert_eq!(in_text(later).unwrap().near(before_ns) - before_ns, seconds * BILLION, "{later}");
-        }
+        assert_eq!(in_text("Jan 04, 2027 1:00:00 PM"), in_text("2027-01-04 13:00:00"));
     }
 }

@@ -1,4 +1,5 @@
-//! The packets that have been delivered and can arrive again, under a network of the library that copies them.
+//! The packets that have been delivered and can arrive again, under a network of the library that copies
+//! them.
 //!
 //! Such a network can copy a packet at any time while it is in flight, and a copy in flight prevents no step.
 //! So only the set of the packets that were ever sent matters, and no step is spent on a copy. A packet that

@@ -1,4 +1,4 @@
-//! Splits the mapped lines by the rule `key`. Each part is searched alone, from the start of the model.
+//! Splits the mapped lines by the rule `key`. Each part is searched alone.
 
 use super::log::Content;
 use super::spool::LineId;
@@ -39,8 +39,10 @@ pub(super) struct Groups<'k> {
     streams: Vec<Range<LineId>>,
     /// Ordered by their keys, and then by their positions.
     keyed: Vec<LineId>,
-    /// For each stream.
-    pub(super) keyless: Vec<Vec<LineId>>,
+    /// The lines without a key, as the timestamps merge them.
+    pub(super) keyless: Vec<LineId>,
+    /// For each stream, the positions of its lines in `keyless`.
+    keyless_of: Vec<Vec<usize>>,
 }
 
 /// The lines of one key.
@@ -48,6 +50,8 @@ pub(super) struct Groups<'k> {
 pub(super) struct Group<'k> {
     pub(super) name: &'k str,
     pub(super) lines: &'k [LineId],
+    /// So many of the keyless lines come before all of them.
+    pub(super) start: usize,
 }
 
 impl Keys {
@@ -56,15 +60,37 @@ impl Keys {
         self.of_lines.push((key, time_us));
     }
 
+    /// Adds to the times of some lines.
+    pub(super) fn shift(&mut self, lines: Range<LineId>, offset_us: i64) {
+        self.of_lines[lines]
+            .iter_mut()
+            .filter_map(|(_, time)| time.as_mut())
+            .for_each(|time| *time += offset_us);
+    }
+
     pub(super) fn groups(&self, contents: &[Content]) -> Groups<'_> {
         let has_key = |line: &LineId| self.of_lines[*line].0.is_some();
         let mut keyed = Vec::from_iter((0..self.of_lines.len()).filter(has_key));
         keyed.sort_by_key(|line| self.of_lines[*line].0);
 
         let streams = Vec::from_iter(contents.iter().map(|content| content.lines.clone()));
-        let keyless =
-            streams.iter().map(|lines| lines.clone().filter(|line| !has_key(line)).collect()).collect();
-        Groups { keys: self, streams, keyed, keyless }
+        let mut merged = Vec::new();
+        for (stream, lines) in streams.iter().enumerate() {
+            // The order of a stream stands, even if its times go back.
+            let mut latest = None;
+            for line in lines.clone().filter(|line| !has_key(line)) {
+                latest = latest.max(self.time_us(line));
+                merged.push((latest, line, stream));
+            }
+        }
+        merged.sort_unstable();
+
+        let mut keyless_of = vec![Vec::new(); streams.len()];
+        for (position, (.., stream)) in merged.iter().enumerate() {
+            keyless_of[*stream].push(position);
+        }
+        let keyless = merged.into_iter().map(|(_, line, _)| line).collect();
+        Groups { keys: self, streams, keyed, keyless, keyless_of }
     }
 
     fn time_us(&self, line: LineId) -> Option<i64> {
@@ -77,58 +103,61 @@ impl Groups<'_> {
         self.keys.names.len()
     }
 
-    pub(super) fn iter(&self) -> impl Iterator<Item = Group<'_>> {
+    /// The groups, in the order of their starts.
+    pub(super) fn in_order(&self) -> Vec<Group<'_>> {
         let key = |line: &LineId| self.keys.of_lines[*line].0;
-        let groups = self.keyed.chunk_by(move |one, other| key(one) == key(other));
-        self.keys.names.iter().zip(groups).map(|(name, lines)| Group { name, lines })
+        let all = self.keys.names.iter().zip(self.keyed.chunk_by(|one, other| key(one) == key(other)));
+        let mut groups = Vec::from_iter(all.map(|(name, lines)| {
+            let first_later =
+                |stream: usize| self.keyless_of[stream].get(self.surrounded(lines, stream).start).copied();
+            let start = (0..self.streams.len()).filter_map(first_later).min().unwrap_or(self.keyless.len());
+            Group { name, lines, start }
+        }));
+        groups.sort_by_key(|group| group.start);
+        groups
     }
 
-    /// The lines without a key that the lines of a group surround, as positions in each stream's `keyless`.
-    pub(super) fn surrounded(&self, group: Group<'_>) -> Vec<Range<usize>> {
-        let in_stream = |(lines, keyless): (&Range<LineId>, &Vec<LineId>)| {
-            let mut first = keyless.len();
-            let mut end = 0;
-            for &line in group.lines.iter().filter(|_| !keyless.is_empty()) {
-                let around = self.positions_around(line, lines, keyless);
-                first = first.min(around.start);
-                end = end.max(around.end);
-            }
-            first.min(end)..end
-        };
-        self.streams.iter().zip(&self.keyless).map(in_stream).collect()
+    /// The keyless lines from the start of a group to its last line.
+    pub(super) fn joined(&self, group: Group<'_>) -> Vec<LineId> {
+        let mut joined = Vec::new();
+        for (stream, positions) in self.keyless_of.iter().enumerate() {
+            let first = positions.partition_point(|position| *position < group.start);
+            let end = self.surrounded(group.lines, stream).end;
+            joined.extend(positions[first.min(end)..end].iter().map(|position| self.keyless[*position]));
+        }
+        joined
     }
 
-    /// Like [`Self::surrounded`], with all that come earlier.
-    pub(super) fn up_to(&self, group: Group<'_>) -> Vec<Range<usize>> {
-        self.surrounded(group).into_iter().map(|range| 0..range.end).collect()
+    /// The keyless lines of a stream that some lines surround, as positions among those of the stream.
+    fn surrounded(&self, lines: &[LineId], stream: usize) -> Range<usize> {
+        let all = lines.iter().map(|line| self.positions_around(*line, stream));
+        all.reduce(|one, other| one.start.min(other.start)..one.end.max(other.end)).unwrap_or_default()
     }
 
     /// Where a line may stand among the keyless lines of a stream. Only timestamps compare it with those of
     /// another stream.
-    fn positions_around(&self, line: LineId, stream: &Range<LineId>, keyless: &[LineId]) -> Range<usize> {
-        if stream.contains(&line) {
-            let position = keyless.partition_point(|other| *other < line);
+    fn positions_around(&self, line: LineId, stream: usize) -> Range<usize> {
+        let keyless = &self.keyless_of[stream];
+        if self.streams[stream].contains(&line) {
+            let position = keyless.partition_point(|at| self.keyless[*at] < line);
             return position..position;
         }
 
-        let time_us = self
-            .keys
-            .time_us(line)
-            .filter(|_| keyless.last().is_some_and(|it| self.keys.time_us(*it).is_some()));
-        let Some(time_us) = time_us else { return 0..keyless.len() };
-        let before = keyless.partition_point(|other| self.keys.time_us(*other) < Some(time_us));
-        before..keyless.partition_point(|other| self.keys.time_us(*other) <= Some(time_us))
+        let time_at = |at: &usize| self.keys.time_us(self.keyless[*at]);
+        let time_us = self.keys.time_us(line);
+        if time_us.is_none() || keyless.last().and_then(time_at).is_none() {
+            return 0..keyless.len();
+        }
+        keyless.partition_point(|at| time_at(at) < time_us)
+            ..keyless.partition_point(|at| time_at(at) <= time_us)
     }
 
-    /// The lines of a group, with some keyless ones of each stream.
-    pub(super) fn part(&self, group: Group<'_>, joined: &[Range<usize>]) -> Part {
-        let mut part = Vec::new();
-        for ((lines, keyless), joined) in self.streams.iter().zip(&self.keyless).zip(joined) {
-            let own = group.lines.iter().filter(|line| lines.contains(line));
-            let mut all = Vec::from_iter(own.chain(&keyless[joined.clone()]).copied());
-            all.sort_unstable();
-            part.push(all);
-        }
-        Part::Some(part)
+    pub(super) fn part(&self, lines: &[LineId]) -> Part {
+        let of_stream = |stream: &Range<LineId>| {
+            let mut own = Vec::from_iter(lines.iter().copied().filter(|line| stream.contains(line)));
+            own.sort_unstable();
+            own
+        };
+        Part::Some(self.streams.iter().map(of_stream).collect())
     }
 }

@@ -16,7 +16,19 @@ pub(super) struct LogLine {
 }
 
 /// What the holes of a pattern match, or why a line does not have its form.
-pub(super) type Fit = Result<Vec<Captured>, Mismatch>;
+pub(super) type Fit = Result<Vec<Captured>, Unfit>;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Unfit {
+    /// It would match without its last words.
+    FurtherWords,
+    /// The fields that say what has happened match, but one for a placeholder is missing.
+    MissingField,
+    OtherForm,
+}
+
+/// The value of such a field says nothing about what has happened.
+const LEVELS: [&str; 3] = ["level", "lvl", "severity"];
 
 /// The text that a hole has matched.
 #[derive(Clone, Debug)]
@@ -66,9 +78,9 @@ impl LinePattern {
         Self { text: Pattern::new(template, Dialect::Plain), fields: field_patterns(template) }
     }
 
-    /// Whether it has the form `name: value; …`.
-    pub(super) fn has_fields(&self) -> bool {
-        self.fields.is_some()
+    /// The fields that it reads, if it has the form `name: value; …`.
+    pub(super) fn field_names(&self) -> impl Iterator<Item = &str> {
+        self.fields.iter().flatten().map(|(name, _)| name.as_str())
     }
 
     /// Only the fields count if the line has JSON. In a line of text, such a pattern may also be words.
@@ -81,8 +93,13 @@ impl LinePattern {
         let Some(patterns) = &self.fields else { return Ok(of_text()) };
 
         let of_fields = fit_fields(patterns, line)?;
-        let is_final = line.record.object().is_some() || !matches!(of_fields, Err(Mismatch::OtherForm));
-        Ok(if is_final { of_fields } else { of_text() })
+        if line.record.object().is_some() || of_fields.is_ok() {
+            return Ok(of_fields);
+        }
+        Ok(match of_text() {
+            Err(Unfit::OtherForm) => of_fields,
+            fit => fit,
+        })
     }
 }
 
@@ -90,12 +107,18 @@ fn fit_fields(patterns: &[(String, ValuePattern)], line: &LogLine) -> anyhow::Re
     let fields = line.record.fields();
     let mut captures = Vec::new();
     let mut ambiguous = None;
-    let mut has_further_words = false;
+    let mut unfit = None;
+    let mut is_recognized = false;
     for (name, pattern) in patterns {
         let named = || fields.iter().enumerate().filter(|(_, field)| field.is_called(name));
         let Some(origin) = named().map(|(_, field)| field.origin).min() else {
-            return Ok(Err(Mismatch::OtherForm));
+            if matches!(pattern, ValuePattern::Words(_)) {
+                return Ok(Err(Unfit::OtherForm));
+            }
+            unfit = Some(Unfit::MissingField);
+            continue;
         };
+        is_recognized |= matches!(pattern, ValuePattern::Words(_)) && !LEVELS.contains(&name.as_str());
 
         let mut nearest = named().filter(|(_, field)| field.origin == origin);
         let whole = nearest.clone().find(|(_, field)| field.path == *name);
@@ -108,13 +131,14 @@ fn fit_fields(patterns: &[(String, ValuePattern)], line: &LogLine) -> anyhow::Re
         };
         match pattern.fit(line, position, field) {
             Ok(found) => captures.extend(found),
-            Err(Mismatch::FurtherWords) => has_further_words = true,
-            Err(Mismatch::OtherForm) => return Ok(Err(Mismatch::OtherForm)),
+            Err(Unfit::FurtherWords) if unfit.is_none() => unfit = Some(Unfit::FurtherWords),
+            Err(_) => return Ok(Err(Unfit::OtherForm)),
         }
     }
 
     match ambiguous {
-        _ if has_further_words => Ok(Err(Mismatch::FurtherWords)),
+        _ if unfit == Some(Unfit::MissingField) && !is_recognized => Ok(Err(Unfit::OtherForm)),
+        _ if let Some(unfit) = unfit => Ok(Err(unfit)),
         Some((name, one, other)) => {
             bail!("`{name}` could be `{}` or `{}`; write more of its path in the rule", one.path, other.path)
         }
@@ -156,7 +180,11 @@ fn whole_value(hole: &Hole, field: &Field) -> Captured {
 }
 
 fn fit_words(pattern: &Pattern, line: &Line) -> Fit {
-    Ok(pattern.fit(line)?.into_iter().map(|(hole, found)| Captured::new(hole, found)).collect())
+    match pattern.fit(line) {
+        Ok(captures) => Ok(captures.into_iter().map(|(hole, found)| Captured::new(hole, found)).collect()),
+        Err(Mismatch::FurtherWords) => Err(Unfit::FurtherWords),
+        Err(Mismatch::OtherForm) => Err(Unfit::OtherForm),
+    }
 }
 
 /// Whether a pattern can name a field in this way.

@@ -2,11 +2,11 @@
 
 use super::drafts::Shapes;
 use super::keys::Keys;
-use super::line::LogLine;
+use super::line::{LogLine, Unfit};
 use super::rules::{Meaning, Reading, Rule, Rules};
 use super::spool::{Head, LineId, MappedLine, Spool};
 use super::streams::Streams;
-use crate::records::{self, Damage, Record};
+use crate::records::{self, Damage, Record, Timeline};
 use anyhow::{Context, ensure};
 use indexmap::IndexSet;
 use smol_str::SmolStr;
@@ -23,6 +23,9 @@ const SHOWN_MAX: usize = 300;
 
 /// The most gaps of a stream that a report names.
 const GAPS_MAX: usize = 3;
+
+/// The lines of threads may be so far out of order.
+const JITTER_MAX_US: i64 = 10_000_000;
 
 /// What the model needs from the lines.
 #[derive(Clone, Copy)]
@@ -62,8 +65,11 @@ pub(super) struct Content {
     /// The nodes that may have written a line, and those that must have.
     writers: BTreeSet<u32>,
     certain_writers: BTreeSet<u32>,
-    /// The last timestamp.
-    time_ns: Option<i128>,
+    timeline: Timeline,
+    /// Whether a mapped line has had a timestamp of its own.
+    has_times: bool,
+    /// The latest time of a mapped line.
+    latest_us: Option<i64>,
 }
 
 impl<'r> Log<'r> {
@@ -107,6 +113,7 @@ impl<'r> Log<'r> {
             }
             self.contents.push(content);
         }
+        self.align_times();
         Ok(Ok(()))
     }
 
@@ -125,18 +132,30 @@ impl<'r> Log<'r> {
         let meaning = self.rules.meaning(line, self.streams.all[stream].home)?;
         self.add_gaps(record, &meaning, content);
         let is_mapped = !meaning.readings.is_empty();
-        let has_time = (is_mapped || content.time_ns.is_none()) && self.read_time(record, content);
+        // Some programs put the time on a line of its own.
+        let wants_time = is_mapped || self.needs.times || !content.has_times && self.streams.all.len() > 1;
+        let has_time = wants_time && record.time().is_some_and(|stamp| content.timeline.advance(stamp));
         if !is_mapped {
             self.unmapped.add(record);
             return Ok(());
         }
 
-        let time_us = content.time_ns.map(microseconds);
+        let time_us = content.timeline.now_ns().map(microseconds);
         ensure!(
             time_us.is_some() || !self.needs.times,
             "the model reads `now`, but this line has no timestamp; let the program log one, such as \
              `2027-01-04T10:00:00Z`"
         );
+        if self.needs.times
+            && content.latest_us.zip(time_us).is_some_and(|(latest, own)| latest - own > JITTER_MAX_US)
+        {
+            content.add_gap(true, || {
+                self.gap_text(record, "the model reads `now`, but the time goes back here")
+            });
+            content.latest_us = None;
+        }
+        content.latest_us = content.latest_us.max(time_us);
+        content.has_times |= has_time;
         self.count(&meaning.readings, content);
         self.keys.iter_mut().for_each(|keys| keys.add(meaning.key.as_deref(), time_us));
         content.lines.end += 1;
@@ -145,48 +164,55 @@ impl<'r> Log<'r> {
             stream,
             place: record.place(),
             time_us,
-            lacks_time: !has_time && time_us.is_some(),
+            lacks_time: !has_time && content.has_times,
             may_be_cut: record.damage() == Some(Damage::Unfinished),
             shown: shown(record),
         };
         self.spool.push(&MappedLine { head, readings: meaning.readings })
     }
 
-    /// Returns whether a record has a timestamp.
-    fn read_time(&mut self, record: &Record, content: &mut Content) -> bool {
-        let Some(stamp) = record.time() else { return false };
-        let before_ns = content.time_ns.or(self.start_us.map(|us| i128::from(us) * 1_000));
-        let time_ns = before_ns.map_or(stamp.ns, |before_ns| stamp.near(before_ns));
+    /// Gives the streams whose timestamps lack the year or the date those of the others.
+    fn align_times(&mut self) {
+        let firsts = self.contents.iter().filter_map(|content| content.timeline.first());
+        let reference = firsts.min_by_key(|stamp| stamp.period).map_or(0, |stamp| stamp.ns);
+        for Content { timeline, lines, .. } in &self.contents {
+            let added_us = microseconds(timeline.offset_towards(reference));
+            self.spool.added_us.push(added_us);
+            self.keys.iter_mut().for_each(|keys| keys.shift(lines.clone(), added_us));
 
-        content.time_ns = Some(time_ns);
-        self.start_us = Some(self.start_us.unwrap_or(i64::MAX).min(microseconds(time_ns)));
-        true
+            let first_us = timeline.first().map(|stamp| microseconds(stamp.ns) + added_us);
+            self.start_us = self.start_us.into_iter().chain(first_us).min();
+        }
+    }
+
+    fn gap_text(&self, record: &Record, why: &str) -> String {
+        let place = self.streams.place_text(record.place());
+        let advice = "if the line does not matter, exclude it with a rule `ignore`";
+        format!("{place}: {}\n{why}\n{advice}", printable(&shown(record)))
     }
 
     fn add_gaps(&self, record: &Record, meaning: &Meaning<'_>, content: &mut Content) {
-        let gap = |why: &str| {
-            let place = self.streams.place_text(record.place());
-            format!(
-                "{place}: {}\n{why}\nif the line does not matter, exclude it with a rule `ignore`",
-                printable(&shown(record))
-            )
-        };
-        let may_be_mapped = meaning.readings.is_empty() && self.rules.read_fields();
+        let gap = |why: &str| self.gap_text(record, why);
+        let may_be_mapped = || meaning.readings.is_empty() && self.rules.read_field_in(record.text());
 
         match (record.damage(), meaning.near_miss) {
             (Some(Damage::Torn), _) => content.add_gap(true, || gap("it begins as JSON, but does not parse")),
-            (Some(Damage::TornInside), _) if may_be_mapped => {
-                content.add_gap(true, || gap("it ends inside its JSON"))
+            (Some(Damage::TornInside), _) if may_be_mapped() => {
+                content.add_gap(true, || gap("its JSON does not parse"))
             }
             (Some(Damage::PartMissing), _) => {
                 content.add_gap(true, || {
                     gap("a part of its text is missing; `journalctl` needs `--all` for long lines")
                 });
             }
-            (_, Some(rule)) => {
+            (_, Some((rule, unfit))) => {
                 let may_be_step = !matches!(rule.role, LogRole::Output | LogRole::State);
-                let why =
-                    || format!("without its last words, it would match {}", rule_text(self.session, rule));
+                let how = if unfit == Unfit::FurtherWords {
+                    "without its last words"
+                } else {
+                    "with a further field"
+                };
+                let why = || format!("{how}, it would match {}", rule_text(self.session, rule));
                 content.add_gap(may_be_step, || gap(&why()));
             }
             _ => {}
@@ -226,6 +252,15 @@ impl<'r> Log<'r> {
             pairing.push(node);
         }
         Some(pairing.into())
+    }
+
+    /// For each stream, the first one with the same clock: the same node must have written both.
+    pub(super) fn clocks(&self) -> Vec<usize> {
+        let first = |(at, own): (usize, &Content)| {
+            let is_same = |other: &Content| own.writers.len() == 1 && own.writers == other.writers;
+            self.contents.iter().position(is_same).unwrap_or(at)
+        };
+        self.contents.iter().enumerate().map(first).collect()
     }
 
     /// Whether a node may have lines in two streams.

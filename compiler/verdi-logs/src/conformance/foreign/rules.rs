@@ -1,6 +1,6 @@
 //! The rules for the nodes of one check, and what they make of a line. No world is known here.
 
-use super::line::{Captured, LinePattern, LogLine};
+use super::line::{Captured, LinePattern, LogLine, Unfit};
 use super::streams::Home;
 use super::values::is_irrefutable;
 use anyhow::anyhow;
@@ -10,7 +10,6 @@ use verdi_core::{FuncId, Program, TyId, Value};
 use verdi_diagnostics::{Diagnostic, codes};
 use verdi_driver::Error;
 use verdi_hir::hir::{Hole, KindId, LineRule, LogRole, LoggedKind, Mapping, Members, Piece};
-use verdi_lines::Mismatch;
 use verdi_lines::term::Term;
 use verdi_machine::Machine;
 
@@ -41,7 +40,8 @@ pub(super) struct Rule<'m> {
     answers: Vec<LinePattern>,
     /// Whether a line has matched it.
     pub(super) is_used: Cell<bool>,
-    /// Whether such a line has reported an output, a sent message or a field, and which answers were reported.
+    /// Whether such a line has reported an output, a sent message or a field, and which answers were
+    /// reported.
     pub(super) has_reported: Cell<bool>,
     pub(super) reported_answers: RefCell<BTreeSet<usize>>,
 }
@@ -53,14 +53,14 @@ pub(super) struct Meaning<'r> {
     pub(super) readings: Vec<Reading<'r>>,
     /// What the rule `key` finds in it.
     pub(super) key: Option<String>,
-    /// A rule with placeholders that it would match without its last words, and that nothing stands in for.
-    pub(super) near_miss: Option<&'r Rule<'r>>,
+    /// A rule with placeholders that it nearly matches, and that nothing stands in for.
+    pub(super) near_miss: Option<(&'r Rule<'r>, Unfit)>,
 }
 
 /// Tries the rules on a line.
 struct Trial<'l, 'r> {
     line: &'l LogLine,
-    near_misses: Vec<&'r Rule<'r>>,
+    near_misses: Vec<(&'r Rule<'r>, Unfit)>,
 }
 
 /// A rule that a line matches.
@@ -159,9 +159,11 @@ impl<'m> Rules<'m> {
         Ok(false)
     }
 
-    /// Whether some rule reads the fields of lines.
-    pub(super) fn read_fields(&self) -> bool {
-        self.all().any(|rule| rule.role != LogRole::Ignore && rule.line.has_fields())
+    /// Whether a text has the name of a field that some rule reads, as JSON would.
+    pub(super) fn read_field_in(&self, text: &str) -> bool {
+        let mut names =
+            self.all().filter(|rule| rule.role != LogRole::Ignore).flat_map(|rule| rule.line.field_names());
+        names.any(|name| name.split('.').any(|part| text.contains(&format!("\"{part}\""))))
     }
 
     /// `home` is that of the line's stream.
@@ -196,7 +198,7 @@ impl<'m> Rules<'m> {
         }
 
         let near_miss =
-            trial.near_misses.iter().copied().find(|rule| !readings.iter().any(|it| it.covers(rule)));
+            trial.near_misses.iter().copied().find(|(rule, _)| !readings.iter().any(|it| it.covers(rule)));
         Ok(Meaning { readings, key, near_miss })
     }
 }
@@ -226,11 +228,13 @@ impl<'r> Trial<'_, 'r> {
             None => (&rule.line, &rule.source.line),
         };
         let fit = pattern.fit(self.line)?;
-        if matches!(fit, Err(Mismatch::FurtherWords))
-            && template.iter().any(|it| matches!(it, Piece::Hole(_)))
-        {
-            self.near_misses.push(rule);
-        }
+        let is_near = |unfit: &&Unfit| match unfit {
+            Unfit::FurtherWords => template.iter().any(|it| matches!(it, Piece::Hole(_))),
+            // Not every line of a kind need show its state.
+            Unfit::MissingField => rule.role != LogRole::State && !rule.only_selects(),
+            Unfit::OtherForm => false,
+        };
+        self.near_misses.extend(fit.as_ref().err().filter(is_near).map(|unfit| (rule, *unfit)));
         Ok(fit.ok())
     }
 }

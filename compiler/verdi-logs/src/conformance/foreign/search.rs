@@ -31,17 +31,20 @@ use verdi_machine::Exhausted;
 /// The older alternatives are dropped when all take so many bytes.
 pub(super) const WINDOW_BYTES: usize = 256 << 20;
 
-/// Besides its [patience](Goal::patience), a search may make so many states for each line that it has explained,
-/// which lets it go back over a long log. It may compute so many steps for each state.
+/// Besides its [patience](Goal::patience), a search may make so many states for each line that it has
+/// explained, which lets it go back over a long log. It may compute so many steps for each state.
 const STATES_PER_LINE: u64 = 10;
-const STEPS_PER_STATE: u64 = 8;
+const STEPS_PER_STATE: u64 = 4;
 
 /// What all searches of some logs share.
 pub(super) struct Searcher<'a> {
     pub(super) session: &'a Session,
     pub(super) stepper: &'a Stepper<'a>,
     pub(super) log: &'a Log<'a>,
+    /// The state in which a search begins.
     pub(super) first: State,
+    /// See [`Log::clocks`].
+    pub(super) clocks: Vec<usize>,
     pub(super) invariants: Invariants,
     /// Whether a node may have lines in two streams.
     pub(super) share_writers: bool,
@@ -57,6 +60,10 @@ pub(super) struct Goal {
     pub(super) lines: Option<usize>,
     /// Whether a world that breaks an invariant is a dead end.
     pub(super) avoids_violations: bool,
+    /// Whether a step is one if a rule that should report it has matched no line.
+    pub(super) avoids_silence: bool,
+    /// Whether closed lines go first, whatever their timestamps are. That exhausts a search soonest.
+    pub(super) ignores_times: bool,
     /// The most states that are made without a gain.
     pub(super) patience: u64,
     pub(super) keeps_run: bool,
@@ -81,6 +88,9 @@ pub(super) struct Outcome {
     /// The number of its lines.
     pub(super) lines: usize,
     pub(super) shift: Shift,
+    pub(super) own_shift: Shift,
+    /// The state at its end.
+    pub(super) last: State,
     /// Why it has got no further: the line to blame, and those of other streams.
     pub(super) stuck: Vec<Stuck>,
     /// For each stream, the most lines that some run explains.
@@ -90,6 +100,7 @@ pub(super) struct Outcome {
     pub(super) is_cut: bool,
     /// Whether the lines may allow other runs.
     pub(super) has_alternatives: bool,
+    pub(super) has_hidden_steps: bool,
 }
 
 /// What the lines and states so far have shown. A shortcut assumes that there is no more of it. If there is,
@@ -128,7 +139,7 @@ struct Search<'s, 'a> {
 
 impl Searcher<'_> {
     pub(super) fn search(&mut self, part: &Part, goal: Goal) -> anyhow::Result<Outcome> {
-        let mut known = Known::default();
+        let mut known = Known { has_hidden_steps: self.first.delivered.len() > 0, ..Known::default() };
         loop {
             let mut search = Search::new(self, part, goal, &mut known);
             let end = search.go()?;
@@ -208,7 +219,7 @@ impl<'s, 'a> Search<'s, 'a> {
         let doubts = self.searcher.stepper.doubts.take();
 
         let end = end?;
-        let course = &self.tree.links[self.tree.best].course;
+        let Link { course, successor, .. } = &self.tree.links[self.tree.best];
         let is_stuck = match end {
             End::Explained => false,
             End::Stopped(_) => self.blame.is_stuck_at(course.score),
@@ -220,6 +231,9 @@ impl<'s, 'a> Search<'s, 'a> {
             report,
             lines: course.lines(),
             shift: course.shift,
+            own_shift: course.own_shift,
+            last: successor.state.clone(),
+            has_hidden_steps: self.known.has_hidden_steps,
             reached: self.blame.reached.clone(),
             stuck: if is_stuck { self.blame.lines(end == End::Exhausted) } else { Vec::new() },
             doubts,
@@ -276,7 +290,7 @@ impl<'s, 'a> Search<'s, 'a> {
         }
 
         self.is_refuted |= self.has_skipped_twins && self.known.named.len() > named;
-        Ok(course.turns(next))
+        Ok(course.turns(&next, (!self.goal.ignores_times).then_some(&self.searcher.clocks)))
     }
 
     fn try_hidden(&mut self, link: usize, packets: Packets, turns: &[Turn<'_>]) {
@@ -307,8 +321,11 @@ impl<'s, 'a> Search<'s, 'a> {
             match stepper.after_line(state, &turn.line, &skipped, packets) {
                 Ok(successors) => {
                     let next = course.after_line(turn).with_cost(if is_repeat { REPEAT_COST } else { 0 });
-                    found.extend(successors.into_iter().map(|it| (it, turn.line.head.place, next.clone())));
                     is_enough = writer.is_some_and(|node| turns.len() == 1 || self.may_go_ahead(node));
+                    if is_enough && (self.goal.ignores_times || turn.line.head.time_us.is_none()) {
+                        found.clear();
+                    }
+                    found.extend(successors.into_iter().map(|it| (it, turn.line.head.place, next.clone())));
                 }
                 Err(miss) => misses.push((turn, miss)),
             }
@@ -374,10 +391,13 @@ impl<'s, 'a> Search<'s, 'a> {
         let before = &self.tree.links[parent].successor.state;
         let worlds = || successor.passed.iter().chain([&state.world]);
         let has_started = self.searcher.stepper.machine.has_started(&before.world);
-        let is_dead_end = self.goal.avoids_violations
-            && worlds().any(|world| {
-                self.searcher.invariants.are_broken(has_started.then_some(&before.world), world)
-            });
+        let is_silent =
+            self.goal.avoids_silence && !self.searcher.stepper.silent_rules(Some(before), state).is_empty();
+        let is_dead_end = is_silent
+            || self.goal.avoids_violations
+                && worlds().any(|world| {
+                    self.searcher.invariants.are_broken(has_started.then_some(&before.world), world)
+                });
 
         let bytes = state.own_bytes(before);
         self.stall.states += 1;

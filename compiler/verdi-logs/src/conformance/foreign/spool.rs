@@ -13,7 +13,7 @@ use tempfile::SpooledTempFile;
 use verdi_hir::hir::{Hole, Piece};
 
 /// So many bytes are kept in memory, and so many are written at once.
-const MEMORY_MAX: usize = 8 << 20;
+const MEMORY_MAX: usize = 4 << 20;
 const CHUNK: usize = 1 << 16;
 
 const CANNOT: &str = "cannot keep the lines in a temporary file; set TMPDIR to a folder with room for them";
@@ -34,7 +34,7 @@ pub(super) struct Head {
     pub(super) place: Place,
     /// Its timestamp, or else the last one before it in its stream.
     pub(super) time_us: Option<i64>,
-    /// Whether it has none of its own, although an earlier line has.
+    /// Whether it has none of its own, although an earlier mapped line has.
     pub(super) lacks_time: bool,
     /// Whether its file ends inside it, for all that is known.
     pub(super) may_be_cut: bool,
@@ -52,6 +52,8 @@ pub(super) struct Spool<'r> {
     written: u64,
     /// Where each line begins, and where the last one ends.
     offsets: Vec<u64>,
+    /// What is added to the times of each stream, which may have lacked the year or the date.
+    pub(super) added_us: Vec<i64>,
 }
 
 #[derive(Deserialize, Serialize)]
@@ -89,7 +91,7 @@ impl<'r> Spool<'r> {
         }
 
         let file = RefCell::new(SpooledTempFile::new(MEMORY_MAX));
-        Self { rules, holes, file, unwritten: Vec::new(), written: 0, offsets: vec![0] }
+        Self { rules, holes, file, unwritten: Vec::new(), written: 0, offsets: vec![0], added_us: Vec::new() }
     }
 
     pub(super) fn len(&self) -> usize {
@@ -123,7 +125,8 @@ impl<'r> Spool<'r> {
             }
         }
 
-        let (head, readings): (Head, Vec<StoredReading<'_>>) = postcard::from_bytes(&bytes)?;
+        let (mut head, readings): (Head, Vec<StoredReading<'_>>) = postcard::from_bytes(&bytes)?;
+        head.time_us = head.time_us.map(|us| us + self.added_us[head.stream]);
         Ok(MappedLine {
             head,
             readings: readings.into_iter().map(|reading| self.restored(reading)).collect(),

@@ -118,7 +118,8 @@ impl<'a> Stepper<'a> {
         Ok(State { world, last, names: Default::default(), delivered: Default::default(), pairing, steps: 0 })
     }
 
-    /// Takes one more step, at a timestamp to which the clocks are [set](Self::set_clocks). `place` is its line.
+    /// Takes one more step, at a timestamp to which the clocks are [set](Self::set_clocks). `place` is its
+    /// line.
     ///
     /// # Errors
     /// The text of its fault.

@@ -3,9 +3,12 @@
 
 use super::rules::Rules;
 use crate::records::rotation::{Age, Rotated};
-use crate::records::{Place, name_of};
+use crate::records::{self, Place, Timeline, name_of};
 use anyhow::{bail, ensure};
 use std::path::{Path, PathBuf};
+
+/// A line may be so much older than the last one of the file before it.
+const OVERLAP_MAX_NS: i128 = 100_000_000;
 
 pub(super) struct Streams {
     pub(super) all: Vec<Stream>,
@@ -44,11 +47,13 @@ impl Streams {
             streams.add(position, node.map(|node| Home { node, is_stated: true }))?;
         }
 
-        for stream in &mut streams.all {
+        for mut stream in std::mem::take(&mut streams.all) {
             stream.files.sort_by_cached_key(|at| Rotated::of(&streams.files[*at]).age);
-            let named = stems(&stream.base).into_iter().find_map(|stem| rules.logging_node(&stem));
-            stream.home = stream.home.or(named.map(|node| Home { node, is_stated: false }));
+            for files in streams.successions(&stream.files)? {
+                streams.all.push(Stream { files, base: stream.base.clone(), home: stream.home });
+            }
         }
+        streams.find_homes_by_names(rules);
         streams.find_homes_by_folders(rules);
         Ok(streams)
     }
@@ -74,6 +79,51 @@ impl Streams {
             None => self.all.push(Stream { files: vec![position], base, home }),
         }
         Ok(())
+    }
+
+    /// Orders some files whose names say that they are one log, and tells apart those that were written at
+    /// the same time. Some programs give the newest file the highest number, or give each process a file.
+    fn successions(&self, files: &[usize]) -> anyhow::Result<Vec<Vec<usize>>> {
+        let mut spans = Vec::new();
+        for &file in files {
+            let path = &self.files[file];
+            let span = if files.len() > 1 && path.is_file() { records::span(path)? } else { None };
+            spans.extend(span.map(|span| (span, file)));
+        }
+        if spans.len() < files.len() {
+            return Ok(vec![files.to_vec()]);
+        }
+
+        let reference = spans[0].0.first().map_or(0, |stamp| stamp.ns);
+        let instants = |(timeline, file): &(Timeline, usize)| {
+            let ends = [timeline.first().map(|stamp| stamp.ns), timeline.now_ns()];
+            (ends.map(|ns| ns.unwrap_or_default() + timeline.offset_towards(reference)), *file)
+        };
+        let mut spans = Vec::from_iter(spans.iter().map(instants));
+        spans.sort_by_key(|([first, _], _)| *first);
+
+        let mut successions: Vec<(i128, Vec<usize>)> = Vec::new();
+        for ([first, last], file) in spans {
+            match successions.iter_mut().find(|(end, _)| *end - OVERLAP_MAX_NS <= first) {
+                Some((end, files)) => {
+                    *end = last;
+                    files.push(file);
+                }
+                None => successions.push((last, vec![file])),
+            }
+        }
+        Ok(successions.into_iter().map(|(_, files)| files).collect())
+    }
+
+    /// The name of a file is that of its stream's node, unless other streams have that name too.
+    fn find_homes_by_names(&mut self, rules: &Rules<'_>) {
+        for at in 0..self.all.len() {
+            let base = &self.all[at].base;
+            let is_unique = self.all.iter().filter(|it| it.base.file_name() == base.file_name()).count() == 1;
+            let node =
+                stems(base).into_iter().find_map(|stem| rules.logging_node(&stem)).filter(|_| is_unique);
+            self.all[at].home = self.all[at].home.or(node.map(|node| Home { node, is_stated: false }));
+        }
     }
 
     /// A folder names the node of a stream, unless other streams are in it too.
@@ -116,7 +166,9 @@ impl Streams {
         let neighbours =
             folder.read_dir().ok()?.flatten().map(|entry| base.with_file_name(entry.file_name()));
         let parts = neighbours.map(|path| (Rotated::of(&path), path));
-        let older = parts.filter(|(it, _)| it.base == *base && it.age < oldest);
+        let older = parts
+            .filter(|(it, _)| it.base == *base && it.age < oldest)
+            .filter(|(_, path)| !self.files.contains(path));
         older.map(|(it, path)| (it.age, path)).max().map(|(_, path)| path)
     }
 }

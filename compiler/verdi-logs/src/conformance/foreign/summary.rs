@@ -62,6 +62,14 @@ pub(super) fn complete(
     if is_explained && shift.us > SKEW_MAX_US {
         lines.push(format!("the run assumes that {}", searcher.shift_text(*shift)));
     }
+    for files in (0..log.contents.len()).map(|stream| log.streams.files_of(stream)).filter(|it| it.len() > 1)
+    {
+        let [oldest, newest] = [0, files.len() - 1].map(|at| log.streams.file_name(files[at].0));
+        lines.push(format!(
+            "read as one log: {}, from `{oldest}` to `{newest}`",
+            amount(files.len() as u64, "file")
+        ));
+    }
     if let Some(commonest) = log.unmapped.commonest() {
         lines
             .push(format!("passed unchecked: {}, such as `{commonest}`", amount(log.unmapped.count, "line")));

@@ -5,11 +5,13 @@
 use super::keys::Part;
 use super::run::Steps;
 use super::search::{End, Goal, Outcome, Searcher, Shift, Stuck, WINDOW_BYTES};
+use super::state::State;
 use crate::conformance::{ConformanceReport, UnexplainedEvent};
 use crate::records::Place;
 use verdi_diagnostics::render::printable;
 use verdi_driver::limits::stopped_by;
 use verdi_driver::numbers::{grouped, show_size};
+use verdi_driver::report::Exit;
 use verdi_machine::Exhausted;
 
 /// Clocks may differ by so much without a word about it.
@@ -17,6 +19,9 @@ pub(super) const SKEW_MAX_US: i64 = 1_000_000;
 
 /// The most states that a search makes without a gain.
 pub(super) const PATIENCE: u64 = 300_000;
+
+/// That of a search whose failure decides nothing.
+const SHORT_PATIENCE: u64 = 5_000;
 
 #[derive(Default)]
 pub(super) struct Verdict {
@@ -26,14 +31,23 @@ pub(super) struct Verdict {
     /// Whether the lines may allow other runs.
     pub(super) has_alternatives: bool,
     pub(super) stopped: Option<Exhausted>,
+    /// The state at the end of its run.
+    pub(super) last: Option<State>,
     /// The time and the place of its failure, as far as they are known.
     pub(super) failed_at: (Option<i64>, Option<Place>),
 }
 
 impl Searcher<'_> {
     pub(super) fn verdict(&mut self, part: &Part, patience: u64, keeps_run: bool) -> anyhow::Result<Verdict> {
-        let goal = Goal { lines: None, avoids_violations: false, patience, keeps_run };
-        let mut found = self.search(part, goal)?;
+        let goal = Goal {
+            lines: None,
+            avoids_violations: false,
+            avoids_silence: false,
+            ignores_times: false,
+            patience,
+            keeps_run,
+        };
+        let mut found = self.first_search(part, goal)?;
         let mut stopped = found.stopped();
         if !found.report.violations.is_empty() {
             let lines = (found.end != End::Explained).then_some(found.lines);
@@ -43,19 +57,67 @@ impl Searcher<'_> {
         }
         if found.end != End::Explained {
             self.judge_stuck(part, &mut found);
+        } else if found.own_shift.us > SKEW_MAX_US {
+            found.report.undecided.push(self.own_shift_text(found.own_shift));
+        } else if found.has_alternatives
+            && !found.steps.silent.is_empty()
+            && found.report.exit() == Exit::AsExpected
+        {
+            // A rule may be silent because the program has never done what this run chose to do.
+            let goal = Goal {
+                avoids_violations: true,
+                avoids_silence: true,
+                patience: patience.min(SHORT_PATIENCE),
+                ..goal
+            };
+            let other = self.search(part, goal)?;
+            stopped = stopped.or(other.stopped());
+            if other.end == End::Explained
+                && other.shift.us <= found.shift.us.max(SKEW_MAX_US)
+                && other.own_shift.us <= SKEW_MAX_US
+            {
+                found = other;
+            }
         }
 
         let stuck_at = found.stuck.first().map(|it| (it.head.time_us, Some(it.head.place)));
         let failed_at =
             if found.report.violations.is_empty() { stuck_at } else { Some(found.steps.first_violation) };
-        let Outcome { report, steps, shift, has_alternatives, .. } = found;
+        let Outcome { report, steps, shift, has_alternatives, last, .. } = found;
         Ok(Verdict {
             report,
             steps,
             shift,
             has_alternatives,
             stopped,
+            last: Some(last),
             failed_at: failed_at.unwrap_or_default(),
+        })
+    }
+
+    /// The timestamps lead to a run soonest. But if there is none, a search without them may show that
+    /// sooner.
+    fn first_search(&mut self, part: &Part, goal: Goal) -> anyhow::Result<Outcome> {
+        if self.clocks.len() == 1 || self.stepper.shortcuts.is_none() || goal.patience <= SHORT_PATIENCE {
+            return self.search(part, goal);
+        }
+
+        let short = self.search(part, Goal { patience: SHORT_PATIENCE, ..goal })?;
+        if !matches!(short.end, End::Stalled(_)) {
+            return Ok(short);
+        }
+        if !short.has_hidden_steps {
+            let untimed = self.search(part, Goal { ignores_times: true, ..goal })?;
+            if untimed.end == End::Exhausted {
+                return Ok(untimed);
+            }
+        }
+
+        let long = self.search(part, goal)?;
+        Ok(if long.stopped().is_some() && long.stuck.is_empty() {
+            Outcome { end: long.end, ..short }
+        } else {
+            long
         })
     }
 
@@ -66,6 +128,8 @@ impl Searcher<'_> {
                 found.report = clean.report;
                 found.steps = clean.steps;
                 found.shift = clean.shift;
+                found.own_shift = clean.own_shift;
+                found.last = clean.last;
                 return;
             }
             End::Explained => {
@@ -190,6 +254,15 @@ impl Searcher<'_> {
             let horizon = horizon.or_else(|| part.get(*stream, outcome.reached[*stream].checked_sub(1)?));
             content.incomplete_from.zip(horizon).is_some_and(|(first, horizon)| first <= horizon)
         })
+    }
+
+    fn own_shift_text(&self, Shift { us, stream }: Shift) -> String {
+        format!(
+            "the run that was found takes a line of `{}` before one that the same node wrote {:.1} s earlier in \
+             another file\nif these files are parts of one log, join them in their order",
+            self.log.streams.name(stream),
+            us as f64 / 1e6
+        )
     }
 
     pub(super) fn shift_text(&self, Shift { us, stream }: Shift) -> String {

@@ -95,7 +95,7 @@ fn the_domain_of_a_binder_is_a_condition_like_a_guard() {
         ("if is_open { [] } else { inputs(n) }", DELIVER, 0),
         ("if is_open { inputs(n) } else { [] }", DELIVER, 3),
         ("inputs(n)", &format!("{DELIVER}\n restrict deliver(p) when !inputs(p.src).is_empty()"), 3),
-        ("if inputs(n).len() > 1 { inputs(n) } else { [] }", DELIVER, 0),
+        ("if inputs(n).len() > 1 { inputs(n) } else { [] }", DELIVER, 3),
         ("inputs(n)", alone, 3),
     ] {
         let ended = check_with(&folder, "bag", inputs, rule, &first);

@@ -8,6 +8,9 @@ use std::sync::LazyLock;
 /// The most parts of a line that its shape has.
 const PARTS_MAX: usize = 60;
 
+/// A timestamp at the start of a line ends within so many words.
+const DATE_WORDS_MAX: usize = 6;
+
 /// The fields with the sentence of a record, and those that say little beside one.
 const SENTENCES: [&str; 4] = ["msg", "message", "@m", "text"];
 const ROUTINE: [&str; 9] =
@@ -54,6 +57,23 @@ impl Shape {
             return shape;
         }
 
+        // The words before an object may say what has happened.
+        shape.add_text(record.text().split('{').next().unwrap_or_default());
+        if !has_sentence && shape.parts.iter().filter(|part| part.is_telling()).count() > 1 {
+            let is_plain = |field: &&&Field| {
+                field.origin == Origin::Object && !field.path.contains('.') && !field.value.is_array()
+            };
+            for field in
+                own.iter().filter(|field| is_drafted(field, false)).filter(is_plain).take(PARTS_MAX / 3)
+            {
+                shape.add(Part::Any);
+                shape.parts.extend([Part::of(&format!("{}:", field.path)), Part::value()]);
+            }
+            shape.add(Part::Any);
+            return shape;
+        }
+
+        shape.parts.clear();
         for field in own.iter().filter(|field| is_drafted(field, has_sentence)).take(PARTS_MAX) {
             let last = field.path.rsplit('.').next().unwrap_or_default();
             let is_unique = own.iter().filter(|it| it.is_called(last)).count() == 1;
@@ -63,7 +83,7 @@ impl Shape {
                 Json::String(text) if is_constant(text) && !text.contains(' ') => {
                     shape.parts.push(Part::of(text))
                 }
-                _ => shape.parts.push(Part::Word { before: String::new(), word: None, after: String::new() }),
+                _ => shape.parts.push(Part::value()),
             }
         }
         shape
@@ -71,6 +91,18 @@ impl Shape {
 
     fn add_text(&mut self, text: &str) {
         let mut words = text.split_whitespace();
+        // A date may have the names of a day and of a month.
+        let mut start = words.clone().take(DATE_WORDS_MAX);
+        if let Some(clock) = start.position(|word| time::in_text(word).is_some())
+            && words
+                .clone()
+                .take(clock)
+                .all(|word| !is_constant(word) || word.trim_matches(['[', ',']).len() == 3)
+        {
+            words.nth(clock);
+            self.add(Part::Any);
+        }
+
         let mut quote = None;
         for word in words.by_ref().take(PARTS_MAX) {
             // A string in quotes is one value.
@@ -96,11 +128,9 @@ impl Shape {
     /// says what has happened: it is the first, or the value of a field such as `event`.
     pub(super) fn family_at(&self, at: usize) -> Option<Self> {
         self.parts.get(at)?.word()?;
-        let is_telling =
-            |part: &Part| part.word().is_some_and(|word| !LEVELS.contains(&word.to_lowercase().as_str()));
         let is_event = self.label(at).is_some_and(names_event);
-        let is_first = !self.parts[..at].iter().any(is_telling)
-            && self.parts.iter().filter(|it| is_telling(it)).count() < 4;
+        let is_first = !self.parts[..at].iter().any(Part::is_telling)
+            && self.parts.iter().filter(|it| it.is_telling()).count() < 4;
         if is_event || is_first && !self.is_introduced(at) {
             return None;
         }
@@ -185,6 +215,15 @@ impl Part {
             _ if is_plain || !label.is_empty() => Self::Word { before, word: None, after },
             _ => Self::Any,
         }
+    }
+
+    fn value() -> Self {
+        Self::Word { before: String::new(), word: None, after: String::new() }
+    }
+
+    /// Whether it is a word that may tell a statement from others.
+    fn is_telling(&self) -> bool {
+        self.word().is_some_and(|word| !LEVELS.contains(&word.to_lowercase().as_str()))
     }
 
     fn word(&self) -> Option<&str> {

@@ -38,7 +38,8 @@ impl Blame {
         }
     }
 
-    /// Notes that a line has failed in a state. `is_stuck` says that it is due, and that no due line leads on.
+    /// Notes that a line has failed in a state. `is_stuck` says that it is due, and that no due line leads
+    /// on.
     pub(super) fn note(&mut self, course: &Course, line: &MappedLine<'_>, miss: &Miss, is_stuck: bool) {
         let position = course.positions[line.head.stream];
         let furthest = &mut self.furthest[line.head.stream];
@@ -61,8 +62,8 @@ impl Blame {
         self.due.as_ref().is_some_and(|(own, _)| *own >= score)
     }
 
-    /// The line to blame, and then the stuck line of each other stream. If the search `is_exhausted`, the first
-    /// is one that no run gets past, if there is such a line.
+    /// The line to blame, and then the stuck line of each other stream. If the search `is_exhausted`, the
+    /// first is one that no run gets past, if there is such a line.
     pub(super) fn lines(self, is_exhausted: bool) -> Vec<Stuck> {
         let is_impassable = |stuck: &Stuck| stuck.position == self.reached[stuck.head.stream];
         let mut lines = Vec::from_iter(self.furthest.into_iter().flatten().filter(is_impassable));

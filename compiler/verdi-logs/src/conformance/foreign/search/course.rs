@@ -1,8 +1,8 @@
 //! How far a run has come in each stream, and what it has cost.
 //!
-//! Timestamps guide the search, and never fix the order: clocks differ. The stream with the earliest next line
-//! has its *turn*. A line out of turn has a cost, and is taken as a sign that its stream's clock is ahead. That
-//! clock is set back for the rest of the run, so a constant skew is paid for once.
+//! Timestamps guide the search, and never fix the order: clocks differ. The stream with the earliest next
+//! line has its *turn*. A line out of turn has a cost, and is taken as a sign that its stream's clock is
+//! ahead. That clock is set back for the rest of the run, so a constant skew is paid for once.
 
 use super::super::spool::MappedLine;
 use std::rc::Rc;
@@ -27,6 +27,8 @@ pub(super) struct Course {
     /// The timestamp of the last line.
     pub(super) time_us: Option<i64>,
     pub(super) shift: Shift,
+    /// That among the streams of one node, which have one clock.
+    pub(super) own_shift: Shift,
 }
 
 /// The most by which a run has put a line before an earlier one of another stream.
@@ -40,9 +42,11 @@ pub(in super::super) struct Shift {
 /// The next line of a stream.
 pub(super) struct Turn<'a> {
     pub(super) line: Rc<MappedLine<'a>>,
-    /// How much later it is than the earliest: with the skews, and without.
+    /// How much later it is than the earliest: with the skews, without, and than the earliest of its own
+    /// node.
     wait_us: i64,
     shift_us: i64,
+    own_shift_us: i64,
 }
 
 impl Turn<'_> {
@@ -61,6 +65,7 @@ impl Course {
             cost: 0,
             time_us: None,
             shift: Shift::default(),
+            own_shift: Shift::default(),
         }
     }
 
@@ -73,19 +78,26 @@ impl Course {
     }
 
     /// The next lines in the order in which they are tried. One without a timestamp is always due. Of those
-    /// that are due, the stream that is least advanced comes first.
-    pub(super) fn turns<'a>(&self, next: Vec<Rc<MappedLine<'a>>>) -> Vec<Turn<'a>> {
+    /// that are due, the stream that is least advanced comes first. `clocks` is equal for the streams of one
+    /// node. Without it, all lines are due.
+    pub(super) fn turns<'a>(&self, next: &[Rc<MappedLine<'a>>], clocks: Option<&[usize]>) -> Vec<Turn<'a>> {
         let corrected = |line: &MappedLine<'_>| Some(line.head.time_us? - self.skews_us[line.head.stream]);
         let earliest = next.iter().filter_map(|line| corrected(line)).min();
         let earliest_written = next.iter().filter_map(|line| line.head.time_us).min();
         let after =
             |time: Option<i64>, first: Option<i64>| time.zip(first).map_or(0, |(time, first)| time - first);
 
-        let mut turns = Vec::from_iter(next.into_iter().map(|line| Turn {
-            wait_us: after(corrected(&line), earliest),
-            shift_us: after(line.head.time_us, earliest_written),
-            line,
-        }));
+        let mut turns = Vec::new();
+        for line in next {
+            let clock = |line: &MappedLine<'_>| clocks.map(|clocks| clocks[line.head.stream]);
+            let own = next.iter().filter(|other| clocks.is_some() && clock(other) == clock(line));
+            turns.push(Turn {
+                line: Rc::clone(line),
+                wait_us: after(corrected(line), earliest.filter(|_| clocks.is_some())),
+                shift_us: after(line.head.time_us, earliest_written),
+                own_shift_us: after(line.head.time_us, own.filter_map(|other| other.head.time_us).min()),
+            });
+        }
         turns.sort_by_key(|turn| (turn.wait_us, self.positions[turn.line.head.stream]));
         turns
     }
@@ -96,6 +108,7 @@ impl Course {
         next.positions[stream] += 1;
         next.score += LINE_GAIN;
         next.shift = next.shift.max(Shift { us: turn.shift_us, stream });
+        next.own_shift = next.own_shift.max(Shift { us: turn.own_shift_us, stream });
         if !turn.is_due() {
             next.score -= OUT_OF_TURN_COST;
             Rc::make_mut(&mut next.skews_us)[stream] += turn.wait_us;

@@ -16,7 +16,7 @@ pub(super) struct Link {
     /// The line that it explains; `None` after a hidden step.
     pub(super) place: Option<Place>,
     pub(super) course: Course,
-    /// Whether it breaks an invariant that the search avoids. Nothing follows it then.
+    /// Whether it has what the search avoids, such as a violation. Nothing follows it then.
     pub(super) is_dead_end: bool,
     pub(super) bytes: usize,
 }
@@ -119,8 +119,8 @@ impl Tree {
         path
     }
 
-    /// Makes a link on the path to the best one the first, and drops all that does not follow from it. Returns
-    /// whether that has dropped a task.
+    /// Makes a link on the path to the best one the first, and drops all that does not follow from it.
+    /// Returns whether that has dropped a task.
     pub(super) fn restart_at(&mut self, anchor: usize) -> bool {
         let mut moved: Vec<Option<usize>> = Vec::new();
         for (at, mut link) in std::mem::take(&mut self.links).into_iter().enumerate() {

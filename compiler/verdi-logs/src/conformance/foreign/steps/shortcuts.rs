@@ -71,7 +71,7 @@ impl Stepper<'_> {
             world.trace().hash(hasher);
         }
 
-        if self.shortcuts.is_none_or(|network| network.copy.is_none()) {
+        if self.program().network.packets == PacketStore::Fifo {
             world.packets().hash(hasher);
             return hasher.digest();
         }
@@ -79,9 +79,9 @@ impl Stepper<'_> {
         // A packet that can be copied counts once, whether it is in flight or has been delivered.
         let mut sent = state.delivered.fingerprint;
         for packet in world.distinct_packets().iter().filter(|it| state.delivered.step_of(it).is_none()) {
-            sent ^= digest(packet);
-            if self.copying(world, packet).is_none() {
-                (packet, world.copies(packet)).hash(hasher);
+            match self.copying(world, packet) {
+                Some(_) => sent ^= digest(packet),
+                None => (packet, world.copies(packet)).hash(hasher),
             }
         }
         sent.hash(hasher);

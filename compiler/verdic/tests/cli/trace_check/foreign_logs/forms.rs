@@ -53,7 +53,8 @@ fn joined(lines: impl IntoIterator<Item = impl ToString>) -> String {
     lines.into_iter().map(|line| line.to_string() + "\n").collect()
 }
 
-/// Each wrapper, with whole lines and with lines in two parts. A line of the other stream may stand between these.
+/// Each wrapper, with whole lines and with lines in two parts. A line of the other stream may stand between
+/// these.
 fn wrapped(lines: &[String]) -> Vec<String> {
     let docker = |text: &str, stream: &str| json!({ "log": text, "stream": stream, "time": TIME });
     let journal = |text: Json, end: &str| json!({ "__REALTIME_TIMESTAMP": "1799056800000000", "MESSAGE": text, "_LINE_BREAK": end });
@@ -173,9 +174,11 @@ fn a_torn_record_does_not_pass() {
     for (log, part) in [
         (format!("{torn}\n{{\"event\": \"the disk has space again\"}}\n"), "0.log:6"),
         (torn.to_owned(), "does not parse"),
+        (joined(objects(RIGHT)) + "INFO {\"event\": \"take\", \"x\": NaN}\n", "its JSON does not parse"),
+        (whole.replace("\"number\":2", "\"ticket\":2"), "with a further field, it would match"),
         (
             format!("{whole}INFO {{\"event\": \"iss\n").replacen("2}\nINFO", "3}\nINFO", 1),
-            "ends inside its JSON",
+            "its JSON does not parse",
         ),
         (json!(objects(RIGHT)).to_string().replace(']', ","), "is cut off"),
         (cri, "a part of its text is missing"),

@@ -79,16 +79,23 @@ fn a_restart_joins_the_keys_around_it() {
     assert_says(&check_named(ORDERS, &[first, ("Shop=y.log", "10:00:20 restarted\n")]), 0, &[]);
     assert_says(
         &check_named(ORDERS, &[first, ("Shop=y.log", "10:00:05 restarted\n")]),
-        0,
-        &["s ahead of another"],
+        3,
+        &["the same node wrote"],
     );
 }
 
 #[test]
-fn a_key_may_need_an_earlier_line_without_one() {
+fn a_key_begins_after_the_earlier_lines_without_one() {
     let program = ORDERS.replace("crash = ", "state is_open = \"... open={is_open}\"\ncrash = ");
+    // The first of these lines is that of the start.
+    let restarts = "restarted\nrestarted\n";
+    assert_ends(&program, &format!("{restarts}order=a open=false\n"), 0, "explained");
+    assert_ends(&program, &format!("{restarts}order=a reserved\norder=a open=true\n"), 1, "0.log:4");
     assert_ends(&program, "restarted\norder=a open=false\n", 0, "explained");
     assert_ends(&program, "order=a open=false\nrestarted\n", 1, "0.log:1");
+
+    let many = String::from_iter((0..2_000).map(|at| format!("{restarts}order={at} open=false\n")));
+    assert_ends(&program, &many, 0, "2,000 keys");
 }
 
 #[test]

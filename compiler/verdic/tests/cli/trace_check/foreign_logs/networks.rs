@@ -131,6 +131,39 @@ fn a_log_does_not_go_ahead_if_another_step_needs_its_packet() {
     assert_eq!(ended.code, 0, "{}{}", ended.out, ended.err);
 }
 
+const NOTES: &str = r#"
+system Notes {
+  message Note(n: int)
+  node Writer[2] { input Write(n: int); on input Write(n) { send Note(n) to Reader } }
+  node Reader {
+    input Read
+    output Shown(n: int)
+    state last: int = 0
+    on message Note(n) when n > 0 { last := n }
+    on input Read { output Shown(last) }
+  }
+}
+check "c" Notes { under sync; domain Write.n = [1] }
+program "p" for Notes {
+  node Writer is log "a b" { input Write(n) = "{self} writes {n}"; input Write(n) = "someone writes {n}" }
+  node Reader is log { input Read = "read"; output Shown(n) = "shown {n}"; message Note(7) = "seven from {from}" }
+}"#;
+
+#[test]
+fn a_hidden_receipt_that_changes_nothing_frees_its_queue() {
+    assert_ends(NOTES, "a writes 0\na writes 7\nseven from a\n", 0, "1 deliver");
+}
+
+#[test]
+fn a_line_waits_for_a_hidden_step_that_another_log_enables() {
+    assert_says(&check(NOTES, &[b"read\nshown 5\n", b"a writes 5\n"], &[]), 0, &["explained"]);
+}
+
+#[test]
+fn a_later_line_may_tell_twins_apart() {
+    assert_ends(NOTES, "someone writes 7\nseven from b\n", 0, "explained");
+}
+
 #[test]
 fn a_fault_of_a_rule_leaves_the_verdict_open() {
     let faulty = "when [true][packets.len()]";

@@ -62,7 +62,9 @@ fn an_answer_without_a_waiting_caller_is_told_from_other_messages() {
         .replace("await Db.Get(k)", "await 0 of [Db].Get(k)")
         .replace("node App { input", "message Note; node App { on message Note {}; input");
 
-    for program in [format!("{KEEPS}{}", program.replace("under async", "under keeps")), program] {
+    let numbered =
+        format!("{KEEPS}{}", program.replace("under async", "under keeps; without duplicate, crash"));
+    for program in [numbered, program] {
         assert_ends(&program, "go 1\nget 1\ngot 1\n", 0, "explained");
         assert_ends(&program, "go 1\nget 1\ngot 7\n", 1, "0.log:3");
     }

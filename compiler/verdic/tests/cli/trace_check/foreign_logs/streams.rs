@@ -57,6 +57,8 @@ fn a_line_belongs_to_the_node_of_its_file() {
     }
 
     assert_says(&check_named(GATES, &[("north=x.log", "raised\n"), ("north=y.log", "lowered\n")]), 0, &[]);
+    let numbered = GATES.replace("north south", "0 1");
+    assert_says(&check_named(&numbered, &[("a/0.log", "raised\n"), ("b/0.log", "raised\n")]), 0, &[]);
     assert_says(&check_named(GATES, &[("both.log", "raised\nraised\n")]), 0, &[]);
     assert_says(&check_named(GATES, &[("east=x.log", "raised\n")]), 2, &["`east`", "`north`, `south`"]);
     assert_says(&check_named(GATES, &[("x.log", "raised\n"), ("x.log", "raised\n")]), 2, &["given twice"]);
@@ -82,6 +84,49 @@ fn rotated_files_are_one_log() {
             files.reverse();
         }
     }
+}
+
+#[test]
+fn timestamps_overrule_the_names_of_rotated_files() {
+    let program = GATES.replace("Gate[2]", "Gate[1]");
+    let log = |lines: &[(u32, &str)]| {
+        String::from_iter(lines.iter().map(|(minute, text)| format!("2027-01-04T10:{minute}:00Z {text}\n")))
+    };
+    let [raised, lowered] = [log(&[(10, "raised")]), log(&[(20, "lowered")])];
+    assert_says(
+        &check_named(&program, &[("x.log.1", &raised), ("x.log.2", &lowered)]),
+        0,
+        &["read as one log"],
+    );
+
+    // No name says that these are one log, but one node has one clock.
+    let [older, newer] = [log(&[(10, "raised"), (20, "lowered")]), log(&[(30, "lowered"), (31, "raised")])];
+    assert_says(
+        &check_named(&program, &[("x.1.log", &older), ("x.log", &newer)]),
+        3,
+        &["the same node wrote"],
+    );
+
+    let [blue, green] = [log(&[(10, "leads"), (40, "resigns")]), log(&[(20, "leads"), (30, "resigns")])];
+    assert_says(&check_named(LEADERS, &[("x.log.1", &blue), ("x.log.2", &green)]), 3, &["one_leader fails"]);
+}
+
+#[test]
+fn a_log_without_a_year_is_compared_with_one_that_has_it() {
+    let blue = ("blue.log", "Jan  4 09:00:00 leads\nJan  4 09:30:00 resigns\n");
+    let green = ("green.log", "2027-01-04T09:10:00Z leads\n2027-01-04T09:20:00Z resigns\n");
+    assert_says(&check_named(LEADERS, &[blue, green]), 3, &["1200.0 s ahead"]);
+}
+
+#[test]
+fn a_wrong_value_in_long_logs_is_decided_although_no_line_names_its_sender() {
+    let program = RELAY.replace("send Scaled(2 * value) to Archive", "assert value >= 0");
+    let log = |word: &str, ms: u64| {
+        String::from_iter((0..500).map(|at| format!("{} {word} {at}\n", 1_799_056_800_000 + 10 * at + ms)))
+    };
+    let files =
+        [("a.log", &*log("measured", 0)), ("b.log", &*log("forwarding", 1).replace(" 499\n", " 999\n"))];
+    assert_says(&check_named(&program, &files), 1, &["b.log:500"]);
 }
 
 #[test]

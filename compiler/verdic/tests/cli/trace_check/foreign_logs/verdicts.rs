@@ -115,6 +115,22 @@ fn a_rule_that_matches_nothing_although_the_run_has_its_subject_does_not_pass() 
 }
 
 #[test]
+fn a_rule_may_be_silent_if_another_run_lacks_its_subject() {
+    let program = r#"
+system Pay {
+  node S {
+    input Pay
+    output Charged | Declined
+    on input Pay { choose is_declined in [true, false]; if is_declined { output Declined } else { output Charged } }
+  }
+}
+program "p" for Pay { node S is log { input Pay = "pay"; output Declined = "declined" } }"#;
+    for choices in ["[true, false]", "[false, true]"] {
+        assert_ends(&program.replace("[true, false]", choices), "pay\npay\n", 0, "explained");
+    }
+}
+
+#[test]
 fn both_ends_of_a_sent_message_are_compared() {
     let program = SHIPPING
         .replace(r#""sold {parcel}""#, r#""sold {parcel}"; message Ship(p) = "{from} ships {p} to {to}""#);
@@ -149,6 +165,14 @@ fn the_report_counts_duplicates_and_the_run_has_them() {
 fn no_line_gets_a_copy_that_it_does_not_need() {
     let program = SHIPPING.replace("}\nprogram", "  invariant gone: packets.len() <= 1\n}\nprogram");
     assert_ends(&program, "sold a\ndispatched a\nsold b\ndispatched b\n", 0, "held");
+}
+
+#[test]
+fn a_loss_is_tried_if_an_invariant_reads_the_packets() {
+    let program = SHIPPING.replace("}\nprogram", "  invariant gone: packets.len() <= 1\n}\nprogram");
+    let program = program.replace("crash = \"restarted\"", "message Ship(p) = \"got {p}\"");
+    let ended = check(&program, &[b"sold a\nsold b\n"], &["--under", "flaky"]);
+    assert_says(&ended, 0, &["without a line: 1 drop"]);
 }
 
 #[test]
@@ -235,6 +259,8 @@ fn now_is_the_time_of_a_line() {
     );
     assert_ends(CODES, "10:00:00 issued\n10:02:00 redeem accepted\n", 1, "0.log:2");
     assert_ends(CODES, "issued\n", 2, "has no timestamp");
+    assert_ends(CODES, "10:00:00\nissued\n10:02:00\nredeem accepted\n", 1, "0.log:4");
+    assert_ends(CODES, "10:05:00 issued\n10:00:00 redeem accepted\n", 3, "the time goes back");
 
     // The code may have been issued at any time.
     let hidden = CODES.replace("input Issue = \"... issued\"", "");
@@ -245,7 +271,7 @@ fn now_is_the_time_of_a_line() {
 #[test]
 fn clocks_give_timers_to_a_network_without_them() {
     let program = CODES
-        .replace("state until", "timer sweep every 1m; on timeout sweep {}; state until")
+        .replace("state until", "timer sweep every 1s; on timeout sweep {}; state until")
         .replace("is log {", "is log { timeout sweep = \"... sweeps\"");
     assert_ends(&program, "10:00:00 sweeps\n", 0, "explained");
 }
